@@ -1,6 +1,6 @@
-// Runs before every npm script, on whatever Node the machine has, and installs the locked packages if the
-// lock file has changed since the last install. They include the pinned Node 24, which npm then puts first in
-// PATH. This is plain JavaScript without imports from node_modules, because nothing may be installed yet.
+// The first step of run.sh, on whatever Node the machine has: installs the locked packages if the lock file
+// has changed since the last install. They include the pinned Node 24, which is then first in PATH. This is
+// plain JavaScript without imports from node_modules, because nothing may be installed yet.
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import {

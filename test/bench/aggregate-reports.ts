@@ -21,12 +21,13 @@ import { createDovecot, whyNoDovecot } from '../support/servers/dovecot.ts'
 import { maildirOf } from '../support/servers/maildir.ts'
 import { type Coordinator, startCoordinator } from './coordinator.ts'
 import { againstGoal, median, type Row } from './report.ts'
+import { sized } from './size.ts'
 
-const total = 100_000
+const total = sized(100_000, 1120)
 const domains = 20
 const reporters = 14
 const days = Math.ceil(total / domains / reporters)
-const filesPerZip = 2000
+const filesPerZip = sized(2000, 560)
 const mailboxPath = '/v1/settings/report-mailbox'
 
 function reportAt(place: number) {
@@ -134,7 +135,7 @@ async function yearPage(coordinator: Coordinator, name: string, row: string): Pr
   const domain = (await listDomains(coordinator)).find((one) => one.name === name)
   const path = `/v1/report-domains/${domain?.id}/summary?first_day=${isoTime(daysAgo(364)).slice(0, 10)}`
   const timesMs: number[] = []
-  for (let run = 0; run < 21; run++) {
+  for (let run = 0; run < sized(21, 1); run++) {
     const startedMs = performance.now()
     const summary = await coordinator.api.get<ReportSummary>(path)
     timesMs.push(performance.now() - startedMs)

@@ -22,10 +22,12 @@ import {
   watchedCustomer,
 } from './outages.ts'
 import { againstGoal, type Row } from './report.ts'
+import { sized } from './size.ts'
 
 const root = join(import.meta.dirname, '../..')
-const customers = 100
-const monitorsEach = 100
+const customers = sized(100, 2)
+const monitorsEach = sized(100, 4)
+const deleted = sized(movedOrDeletedMax, 2)
 const extraDelayMsMax = 5000
 
 export async function benchApply(): Promise<Row[]> {
@@ -53,7 +55,7 @@ export async function benchApply(): Promise<Row[]> {
     await command('apply', file)
     const pending = () => coordinator.admin`select from monitor_states where decision <> 'up'`
     while ((await pending()).length > 0) await pause(500)
-    const floor = (await outages.during(() => pause(5 * outageEveryMs))).delayMs
+    const floor = (await outages.during(() => pause(sized(5 * outageEveryMs, 0)))).delayMs
     const measure = async (name: string, config: object, ...options: string[]): Promise<Row[]> => {
       write(config)
       const { tookMs, delayMs: ours } = await outages.during(() => command('apply', file, ...options))
@@ -64,11 +66,11 @@ export async function benchApply(): Promise<Row[]> {
         { row: '… slowest alert', ours, floor, ratio: ours / floor, goal, met, unit: 'ms', runs: 1 },
       ]
     }
-    const remaining = monitorsEach - movedOrDeletedMax / customers
+    const remaining = monitorsEach - deleted / customers
     return [
       ...(await measure('apply', configOf(outages, monitorsEach, 10))),
       ...(await measure('apply, all changed', configOf(outages, monitorsEach, 12))),
-      ...(await measure(`apply, ${movedOrDeletedMax} deleted`, configOf(outages, remaining, 12), '--prune')),
+      ...(await measure(`apply, ${deleted} deleted`, configOf(outages, remaining, 12), '--prune')),
       await exportAndApply(),
     ]
   } finally {

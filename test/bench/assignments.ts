@@ -16,13 +16,14 @@ import { demoRegions } from '../../demo/setup.ts'
 import { temporaryDirectory } from '../support/probe/probe-parts.ts'
 import { addNewMonitors } from '../support/samples/large-installation.ts'
 import { median, type Row } from './report.ts'
+import { sized } from './size.ts'
 
-const monitors = 10_000
+const monitors = sized(10_000, 10)
 const goalS = 60
 const waitSMax = 300
 const key = 'the-key-of-the-operator-of-this-measurement'
 
-export async function benchAssignments(): Promise<Row | string> {
+export async function benchAssignments(): Promise<Row> {
   const directory = temporaryDirectory()
   const at = (name: string) => join(directory.path, name)
   chmodSync(directory.path, 0o755)
@@ -36,6 +37,7 @@ export async function benchAssignments(): Promise<Row | string> {
       PORT: String(port),
       MAILSCOUT_OPERATOR_KEY: key,
       DATABASE_URL: '',
+      MAILSCOUT_DNS: '127.0.0.1:1',
     },
     logFile: at('log'),
     show: () => {},
@@ -52,7 +54,7 @@ export async function benchAssignments(): Promise<Row | string> {
     const answersS: number[] = []
     while (!demoRegions.every(hasAll)) {
       const askedS = seconds()
-      if (askedS > waitSMax) return `not done within ${waitSMax} s`
+      if (askedS > waitSMax) throw new Error(`not done within ${waitSMax} s`)
       await api.get('/v1/customers')
       answersS.push(seconds() - askedS)
       await pause(1000)

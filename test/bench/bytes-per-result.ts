@@ -15,14 +15,15 @@ import { Mailscout, regions } from '../system/lab/mailscout.ts'
 import { until } from '../system/lab/until.ts'
 import type { Row } from './report.ts'
 import { withScratchDatabase } from './scratch-database.ts'
+import { sized } from './size.ts'
 
 const bytesMax = 275
-const samplesPerLocation = 3
+const samplesPerLocation = sized(3, 1)
 const customers = 20
 const monitorsPerCustomer = 3
 const periodMs = 20 * minuteMs
 /** One week minus the last slot, whose tests would start in the next week. */
-const slots = 503
+const slots = sized(503, 2)
 const times = ['slot_at', 'started_at', 'sent_at', 'returned_at', 'finished_at', 'stamp_at'] as const
 
 type Sample = AdmittedResult & { region: string }

@@ -7,12 +7,13 @@ import { WebSocket } from 'ws'
 import { startCoordinator, startMeasured, type Usage } from './coordinator.ts'
 import { median, type Row } from './report.ts'
 import { type Enrolled, enrolProbes, SimulatedProbe } from './simulated-probe.ts'
+import { sized } from './size.ts'
 
-const warmUps = 2000
-const counted = 8000
+const warmUps = sized(2000, 10)
+const counted = sized(8000, 10)
 const atOnce = 10
 /** Both figures vary by 10% between runs. */
-const runs = 5
+const runs = sized(5, 1)
 
 async function kibEach(
   name: string,

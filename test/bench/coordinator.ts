@@ -34,6 +34,7 @@ export async function startMeasured(main: string, ready: string, settings: Recor
       MALLOC_ARENA_MAX: '2',
       DATA_DIR: directory.path,
       DATABASE_URL: '',
+      MAILSCOUT_DNS: '127.0.0.1:1',
       MAILSCOUT_OPERATOR_KEY: key,
       HOST: '127.0.0.1',
       PORT: String(port),

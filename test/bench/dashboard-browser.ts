@@ -2,8 +2,9 @@
 import { setTimeout } from 'node:timers/promises'
 import { chromiumPath, launchChromium, noChromium } from '../support/browser/chromium.ts'
 import { againstGoal, type Row } from './report.ts'
+import { sized } from './size.ts'
 
-const runs = 10
+const runs = sized(10, 1)
 
 export async function benchOverview(link: string): Promise<Row[]> {
   if (chromiumPath === undefined) {

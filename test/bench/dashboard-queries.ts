@@ -27,11 +27,15 @@ import { addLargeInstallation, addSetUp } from '../support/samples/large-install
 import { addMadeUpYear } from '../support/samples/made-up-year.ts'
 import { benchOverview } from './dashboard-browser.ts'
 import { againstGoal, type Row } from './report.ts'
+import { sized } from './size.ts'
 
-const size = { monitors: 10_000, customers: 400, resultsPerLocation: 10, pastIncidents: 20_000 }
+const size = sized(
+  { monitors: 10_000, customers: 400, resultsPerLocation: 10, pastIncidents: 20_000 },
+  { monitors: 50, customers: 2, resultsPerLocation: 2, pastIncidents: 200 },
+)
 const goalMs = 50
-const runs = 200
-const warmUps = 20
+const runs = sized(200, 2)
+const warmUps = sized(20, 0)
 
 const nowMs = systemRuntime.wallMs()
 const ago = (days: number) => isoTime(nowMs - days * dayMs)

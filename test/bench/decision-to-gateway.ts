@@ -10,10 +10,11 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
 import { type Coordinator, startCoordinator } from './coordinator.ts'
 import type { Row } from './report.ts'
+import { sized } from './size.ts'
 
-const decisions = 260
+const decisions = sized(260, 4)
 const everyMs = 50
-const warmUp = 40
+const warmUp = sized(40, 2)
 const hangingContacts = 10
 const methodsEach = 10
 

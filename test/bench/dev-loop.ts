@@ -3,8 +3,9 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { chromiumPath, launchChromium, noChromium } from '../support/browser/chromium.ts'
 import { answersAt, component, healthRoute, startDevCopy } from '../support/coordinator/dev-copy.ts'
 import { againstGoal, median, type Row } from './report.ts'
+import { sized } from './size.ts'
 
-const runs = 5
+const runs = sized(5, 1)
 
 async function measure(row: string, goalMs: number, change: (run: number) => Promise<void>): Promise<Row> {
   const times: number[] = []

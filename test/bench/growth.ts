@@ -10,12 +10,17 @@ import { addCustomers, addMonitors } from '../support/samples/large-installation
 import { type Coordinator, cpuPercent, startCoordinator } from './coordinator.ts'
 import { againstGoal, median, type Row } from './report.ts'
 import { enrolProbes, loadAssignments, SimulatedProbe, startTesting } from './simulated-probe.ts'
+import { sized } from './size.ts'
 
-const sizes = (process.env.GROWTH_SIZES ?? '1000,10000,100000,1000000').split(',').map(Number)
+const sizes = (process.env.GROWTH_SIZES ?? sized('1000,10000,100000,1000000', '50,100'))
+  .split(',')
+  .map(Number)
 /** Monitors per group of three probes. Larger sizes add probes, whose assignments are loaded by SQL. */
-const groupSize = 100_000
-const idleS = 20
-const busyS = 30
+const groupSize = sized(100_000, 50)
+const idleS = sized(20, 1)
+const warmUpMs = sized(10_000, 0)
+const busyS = sized(30, 1)
+const askingMs = sized(10_000, 500)
 const waitSMax = 900
 
 export async function benchGrowth(): Promise<Row[]> {
@@ -27,7 +32,9 @@ export async function benchGrowth(): Promise<Row[]> {
     const figures = await measure(coordinator, monitors).finally(coordinator.stop)
     console.error('growth:', { monitors, ...figures, wholeS: secondsSince(startedMs) })
     if (monitors === groupSize)
-      assigning.push(againstGoal('assign-100000', figures.assignS, 60, 's', 'until the probes have them'))
+      assigning.push(
+        againstGoal(`assign-${groupSize}`, figures.assignS, 60, 's', 'until the probes have them'),
+      )
     const ours = figures.busyCpuPercent
     const floor = ((rows.at(-1)?.ours ?? ours) * monitors) / (sizes[n - 1] ?? monitors)
     const met = ours <= floor && figures.resultsPerS >= (0.9 * 3 * monitors) / 1200 - 1
@@ -74,11 +81,11 @@ async function measure(coordinator: Coordinator, monitors: number) {
     from monitors`
   await admin`vacuum analyze route_surveys`
   const stopTesting = startTesting(probes)
-  await pause(10_000)
+  await pause(warmUpMs)
   const taken = total(({ counts }) => counts.taken)
   const busyCpuPercent = await cpuPercent(coordinator, busyS)
   const resultsPerS = rounded((total(({ counts }) => counts.taken) - taken) / busyS)
-  const untilMs = runtime.monotonicMs() + 10_000
+  const untilMs = runtime.monotonicMs() + askingMs
   const { apiMs } = await ask(coordinator, () => runtime.monotonicMs() > untilMs)
   const [customer] = await admin`select id as customer_id from customers limit 1`
   await coordinator.api.post('/v1/monitors', {

@@ -20,13 +20,14 @@ import type { Database } from '../../coordinator/store/db/database.ts'
 import { passedTest } from './passed-test.ts'
 import { median, type Row } from './report.ts'
 import { withScratchDatabase } from './scratch-database.ts'
+import { sized } from './size.ts'
 
 const batchSize = 200
-const batchesPerLane = 20
+const batchesPerLane = sized(20, 1)
 /** Fewer than the connections in the pool, but enough to hide the time of a round trip. */
 const lanes = 8
-const runs = 9
-const monitors = 10_000
+const runs = sized(9, 1)
+const monitors = sized(10_000, 200)
 const installation = 'mailscout:bench'
 const audience = { issuer: 'probe', audience: installation }
 

@@ -8,20 +8,21 @@ import { only } from '../../coordinator/store/db/listing.ts'
 import { cpuPercent } from './coordinator.ts'
 import { countOpenIncidents, until, withScene } from './outage-scene.ts'
 import type { Row } from './report.ts'
+import { sized } from './size.ts'
 
-const size = { monitors: 10_000, customers: 400 }
-const periodS = 60
+const size = sized({ monitors: 10_000, customers: 400 }, { monitors: 4, customers: 2 })
+const periodS = sized(60, 5)
 /** A vote becomes stale in this time, so every monitor has an evaluation in it. */
-const measuredS = 150
-const passingS = 20
+const measuredS = sized(150, 1)
+const passingS = sized(20, 1)
 const backlogSMax = 5
 
 export const benchLongOutage = (): Promise<Row> =>
   withScene(size, async (scene) => {
     const { admin, coordinator, probes } = scene
     await admin`
-      update monitors set kind = 'smtp', period_s = ${periodS}, open_period_s = ${periodS}, timeout_s = 30,
-        slow_s = 10, epoch_at = now() - (1 + random()) * ${periodS} * interval '1 second',
+      update monitors set kind = 'smtp', period_s = ${periodS}, open_period_s = ${periodS}, timeout_s = ${sized(30, 4)},
+        slow_s = ${sized(10, 3)}, epoch_at = now() - (1 + random()) * ${periodS} * interval '1 second',
         target = jsonb_build_object('host', 'mail.' || customer_id || '.example', 'port', 25, 'tls', 'none')`
     await scene.start()
     // The first pass of each location also stores what its results have in common.

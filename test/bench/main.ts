@@ -1,8 +1,9 @@
 /**
- * `npm run bench [-- --json] [row …]`: reports each figure as a ratio to a baseline or peer from the same
- * run.
+ * `npm run bench [-- --json | --tiny] [row …]`: reports each figure as a ratio to a baseline or peer from the
+ * same run. It goes on after a row that cannot run.
  */
 
+import { noteFailed, refusesSkips } from '../support/ci-reporter.ts'
 import { benchAggregateReports } from './aggregate-reports.ts'
 import { benchApply } from './apply.ts'
 import { benchAssignments } from './assignments.ts'
@@ -22,6 +23,7 @@ import { benchReport } from './report-time.ts'
 import { benchResponderCpu } from './responder-cpu.ts'
 import { benchServeMemory } from './serve-memory.ts'
 import { serviceBenches } from './services.ts'
+import { isTiny } from './size.ts'
 import { benchStatusPage } from './status-page.ts'
 import { benchWorstCustomer } from './worst-customer.ts'
 
@@ -61,10 +63,26 @@ if (unknown.length > 0) {
   console.error(`No row is called ${unknown.join(', ')}; there are ${Object.keys(benches).join(', ')}`)
   process.exit(2)
 }
+const failed: string[] = []
 for (const [name, bench] of Object.entries(benches)) {
   if (wanted.length > 0 && !wanted.includes(name)) continue
+  try {
+    await measure(name, bench)
+  } catch (error) {
+    console.error(`${name}:`, error)
+    failed.push(name)
+  }
+}
+if (failed.length === 0) process.exit(0)
+noteFailed([...args.filter((word) => word.startsWith('--')), ...failed])
+console.error(`These rows could not run: ${failed.join(', ')}`)
+process.exit(1)
+
+async function measure(name: string, bench: Bench): Promise<void> {
+  const startedMs = performance.now()
   const found = await bench()
+  if (typeof found === 'string' && refusesSkips) throw new Error(found)
   if (typeof found === 'string') console.error(`${name}: skipped: ${found}`)
+  else if (isTiny) console.log(`${name}: ran in ${Math.round((performance.now() - startedMs) / 1000)} s`)
   else print([found].flat(), asJson)
 }
-process.exit(0)

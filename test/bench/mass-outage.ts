@@ -7,19 +7,22 @@ import { holdMs } from '../../coordinator/core/fleet/mass-outage-hold.ts'
 import { only } from '../../coordinator/store/db/listing.ts'
 import { countOpenIncidents, type Scene, until, withScene } from './outage-scene.ts'
 import { againstGoal, type Row } from './report.ts'
+import { sized } from './size.ts'
 
-const monitorsPerCustomer = 25
+const monitorsPerCustomer = sized(25, 2)
+const usualMonitors = sized(10_000, 12)
+const hugeMonitors = sized(100_000, 24)
 const waitSMax = 1200
 const sinceFailure = 'after the failure'
 
 const sizeOf = (monitors: number) => ({ monitors, customers: monitors / monitorsPerCustomer })
 
 /** When other customers' monitors fail, from the mass outage. The first does so while all is quiet. */
-const unrelatedS = [-35, 1, 3, 6, 10, 15]
+const unrelatedS = sized([-35, 1, 3, 6, 10, 15], [-1, 1])
 
 /** `mass-outage`: each customer has its own server, so the alerts are held. */
 export const benchMassOutage = (): Promise<Row[]> =>
-  withScene(sizeOf(10_000), async (scene) => {
+  withScene(sizeOf(usualMonitors), async (scene) => {
     const { failedMs, firstS, lastS, unrelated } = await failAll(scene, { others: unrelatedS })
     const [idleS = 0, ...meanwhileS] = unrelated
     const lastAlertMs = await awaitAlerts(scene)
@@ -37,7 +40,7 @@ export const benchMassOutage = (): Promise<Row[]> =>
 
 /** `provider-outage`: all are at one server, so nothing is held. Then the server recovers. */
 export const benchProviderOutage = (): Promise<Row[]> =>
-  withScene(sizeOf(10_000), async (scene) => {
+  withScene(sizeOf(usualMonitors), async (scene) => {
     const { admin, probes } = scene
     const { failedMs, firstS, lastS } = await failAll(scene, { isOneServer: true })
     const alertedS = ((await awaitAlerts(scene)) - failedMs) / 1000
@@ -62,8 +65,8 @@ export const benchProviderOutage = (): Promise<Row[]> =>
 export async function benchHugeOutage(): Promise<Row[]> {
   const run = (monitors: number) =>
     withScene(sizeOf(monitors), async (scene) => ({ ...(await failAll(scene)), peakMb: scene.peakMb() }))
-  const small = await run(10_000)
-  const huge = await run(100_000)
+  const small = await run(usualMonitors)
+  const huge = await run(hugeMonitors)
   console.error('huge-outage:', { small, huge })
   const row = againstGoal('huge-outage', huge.lastS, 12 * small.lastS, 's', '')
   return [

@@ -8,8 +8,9 @@ import type { Onboarded } from '../../coordinator/contract/config/onboarding.ts'
 import { dnsServer } from '../support/servers/dns-server.ts'
 import { type Coordinator, startCoordinator } from './coordinator.ts'
 import { againstGoal, type Row } from './report.ts'
+import { sized } from './size.ts'
 
-const customers = 1000
+const customers = sized(1000, 4)
 const atOnce = 4
 
 const requestOf = (place: number) => ({

@@ -14,6 +14,7 @@ import {
   type Enrolled,
   enrolProbes,
   loadAssignments,
+  retestWaitS,
   SimulatedProbe,
   startTesting,
 } from './simulated-probe.ts'
@@ -96,7 +97,7 @@ async function addPeople(sql: Sql, counts: { monitors: number; customers: number
   await sql`
     update monitors
     set target = jsonb_build_object('address', id || '@mail.' || customer_id || '.example'),
-      hard_confirm_s = 0`
+      retest_wait_s = ${retestWaitS}, hard_confirm_s = 0`
   await sql`insert into contacts (customer_id, id, name) select id, id, 'On call' from escalation_policies`
   await sql`
     insert into contact_methods (customer_id, id, contact_id, kind, address)

@@ -6,10 +6,11 @@ import { json } from 'node:stream/consumers'
 import { startChild } from '../../demo/child.ts'
 import { freePort } from '../../demo/free-port.ts'
 import type { Coordinator } from './coordinator.ts'
+import { isTiny, sized } from './size.ts'
 
 const root = join(import.meta.dirname, '../..')
 /** Each fails once only, because a monitor that fails repeatedly counts as flapping. */
-const servers = 80
+const servers = sized(80, 4)
 export const outageEveryMs = 2000
 
 export const benchLevel = {
@@ -106,7 +107,7 @@ export async function startOutages() {
     webhook: `http://127.0.0.1:${(receiver.address() as AddressInfo).port}/`,
     async during(work: () => Promise<unknown>, everyMs = outageEveryMs) {
       const delays = [fail()]
-      const timer = setInterval(() => delays.push(fail()), everyMs)
+      const timer = isTiny ? undefined : setInterval(() => delays.push(fail()), everyMs)
       const startedMs = performance.now()
       await work().finally(() => clearInterval(timer))
       const tookMs = performance.now() - startedMs

@@ -7,32 +7,31 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'
 import { errorMessage } from '../../common/errors.ts'
-import { install, type Wanted } from '../system/lab/install.ts'
+import { install } from '../system/lab/install.ts'
 import { Lab, removeLeftovers, removeRun } from '../system/lab/lab.ts'
 import { Mailscout, type Region } from '../system/lab/mailscout.ts'
 import { mustRunInside } from '../system/lab/processes.ts'
 import { until } from '../system/lab/until.ts'
+import { nagiosPlugin, peerPackages } from './peers.ts'
 import { checksSince, firstChecksDone, paceChecks, publishRecords } from './probe-deliverability.ts'
 import { median, type Row } from './report.ts'
+import { sized } from './size.ts'
 
-const plugin = '/usr/lib/nagios/plugins/check_email_delivery'
-const peerPackages: readonly Wanted[] = [
-  ['monitoring-plugins-contrib', plugin],
-  ['libmail-imapclient-perl', '/usr/share/perl5/Mail/IMAPClient.pm'],
-  ['libio-socket-ssl-perl', '/usr/share/perl5/IO/Socket/SSL.pm'],
-]
 /** Where the plugin runs, next to the probe that is measured. */
 const region: Region = 'eu'
 /** The same kind of probe, but with its DKIM record published. */
 const signingRegion: Region = 'us'
 /** Four tests a second, as with 5,000 monitors at the default interval. */
-const addresses = 8
-const monitorsPerAddress = 30
-const settings = { period_s: 60, timeout_s: 30, slow_s: 10, retest_wait_s: 30, open_period_s: 60 }
+const addresses = sized(8, 1)
+const monitorsPerAddress = sized(30, 2)
+const settings = sized(
+  { period_s: 60, timeout_s: 30, slow_s: 10, retest_wait_s: 30, open_period_s: 60 },
+  { period_s: 15, timeout_s: 14, slow_s: 10, retest_wait_s: 5, open_period_s: 15 },
+)
 /** A new monitor tests at once, so the first minute has twice as many. */
-const warmUpTests = 600
-const measuredTests = 240
-const peerRuns = 9
+const warmUpTests = sized(600, 2)
+const measuredTests = sized(240, 1)
+const peerRuns = sized(9, 1)
 const withinMs = 180_000
 const ratioMax = 1 / 40
 /**
@@ -48,7 +47,7 @@ export async function benchProbeCpu(): Promise<Row | string> {
     return 'it makes network namespaces and installs Debian packages: run it as root'
   if (!existsSync('/usr/bin/apt-get')) return 'it needs Debian packages'
   try {
-    install(peerPackages)
+    install(peerPackages.nagios)
   } catch (error) {
     return errorMessage(error)
   }
@@ -175,7 +174,7 @@ async function preparePeer(lab: Lab): Promise<() => Promise<number>> {
   // Waiting costs no CPU time, but checking again would.
   text.push('--wait', '1', '--imap-check-interval', '1', '--imap-retries', '10')
   const env = { SSL_CERT_FILE: lab.returnMailbox.authorityFile }
-  const script = `${plugin} "$@" || exit; times`
+  const script = `${nagiosPlugin} "$@" || exit; times`
   return async () => {
     const said = await mustRunInside(lab.host(region), ['bash', '-c', script, 'bash', ...text], { env })
     // The last line is for the child processes, as in `0m0.183s 0m0.041s`.

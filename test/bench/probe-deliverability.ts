@@ -51,7 +51,7 @@ export async function firstChecksDone(lab: Lab, periodS: number): Promise<void> 
   const sql = `select count(*) from domain_monitors m join domains d on d.id = m.domain_id
     where d.ask_all or m.sample is null`
   const isDone = async () => Number(await lab.database.query(sql, 'mailscout')) === 0
-  await until('the first checks', isDone, { withinMs: 4 * periodS * 1000, everyMs: 1000 })
+  await until('the first checks', isDone, { withinMs: 240_000, everyMs: 1000 })
   // Each location still authenticates one reply for them.
   await pause(periodS * 1000)
 }

@@ -7,11 +7,12 @@ import { addLargeInstallation } from '../support/samples/large-installation.ts'
 import { addMadeUpYear } from '../support/samples/made-up-year.ts'
 import { startCoordinator } from './coordinator.ts'
 import { againstGoal, median, type Row } from './report.ts'
+import { sized } from './size.ts'
 
-const size = { monitors: 1000, customers: 1, resultsPerLocation: 4, pastIncidents: 500 }
+const size = { monitors: sized(1000, 20), customers: 1, resultsPerLocation: 4, pastIncidents: sized(500, 10) }
 const zone = 'Australia/Sydney'
 const goalMs = 2000
-const runs = 5
+const runs = sized(5, 1)
 
 export async function benchReport(): Promise<Row[]> {
   const { admin, port, key, stop } = await startCoordinator()

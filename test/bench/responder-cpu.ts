@@ -5,9 +5,10 @@ import { shProgramPath } from '../../coordinator/api/monitors/responder-files.ts
 import { BuiltResponder } from '../support/responder/built-responder.ts'
 import { makeTestMail, target } from '../support/responder/mails.ts'
 import { median, type Row } from './report.ts'
+import { sized } from './size.ts'
 
-const runs = 5
-const mailsPerRun = 20
+const runs = sized(5, 1)
+const mailsPerRun = sized(20, 1)
 const listed = 10_000
 /** The minimum that any Node responder needs to verify a signature and send a reply. */
 const leastProgram = "require('node:crypto'); require('node:child_process').spawnSync('./sendmail')"

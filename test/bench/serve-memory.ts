@@ -9,20 +9,22 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { ownCustomerId as customer_id } from '../../coordinator/core/operations/built-in.ts'
+import { copyCheckout } from '../support/checkout.ts'
 import { type Served, startServe } from '../support/coordinator/served.ts'
 import { makeCertificate } from '../support/servers/certificate.ts'
 import { whyNoDovecot } from '../support/servers/dovecot.ts'
 import { mailProvider } from '../support/servers/mail-provider.ts'
+import { until } from '../system/lab/until.ts'
 import { familyMb, pssMb } from './memory.ts'
 import type { Row } from './report.ts'
+import { sized } from './size.ts'
 
-const root = join(import.meta.dirname, '../..')
 /** The dashboard is open at first, and its worker process has ended by `idleS`. */
 const periodS = 10
-const dashboardS = 30
-const idleS = 130
-const runS = 240
-const sampleS = 5
+const dashboardS = sized(30, 2)
+const idleS = sized(130, 2)
+const runS = sized(240, 3)
+const sampleS = sized(5, 1)
 const goalMb = 400
 
 async function emptyNodeMb(): Promise<number> {
@@ -57,10 +59,11 @@ async function addMonitors(served: Served, provider: Awaited<ReturnType<typeof m
 export async function benchServeMemory(): Promise<Row | string> {
   const certificate = makeCertificate('localhost')
   if (certificate === undefined || whyNoDovecot()) return whyNoDovecot() ?? 'openssl is not installed'
-  execFileSync(process.execPath, [join(root, 'scripts/build-package.ts')], { stdio: 'ignore' })
   const floor = await emptyNodeMb()
   const folder = mkdtempSync(join(tmpdir(), 'mailscout-bench-'))
   chmodSync(folder, 0o755)
+  const root = copyCheckout(join(folder, 'source'))
+  execFileSync(process.execPath, [join(root, 'scripts/build-package.ts')], { stdio: 'ignore' })
   const settings = {
     DATA_DIR: join(folder, 'data'),
     NODE_EXTRA_CA_CERTS: join(folder, 'ca.pem'),
@@ -79,9 +82,14 @@ export async function benchServeMemory(): Promise<Row | string> {
       if (samples.length < dashboardS / sampleS) await served.ask('GET', '/v1/readiness')
       samples.push({ node: pssMb(served.pid), all: familyMb(served.pid) })
     }
-    const { body } = await served.ask('GET', '/v1/monitors')
-    const up = body.data.filter(({ decision }: { decision: string }) => decision === 'up').length
-    if (up < 20) throw new Error(`only ${up} monitors are up:\n${served.output()}`)
+    const areAllUp = async () => {
+      const { body } = await served.ask('GET', '/v1/monitors')
+      const up = body.data.filter(({ decision }: { decision: string }) => decision === 'up').length
+      if (up < 20) throw new Error(`only ${up} monitors are up:\n${served.output()}`)
+      return true
+    }
+    // At full size, they must have been up while the memory was measured.
+    await until('all monitors to be up', areAllUp, { withinMs: sized(0, 120_000), everyMs: 1000 })
     const peakOf = (some: typeof samples) => Math.max(...some.map(({ all }) => all))
     const ours = peakOf(samples.slice(idleS / sampleS))
     console.error(`serve-memory: ${Math.round(peakOf(samples))} MB at the peak with the dashboard open`)

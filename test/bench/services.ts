@@ -8,19 +8,19 @@ import { loadavg } from 'node:os'
 import { join } from 'node:path'
 import { errorMessage } from '../../common/errors.ts'
 import type { TestPlan } from '../../common/wire/assignment.ts'
-import { install, type Wanted } from '../system/lab/install.ts'
+import { install } from '../system/lab/install.ts'
 import { Lab, removeLeftovers, removeRun } from '../system/lab/lab.ts'
 import { awaitPort, mustRunInside, type Program } from '../system/lab/processes.ts'
 import type { CheckOrder } from './inside/check-service.ts'
 import type { Measured, Round } from './inside/rounds.ts'
+import { exporter, peerPackages } from './peers.ts'
 import { median, type Row } from './report.ts'
+import { sized } from './size.ts'
 
-const exporter = '/usr/bin/prometheus-blackbox-exporter'
-const peerPackages: readonly Wanted[] = [['prometheus-blackbox-exporter', exporter]]
 const exporterPort = 9115
-const rounds = 5
-const warmUp: Round = { count: 1000, concurrency: 64 }
-const round: Round = { count: 1000, concurrency: 64 }
+const rounds = sized(5, 1)
+const round: Round = sized({ count: 1000, concurrency: 64 }, { count: 4, concurrency: 2 })
+const warmUp = round
 /** Clock ticks a second in /proc/PID/stat: 100 on every Linux that Node runs on. */
 const ticksPerSecond = 100
 
@@ -89,7 +89,7 @@ async function prepare(): Promise<Ground | string> {
     return 'it makes network namespaces and installs Debian packages: run it as root'
   if (!existsSync('/usr/bin/apt-get')) return 'it needs Debian packages'
   try {
-    install(peerPackages)
+    install(peerPackages.exporter)
   } catch (error) {
     return errorMessage(error)
   }

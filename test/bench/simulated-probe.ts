@@ -14,6 +14,7 @@ import { planColumns } from '../../coordinator/store/monitors/monitor-columns.ts
 import { version } from '../../coordinator/version.ts'
 import { healthy } from '../support/probe/probe-parts.ts'
 import { failedTest, passedSelfCheck, passedTest } from './passed-test.ts'
+import { sized } from './size.ts'
 
 export type Enrolled = { id: string; key: KeyPair }
 
@@ -55,7 +56,9 @@ export function startTesting(probes: SimulatedProbe[], everyMs = 1000): () => vo
 
 type Timetable = { monitor_id: string; originMs: number; periodMs: number; first_slot: number }
 
-const retestMs = 31_000
+/** The monitors' re-test delay. The re-test's result is there a second later. */
+export const retestWaitS = sized(30, 1)
+const retestMs = (retestWaitS + 1) * 1000
 const bodyOf = <T>(signed: string): T => decodeJwt<{ body: T }>(signed).body
 
 export class SimulatedProbe {

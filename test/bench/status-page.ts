@@ -13,13 +13,14 @@ import { temporaryDirectory } from '../support/probe/probe-parts.ts'
 import { addStatusStory } from '../support/samples/status-story.ts'
 import { startMeasured } from './coordinator.ts'
 import { median, type Row } from './report.ts'
+import { sized } from './size.ts'
 
-const runs = 5
-const runMs = 2000
+const runs = sized(5, 1)
+const runMs = sized(2000, 100)
 const connections = 32
 const pagePath = '/status/acme/'
 /** Two refreshes, and three rounds of most background workers. */
-const countedMs = 2 * refreshMs
+const countedMs = sized(2 * refreshMs, 1000)
 
 type Target = { port: number; path: (n: number) => string }
 

@@ -11,16 +11,19 @@ import { type Coordinator, startCoordinator } from './coordinator.ts'
 import { partsMb } from './memory.ts'
 import { benchLevel, startOutages, startProbe, watchedCustomer } from './outages.ts'
 import { againstGoal, type Row } from './report.ts'
+import { isTiny, sized } from './size.ts'
 import { addWorstCustomer, openIncidents, startAlerts } from './worst-data.ts'
 import { type Request, requestsOf } from './worst-requests.ts'
 
 const outageEveryMs = 15_000
 /** How long the worst customer's alerts are sent before that customer is deleted. */
-const stormMs = 60_000
+const stormMs = sized(60_000, 0)
 /** Reading the memory of all processes takes a core for a good part of a second. */
 const sampleEveryMs = 3000
 /** Shorter times vary too much for a ratio. */
 const noiseMs = 25
+/** The least at which an escalation step still finds five different rotas. */
+const tinyScale = 0.025
 
 type Timed = { name: string; status: number; ms: number; stallMs: number }
 
@@ -28,8 +31,9 @@ const lineOf = ({ name, status, ms, stallMs }: Timed) =>
   `${status} ${name}: ${ms.toFixed()} ms, stall ${stallMs.toFixed()} ms`
 
 export async function benchWorstCustomer(): Promise<Row[]> {
-  const usual = new Map((await measure(0.1)).timed.map(({ name, ms }) => [name, ms]))
-  const { timed, idleMs, delayMs, peakMb, nodeMb } = await measure(1)
+  const small = await measure(sized(0.1, tinyScale))
+  const usual = new Map(small.timed.map(({ name, ms }) => [name, ms]))
+  const { timed, idleMs, delayMs, peakMb, nodeMb } = isTiny ? small : await measure(1)
   const rows = timed.map((one) => ({ ...one, growth: one.ms / Math.max(noiseMs, usual.get(one.name) ?? 0) }))
   for (const row of rows) if (row.growth > 8) console.error(`${lineOf(row)}, ${row.growth.toFixed(1)} times`)
   const most = (key: 'stallMs' | 'growth') => Math.max(...rows.map((row) => row[key]))
@@ -85,8 +89,8 @@ async function measure(scale: number) {
     while ((await pending()).length > 0) await pause(500)
     await openIncidents(coordinator, customer.id, scale)
     const { first, last } = await requestsOf(coordinator, customer, scale)
-    await settle(coordinator)
-    const idleMs = (await outages.during(() => pause(2 * outageEveryMs))).delayMs
+    if (!isTiny) await settle(coordinator)
+    const idleMs = (await outages.during(() => pause(sized(2 * outageEveryMs, 0)))).delayMs
     const timed: Timed[] = []
     await coordinator.stallMs()
     const { delayMs } = await outages.during(async () => {

@@ -1,6 +1,7 @@
 /**
- * `npm run test:deb [-- --debian 13] [CASE…]`: the packages in dist, on a minimal Debian that boots with
- * systemd. A CASE is the name of a file in `cases`. `debian-upgrade` takes long, and runs only when named.
+ * `npm run test:all -- deb [--debian 13] [CASE…]`: builds the packages, and tries them on a minimal Debian
+ * that boots with systemd. A CASE is the name of a file in `cases`. `debian-upgrade` takes long, and runs
+ * only when named.
  */
 import { execFileSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
@@ -36,6 +37,7 @@ install([
   ['procps', '/{usr/,}bin/pgrep'],
   ['systemd-container', '/usr/bin/systemd-nspawn'],
 ])
+sh('npm run deb', checkout)
 mkdirSync(shared, { recursive: true })
 sh(`rm -rf new; mkdir new; cp "${checkout}"/dist/mailscout*_${version}_*.deb new`, shared)
 if (!existsSync(join(shared, '0.3')))

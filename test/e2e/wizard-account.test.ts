@@ -1,8 +1,8 @@
 /** The account for test messages is entered inside "Add monitors", on a real `mailscout serve`. */
 import { chmodSync } from 'node:fs'
 import { expect, onTestFinished, test } from 'vitest'
-import { Person } from '../by-hand/person.ts'
 import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
+import { Person } from '../support/browser/person.ts'
 import { startServe } from '../support/coordinator/served.ts'
 import { temporaryDirectory } from '../support/probe/probe-parts.ts'
 import { makeCertificate } from '../support/servers/certificate.ts'

@@ -376,7 +376,7 @@ export const confirmationMutants: Mutant[] = [
     replace: 'const down = [first].find(({ isDown }) => isDown)',
     why: 'Passes from before a new outage do not speak against it while an older question is open.',
     caughtBy: {
-      file: 'test/scenarios/evaluation-bound.test.ts',
+      file: 'test/scenarios/evaluation-bound.slow.test.ts',
       test: 'an outage that begins while a single location is already failing > is detected within the maximum time in mode fast',
     },
   },

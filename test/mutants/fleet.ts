@@ -1,11 +1,11 @@
 /** Mutations of the rules that span several outages: flapping, past outages, and fleet-wide failures. */
 import type { Mutant } from './mutant.ts'
 
-const alerts = 'test/flow/alerting/transcripts.test.ts'
+const alerts = 'test/flow/alerting/transcripts.slow.test.ts'
 const transcripts = 'test/scenarios/evaluation-transcripts.test.ts'
 const guard = 'test/unit/fleet/core-mass-outage-hold.test.ts'
 const verdict = 'test/unit/incidents/core-verdict.test.ts'
-const fleet = 'test/flow/fleet/evaluate-fleet.test.ts'
+const fleet = 'test/flow/fleet/evaluate-fleet.slow.test.ts'
 
 export const noticeMutants: Mutant[] = [
   {
@@ -75,7 +75,7 @@ export const noticeMutants: Mutant[] = [
     replace: 'true',
     why: 'An outage that is reported in several batches is one outage.',
     caughtBy: {
-      file: 'test/flow/incidents/evaluate-past.test.ts',
+      file: 'test/flow/incidents/evaluate-past.slow.test.ts',
       test: 'a past outage, reported one result at a time while another region stayed connected > is two outages if one test passed in between',
     },
   },
@@ -86,7 +86,7 @@ export const noticeMutants: Mutant[] = [
     replace: '.failing >= 1000) passingSinceMs = null',
     why: 'One region that gets through does not end the outage of a quorum.',
     caughtBy: {
-      file: 'test/flow/incidents/evaluate-past.test.ts',
+      file: 'test/flow/incidents/evaluate-past.slow.test.ts',
       test: 'a past outage, reported one result at a time while another region stayed connected > is one outage with one notification in mode seed',
     },
   },
@@ -251,7 +251,7 @@ export const fleetMutants: Mutant[] = [
     replace: 'if (nowMs < outage.told_ms + 1000 * notifyAgainMs) return',
     why: 'Incidents that join a monitoring outage are reported at most once an hour.',
     caughtBy: {
-      file: 'test/flow/alerting/transcripts.test.ts',
+      file: 'test/flow/alerting/transcripts.slow.test.ts',
       test: 'blind-spell > what joins a spell that lasts is told of again, once an hour at most',
     },
   },

@@ -1,7 +1,7 @@
 /** Mutations of late returns, and of sending. */
 import type { Mutant } from './mutant.ts'
 
-const pages = 'test/flow/alerting/evaluate-notifications.test.ts'
+const pages = 'test/flow/alerting/evaluate-notifications.slow.test.ts'
 const lateReturns = 'test/flow/incidents/evaluate-late-returns.test.ts'
 
 export const flowMutants: Mutant[] = [
@@ -34,7 +34,7 @@ export const flowMutants: Mutant[] = [
     replace: 'attempts.some(',
     why: 'What a sender that died may have sent is marked as a repeat.',
     caughtBy: {
-      file: 'test/flow/alerting/transcripts.test.ts',
+      file: 'test/flow/alerting/transcripts.slow.test.ts',
       test: 'repeat > both are silent, and mail is back meanwhile',
     },
   },
@@ -45,7 +45,7 @@ export const flowMutants: Mutant[] = [
     replace: 'markRepeat(written)',
     why: 'The mark of a repeat has its cause: it excuses a duplicate.',
     caughtBy: {
-      file: 'test/flow/alerting/transcripts.test.ts',
+      file: 'test/flow/alerting/transcripts.slow.test.ts',
       test: 'repeat > the first refuses, the second takes it',
     },
   },

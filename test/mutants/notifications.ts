@@ -1,7 +1,7 @@
 /** Mutations of the notification flows: commit order, recipients, deduplication and cancellation. */
 import type { Mutant } from './mutant.ts'
 
-const pages = 'test/flow/alerting/evaluate-notifications.test.ts'
+const pages = 'test/flow/alerting/evaluate-notifications.slow.test.ts'
 const votes = 'test/flow/incidents/evaluate-votes.test.ts'
 
 export const commitMutants: Mutant[] = [
@@ -59,7 +59,7 @@ export const notificationMutants: Mutant[] = [
     replace: "kind === 'escalation' ? at_ms : input.now_ms",
     why: 'Too few healthy locations are reported to the operator only.',
     caughtBy: {
-      file: 'test/flow/alerting/transcripts.test.ts',
+      file: 'test/flow/alerting/transcripts.slow.test.ts',
       test: 'unconfirmed > five mail systems at once are our trouble: the customers hear after an hour that they are not watched',
     },
   },
@@ -81,7 +81,7 @@ export const notificationMutants: Mutant[] = [
     replace: '= members',
     why: 'After an alert about a new outage, the earlier recovery is not sent.',
     caughtBy: {
-      file: 'test/flow/alerting/transcripts.test.ts',
+      file: 'test/flow/alerting/transcripts.slow.test.ts',
       test: 'flapping > the UP is that of the last flap',
     },
   },
@@ -92,7 +92,7 @@ export const notificationMutants: Mutant[] = [
     replace: '(inDoubt',
     why: 'An alert about an open incident is retried until somebody acknowledges.',
     caughtBy: {
-      file: 'test/flow/alerting/evaluate-notifications.test.ts',
+      file: 'test/flow/alerting/evaluate-notifications.slow.test.ts',
       test: 'sending > unresponsive gateways are retried with backoff, then hourly until somebody acknowledges',
     },
   },
@@ -103,7 +103,7 @@ export const notificationMutants: Mutant[] = [
     replace: "isUnknown ? 'unknown' : 'refused'",
     why: 'An account without credit is topped up within the outage.',
     caughtBy: {
-      file: 'test/flow/alerting/transcripts.test.ts',
+      file: 'test/flow/alerting/transcripts.slow.test.ts',
       test: 'repeat > both refuse: they are asked again, and the next step comes all the same',
     },
   },
@@ -114,7 +114,7 @@ export const notificationMutants: Mutant[] = [
     replace: 'attempts >= doubtsMax : attempts',
     why: 'Attempts in which no gateway was there do not count as doubts.',
     caughtBy: {
-      file: 'test/flow/alerting/evaluate-notifications.test.ts',
+      file: 'test/flow/alerting/evaluate-notifications.slow.test.ts',
       test: 'sending > a recovery notification that long had no gateway is not abandoned at the first unknown outcome',
     },
   },
@@ -142,7 +142,7 @@ export const notificationMutants: Mutant[] = [
   },
 ]
 
-const silence = 'test/flow/alerting/transcripts.test.ts'
+const silence = 'test/flow/alerting/transcripts.slow.test.ts'
 const told = (story: string) => ({ file: silence, test: `unconfirmed > ${story}` })
 
 export const unconfirmedMutants: Mutant[] = [

@@ -51,7 +51,7 @@ export const routeMutants: Mutant[] = [
       }`,
     why: 'A probe reports route tests separately from the results that vote.',
     caughtBy: {
-      file: 'test/flow/probe/routes.test.ts',
+      file: 'test/flow/probe/routes.slow.test.ts',
       test: 'a route check of two mail servers > reports a lost message once, with no overdue record, re-test, self-check or late reply',
     },
   },
@@ -62,7 +62,7 @@ export const routeMutants: Mutant[] = [
     replace: 'return order.plan.target',
     why: 'A mail over one route goes to no other mail server.',
     caughtBy: {
-      file: 'test/flow/probe/routes.test.ts',
+      file: 'test/flow/probe/routes.slow.test.ts',
       test: 'a route check of two mail servers > does not fall back to another server: a stopped one is unreachable',
     },
   },

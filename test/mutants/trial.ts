@@ -5,14 +5,12 @@
  *  copy ─► mutate ─► vitest, the named tests only ─► each test's outcome
  */
 import { type ChildProcess, spawn } from 'node:child_process'
-import { cp, mkdtemp, readFile, rm, symlink, writeFile } from 'node:fs/promises'
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
-import { join, relative, resolve, sep } from 'node:path'
+import { join, relative } from 'node:path'
+import { copyCheckout } from '../support/checkout.ts'
 import { type Mutant, mutated } from './mutant.ts'
 
-const root = resolve(import.meta.dirname, '../..')
-/** Top-level entries that are not source: installed, built or left behind by a run. */
-const notCopied = new Set(['node_modules', '.git', 'data', 'dist', '.vitest'])
 /** The slowest named test takes a tenth of this, so a longer run is considered hung. */
 const runMsMax = 120_000
 
@@ -28,7 +26,7 @@ export type Fate =
 export async function tryTests(named: readonly Named[], mutant: Mutant | null): Promise<Fate[]> {
   const directory = await mkdtemp(join(tmpdir(), 'mailscout-mutant-'))
   try {
-    await copyTree(directory)
+    copyCheckout(directory)
     if (mutant !== null) {
       const file = join(directory, mutant.file)
       await writeFile(file, mutated(mutant, await readFile(file, 'utf8')))
@@ -37,12 +35,6 @@ export async function tryTests(named: readonly Named[], mutant: Mutant | null): 
   } finally {
     await rm(directory, { recursive: true, force: true })
   }
-}
-
-async function copyTree(directory: string): Promise<void> {
-  const wanted = (source: string) => !notCopied.has(relative(root, source).split(sep)[0] ?? '')
-  await cp(root, directory, { recursive: true, filter: wanted })
-  await symlink(join(root, 'node_modules'), join(directory, 'node_modules'))
 }
 
 type Report = { testResults: { name: string; message: string; assertionResults: Assertion[] }[] }

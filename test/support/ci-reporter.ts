@@ -1,24 +1,27 @@
-/** What `.ci/run` and `.ci/all` need to know about a test run beyond its exit status. */
+/** What test/run needs to know about a run beyond its exit status. */
 import { appendFileSync } from 'node:fs'
+import { relative } from 'node:path'
 import type { Reporter } from 'vitest/node'
 
 /** Set where everything is installed, so that a skipped test means a broken setup. */
 export const refusesSkips = process.env.TEST_NO_SKIPS === '1'
 
-/** `.ci/run` reruns these once. A name that is not a file, such as `unknown`, prevents that. */
-export function noteFailedFiles(files: readonly string[]): void {
-  const list = process.env.TEST_FAILED_FILES
-  if (list !== undefined) appendFileSync(list, files.map((file) => `${file}\n`).join(''))
+/** The arguments that repeat all that has failed, and nothing else. Without them, the whole run is repeated. */
+export function noteFailed(args: readonly string[]): void {
+  const list = process.env.TEST_FAILED
+  if (list !== undefined) appendFileSync(list, args.map((word) => `${word}\n`).join(''))
 }
 
 export const ciReporter: Reporter = {
   onTestRunEnd(modules, unhandledErrors) {
-    const failed = modules.filter((module) => !module.ok()).map(({ moduleId }) => moduleId)
-    noteFailedFiles(unhandledErrors.length > 0 ? ['unknown'] : failed)
-    if (!refusesSkips) return
-    for (const test of modules.flatMap((module) => [...module.children.allTests('skipped')])) {
-      console.error(`skipped, although TEST_NO_SKIPS is set: ${test.module.moduleId} > ${test.fullName}`)
+    const skipped = refusesSkips ? modules.flatMap(({ children }) => [...children.allTests('skipped')]) : []
+    // A failure skips the tests that depend on it.
+    for (const { module, fullName } of skipped.filter(({ module }) => module.ok())) {
+      console.error(`skipped, although everything should be installed: ${module.moduleId} > ${fullName}`)
       process.exitCode = 1
     }
+    const failed = [...modules.filter((module) => !module.ok()), ...skipped.map(({ module }) => module)]
+    // An unhandled error belongs to no file.
+    if (unhandledErrors.length === 0) noteFailed(failed.map(({ moduleId }) => relative('.', moduleId)))
   },
 }

@@ -1,42 +1,39 @@
 /**
  * The system tests: install what is missing, start the lab, run the cases in this process, remove the lab.
  *
- *   node test/system/main.ts [--keep] [--core | part of the name of a case file …]
+ *   .ci/run system [--keep] CASE…
  *
- * Without names, all cases run, or with --core those of `.ci/run`, in two labs at once. A failed run, or one
- * with --keep, leaves its logs and mailboxes behind and prints where they are.
+ * A CASE is the name of a file in `cases` or `nightly`. A failed run, or one with --keep, leaves its logs and
+ * mailboxes behind and prints where they are.
  */
 import { globSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { run } from 'node:test'
 import { spec } from 'node:test/reporters'
-import { noteFailedFiles, refusesSkips } from '../support/ci-reporter.ts'
-import { casePackages } from './lab/case-packages.ts'
+import { parseArgs } from 'node:util'
+import { refusesSkips } from '../support/ci-reporter.ts'
+import { packagesOfCases } from './lab/case-packages.ts'
 import { setLab } from './lab/current.ts'
 import { install } from './lab/install.ts'
-import { kannelPackages } from './lab/kannel.ts'
 import { directoryOf, Lab, removeLeftovers, removeRun } from './lab/lab.ts'
-import { smsdPackages } from './lab/smsd.ts'
-import { allLabs, coreLabs, runInTwoLabs } from './two-labs.ts'
 
 const caseTimeoutMs = 15 * 60_000
 
-const isNamed = (file: string, part: string): boolean =>
-  part.endsWith('.ts') ? file === basename(part) : file.includes(part)
-
 const started = performance.now()
 const runId = String(process.pid)
-const keep = process.argv.includes('--keep')
-const chosen = process.argv.slice(2).filter((argument) => !['--keep', '--core'].includes(argument))
-const labs = process.argv.includes('--core') ? coreLabs : allLabs
-const names = chosen.length === 0 ? labs.flat() : chosen
-const files = globSync(join(import.meta.dirname, 'cases/*.ts'))
-  .filter((file) => names.some((part) => isNamed(basename(file), part)))
-  .sort()
+const { values, positionals } = parseArgs({ options: { keep: { type: 'boolean' } }, allowPositionals: true })
+const names = positionals.map((name) => basename(name, '.ts'))
+const known = new Map(
+  globSync(join(import.meta.dirname, '{cases,nightly}/*.ts')).map((file) => [basename(file, '.ts'), file]),
+)
+const files = names.flatMap((name) => known.get(name) ?? [])
+if (files.length === 0 || files.length < names.length) {
+  console.error(`Name one or more of these cases: ${[...known.keys()].sort().join(', ')}`)
+  process.exit(2)
+}
 
-install([...kannelPackages, ...smsdPackages, ...files.flatMap((file) => casePackages[basename(file)] ?? [])])
+install(packagesOfCases(names))
 removeLeftovers()
-if (chosen.length === 0) process.exit(await runInTwoLabs(labs, keep ? ['--keep'] : []))
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const)
   process.on(signal, () => end(1, `stopped by ${signal}`))
 await startLab()
@@ -50,8 +47,6 @@ tests.on('test:summary', ({ counts, success }) => {
   const args = `system tests: ${passed} of ${total} passed, ${failed} failed, ${skipped} skipped`
   verdict = [success && total > 0 && !(refusesSkips && skipped > 0) ? 0 : 1, args]
 })
-// A failure outside the cases has no file of its own, so nothing is rerun for it.
-tests.on('test:fail', ({ file = '' }) => noteFailedFiles(files.includes(file) ? [file] : ['unknown']))
 const report = tests.compose(spec)
 report.pipe(process.stdout)
 // The reporter prints why tests failed after their summary.
@@ -66,14 +61,13 @@ async function startLab(): Promise<void> {
     console.log(`lab: up after ${elapsedSeconds()} s in ${lab.directory}`)
   } catch (error) {
     console.error(error)
-    noteFailedFiles(['unknown'])
     end(1, 'system tests: the lab did not start, no case was run')
   }
 }
 
 /** Stops everything, prints the last line, and exits. */
 function end(status: 0 | 1, lastLine: string): never {
-  const keepFiles = keep || status !== 0
+  const keepFiles = values.keep === true || status !== 0
   removeRun(runId, keepFiles)
   if (keepFiles) console.log(`lab: logs and mailboxes are kept in ${directoryOf(runId)}`)
   console.log(lastLine)

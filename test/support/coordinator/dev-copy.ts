@@ -1,19 +1,15 @@
 /** `npm run dev` in a copy of the sources, so that a test or benchmark can edit them. */
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { cpSync, existsSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { freePort } from '../../../demo/free-port.ts'
+import { copyCheckout } from '../checkout.ts'
 import { openFolder } from '../damage.ts'
 import { untilRunning } from './running.ts'
 
-const checkout = join(import.meta.dirname, '../../..')
-
 export async function startDevCopy() {
-  const root = openFolder()
-  for (const name of ['common', 'coordinator', 'demo', 'probe', 'responder', 'scripts', 'package.json'])
-    cpSync(join(checkout, name), join(root, name), { recursive: true })
-  symlinkSync(join(checkout, 'node_modules'), join(root, 'node_modules'))
+  const root = copyCheckout(openFolder())
   const PORT = String(await freePort())
   const env = { PATH: process.env.PATH, PORT, MAILSCOUT_DNS: '127.0.0.1:1', MAILSCOUT_NTP: 'off' }
   const child = spawn(process.execPath, [join(root, 'scripts/dev/main.ts')], { env })

@@ -2,7 +2,7 @@ import type { HeavyWork, TaskContext } from '../../../coordinator/flow/heavy-wor
 
 /**
  * Runs tasks in the test's own process, on its clock and its database pools. Input and output are copied as
- * between processes. test/flow/api/worker-pool.test.ts has real workers.
+ * between processes. test/flow/api/worker-pool.slow.test.ts has real workers.
  */
 export const heavyWorkHere = (context: Partial<TaskContext>): HeavyWork => ({
   run: async (_turn, task, input) =>

@@ -1,8 +1,8 @@
 /** From the installed package to three locations, following the README: one command, then the browser. */
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
-import { noNtfy, ntfyPath } from '../../by-hand/ntfy.ts'
 import { chromiumPath, noChromium } from '../../support/browser/chromium.ts'
+import { noNtfy, ntfyPath } from '../../support/servers/ntfy.ts'
 import type { Monitor, Result } from '../lab/api.ts'
 import { useLab } from '../lab/current.ts'
 import { monitorHost, type OneHostWorld, passwords, startOneHostWorld } from '../lab/one-host.ts'

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { before, describe, test } from 'node:test'
 import { Box } from '../lab/box.ts'
 import { useLab } from '../lab/current.ts'
-import { checkout, installPackage } from '../lab/package.ts'
+import { installPackage, packedSource } from '../lab/package.ts'
 
 const expected = `installed: round trips from three regions
 PORT=8081 mailscout start
@@ -19,6 +19,7 @@ the result from before the backup: 1
 
 let box: Box
 let packed: string
+const checkout = packedSource(useLab())
 
 const ofNewOperator = `probes connected: 2
 ok disk

@@ -8,10 +8,9 @@ import { mkdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { type TestContext, test } from 'node:test'
 import type { Page } from 'playwright-core'
-import { buildResponder } from '../../../scripts/build-responder.ts'
-import { buildWeb } from '../../../scripts/build-web.ts'
-import { Person } from '../../by-hand/person.ts'
 import { chromiumPath, noChromium } from '../../support/browser/chromium.ts'
+import { Person } from '../../support/browser/person.ts'
+import { ensureBuilt } from '../../support/built.ts'
 import type { Result } from '../lab/api.ts'
 import { useLab } from '../lab/current.ts'
 import { launchOnLaptop } from '../lab/laptop.ts'
@@ -24,7 +23,7 @@ const monitorHost = 'monitor.wizard.test'
 const password = 'an app password'
 
 async function startWorld(context: TestContext) {
-  await Promise.all([buildWeb(), buildResponder()])
+  ensureBuilt()
   await addMailProvider(lab, 'outside', { probe: password })
   const server = await startOwnServer(lab)
   context.after(server.stop)

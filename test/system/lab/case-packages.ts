@@ -4,6 +4,8 @@
  */
 import { faketimePackage } from './fake-clock.ts'
 import type { Wanted } from './install.ts'
+import { kannelPackages } from './kannel.ts'
+import { smsdPackages } from './smsd.ts'
 import { winePackages } from './wine.ts'
 
 const systemd: Wanted = ['systemd', '/lib/systemd/systemd']
@@ -13,20 +15,26 @@ const dnssec: Wanted[] = [
   ['ldnsutils', '/usr/bin/ldns-signzone'],
 ]
 
-/** Keyed by the case's file name. */
-export const casePackages: Readonly<Record<string, readonly Wanted[]>> = {
-  'defaults.ts': [['postgrey', '/usr/sbin/postgrey'], faketimePackage],
-  'deliverability.ts': [...dnssec, ['rbldnsd', '/usr/sbin/rbldnsd'], ['opendkim', '/usr/sbin/opendkim']],
-  'dmarc-reports.ts': [
+/** Keyed by the case's name. */
+const casePackages: Readonly<Record<string, readonly Wanted[]>> = {
+  defaults: [['postgrey', '/usr/sbin/postgrey'], faketimePackage],
+  deliverability: [...dnssec, ['rbldnsd', '/usr/sbin/rbldnsd'], ['opendkim', '/usr/sbin/opendkim']],
+  'dmarc-reports': [
     ['rspamd', '/usr/bin/rspamadm'],
     ['redis-server', '/usr/bin/redis-server'],
   ],
-  'event-sink.ts': winePackages,
-  'imail.ts': winePackages,
-  'package.ts': [systemd, ['caddy', '/usr/bin/caddy'], ['jq', '/usr/bin/jq']],
-  'reporter.ts': [systemd],
-  'reporter-limits.ts': [systemd],
-  'responder-units.ts': [systemd],
-  'sender-tls.ts': dnssec,
-  'stuck-mail.ts': [systemd],
+  'event-sink': winePackages,
+  imail: winePackages,
+  package: [systemd, ['caddy', '/usr/bin/caddy'], ['jq', '/usr/bin/jq']],
+  reporter: [systemd],
+  'reporter-limits': [systemd],
+  'responder-units': [systemd],
+  'sender-tls': dnssec,
+  'stuck-mail': [systemd],
 }
+
+export const packagesOfCases = (names: readonly string[]): Wanted[] => [
+  ...kannelPackages,
+  ...smsdPackages,
+  ...names.flatMap((name) => casePackages[name] ?? []),
+]

@@ -12,7 +12,7 @@ export function setLab(lab: Lab): void {
 }
 
 export function useLab(): Lab {
-  if (current === undefined) throw new Error('no lab: run the cases by `npm run test:system`')
+  if (current === undefined) throw new Error('no lab: run the cases by `.ci/run system`')
   return current
 }
 

@@ -8,6 +8,8 @@ import { chmodSync, existsSync, globSync, mkdirSync, rmSync, writeFileSync } fro
 export type Wanted = readonly [name: string, proof: string]
 
 const ofTheLab: readonly Wanted[] = [
+  ['chromium', '/usr/bin/chromium'],
+  ['fonts-dejavu-core', '/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf'],
   ['iproute2', '/{usr/,}{s,}bin/ip'],
   ['nftables', '/usr/sbin/nft'],
   ['openssl', '/usr/bin/openssl'],
@@ -31,7 +33,7 @@ const policy = '/usr/sbin/policy-rc.d'
 export function install(more: readonly Wanted[] = []): void {
   if (process.getuid?.() !== 0) throw new Error('the system tests make network namespaces: run them as root')
   ensureTunDevice()
-  const missing = [...ofTheLab, ...more]
+  const missing = [...new Map([...ofTheLab, ...more])]
     .filter(([, proof]) => globSync(proof).length === 0)
     .map(([name]) => name)
   if (missing.length === 0) return

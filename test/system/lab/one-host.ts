@@ -7,8 +7,8 @@
  */
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
-import type { Push } from '../../by-hand/ntfy.ts'
-import { Person } from '../../by-hand/person.ts'
+import { Person } from '../../support/browser/person.ts'
+import type { Push } from '../../support/servers/ntfy.ts'
 import { HttpClient } from './http.ts'
 import type { Lab } from './lab.ts'
 import { launchOnLaptop } from './laptop.ts'

@@ -3,9 +3,11 @@ import { execFile } from 'node:child_process'
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
+import { copyCheckout } from '../../support/checkout.ts'
 import type { Lab } from './lab.ts'
 
-export const checkout = join(import.meta.dirname, '../../..')
+/** Packing builds, and rewrites package.json for a moment, so it gets a copy of the checkout. */
+export const packedSource = (lab: Lab): string => join(lab.directory, 'source')
 
 const npm = (cwd: string, ...text: string[]) => promisify(execFile)('npm', text, { cwd })
 
@@ -16,9 +18,13 @@ let packing: Promise<string> | undefined
  * be slower, and miss uncommitted changes.
  */
 export async function installPackage(lab: Lab, folder: string): Promise<string> {
-  packing ??= npm(checkout, 'pack', '--silent', '--pack-destination', lab.directory).then(({ stdout }) =>
-    stdout.trim(),
-  )
+  packing ??= npm(
+    copyCheckout(packedSource(lab)),
+    'pack',
+    '--silent',
+    '--pack-destination',
+    lab.directory,
+  ).then(({ stdout }) => stdout.trim())
   const packed = await packing
   mkdirSync(folder, { recursive: true })
   await npm(

@@ -4,18 +4,18 @@
  */
 import assert from 'node:assert/strict'
 import { Webhook } from 'standardwebhooks'
-import { noNtfy } from './ntfy.ts'
-import type { Person } from './person.ts'
-import { Skipped, type Steps } from './world.ts'
+import type { Person } from '../../support/browser/person.ts'
+import { noNtfy } from '../../support/servers/ntfy.ts'
+import type { Steps } from './walk.ts'
 
 const topic = 'mail-alerts-7f3k9q'
 const banner = (ann: Person) => ann.page.getByText('Alerts are not being sent.')
 
 export const channelSteps: Steps = {
-  async 'without an SMS gateway, a real ntfy server gets the alert and the recovery'(world) {
+  async 'without an SMS gateway, a real ntfy server gets the alert and the recovery'(world, context) {
     const { ann, site, mailSystem } = world
     const { ntfy } = site
-    if (ntfy === undefined) throw new Skipped(noNtfy)
+    if (ntfy === undefined) return context.skip(noNtfy)
     await ann.press('Overview', 'Add monitor', 'Add a single monitor by hand')
     await ann.fill({ 'Customer name': 'Solo' })
     await ann.choose('Service level', 'quick: 3 locations, interval ≥ 5 s')

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import { ownCustomerId as customer_id } from '../../../coordinator/core/operations/built-in.ts'
-import { buildResponder } from '../../../scripts/build-responder.ts'
+import { ensureBuilt } from '../../support/built.ts'
 import type { Monitor } from '../lab/api.ts'
 import { useLab } from '../lab/current.ts'
 import { startEmptyServe } from '../lab/empty-serve.ts'
@@ -17,7 +17,7 @@ const servers = [
 for (const { system, count, isResident } of servers)
   test(`${count} domains on ${system} come up, and so does one that is added later`, async (t) => {
     const lab = useLab()
-    await buildResponder()
+    ensureBuilt()
     const server = await startHostingServer(lab, system)
     t.after(server.stop)
     await server.run(`add-domains 1 ${count}`)

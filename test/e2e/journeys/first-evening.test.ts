@@ -5,26 +5,23 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { SMTPServer } from 'smtp-server'
-import { freePort } from '../../demo/free-port.ts'
-import { buildWeb } from '../../scripts/build-web.ts'
-import { startServe } from '../support/coordinator/served.ts'
-import { makeCertificate } from '../support/servers/certificate.ts'
-import { dnsServer } from '../support/servers/dns-server.ts'
-import { createDovecot, whyNoDovecot } from '../support/servers/dovecot.ts'
-import { noNtfy, ntfyPath, startNtfy } from './ntfy.ts'
-import type { Person } from './person.ts'
-import { startReceiver } from './receiver.ts'
-import type { Steps } from './world.ts'
+import { describe } from 'vitest'
+import { freePort } from '../../../demo/free-port.ts'
+import type { Person } from '../../support/browser/person.ts'
+import { startServe } from '../../support/coordinator/served.ts'
+import { makeCertificate } from '../../support/servers/certificate.ts'
+import { dnsServer } from '../../support/servers/dns-server.ts'
+import { createDovecot, whyNoDovecot } from '../../support/servers/dovecot.ts'
+import { ntfyPath, startNtfy } from '../../support/servers/ntfy.ts'
+import { startReceiver } from '../../support/servers/receiver.ts'
+import { type Steps, walk } from './walk.ts'
 
 const domain = 'home.example'
 const host = `mail.${domain}`
 const topic = 'mail-alerts-4h8w2d'
 const login = { 'E-mail address': `ann@${domain}`, Password: 'three green monitors' }
 
-export const whyNoFirstEvening = (): string | undefined => (ntfyPath === undefined ? noNtfy : whyNoDovecot())
-
-export async function startHost() {
-  await buildWeb()
+async function startHost() {
   const folder = mkdtempSync(join(tmpdir(), 'mailscout-evening-'))
   // As root, PostgreSQL runs as another user.
   chmodSync(folder, 0o755)
@@ -88,7 +85,7 @@ async function look(person: Person, name: string): Promise<void> {
   person.faults.push(...found.map((text) => `${name}: ${text}`))
 }
 
-export const firstEvening: Steps<Awaited<ReturnType<typeof startHost>>> = {
+const steps: Steps<Awaited<ReturnType<typeof startHost>>> = {
   async 'a domain gives three monitors, and a private ntfy server is allowed in place'({ ann, site }) {
     assert.deepEqual(providerWords(site.served.output()), [])
     await ann.page.goto(`/${/#link=\S+/.exec(site.served.output())?.[0]}`)
@@ -173,3 +170,7 @@ export const firstEvening: Steps<Awaited<ReturnType<typeof startHost>>> = {
     assert.ok(site.receiver.received.some(({ path }) => path === '/heartbeat'))
   },
 }
+
+describe.skipIf(ntfyPath === undefined || whyNoDovecot() !== undefined)('with ntfy and Dovecot', () => {
+  walk(startHost, steps)
+})

@@ -1,12 +1,12 @@
 /** Steps of the journey: monitors from a domain, and a location that is added later. */
 import assert from 'node:assert/strict'
 import { createSecureContext } from 'node:tls'
-import { systemRuntime } from '../../common/runtime.ts'
-import { freePort } from '../../demo/free-port.ts'
-import { selfSigned } from '../../probe/inbox/self-signed.ts'
-import { addProbe } from '../support/samples/records.ts'
-import { scriptServer } from '../support/servers/smtp-script-server.ts'
-import type { Steps } from './world.ts'
+import { systemRuntime } from '../../../common/runtime.ts'
+import { freePort } from '../../../demo/free-port.ts'
+import { selfSigned } from '../../../probe/inbox/self-signed.ts'
+import { addProbe } from '../../support/samples/records.ts'
+import { scriptServer } from '../../support/servers/smtp-script-server.ts'
+import type { Steps } from './walk.ts'
 
 const domain = 'xn--bcher-kva.example'
 const host = `mail.${domain}`

@@ -1,13 +1,14 @@
 /** Ordered steps from an empty coordinator through every dashboard page, with real probes and real mail. */
 import assert from 'node:assert/strict'
-import { dayMs } from '../../common/durations.ts'
-import { demoRegions } from '../../demo/setup.ts'
-import { addMadeUpYear } from '../support/samples/made-up-year.ts'
+import { dayMs } from '../../../common/durations.ts'
+import { demoRegions } from '../../../demo/setup.ts'
+import type { Person } from '../../support/browser/person.ts'
+import { addMadeUpYear } from '../../support/samples/made-up-year.ts'
 import { channelSteps } from './channels.ts'
 import { discoverySteps } from './discovery.ts'
 import { domainSteps } from './domains.ts'
-import type { Person } from './person.ts'
-import type { Steps } from './world.ts'
+import { startSite } from './site.ts'
+import { type Steps, walk } from './walk.ts'
 
 async function addKey(ann: Person, name: string, role: string): Promise<string> {
   await ann.whileHolding(/\/v1\/customers/, async () => {
@@ -41,7 +42,7 @@ async function openEveryPage(person: Person): Promise<string> {
   return found.join('; ')
 }
 
-export const journey: Steps = {
+const steps: Steps = {
   async 'the link signs in, and a key of her own gives her a name'({ ann, site }) {
     await ann.page.goto(`/#key=${site.key}`)
     await ann.see('No monitors yet')
@@ -370,3 +371,5 @@ export const journey: Steps = {
     await ann.see(/^eu retired/)
   },
 }
+
+walk(startSite, steps)

@@ -4,21 +4,18 @@
  */
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { type Child, startChild } from '../../demo/child.ts'
-import { freePort } from '../../demo/free-port.ts'
-import { type DemoRegion, responderConfig } from '../../demo/setup.ts'
-import { buildResponder } from '../../scripts/build-responder.ts'
-import { buildWeb } from '../../scripts/build-web.ts'
-import { startCoordinator } from '../bench/coordinator.ts'
-import { dnsServer } from '../support/servers/dns-server.ts'
-import { ntfyPath, startNtfy } from './ntfy.ts'
-import { startReceiver } from './receiver.ts'
+import { type Child, startChild } from '../../../demo/child.ts'
+import { freePort } from '../../../demo/free-port.ts'
+import { type DemoRegion, responderConfig } from '../../../demo/setup.ts'
+import { startCoordinator } from '../../bench/coordinator.ts'
+import { dnsServer } from '../../support/servers/dns-server.ts'
+import { ntfyPath, startNtfy } from '../../support/servers/ntfy.ts'
+import { startReceiver } from '../../support/servers/receiver.ts'
 
 export type Site = Awaited<ReturnType<typeof startSite>>
 
 /** `more` gets the public URL, and returns further settings for the coordinator. */
 export async function startSite(more?: (publicUrl: string) => Promise<Record<string, string>>) {
-  await Promise.all([buildWeb(), buildResponder()])
   const ports = { web: 0, eu: 0, us: 0, ap: 0, reference: 0, customer: 0 }
   for (const name of Object.keys(ports)) Object.assign(ports, { [name]: await freePort() })
   const dns = await dnsServer({})

@@ -1,5 +1,5 @@
 /** The steps of the journey that are about deliverability. */
-import type { Steps, World } from './world.ts'
+import type { Steps, World } from './walk.ts'
 
 async function checkNow({ ann, site }: World, outcome: string | RegExp): Promise<void> {
   // Otherwise the check would be delayed until 30 s after the previous one.

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
-import { checkPage, drawn } from '../support/browser/page-checks.ts'
 import { watchFaults } from './faults.ts'
+import { checkPage, drawn } from './page-checks.ts'
 import { slowDown } from './slow-network.ts'
 
 /** The tabs that contain several pages. */

@@ -4,7 +4,7 @@ import { once } from 'node:events'
 import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { freePort } from '../../demo/free-port.ts'
+import { freePort } from '../../../demo/free-port.ts'
 
 export const ntfyPath: string | undefined = (process.env.PATH ?? '')
   .split(delimiter)

@@ -3,7 +3,7 @@
  * clock that the transcript sets. test/support/transcript.ts describes the format, and alerting/transcript.ts
  * the steps.
  *
- * `REWRITE=1 npx vitest run test/flow/alerting/transcripts.test.ts` writes the current results into the files.
+ * `REWRITE=1 npx vitest run test/flow/alerting/transcripts.slow.test.ts` writes the current results into the files.
  * Review the diff.
  */
 import { readFileSync } from 'node:fs'

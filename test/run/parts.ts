@@ -1,0 +1,77 @@
+/** What the gate and `npm run test:all` consist of. Within a part, a test's folder or name decides. */
+import { globSync } from 'node:fs'
+import { basename } from 'node:path'
+import { peerPackages } from '../bench/peers.ts'
+import { checkout } from '../support/checkout.ts'
+import { releases } from '../support/released.ts'
+import { packagesOfCases } from '../system/lab/case-packages.ts'
+import type { Wanted } from '../system/lab/install.ts'
+
+/** `.ci/run PART ARGUMENT…` appends the arguments to the part's command. */
+export const commands = {
+  test: ['npm', 'test', '--'],
+  vitest: ['vitest', 'run'],
+  shell: ['node', 'scripts/check-shell.ts'],
+  system: ['node', 'test/system/main.ts'],
+  upgrade: ['node', 'test/upgrade/main.ts'],
+  bench: ['node', 'test/bench/main.ts'],
+  'alert-rules': ['node', 'test/alert-rules/main.ts'],
+  sim: ['node', 'test/sim/main.ts'],
+  kills: ['node', 'test/kills/main.ts'],
+  cluster: ['node', 'test/cluster/main.ts'],
+  deb: ['node', 'test/deb/main.ts'],
+  mutants: ['node', 'test/mutants/main.ts'],
+  compose: ['node', 'test/compose/main.ts'],
+} as const
+
+export type Part = keyof typeof commands
+
+export type Run = {
+  part: Part
+  args: readonly string[]
+  /** It counts as hung after this time. */
+  minutes: number
+  /** It keeps two cores busy. The others mostly wait for mail and timers. */
+  isBusy?: boolean
+  /** Debian's packages, which must be there before any lab starts. */
+  packages?: readonly Wanted[]
+}
+
+const casesIn = (folder: string): string[] =>
+  globSync(`test/system/${folder}/*.ts`, { cwd: checkout })
+    .map((file) => basename(file, '.ts'))
+    .sort()
+
+const versions = Object.keys(releases)
+
+/** Several run at once, and start in this order. */
+export const gate: readonly Run[] = [
+  { part: 'test', args: [], minutes: 40, isBusy: true },
+  { part: 'vitest', args: ['--project=slow'], minutes: 40, isBusy: true },
+  { part: 'vitest', args: ['--project=browser'], minutes: 40, isBusy: true },
+  { part: 'vitest', args: ['--project=sim'], minutes: 20, isBusy: true },
+  { part: 'bench', args: ['--tiny'], minutes: 45, packages: Object.values(peerPackages).flat() },
+  { part: 'upgrade', args: versions.slice(-1), minutes: 15 },
+  ...casesIn('cases').map(
+    (name): Run => ({ part: 'system', args: [name], minutes: 20, packages: packagesOfCases([name]) }),
+  ),
+  { part: 'shell', args: [], minutes: 10, packages: [['shellcheck', '/usr/bin/shellcheck']] },
+]
+
+const years = ['--years', '0.25']
+
+/** What needs real timings, large packages, Docker or hours. They run one at a time, with random seeds. */
+export const nightly: readonly Run[] = [
+  { part: 'upgrade', args: versions.slice(0, -1), minutes: 20 },
+  { part: 'alert-rules', args: [], minutes: 5 },
+  { part: 'sim', args: ['--seeds', '10', ...years], minutes: 10 },
+  { part: 'sim', args: ['--seeds', '20', ...years, '--no-outages'], minutes: 10 },
+  { part: 'sim', args: ['--seeds', '10', ...years, '--away'], minutes: 10 },
+  { part: 'sim', args: ['--seeds', '20', ...years, '--away', '--quick'], minutes: 10 },
+  { part: 'kills', args: ['--kills', '20', '--monitors', '20'], minutes: 15 },
+  { part: 'cluster', args: ['--failures', '1'], minutes: 15 },
+  ...casesIn('nightly').map((name): Run => ({ part: 'system', args: [name], minutes: 40 })),
+  { part: 'deb', args: [], minutes: 45 },
+  { part: 'mutants', args: [], minutes: 60 },
+  { part: 'compose', args: [], minutes: 45 },
+]

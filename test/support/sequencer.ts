@@ -1,0 +1,15 @@
+import { BaseSequencer, type TestSpecification } from 'vitest/node'
+
+const isScenario = ({ moduleId }: TestSpecification) => moduleId.includes('/test/scenarios/')
+const isPure = ({ project }: TestSpecification) => project.name === 'pure'
+
+/**
+ * Starts with the scenarios, and goes on with the other pure tests. Vitest starts large files first, but a
+ * scenario is a small file that may compute for a minute, while the other workers would have nothing left.
+ */
+export class ScenariosFirst extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const rank = (file: TestSpecification) => (isScenario(file) ? 0 : isPure(file) ? 1 : 2)
+    return (await super.sort(files)).sort((a, b) => rank(a) - rank(b))
+  }
+}
