@@ -1,4 +1,5 @@
 /** The entry point of a worker process. It runs one task at a time, on its own database connections. */
+import { flushCompileCache } from 'node:module'
 import { errorMessage } from '../../common/errors.ts'
 import { markExpendable } from '../../common/host/expendable.ts'
 import { readProxies } from '../../common/http/proxies.ts'
@@ -35,6 +36,8 @@ export default async function runTask(message: TaskMessage): Promise<ResultMessa
     const { context, settings, recover } = opened
     recover()
     const [exports] = await Promise.all([import(message.module), settings.load(context.database.system)])
+    // Node would save NODE_COMPILE_CACHE only at a normal exit, but a worker is ended by a signal.
+    flushCompileCache()
     return { output: await exports[message.exported](context, message.input), isLate, log: log.splice(0) }
   } catch (error) {
     const { code, stack = '' } = error as { code?: unknown; stack?: string }
