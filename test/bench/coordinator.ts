@@ -12,6 +12,7 @@ import { createApi } from '../../demo/api.ts'
 import { startChild } from '../../demo/child.ts'
 import { freePort } from '../../demo/free-port.ts'
 import { adminSession } from '../support/database/address.ts'
+import { withPreparedDatabase } from '../support/database/prepared.ts'
 import { temporaryDirectory } from '../support/probe/probe-parts.ts'
 
 const key = 'the-key-of-the-operator-of-this-measurement'
@@ -32,7 +33,7 @@ export async function startMeasured(main: string, ready: string, settings: Recor
     args: ['--max-semi-space-size=16', '--expose-gc', '--import', './test/bench/inside/tell-usage.ts', main],
     environment: {
       MALLOC_ARENA_MAX: '2',
-      DATA_DIR: directory.path,
+      DATA_DIR: main === 'coordinator/main.ts' ? withPreparedDatabase(directory.path) : directory.path,
       DATABASE_URL: '',
       MAILSCOUT_DNS: '127.0.0.1:1',
       MAILSCOUT_OPERATOR_KEY: key,

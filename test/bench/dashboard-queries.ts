@@ -23,6 +23,7 @@ import { buildWeb } from '../../scripts/build-web.ts'
 import { secretKeysOf, testSetup } from '../support/coordinator/api.ts'
 import { withHeavyWork } from '../support/coordinator/heavy-work.ts'
 import { testSettings } from '../support/coordinator/settings.ts'
+import { withPreparedDatabase } from '../support/database/prepared.ts'
 import { addLargeInstallation, addSetUp } from '../support/samples/large-installation.ts'
 import { addMadeUpYear } from '../support/samples/made-up-year.ts'
 import { benchOverview } from './dashboard-browser.ts'
@@ -91,7 +92,7 @@ export async function benchDashboardQueries(): Promise<Row[]> {
   // Otherwise, when run as root, the database would be created elsewhere and left behind.
   chmodSync(folder, 0o755)
   const embedded = await startEmbeddedPostgres({
-    dataDir: folder,
+    dataDir: withPreparedDatabase(folder),
     logger: silentLogger,
     runtime: systemRuntime,
   })

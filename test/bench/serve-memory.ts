@@ -2,15 +2,16 @@
  * `serve-memory`: the memory of `mailscout serve` from the built package with 20 monitors, compared with an
  * empty Node process. It counts Node, its worker processes and all of PostgreSQL.
  */
-import { execFileSync, spawn } from 'node:child_process'
+import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { ownCustomerId as customer_id } from '../../coordinator/core/operations/built-in.ts'
-import { copyCheckout } from '../support/checkout.ts'
 import { type Served, startServe } from '../support/coordinator/served.ts'
+import { withPreparedDatabase } from '../support/database/prepared.ts'
+import { installedPackage } from '../support/package.ts'
 import { makeCertificate } from '../support/servers/certificate.ts'
 import { whyNoDovecot } from '../support/servers/dovecot.ts'
 import { mailProvider } from '../support/servers/mail-provider.ts'
@@ -59,19 +60,18 @@ async function addMonitors(served: Served, provider: Awaited<ReturnType<typeof m
 export async function benchServeMemory(): Promise<Row | string> {
   const certificate = makeCertificate('localhost')
   if (certificate === undefined || whyNoDovecot()) return whyNoDovecot() ?? 'openssl is not installed'
+  const { prefix } = await installedPackage()
   const floor = await emptyNodeMb()
   const folder = mkdtempSync(join(tmpdir(), 'mailscout-bench-'))
   chmodSync(folder, 0o755)
-  const root = copyCheckout(join(folder, 'source'))
-  execFileSync(process.execPath, [join(root, 'scripts/build-package.ts')], { stdio: 'ignore' })
   const settings = {
-    DATA_DIR: join(folder, 'data'),
+    DATA_DIR: withPreparedDatabase(join(folder, 'data')),
     NODE_EXTRA_CA_CERTS: join(folder, 'ca.pem'),
     MAILSCOUT_RELAY_PER_HOUR: '100000',
   }
   writeFileSync(settings.NODE_EXTRA_CA_CERTS, certificate.cert)
   const provider = await mailProvider(certificate)
-  const served = await startServe(settings, join(root, 'dist/lib/bin/cli.js'))
+  const served = await startServe(settings, join(prefix, 'lib/node_modules/mailscout/dist/lib/bin/cli.js'))
   try {
     await served.signIn()
     await addMonitors(served, provider)

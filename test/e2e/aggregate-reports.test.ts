@@ -5,6 +5,7 @@ import { dayMs } from '../../common/durations.ts'
 import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
 import { checkPage } from '../support/browser/page-checks.ts'
 import { startServe } from '../support/coordinator/served.ts'
+import { withPreparedDatabase } from '../support/database/prepared.ts'
 import { temporaryDirectory } from '../support/probe/probe-parts.ts'
 import {
   daysAgo,
@@ -50,7 +51,10 @@ test.skipIf(chromiumPath === undefined || whyNoDovecot() !== undefined)(
     await using dovecot = await createDovecot(certificate)
     await dovecot.start()
     deliverMonth(maildirOf(dovecot, address))
-    const served = await startServe({ DATA_DIR: `${folder.path}/data`, MAILSCOUT_DNS: dns.address })
+    const served = await startServe({
+      DATA_DIR: withPreparedDatabase(`${folder.path}/data`),
+      MAILSCOUT_DNS: dns.address,
+    })
     onTestFinished(async () => void (await served.stop()))
     await served.signIn(await served.command('sign-in'))
     // Answers the first-run screen.

@@ -5,6 +5,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
 import { checkPage } from '../support/browser/page-checks.ts'
 import { startServe } from '../support/coordinator/served.ts'
+import { withPreparedDatabase } from '../support/database/prepared.ts'
 import { temporaryDirectory } from '../support/probe/probe-parts.ts'
 
 const acme = ['Acme', 'acme.example', 'mx.hosting.example', 'ann@else.example', '+49 151 12345678']
@@ -23,7 +24,10 @@ test.skipIf(chromiumPath === undefined)(
     onTestFinished(() => folder.remove())
     // As root, the database runs as another user.
     chmodSync(folder.path, 0o755)
-    const served = await startServe({ DATA_DIR: `${folder.path}/data`, MAILSCOUT_DNS: '127.0.0.1:1' })
+    const served = await startServe({
+      DATA_DIR: withPreparedDatabase(`${folder.path}/data`),
+      MAILSCOUT_DNS: '127.0.0.1:1',
+    })
     onTestFinished(async () => void (await served.stop()))
     await served.signIn(await served.command('sign-in'))
     // Answers the first-run screen.

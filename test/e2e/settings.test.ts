@@ -16,6 +16,7 @@ import { ownCustomerId as customer_id } from '../../coordinator/core/operations/
 import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
 import { providerWords } from '../support/browser/provider-words.ts'
 import { type Served, startServe } from '../support/coordinator/served.ts'
+import { withPreparedDatabase } from '../support/database/prepared.ts'
 import { makeCertificate } from '../support/servers/certificate.ts'
 import { dnsServer } from '../support/servers/dns-server.ts'
 import { whyNoDovecot } from '../support/servers/dovecot.ts'
@@ -40,7 +41,7 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
       'mx.acme.example': { A: ['127.0.0.9'] },
     })
     served = await startServe({
-      DATA_DIR: join(folder, 'data'),
+      DATA_DIR: withPreparedDatabase(join(folder, 'data')),
       NODE_EXTRA_CA_CERTS: join(folder, 'ca.pem'),
       MAILSCOUT_DNS: dns.address,
     })

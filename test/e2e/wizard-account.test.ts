@@ -4,6 +4,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
 import { Person } from '../support/browser/person.ts'
 import { startServe } from '../support/coordinator/served.ts'
+import { withPreparedDatabase } from '../support/database/prepared.ts'
 import { temporaryDirectory } from '../support/probe/probe-parts.ts'
 import { makeCertificate } from '../support/servers/certificate.ts'
 import { dnsServer } from '../support/servers/dns-server.ts'
@@ -23,7 +24,10 @@ test.skipIf(chromiumPath === undefined || certificate === undefined || whyNoDove
     onTestFinished(provider.close)
     const dns = await dnsServer({ 'acme.example': { MX: ['gone.acme.example'] } })
     onTestFinished(() => void dns.close())
-    const served = await startServe({ DATA_DIR: `${folder.path}/data`, MAILSCOUT_DNS: dns.address })
+    const served = await startServe({
+      DATA_DIR: withPreparedDatabase(`${folder.path}/data`),
+      MAILSCOUT_DNS: dns.address,
+    })
     onTestFinished(async () => void (await served.stop()))
     await served.signIn(await served.command('sign-in'))
     const browser = await launchChromium(chromiumPath ?? '')

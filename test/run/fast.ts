@@ -2,6 +2,7 @@
 import { noteFailed } from '../support/ci-reporter.ts'
 import { passesChecks } from './checks.ts'
 import { runJob, stopJobsOnSignals, wasInterrupted } from './job.ts'
+import { fastProjects } from './parts.ts'
 
 const args = process.argv.slice(2)
 
@@ -12,7 +13,7 @@ function fail(command: readonly string[]): never {
 
 stopJobsOnSignals()
 if (args.length === 0 && !(await passesChecks())) fail(['npm run check'])
-const chosen = args.length > 0 ? args : ['--project=pure', '--project=flow']
+const chosen = args.length > 0 ? args : fastProjects
 const { verdict, failed } = await runJob({ command: ['vitest', 'run', ...chosen], isLive: true })
 if (verdict !== 'passed') {
   noteFailed(failed)

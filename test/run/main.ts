@@ -5,6 +5,7 @@
 import { existsSync } from 'node:fs'
 import { ensureBuilt } from '../support/built.ts'
 import { shareCompileCache } from '../support/compile-cache.ts'
+import { prepareDatabase } from '../support/database/prepared.ts'
 import { install } from '../system/lab/install.ts'
 import { runJob, stopJobsOnSignals, wasInterrupted } from './job.ts'
 import { inLanes } from './lanes.ts'
@@ -12,7 +13,8 @@ import { commands, gate, nightly, type Part, type Run } from './parts.ts'
 import { Progress } from './progress.ts'
 import { type Outcome, rerunOf, summaryOf } from './verdict.ts'
 
-const waitingLanes = 3
+/** With more, the installations in the labs would use up the cores while they only wait. */
+const waitingLanes = 2
 /** For the checkout and the packages of a job of the nightly workflow. */
 const setUpMinutes = 15
 
@@ -44,6 +46,7 @@ shareCompileCache()
 ensureBuilt()
 process.env.TEST_NO_SKIPS = '1'
 stopJobsOnSignals()
+await prepareDatabase()
 
 if (part !== undefined && args.length > 0) {
   const { verdict } = await runJob({ command: [...commands[part], ...args], isLive: true })

@@ -42,14 +42,17 @@ const casesIn = (folder: string): string[] =>
     .map((file) => basename(file, '.ts'))
     .sort()
 
+/** With the checks, these are `npm test`. */
+export const fastProjects = ['--project=pure', '--project=flow']
+
 const versions = Object.keys(releases)
 
 /** Several run at once, and start in this order. */
 export const gate: readonly Run[] = [
   { part: 'test', args: [], minutes: 40, isBusy: true },
-  { part: 'vitest', args: ['--project=slow'], minutes: 40, isBusy: true },
-  { part: 'vitest', args: ['--project=browser'], minutes: 40, isBusy: true },
   { part: 'vitest', args: ['--project=sim'], minutes: 20, isBusy: true },
+  { part: 'vitest', args: ['--project=browser'], minutes: 40, isBusy: true },
+  { part: 'vitest', args: ['--project=slow'], minutes: 40, isBusy: true },
   { part: 'bench', args: ['--tiny'], minutes: 45, packages: Object.values(peerPackages).flat() },
   { part: 'upgrade', args: versions.slice(-1), minutes: 15 },
   ...casesIn('cases').map(

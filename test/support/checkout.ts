@@ -14,3 +14,5 @@ export function copyCheckout(folder: string): string {
   symlinkSync(join(checkout, 'node_modules'), join(folder, 'node_modules'))
   return folder
 }
+
+if (import.meta.main && process.argv[2] !== undefined) copyCheckout(process.argv[2])

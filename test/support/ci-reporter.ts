@@ -14,7 +14,9 @@ export function noteFailed(args: readonly string[]): void {
 
 export const ciReporter: Reporter = {
   onTestRunEnd(modules, unhandledErrors) {
-    const skipped = refusesSkips ? modules.flatMap(({ children }) => [...children.allTests('skipped')]) : []
+    // With `-t`, the other tests of a file count as skipped.
+    const whole = modules.filter(({ project }) => project.globalConfig.testNamePattern === undefined)
+    const skipped = refusesSkips ? whole.flatMap(({ children }) => [...children.allTests('skipped')]) : []
     // A failure skips the tests that depend on it.
     for (const { module, fullName } of skipped.filter(({ module }) => module.ok())) {
       console.error(`skipped, although everything should be installed: ${module.moduleId} > ${fullName}`)

@@ -1,4 +1,4 @@
-/** Tests the script that runs before every npm script. */
+/** Tests the scripts with which every npm script starts. */
 import { spawnSync } from 'node:child_process'
 import {
   copyFileSync,
@@ -74,4 +74,25 @@ test.each([
   ['24.1.0', 'does not run', needsOtherLibrary, { status: 0, stderr: '', usesPinned: false }],
 ])('on Node %s, if the pinned one %s', (version, _, pinned, outcome) => {
   expect(ensureOn(version, pinned)).toEqual(outcome)
+})
+
+test('the first command in a new checkout installs, builds, and runs on the pinned Node', () => {
+  const root = mkdtempSync(join(tmpdir(), 'mailscout run-'))
+  onTestFinished(() => rmSync(root, { recursive: true }))
+  for (const folder of ['bin', 'scripts']) mkdirSync(join(root, folder))
+  for (const name of ['ensure.mjs', 'run.sh']) copyFileSync(`scripts/${name}`, join(root, 'scripts', name))
+  writeFileSync(join(root, 'package-lock.json'), '{}')
+  writeFileSync(join(root, 'pinned'), '#!/bin/sh\necho "pinned $# $*"\n[ "$1" != main.ts ] || exit 7\n', {
+    mode: 0o755,
+  })
+  const npm = '#!/bin/sh\nmkdir -p node_modules/.bin\ncp pinned node_modules/.bin/node\n'
+  writeFileSync(join(root, 'bin/npm'), npm, { mode: 0o755 })
+  symlinkSync(process.execPath, join(root, 'bin/node'))
+  const { status, stdout } = spawnSync('sh', ['scripts/run.sh', '--build', 'node', 'main.ts', 'two words'], {
+    cwd: root,
+    encoding: 'utf8',
+    env: { PATH: `${join(root, 'bin')}:/usr/bin:/bin` },
+  })
+  expect(stdout.split('\n').slice(1)).toEqual(['pinned 1 scripts/build.ts', 'pinned 2 main.ts two words', ''])
+  expect(status).toBe(7)
 })

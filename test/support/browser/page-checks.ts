@@ -3,6 +3,8 @@ import axe from 'axe-core'
 import type { Page } from 'playwright-core'
 
 const looks = { phone: ['light', 390], dark: ['dark', 1280], light: ['light', 1280] } as const
+/** Dark mode differs from light mode only in its colors, which no other rule looks at. */
+const colorRules = ['color-contrast', 'link-in-text-block']
 
 export const drawn = (page: Page) =>
   page.evaluate('new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))')
@@ -25,8 +27,9 @@ export async function checkPage(page: Page, shot?: string): Promise<string[]> {
     await page.setViewportSize({ width, height: 800 })
     await page.evaluate('scrollTo(0, 0)')
     await drawn(page)
+    const options = { resultTypes: ['violations'], ...(look === 'dark' && { runOnly: colorRules }) }
     const violations = await page.evaluate<axe.Result[]>(
-      'axe.run({ resultTypes: ["violations"] }).then((found) => found.violations)',
+      `axe.run(${JSON.stringify(options)}).then((found) => found.violations)`,
     )
     for (const { id, impact, nodes } of violations)
       if (impact === 'serious' || impact === 'critical') faults.push(`${look}: ${id}: ${nodes[0]?.html}`)

@@ -1,4 +1,4 @@
-/** Environment files, each with the value that it gives A. `npm run test:deb` confirms them with systemd. */
+/** Environment files, each with the value that it gives A. `npm run test:all -- deb` confirms them with systemd. */
 export const environmentLines: readonly [text: string, value: string | undefined][] = [
   ['A=plain', 'plain'],
   ['  A = two words \t\r\nB=1\r\n', 'two words'],

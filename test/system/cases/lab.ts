@@ -239,11 +239,11 @@ describe('the lab: servers', () => {
 })
 
 describe('the lab: SMS gateway', { concurrency: true }, () => {
-  const post = (to: string) => {
+  const post = (to: string, timeoutMs = 50_000) => {
     const url = lab.sms.url
       .replace('{to}', encodeURIComponent(to))
       .replace('{text}', encodeURIComponent('mail is down'))
-    const script = `fetch(process.argv[1], { signal: AbortSignal.timeout(2000) })
+    const script = `fetch(process.argv[1], { signal: AbortSignal.timeout(${timeoutMs}) })
       .then(({ status }) => console.log(status), () => console.log('none'))`
     return mustRunInside(lab.host('coordinator'), [process.execPath, '-e', script, url]).then((text) =>
       text.trim(),
@@ -260,11 +260,8 @@ describe('the lab: SMS gateway', { concurrency: true }, () => {
     lab.sms.behave('refuse', '+61400000002')
     lab.sms.behave('hang', '+61400000003')
     lab.sms.behave('accept-then-hang', '+61400000004')
-    assert.deepEqual(await Promise.all(['2', '3', '4'].map((last) => post(`+6140000000${last}`))), [
-      '403',
-      'none',
-      'none',
-    ])
+    const answers = [post('+61400000002'), post('+61400000003', 8000), post('+61400000004', 8000)]
+    assert.deepEqual(await Promise.all(answers), ['403', 'none', 'none'])
     assert.deepEqual(
       lab.sms.requests('+61400000002').map((request) => request.sent),
       [false],

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { before, describe, test } from 'node:test'
 import { Box } from '../lab/box.ts'
 import { useLab } from '../lab/current.ts'
-import { installPackage, packedSource } from '../lab/package.ts'
+import { installPackage } from '../lab/package.ts'
 
 const expected = `installed: round trips from three regions
 PORT=8081 mailscout start
@@ -19,7 +19,7 @@ the result from before the backup: 1
 
 let box: Box
 let packed: string
-const checkout = packedSource(useLab())
+let checkout: string
 
 const ofNewOperator = `probes connected: 2
 ok disk
@@ -51,7 +51,9 @@ FAULT database
 describe('the package', () => {
   before(async () => {
     box = new Box(useLab(), 'package')
-    packed = await installPackage(useLab(), box.folder)
+    const installed = await installPackage(box.folder)
+    packed = installed.packed
+    checkout = installed.source
   })
 
   test('the guide names the packed file, and installing it includes Node', () => {

@@ -24,6 +24,13 @@ const ofTheLab: readonly Wanted[] = [
   ['postgresql', '/usr/lib/postgresql/*/bin/initdb'],
 ]
 
+/** The caches are Debian's default. Container images turn them off, which costs seconds in every call. */
+const aptOptions = [
+  'DPkg::Lock::Timeout=300',
+  'Dir::Cache::pkgcache=pkgcache.bin',
+  'Dir::Cache::srcpkgcache=srcpkgcache.bin',
+]
+
 const policy = '/usr/sbin/policy-rc.d'
 
 /**
@@ -56,7 +63,7 @@ function aptInstall(names: readonly string[]) {
 }
 
 export function apt(args: readonly string[], cwd = '/'): { status: number | null; output: string } {
-  const done = spawnSync('apt-get', ['-q', '-o', 'DPkg::Lock::Timeout=300', ...args], {
+  const done = spawnSync('apt-get', ['-q', ...aptOptions.flatMap((option) => ['-o', option]), ...args], {
     cwd,
     env: { ...process.env, DEBIAN_FRONTEND: 'noninteractive' },
     encoding: 'utf8',

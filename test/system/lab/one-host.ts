@@ -23,7 +23,7 @@ const topic = 'mail-alerts'
 
 export async function startOneHostWorld(lab: Lab, programs: { chromium: string; ntfy: string }) {
   const folder = join(lab.directory, 'one-host')
-  const installing = installPackage(lab, folder)
+  const installing = installPackage(folder)
   const own = await addMailProvider(lab, 'own', { anna: passwords.anna })
   const provider = await addMailProvider(lab, 'provider', { probe: passwords.probe })
   const named = (name: string, domain: string) => {

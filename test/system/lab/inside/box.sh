@@ -26,6 +26,8 @@ exec unshare --mount $network --pid --fork --uts --ipc --cgroup --kill-child sh 
   done
   ln -s /proc/self/fd dev/fd
   chmod 1777 tmp
+  # Otherwise installing a package would index all manual pages and package lists again, for many seconds.
+  rm -f var/lib/man-db/auto-update etc/apt/apt.conf.d/docker-clean
   mkdir -p ".$folder"
   mount --bind "$folder" ".$folder"
   ip link set lo up

@@ -1,0 +1,131 @@
+/** The runner of the gate: no test is left out, a failure is never lost, and it names what repeats it. */
+import { globSync } from 'node:fs'
+import { matchesGlob } from 'node:path'
+import { describe, expect, test } from 'vitest'
+import { projects } from '../../vitest.config.ts'
+import { type Ending, notRunStatus, runJob } from '../run/job.ts'
+import { inLanes } from '../run/lanes.ts'
+import { commands, fastProjects, gate, nightly, type Run } from '../run/parts.ts'
+import { Progress } from '../run/progress.ts'
+import { type Outcome, rerunOf, summaryOf } from '../run/verdict.ts'
+import { checkout } from '../support/checkout.ts'
+
+describe('the levels', () => {
+  test('every test file is in exactly one project', () => {
+    const projectsOf = (file: string) =>
+      projects.filter(
+        ({ include, exclude = [] }) =>
+          include.some((pattern) => matchesGlob(file, pattern)) &&
+          !exclude.some((pattern) => matchesGlob(file, pattern)),
+      )
+    const files = globSync('test/**/*.test.{ts,tsx}', { cwd: checkout })
+    expect(files.length).toBeGreaterThan(400)
+    expect(files.filter((file) => projectsOf(file).length !== 1)).toEqual([])
+  })
+
+  test('the gate runs every project once', () => {
+    const args = gate.flatMap(({ part, args }) =>
+      part === 'test' ? fastProjects : part === 'vitest' ? args : [],
+    )
+    expect(args.toSorted()).toEqual(projects.map(({ name }) => `--project=${name}`).toSorted())
+  })
+
+  test('every suite with a program of its own is run at some level', () => {
+    const programs = [...gate, ...nightly].flatMap(({ part }): readonly string[] => commands[part])
+    const unused = globSync('test/*/main.ts', { cwd: checkout }).filter((file) => !programs.includes(file))
+    // These run other commands.
+    expect(unused.toSorted()).toEqual(['test/paused/main.ts', 'test/run/main.ts'])
+  })
+})
+
+describe('a job', () => {
+  test.each([
+    ['echo well', { verdict: 'passed', output: 'well\n', failed: [] }],
+    [`exit ${notRunStatus}`, { verdict: 'not run', output: '', failed: [] }],
+    ['kill -9 $$', { verdict: 'failed', output: '', failed: [] }],
+    [
+      'echo out; echo error >&2; printf "a\\nb\\na\\n" >>"$TEST_FAILED"; exit 1',
+      { verdict: 'failed', output: 'out\nerror\n', failed: ['a', 'b'] },
+    ],
+  ])('that runs: %s', async (script, ending) => {
+    expect(await runJob({ command: ['sh', '-c', script] })).toEqual(ending)
+  })
+
+  test('that hangs is ended, and has not passed even if it exits with 0', async () => {
+    const command = ['sh', '-c', 'trap "exit 0" TERM; tail -f /dev/null']
+    expect(await runJob({ command, minutes: 0.001 })).toMatchObject({ verdict: 'timed out' })
+  })
+})
+
+test('busy runs never overlap, and their lane helps with the others afterwards', async () => {
+  const runs = ['busy 1', 'busy 2', 'a', 'b', 'c'].map((name) => ({
+    name,
+    isBusy: name.startsWith('busy'),
+    end: Promise.withResolvers<void>(),
+  }))
+  const started: string[] = []
+  const all = inLanes(runs, 1, ({ name, end }) => {
+    started.push(name)
+    return end.promise
+  })
+  expect(started).toEqual(['busy 1', 'a'])
+  for (const { isBusy, end } of runs) if (isBusy) end.resolve()
+  await expect.poll(() => started).toEqual(['busy 1', 'a', 'busy 2', 'b'])
+  for (const { end } of runs) end.resolve()
+  await all
+  expect(started.at(-1)).toBe('c')
+})
+
+const outcome = (verdict: Outcome['verdict'], args: string, mayRerun = true): Outcome => ({
+  verdict,
+  repeat: { part: 'vitest', args: args.split(' '), minutes: 1 },
+  mayRerun,
+})
+
+test.each<[string, Outcome[], number]>([
+  ['three files', [outcome('passed', 'a'), outcome('failed', 'b c'), outcome('failed', '--tiny d')], 2],
+  ['four files', [outcome('failed', 'a b'), outcome('failed', 'c d')], 0],
+  ['a file and a whole project', [outcome('failed', 'a'), outcome('failed', '--project=slow')], 0],
+  ['a hang', [outcome('timed out', 'a')], 0],
+  ['a random seed', [outcome('failed', 'a', false)], 0],
+])('the second tries after a failure of %s', (_, outcomes, count) => {
+  expect(rerunOf(outcomes)).toHaveLength(count)
+})
+
+test('the summary has a command for all that has not simply passed', () => {
+  const commandOf = ({ args }: Run) => `run ${args}`
+  const fine = [outcome('passed', 'a'), outcome('flaked', 'b'), outcome('not run', 'c')]
+  expect(summaryOf(fine, commandOf).isPassed).toBe(true)
+  expect(summaryOf([...fine, outcome('failed', 'd'), outcome('timed out', 'e')], commandOf)).toEqual({
+    isPassed: false,
+    lines: [
+      'Not run: run c',
+      'FLAKE, to be fixed: run b',
+      'FAILED. To repeat it: run d',
+      'FAILED. To repeat it: run e',
+      '2 passed, 2 failed, 1 skipped',
+    ],
+  })
+})
+
+test.each([true, false])(
+  'progress shows what runs only on a terminal (%s), and the output of a failure',
+  async (isTTY) => {
+    let shown = ''
+    const write = (text: unknown) => {
+      shown += text
+      return true
+    }
+    using progress = new Progress(2, { isTTY, columns: 80, write })
+    const ending = (verdict: Ending['verdict']) => async () => ({
+      verdict,
+      output: `why ${verdict}\n`,
+      failed: [],
+    })
+    await progress.follow('types', ending('passed'))
+    await progress.follow('lint', ending('failed'))
+    expect(shown.includes('1 of 2 done; running: lint')).toBe(isTTY)
+    expect(shown).not.toContain('why passed')
+    expect(shown).toMatch(/why failed\nfailed +\d+:\d\d {2}lint\n$/)
+  },
+)
