@@ -1,4 +1,4 @@
-/** `npm run check:shell`: runs ShellCheck on the responder's scripts, joined as they are delivered. */
+/** `.ci/run shell`: runs ShellCheck on the responder's scripts, joined as they are delivered. */
 import { spawnSync } from 'node:child_process'
 import { globSync } from 'node:fs'
 import { join } from 'node:path'

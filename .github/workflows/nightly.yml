@@ -1,5 +1,5 @@
-# Every suite, with random seeds. It fails if a test is skipped, or a locked package has a known
-# vulnerability.
+# `npm run test:all`, in a job for each of its runs. It fails if a test is skipped, or a locked package has a
+# known vulnerability.
 name: nightly
 
 on:
@@ -18,15 +18,38 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      # Without --omit=dev, which would skip libraries that are shipped.
       - run: npm audit --audit-level=moderate
 
-  all:
+  gate:
+    uses: ./.github/workflows/test.yml
+
+  # The runs and their time limits come from test/run/parts.ts.
+  plan:
     runs-on: ubuntu-24.04
-    timeout-minutes: 150
+    timeout-minutes: 10
+    outputs:
+      jobs: ${{ steps.list.outputs.jobs }}
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - id: list
+        shell: bash
+        run: npm run --silent test:all -- --list | tail -n 1 | sed 's/^/jobs=/' >>"$GITHUB_OUTPUT"
+
+  all:
+    needs: plan
+    name: ${{ matrix.run }}
+    strategy:
+      fail-fast: false
+      matrix:
+        include: ${{ fromJSON(needs.plan.outputs.jobs) }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: ${{ matrix.minutes }}
     # Root on Debian. The labs make network namespaces, and need an init that reaps their daemons.
+    # The compose tests need the runner's own Docker instead.
     container:
-      image: node:24-bookworm
+      image: ${{ matrix.run != 'compose' && 'node:24-bookworm' || '' }}
       options: --privileged --init --shm-size 2g --sysctl net.ipv6.conf.all.disable_ipv6=0
     steps:
       - uses: actions/checkout@v7
@@ -37,6 +60,7 @@ jobs:
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       # For ntfy and PostgreSQL 18.
       - uses: mamba-org/setup-micromamba@v3
+        if: matrix.run != 'compose'
         with:
           micromamba-binary-path: /usr/local/bin/micromamba
-      - run: npm run test:all
+      - run: npm run test:all -- ${{ matrix.run }}

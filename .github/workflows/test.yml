@@ -1,30 +1,35 @@
-# The README's test command, the slow tests, and a start of the image. nightly.yml runs the rest.
+# The gate, and a start of the image. nightly.yml runs this and the rest.
 name: test
 
 on:
   push:
     branches: [main]
   pull_request:
+  workflow_call:
 
 permissions:
   contents: read
 
 jobs:
-  test:
+  gate:
     runs-on: ubuntu-24.04
-    timeout-minutes: 20
+    timeout-minutes: 90
+    # Root on Debian. The labs make network namespaces, and need an init that reaps their daemons.
+    container:
+      image: node:24-bookworm
+      options: --privileged --init --shm-size 2g --sysctl net.ipv6.conf.all.disable_ipv6=0
     steps:
       - uses: actions/checkout@v7
         with:
+          # The upgrade tests check out the releases.
+          fetch-depth: 0
           persist-credentials: false
-      # Any Node will do: `npm test` installs the pinned one.
-      - uses: actions/setup-node@v7
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      # For ntfy and PostgreSQL 18.
+      - uses: mamba-org/setup-micromamba@v3
         with:
-          node-version: 24
-          cache: npm
-      - run: npm test
-      - run: npm run test:slow
-      - run: npm run test:long
+          micromamba-binary-path: /usr/local/bin/micromamba
+      - run: .ci/run
 
   image:
     runs-on: ubuntu-24.04

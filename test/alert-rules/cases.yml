@@ -1,4 +1,4 @@
-# Run by `npm run test:alert-rules`. The coordinators are a and b.
+# Run by `npm run test:all -- alert-rules`. The coordinators are a and b.
 rule_files: [../../deploy/prometheus-rules.yml]
 evaluation_interval: 1m
 tests:

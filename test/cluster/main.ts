@@ -1,5 +1,5 @@
 /**
- * npm run test:cluster -- [--failures N] [--seed S] [--json] [--keep]
+ * npm run test:all -- cluster [--failures N] [--seed S] [--json] [--keep]
  *
  * Installs missing packages, runs trial.ts in its own network namespace, and always removes the lab.
  */

@@ -27,7 +27,7 @@ const random = new Random(seed)
 const directory = directoryOf(values.run)
 mkdirSync(directory, { mode: 0o755 })
 
-say(`seed ${seed}: npm run test:cluster -- --failures ${count} --seed ${seed}`)
+say(`seed ${seed}: npm run test:all -- cluster --failures ${count} --seed ${seed}`)
 const site = new ClusterSite(values.run, directory)
 const failures = new Failures(site, drawFailures(random.stream('failures'), count))
 const ran = await run({

@@ -1,5 +1,5 @@
 /**
- * npm run test:kills -- --kills N [--seed S] [--every SECONDS] [--monitors M] [--json] [--keep]
+ * npm run test:all -- kills --kills N [--seed S] [--every SECONDS] [--monitors M] [--json] [--keep]
  *
  * Kills coordinators N times, and the database and probes as well, while mail breaks and recovers. Then it
  * checks from the outside that nothing was lost, doubled, late or stuck. On a fault it exits with 1, prints
@@ -38,7 +38,7 @@ const directory = mkdtempSync(join(tmpdir(), 'mailscout-kills-'))
 // As root, the database runs as another user, who needs access to the folder.
 chmodSync(directory, 0o755)
 const replay =
-  `npm run test:kills -- --kills ${kills} --seed ${seed} --every ${everyS} ` +
+  `npm run test:all -- kills --kills ${kills} --seed ${seed} --every ${everyS} ` +
   `--monitors ${monitorsEach * 10}`
 
 const interrupted = new AbortController()

@@ -1,4 +1,4 @@
-/** Every mutation that `npm run mutants` applies. If no test catches a new one, add a test. */
+/** Every mutation that `npm run test:all -- mutants` applies. If no test catches a new one, add a test. */
 
 import { alertingMutants } from './alerting.ts'
 import { boundMutants, confirmationMutants, incidentMutants } from './evaluation.ts'

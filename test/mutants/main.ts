@@ -1,10 +1,12 @@
 /**
- * npm run mutants [-- name …]: shows that the tests can fail.
+ * npm run test:all -- mutants [name …]: shows that the tests can fail.
  *
  * Breaks one product rule at a time, each in a copy of the tree, and expects the named test to pass without
  * the mutation and fail with it. Exits with 0 if every mutant was caught, 1 if one was not, and 2 if a name
  * is unknown.
  */
+
+import { noteFailed } from '../support/ci-reporter.ts'
 import { mutants } from './list.ts'
 import type { Mutant } from './mutant.ts'
 import { type Fate, type Named, stopTrials, tryTests } from './trial.ts'
@@ -47,7 +49,10 @@ async function work(): Promise<void> {
       `${fault === null ? 'caught' : 'MISSED'}  ${mutant.name.padEnd(widest)} ${seconds} s  ${file} > ${test}`,
     )
     if (fault === null) caught += 1
-    else console.log(`        ${mutant.why}\n        ${fault.replaceAll('\n', '\n        ')}`)
+    else {
+      console.log(`        ${mutant.why}\n        ${fault.replaceAll('\n', '\n        ')}`)
+      noteFailed([mutant.name])
+    }
   }
 }
 

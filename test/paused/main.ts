@@ -13,7 +13,9 @@ const pausedShare = 0.15
 const [longest, program, ...args] = process.argv.slice(2)
 const pauseMsMax = Number(longest)
 if (!(pauseMsMax >= tickMs) || program === undefined) {
-  console.error(`usage: npm run test:paused -- LONGEST_PAUSE_MS COMMAND…  (at least ${tickMs} ms)`)
+  console.error(
+    `usage: sh scripts/run.sh node test/paused/main.ts LONGEST_PAUSE_MS COMMAND…  (at least ${tickMs} ms)`,
+  )
   process.exit(2)
 }
 
