@@ -6,9 +6,9 @@
 import { once } from 'node:events'
 import { createServer, request } from 'node:http'
 import type { AddressInfo } from 'node:net'
-import { setTimeout as pause } from 'node:timers/promises'
 import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
 import { type Coordinator, startCoordinator } from './coordinator.ts'
+import { until } from './outage-scene.ts'
 import type { Row } from './report.ts'
 import { sized } from './size.ts'
 
@@ -17,6 +17,7 @@ const everyMs = 50
 const warmUp = sized(40, 2)
 const hangingContacts = 10
 const methodsEach = 10
+const waitSMax = 120
 
 const nowMs = (): number => performance.timeOrigin + performance.now()
 const p99 = (values: readonly number[]): number =>
@@ -41,13 +42,14 @@ export async function benchDecisionToGateway(): Promise<Row[]> {
   try {
     const { alerting, hanging } = await setUp(coordinator, origin)
     const measure = async (count: number, round: number, monitorIds: string[] = []) => {
+      await until('the last round', waitSMax, () => isSettled(coordinator))
+      const expected = arrivedMs.size + 2 * count
       await decide(coordinator, [...monitorIds, ...alerting.slice(0, count)], round)
       const read = () => coordinator.admin<{ id: string; created_ms: number }[]>`
         select p.id, (extract(epoch from p.created_at) * 1000)::float8 as created_ms
         from pages p join incidents i on i.id = p.incident_id
         where p.round = ${round} and i.monitor_id <> ${hanging}`
-      const expected = arrivedMs.size + 2 * count
-      while (arrivedMs.size < expected) await pause(100)
+      await until('the messages', waitSMax, () => arrivedMs.size >= expected)
       return p99((await read()).map(({ id, created_ms }) => (arrivedMs.get(id) ?? Number.NaN) - created_ms))
     }
     await measure(warmUp, 0)
@@ -115,6 +117,14 @@ async function setUp({ api, admin }: Coordinator, origin: string) {
     insert into escalations (customer_id, subject_id, owner_id, monitor_id, held)
     select customer_id, id, customer_id, monitor_id, false from incidents`
   return { alerting, hanging }
+}
+
+/** Until then, the engine could overwrite what `decide` stores. */
+async function isSettled({ admin }: Coordinator): Promise<boolean> {
+  const work = await admin`
+    select from pages where state in ('pending', 'sending')
+    union all select from alert_reviews where due_at <= now()`
+  return work.length === 0
 }
 
 /** Makes the first step of each monitor's incident due, one after the other. */

@@ -3,6 +3,7 @@
  * same run. It goes on after a row that cannot run.
  */
 
+import { setTimeout as pause } from 'node:timers/promises'
 import { noteFailed, refusesSkips } from '../support/ci-reporter.ts'
 import { benchAggregateReports } from './aggregate-reports.ts'
 import { benchApply } from './apply.ts'
@@ -63,6 +64,7 @@ if (unknown.length > 0) {
   console.error(`No row is called ${unknown.join(', ')}; there are ${Object.keys(benches).join(', ')}`)
   process.exit(2)
 }
+const tinyMinutesMax = 10
 const failed: string[] = []
 for (const [name, bench] of Object.entries(benches)) {
   if (wanted.length > 0 && !wanted.includes(name)) continue
@@ -80,9 +82,15 @@ process.exit(1)
 
 async function measure(name: string, bench: Bench): Promise<void> {
   const startedMs = performance.now()
-  const found = await bench()
+  const found = await (isTiny ? Promise.race([bench(), giveUp()]) : bench())
   if (typeof found === 'string' && refusesSkips) throw new Error(found)
   if (typeof found === 'string') console.error(`${name}: skipped: ${found}`)
   else if (isTiny) console.log(`${name}: ran in ${Math.round((performance.now() - startedMs) / 1000)} s`)
   else print([found].flat(), asJson)
+}
+
+/** So that a row that hangs is named, and the others still run. */
+async function giveUp(): Promise<never> {
+  await pause(tinyMinutesMax * 60_000)
+  throw new Error(`no end after ${tinyMinutesMax} minutes`)
 }

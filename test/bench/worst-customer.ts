@@ -22,8 +22,8 @@ const stormMs = sized(60_000, 0)
 const sampleEveryMs = 3000
 /** Shorter times vary too much for a ratio. */
 const noiseMs = 25
-/** The least at which an escalation step still finds five different rotas. */
-const tinyScale = 0.025
+/** The least that gives whole numbers, and an escalation step five different rotas. */
+const tinyScale = 0.03
 
 type Timed = { name: string; status: number; ms: number; stallMs: number }
 
