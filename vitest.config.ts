@@ -2,6 +2,7 @@ import { defineConfig } from 'vitest/config'
 import { isUnhandledDriverError } from './coordinator/store/db/errors.ts'
 import { ciReporter } from './test/support/ci-reporter.ts'
 import { shareCompileCache } from './test/support/compile-cache.ts'
+import { patienceMs } from './test/support/patience.ts'
 import { ScenariosFirst } from './test/support/sequencer.ts'
 
 shareCompileCache()
@@ -11,10 +12,10 @@ const shared = {
   isolate: false,
   // Tests make much short-lived garbage, which a larger young generation collects less often.
   execArgv: ['--min-semi-space-size=64', '--max-semi-space-size=64'],
-  testTimeout: 60_000,
-  hookTimeout: 60_000,
-  // The default of 1 s is too short for a busy machine, and only a failing test waits this long.
-  expect: { poll: { timeout: 15_000 } },
+  testTimeout: 4 * patienceMs,
+  hookTimeout: 4 * patienceMs,
+  // Less than a minute, so that a missing wake-up is not hidden by work that runs every minute anyway.
+  expect: { poll: { timeout: patienceMs / 2 } },
 }
 const withDatabase = {
   ...shared,
@@ -39,7 +40,7 @@ export default defineConfig({
     // On two cores, a third would only delay timing tests.
     maxWorkers: 2,
     // A worker saves the compile cache as it exits.
-    teardownTimeout: 60_000,
+    teardownTimeout: patienceMs,
     sequence: { sequencer: ScenariosFirst },
     // A terminal shows how far the run is. The log of a passing run has only its totals.
     reporters: [process.stdout.isTTY ? 'default' : 'minimal', ciReporter],

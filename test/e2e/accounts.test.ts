@@ -18,7 +18,6 @@ let own: Awaited<ReturnType<TestApi['customer']>>
 
 async function open(hash: string): Promise<Page> {
   const page = await browser.newPage({ viewport: { width: 390, height: 780 } })
-  page.setDefaultTimeout(15_000)
   await page.goto(`${base}/${hash}`)
   return page
 }

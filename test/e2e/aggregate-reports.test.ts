@@ -136,5 +136,4 @@ test.skipIf(chromiumPath === undefined || whyNoDovecot() !== undefined)(
     await press('Delete now')
     await see('Upload reports')
   },
-  180_000,
 )

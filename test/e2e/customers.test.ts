@@ -14,7 +14,6 @@ let acme: Json
 
 async function open(key: string, hash: string): Promise<Page> {
   const page = await browser.newPage({ viewport: { width: 390, height: 780 } })
-  page.setDefaultTimeout(15_000)
   await page.request.post(`${base}/session`, { data: { key } })
   await page.goto(`${base}/${hash}`)
   return page

@@ -36,7 +36,6 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     own = await scene.addCustomer('Example', 'example.com')
     const baseURL = await api.app.listen({ host: '127.0.0.1', port: 0 })
     page = await browser.newPage({ baseURL, timezoneId: 'UTC' })
-    page.setDefaultTimeout(15_000)
     faults = []
     // Tests cut connections on purpose.
     watchFaults(page, baseURL, (fault) => fault.includes('net::ERR') || faults.push(fault))

@@ -1,10 +1,10 @@
 import { expect, onTestFailed, onTestFinished, test } from 'vitest'
 import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
 import { answersAt, component, healthRoute, startDevCopy } from '../support/coordinator/dev-copy.ts'
+import { patienceMs } from '../support/patience.ts'
 
 test.skipIf(chromiumPath === undefined)(
   'npm run dev has sample history, follows every edit, and survives a broken one',
-  { timeout: 180_000 },
   async () => {
     const dev = await startDevCopy()
     onTestFinished(dev.stop)
@@ -38,7 +38,7 @@ test.skipIf(chromiumPath === undefined)(
     await expect.poll(() => hasEnded).toBe(true)
     await page.getByText('Live', { exact: true }).waitFor({ state: 'hidden' })
     dev.edit(healthRoute, "'/healthz-1',,", "'/healthz-2',")
-    await expect.poll(() => answersAt(dev.address, '/healthz-2'), { timeout: 60_000 }).toBe(true)
+    await expect.poll(() => answersAt(dev.address, '/healthz-2'), { timeout: patienceMs }).toBe(true)
     await page.getByText('Live', { exact: true }).waitFor()
     expect(await page.evaluate('window.isSamePage')).toBe(true)
     expect(dev.output()).not.toContain('ECONNREFUSED')

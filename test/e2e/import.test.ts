@@ -17,53 +17,49 @@ const rows = [
   acme,
 ]
 
-test.skipIf(chromiumPath === undefined)(
-  'a workbook is mapped, previewed and imported',
-  async () => {
-    const folder = temporaryDirectory()
-    onTestFinished(() => folder.remove())
-    // As root, the database runs as another user.
-    chmodSync(folder.path, 0o755)
-    const served = await startServe({
-      DATA_DIR: withPreparedDatabase(`${folder.path}/data`),
-      MAILSCOUT_DNS: '127.0.0.1:1',
-    })
-    onTestFinished(async () => void (await served.stop()))
-    await served.signIn(await served.command('sign-in'))
-    // Answers the first-run screen.
-    await served.ask('PATCH', '/v1/settings', { monitored_networks: [] })
-    const browser = await launchChromium(chromiumPath ?? '')
-    onTestFinished(() => browser.close())
-    const page = await browser.newPage()
-    const see = (text: string) => page.getByText(text).first().waitFor()
-    const { SCREENSHOTS } = process.env
-    const look = async (name: string) =>
-      expect(await checkPage(page, SCREENSHOTS && `${SCREENSHOTS}/${name}`)).toEqual([])
-    await page.goto(`${served.url}/${/#link=\S+/.exec(await served.command('sign-in'))}`)
-    await page.getByRole('button', { name: 'Sign in' }).click()
-    await page.getByRole('navigation').first().waitFor()
-    await page.goto(`${served.url}/#/import`)
+test.skipIf(chromiumPath === undefined)('a workbook is mapped, previewed and imported', async () => {
+  const folder = temporaryDirectory()
+  onTestFinished(() => folder.remove())
+  // As root, the database runs as another user.
+  chmodSync(folder.path, 0o755)
+  const served = await startServe({
+    DATA_DIR: withPreparedDatabase(`${folder.path}/data`),
+    MAILSCOUT_DNS: '127.0.0.1:1',
+  })
+  onTestFinished(async () => void (await served.stop()))
+  await served.signIn(await served.command('sign-in'))
+  // Answers the first-run screen.
+  await served.ask('PATCH', '/v1/settings', { monitored_networks: [] })
+  const browser = await launchChromium(chromiumPath ?? '')
+  onTestFinished(() => browser.close())
+  const page = await browser.newPage()
+  const see = (text: string) => page.getByText(text).first().waitFor()
+  const { SCREENSHOTS } = process.env
+  const look = async (name: string) =>
+    expect(await checkPage(page, SCREENSHOTS && `${SCREENSHOTS}/${name}`)).toEqual([])
+  await page.goto(`${served.url}/${/#link=\S+/.exec(await served.command('sign-in'))}`)
+  await page.getByRole('button', { name: 'Sign in' }).click()
+  await page.getByRole('navigation').first().waitFor()
+  await page.goto(`${served.url}/#/import`)
 
-    const buffer = Buffer.from(
-      await writeXlsx({
-        sheets: [
-          { name: 'Info', rows: [['Intern']] },
-          { name: 'Liste', rows },
-        ],
-      }),
-    )
-    await page
-      .getByLabel('Excel or CSV file')
-      .setInputFiles({ name: 'kunden.xlsx', mimeType: 'application/zip', buffer })
-    await see('No heading in row 2 names the customer')
-    await look('import-columns')
-    await page.getByLabel('Debitor').selectOption('Customer')
-    await page.getByRole('button', { name: 'Preview' }).click()
-    await see('Ready to create 2 customers and 2 monitors')
-    for (const text of ['Duplicate of row 3', 'SMS +4915112345678', 'gets no alerts']) await see(text)
-    await look('import-preview')
-    await page.getByRole('button', { name: 'Import 3 rows' }).click()
-    await see('Created 2 customers and 2 monitors')
-  },
-  120_000,
-)
+  const buffer = Buffer.from(
+    await writeXlsx({
+      sheets: [
+        { name: 'Info', rows: [['Intern']] },
+        { name: 'Liste', rows },
+      ],
+    }),
+  )
+  await page
+    .getByLabel('Excel or CSV file')
+    .setInputFiles({ name: 'kunden.xlsx', mimeType: 'application/zip', buffer })
+  await see('No heading in row 2 names the customer')
+  await look('import-columns')
+  await page.getByLabel('Debitor').selectOption('Customer')
+  await page.getByRole('button', { name: 'Preview' }).click()
+  await see('Ready to create 2 customers and 2 monitors')
+  for (const text of ['Duplicate of row 3', 'SMS +4915112345678', 'gets no alerts']) await see(text)
+  await look('import-preview')
+  await page.getByRole('button', { name: 'Import 3 rows' }).click()
+  await see('Created 2 customers and 2 monitors')
+})

@@ -31,7 +31,6 @@ describe.skipIf(chromiumPath === undefined)('long lists', () => {
     )[0]
     await api.admin`analyze`
     page = await browser.newPage({ baseURL: await api.app.listen({ host: '127.0.0.1', port: 0 }) })
-    page.setDefaultTimeout(15_000)
     await page.goto(`/#key=${api.operatorKey}`)
     await see(/^Live$/)
   }, 120_000)
@@ -61,7 +60,7 @@ describe.skipIf(chromiumPath === undefined)('long lists', () => {
 
   it('does not show a choice that is not listed as no choice', async () => {
     await page.goto(`/#/warnings?customer=${customer.id}`)
-    await expect.poll(() => menu().inputValue(), { timeout: 15_000 }).toBe(customer.id)
+    await expect.poll(() => menu().inputValue()).toBe(customer.id)
   })
 
   it('adds an older monitor to a maintenance window, and keeps one that is not listed', async () => {
@@ -73,7 +72,7 @@ describe.skipIf(chromiumPath === undefined)('long lists', () => {
     await page.getByLabel('Veteran').check()
     await page.getByRole('button', { name: 'Save' }).click()
     const stored = async () => (await api.operator('GET', `/v1/maintenance-windows/${id}`)).body.monitor_ids
-    await expect.poll(stored, { timeout: 15_000 }).toEqual([second?.id, monitor.id])
+    await expect.poll(stored).toEqual([second?.id, monitor.id])
   })
 
   it("shows a monitor's next maintenance, however many windows were added after it", async () => {

@@ -14,6 +14,7 @@ import { putBobOnCall } from '../support/alerting/phone-links.ts'
 import { chromiumPath, launchChromium, noChromium } from '../support/browser/chromium.ts'
 import { freshDatabase, type TestDatabase } from '../support/database/database.ts'
 import { DatabaseRelay } from '../support/database/relay.ts'
+import { patienceMs } from '../support/patience.ts'
 import { WatchedMonitor } from '../support/samples/watched-monitor.ts'
 
 if (chromiumPath === undefined) console.warn(`skipped test/e2e/phone-page.test.ts: ${noChromium}`)
@@ -82,9 +83,9 @@ describe.skipIf(chromiumPath === undefined)('the link in an SMS', () => {
     await monitor.sql`update escalation_policies set repeat = 3 where id = ${monitor.policyId}`
     await monitor.goDown()
     await start(port)
-    await expect.poll(links, { timeout: 30_000 }).toHaveLength(1)
+    await expect.poll(links).toHaveLength(1)
     // An alert that is due goes out before the port is open.
-    await expect.poll(() => shown.join('\n'), { timeout: 30_000 }).toContain('coordinator ready')
+    await expect.poll(() => shown.join('\n'), { timeout: patienceMs }).toContain('coordinator ready')
 
     const alice = await phone('dark')
     await alice.goto(links()[0] ?? '')

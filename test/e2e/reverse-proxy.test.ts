@@ -15,7 +15,6 @@ let upstream: string
 
 async function newPage(): Promise<Page> {
   const page = await browser.newPage()
-  page.setDefaultTimeout(15_000)
   onTestFinished(() => page.close())
   return page
 }

@@ -4,6 +4,7 @@ import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { chromiumPath, launchChromium, noChromium } from '../support/browser/chromium.ts'
 import { startTestApi, type TestApi } from '../support/coordinator/api.ts'
+import { patienceMs } from '../support/patience.ts'
 import { addStatusStory } from '../support/samples/status-story.ts'
 
 if (chromiumPath === undefined) console.warn(`skipped test/e2e/status-page.test.ts: ${noChromium}`)
@@ -21,7 +22,7 @@ describe.skipIf(chromiumPath === undefined)('a status page', () => {
     await post('/v1/status-updates', { status_page_id: page.id, ...notice })
     await vi.waitUntil(
       async () => (await api.as('')('GET', '/status/acme/')).body.includes(notice.title),
-      20_000,
+      patienceMs,
     )
   })
   afterAll(() => Promise.all([browser?.close(), api?.stop()]))

@@ -66,5 +66,4 @@ test.skipIf(chromiumPath === undefined || certificate === undefined || whyNoDove
     expect((await served.ask('PATCH', '/v1/settings', settings)).status).toBe(200)
     expect(ann.faults).toEqual([])
   },
-  120_000,
 )

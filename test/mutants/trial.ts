@@ -9,10 +9,11 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join, relative } from 'node:path'
 import { copyCheckout } from '../support/checkout.ts'
+import { patienceMs } from '../support/patience.ts'
 import { type Mutant, mutated } from './mutant.ts'
 
-/** The slowest named test takes a tenth of this, so a longer run is considered hung. */
-const runMsMax = 120_000
+/** Longer than the time limit of a test, so a longer run is considered hung. */
+const runMsMax = 6 * patienceMs
 
 export type Named = Mutant['caughtBy']
 export type Fate =

@@ -2,8 +2,8 @@
 import type { Run } from './parts.ts'
 
 /**
- * One lane takes the busy runs, one after the other, and then helps with the rest. `waitingLanes` more take
- * only those that mostly wait.
+ * The busy runs follow one another, with `waitingLanes` of the others beside them. After the last busy run,
+ * there is room for twice as many.
  */
 export async function inLanes<T extends Pick<Run, 'isBusy'>>(
   runs: readonly T[],
@@ -12,8 +12,9 @@ export async function inLanes<T extends Pick<Run, 'isBusy'>>(
 ): Promise<void> {
   const busy = runs.filter(({ isBusy }) => isBusy)
   const waiting = runs.filter(({ isBusy }) => !isBusy)
-  const lane = async (...queues: T[][]) => {
-    for (const queue of queues) for (let run = queue.shift(); run; run = queue.shift()) await start(run)
+  const lane = async (queue: T[]) => {
+    for (let run = queue.shift(); run !== undefined; run = queue.shift()) await start(run)
   }
-  await Promise.all([lane(busy, waiting), ...Array.from({ length: waitingLanes }, () => lane(waiting))])
+  const lanesForWaiting = () => Promise.all(Array.from({ length: waitingLanes }, () => lane(waiting)))
+  await Promise.all([lane(busy).then(lanesForWaiting), lanesForWaiting()])
 }

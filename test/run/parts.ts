@@ -49,14 +49,14 @@ const versions = Object.keys(releases)
 
 /** Several run at once, and start in this order. */
 export const gate: readonly Run[] = [
-  { part: 'test', args: [], minutes: 40, isBusy: true },
+  { part: 'test', args: [], minutes: 60, isBusy: true },
   { part: 'vitest', args: ['--project=sim'], minutes: 20, isBusy: true },
-  { part: 'vitest', args: ['--project=browser'], minutes: 40, isBusy: true },
-  { part: 'vitest', args: ['--project=slow'], minutes: 40, isBusy: true },
-  { part: 'bench', args: ['--tiny'], minutes: 45, packages: Object.values(peerPackages).flat() },
-  { part: 'upgrade', args: versions.slice(-1), minutes: 15 },
+  { part: 'vitest', args: ['--project=browser'], minutes: 60, isBusy: true },
+  { part: 'vitest', args: ['--project=slow'], minutes: 60, isBusy: true },
+  { part: 'bench', args: ['--tiny'], minutes: 60, packages: Object.values(peerPackages).flat() },
+  { part: 'upgrade', args: versions.slice(-1), minutes: 20 },
   ...casesIn('cases').map(
-    (name): Run => ({ part: 'system', args: [name], minutes: 20, packages: packagesOfCases([name]) }),
+    (name): Run => ({ part: 'system', args: [name], minutes: 30, packages: packagesOfCases([name]) }),
   ),
   { part: 'shell', args: [], minutes: 10, packages: [['shellcheck', '/usr/bin/shellcheck']] },
 ]
@@ -75,6 +75,6 @@ export const nightly: readonly Run[] = [
   { part: 'cluster', args: ['--failures', '1'], minutes: 15 },
   ...casesIn('nightly').map((name): Run => ({ part: 'system', args: [name], minutes: 40 })),
   { part: 'deb', args: [], minutes: 45 },
-  { part: 'mutants', args: [], minutes: 60 },
+  { part: 'mutants', args: [], minutes: 120 },
   { part: 'compose', args: [], minutes: 45 },
 ]

@@ -4,7 +4,7 @@ import { dayMs, hourMs, minuteMs } from '../../common/durations.ts'
 import { quickWorld, reportTimesMs, warningsPerDecade } from './loss-goals.ts'
 import type { Trouble } from './setting.ts'
 
-describe.each([1, 3])('from %i locations', { timeout: 60_000 }, (locations) => {
+describe.each([1, 3])('from %i locations', (locations) => {
   test('50 % loss is reported within an hour, in 95 % of runs', () => {
     expect(reportTimesMs(locations, 0.5, hourMs, 400).length).toBeGreaterThanOrEqual(380)
   })

@@ -60,7 +60,6 @@ const faults: MailFault[] = ['swallowed', 'refused']
 describe.each(['seed', 'fast', 'hedged'] as const)('mode %s', (mode) => {
   test.each(faults)(
     "eu's clock is 540 s behind: an outage (%s) is reported as if the offset were known",
-    { timeout: 60_000 },
     (fault) => {
       const [known, unknown] = [true, false].map((knows) => settingOf(mode, 540, knows)) as [
         WorldSetting,
@@ -76,9 +75,7 @@ describe.each(['seed', 'fast', 'hedged'] as const)('mode %s', (mode) => {
 })
 
 // This offset is within a batch's possible transit time, so the coordinator cannot detect it either.
-test("eu's clock is 4.9 s ahead: mode hedged reports an outage as if the offset were known", {
-  timeout: 60_000,
-}, () => {
+test("eu's clock is 4.9 s ahead: mode hedged reports an outage as if the offset were known", () => {
   const [known, unknown] = [true, false].map((knows) => settingOf('hedged', -4.9, knows)) as [
     WorldSetting,
     WorldSetting,

@@ -13,7 +13,7 @@ import { planOf } from './setting.ts'
 import { promptWorld } from './sweep.ts'
 import { addRun, emptyTotals, isError } from './totals.ts'
 
-test('over some seeds, probes crash at every point and keep their guarantees', { timeout: 120_000 }, () => {
+test('over some seeds, probes crash at every point and keep their guarantees', () => {
   const totals = emptyTotals(91_000_000n, 'test')
   const faults: string[] = []
   for (let seed = 91_000_000n; seed < 91_000_024n; seed++) {

@@ -33,7 +33,7 @@ function play(seeds: number, options: ClockOptions = {}): ClockCounts & { faults
   return { ...counts, faults }
 }
 
-describe('the remote clock', { timeout: 60_000 }, () => {
+describe('the remote clock', () => {
   test('is within its bound after every reply, and every contradicting step is detected', () => {
     const { checked, afterUnnoticedStep, stepUnderWay, beyondDrift, faults } = play(60)
     expect(faults).toEqual([])

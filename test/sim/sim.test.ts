@@ -29,7 +29,7 @@ function play(batch: number, outages: boolean): { totals: Totals; faults: string
   return { totals, faults }
 }
 
-describe('240 fixed seeds', { timeout: 120_000 }, () => {
+describe('240 fixed seeds', () => {
   test.each(batches.filter((batch) => batch % 2 === 0))(
     'batch %i: outages among other faults are reported once, in time',
     (batch) => {

@@ -149,9 +149,7 @@ describe('the timestamp oracle', () => {
   })
 })
 
-test('thirty seeds include duplicates and suspect clocks, and every timestamp is correct', {
-  timeout: 60_000,
-}, () => {
+test('thirty seeds include duplicates and suspect clocks, and every timestamp is correct', () => {
   const met = { copies: 0, suspect: 0 }
   for (let seed = 0n; seed < 30n; seed++) {
     const random = new Random(seed)

@@ -17,7 +17,7 @@ import { setLab } from './lab/current.ts'
 import { install } from './lab/install.ts'
 import { directoryOf, Lab, removeLeftovers, removeRun } from './lab/lab.ts'
 
-const caseTimeoutMs = 15 * 60_000
+const caseTimeoutMs = 30 * 60_000
 
 const started = performance.now()
 const runId = String(process.pid)

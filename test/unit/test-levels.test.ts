@@ -57,7 +57,7 @@ describe('a job', () => {
   })
 })
 
-test('busy runs never overlap, and their lane helps with the others afterwards', async () => {
+test('busy runs never overlap, and make room for more of the others afterwards', async () => {
   const runs = ['busy 1', 'busy 2', 'a', 'b', 'c'].map((name) => ({
     name,
     isBusy: name.startsWith('busy'),

@@ -32,7 +32,7 @@ async function run(version: Version): Promise<void> {
   const scenario = [process.execPath, join(import.meta.dirname, 'scenario.ts'), version, folder]
   const child = spawn('unshare', [...namespaces, ...shell, ...scenario], {
     // The caller's settings, such as DATABASE_URL, must not reach the programs.
-    env: { PATH: process.env.PATH },
+    env: { PATH: process.env.PATH, NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE },
     stdio: ['ignore', 'pipe', 'inherit'],
   })
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => child.kill('SIGKILL'))

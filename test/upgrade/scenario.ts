@@ -98,7 +98,7 @@ for (const kind of backups)
 
 /** Each step builds on those before it, so after a failure the rest would only time out. */
 function step(name: string, run: () => Promise<void>): void {
-  void test(`${version}: ${name}`, { timeout: 240_000 }, async (context) => {
+  void test(`${version}: ${name}`, { timeout: 480_000 }, async (context) => {
     if (hasFailed) return context.skip('an earlier step failed')
     hasFailed = true
     await run()

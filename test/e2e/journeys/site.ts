@@ -8,6 +8,7 @@ import { type Child, startChild } from '../../../demo/child.ts'
 import { freePort } from '../../../demo/free-port.ts'
 import { type DemoRegion, responderConfig } from '../../../demo/setup.ts'
 import { startCoordinator } from '../../bench/coordinator.ts'
+import { checkout } from '../../support/checkout.ts'
 import { dnsServer } from '../../support/servers/dns-server.ts'
 import { ntfyPath, startNtfy } from '../../support/servers/ntfy.ts'
 import { startReceiver } from '../../support/servers/receiver.ts'
@@ -31,8 +32,7 @@ export async function startSite(more?: (publicUrl: string) => Promise<Record<str
   const children: Child[] = []
   const pathOf = (name: string) => join(coordinator.dataDir, name)
   const run = async (name: string, args: string[], ready: string, environment: Record<string, string>) => {
-    const root = join(import.meta.dirname, '../..')
-    const child = startChild({ name, args, environment, root, logFile: pathOf(`${name}.log`) })
+    const child = startChild({ name, args, environment, root: checkout, logFile: pathOf(`${name}.log`) })
     children.push(child)
     await child.ready(ready)
     return child

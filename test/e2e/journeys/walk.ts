@@ -16,8 +16,8 @@ export type World<Place = Site> = {
 /** Named steps, run in order. */
 export type Steps<Place = Site> = Record<string, (world: World<Place>, context: TestContext) => Promise<void>>
 
-/** The longest step may take five minutes. */
-const stepMsMax = 330_000
+/** The longest step waits for an alert with default settings, or checks dozens of pages. */
+const stepMsMax = 10 * 60_000
 
 export function walk<Place extends Pick<Site, 'port' | 'stop'>>(
   start: () => Promise<Place>,

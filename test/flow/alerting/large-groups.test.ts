@@ -81,10 +81,10 @@ test('a large alerting run goes to a worker, and other customers are alerted mea
     worker.resolve()
     return engine.stop()
   })
-  await expect.poll(() => alertsOf(small), { timeout: 10_000 }).toEqual({ incidents: 2, messages: 1 })
+  await expect.poll(() => alertsOf(small)).toEqual({ incidents: 2, messages: 1 })
   expect(await alertsOf(large)).toEqual({ incidents: 0, messages: 0 })
   worker.resolve()
-  await expect.poll(() => alertsOf(large), { timeout: 10_000 }).toEqual({ incidents: 20, messages: 1 })
+  await expect.poll(() => alertsOf(large)).toEqual({ incidents: 20, messages: 1 })
   expect(owners).toEqual([large.customerId])
 })
 
@@ -94,7 +94,7 @@ test('alerts go out although every worker dies', async () => {
     run: () => Promise.reject(new MailscoutError('RESOURCE_LIMIT', 'The worker process ended')),
   }
   onTestFinished(startEngine({ ...large.context, heavyWork }).stop)
-  await expect.poll(() => alertsOf(large), { timeout: 10_000 }).toEqual({ incidents: 25, messages: 1 })
+  await expect.poll(() => alertsOf(large)).toEqual({ incidents: 25, messages: 1 })
 })
 
 test('a group that is too large for a worker is split, and an edit reaches every part', async () => {

@@ -8,6 +8,7 @@ import { configBytesMax, configEntriesMax } from '../../../coordinator/core/conf
 import { refreshStatistics } from '../../../coordinator/store/config/statistics.ts'
 import { selfSigned } from '../../../probe/inbox/self-signed.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { patienceMs } from '../../support/patience.ts'
 import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
 
 const directory = temporaryDirectory()
@@ -215,7 +216,7 @@ test('while monitors are written, their state rows stay unlocked, and a second a
       async () =>
         (await sql`select from pg_locks where not granted and pg_backend_pid() = any(pg_blocking_pids(pid))`)
           .length > 0,
-      10_000,
+      patienceMs,
     )
     await sql`select from monitor_states for update nowait`
     expect((await api.operator('POST', '/v1/config/apply', { customers: [] })).status).toBe(409)

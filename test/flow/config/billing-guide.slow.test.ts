@@ -12,7 +12,7 @@ const root = join(import.meta.dirname, '../../..')
 const example = 'docs/examples/onboard.ts'
 const read = (path: string) => readFileSync(join(root, path), 'utf8')
 
-test('the guide ends with a green round trip and a verified webhook', { timeout: 180_000 }, async () => {
+test('the guide ends with a green round trip and a verified webhook', async () => {
   const DATA_DIR = openFolder()
   onTestFinished(() => rmSync(DATA_DIR, { recursive: true }))
   onTestFinished(() => rmSync(join(root, 'docs/examples/mailscout.d.ts'), { force: true }))

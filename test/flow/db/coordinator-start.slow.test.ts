@@ -55,7 +55,6 @@ async function untilReady(child: ChildProcess, last = 'coordinator ready'): Prom
 // Concurrent, because each test spends most of its time waiting.
 test.concurrent.for(['insert into coordinators', 'pg_catalog.pg_type', 'listen "judge"'])(
   'the coordinator waits for a database that disappears at »%s«, and then starts',
-  { timeout: 120_000 },
   async (statement, context) => {
     const { expect } = context
     const { child, relay } = await start(context, statement)
@@ -67,9 +66,7 @@ test.concurrent.for(['insert into coordinators', 'pg_catalog.pg_type', 'listen "
   },
 )
 
-test.concurrent('startup reports misspelled settings, and what would prevent alerts in an outage', {
-  timeout: 120_000,
-}, async (context) => {
+test.concurrent('startup reports misspelled settings, and what would prevent alerts in an outage', async (context) => {
   const { expect } = context
   const { child } = await start(context, null, { MAILSCOUT_SMS_GATEWAY: '[]' })
   const lines = await untilReady(child, 'for how to fix this')

@@ -23,4 +23,4 @@ test('a backup that fails at low priority reports its own error, and the process
   const node = [process.execPath, '--input-type=module', '--eval', script, folder]
   const { stdout } = await promisify(execFile)('nice', ['-n', '11', ...asUser, ...node])
   expect(stdout).toContain('has no keys')
-}, 120_000)
+})

@@ -46,7 +46,7 @@ describe.skipIf(!existsSync(program))('PgBouncer', () => {
     pooler.stderr.on('data', (bytes) => {
       log += bytes
     })
-    await expect.poll(() => log, { timeout: 10_000 }).toContain('process up')
+    await expect.poll(() => log).toContain('process up')
     return `postgres://scout:secret@127.0.0.1:${port}/scout`
   }
 

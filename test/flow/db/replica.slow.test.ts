@@ -20,6 +20,7 @@ import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { adminSession } from '../../support/database/address.ts'
 import { DatabaseRelay } from '../../support/database/relay.ts'
 import { TcpPostgres } from '../../support/database/tcp-postgres.ts'
+import { patienceMs } from '../../support/patience.ts'
 import { uuidOf } from '../../support/probe/plans.ts'
 import { addProbe, addResult, type RecordedMonitor } from '../../support/samples/records.ts'
 
@@ -80,7 +81,7 @@ async function testsShown(): Promise<number[]> {
   return [history.body.tests, report.body.response.tests]
 }
 
-const problem = () => expect.poll(() => replica.check().then(replica.problem), { timeout: 20_000 })
+const problem = () => expect.poll(() => replica.check().then(replica.problem))
 
 /** Lets the standby catch up, then stops replication. */
 async function freezeStandby(): Promise<void> {
@@ -163,7 +164,7 @@ test('coordinator, doctor and backup accept a URL that lists the standby first',
   // The doctor's exit status is non-zero because this installation has no probes.
   const doctor = async (): Promise<string> =>
     (await run('doctor', 'coordinator').catch((exit) => exit)).stdout
-  await expect.poll(doctor, { timeout: 40_000 }).toContain('Charts and reports are read from it.')
+  await expect.poll(doctor, { timeout: patienceMs }).toContain('Charts and reports are read from it.')
   const { stdout } = await run('backup', join(primary.directory, 'backup'))
   expect(stdout).toContain('contains the database and the keys')
 })

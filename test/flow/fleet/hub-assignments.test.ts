@@ -26,6 +26,7 @@ import { secretKeysOf } from '../../support/coordinator/api.ts'
 import { testKeys, testSettings } from '../../support/coordinator/settings.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
+import { patienceMs } from '../../support/patience.ts'
 import { uuidOf } from '../../support/probe/plans.ts'
 import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
 import { addNewMonitors } from '../../support/samples/large-installation.ts'
@@ -146,7 +147,7 @@ test('a burst of new monitors reaches the probe completely, although its chunks 
   const { session, assignments } = await connect()
   const stop = await wakeSessions(context, new Map([[session.probe.id, session]]))
   await addMonitors(many)
-  await vi.waitFor(() => expect(assignments()).toHaveLength(2 * many + 1), 40_000)
+  await vi.waitFor(() => expect(assignments()).toHaveLength(2 * many + 1), patienceMs)
   await stop()
   expect(new Set(assignments().map(({ plan }) => plan.monitor_id)).size).toBe(2 * many + 1)
 })

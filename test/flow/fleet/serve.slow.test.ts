@@ -30,7 +30,7 @@ const probeFolder = join(settings.DATA_DIR, 'probe')
 let served: Served
 
 const get = async (path: string): Promise<Json> => (await served.ask('GET', `/v1${path}`)).body
-const eventually = (path: string) => expect.poll(() => get(path), { timeout: 20_000, interval: 50 })
+const eventually = (path: string) => expect.poll(() => get(path), { interval: 50 })
 const ofProbe = `/probes/${builtInProbeId}`
 
 beforeAll(async () => {

@@ -17,6 +17,7 @@ import { readProbeConfig } from '../../../probe/config.ts'
 import { selfSigned } from '../../../probe/inbox/self-signed.ts'
 import { type Ask, type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { testKeys, testSettings } from '../../support/coordinator/settings.ts'
+import { patienceMs } from '../../support/patience.ts'
 import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
 import { addProbe } from '../../support/samples/records.ts'
 import { dnsServer } from '../../support/servers/dns-server.ts'
@@ -81,7 +82,7 @@ beforeAll(async () => {
   )
   stops.push(api.stop, directory.remove)
   const abilities = async () => (await api.operator('GET', `/v1/probes/${body.id}`)).body.abilities
-  await vi.waitUntil(abilities, 10_000)
+  await vi.waitUntil(abilities, patienceMs)
 })
 afterAll(async () => {
   for (const stop of stops) await stop()

@@ -12,6 +12,7 @@ import { readProbeConfig } from '../../../probe/config.ts'
 import type { Json } from '../../support/coordinator/api.ts'
 import { everyRow, freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { DatabaseRelay } from '../../support/database/relay.ts'
+import { patienceMs } from '../../support/patience.ts'
 import { recordingLogger, temporaryDirectory } from '../../support/probe/probe-parts.ts'
 import { makeCertificate } from '../../support/servers/certificate.ts'
 import {
@@ -101,7 +102,7 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)(
       })
       const signal = new AbortController().signal
       stops.push((await startProbe({ config: probeConfig, runtime, logger, signal })).stop)
-      await vi.waitUntil(async () => (await api(`probes/${probe.id}`)).abilities, 10_000)
+      await vi.waitUntil(async () => (await api(`probes/${probe.id}`)).abilities, patienceMs)
     })
     afterAll(async () => {
       for (const stop of stops.reverse()) await stop()
@@ -129,7 +130,7 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)(
     /** The result with this number, counted from 1. */
     const result = ({ id }: Json, number = 1): Promise<Json> =>
       vi.waitUntil(async () => (await api(`monitors/${id}/results`)).data.at(-number), {
-        timeout: 15_000,
+        timeout: patienceMs,
         interval: 25,
       })
     const testNow = ({ id }: Json) => api(`monitors/${id}/test`, {})
@@ -172,7 +173,7 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)(
           await testNow(monitor)
           return provider.asked.some(({ refresh_token }) => refresh_token === issued)
         },
-        { timeout: 10_000, interval: 300 },
+        { timeout: patienceMs, interval: 300 },
       )
     })
 
@@ -185,7 +186,7 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)(
       expect(detail.reason).toContain('the client secret has expired')
       expect(detail.reason).not.toContain(client_secret)
       const warnings = async () => (await api(`findings?monitor_id=${monitor.id}`)).data[0]
-      expect(await vi.waitUntil(warnings, 10_000)).toMatchObject({ kind: 'oauth_rejected' })
+      expect(await vi.waitUntil(warnings, patienceMs)).toMatchObject({ kind: 'oauth_rejected' })
 
       await api(`monitors/${monitor.id}`, { target: targetOf(oauth()) }, 'PATCH')
       await testNow(monitor)

@@ -109,7 +109,7 @@ describe('a round trip through real sockets', () => {
 
   it("measures the responder's clock offset, after correcting its own clock by NTP", async () => {
     const { health, record, runJob } = await world()
-    await expect.poll(() => health().clock_offset_ms, { timeout: 30_000 }).not.toBeNull()
+    await expect.poll(() => health().clock_offset_ms).not.toBeNull()
     runJob()
     const result = await record('result')
     const run = legRunOf({ ...result, clock_error_ms: result.detail.clock_error_ms })

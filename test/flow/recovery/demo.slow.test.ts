@@ -5,7 +5,7 @@ import { expect, onTestFinished, test } from 'vitest'
 import { startDemo } from '../../support/coordinator/demo.ts'
 import { damages, openFolder } from '../../support/damage.ts'
 
-test('comes back with its monitor and all three probes', { timeout: 180_000 }, async () => {
+test('comes back with its monitor and all three probes', async () => {
   const folder = openFolder()
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const first = await startDemo(join(folder, 'before'))

@@ -20,7 +20,6 @@ import { DatabaseRelay } from '../../support/database/relay.ts'
 import { recordingLogger, temporaryDirectory } from '../../support/probe/probe-parts.ts'
 
 const operatorKey = 'operator-'.repeat(5)
-const patiently = { timeout: 20_000 }
 let own: TestDatabase
 let relay: DatabaseRelay
 let folder: ReturnType<typeof temporaryDirectory>
@@ -74,7 +73,7 @@ async function expectConnects(token: string): Promise<void> {
   await stop('probe')
   log.lines.length = 0
   await runProbe(token)
-  await expect.poll(messages, patiently).toContain('assignments applied')
+  await expect.poll(messages).toContain('assignments applied')
   expect(JSON.parse(read('probe/identity.json'))).toMatchObject({
     probe_id: probeId,
     root_x: (await get('me')).root_key,
@@ -117,9 +116,7 @@ test('a probe is told to use its new token, keeps its id and key, and never retu
   const { token } = await replace()
   await runCoordinator()
   await runProbe(firstToken)
-  await expect
-    .poll(messages, patiently)
-    .toContain('restart this probe with its new MAILSCOUT_ENROLMENT_TOKEN')
+  await expect.poll(messages).toContain('restart this probe with its new MAILSCOUT_ENROLMENT_TOKEN')
   const readiness = async () => (await get('readiness')).items.find(({ id }: Json) => id === 'root_key')
   expect((await readiness()).finding).toBe('Probes that need a new token: eu-1.')
 

@@ -6,6 +6,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { builtInProbeId } from '../../../coordinator/core/operations/built-in.ts'
 import { type Served, startServe } from '../../support/coordinator/served.ts'
 import { commandIn, damages, openFolder } from '../../support/damage.ts'
+import { patienceMs } from '../../support/patience.ts'
 
 const checkout = join(import.meta.dirname, '../../..')
 const folder = openFolder()
@@ -33,7 +34,7 @@ async function expectWorking(served: Served): Promise<void> {
       expect((await get('/settings')).built_in_probe.state).toBe('running')
       expect((await get(`/probes/${builtInProbeId}`)).state).toBe('connected')
     },
-    { timeout: 30_000, interval: 100 },
+    { timeout: patienceMs, interval: 100 },
   )
 }
 
@@ -63,7 +64,7 @@ beforeAll(async () => {
   } finally {
     await served.stop()
   }
-}, 120_000)
+})
 afterAll(() => rmSync(folder, { recursive: true }))
 
 test('comes back from `cp -r` with every file zeroed that can be rebuilt, and keeps those files', async () => {
@@ -141,7 +142,7 @@ test.runIf(canBeNobody).each(['.', 'postgres', 'postgres/data/global/pg_control'
     execFileSync('chown', ['-R', '65534:65534', DATA_DIR])
     execFileSync('chown', ['-R', '0:0', join(DATA_DIR, name)])
     const env = { DATA_DIR, HOST: '127.0.0.1', MAILSCOUT_NTP: 'off', MAILSCOUT_DNS: '127.0.0.1:1' }
-    const how = { ...nobody, env, encoding: 'utf8', timeout: 50_000 } as const
+    const how = { ...nobody, env, encoding: 'utf8', timeout: patienceMs } as const
     const { stderr } = spawnSync(process.execPath, [join(checkout, 'bin/serve.ts')], how)
     expect(commandIn(stderr)).toBe(`sudo chown -R nobody '${DATA_DIR}'`)
   },

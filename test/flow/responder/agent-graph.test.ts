@@ -2,6 +2,7 @@ import { readdirSync, writeFileSync } from 'node:fs'
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from 'vitest'
 import { dayMs } from '../../../common/durations.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
+import { patienceMs } from '../../support/patience.ts'
 import { uuidOf } from '../../support/probe/plans.ts'
 import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
 import { asReturned, letters, lookAlikes, testAgent, testMailOf } from '../../support/responder/agent.ts'
@@ -107,12 +108,12 @@ test.each([
   const { agent, entries } = start()
   const stop = new AbortController()
   const running = agent.run(15_000, stop.signal)
-  await vi.waitUntil(() => runtime.timerCount === 1, 20_000)
+  await vi.waitUntil(() => runtime.timerCount === 1, patienceMs)
   expect(graph.asked.at(-1)).toMatch(where)
   runtime.advance(89_999)
   expect(runtime.timerCount).toBe(1)
   runtime.advance(1)
-  await vi.waitUntil(() => entries.at(-1)?.msg === 'reading', 20_000)
+  await vi.waitUntil(() => entries.at(-1)?.msg === 'reading', patienceMs)
   stop.abort()
   await running
   answered(2, 1)

@@ -1,6 +1,7 @@
 /** Chromium for dashboard tests, if it is installed. */
 import { existsSync } from 'node:fs'
 import { type Browser, chromium } from 'playwright-core'
+import { patienceMs } from '../patience.ts'
 
 const places = ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome']
 
@@ -8,7 +9,7 @@ export const chromiumPath: string | undefined = places.find((place) => existsSyn
 export const noChromium = `no Chromium at ${places.join(', ')}: install it by "apt-get install chromium"`
 
 /** Turns off Chromium's own background traffic, so that it uses only loopback. */
-export function launchChromium(executablePath: string): Promise<Browser> {
+export async function launchChromium(executablePath: string): Promise<Browser> {
   const args = [
     '--no-sandbox',
     '--disable-gpu',
@@ -18,5 +19,9 @@ export function launchChromium(executablePath: string): Promise<Browser> {
     '--host-resolver-rules=MAP mailscout.test 127.0.0.1, MAP *.googleapis.com ~NOTFOUND, MAP *.gvt1.com ~NOTFOUND',
     '--disable-background-networking',
   ]
-  return chromium.launch({ executablePath, args: [...args, '--disable-component-update', '--disable-sync'] })
+  const browser = await chromium.launch({
+    executablePath,
+    args: [...args, '--disable-component-update', '--disable-sync'],
+  })
+  return browser.on('context', (context) => context.setDefaultTimeout(patienceMs))
 }

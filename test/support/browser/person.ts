@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import type { Browser, Page } from 'playwright-core'
+import { patienceMs } from '../patience.ts'
 import { watchFaults } from './faults.ts'
 import { checkPage, drawn } from './page-checks.ts'
 import { slowDown } from './slow-network.ts'
@@ -41,7 +42,7 @@ export class Person {
   }
 
   field = (label: string) => this.page.getByLabel(label, { exact: true }).last()
-  see = (text: string | RegExp, timeout = 30_000) =>
+  see = (text: string | RegExp, timeout = patienceMs) =>
     this.page.getByText(text).filter({ visible: true }).first().waitFor({ timeout })
   copy = (name: string) => this.page.getByRole('region', { name, exact: true }).innerText()
   choose = (name: string, label: string) =>

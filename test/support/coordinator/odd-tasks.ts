@@ -16,7 +16,8 @@ export const renameLevels = ({ database, runtime, logger }: TaskContext, oddity:
     return process.pid
   })
 
-export const timeoutMs = 4000
+/** It includes the start of the worker, which takes seconds on a busy machine. */
+export const timeoutMs = 15_000
 /** Past the deadline, but before the worker is killed. */
 const lateMs = timeoutMs + 1
 

@@ -161,7 +161,7 @@ describe('deliverability', () => {
     hosting.root.records.push(`${name}. TXT ${value}`)
     // The probe looks up the record at startup, and otherwise only every few minutes.
     await Promise.all([hosting.apply(domains), program.stop()])
-    await program.start().awaitLog(/probe ready/, 60_000)
+    await program.start().awaitLog(/probe ready/)
   }
 
   const awaitAllGood = () =>

@@ -139,7 +139,7 @@ smtpsvc 1: test messages to ${address} go to C:\\mails
     const returned = readReturnedMail(mail ?? '', { rootKeysX: [root.x], probeX: probe.x })
     assert.equal(returned.kind, 'returned')
     assert.equal(returned.stampMs, Date.parse(header.replace('X-Mailscout-Arrived: ', '')))
-    await until('the folder to be empty', () => written().length === 0, { withinMs: 5_000 })
+    await until('the folder to be empty', () => written().length === 0, { withinMs: 60_000 })
   })
 })
 

@@ -89,7 +89,7 @@ describe('one host without port 25', { skip }, () => {
   step('one command and three fields give service checks that pass', async () => {
     const { anna } = world
     const serve = world.run(world.rented, 'mailscout serve')
-    const [link] = await serve.awaitLog(/http:\/\/localhost:8080\S+/, 90_000)
+    const [link] = await serve.awaitLog(/http:\/\/localhost:8080\S+/)
     await anna.page.goto(link.replace('localhost', monitorHost))
     await anna.press('Sign in')
     // The lab has only private addresses.

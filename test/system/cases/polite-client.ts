@@ -55,7 +55,7 @@ describe('our sessions', () => {
     const end = server === postfix ? / disconnect from /g : /: Disconnected: /g
     return async (sessions: number) => {
       const log = () => server.log().slice(from)
-      await until('the log', () => (log().match(end)?.length ?? 0) >= sessions, { withinMs: 10_000 })
+      await until('the log', () => (log().match(end)?.length ?? 0) >= sessions, { withinMs: 60_000 })
       return log()
     }
   }

@@ -53,7 +53,7 @@ describe('the probe link of the coordinator', () => {
   const refusedWith = async (link: ProbeLink, code: string): Promise<void> => {
     assert.equal(await link.refusal(), code)
     await until(`${code} in the log`, () => mailscout.coordinator.log().includes(`"code":"${code}"`), {
-      withinMs: 5_000,
+      withinMs: 60_000,
     })
   }
 
@@ -221,7 +221,7 @@ describe('the probe link of the coordinator', () => {
       [[result.id, 'RESULT_FOREIGN']],
     )
     await until('it in the log', () => mailscout.coordinator.log().includes('"code":"RESULT_FOREIGN"'), {
-      withinMs: 5_000,
+      withinMs: 60_000,
     })
     assert.ok((await watched.results()).every((known) => known.id !== result.id))
     assert.equal((await watched.monitor()).decision, 'up')

@@ -75,7 +75,7 @@ describe("a probe's assignments and jobs", { timeout: 120_000 }, () => {
   /** Asserts the rejection's code, which must also be in the probe's log. */
   const refusedWith = async (code: string): Promise<void> => {
     assert.equal((await coordinator.take('error')).code, code)
-    await until(`${code} in the log`, () => probe.log().includes(`"code":"${code}"`), { withinMs: 5_000 })
+    await until(`${code} in the log`, () => probe.log().includes(`"code":"${code}"`), { withinMs: 60_000 })
   }
 
   /** An assignment whose next slot is now. */

@@ -74,7 +74,7 @@ describe('a leaked root key', () => {
   })
 
   step('is replaced by one command, which makes the round trips pending with a warning', async () => {
-    await world.serve.stop(30_000)
+    await world.serve.stop()
     const known = late.journal().length
     const answeredSince = () =>
       late

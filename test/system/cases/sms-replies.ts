@@ -17,7 +17,7 @@ test('Kannel reports the delivery of an alert, and forwards the reply', async (c
   const restart = async (changes?: Record<string, string>) => {
     await coordinator.stop()
     coordinator.start(changes)
-    await coordinator.awaitLog(/coordinator ready/, 30_000)
+    await coordinator.awaitLog(/coordinator ready/)
     for (const region of ['eu', 'us', 'ap'] as const) await mailscout.awaitConnected(region)
   }
   const host = lab.network.addHost({ name: 'replies' })

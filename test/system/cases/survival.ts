@@ -94,7 +94,7 @@ describe('survival', () => {
     await until('the probes to go on testing', () => discarded(user) >= before + 4, { withinMs: 60_000 })
     assert.deepEqual(watched.sms(1), [], 'the second step is due later')
     mailscout.coordinator.start()
-    await mailscout.coordinator.awaitLog(/coordinator ready/, 30_000)
+    await mailscout.coordinator.awaitLog(/coordinator ready/)
     const [second] = await watched.awaitSms(1, 60_000, 1)
     assert.match(second?.text ?? '', /^DOWN interrupted (since )?\d\d:\d\d UTC /)
     // The time counts from when the step was taken, a moment before the gateway got the first SMS.

@@ -21,7 +21,7 @@ describe('without reference servers, and without an operator phone', { concurren
   const restart = async (changes?: Record<string, string>) => {
     await mailscout.coordinator.stop()
     mailscout.coordinator.start(changes)
-    await mailscout.coordinator.awaitLog(/coordinator ready/, 30_000)
+    await mailscout.coordinator.awaitLog(/coordinator ready/)
     for (const region of ['eu', 'us', 'ap'] as const) await mailscout.awaitConnected(region)
   }
   before(async () => {

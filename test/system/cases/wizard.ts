@@ -42,8 +42,8 @@ async function startWorld(context: TestContext) {
       MAILSCOUT_NTP: 'off',
     },
   })
-  context.after(() => serve.stop(30_000))
-  const [link] = await serve.awaitLog(/#link=\S+/, 120_000)
+  context.after(() => serve.stop())
+  const [link] = await serve.awaitLog(/#link=\S+/)
   const browser = await launchOnLaptop(lab, 'desk', chromiumPath ?? '')
   context.after(() => browser.close())
   const shots = join(lab.directory, 'wizard-screenshots')

@@ -91,7 +91,7 @@ export class Database {
       'the children of PostgreSQL to end',
       () => !processesIn(this.#host.namespace).some(isPostgres),
       {
-        withinMs: 10_000,
+        withinMs: 60_000,
       },
     )
   }

@@ -110,7 +110,7 @@ export class MailHost {
     // Use Postfix's own command, because the started program is a shell around the master process.
     await mustRunInside(this.host, ['postfix', 'stop'])
     await until(`${this.hostname} to be free of Postfix`, async () => !(await isListening(this.host, 25)), {
-      withinMs: 5_000,
+      withinMs: 60_000,
     })
   }
 

@@ -126,7 +126,7 @@ export class Mailscout {
       HttpClient.to(lab.programs, lab.host('coordinator'), coordinatorPort, lab.directory),
       buildResponder(join(lab.directory, 'mailscout-responder.cjs')),
       attacker.start(),
-      coordinator.awaitLog(/coordinator ready/, 60_000),
+      coordinator.awaitLog(/coordinator ready/),
     ])
     const { socketPath } = client
     const api = new Api(client, key)
@@ -304,7 +304,7 @@ async function startProbe(lab: Lab, api: Api, region: Region): Promise<Program> 
       NODE_EXTRA_CA_CERTS: authorityFile,
     },
   })
-  await program.awaitLog(/probe ready/, 60_000)
+  await program.awaitLog(/probe ready/)
   return program
 }
 

@@ -73,6 +73,8 @@ export async function startOneHostWorld(lab: Lab, programs: { chromium: string; 
           DATA_DIR: join(folder, host.name),
           NODE_EXTRA_CA_CERTS: lab.authority.certificateFile,
           MAILSCOUT_NTP: 'off',
+          // The short intervals would reach the default cap after some minutes.
+          MAILSCOUT_RELAY_PER_HOUR: '10000',
         },
       })
       started.push(program)
@@ -85,7 +87,7 @@ export async function startOneHostWorld(lab: Lab, programs: { chromium: string; 
     },
     async stop(): Promise<void> {
       await browser.close()
-      await Promise.all(started.map((program) => program.stop(30_000)))
+      await Promise.all(started.map((program) => program.stop()))
       for (const undo of blocks) undo()
     },
   }

@@ -63,7 +63,7 @@ export async function startOwnKeysInstallation(lab: Lab) {
     env,
   })
   const bundle = lab.share(await buildResponder(join(lab.directory, 'keys-responder.cjs')))
-  await serve.awaitLog(/Mailscout is running/, 120_000)
+  await serve.awaitLog(/Mailscout is running/)
   const api = new Api(
     await HttpClient.to(lab.programs, local.host, 8080, lab.directory),
     env.MAILSCOUT_OPERATOR_KEY,
@@ -118,7 +118,7 @@ export async function startOwnKeysInstallation(lab: Lab) {
         MAILSCOUT_ENROLMENT_TOKEN: enrolment_token,
       },
     })
-    await probe.awaitLog(/probe ready/, 60_000)
+    await probe.awaitLog(/probe ready/)
     remotes.set(name, probe)
   }
   await api.post('/v1/service-levels', level)
@@ -156,7 +156,7 @@ export async function startOwnKeysInstallation(lab: Lab) {
         { env: { MAILSCOUT_PREFIX: prefixOf(responder.user) } },
       )
     },
-    stop: () => Promise.all([serve, reference, ...remotes.values()].map((program) => program.stop(30_000))),
+    stop: () => Promise.all([serve, reference, ...remotes.values()].map((program) => program.stop())),
   }
 }
 

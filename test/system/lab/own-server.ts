@@ -14,7 +14,7 @@ export async function startOwnServer(lab: Lab) {
   await lab.dns.add({ domain: 'acme.test', exchanger: 'mail.acme.test', host })
   cpSync(lab.authority.issue('mail.acme.test'), path('server.pem'))
   const program = box.start(host, 'own-server.sh', {})
-  await program.awaitLog(/the server is ready/, 60_000)
+  await program.awaitLog(/the server is ready/)
   return {
     host,
     mailLog: () => readFileSync(path('mail.log'), 'utf8'),

@@ -5,6 +5,7 @@
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { closeSync, mkdirSync, openSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { patienceMs } from '../../support/patience.ts'
 import { until } from './until.ts'
 
 /** The network namespace of a host; commands run in it also see its /etc (resolv.conf, postfix, passwd). */
@@ -84,14 +85,14 @@ export class Program {
   }
 
   /** Waits for a log line since the last start; fails at once if the program ends instead. */
-  async awaitLog(pattern: RegExp, withinMs = 15_000): Promise<RegExpExecArray> {
+  async awaitLog(pattern: RegExp, withinMs = patienceMs): Promise<RegExpExecArray> {
     const seen = () => pattern.exec(this.log()) ?? undefined
     const found = await until(
       `${pattern} in the log of ${this.spec.name}`,
       () => seen() ?? (this.alive ? undefined : 'ended'),
       {
         withinMs,
-        everyMs: 25,
+        everyMs: 100,
       },
     ).catch((error: unknown) => {
       throw new Error(`${this.spec.name} did not become ready; its log ends:\n${this.log().slice(-3000)}`, {
@@ -104,7 +105,7 @@ export class Program {
   }
 
   /** Sends SIGTERM and waits for the end; throws if it still runs after `withinMs`. */
-  async stop(withinMs = 15_000): Promise<void> {
+  async stop(withinMs = patienceMs): Promise<void> {
     this.#signal('SIGTERM')
     await this.#ended(withinMs)
   }
@@ -112,7 +113,7 @@ export class Program {
   /** kill -9, like a crash of the machine. */
   async kill(): Promise<void> {
     this.#signal('SIGKILL')
-    await this.#ended(5_000)
+    await this.#ended(patienceMs)
   }
 
   /** SIGSTOP and SIGCONT: the process exists, but does not respond. */
@@ -173,7 +174,7 @@ export function runInside(
       args,
       {
         env: { ...cleanEnvironment, ...options.env },
-        timeout: options.timeoutMs ?? 60_000,
+        timeout: options.timeoutMs ?? patienceMs,
         killSignal: 'SIGKILL',
         maxBuffer: 16 * 1024 * 1024,
       },
@@ -209,7 +210,7 @@ export async function isListening(at: Place, port: number): Promise<boolean> {
   })
 }
 
-export async function awaitPort(at: Place, port: number, withinMs = 20_000): Promise<void> {
+export async function awaitPort(at: Place, port: number, withinMs = patienceMs): Promise<void> {
   await until(`port ${port} in ${at.namespace}`, () => isListening(at, port), { withinMs })
 }
 

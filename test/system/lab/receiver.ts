@@ -17,7 +17,7 @@ export async function startReceiver(lab: Lab, name: string) {
     at: host,
     command: [process.execPath, script, String(port), record, lab.authority.issue(domain)],
   })
-  await program.awaitLog(/recording on port/, 60_000)
+  await program.awaitLog(/recording on port/)
   return {
     url: `https://${domain}:${port}`,
     /** Oldest first. The last line may be incomplete. */

@@ -30,7 +30,7 @@ export async function startRelayedInstallation(lab: Lab, messagesPerHour = 120) 
     NODE_EXTRA_CA_CERTS: lab.authority.certificateFile,
     MAILSCOUT_SMS_GATEWAYS: JSON.stringify([{ name: 'lab', kind: 'http', url: lab.sms.url }]),
   })
-  await coordinator.awaitLog(/coordinator ready/, 60_000)
+  await coordinator.awaitLog(/coordinator ready/)
   const api = new Api(await HttpClient.to(lab.programs, host, port, lab.directory), key)
   const { enrolment_token } = await api.post<{ enrolment_token: string }>('/v1/probes', {
     name: 'small',
@@ -47,6 +47,6 @@ export async function startRelayedInstallation(lab: Lab, messagesPerHour = 120) 
     MAILSCOUT_NTP: 'off',
     NODE_EXTRA_CA_CERTS: lab.authority.certificateFile,
   })
-  await probe.awaitLog(/probe ready/, 60_000)
-  return { api, provider, stop: () => Promise.all([probe.stop(), coordinator.stop(30_000)]) }
+  await probe.awaitLog(/probe ready/)
+  return { api, provider, stop: () => Promise.all([probe.stop(), coordinator.stop()]) }
 }

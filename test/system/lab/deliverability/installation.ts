@@ -51,7 +51,7 @@ export async function startInstallation(
   const [client, bundle] = await Promise.all([
     HttpClient.to(programs, host, port, lab.directory),
     buildResponder(join(directory, 'responder-of-domains.cjs')).then((file) => lab.share(file)),
-    coordinator.awaitLog(/coordinator ready/, 60_000),
+    coordinator.awaitLog(/coordinator ready/),
   ])
   const api = new Api(client, key)
   await api.post('/v1/service-levels', { ...level, sms_per_day: 1000 })
@@ -113,6 +113,6 @@ async function startProbe(
       NODE_EXTRA_CA_CERTS: lab.authority.certificateFile,
     },
   })
-  await program.awaitLog(/probe ready/, 60_000)
+  await program.awaitLog(/probe ready/)
   return { id, program }
 }

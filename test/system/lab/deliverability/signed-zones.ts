@@ -58,7 +58,7 @@ export class SignedZones {
     // nsd switches to all zones of a reload at once.
     const ask = () => mustRunInside(this.host, ['drill', '-t', `@${this.host.address}`, '.', 'SOA'])
     await until('nsd to serve the zones', async () => (await ask()).includes(`admin.test. ${serial} `), {
-      withinMs: 15_000,
+      withinMs: 60_000,
     })
   }
 

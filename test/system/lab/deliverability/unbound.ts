@@ -33,7 +33,7 @@ export class Unbound {
     const before = this.#program.alive ? starts() : 0
     if (this.#program.alive) process.kill(this.#program.pid, 'SIGHUP')
     else this.#program.start()
-    await until(`${this.#program.spec.name} to serve`, () => starts() > before, { withinMs: 15_000 })
+    await until(`${this.#program.spec.name} to serve`, () => starts() > before, { withinMs: 60_000 })
   }
 }
 

@@ -59,7 +59,7 @@ export class Rspamd {
       env,
       user: '_rspamd',
     })
-    await rspamd.awaitLog(/starting rspamd_proxy process/, 60_000)
+    await rspamd.awaitLog(/starting rspamd_proxy process/)
     await mustRunInside(at, ['postconf', `smtpd_milters = inet:127.0.0.1:${milterPort}`])
     await mustRunInside(at, ['postfix', 'reload'])
   }
