@@ -13,6 +13,7 @@ import { createApi } from '../../demo/api.ts'
 import { startChild } from '../../demo/child.ts'
 import { freePort } from '../../demo/free-port.ts'
 import { demoRegions } from '../../demo/setup.ts'
+import { patienceMs } from '../support/patience.ts'
 import { temporaryDirectory } from '../support/probe/probe-parts.ts'
 import { addNewMonitors } from '../support/samples/large-installation.ts'
 import { median, type Row } from './report.ts'
@@ -50,7 +51,7 @@ export async function benchAssignments(): Promise<Row> {
     const seconds = () => (runtime.monotonicMs() - startedMs) / 1000
     const hasAll = (region: string) =>
       readFileSync(at(`logs/probe-${region}.log`)).includes(`"assignments":${monitors + 1},`)
-    const api = createApi(`http://127.0.0.1:${port}`, key)
+    const api = createApi(`http://127.0.0.1:${port}`, key, patienceMs)
     const answersS: number[] = []
     while (!demoRegions.every(hasAll)) {
       const askedS = seconds()

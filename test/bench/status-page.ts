@@ -9,6 +9,7 @@ import { startEmbeddedPostgres } from '../../coordinator/store/embedded/embedded
 import { createApi } from '../../demo/api.ts'
 import { adminSession } from '../support/database/address.ts'
 import { DatabaseRelay } from '../support/database/relay.ts'
+import { patienceMs } from '../support/patience.ts'
 import { temporaryDirectory } from '../support/probe/probe-parts.ts'
 import { addStatusStory } from '../support/samples/status-story.ts'
 import { startMeasured } from './coordinator.ts'
@@ -116,7 +117,7 @@ export async function benchStatusPage(): Promise<Row[]> {
     DATABASE_URL: relay.url,
   })
   try {
-    const { post } = createApi(`http://127.0.0.1:${coordinator.port}`, coordinator.key)
+    const { post } = createApi(`http://127.0.0.1:${coordinator.port}`, coordinator.key, patienceMs)
     const { id } = await post<{ id: string }>('/v1/customers', { name: 'Acme', service_level: 'standard' })
     await addStatusStory(admin, post, id, { slug: 'acme', published: true })
     return [await compareRates(coordinator.port), await compareLoads(coordinator.port, relay)]

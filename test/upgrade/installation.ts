@@ -6,6 +6,7 @@ import { promisify } from 'node:util'
 import { createApi } from '../../demo/api.ts'
 import { type Child, startChild } from '../../demo/child.ts'
 import { demoDomains, demoRegions, responderConfig, returnAddress, setUpProbe } from '../../demo/setup.ts'
+import { patienceMs } from '../support/patience.ts'
 
 type Environment = Record<string, string>
 
@@ -14,7 +15,7 @@ export const ports = { coordinator: 8080, customer: 2501, reference: 2502, eu: 2
 const addressOf = (name: keyof typeof ports) => `127.0.0.1:${ports[name]}`
 export const url = `http://${addressOf('coordinator')}`
 export const operatorKey = 'the-operator-key-of-the-upgrade-test'
-export const api = createApi(url, operatorKey)
+export const api = createApi(url, operatorKey, patienceMs)
 
 export function createInstallation(folder: string, dns: string) {
   const children = new Map<string, Child>()

@@ -6,6 +6,7 @@ import { after, test } from 'node:test'
 import { version as currentVersion } from '../../coordinator/version.ts'
 import { createApi } from '../../demo/api.ts'
 import { demoDomains, type setUpMonitor } from '../../demo/setup.ts'
+import { patienceMs } from '../support/patience.ts'
 import { testResolver } from '../support/servers/resolver.ts'
 import { checkDomainWithBlocklistCodes } from './domain-checks.ts'
 import { folderOf, type Version } from './install.ts'
@@ -108,7 +109,7 @@ function step(name: string, run: () => Promise<void>): void {
 
 async function startCurrentOn(data: string): Promise<void> {
   await installation.startCoordinator(current, data)
-  const me = await createApi(url, apiKey).get<{ version: string }>('/v1/me')
+  const me = await createApi(url, apiKey, patienceMs).get<{ version: string }>('/v1/me')
   assert.equal(me.version, currentVersion)
   assertKept(before, await snapshot(data, monitorId))
 }

@@ -164,7 +164,9 @@ test('coordinator, doctor and backup accept a URL that lists the standby first',
   // The doctor's exit status is non-zero because this installation has no probes.
   const doctor = async (): Promise<string> =>
     (await run('doctor', 'coordinator').catch((exit) => exit)).stdout
-  await expect.poll(doctor, { timeout: patienceMs }).toContain('Charts and reports are read from it.')
+  await expect
+    .poll(doctor, { timeout: 2 * patienceMs, interval: 1000 })
+    .toContain('Charts and reports are read from it.')
   const { stdout } = await run('backup', join(primary.directory, 'backup'))
   expect(stdout).toContain('contains the database and the keys')
 })

@@ -17,6 +17,7 @@ import { readProbeConfig } from '../../../probe/config.ts'
 import type { Json } from '../../support/coordinator/api.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { DatabaseRelay } from '../../support/database/relay.ts'
+import { patienceMs } from '../../support/patience.ts'
 import { recordingLogger, temporaryDirectory } from '../../support/probe/probe-parts.ts'
 
 const operatorKey = 'operator-'.repeat(5)
@@ -31,7 +32,7 @@ const running = new Map<'coordinator' | 'probe', { stop(): Promise<void> }>()
 
 const at = (path: string) => join(folder.path, path)
 const read = (path: string) => readFileSync(at(path), 'utf8')
-const api = () => createApi(`http://127.0.0.1:${port}`, operatorKey)
+const api = () => createApi(`http://127.0.0.1:${port}`, operatorKey, patienceMs)
 const get = (path: string) => api().get<Json>(`/v1/${path}`)
 
 function optionsOf(name: string, write = (_: string) => {}) {

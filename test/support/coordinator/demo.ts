@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
 import { createApi } from '../../../demo/api.ts'
 import { freePort } from '../../../demo/free-port.ts'
+import { patienceMs } from '../patience.ts'
 import { untilRunning } from './running.ts'
 
 /** Runs the demo of `npm start` until the test ends. */
@@ -21,5 +22,5 @@ export async function startDemo(DATA_DIR: string) {
   onTestFinished(stop)
   await untilRunning(child)
   const { operatorKey, ports } = JSON.parse(readFileSync(join(DATA_DIR, 'trial.json'), 'utf8'))
-  return { stop, port: PORT, ports, api: createApi(`http://127.0.0.1:${PORT}`, operatorKey) }
+  return { stop, port: PORT, ports, api: createApi(`http://127.0.0.1:${PORT}`, operatorKey, patienceMs) }
 }
