@@ -150,7 +150,7 @@ async function startParts(options: ProbeOptions): Promise<RunningProbe> {
       await tester.stop()
       await Promise.race([coordination.drained(), sleep(runtime, drainMsMax)])
       const unsent = spool.depth()
-      coordination.stop()
+      await coordination.stop()
       closeLocalStatus()
       await status?.close()
       store.close()

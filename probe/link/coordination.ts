@@ -60,7 +60,8 @@ export type Coordination = {
   stopTakingJobs(): Promise<void>
   /** Resolves when the coordinator has acknowledged everything, or cannot be reached. */
   drained(): Promise<void>
-  stop(): void
+  /** The store may be closed once this has resolved. */
+  stop(): Promise<void>
 }
 
 export type CoordinationOptions = {
@@ -190,8 +191,8 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     counts: () => reporter.counts(),
     stopTakingJobs: () => intake.close(),
     drained: () => reporter.drained(),
-    stop() {
-      link.stop()
+    async stop() {
+      await link.stop()
       assignments.stop()
       discoveries.stop()
     },

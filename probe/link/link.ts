@@ -10,13 +10,7 @@ import type { Proxies } from '../../common/http/proxies.ts'
 import type { Logger } from '../../common/log.ts'
 import { type Runtime, randomFraction } from '../../common/runtime.ts'
 import type { Capabilities } from '../../common/wire/capabilities.ts'
-import {
-  type CoordinatorFrame,
-  type ProbeFrame,
-  readCoordinatorFrame,
-  wireVersion,
-  writeFrame,
-} from '../../common/wire/frames.ts'
+import { type ProbeFrame, readCoordinatorFrame, wireVersion, writeFrame } from '../../common/wire/frames.ts'
 import type { CoordinatorKeys } from './coordinator-keys.ts'
 import type { Identity } from './identity.ts'
 import { type Attempts, afterEnd, firstAttempt, isRefusal, planAttempt } from './reconnect.ts'
@@ -60,6 +54,8 @@ export class Link {
   #session: Session | undefined
   /** Cancels the timer of the next attempt, or the timeout of the current handshake. */
   #cancelTimer = (): void => {}
+  /** The frames that are being handled. One may outlast its session. */
+  readonly #receiving = new Set<Promise<void>>()
   #stopped = false
   #trouble: string | undefined
 
@@ -93,11 +89,12 @@ export class Link {
     this.#session?.socket.close(why)
   }
 
-  /** Ends the session without reconnecting. */
-  stop(): void {
+  /** Ends the session without reconnecting. No handler runs after this has resolved. */
+  async stop(): Promise<void> {
     this.#stopped = true
     this.#cancelTimer()
     this.#session?.socket.close('the probe is stopping')
+    await Promise.allSettled(this.#receiving)
   }
 
   #plan(): void {
@@ -130,16 +127,21 @@ export class Link {
   }
 
   async #receive(session: Session, text: string): Promise<void> {
+    const handled = this.#handle(session, text)
+    this.#receiving.add(handled)
     try {
-      await this.#handle(session, readCoordinatorFrame(text))
+      await handled
     } catch (error) {
       if (!isMailscoutError(error)) throw error
       this.#refuse(session, error)
+    } finally {
+      this.#receiving.delete(handled)
     }
   }
 
-  async #handle(session: Session, frame: CoordinatorFrame): Promise<void> {
+  async #handle(session: Session, text: string): Promise<void> {
     const { identity, keys, runtime, handlers } = this.#options
+    const frame = readCoordinatorFrame(text)
     if (frame.type === 'error' && session.state.phase !== 'open') {
       session.end = codeNamed(frame.code)
       session.socket.close(`${frame.code}: ${frame.detail}`)

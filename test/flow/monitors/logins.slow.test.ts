@@ -221,7 +221,7 @@ test('a probe gets only the passwords that its assignments name', async () => {
     code: 'NOT_READY',
     message: 'The password of this login has been replaced or deleted.',
   })
-  curious.stop()
+  await curious.stop()
   store.close()
 })
 

@@ -1,12 +1,13 @@
 /** The probe's side of the link against a fake coordinator, over a real WebSocket. */
 
 import { decodeJwt } from 'jose'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { minuteMs, secondMs } from '../../../common/durations.ts'
 import { noProxies } from '../../../common/http/proxies.ts'
 import type { Job, TestPlan } from '../../../common/wire/assignment.ts'
 import type { CoordinatorFrame, ProbeFrame } from '../../../common/wire/frames.ts'
 import { open } from '../../../common/wire/seal.ts'
+import { AssignmentBook } from '../../../probe/link/assignments.ts'
 import { type Coordination, createCoordination } from '../../../probe/link/coordination.ts'
 import { loadIdentity, loadProbeKey } from '../../../probe/link/identity.ts'
 import { openStore, type Store } from '../../../probe/store.ts'
@@ -43,7 +44,7 @@ beforeEach(async () => {
 })
 afterEach(async () => {
   for (const { coordination, store } of opened) {
-    coordination.stop()
+    await coordination.stop()
     if (store.database.isOpen) store.close()
   }
   await coordinator.close()
@@ -280,11 +281,33 @@ describe('assignments and jobs over the link', () => {
     const { coordination, store } = await startOpenProbe()
     await sendAssignments(1, [101, 102])
     expect(ids(coordination)).toEqual([uuidOf(101), uuidOf(102)])
-    coordination.stop()
+    await coordination.stop()
     store.close()
     await coordinator.close()
     const again = await startProbe()
     expect(ids(again.coordination)).toEqual([uuidOf(101), uuidOf(102)])
+  })
+
+  it('assignments that are being verified as the probe stops are saved before its store closes', async () => {
+    const { coordination, store } = await startOpenProbe()
+    const chunk = await home.page([assignmentOf({ id: uuidOf(101) })], probeId)
+    const manifest = await home.manifest({ version: 1, page_hashes: [chunk.hash] }, probeId, runtime.wallMs())
+    coordinator.send({ v: 1, type: 'manifest', manifest })
+    await coordinator.take('want_pages')
+
+    const begun = Promise.withResolvers<void>()
+    const { acceptChunk } = AssignmentBook.prototype
+    using _spy = vi.spyOn(AssignmentBook.prototype, 'acceptChunk').mockImplementation(function (
+      this: AssignmentBook,
+      ...args
+    ) {
+      begun.resolve()
+      return acceptChunk.apply(this, args)
+    })
+    coordinator.send({ v: 1, type: 'page', hash: chunk.hash, page: chunk.jws })
+    await begun.promise
+    await coordination.stop()
+    expect(store.database.prepare('SELECT hash FROM order_pages').all()).toEqual([{ hash: chunk.hash }])
   })
 
   it('outdated or foreign assignments, or a chunk with a wrong hash, are rejected with a code, and the old ones stay', async () => {
@@ -336,7 +359,7 @@ describe('assignments and jobs over the link', () => {
     const job = await home.job(jobOf(50), probeId, runtime.wallMs())
     coordinator.send({ v: 1, type: 'job', job })
     await coordinator.take('job_taken')
-    first.coordination.stop()
+    await first.coordination.stop()
     first.store.close()
     const again = await startOpenProbe()
     coordinator.send({ v: 1, type: 'job', job })
@@ -389,7 +412,7 @@ describe('the first test of a monitor with a login', () => {
     await order()
     coordinator.send({ v: 1, type: 'error', code: 'INTERNAL', detail: 'after the job' })
     await stopping.logged('after the job')
-    stopping.coordination.stop()
+    await stopping.coordination.stop()
     stopping.store.close()
     const { jobs, coordination } = await startOpenProbe()
     await order()
@@ -424,7 +447,7 @@ describe('results over the link', () => {
     const first = await startOpenProbe()
     first.put(1)
     await coordinator.take('batch')
-    first.coordination.stop()
+    await first.coordination.stop()
     first.store.close()
     await startProbe()
     expect(await readBatch(await coordinator.take('batch'))).toEqual([uuidOf(1)])
@@ -463,7 +486,7 @@ describe('the password of a login', () => {
     expect(await waiting).toBe('hunter2')
     expect(JSON.stringify(lines)).not.toContain('hunter2')
 
-    coordination.stop()
+    await coordination.stop()
     store.close()
     const again = await startOpenProbe()
     const waitingAgain = again.coordination.passwordOf(secret, secondMs)
