@@ -3,7 +3,13 @@ import { existsSync } from 'node:fs'
 import { type Browser, chromium } from 'playwright-core'
 import { patienceMs } from '../patience.ts'
 
-const places = ['/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome']
+/** The headless shell has no user interface of its own, and so needs less CPU. */
+const places = [
+  '/usr/bin/chromium-headless-shell',
+  '/usr/bin/chromium',
+  '/usr/bin/chromium-browser',
+  '/usr/bin/google-chrome',
+]
 
 export const chromiumPath: string | undefined = places.find((place) => existsSync(place))
 export const noChromium = `no Chromium at ${places.join(', ')}: install it by "apt-get install chromium"`

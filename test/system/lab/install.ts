@@ -8,7 +8,7 @@ import { chmodSync, existsSync, globSync, mkdirSync, rmSync, writeFileSync } fro
 export type Wanted = readonly [name: string, proof: string]
 
 const ofTheLab: readonly Wanted[] = [
-  ['chromium', '/usr/bin/chromium'],
+  ['chromium-headless-shell', '/usr/bin/chromium-headless-shell'],
   ['fonts-dejavu-core', '/usr/share/fonts/truetype/dejavu/DejaVuSans.ttf'],
   ['iproute2', '/{usr/,}{s,}bin/ip'],
   ['nftables', '/usr/sbin/nft'],
