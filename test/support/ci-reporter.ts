@@ -23,7 +23,11 @@ export const ciReporter: Reporter = {
       process.exitCode = 1
     }
     const failed = [...modules.filter((module) => !module.ok()), ...skipped.map(({ module }) => module)]
-    // An unhandled error belongs to no file.
-    if (unhandledErrors.length === 0) noteFailed(failed.map(({ moduleId }) => relative('.', moduleId)))
+    // An unhandled error names the file that was running, if any.
+    const files = [
+      ...failed.map(({ moduleId }) => moduleId),
+      ...unhandledErrors.map((error) => error.VITEST_TEST_PATH),
+    ]
+    if (files.every((file) => typeof file === 'string')) noteFailed(files.map((file) => relative('.', file)))
   },
 }
