@@ -189,7 +189,10 @@ const steps: Steps = {
       await ann.press(submit)
       await ann.page.getByRole('dialog').waitFor({ state: 'hidden' })
     }
+    await startServer(site)
     await ann.page.goto('/#/?sort=-customer')
+    // The rows move for as long as monitors change their state.
+    await ann.see('All 60 monitors are up', 240_000)
     await ann.page.locator('tbody:first-of-type .of-customer', { hasText: 'Customer 60' }).waitFor()
     await act('Pause', 'Pause now')
     assert.equal(await count(site.admin`select from monitors where pause is not null`), 2)

@@ -177,7 +177,7 @@ describe('failures', () => {
 
     test('mail that is slow', async (t) => {
       const user = 'slow'
-      const watched = await watch(t, user)
+      const watched = await watch(t, user, { settings: { slow_s: 8 } })
       await watched.awaitUp()
       const before = await watched.results()
       lab.customer.hold(user)

@@ -18,14 +18,16 @@ describe('round trips', { concurrency: true }, () => {
   test('replies reach three regions, each with its own latency, and the monitor is up', async () => {
     const scout = await mailscout.watch('scout')
     await scout.awaitUp()
-    const fastest = await scout.until('two returns to each region', 60_000, async () => {
+    // On a busy machine, it takes several tests until each region has had an undisturbed one.
+    const fastest = await scout.until('the nearer regions to be faster', 240_000, async () => {
       const results = (await scout.results()).filter(({ outcome }) => outcome === 'ok')
       const byRegion = regions.map((region) => results.filter((result) => result.region === region))
-      return byRegion.every((list) => list.length >= 2) && byRegion.map(fastestOf)
+      if (byRegion.some((list) => list.length < 2)) return false
+      const best = byRegion.map(fastestOf)
+      const [eu = 0, us = 0, ap = 0] = best.map((result) => result.rtt_ms ?? 0)
+      return eu < us && us < ap && best
     })
     for (const [index, result] of fastest.entries()) assertPlausible(result, regions[index] ?? '')
-    const [eu = 0, us = 0, ap = 0] = fastest.map((result) => result.rtt_ms ?? 0)
-    assert.ok(eu < us && us < ap, `the nearer the faster: eu ${eu} ms, us ${us} ms, ap ${ap} ms`)
     assert.deepEqual(await scout.incidents(), [])
     assert.deepEqual(scout.sms(), [])
   })

@@ -53,8 +53,7 @@ describe('the routes to a domain with a backup mail server', { concurrency: true
   test('a first server that accepts connections but never responds causes a warning; mail arrives via the second', async (t) => {
     const { silent } = mailscout.parts.customers
     t.after(lab.network.faults.dropLonger(60, { address: silent.host.otherAddress }, 25))
-    // Half of a test's 18 s is spent on the first server.
-    const watched = await mailscout.watch('scout', { on: silent, settings: { slow_s: 15 } })
+    const watched = await mailscout.watch('scout', { on: silent })
     t.after(() => mailscout.unwatch(watched))
     await watched.awaitUp()
     await routeCheck(watched, 'a test of each route', ({ routes }) => routes.length === 2)

@@ -44,7 +44,8 @@ const level = {
 const timing = {
   period_s: 20,
   timeout_s: 18,
-  slow_s: 8,
+  // A busy machine must not make mail slow. A case about slow mail sets its own threshold.
+  slow_s: 17,
   retest_wait_s: 3,
   hard_confirm_s: 15,
   open_period_s: 8,

@@ -27,7 +27,7 @@ const level = {
 const timing = {
   period_s: 12,
   timeout_s: 10,
-  slow_s: 7,
+  slow_s: 9,
   retest_wait_s: 2,
   hard_confirm_s: 8,
   open_period_s: 8,

@@ -35,7 +35,7 @@ type Parts = {
 }
 
 /** The API is polled more slowly than a file. */
-const everyMs = 400
+const everyMs = 1000
 const upWithinMs = 90_000
 const locations = 3
 
