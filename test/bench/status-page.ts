@@ -12,6 +12,7 @@ import { DatabaseRelay } from '../support/database/relay.ts'
 import { patienceMs } from '../support/patience.ts'
 import { temporaryDirectory } from '../support/probe/probe-parts.ts'
 import { addStatusStory } from '../support/samples/status-story.ts'
+import { until } from '../system/lab/until.ts'
 import { startMeasured } from './coordinator.ts'
 import { median, type Row } from './report.ts'
 import { sized } from './size.ts'
@@ -55,10 +56,18 @@ async function requestsPerSecond({ port, path }: Target, durationMs: number): Pr
   return answers / (durationMs / 1000)
 }
 
+/** The page answers 503 if the worker process that renders it is slow to start. */
+function firstCopy(port: number): Promise<Response> {
+  const visit = async () => {
+    const answer = await fetch(`http://127.0.0.1:${port}${pagePath}`)
+    if (!answer.ok) throw new Error(`the page answers ${answer.status}`)
+    return answer
+  }
+  return until('the status page', visit, { withinMs: patienceMs, everyMs: 1000 })
+}
+
 async function compareRates(port: number): Promise<Row> {
-  const answer = await fetch(`http://127.0.0.1:${port}${pagePath}`)
-  if (!answer.ok) throw new Error(`the page answers ${answer.status}`)
-  const bytes = answer.headers.get('content-length')
+  const bytes = (await firstCopy(port)).headers.get('content-length')
   const fastify = await startMeasured('test/bench/inside/static-page.ts', 'listening')
   const ourRates: number[] = []
   const floorRates: number[] = []
