@@ -85,6 +85,16 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     expect(asked.filter((url) => /monitors(?!\/counts)/.test(url))).toHaveLength(1)
   })
 
+  it('retries a read that got no answer, as its message says', async () => {
+    await open()
+    const audit = /\/v1\/audit-log/
+    await page.route(audit, (route) => route.abort())
+    await page.goto('/#/audit-log')
+    await see('this page retries automatically')
+    await page.unroute(audit)
+    await page.getByRole('main').getByRole('listitem').first().waitFor()
+  })
+
   it('shows live that mail is stuck, where, and who knows', async () => {
     await open()
     await path().toContain('MX Passed')

@@ -28,6 +28,10 @@ export class ApiError extends Error {
 export const needsSignIn = (error: unknown): error is ApiError =>
   error instanceof ApiError && (error.code === 'UNAUTHENTICATED' || error.code === 'SECOND_FACTOR_REQUIRED')
 
+/** No answer, or one from a coordinator that is not ready: the same request may succeed later. */
+export const isTemporary = (error: unknown): boolean =>
+  error instanceof ApiError && (error.status === 0 || error.status === 503)
+
 export const isStale = (error: unknown): boolean =>
   error instanceof ApiError && error.code === 'PRECONDITION_FAILED'
 

@@ -1,5 +1,6 @@
 import { useCallback, useEffect, useRef, useState } from 'preact/hooks'
-import { errorSentence } from '../api/problem.ts'
+import { retryDelayMs } from '../api/live.ts'
+import { errorSentence, isTemporary } from '../api/problem.ts'
 import { browser } from '../browser.ts'
 import { useSession } from './session.tsx'
 
@@ -40,7 +41,7 @@ export type Loading<T> =
 
 /**
  * Loads when `key` changes, and again when the returned function is called. The result of a superseded load
- * is dropped. Nothing is loaded while `key` is null.
+ * is dropped, and a temporary failure is retried. Nothing is loaded while `key` is null.
  */
 export function useLoad<T>(load: () => Promise<T>, key: string | null): [Loading<T>, () => void] {
   const [loading, setLoading] = useState<Loading<T>>({ state: 'loading' })
@@ -51,14 +52,22 @@ export function useLoad<T>(load: () => Promise<T>, key: string | null): [Loading
   useEffect(() => {
     if (key === null) return
     let superseded = false
-    latest
-      .current()
-      .then((value) => !superseded && setLoading({ state: 'ready', value }))
-      .catch(
-        (error: unknown) => !superseded && setLoading({ state: 'failed', sentence: errorSentence(error) }),
+    let cancelRetry = () => {}
+    const attempt = (count: number): void => {
+      latest.current().then(
+        (value) => !superseded && setLoading({ state: 'ready', value }),
+        (error: unknown) => {
+          if (superseded) return
+          setLoading({ state: 'failed', sentence: errorSentence(error) })
+          if (isTemporary(error))
+            cancelRetry = browser.setTimer(retryDelayMs(count, browser.random()), () => attempt(count + 1))
+        },
       )
+    }
+    attempt(1)
     return () => {
       superseded = true
+      cancelRetry()
     }
   }, [key, round])
   return [loading, useCallback(() => setRound((value) => value + 1), [])]
