@@ -17,6 +17,14 @@ const accounts = { ann: { name: 'Ann Lee', email: 'ann@msp.example', email_verif
 
 const smsTo = (site: Site, phone: string) => site.printed.filter((line) => line.includes(phone))
 
+/** How many incidents Ann's messages of this kind have covered. */
+async function toAnn(site: Site, kind: 'down' | 'resolved'): Promise<number> {
+  const incidents = await site.admin`
+    select distinct incident_id from pages
+    where kind = ${kind} and state = 'accepted' and address = ${staff['Ann Lee']}`
+  return incidents.length
+}
+
 async function until(isMet: () => boolean | Promise<boolean>): Promise<void> {
   const signal = AbortSignal.timeout(120_000)
   while (!(await isMet())) await setTimeout(200, undefined, { signal })
@@ -41,7 +49,8 @@ const stopServer = () => new Promise<void>((done) => (server ? server.close(done
 /** Skips the minutes by which an update is delayed. */
 const releaseUpdates = (site: Site) =>
   site.admin`
-      with earlier as (update pages set accepted_at = accepted_at - interval '5 min')
+      with earlier as (
+        update pages set accepted_at = created_at - interval '5 min' where state = 'accepted')
       update alert_reviews set due_at = now()`
 
 const steps: Steps = {
@@ -148,35 +157,39 @@ const steps: Steps = {
     assert.equal((await apply()).length, 60)
   },
 
-  async 'the shared server stops: three messages and one acknowledgement'({ ann, site }) {
+  async 'the shared server stops: at most three messages and one acknowledgement'({ ann, site }) {
     await ann.press('Overview')
     await stopServer()
     await ann.see('60 monitors of 60 customers at', 240_000)
     const escalating = () =>
       site.admin`select from escalations where owner_id <> customer_id and progress ? 'screened'`
     await until(async () => (await escalating()).length === 60)
-    await releaseUpdates(site)
-    await until(() => smsTo(site, staff['Ann Lee']).length > 1)
+    // The first alert may still be on its way, or may already list all of them.
+    await until(async () => {
+      await releaseUpdates(site)
+      return (await toAnn(site, 'down')) === 60
+    })
     await ann.look('team-outage')
     await ann.press('Acknowledge all 60')
     await ann.see('All acknowledged.')
     await startServer(site)
     await ann.see('All 60 monitors are up', 240_000)
-    await until(() => smsTo(site, staff['Ann Lee']).length > 2)
-    assert.deepEqual(
-      Object.values(staff).map((phone) => smsTo(site, phone).length),
-      [3, 0, 0, 0],
-      site.printed.join('\n'),
-    )
+    await until(async () => (await toAnn(site, 'resolved')) === 60)
+    const messages = await site.admin`
+      select from pages
+      where merged_into is null and state = 'accepted' and address = any(${Object.values(staff)}::text[])`
+    assert.ok(messages.length <= 3, site.printed.join('\n'))
+    await until(() => smsTo(site, staff['Ann Lee']).length === messages.length)
   },
 
   async 'after the handover the next person is alerted'({ ann, site }) {
     await site.admin`update schedules set start_date = start_date::date - 7`
     await ann.press('Team')
     await ann.see('On call: Ben')
+    const before = smsTo(site, staff['Ann Lee'])
     await stopServer()
     await until(() => smsTo(site, staff.Ben).length > 0)
-    assert.equal(smsTo(site, staff['Ann Lee']).length, 3)
+    assert.deepEqual(smsTo(site, staff['Ann Lee']), before)
   },
 
   async 'rows are sorted and changed together, and a second customer of a name is noticed'({ ann, site }) {
