@@ -1,7 +1,8 @@
 /**
  * Ingests a batch of results. It is acknowledged only after the commit.
  *
- *   signed batch ─► admit ─► insert (each once) ─► health evidence ─► mark for evaluation ─► commit ─► ack
+ *   signed batch ─► admit ─► insert (each once) ─► health evidence ─► mark for evaluation ─► commit
+ *   ─► what the other features need (after-ingest.ts) ─► ack
  */
 
 import { domainOf } from '../../../common/mail/headers.ts'
@@ -13,8 +14,7 @@ import { isDelayedResult } from '../../core/evaluation/past-outage.ts'
 import { isPass, isPossibleFailure } from '../../core/evaluation/verdict.ts'
 import { admit, type Rejection, type ReportingProbe, type ServicePort } from '../../core/fleet/admission.ts'
 import { estimateOffsetMs } from '../../core/fleet/probe-clock.ts'
-import { suggestsWarning } from '../../core/warnings/kinds.ts'
-import { announce, announceAll, announceResults } from '../../store/db/announce.ts'
+import { announce } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { recordFailures } from '../../store/fleet/fleet.ts'
@@ -33,13 +33,8 @@ import {
 import type { AdmittedResult } from '../../store/history/compact-form.ts'
 import { insertResults } from '../../store/history/insert-results.ts'
 import { markForEvaluation } from '../../store/incidents/evaluation-queue.ts'
-import { deleteMissingMessages } from '../../store/loss/messages.ts'
-import { requestLossReviews } from '../../store/loss/states.ts'
-import { requestReviews } from '../../store/warnings/reviews.ts'
 import type { DatabaseContext } from '../context.ts'
-import { noteJunkReturns } from '../monitors/junk-returns.ts'
-import { ingestRouteTests } from '../monitors/route-tests.ts'
-import { noteRelayCaps } from './relay-caps.ts'
+import { afterIngest } from './after-ingest.ts'
 
 /** `isDelayedFailure`: a failure that was reported late (core/evaluation/past-outage.ts). */
 type Admitted = AdmittedResult & {
@@ -120,29 +115,7 @@ export async function ingestBatch(
     if (marked > 0) await announce(sql, 'judge')
     return notes
   })
-  // Outside the transaction, because commits with NOTIFY wait for each other. If this fails, the probe
-  // resends the batch, and the dashboards are updated then.
-  await announceResults(system, admitted)
-  await announceAll(
-    system,
-    'live',
-    overdues.map(({ customer_id, monitor_id: id }) => ({ kind: 'monitor', customer_id, id })),
-  )
-  const ofPresentTarget = admitted.filter(({ target_domain }) => target_domain !== null)
-  await noteJunkReturns(context, probe, ofPresentTarget)
-  await noteRelayCaps(context, probe.id, admitted)
-  await requestLossReviews(system, [
-    ...ofPresentTarget.filter(({ outcome }) => outcome === 'timeout'),
-    ...lates,
-  ])
-  // After the request, which waits for any review that has not seen these replies.
-  await deleteMissingMessages(system, lates)
-  // Must follow `noteJunkReturns`, because the review reads what it stores.
-  const suspected = ofPresentTarget.filter((result) =>
-    suggestsWarning(result, result.finished_at + (result.clock_offset_ms ?? 0)),
-  )
-  await requestReviews(system, { ifOpen: ofPresentTarget.map(({ monitor_id }) => monitor_id), suspected })
-  refused.push(...(await ingestRouteTests(context, probe, batch)))
+  refused.push(...(await afterIngest(context, probe, batch, { admitted, lates, overdues })))
   for (const refusal of refused) context.logger.warn({ probe: probe.id, ...refusal }, 'a record was rejected')
   return refused
 }
