@@ -13,7 +13,7 @@ import type { Logger } from '../common/log.ts'
 import { type Runtime, sleep, uuidv7 } from '../common/runtime.ts'
 import { ensureOperatorKey } from './api/access/auth.ts'
 import { ensureServiceLevels } from './api/access/presets.ts'
-import { repeat, type Stop } from './background.ts'
+import type { Stop } from './background.ts'
 import type { DailyBackup } from './backup/daily.ts'
 import type { ProbeHost } from './built-in/host.ts'
 import { BuiltInProbe } from './built-in/supervisor.ts'
@@ -21,9 +21,7 @@ import { CallbackUrls } from './channels/callback-urls.ts'
 import { createGateways, defaultGateways } from './channels/sms/gateways/config.ts'
 import type { CoordinatorConfig } from './config.ts'
 import { type Problem, stalledWorker } from './core/operations/self-monitoring.ts'
-import { startAggregateReports } from './flow/aggregate-reports/workers.ts'
 import type { DatabaseContext } from './flow/context.ts'
-import { followClock } from './flow/fleet/clock-step.ts'
 import { ReportBacklog } from './flow/fleet/report-backlog.ts'
 import { logUnreadableSecrets } from './flow/monitors/secrets.ts'
 import { openCoordinatorKeys } from './keys/root-key-check.ts'
@@ -32,11 +30,10 @@ import { findCoordinatorKeys } from './keys/signing-keys.ts'
 import { setUpFirstStart } from './manage/access/first-start.ts'
 import { createStartupLink } from './manage/access/sign-in-links.ts'
 import type { ManageContext } from './manage/actor.ts'
-import { startImportWorker } from './manage/imports/worker.ts'
 import { type DatabaseSource, startDatabaseSource } from './process/database-source.ts'
+import { startHeartbeat } from './process/heartbeat.ts'
 import { serve, setupOf } from './process/serving.ts'
-import { startHeartbeat, startWorkers } from './process/workers.ts'
-import { startReportWorker } from './reports/worker.ts'
+import { startWorkers } from './process/workers.ts'
 import { GatewayReach } from './self-monitoring/gateway-reach.ts'
 import { startWatchdog } from './self-monitoring/watchdog.ts'
 import { followSettings } from './settings/follow.ts'
@@ -68,7 +65,6 @@ export type CoordinatorOptions = {
 }
 
 const startPauseMs = 500
-const clockCheckMs = 2000
 /** Short, so that the watchdog can soon report why startup is slow. */
 const databaseWaitMs = 10_000
 
@@ -202,7 +198,6 @@ async function startOnce(
     const context = { ...createContext(options, database, settings), callbackUrls, reportBacklog }
     stops.push(await followSettings(settings, context))
     stops.push(await startHeartbeat(context))
-    stops.push(repeat(context, 'following the clock', clockCheckMs, () => followClock(context)))
     const managing = { ...context, keys, secretKeys, settings }
     const signInToken = await setUpOneHost(managing, options)
     await ensureBasics(context, options)
@@ -215,14 +210,13 @@ async function startOnce(
     const pools = startWorkerPools(parts, config)
     const sharing = { ...parts, heavyWork: pools.shared }
     const workers = await startWorkers({
-      ...parts,
-      heavyWork: pools.forAlerts,
+      ...sharing,
+      alertWork: pools.forAlerts,
       retentionDays: config.retentionDays,
     })
     // The pools stop first, so that nothing waits for a long task.
-    stops.push(workers.stop, startImportWorker(sharing).stop, startReportWorker(sharing).stop)
-    stops.push(startAggregateReports(sharing), pools.stop)
-    await serve(sharing, config, stops)
+    stops.push(workers.stop, pools.stop)
+    await serve({ ...sharing, dueRows: workers.dueRows }, config, stops)
     if (builtIn) stops.push(builtIn.start())
     if (backups) stops.push(backups.start())
     const findProblem = (): Problem | null => {

@@ -1,6 +1,6 @@
 /**
  * Supervises background jobs. A failure is logged and counted, and the job runs again. It never ends the
- * process. Jobs run on a timer (`repeat`) or whenever work is due (flow/worker.ts).
+ * process. Work that is kept in the database goes through flow/queues, which builds on this.
  */
 import { Counter } from '@prometheus-io/client'
 import { errorMessage } from '../common/errors.ts'

@@ -8,6 +8,7 @@ import type { Readiness } from '../core/readiness/readiness.ts'
 import type { Hub } from '../hub/server.ts'
 import type { Database } from '../store/db/database.ts'
 import { type Backlog, readBacklog } from '../store/fleet/backlog.ts'
+import { type DueRows, type QueueState, readQueueStates } from '../store/queues/due-rows.ts'
 import { heavyTasks } from '../worker-pool/pool.ts'
 
 type WatchedHub = Pick<Hub, 'sessions' | 'counts'>
@@ -17,7 +18,7 @@ export type Metrics = { registry: Registry; watch(hub: WatchedHub): void }
 const readinessMsMax = 5_000
 
 export function createMetrics(
-  { database, runtime }: { database: Database; runtime: Runtime },
+  { database, runtime, dueRows = [] }: { database: Database; runtime: Runtime; dueRows?: readonly DueRows[] },
   readReadiness: () => Promise<Readiness>,
 ): Metrics {
   const registry = registryWithProcessMetrics()
@@ -63,6 +64,7 @@ export function createMetrics(
     },
   })
   addBacklog(registry, database)
+  if (dueRows.length > 0) addQueues(registry, database, dueRows)
   return {
     registry,
     watch(started) {
@@ -71,15 +73,39 @@ export function createMetrics(
   }
 }
 
-/** A scrape collects these gauges concurrently, and they share one query. */
-function addBacklog(registry: Registry, database: Database): void {
-  let reading: Promise<Backlog> | undefined
-  const read = () => {
-    reading ??= readBacklog(database.system).finally(() => {
+function addQueues(registry: Registry, database: Database, queues: readonly DueRows[]): void {
+  const read = shared(() => readQueueStates(database.system, queues))
+  const gauge = (name: string, help: string, of: readonly DueRows[], value: (state: QueueState) => number) =>
+    new Gauge({
+      name: `mailscout_queue_${name}`,
+      help,
+      labelNames: ['queue'],
+      registers: [registry],
+      async collect() {
+        const stateOf = await read()
+        for (const rows of of) this.set({ queue: rows.queue }, value(stateOf(rows)))
+      },
+    })
+  const timed = queues.filter(({ column }) => column !== null)
+  gauge('lag_seconds', 'For how long the oldest item has been due', timed, ({ lag_ms }) =>
+    Math.max(0, (lag_ms ?? 0) / 1000),
+  )
+  gauge('failed_items', 'Items whose latest attempt failed', queues, ({ failing }) => failing)
+}
+
+/** A scrape collects its gauges concurrently, and they share one query. */
+function shared<T>(read: () => Promise<T>): () => Promise<T> {
+  let reading: Promise<T> | undefined
+  return () => {
+    reading ??= read().finally(() => {
       reading = undefined
     })
     return reading
   }
+}
+
+function addBacklog(registry: Registry, database: Database): void {
+  const read = shared(() => readBacklog(database.system))
   const gauge = (
     name: string,
     help: string,

@@ -11,6 +11,7 @@ import { logReadiness, readinessFrom } from '../flow/fleet/readiness.ts'
 import { startHub } from '../hub/server.ts'
 import type { CoordinatorKeys } from '../keys/signing-keys.ts'
 import type { Replica } from '../store/db/replica.ts'
+import type { DueRows } from '../store/queues/due-rows.ts'
 import { version } from '../version.ts'
 import { createMetrics } from './metrics.ts'
 
@@ -43,6 +44,7 @@ export function setupOf(config: CoordinatorConfig, { publicUrl, builtIn, backups
 
 type Serving = Omit<ServerOptions, 'version' | 'registry' | 'webRoot' | 'responderPath'> & {
   keys: CoordinatorKeys
+  dueRows: readonly DueRows[]
 }
 
 export async function serve(context: Serving, config: CoordinatorConfig, stops: Stop[]): Promise<void> {

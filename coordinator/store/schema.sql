@@ -442,6 +442,20 @@ create policy customer on evaluation_requests using (customer_matches(customer_i
   with check (customer_matches(customer_id));
 grant select, insert, update, delete on evaluation_requests to mailscout_app;
 
+create table failed_items (
+  queue text not null,
+  item text not null,
+  name text not null,
+  error text not null,
+  delays_alerts boolean not null,
+  attempts int not null default 1,
+  since_at timestamptz not null default now(),
+  retry_at timestamptz not null,
+  expires_at timestamptz not null,
+  primary key (queue, item)
+);
+grant select, insert, update, delete on failed_items to mailscout_app;
+
 create table finding_reviews (
   customer_id uuid not null,
   monitor_id uuid not null,

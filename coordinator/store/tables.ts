@@ -277,6 +277,17 @@ export type Tables = {
     customer_id: string
     monitor_id: string
   }
+  failed_items: {
+    queue: string
+    item: string
+    name: string
+    error: string
+    delays_alerts: boolean
+    attempts: number
+    since_at: number
+    retry_at: number
+    expires_at: number
+  }
   finding_reviews: {
     customer_id: string
     monitor_id: string

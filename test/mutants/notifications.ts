@@ -20,7 +20,7 @@ export const commitMutants: Mutant[] = [
     name: 'page-before-commit',
     file: 'coordinator/flow/incidents/evaluate.ts',
     find: 'await applyEffects(tx, all)',
-    replace: 'await inTransaction(tx as never, (own) => applyEffects(own, all))',
+    replace: 'await tx.database.system.begin((sql) => applyEffects({ ...tx, sql }, all))',
     why: 'Incident, pages and the new state commit in one transaction.',
     caughtBy: {
       file: votes,

@@ -113,7 +113,8 @@ export const Monitor = Type.Object({
     oneOf(...decisions),
     'The status, evaluated from the results of all locations. `pending`: no test has passed yet. ' +
       '`suspected`: a test failed and the other locations are checking. `partial`: tests fail from some ' +
-      'locations only, and nobody is alerted. `unconfirmed`: too few healthy probes to determine the status',
+      'locations only, and nobody is alerted. `unconfirmed`: the status cannot be determined, because too ' +
+      'few probes are healthy or its evaluation fails',
     'up',
   ),
   decision_reason: field(

@@ -8,6 +8,7 @@ export const faultAdvice = {
   disk: 'Free up space, enlarge the disk, or lower MAILSCOUT_RETENTION_DAYS.',
   replica: 'Check the standby, its replication, and DATABASE_READ_URL.',
   report_mailbox: 'Check its login in the settings, its quota, and that it receives mail.',
+  background_work: "The coordinator's log has the whole error. The work is tried again until it succeeds.",
 }
 
 export type FaultKind = keyof typeof faultAdvice

@@ -3,6 +3,7 @@ import type { UnreachedIncident } from '../alerting/unreached.ts'
 import type { ChannelKind } from '../notifications/channels.ts'
 import type { BuiltInStatus } from '../operations/built-in.ts'
 import type { DailyBackups } from '../operations/daily-backups.ts'
+import type { FailingWork } from '../operations/failing-work.ts'
 import type { MailboxUse } from '../quotas/monitor-quota.ts'
 import type { LoadedProbe } from '../quotas/probe-quota.ts'
 import type { RelayLoad } from '../quotas/relay-cap.ts'
@@ -98,6 +99,7 @@ export type ReadinessFacts = {
   unusable_blocklists: readonly string[]
   watched_domains: number
   evaluation_lag_s: number
+  failing_work: readonly FailingWork[]
   monitors: {
     count: number
     quorum_max: number

@@ -3,6 +3,7 @@
  * capped probes and failing destinations have notifications of their own.
  */
 import { builtInProbeId } from '../operations/built-in.ts'
+import { describeFailingWork } from '../operations/failing-work.ts'
 import type { Sighting } from '../operations/faults.ts'
 import { diskSpace } from './disk.ts'
 import type { ProbeFact, ReadinessFacts } from './facts.ts'
@@ -10,7 +11,15 @@ import { mailboxFault } from './report-mailbox.ts'
 
 export type FaultFacts = Pick<
   ReadinessFacts,
-  'now_ms' | 'probes' | 'built_in' | 'backups' | 'disk' | 'replica' | 'references' | 'report_mailbox'
+  | 'now_ms'
+  | 'probes'
+  | 'built_in'
+  | 'backups'
+  | 'disk'
+  | 'replica'
+  | 'references'
+  | 'report_mailbox'
+  | 'failing_work'
 >
 
 export const findFaults = (facts: FaultFacts): Sighting[] => [
@@ -23,6 +32,7 @@ export const findFaults = (facts: FaultFacts): Sighting[] => [
   ...ofDisk(facts),
   ...ofReplica(facts),
   ...ofReportMailbox(facts),
+  ...facts.failing_work.map((work): Sighting => ({ kind: 'background_work', ...describeFailingWork(work) })),
 ]
 
 function ofProbe(probe: ProbeFact, { built_in }: FaultFacts): Sighting[] {

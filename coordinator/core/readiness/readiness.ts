@@ -3,6 +3,7 @@
  * works through it. An item that is not ok says what is wrong, what that means for an outage, and what to do.
  */
 
+import { backgroundWork } from './background-work.ts'
 import { dailyBackups } from './backups.ts'
 import { blocklists } from './blocklists.ts'
 import { builtInProbe } from './built-in-probe.ts'
@@ -34,6 +35,7 @@ export type Readiness = { status: Status; items: ReadinessItem[] }
 
 const items: readonly ((facts: ReadinessFacts) => ReadinessItem | null)[] = [
   unreachedAlerts,
+  backgroundWork,
   evaluationLag,
   settingNames,
   publicAddress,

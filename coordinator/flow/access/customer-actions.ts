@@ -7,8 +7,10 @@
 import {
   advanceCustomerAction,
   type CustomerAction,
-  claimCustomerAction,
+  claimCustomerActions,
+  customerActions,
   endCustomerAction,
+  lockCustomerAction,
   lockRemainingMonitors,
 } from '../../store/access/customer-actions.ts'
 import { deleteSetup, detachMonitor } from '../../store/access/customers.ts'
@@ -20,6 +22,7 @@ import { deleteWarnings } from '../../store/warnings/warnings.ts'
 import type { DatabaseContext } from '../context.ts'
 import { pauseMonitor, resumeMonitor, suspendMonitor } from '../monitors/pause.ts'
 import { removeMonitor } from '../monitors/remove-monitor.ts'
+import { oneByOne, type Queue } from '../queues/queue.ts'
 
 const monitorsPerStep = 25
 /** A request waits for this many monitors. A worker handles the rest. */
@@ -36,18 +39,23 @@ export async function startCustomerAction(context: DatabaseContext, customerId: 
   }
 }
 
-/** Runs one step of this customer's action, or of the longest-waiting action. False if there is none. */
-export const continueCustomerAction = (
-  context: DatabaseContext,
-  customerId: string | null = null,
-): Promise<boolean> =>
+/** Runs one step of this customer's action. False if there is none. */
+const continueCustomerAction = (context: DatabaseContext, customerId: string): Promise<boolean> =>
   withRetry(context.runtime, () =>
     context.database.system.begin(async (sql) => {
-      const action = await claimCustomerAction(sql, customerId)
+      const action = await lockCustomerAction(sql, customerId)
       if (action !== undefined) await takeStep(context, sql, action)
       return action !== undefined
     }),
   )
+
+export const customerActionQueue = (): Queue<CustomerAction> => ({
+  rows: customerActions,
+  title: 'Change to all monitors',
+  claim: claimCustomerActions,
+  keyOf: ({ customer_id }) => customer_id,
+  handle: oneByOne((tx, action) => takeStep(tx, tx.sql, action)),
+})
 
 async function takeStep(context: DatabaseContext, sql: Sql, pending: CustomerAction): Promise<void> {
   const { customer_id, action, actor, until_at } = pending

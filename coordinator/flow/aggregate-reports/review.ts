@@ -9,16 +9,18 @@ import { readDays, readDueDays } from '../../store/aggregate-reports/days.ts'
 import type { DomainKey } from '../../store/aggregate-reports/domains.ts'
 import { saveNames } from '../../store/aggregate-reports/names.ts'
 import {
-  claimReportDomain,
+  claimReportDomains,
   continueReview,
+  reportDomainsToReview,
+  reviewLeaseMs,
   saveTrends,
   scheduleReview,
 } from '../../store/aggregate-reports/reviews.ts'
 import { preferIndexes } from '../../store/db/batch.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import { lockRow } from '../../store/db/lock-row.ts'
-import type { Turns } from '../../store/db/turns.ts'
 import type { HeavyWork, TaskContext } from '../heavy-work.ts'
+import type { Queue } from '../queues/queue.ts'
 import { sumUpDays } from './days.ts'
 import { lookUpNames } from './names.ts'
 
@@ -32,11 +34,18 @@ type Context = Pick<TaskContext, 'database' | 'runtime' | 'setup'> & {
   signal: AbortSignal
 }
 
-/** False if no domain was due. */
-export async function reviewReportsNext(context: Context, turns?: Turns): Promise<boolean> {
+export const reportReviewQueue = (context: Context): Queue<DomainKey> => ({
+  rows: reportDomainsToReview,
+  title: 'Review of DMARC and TLS reports',
+  share: 3,
+  claim: claimReportDomains,
+  keyOf: ({ id }) => id,
+  leaseMs: reviewLeaseMs,
+  perform: (domain) => takeTurn(context, domain),
+})
+
+async function takeTurn(context: Context, domain: DomainKey): Promise<void> {
   const { database, runtime, setup, heavyWork, signal } = context
-  const domain = await claimReportDomain(database.system, turns)
-  if (domain === undefined) return false
   const turn = { owner: 'aggregate reports', name: 'report review' }
   const unnamed = await heavyWork
     .run(turn, { module: import.meta.url, run: reviewDomain }, () => domain)
@@ -45,12 +54,11 @@ export async function reviewReportsNext(context: Context, turns?: Turns): Promis
       if (isMailscoutError(error, 'NOT_READY')) await continueReview(database.system, domain.id)
       throw error
     })
-  if (unnamed.length === 0) return true
+  if (unnamed.length === 0) return
   const deadline = AbortSignal.any([signal, AbortSignal.timeout(namesMsMax)])
   const names = await lookUpNames(unnamed, { runtime, servers: setup.dnsServers ?? [], signal: deadline })
   if (!signal.aborted) await saveNames(database.system, names)
   await continueReview(database.system, domain.id)
-  return true
 }
 
 /** Returns the addresses whose names it needs to go on. */

@@ -10,11 +10,9 @@ import type { Message } from '../../core/alerting/outcome.ts'
 import { type Plan, planAlerts } from '../../core/alerting/plan.ts'
 import { systemFacts } from '../../core/monitors/mail-system.ts'
 import { clearAcknowledgements, saveEscalations } from '../../store/alerting/escalations.ts'
-import { claimDueOwner, lockOwner, postponeReviews } from '../../store/alerting/reviews.ts'
+import { alertReviews, lockOwner, takeDueReviews } from '../../store/alerting/reviews.ts'
 import { announceAll } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
-import { isConnectionError, isLostRace } from '../../store/db/errors.ts'
-import type { Turns } from '../../store/db/turns.ts'
 import { insertIncidentEvents } from '../../store/incidents/incident-log.ts'
 import { readMembers } from '../../store/incidents/mail-systems.ts'
 import {
@@ -22,69 +20,47 @@ import {
   carryNotifications,
   insertNotifications,
 } from '../../store/notifications/outbox.ts'
+import { selectionOf } from '../../store/queues/due-rows.ts'
 import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
 import { buildNotification } from '../notifications/write-notifications.ts'
-import { type LoadedReview, loadReview, ReviewTooLarge, subjectsIn } from './load-review.ts'
+import {
+  type DueReviews,
+  type LoadedReview,
+  loadReview,
+  type ReviewLimits,
+  subjectsIn,
+} from './load-review.ts'
 
-const pauseAfterErrorMsMax = 30_000
-
-/** A run of this size takes some tens of milliseconds. */
-const sizeMax = 2000
 /** A run of this size takes a few seconds and fits into a worker's memory. Larger groups are split. */
 const workerSizeMax = 100_000
 
-/** Takes over runs that are too large for this process. `isLikely`: this owner recently had a large run. */
-export type LargeReviews = {
-  owners(): string[]
-  isLikely(ownerId: string): boolean
-  start(ownerId: string): void
+/** The owner must be locked. Throws ReviewTooLarge if the run exceeds `limits`. */
+export async function runEngine(tx: Transaction, due: DueReviews, limits: ReviewLimits): Promise<void> {
+  const review = await loadReview(tx, due, limits)
+  await save(tx, due.owner_id, review, planAlerts(review))
 }
 
-/** Returns false if nothing is due. Without `large`, the size of a run is unlimited. */
-export async function reviewAlertsNext(
+/** `only`: the keys of the requests to handle, instead of all that are due. */
+type LargeRun = { owner_id: string; only?: readonly string[]; size?: number }
+
+export const reviewOwner = (
   context: DatabaseContext,
-  turns?: Turns,
-  large?: LargeReviews,
-): Promise<boolean> {
-  let ownerId: string | undefined
-  try {
-    return await inTransaction(context, async (tx) => {
-      const due = await claimDueOwner(tx.sql, turns, large?.owners())
-      if (due === undefined) return false
-      ownerId = due.owner_id
-      if (large?.isLikely(ownerId)) throw new ReviewTooLarge()
-      const review = await loadReview(tx, ownerId, due.now_ms, large ? { sizeMax } : {})
-      await save(tx, ownerId, review, planAlerts(review))
-      return true
-    })
-  } catch (error) {
-    if (ownerId === undefined) throw error
-    if (!(error instanceof ReviewTooLarge)) return await postponeAfter(error, context, ownerId)
-    large?.start(ownerId)
-    return true
-  }
-}
-
-export const reviewOwner = (context: DatabaseContext, ownerId: string, size = workerSizeMax): Promise<void> =>
+  { owner_id, only, size = workerSizeMax }: LargeRun,
+): Promise<void> =>
   inTransaction(context, async (tx) => {
-    await lockOwner(tx.sql, ownerId)
-    const subjectsMax = await subjectsIn(tx.sql, ownerId, size)
-    const review = await loadReview(tx, ownerId, await databaseNowMs(tx.sql), { subjectsMax })
-    await save(tx, ownerId, review, planAlerts(review))
+    const { sql } = tx
+    await lockOwner(sql, owner_id)
+    const subjectsMax = await subjectsIn(sql, owner_id, size)
+    const now_ms = await databaseNowMs(sql)
+    const reviews = await takeDueReviews(
+      sql,
+      selectionOf(sql, alertReviews, { only: only ?? null }),
+      owner_id,
+    )
+    await runEngine(tx, { owner_id, now_ms, reviews }, { subjectsMax })
   })
 
 export const reviewTask = { module: import.meta.url, run: reviewOwner }
-
-/** Always rethrows the error. */
-export async function postponeAfter(
-  error: unknown,
-  { database }: DatabaseContext,
-  ownerId: string,
-): Promise<never> {
-  if (!isConnectionError(error) && !isLostRace(error))
-    await postponeReviews(database.system, ownerId, pauseAfterErrorMsMax)
-  throw error
-}
 
 async function save(tx: Transaction, ownerId: string, review: LoadedReview, plan: Plan): Promise<void> {
   const { sql, runtime } = tx

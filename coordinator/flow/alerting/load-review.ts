@@ -7,7 +7,7 @@ import { acknowledgementOf, incidentFactsOf } from '../../core/alerting/stored-s
 import { byCoverage } from '../../core/monitors/maintenance-coverage.ts'
 import { isMailArriving } from '../../core/warnings/kind.ts'
 import { alertOf } from '../../core/warnings/notify.ts'
-import { deferEdit, dropReviews, takeDueReviews } from '../../store/alerting/reviews.ts'
+import { deferEdit, dropReviews, type Review } from '../../store/alerting/reviews.ts'
 import {
   countDestinationsMax,
   listLive,
@@ -22,6 +22,8 @@ import { findWarnings, type WarningRow } from '../../store/warnings/warnings.ts'
 import type { Transaction } from '../context.ts'
 import { readPeople } from './people.ts'
 import { applySafeguards } from './safeguards.ts'
+
+export type DueReviews = { owner_id: string; now_ms: number; reviews: readonly Review[] }
 
 /** `shownAcknowledged`: the customer's incidents that show an acknowledgement. */
 export type LoadedReview = RunInput & { shownAcknowledged: Set<string> }
@@ -47,8 +49,7 @@ export const subjectsIn = async (sql: Sql, ownerId: string, size: number): Promi
  */
 export async function loadReview(
   tx: Transaction,
-  ownerId: string,
-  now_ms: number,
+  { owner_id: ownerId, now_ms, reviews }: DueReviews,
   limits: ReviewLimits,
 ): Promise<LoadedReview> {
   const { sql } = tx
@@ -57,7 +58,6 @@ export async function loadReview(
     if (sizeMax !== null && size >= sizeMax) throw new ReviewTooLarge()
   }
   const is_team = ownerId === teamId
-  const reviews = await takeDueReviews(sql, ownerId)
   const marked = new Set(reviews.flatMap(({ subject_id }) => subject_id ?? []))
   const edited = new Set(
     reviews.flatMap(({ subject_id, customer_id }) => (subject_id === null ? customer_id : [])),

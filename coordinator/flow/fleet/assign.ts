@@ -1,15 +1,15 @@
 /** Assigns monitors to probes (core/fleet/succession.ts), in batches. */
 import { jobStartMsMax } from '../../../common/limits.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
-import { succession } from '../../core/fleet/succession.ts'
+import { type MonitorToAssign, succession } from '../../core/fleet/succession.ts'
 import { announce, announceAll } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import type { Turns } from '../../store/db/turns.ts'
 import {
   type AssignmentChange,
   claimMonitorsToAssign,
   endAssignments,
   insertAssignments,
+  monitorsToAssign,
   readCandidates,
   readCurrentAssignments,
   reassignFromOfflineProbes,
@@ -19,62 +19,68 @@ import {
 } from '../../store/fleet/assignments.ts'
 import { findBusyProbes } from '../../store/fleet/probe-link.ts'
 import { insertJobs, type NewJob } from '../../store/incidents/evaluation.ts'
-import type { DatabaseContext } from '../context.ts'
+import type { DatabaseContext, Transaction } from '../context.ts'
+import type { Queue } from '../queues/queue.ts'
 
 /** Large enough to amortize the commit, and small enough that locks are held only briefly. */
 const monitorsAtOnce = 500
 /** More do not fit into a database notification. */
 const spotsMax = 1000
 
-/** Updates the assignments of the next batch of monitors. Returns false if none is waiting. */
-export async function assignNext(
-  { database, runtime, logger }: DatabaseContext,
-  turns?: Turns,
-): Promise<boolean> {
-  return await database.system.begin(async (sql) => {
-    const monitors = await claimMonitorsToAssign(sql, monitorsAtOnce, turns)
-    if (monitors.length === 0) return false
-    const { probes, mark } = await readCandidates(sql)
-    const status = await readCurrentAssignments(sql, monitors)
-    const planned = monitors.map((monitor) => {
-      const { customer_id, generation, plan } = monitor
-      const { monitor_id } = plan
-      return {
-        customer_id,
-        monitor_id,
-        generation,
-        ...succession(monitor, status.get(monitor_id) ?? [], probes),
-      }
-    })
-    const given = planned.flatMap(({ customer_id, given }) =>
-      given.map((assignment) => ({ ...assignment, customer_id, id: uuidv7(runtime) })),
-    )
-    const ended = planned.flatMap(({ customer_id, ended }) => ended.map((end) => ({ ...end, customer_id })))
-    const jobs = planned.flatMap(({ customer_id, monitor_id, given, testsAtOnce }) =>
-      testsAtOnce
-        ? given.map(({ probe_id }) => ({ id: uuidv7(runtime), customer_id, monitor_id, probe_id }))
-        : [],
-    )
-    await insertJobs(sql, await withoutHopeless(sql, jobs), 'test_now', jobStartMsMax)
-    await announceAssignments(sql, [
-      ...(await insertAssignments(sql, given)),
-      ...(await endAssignments(sql, ended)),
-    ])
-    await setAssigned(sql, planned, mark)
+export const assignmentQueue = (): Queue<MonitorToAssign> => ({
+  rows: monitorsToAssign,
+  title: 'Assignment',
+  share: 1000,
+  lanes: 2,
+  urgent: { channel: 'assign', worker: 'assignment' },
+  claim: (sql, selection) => claimMonitorsToAssign(sql, selection, monitorsAtOnce),
+  keyOf: ({ plan }) => plan.monitor_id,
+  handle: assign,
+})
 
-    const changed = planned.filter(({ given, ended }) => given.length + ended.length > 0)
-    for (const { monitor_id, generation, given, ended } of changed) {
-      const given_to = given.map(({ probe_id }) => probe_id)
-      const taken_from = ended.map(({ probe_id }) => probe_id).filter((id) => !given_to.includes(id))
-      logger.info({ monitor: monitor_id, generation, given_to, taken_from }, 'assigned')
+async function assign(
+  { sql, runtime, logger }: Transaction,
+  monitors: readonly MonitorToAssign[],
+): Promise<void> {
+  const { probes, mark } = await readCandidates(sql)
+  const status = await readCurrentAssignments(sql, monitors)
+  const planned = monitors.map((monitor) => {
+    const { customer_id, generation, plan } = monitor
+    const { monitor_id } = plan
+    return {
+      customer_id,
+      monitor_id,
+      generation,
+      ...succession(monitor, status.get(monitor_id) ?? [], probes),
     }
-    await announceAll(
-      sql,
-      'live',
-      changed.map(({ customer_id, monitor_id }) => ({ kind: 'monitor', customer_id, id: monitor_id })),
-    )
-    return true
   })
+  const given = planned.flatMap(({ customer_id, given }) =>
+    given.map((assignment) => ({ ...assignment, customer_id, id: uuidv7(runtime) })),
+  )
+  const ended = planned.flatMap(({ customer_id, ended }) => ended.map((end) => ({ ...end, customer_id })))
+  const jobs = planned.flatMap(({ customer_id, monitor_id, given, testsAtOnce }) =>
+    testsAtOnce
+      ? given.map(({ probe_id }) => ({ id: uuidv7(runtime), customer_id, monitor_id, probe_id }))
+      : [],
+  )
+  await insertJobs(sql, await withoutHopeless(sql, jobs), 'test_now', jobStartMsMax)
+  await announceAssignments(sql, [
+    ...(await insertAssignments(sql, given)),
+    ...(await endAssignments(sql, ended)),
+  ])
+  await setAssigned(sql, planned, mark)
+
+  const changed = planned.filter(({ given, ended }) => given.length + ended.length > 0)
+  for (const { monitor_id, generation, given, ended } of changed) {
+    const given_to = given.map(({ probe_id }) => probe_id)
+    const taken_from = ended.map(({ probe_id }) => probe_id).filter((id) => !given_to.includes(id))
+    logger.info({ monitor: monitor_id, generation, given_to, taken_from }, 'assigned')
+  }
+  await announceAll(
+    sql,
+    'live',
+    changed.map(({ customer_id, monitor_id }) => ({ kind: 'monitor', customer_id, id: monitor_id })),
+  )
 }
 
 /**

@@ -8,9 +8,14 @@ import {
   claimClockStep,
   restartSchedules,
 } from '../../store/fleet/clock-step.ts'
+import { bringForward } from '../../store/queues/due-rows.ts'
 import type { DatabaseContext } from '../context.ts'
+import type { Queue } from '../queues/queue.ts'
 
-export async function followClock({ database: { system }, logger }: DatabaseContext): Promise<void> {
+export async function followClock(
+  { database: { system }, logger }: DatabaseContext,
+  queues: readonly Queue[],
+): Promise<void> {
   if (await advanceClockMark(system)) return
   await system.begin(async (sql) => {
     const stepMs = await claimClockStep(sql)
@@ -19,6 +24,8 @@ export async function followClock({ database: { system }, logger }: DatabaseCont
     // This changes every monitor.
     await setStatementTimeout(sql, 0)
     await restartSchedules(sql, stepMs)
+    // Evaluation and alerting work out their next times anew. The other queues keep their spacing.
+    for (const { rows, urgent } of queues) await bringForward(sql, rows, urgent ? null : stepMs)
     await capFutureTimes(sql, await databaseNowMs(sql))
   })
 }

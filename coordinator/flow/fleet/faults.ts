@@ -5,12 +5,14 @@ import { type Fault, followFaults, isReportDue } from '../../core/operations/fau
 import { findFaults } from '../../core/readiness/faults.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import { lockFaults, readFaultReports, replaceFaults } from '../../store/fleet/faults.ts'
+import { forgetExpiredFailures } from '../../store/queues/failures.ts'
 import { type DatabaseContext, inTransaction } from '../context.ts'
 import type { SetupFacts } from '../monitors/installation.ts'
 import { operatorsOf, writeNotices } from '../notifications/write-notifications.ts'
 import { readFaultFacts } from './readiness.ts'
 
 export async function reportFaults(context: DatabaseContext & { setup: SetupFacts }): Promise<void> {
+  await forgetExpiredFailures(context.database.system)
   const sightings = findFaults(await readFaultFacts(context))
   await inTransaction(context, async (tx) => {
     const stored = await lockFaults(tx.sql)

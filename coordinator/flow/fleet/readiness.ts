@@ -52,6 +52,7 @@ import {
   listOperatorTests,
   readStuckNotifications,
 } from '../../store/notifications/sms-way.ts'
+import { listFailingWork } from '../../store/queues/failures.ts'
 import type { HeavyWork, TaskContext } from '../heavy-work.ts'
 import type { SetupFacts } from '../monitors/installation.ts'
 import { errorOfSecrets } from '../monitors/secrets.ts'
@@ -135,6 +136,7 @@ export async function readFaultFacts({
     built_in: setup.builtIn?.status ?? null,
     replica: setup.replica ?? null,
     report_mailbox: await readMailboxState(database.system),
+    failing_work: await listFailingWork(database.system),
     backups: setup.backups ?? null,
     disk: setup.embedded === undefined ? null : await readDiskUse(database.system, setup.embedded),
     references: settings.references.map(({ address }) => ({ address, domain: domainOf(address) })),

@@ -3,39 +3,60 @@ import { dayMs, hourMs } from '../../../common/durations.ts'
 import { addComingWeeks, defaultRetentionDays, dropOldestWeek } from '../../store/history/result-weeks.ts'
 import {
   customersAfter,
+  hoursToRollUp,
   lockProgress,
+  type MonitorDay,
+  type Progress,
   recomputeDay,
   rollUpDay,
   rollUpHour,
   saveProgress,
+  staleRollups,
   takeStaleDays,
 } from '../../store/history/rollups.ts'
-import type { DatabaseContext } from '../context.ts'
+import type { DatabaseContext, Transaction } from '../context.ts'
+import { oneByOne, type Queue } from '../queues/queue.ts'
 
 type Context = Pick<DatabaseContext, 'database' | 'logger'>
 
 const customersAtOnce = 50
 const staleDaysAtOnce = 50
 
-/** Processes the next batch. Returns false if there is nothing to do. */
-export const rollUpNext = ({ database }: Context): Promise<boolean> =>
-  database.system.begin(async (sql) => {
+export const rollupQueue = (): Queue<Progress> => ({
+  rows: hoursToRollUp,
+  title: 'Hourly history',
+  async claim(sql, { isDue }) {
+    const progress = await lockProgress(sql, isDue)
+    return progress === undefined ? [] : [progress]
+  },
+  keyOf: () => 'true',
+  handle: oneByOne(rollUp),
+})
+
+async function rollUp({ sql }: Transaction, { until_ms, customer_id }: Progress): Promise<void> {
+  const customers = await customersAfter(sql, customer_id, customersAtOnce)
+  const endMs = until_ms + hourMs
+  await rollUpHour(sql, customers, until_ms)
+  if (endMs % dayMs === 0) await rollUpDay(sql, customers, endMs - dayMs)
+  const last = customers[customersAtOnce - 1] ?? null
+  await saveProgress(sql, last === null ? endMs : until_ms, last)
+}
+
+/** Recomputes the days for which results arrived after their roll-up. */
+export const staleRollupQueue = (): Queue<MonitorDay & { progress: Progress }> => ({
+  rows: staleRollups,
+  title: 'Correction of the history',
+  async claim(sql, selection) {
     const progress = await lockProgress(sql)
-    if (progress === undefined) return false
-    const { until_ms, customer_id, is_due } = progress
-    if (!is_due) {
-      for (const day of await takeStaleDays(sql, until_ms, staleDaysAtOnce))
-        await recomputeDay(sql, day, until_ms)
-      return true
-    }
-    const customers = await customersAfter(sql, customer_id, customersAtOnce)
-    const endMs = until_ms + hourMs
-    await rollUpHour(sql, customers, until_ms)
-    if (endMs % dayMs === 0) await rollUpDay(sql, customers, endMs - dayMs)
-    const last = customers[customersAtOnce - 1] ?? null
-    await saveProgress(sql, last === null ? endMs : until_ms, last)
-    return true
-  })
+    if (progress === undefined) return []
+    const days = await takeStaleDays(sql, selection, progress.until_ms, staleDaysAtOnce)
+    return days.map((day) => ({ ...day, progress }))
+  },
+  keyOf: ({ monitor_id }) => monitor_id,
+  handle: oneByOne(({ sql }, day) => recomputeDay(sql, day, day.progress.until_ms)),
+  // A due hour goes first, and needs the same lock.
+  goesOn: (batch) => !batch.some(({ progress }) => progress.is_due),
+})
 
 /** `retentionDays` is null if the operator has not set it. */
 export async function rotateWeeks(

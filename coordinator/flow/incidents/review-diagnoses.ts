@@ -3,32 +3,43 @@
  * apart from the evaluation, so that no report can hold up an alert.
  */
 import { isDeepStrictEqual } from 'node:util'
-import { errorMessage } from '../../../common/errors.ts'
 import { publicCause } from '../../core/incidents/cause.ts'
 import { causeFor, isNews } from '../../core/incidents/explain.ts'
 import { evaluationDelayS } from '../../core/time-to-alert/detection-bound.ts'
 import { reviewSubjects } from '../../store/alerting/reviews.ts'
 import { announce } from '../../store/db/announce.ts'
 import { only } from '../../store/db/listing.ts'
-import { incidentsAtOnce, lockOpenIncident, takeDueDiagnoses } from '../../store/incidents/diagnoses.ts'
+import {
+  type DueIncident,
+  diagnosisMsMax,
+  incidentsAtOnce,
+  incidentsToDiagnose,
+  lockOpenIncident,
+  takeDueDiagnoses,
+} from '../../store/incidents/diagnoses.ts'
 import { readMonitor } from '../../store/incidents/evaluation.ts'
 import { readEvaluationLagS } from '../../store/incidents/evaluation-queue.ts'
 import { setIncidentCause } from '../../store/incidents/incident-log.ts'
 import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
 import { logIncidentEvent } from '../notifications/write-notifications.ts'
+import type { Queue } from '../queues/queue.ts'
 import { findCauses } from './cause.ts'
 
-/** Returns true to go on at once. An interrupted review is made up for by the next one. */
-export async function reviewDiagnoses(context: DatabaseContext): Promise<boolean> {
-  const due = await takeDueDiagnoses(context.database.system)
-  for (const incident of due.filter(({ has_evidence }) => has_evidence))
-    await inTransaction(context, (tx) => reviewDiagnosis(tx, incident)).catch((error: unknown) =>
-      context.logger.warn({ incident: incident.id }, `the diagnosis failed: ${errorMessage(error)}`),
-    )
-  if (due.length < incidentsAtOnce) return false
+/** An interrupted review is made up for by the next one. */
+export const diagnosisQueue = (context: DatabaseContext): Queue<DueIncident> => ({
+  rows: incidentsToDiagnose,
+  title: 'Diagnosis',
+  claim: takeDueDiagnoses,
+  keyOf: ({ id }) => id,
+  leaseMs: diagnosisMsMax,
+  async perform(incident) {
+    if (incident.has_evidence) await inTransaction(context, (tx) => reviewDiagnosis(tx, incident))
+  },
   // Thousands of reviews must not slow the confirmation of the rest of a mass outage.
-  return evaluationDelayS(await readEvaluationLagS(context.database.system)) === 0
-}
+  goesOn: async (batch) =>
+    batch.length === incidentsAtOnce &&
+    evaluationDelayS(await readEvaluationLagS(context.database.system)) === 0,
+})
 
 async function reviewDiagnosis(
   tx: Transaction,

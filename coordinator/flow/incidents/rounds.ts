@@ -25,7 +25,11 @@ export class Rounds {
     return this.#refilling
   }
 
-  /** Empty once both rounds are used up. A monitor may have been evaluated since it was listed. */
+  get isEmpty(): boolean {
+    return this.#confirming.length + this.#others.length === 0
+  }
+
+  /** A monitor may have been evaluated since it was listed. */
   take(): OfMonitor[] {
     const confirming = this.#confirming.splice(0, monitorsAtOnce - Math.min(othersMin, this.#others.length))
     return [...confirming, ...this.#others.splice(0, monitorsAtOnce - confirming.length)]

@@ -10,41 +10,34 @@ import { applyVerdicts } from '../../core/evaluation/counting.ts'
 import { isPaused } from '../../core/evaluation/evaluate.ts'
 import { excludedSpans, type SentMessage, statusOfTimeout } from '../../core/loss/messages.ts'
 import { messagesToRead, reviewLoss } from '../../core/loss/review.ts'
-import { isConnectionError, isLostRace } from '../../store/db/errors.ts'
 import { only } from '../../store/db/listing.ts'
-import type { Turns } from '../../store/db/turns.ts'
 import { readPasts } from '../../store/history/past.ts'
 import { type ClaimedMonitor, readMonitor } from '../../store/incidents/evaluation.ts'
 import { loadEvidence } from '../../store/incidents/evidence.ts'
 import { readSentMessages, type StoredMessage, saveMissingMessages } from '../../store/loss/messages.ts'
 import {
-  claimDueLossState,
+  claimDueLossStates,
   type DueLossState,
+  lossesToReview,
   postponeLossReview,
   saveLossState,
 } from '../../store/loss/states.ts'
 import { requestReview } from '../../store/warnings/reviews.ts'
-import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
+import type { Transaction } from '../context.ts'
+import { oneByOne, type Queue } from '../queues/queue.ts'
 import { runExtraTests } from './extra-tests.ts'
 
 const retryMs = minuteMs
 const duringIncidentMs = 5 * minuteMs
 
-/** Returns false if no monitor is due. */
-export async function reviewLossNext(context: DatabaseContext, turns?: Turns): Promise<boolean> {
-  let claimed: DueLossState | undefined
-  try {
-    await inTransaction(context, async (tx) => {
-      claimed = await claimDueLossState(tx.sql, turns)
-      if (claimed !== undefined) await review(tx, claimed)
-    })
-  } catch (error) {
-    if (claimed !== undefined && !isConnectionError(error) && !isLostRace(error))
-      await postponeLossReview(context.database.system, claimed, retryMs)
-    throw error
-  }
-  return claimed !== undefined
-}
+export const lossQueue = (): Queue<DueLossState> => ({
+  rows: lossesToReview,
+  title: 'Review of lost mail',
+  share: 20,
+  claim: claimDueLossStates,
+  keyOf: ({ monitor_id }) => monitor_id,
+  handle: oneByOne(review),
+})
 
 async function review(tx: Transaction, before: DueLossState): Promise<void> {
   const { sql } = tx

@@ -5,17 +5,18 @@ import { lockSuspended } from '../../store/access/suspension.ts'
 import { announce } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import type { Turns } from '../../store/db/turns.ts'
 import { lockMonitor } from '../../store/incidents/evaluation.ts'
 import {
   beginPause,
-  claimDuePause,
+  claimDuePauses,
   endPause,
   type MonitorKey,
   type Pause,
+  pausesToEnd,
 } from '../../store/monitors/pauses.ts'
 import type { DatabaseContext, Transaction } from '../context.ts'
 import { endOpenIncident, resetMonitorState } from '../incidents/incident.ts'
+import { oneByOne, type Queue } from '../queues/queue.ts'
 
 export async function pauseMonitor(
   context: DatabaseContext,
@@ -61,13 +62,15 @@ export async function suspendNewMonitors(tx: Transaction, monitors: readonly Mon
     if (suspended.has(monitor.customer_id)) await suspendMonitor(tx, tx.sql, monitor)
 }
 
-/** Ends one pause whose time is up; false if there is none. */
-export const resumeNext = (context: DatabaseContext, turns?: Turns): Promise<boolean> =>
-  context.database.system.begin(async (sql) => {
-    const due = await claimDuePause(sql, turns)
-    if (due !== undefined) await resumeUnlessSuspended(context, sql, due)
-    return due !== undefined
-  })
+/** Ends the pauses whose time is up. */
+export const pauseQueue = (): Queue<MonitorKey> => ({
+  rows: pausesToEnd,
+  title: 'End of the pause',
+  share: 50,
+  claim: claimDuePauses,
+  keyOf: ({ id }) => id,
+  handle: oneByOne((tx, monitor) => resumeUnlessSuspended(tx, tx.sql, monitor)),
+})
 
 async function changeState(
   tx: Transaction,

@@ -6,32 +6,41 @@ import { announceAll } from '../../store/db/announce.ts'
 import { insertJobs } from '../../store/incidents/evaluation.ts'
 import {
   claimDueRouteChecks,
+  type DueRouteCheck,
   routeChecksAtOnce,
+  routeChecksToOrder,
   setNextRouteChecks,
 } from '../../store/monitors/route-checks.ts'
-import type { DatabaseContext } from '../context.ts'
+import type { Transaction } from '../context.ts'
+import type { Queue } from '../queues/queue.ts'
 
-/** Requests one batch of due route checks. Returns true if more may be waiting. */
-export async function orderRouteChecks({ database, runtime, logger }: DatabaseContext): Promise<boolean> {
-  return await database.system.begin(async (sql) => {
-    const due = await claimDueRouteChecks(sql)
-    if (due.length === 0) return false
-    const planned = due.map((routeCheck) => {
-      const { customer_id, monitor_id, now_ms } = routeCheck
-      const { probe_id, reason } = planRouteCheck(routeCheck, now_ms)
-      logger.debug({ monitor: monitor_id, probe: probe_id, reason }, 'per-MX checks')
-      return { customer_id, monitor_id, probe_id, next_ms: nextRouteCheckMs(monitor_id, now_ms) }
-    })
-    const jobs = planned.flatMap(({ probe_id, ...routeCheck }) =>
-      probe_id === null ? [] : { ...routeCheck, probe_id, id: uuidv7(runtime) },
-    )
-    await setNextRouteChecks(sql, planned)
-    await insertJobs(sql, jobs, 'routes', jobStartMsMax)
-    await announceAll(
-      sql,
-      'probe',
-      jobs.map(({ probe_id }) => ({ probe_id })),
-    )
-    return due.length === routeChecksAtOnce
+export const routeCheckQueue = (): Queue<DueRouteCheck> => ({
+  rows: routeChecksToOrder,
+  title: 'Route check',
+  claim: claimDueRouteChecks,
+  keyOf: ({ monitor_id }) => monitor_id,
+  handle: orderRouteChecks,
+  goesOn: (batch) => batch.length === routeChecksAtOnce,
+})
+
+async function orderRouteChecks(
+  { sql, runtime, logger }: Transaction,
+  due: readonly DueRouteCheck[],
+): Promise<void> {
+  const planned = due.map((routeCheck) => {
+    const { customer_id, monitor_id, now_ms } = routeCheck
+    const { probe_id, reason } = planRouteCheck(routeCheck, now_ms)
+    logger.debug({ monitor: monitor_id, probe: probe_id, reason }, 'per-MX checks')
+    return { customer_id, monitor_id, probe_id, next_ms: nextRouteCheckMs(monitor_id, now_ms) }
   })
+  const jobs = planned.flatMap(({ probe_id, ...routeCheck }) =>
+    probe_id === null ? [] : { ...routeCheck, probe_id, id: uuidv7(runtime) },
+  )
+  await setNextRouteChecks(sql, planned)
+  await insertJobs(sql, jobs, 'routes', jobStartMsMax)
+  await announceAll(
+    sql,
+    'probe',
+    jobs.map(({ probe_id }) => ({ probe_id })),
+  )
 }

@@ -6,25 +6,27 @@ import { announceAll } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import {
-  claimDueServerWindow,
+  claimDueServerWindows,
   readShares,
   rescheduleShares,
   type ServerWindowRow,
   saveServerWindow,
   saveShares,
   selectShares,
+  serverWindowsToReview,
 } from '../../store/monitors/server-windows.ts'
-import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
+import type { Transaction } from '../context.ts'
+import { oneByOne, type Queue } from '../queues/queue.ts'
 
 export const isOpen = ({ ends_at, now_ms }: ServerWindowRow): boolean => ends_at > now_ms
 
-/** Returns false if no window is due. */
-export const reviewServerWindowNext = (context: DatabaseContext): Promise<boolean> =>
-  inTransaction(context, async (tx) => {
-    const window = await claimDueServerWindow(tx.sql)
-    if (window !== undefined) await applyServerWindow(tx, window)
-    return window !== undefined
-  })
+export const serverWindowQueue = (): Queue<ServerWindowRow> => ({
+  rows: serverWindowsToReview,
+  title: 'Server window',
+  claim: claimDueServerWindows,
+  keyOf: ({ id }) => id,
+  handle: oneByOne(applyServerWindow),
+})
 
 /** Saves the locked window, and returns it with its new counts. One that has ended keeps its last counts. */
 export async function applyServerWindow(

@@ -6,17 +6,20 @@
 import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
 import { type DeliveryChange, evaluateReceipts, type Receipt } from '../../core/notifications/receipts.ts'
 import { announce } from '../../store/db/announce.ts'
-import type { Sql } from '../../store/db/connection.ts'
 import { clearFailures } from '../../store/notifications/destination-failures.ts'
 import { destinationKeyOf } from '../../store/notifications/destinations.ts'
 import {
   addReceipt,
   changeDelivery,
-  claimDueReceipt,
+  claimDueReceipts,
+  type DueNotification,
   keepWaiting,
+  lockReceiptsOf,
+  receiptsToEvaluate,
 } from '../../store/notifications/receipts.ts'
 import { noteTestReceipt } from '../../store/notifications/tests.ts'
-import type { DatabaseContext } from '../context.ts'
+import type { DatabaseContext, Transaction } from '../context.ts'
+import { oneByOne, type Queue } from '../queues/queue.ts'
 import { recordFailure } from './destination-health.ts'
 import { logOutcome } from './send.ts'
 
@@ -39,25 +42,25 @@ export function takeReceipt(
   const { delivery, said } = receipt
   return context.database.system.begin(async (sql) => {
     if (await addReceipt(sql, id, gateway, { delivery, said: said.slice(0, saidLengthMax) }))
-      await evaluateDue(context, sql, id)
+      for (const due of await lockReceiptsOf(sql, id)) await evaluateDue({ ...context, sql }, due)
     else await noteTestReceipt(sql, id, delivery === 'delivered')
   })
 }
 
-/** Handles receipts that arrived early or never arrive. Returns false if none is due. */
-export const evaluateNextReceipt = (context: DatabaseContext): Promise<boolean> =>
-  context.database.system.begin((sql) => evaluateDue(context, sql))
+/** For receipts that arrived early or never arrive. */
+export const receiptQueue = (): Queue<DueNotification> => ({
+  rows: receiptsToEvaluate,
+  title: 'Delivery receipt',
+  claim: claimDueReceipts,
+  keyOf: ({ id }) => id,
+  handle: oneByOne(evaluateDue),
+})
 
-async function evaluateDue(context: DatabaseContext, sql: Sql, id?: string): Promise<boolean> {
-  const notification = await claimDueReceipt(sql, id)
-  if (notification === undefined) return false
-  const change = evaluateReceipts(notification, context.settings.gateways)
-  if (change === null) {
-    await keepWaiting(sql, notification.id)
-    return true
-  }
+async function evaluateDue(tx: Transaction, notification: DueNotification): Promise<void> {
+  const { sql, settings, logger } = tx
+  const change = evaluateReceipts(notification, settings.gateways)
+  if (change === null) return await keepWaiting(sql, notification.id)
   const { delivery, gateway, said, failsOver } = change
-  const tx = { ...context, sql }
   await changeDelivery(sql, notification.id, change)
   await logOutcome(tx, notification, events[delivery], {
     gateway,
@@ -78,6 +81,5 @@ async function evaluateDue(context: DatabaseContext, sql: Sql, id?: string): Pro
       isUndelivered: true,
     })
   if (delivery === 'failed')
-    context.logger.warn({ page: notification.id, gateway, reason: said }, 'a notification was not delivered')
-  return true
+    logger.warn({ page: notification.id, gateway, reason: said }, 'a notification was not delivered')
 }

@@ -34,10 +34,12 @@ import { logIncidentEvent } from './write-notifications.ts'
 
 export type ChannelContext = DatabaseContext & { secretKeys: ReadSecretKeys }
 
-export async function sendNotification(
+export type RecordOutcome = () => Promise<void>
+
+export async function attemptNotification(
   context: ChannelContext,
   notification: ClaimedNotification,
-): Promise<void> {
+): Promise<RecordOutcome> {
   const key = destinationKeyOf(notification)
   const [facts, link] = await Promise.all([
     readSendingFacts(context.database.system, notification, key),
@@ -58,11 +60,12 @@ export async function sendNotification(
     const { id, channel, address } = notification
     context.logger.warn({ page: id, channel, address, reason: sent.said }, 'a notification was not accepted')
   }
-  await recordSent(context, notification, key, {
-    text: wholeText(outgoing.message),
-    ...sent,
-    isWithheld: withheld !== null,
-  })
+  return () =>
+    recordSent(context, notification, key, {
+      text: wholeText(outgoing.message),
+      ...sent,
+      isWithheld: withheld !== null,
+    })
 }
 
 function outgoingOf(

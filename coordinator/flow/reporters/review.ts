@@ -4,35 +4,27 @@ import { minuteMs } from '../../../common/durations.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { teamId } from '../../core/access/team.ts'
 import { reconcileServer } from '../../core/warnings/reconcile.ts'
-import { isConnectionError } from '../../store/db/errors.ts'
 import {
-  claimDueReporter,
+  claimDueReporters,
   type ReviewedReporter,
+  reportersToReview,
   scheduleReporterReview,
 } from '../../store/reporters/reviews.ts'
 import { announceWarnings, saveWarning, serverWarningsToReview } from '../../store/warnings/warnings.ts'
-import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
+import type { Transaction } from '../context.ts'
+import { oneByOne, type Queue } from '../queues/queue.ts'
 import { notifyOwner } from './notify.ts'
 
 /** Each report asks for a review at once. This one notices silence, and sends what had to wait. */
 const reviewMs = minuteMs
 
-/** False if no reporter is due. */
-export async function reviewReporterNext(context: DatabaseContext): Promise<boolean> {
-  let claimed: ReviewedReporter | undefined
-  try {
-    await inTransaction(context, async (tx) => {
-      claimed = await claimDueReporter(tx.sql)
-      if (claimed !== undefined) await review(tx, claimed)
-    })
-  } catch (error) {
-    // Otherwise it would stay first in the queue, and block all others.
-    if (claimed !== undefined && !isConnectionError(error))
-      await scheduleReporterReview(context.database.system, claimed.id, reviewMs)
-    throw error
-  }
-  return claimed !== undefined
-}
+export const reporterQueue = (): Queue<ReviewedReporter> => ({
+  rows: reportersToReview,
+  title: 'Review of server reports',
+  claim: claimDueReporters,
+  keyOf: ({ id }) => id,
+  handle: oneByOne(review),
+})
 
 async function review(tx: Transaction, reporter: ReviewedReporter): Promise<void> {
   const { sql, runtime, logger } = tx

@@ -1,8 +1,10 @@
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import type { Sql } from '../db/connection.ts'
-import { ofCustomer, only } from '../db/listing.ts'
+import { only } from '../db/listing.ts'
 import { settingColumns } from '../monitors/monitor-columns.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
+import type { DueRows, Selection } from '../queues/due-rows.ts'
+import { customerName } from '../queues/names.ts'
 import type { Tables } from '../tables.ts'
 
 export type CustomerAction = Pick<Tables['customer_actions'], 'customer_id' | 'action' | 'actor' | 'until_at'>
@@ -23,14 +25,25 @@ export async function saveCustomerAction(sql: Sql, action: CustomerAction): Prom
   return count > 0
 }
 
-/** Locks this customer's action or, given null, the unlocked action that has waited longest. */
-export async function claimCustomerAction(
-  sql: Sql,
-  customerId: string | null,
-): Promise<CustomerAction | undefined> {
+export const customerActions: DueRows = {
+  queue: 'customer actions',
+  table: 'customer_actions',
+  alias: 'a',
+  column: 'continued_at',
+  key: (sql) => sql`a.customer_id`,
+  nameOf: customerName,
+}
+
+/** Locks the action that has waited longest. */
+export const claimCustomerActions = (sql: Sql, { isDue }: Selection): Promise<CustomerAction[]> =>
+  sql<CustomerAction[]>`
+    select customer_id, action, actor, until_at from customer_actions a where ${isDue}
+    order by continued_at limit 1 for update skip locked`
+
+export async function lockCustomerAction(sql: Sql, customerId: string): Promise<CustomerAction | undefined> {
   const [action] = await sql<CustomerAction[]>`
-    select customer_id, action, actor, until_at from customer_actions where ${ofCustomer(sql, customerId)}
-    order by continued_at limit 1 for update ${customerId === null ? sql`skip locked` : sql``}`
+    select customer_id, action, actor, until_at from customer_actions where customer_id = ${customerId}
+    for update`
   return action
 }
 

@@ -4,6 +4,7 @@ import type { SkipCode } from '../../core/aggregate-reports/report.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { olderThan, type Paging } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
+import type { DueRows, Selection } from '../queues/due-rows.ts'
 import type { Tables } from '../tables.ts'
 
 type Row = Tables['report_mailbox']
@@ -14,7 +15,7 @@ export type Skipped = Pick<Tables['skipped_messages'], 'uid' | 'sender' | 'reaso
   Narrowed<Tables['skipped_messages'], { code: SkipCode }> & { received_ms: number }
 
 /** Longer than a task may wait and run by default. */
-const leaseS = 240
+export const leaseS = 240
 const pollS = 300
 
 export const isShared = (sql: Sql): Part =>
@@ -43,12 +44,18 @@ export async function expediteReading(sql: Sql): Promise<void> {
   await sql`update skipped_messages set retry_at = now() where retry_at is not null`
 }
 
-export async function claimMailbox(sql: Sql, account: string, reader: string): Promise<Cursor | undefined> {
-  const [cursor] = await sql<Cursor[]>`
-    update report_mailbox set reader = ${reader}, due_at = now() + ${leaseS} * interval '1 s'
-    where account = ${account} and due_at <= now() returning uid_validity, last_uid`
-  return cursor
+export const mailboxToRead: DueRows = {
+  queue: 'report mailbox',
+  table: 'report_mailbox',
+  alias: 'report_mailbox',
+  column: 'due_at',
+  key: (sql) => sql`'mailbox'`,
 }
+
+export const claimMailbox = (sql: Sql, { isDue }: Selection, account: string, reader: string) =>
+  sql<Cursor[]>`
+    update report_mailbox set reader = ${reader}, due_at = now() + ${leaseS} * interval '1 s'
+    where account = ${account} and ${isDue} returning uid_validity, last_uid`
 
 /** Locks the row and extends the lease. False if the mailbox has changed, or has another reader. */
 export async function holdMailbox(sql: Sql, reader: string): Promise<boolean> {

@@ -2,27 +2,34 @@
 import type { Trends } from '../../core/aggregate-reports/trends.ts'
 import type { ReportEvidence } from '../../core/warnings/kind.ts'
 import type { Sql } from '../db/connection.ts'
-import { claimInTurn, type Turns } from '../db/turns.ts'
+import type { DueRows, Selection } from '../queues/due-rows.ts'
+import { nameIn } from '../queues/names.ts'
 import { covers, type DomainKey, isCoveredBy } from './domains.ts'
 import { isShared } from './mailbox.ts'
 
-/** If the review fails, or its coordinator dies, it is due again in five minutes. */
-export async function claimReportDomain(sql: Sql, turns?: Turns): Promise<DomainKey | undefined> {
-  type Due = DomainKey & { due_ms: number }
-  const [due] = await claimInTurn<Due>(
-    sql,
-    turns,
-    { table: 'r', column: 'review_at', dueMsOf: (row) => row.due_ms },
-    (inTurn) => sql<Due[]>`
+export const reportDomainsToReview: DueRows = {
+  queue: 'report review',
+  table: 'report_domains',
+  alias: 'r',
+  column: 'review_at',
+  key: (sql) => sql`r.id`,
+  nameOf: nameIn('report_domains'),
+}
+
+/** If the review fails, or its coordinator dies, it is due again after this time. */
+export const reviewLeaseMs = 300_000
+
+export const claimReportDomains = (sql: Sql, { inTurn }: Selection): Promise<DomainKey[]> =>
+  inTurn(
+    (isDue) => sql<(DomainKey & { due_ms: number })[]>`
       with due as (
-        select id, customer_id, name, review_at from report_domains r where review_at <= now() and ${inTurn}
+        select id, customer_id, name, review_at from report_domains r where ${isDue}
         order by review_at limit 1 for no key update skip locked)
-      update report_domains set review_at = now() + interval '5 minutes' from due
+      update report_domains set review_at = now() + ${reviewLeaseMs} * interval '1 ms' from due
       where report_domains.id = due.id
       returning due.id, due.customer_id, due.name, due.review_at as due_ms`,
+    (row) => row.due_ms,
   )
-  return due
-}
 
 /** It is due again with the first of its days. */
 export async function scheduleReview(sql: Sql, id: string): Promise<void> {

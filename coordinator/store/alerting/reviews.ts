@@ -1,10 +1,29 @@
 /** The alerting engine's queue. Code that changes an input of the engine only requests a run here. */
 import { teamId } from '../../core/access/team.ts'
 import { teamPolicyOf } from '../access/team.ts'
-import { type Due, earliestDue } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import { claimInTurn, type Turns } from '../db/turns.ts'
+import { type Due, type DueRows, readNextDue, type Selection } from '../queues/due-rows.ts'
+import { customerName, monitorName } from '../queues/names.ts'
 import type { Tables } from '../tables.ts'
+
+export type Review = Pick<Tables['alert_reviews'], 'customer_id' | 'owner_id' | 'subject_id'>
+
+/** An item is one owner's requests about one subject, or about one customer's edits. */
+export const keyOfReview = ({ owner_id, subject_id, customer_id }: Review): string =>
+  `${owner_id} ${subject_id ?? customer_id}`
+
+export const alertReviews: DueRows = {
+  queue: 'escalate',
+  table: 'alert_reviews',
+  alias: 'r',
+  column: 'due_at',
+  key: (sql) => sql`r.owner_id || ' ' || coalesce(r.subject_id, r.customer_id)`,
+  nameOf(sql, key) {
+    const [, id = ''] = key.split(' ')
+    const monitorId = sql`(select monitor_id from escalations where subject_id = ${id} limit 1)`
+    return sql`coalesce(${monitorName(sql, monitorId)}, ${customerName(sql, id)})`
+  },
+}
 
 /** `rows` has the first three columns of `alert_reviews`. */
 async function request(sql: Sql, rows: Part, before: Part = sql``): Promise<void> {
@@ -77,19 +96,17 @@ export async function lockOwner(sql: Sql, ownerId: string): Promise<void> {
 }
 
 /** Locks the owner that has been due longest. */
-export async function claimDueOwner(sql: Sql, turns?: Turns, except: string[] = []) {
+export async function claimDueOwner(sql: Sql, { inTurn }: Selection, except: string[]) {
   type Row = Pick<Tables['alert_reviews'], 'customer_id' | 'owner_id' | 'due_at'> & { now_ms: number }
-  const [row] = await claimInTurn<Row>(
-    sql,
-    turns,
-    { table: 'r', column: 'due_at', dueMsOf: ({ due_at }) => due_at },
+  const [row] = await inTurn(
     // The offset keeps the planner from trying the lock on all rows before it sorts them.
-    (inTurn) => sql<Row[]>`
+    (isDue) => sql<Row[]>`
       select *, clock_timestamp() as now_ms from (
         select customer_id, owner_id, due_at from alert_reviews r
-        where due_at <= now() and ${inTurn} and owner_id <> all(${except}::uuid[])
+        where ${isDue} and owner_id <> all(${except}::uuid[])
         order by due_at offset 0) due
       where pg_try_advisory_xact_lock(${lockOf(sql, sql`owner_id`)}) limit 1`,
+    ({ due_at }) => due_at,
   )
   return row
 }
@@ -97,17 +114,15 @@ export async function claimDueOwner(sql: Sql, turns?: Turns, except: string[] = 
 /** Requests per engine run. A run handles more only if they are in one group. */
 const reviewsAtOnce = 100
 
-const dueOf = (sql: Sql, ownerId: string) => sql`ctid = any(array(
-  select ctid from alert_reviews where owner_id = ${ownerId} and due_at <= now()
-  order by due_at limit ${reviewsAtOnce}))`
-
 /** Oldest first. Removes requests from edits, which have no subject. `dropReviews` removes the others. */
-export const takeDueReviews = (sql: Sql, ownerId: string) =>
-  sql<{ customer_id: string; subject_id: string | null }[]>`
-    with due as (select ctid as place, * from alert_reviews where ${dueOf(sql, ownerId)}),
+export const takeDueReviews = (sql: Sql, { isDue }: Selection, ownerId: string): Promise<Review[]> =>
+  sql<Review[]>`
+    with due as (
+      select ctid as place, * from alert_reviews r where owner_id = ${ownerId} and ${isDue}
+      order by due_at limit ${reviewsAtOnce}),
     edits as (
       delete from alert_reviews where ctid = any(array(select place from due where subject_id is null)))
-    select customer_id, subject_id from due order by due_at`
+    select customer_id, owner_id, subject_id from due order by due_at`
 
 /** Leaves an edit for later engine runs to apply to these subjects. */
 export async function deferEdit(sql: Sql, ownerId: string, ids: readonly string[]): Promise<void> {
@@ -127,12 +142,5 @@ export async function dropReviews(sql: Sql, ownerId: string, ids: readonly strin
   await sql`delete from alert_reviews where owner_id = ${ownerId} and subject_id = any(${ids}::uuid[])`
 }
 
-/** Delays each request randomly, so that a subject that makes the run fail stops blocking the others. */
-export async function postponeReviews(sql: Sql, ownerId: string, msMax: number): Promise<void> {
-  await sql`
-    update alert_reviews set due_at = now() + random() * ${msMax} * interval '1 ms'
-    where ${dueOf(sql, ownerId)}`
-}
-
-export const nextReviewDue = (sql: Sql, except: string[] = []): Promise<Due | null> =>
-  earliestDue(sql, sql`due_at`, sql`alert_reviews where owner_id <> all(${except}::uuid[])`)
+export const nextReviewDue = (sql: Sql, except: string[]): Promise<Due | null> =>
+  readNextDue(sql, alertReviews, sql`owner_id <> all(${except}::uuid[])`)

@@ -6,6 +6,7 @@ import type { KeyScope } from '../../core/access/roles.ts'
 import type { RowOutcome, RowRequest, RowState } from '../../core/imports/rows.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
+import type { DueRows, Selection } from '../queues/due-rows.ts'
 import type { Tables } from '../tables.ts'
 
 type Importer = { key_id: string; scope: KeyScope; customer_id: null; name: string }
@@ -80,23 +81,52 @@ export async function deleteImport(sql: Sql, id: string): Promise<void> {
   await sql`delete from imports where id = ${id}`
 }
 
-export async function hasRowsIn(sql: Sql, state: RowState): Promise<boolean> {
-  return (await sql`select from import_rows where state = ${state} limit 1`).length > 0
-}
+export const keyOfRow = ({ import_id, number }: OpenRow): string => `${import_id} ${number}`
+
+const rowsWhere = (queue: string, where: (sql: Sql) => Part): DueRows => ({
+  queue,
+  table: 'import_rows',
+  alias: 'r',
+  column: null,
+  where,
+  key: (sql) => sql`r.import_id || ' ' || r.number`,
+  nameOf(sql, key) {
+    const [id = '', number = ''] = key.split(' ')
+    return sql`(
+      select concat('row ', number, ' (', subject, ')') from import_rows
+      where import_id = ${id} and number = ${Number(number)})`
+  },
+})
+
+export const queuedRows = rowsWhere('import look-ups', (sql) => sql`r.state = 'queued'`)
+
+/** The rows whose discovery has a report, or will never get one. */
+export const discoveredRows = rowsWhere(
+  'import proposals',
+  (sql) => sql`r.state = 'discovering' and not exists (
+    select from discoveries where id = r.discovery_id and report is null and answer_by > now())`,
+)
+
+/** The rows to preview or to import. */
+export const rowsToApply = rowsWhere(
+  'imports',
+  (sql) => sql`r.state in ('checking', 'ready')
+    and (r.state = 'checking' or r.import_id = any(array(select id from imports where is_started)))`,
+)
 
 /**
  * The queued rows, unless a probe that can run discoveries was seen recently, or a coordinator has just
  * started and probes may still be reconnecting.
  */
-export const claimAbandonedRows = (sql: Sql) => sql<OpenRow[]>`
-  select * from import_rows where state = 'queued' and not exists (
+export const claimAbandonedRows = (sql: Sql, { isDue }: Selection) => sql<OpenRow[]>`
+  select * from import_rows r where ${isDue} and not exists (
     select from probes where retired_at is null and 'discovery' = any(capabilities)
       and (last_seen_at > now() - interval '2 minutes'
         or exists (select from coordinators where started_at > now() - interval '2 minutes')))
   for update skip locked`
 
-export const claimQueuedRows = (sql: Sql, limit: number) => sql<OpenRow[]>`
-  select * from import_rows where state = 'queued'
+export const claimQueuedRows = (sql: Sql, { isDue }: Selection, limit: number) => sql<OpenRow[]>`
+  select * from import_rows r where ${isDue}
   order by import_id, number limit ${limit} for update skip locked`
 
 export async function startRowDiscovery(sql: Sql, row: OpenRow, discoveryId: string): Promise<void> {
@@ -106,24 +136,19 @@ export async function startRowDiscovery(sql: Sql, row: OpenRow, discoveryId: str
     where import_id = ${row.import_id} and number = ${row.number}`
 }
 
-/** The rows whose discovery has a report, or will never get one. */
-export const claimDiscoveredRows = (sql: Sql) =>
-  sql<(OpenRow & { probe_id: string | null; report: DiscoveryReport | null })[]>`
-    select r.*, d.probe_id, d.report from import_rows r left join discoveries d on d.id = r.discovery_id
-    where r.state = 'discovering' and (d.id is null or d.report is not null or d.answer_by <= now())
-    for update of r skip locked`
+export type DiscoveredRow = OpenRow & { probe_id: string | null; report: DiscoveryReport | null }
 
-/** The next row to preview or to import. It is not locked: `lockRow` does that. */
-export async function nextRowToApply(sql: Sql) {
-  const [row] = await sql<
-    (OpenRow & Pick<ImportRecord, 'actor' | 'service_level' | 'preset' | 'is_started'>)[]
-  >`
-    select r.*, i.actor, i.service_level, i.preset, i.is_started
-    from import_rows r join imports i on i.id = r.import_id
-    where r.state = 'checking' or (r.state = 'ready' and i.is_started)
-    order by r.import_id, r.number limit 1`
-  return row
-}
+export const claimDiscoveredRows = (sql: Sql, { isDue }: Selection) => sql<DiscoveredRow[]>`
+  select r.*, d.probe_id, d.report from import_rows r left join discoveries d on d.id = r.discovery_id
+  where ${isDue} for update of r skip locked`
+
+export type RowToApply = OpenRow & Pick<ImportRecord, 'actor' | 'service_level' | 'preset' | 'is_started'>
+
+/** The next row, which is not locked: `lockRow` does that. */
+export const nextRowsToApply = (sql: Sql, { isDue }: Selection) => sql<RowToApply[]>`
+  select r.*, i.actor, i.service_level, i.preset, i.is_started
+  from import_rows r join imports i on i.id = r.import_id
+  where ${isDue} order by r.import_id, r.number limit 1`
 
 /** Finds only monitors that were created in this transaction. */
 export async function findMonitorIds(

@@ -1,17 +1,5 @@
 import type { Part, Sql } from './connection.ts'
 
-/** The due time and the current time, both by the database's clock, because a coordinator's may be wrong. */
-export type Due = { due_ms: number; now_ms: number }
-
-/** The earliest `time` of the rows that `from` selects (a table with its conditions); or null. */
-export async function earliestDue(sql: Sql, time: Part, from: Part): Promise<Due | null> {
-  const [due] = await sql<Due[]>`
-    select min(${time}) as due_ms, clock_timestamp() as now_ms
-    from ${from}
-    having min(${time}) is not null`
-  return due ?? null
-}
-
 /**
  * The correction to add to a time from a probe's clock. `row` is an alias of `probes`, which has the latest
  * offset, or of `results`, which has the offset at the time of each result.

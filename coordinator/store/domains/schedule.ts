@@ -4,7 +4,8 @@ import { checkGapMs, type DueDomain, type Schedule } from '../../core/domains/sc
 import type { Sender } from '../../core/domains/senders.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
-import { claimInTurn, type Turns } from '../db/turns.ts'
+import type { DueRows, Selection } from '../queues/due-rows.ts'
+import { nameIn } from '../queues/names.ts'
 import type { Tables } from '../tables.ts'
 import { type CheckingProbe, probesOfDomain } from './locations.ts'
 
@@ -33,15 +34,25 @@ export const hasBadCheck = (sql: Sql): Part => sql`(${isBad(sql, sql`d.summary`)
 export const sendingAddresses = (sql: Sql): Part =>
   sql`case when p.retired_at is null then nullif(p.health#>'{sending,addresses}', '[]') end`
 
-export async function claimDueDomains(sql: Sql, limit: number, turns?: Turns): Promise<ClaimedDomain[]> {
-  type Due = Pick<Tables['domains'], 'id' | 'customer_id' | 'due_at'>
-  const due = await claimInTurn<Due>(
-    sql,
-    turns,
-    { table: 'd', column: 'due_at', dueMsOf: (row) => row.due_at },
-    (inTurn) => sql<Due[]>`
-      select id, customer_id, due_at from domains d where due_at <= now() and ${inTurn}
+export const domainsToCheck: DueRows = {
+  queue: 'domains',
+  table: 'domains',
+  alias: 'd',
+  column: 'due_at',
+  key: (sql) => sql`d.id`,
+  nameOf: nameIn('domains'),
+}
+
+export async function claimDueDomains(
+  sql: Sql,
+  { inTurn }: Selection,
+  limit: number,
+): Promise<ClaimedDomain[]> {
+  const due = await inTurn(
+    (isDue) => sql<Pick<Tables['domains'], 'id' | 'customer_id' | 'due_at'>[]>`
+      select id, customer_id, due_at from domains d where ${isDue}
       order by due_at limit ${limit} for update skip locked`,
+    (row) => row.due_at,
   )
   if (due.length === 0) return []
   // A separate statement, so that it sees a monitor that was added just before the lock was taken.

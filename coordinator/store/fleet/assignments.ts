@@ -1,30 +1,41 @@
 import type { Assignment } from '../../../common/wire/assignment.ts'
 import type { CurrentAssignment, MonitorToAssign, ProbeCandidate } from '../../core/fleet/succession.ts'
-import { type Due, earliestDue } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
-import { claimInTurn, type Turns } from '../db/turns.ts'
 import { planColumns } from '../monitors/monitor-columns.ts'
+import type { DueRows, Selection } from '../queues/due-rows.ts'
+import { monitorName } from '../queues/names.ts'
 import type { Tables } from '../tables.ts'
 import { isConnected, isDrained, isLost, knownAbilitiesOf, relayOf } from './probes.ts'
 
 type DueMonitor = MonitorToAssign & { assign_at: number }
 
+export const monitorsToAssign: DueRows = {
+  queue: 'assign',
+  table: 'monitors',
+  alias: 'm',
+  column: 'assign_at',
+  key: (sql) => sql`m.id`,
+  nameOf: monitorName,
+}
+
 /** Locks the next monitors whose assignments are out of date. */
-export const claimMonitorsToAssign = (sql: Sql, limit: number, turns?: Turns): Promise<MonitorToAssign[]> =>
-  claimInTurn<DueMonitor>(
-    sql,
-    turns,
-    { table: 'm', column: 'assign_at', dueMsOf: (row) => row.assign_at },
-    (inTurn) => sql<DueMonitor[]>`
+export const claimMonitorsToAssign = (
+  sql: Sql,
+  { inTurn }: Selection,
+  limit: number,
+): Promise<MonitorToAssign[]> =>
+  inTurn(
+    (isDue) => sql<DueMonitor[]>`
       select customer_id, generation, target_generation, vantages, assign_at,
         deleted_at is not null or pause is not null as idle,
         (extract(epoch from epoch_at) * 1000)::int8 as epoch_ms, clock_timestamp() as now_ms,
         (select json_strip_nulls(to_json(plan))
           from (select m.id as monitor_id, ${planColumns(sql)}) plan) as plan
-      from monitors m where assign_at <= now() and ${inTurn}
+      from monitors m where ${isDue}
       order by assign_at limit ${limit} for update skip locked`,
+    (row) => row.assign_at,
   )
 
 /** `among` is the fingerprint of the candidate probes. */
@@ -38,9 +49,6 @@ export async function setAssigned(
     update monitors set assign_at = null, short_among = case when id = any(${short}::uuid[]) then ${among} end
     where id = any(${monitors.map(({ monitor_id }) => monitor_id)}::uuid[])`
 }
-
-export const nextAssignmentDue = (sql: Sql): Promise<Due | null> =>
-  earliestDue(sql, sql`assign_at`, sql`monitors where assign_at is not null`)
 
 /** Every probe that has enrolled and is not retired; healthy means connected within the last minute. */
 const candidates = (sql: Sql) => sql`(

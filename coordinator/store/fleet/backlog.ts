@@ -1,9 +1,13 @@
 /** How far the coordinators are behind their work, and the state of the probes, for the metrics. */
 
+import { alertReviews } from '../alerting/reviews.ts'
 import type { Sql } from '../db/connection.ts'
+import { monitorsToEvaluate } from '../incidents/evaluation-queue.ts'
 import { countBlocked } from '../monitors/blocks.ts'
 import { countJunk } from '../monitors/junk-returns.ts'
 import { countMonitors } from '../monitors/monitor-counts.ts'
+import { type DueRows, readQueueStates } from '../queues/due-rows.ts'
+import { monitorsToAssign } from './assignments.ts'
 import { isConnected, isDrained } from './probes.ts'
 
 export type Backlog = {
@@ -19,22 +23,12 @@ export type Backlog = {
 }
 
 export async function readBacklog(sql: Sql): Promise<Backlog> {
-  const [oldest] = await sql<Backlog['oldest_s'][]>`
-    select
-      coalesce((
-        select extract(epoch from now() - min(judge_at)) from monitor_states
-        where judge_at <= now()), 0)::float8 as judgement,
-      coalesce((
-        select extract(epoch from now() - min(due_at)) from alert_reviews
-        where due_at <= now()), 0)::float8 as escalation_step,
-      coalesce((
-        select extract(epoch from now() - min(created_at)) from pages
-        -- A customer's dead webhook is not this installation's problem.
-        where state in ('pending', 'sending') and merged_into is null
-          and channel in ('sms', 'email', 'voice')), 0)::float8 as page,
-      coalesce((
-        select extract(epoch from now() - min(assign_at)) from monitors
-        where assign_at <= now()), 0)::float8 as assignment`
+  const stateOf = await readQueueStates(sql, [monitorsToEvaluate, alertReviews, monitorsToAssign])
+  const lagS = (rows: DueRows) => Math.max(0, stateOf(rows).lag_ms ?? 0) / 1000
+  const [unsent] = await sql<{ age_s: number | null }[]>`
+    select extract(epoch from now() - min(created_at))::float8 as age_s from pages
+    -- A customer's dead webhook is not this installation's problem.
+    where state in ('pending', 'sending') and merged_into is null and channel in ('sms', 'email', 'voice')`
   const pages = await sql<Backlog['pages']>`
     select channel, state, count(*) as count from pages
     where created_at > now() - interval '1 day' and merged_into is null
@@ -43,7 +37,12 @@ export async function readBacklog(sql: Sql): Promise<Backlog> {
     select extract(epoch from now() - rolled_up_until)::float8 as age_s from history`
   return {
     rollup_age_s: history?.age_s ?? 0,
-    oldest_s: oldest ?? { judgement: 0, escalation_step: 0, page: 0, assignment: 0 },
+    oldest_s: {
+      judgement: lagS(monitorsToEvaluate),
+      escalation_step: lagS(alertReviews),
+      page: unsent?.age_s ?? 0,
+      assignment: lagS(monitorsToAssign),
+    },
     monitors: await countMonitors(sql, null),
     pages,
     blocked: await countBlocked(sql),

@@ -34,7 +34,7 @@ export async function restartSchedules(sql: Sql, stepMs: number): Promise<void> 
     update monitors set generation = generation + 1, target_generation = generation + 1, assign_at = now(),
       epoch_at = epoch_at - ${stepMs} * interval '1 millisecond'
     where deleted_at is null`
-  await sql`update monitor_states set judge_at = now() where judge_at > now()`
+  await sql`delete from failed_items`
   await sql`delete from overdues where ingested_at > now()`
 }
 
@@ -42,7 +42,7 @@ type TimeColumns = {
   [Name in keyof Tables]: { table: Name; columns: (keyof Tables[Name])[]; where?: Part }
 }[keyof Tables]
 
-/** The times that alerts depend on. Finished incidents and the other logs keep theirs. */
+/** The times that alerts depend on, besides the due times of queues. Logs keep theirs. */
 function timesInUse(sql: Sql): TimeColumns[] {
   const live = sql`(select subject_id from escalations where is_live)`
   return [
@@ -58,15 +58,14 @@ function timesInUse(sql: Sql): TimeColumns[] {
     },
     { table: 'findings', columns: ['opened_at'], where: sql`id in ${live}` },
     { table: 'escalations', columns: ['acknowledged_at'], where: sql`is_live` },
-    { table: 'reporters', columns: ['reported_at', 'review_at'] },
-    { table: 'alert_reviews', columns: ['due_at'] },
-    { table: 'pages', columns: ['due_at'], where: sql`state in ('pending', 'sending')` },
+    { table: 'reporters', columns: ['reported_at'] },
+    { table: 'domains', columns: ['asked_at'] },
+    { table: 'pages', columns: ['accepted_at'], where: sql`receipt_due_at is not null` },
     {
       table: 'pages',
       columns: ['created_at', 'accepted_at'],
       where: sql`coalesce(incident_id, finding_id) in ${live}`,
     },
-    { table: 'installation_faults', columns: ['since_at', 'seen_at', 'gone_at'] },
     { table: 'destination_states', columns: ['held_until'] },
   ]
 }

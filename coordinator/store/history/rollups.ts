@@ -12,6 +12,8 @@ import {
   stepsPerDoubling,
 } from '../../core/history/history.ts'
 import { type Part, type Sql, setStatementTimeout } from '../db/connection.ts'
+import type { DueRows, Selection } from '../queues/due-rows.ts'
+import { monitorName } from '../queues/names.ts'
 import type { Tables } from '../tables.ts'
 import { coverageOfResult, coverageOfRollup } from './coverage.ts'
 import { resultsOfCustomers, resultsOfMonitor, startedIn } from './result-rows.ts'
@@ -20,13 +22,35 @@ import { isPassed } from './results.ts'
 export type Progress = { until_ms: number; customer_id: string | null; is_due: boolean }
 export type MonitorDay = { customer_id: string; monitor_id: string; day_ms: number }
 
-/** Undefined if nothing is due, or while another coordinator is rolling up. */
-export async function lockProgress(sql: Sql): Promise<Progress | undefined> {
-  const isDue = sql`rolled_up_until < now() - ${hourMs + rolledUpAfterMs} * interval '1 millisecond'`
+/** For `history`. Without a parameter, because it is part of the poll. */
+const isHourDue = (sql: Sql): Part =>
+  sql`rolled_up_until < now() - ${sql.unsafe(`interval '${hourMs + rolledUpAfterMs} ms'`)}`
+
+/** Its only item is the next hour, because the hours are rolled up in order. */
+export const hoursToRollUp: DueRows = {
+  queue: 'rollups',
+  table: 'history',
+  alias: 'history',
+  column: null,
+  where: isHourDue,
+  key: (sql) => sql`history.id`,
+}
+
+export const staleRollups: DueRows = {
+  queue: 'stale rollups',
+  table: 'stale_rollups',
+  alias: 'stale',
+  column: null,
+  where: (sql) => sql`stale.hour < (select rolled_up_until from history)`,
+  key: (sql) => sql`stale.monitor_id`,
+  nameOf: monitorName,
+}
+
+/** Undefined while a coordinator is rolling up, or if `where` does not hold. */
+export async function lockProgress(sql: Sql, where: Part = sql`true`): Promise<Progress | undefined> {
   const [progress] = await sql<Progress[]>`
-    select rolled_up_until as until_ms, rolled_up_customer as customer_id, ${isDue} as is_due from history
-    where ${isDue} or (select min(hour) from stale_rollups) < rolled_up_until
-    for update skip locked`
+    select rolled_up_until as until_ms, rolled_up_customer as customer_id, ${isHourDue(sql)} as is_due
+    from history where ${where} for update skip locked`
   // One customer may have a hundred thousand monitors.
   if (progress !== undefined) await setStatementTimeout(sql, 10 * minuteMs)
   return progress
@@ -126,11 +150,16 @@ export async function rollUpDay(sql: Sql, customerIds: string[], fromMs: number)
 }
 
 /** Removes the stale marks of the oldest days whose roll-ups lack results, and returns those days. */
-export const takeStaleDays = (sql: Sql, untilMs: number, limit: number): Promise<MonitorDay[]> =>
+export const takeStaleDays = (
+  sql: Sql,
+  { isDue }: Selection,
+  untilMs: number,
+  limit: number,
+): Promise<MonitorDay[]> =>
   sql<MonitorDay[]>`
     with taken as (
       delete from stale_rollups s
-      using (select * from stale_rollups where hour < ${untilMs} order by hour limit ${limit}) o
+      using (select * from stale_rollups stale where ${isDue} order by hour limit ${limit}) o
       where s.monitor_id = o.monitor_id and s.hour < ${untilMs}
         and date_trunc('day', s.hour) = date_trunc('day', o.hour)
       returning s.*)

@@ -2,20 +2,35 @@
 import type { VoteView } from '../../core/evaluation/evidence.ts'
 import type { Cause } from '../../core/incidents/cause.ts'
 import type { Part, Sql } from '../db/connection.ts'
+import type { DueRows, Selection } from '../queues/due-rows.ts'
+import { monitorName } from '../queues/names.ts'
 import { reportedOf } from './reported-tests.ts'
 
 export const incidentsAtOnce = 100
 
-type DueIncident = { customer_id: string; id: string; monitor_id: string; has_evidence: boolean }
+export const incidentsToDiagnose: DueRows = {
+  queue: 'diagnoses',
+  table: 'incidents',
+  alias: 'incidents',
+  column: 'diagnose_at',
+  where: (sql) => sql`resolved_at is null`,
+  key: (sql) => sql`incidents.id`,
+  nameOf: (sql, id) => monitorName(sql, sql`(select monitor_id from incidents where id = ${id})`),
+}
+
+/** The longest wait for the next review. */
+export const diagnosisMsMax = 300_000
+
+export type DueIncident = { customer_id: string; id: string; monitor_id: string; has_evidence: boolean }
 
 /**
  * Schedules the next review of incidents that are due: often while people wait for an explanation, and rarely
  * later. `has_evidence`: a reporter or another monitor may know something, so the review is worth its cost.
  */
-export const takeDueDiagnoses = (sql: Sql): Promise<DueIncident[]> =>
+export const takeDueDiagnoses = (sql: Sql, { isDue }: Selection): Promise<DueIncident[]> =>
   sql<DueIncident[]>`
     with due as (
-      select customer_id, id from incidents where resolved_at is null and diagnose_at <= now()
+      select customer_id, id from incidents where ${isDue}
       order by diagnose_at limit ${incidentsAtOnce} for update skip locked)
     update incidents i set diagnose_at = case
       when m.kind not in ('roundtrip', 'mailbox') then 'infinity'

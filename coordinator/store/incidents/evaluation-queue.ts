@@ -1,8 +1,19 @@
 /** Which monitors are due for evaluation, and in which order they get their turn. */
 import { arrayOf } from '../db/arrays.ts'
 import { monitorTable, type OfMonitor } from '../db/batch.ts'
-import { type Due, earliestDue } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
+import { type DueRows, isDue, readNextDue } from '../queues/due-rows.ts'
+import { monitorName } from '../queues/names.ts'
+
+export const monitorsToEvaluate: DueRows = {
+  queue: 'judge',
+  table: 'monitor_states',
+  alias: 's',
+  column: 'judge_at',
+  key: (sql) => sql`s.monitor_id`,
+  nameOf: monitorName,
+  requests: 'evaluation_requests',
+}
 
 export type NewRecords = {
   probeId: string
@@ -101,10 +112,11 @@ export const listRound = (sql: Sql, isConfirming: boolean): Promise<OfMonitor[]>
     select customer_id, monitor_id, judge_at, count(*) over (partition by customer_id) as waiting,
       row_number() over (partition by customer_id order by judge_at) as place
     from (
-      select * from monitor_states
-      where (decision in ('suspected', 'partial', 'unconfirmed')) = ${isConfirming} and judge_at <= now()
+      select * from monitor_states s
+      where (decision in ('suspected', 'partial', 'unconfirmed')) = ${isConfirming}
+        and ${isDue(sql, monitorsToEvaluate)}
       -- An unknown limit keeps the planner on the index, even with the statistics from a backlog.
-      order by judge_at limit (select null::int)) s)
+      order by judge_at limit (select null::int)) oldest)
   select customer_id, monitor_id from due order by place, waiting, judge_at
   limit (
     select greatest(${roundSizeMin}::int, count(*) filter (where place = 1),
@@ -133,18 +145,23 @@ export const claimMonitors = (sql: Sql, monitors: readonly OfMonitor[]): Promise
       select from incidents where customer_id = w.customer_id and id = s.incident_id
       for no key update skip locked)`
 
-/** Retries after `delayMs`, so that an evaluation that keeps failing does not block the others. */
-export async function postponeEvaluation(sql: Sql, monitor: OfMonitor, delayMs: number): Promise<void> {
-  await sql`
-    update monitor_states set judge_at = now() + ${delayMs} * interval '1 millisecond'
-    where customer_id = ${monitor.customer_id} and monitor_id = ${monitor.monitor_id}`
-}
+export const findMonitorKeys = (sql: Sql, ids: readonly string[]): Promise<OfMonitor[]> => sql<OfMonitor[]>`
+  select customer_id, id as monitor_id from monitors where id = any(${[...ids]}::uuid[])`
 
-export const nextEvaluationDue = (sql: Sql): Promise<Due | null> =>
-  earliestDue(sql, sql`judge_at`, sql`monitor_states where judge_at is not null`)
+/**
+ * For a monitor that cannot be evaluated. Only the columns that are shown change, and the next evaluation
+ * that succeeds overwrites them. Returns the monitor if it was shown as working.
+ */
+export const showAsUnevaluated = (sql: Sql, id: string): Promise<OfMonitor[]> => sql<OfMonitor[]>`
+  update monitor_states set decision = 'unconfirmed', decision_reason = 'evaluation_fails',
+    decision_since = least(judge_at, now()), quiet = false
+  where customer_id = (select customer_id from monitors where id = ${id}) and monitor_id = ${id}
+    and judge_at is not null and decision in ('up', 'slow', 'suspected', 'partial')
+    and decision_reason <> 'paused'
+  returning customer_id, monitor_id`
 
 /** How long the monitor that has been due longest has waited. */
 export async function readEvaluationLagS(sql: Sql): Promise<number> {
-  const due = await nextEvaluationDue(sql)
+  const due = await readNextDue(sql, monitorsToEvaluate)
   return due === null ? 0 : Math.max(0, due.now_ms - due.due_ms) / 1000
 }

@@ -19,7 +19,10 @@ import { endPending } from '../monitors/targets.ts'
 import type { Tables } from '../tables.ts'
 import { requestReviews } from '../warnings/reviews.ts'
 
-export type ClaimedMonitor = Pick<Tables['monitor_states'], 'customer_id' | 'monitor_id' | 'incident_id'> &
+export type ClaimedMonitor = Pick<
+  Tables['monitor_states'],
+  'customer_id' | 'monitor_id' | 'incident_id' | 'decision'
+> &
   Pick<Tables['monitors'], 'name' | 'mail_system_id' | 'generation'> &
   Pick<TestPlan, 'kind' | 'target'> &
   Narrowed<Tables['monitor_states'], { state: MonitorState }> & {
@@ -60,7 +63,8 @@ export async function readMonitors(sql: Sql, monitors: readonly OfMonitor[]): Pr
   const rows = await sql<(MonitorSettings & Omit<ClaimedMonitor, 'rules'> & { overdue_s: number | null })[]>`
     select s.customer_id, s.monitor_id, ${targetDomain(sql)} as target_domain,
       ${servicePort(sql, sql`m.kind`, sql`m.target`)} as port, m.generation, m.target_generation, s.state,
-      s.incident_id, s.returned_late, (select clock_timestamp()) as now_ms, ${systemName(sql)} as system_name,
+      s.decision, s.incident_id, s.returned_late, (select clock_timestamp()) as now_ms,
+      ${systemName(sql)} as system_name,
       -- Results that waited long for evaluation count as delayed, like those that waited for a coordinator.
       least(s.late_since, case when s.judge_at < now() - ${delayedAfterMs} * interval '1 millisecond'
         then s.judge_at - m.timeout_s * interval '1 second' end) as late_since_ms,

@@ -3,7 +3,8 @@ import type { ExtraTests } from '../../core/loss/extra-tests.ts'
 import type { Loss, LossState } from '../../core/loss/review.ts'
 import type { Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
-import { claimInTurn, type Turns } from '../db/turns.ts'
+import type { DueRows, Selection } from '../queues/due-rows.ts'
+import { monitorName } from '../queues/names.ts'
 import type { Tables } from '../tables.ts'
 import type { OfMonitor } from '../warnings/reviews.ts'
 
@@ -29,24 +30,29 @@ export async function requestLossReviews(sql: Sql, monitors: readonly OfMonitor[
     on conflict (monitor_id) do update set due_at = least(l.due_at, now())`
 }
 
+export const lossesToReview: DueRows = {
+  queue: 'losses',
+  table: 'loss_states',
+  alias: 'l',
+  column: 'due_at',
+  key: (sql) => sql`l.monitor_id`,
+  nameOf: monitorName,
+}
+
 /** Also locks the monitor's key, because inserting a job later could deadlock with an edit. */
-export async function claimDueLossState(sql: Sql, turns?: Turns): Promise<DueLossState | undefined> {
-  const [claimed] = await claimInTurn<DueLossState>(
-    sql,
-    turns,
-    { table: 'l', column: 'due_at', dueMsOf: (row) => row.due_at },
-    (inTurn) => sql<DueLossState[]>`
+export const claimDueLossStates = (sql: Sql, { inTurn }: Selection): Promise<DueLossState[]> =>
+  inTurn(
+    (isDue) => sql<DueLossState[]>`
       select l.customer_id, l.monitor_id, l.due_at, l.loss, l.settled_at as settled_ms, l.extra_tests,
         m.kind = 'roundtrip' and not m.accept_echo as sees_late_mail, exists (
           select from monitor_states s
           where s.customer_id = m.customer_id and s.monitor_id = m.id and s.late_since is not null
             and s.judge_at <= now()) as has_backlog
       from loss_states l join monitors m on m.customer_id = l.customer_id and m.id = l.monitor_id
-      where l.due_at <= now() and ${inTurn}
+      where ${isDue}
       order by l.due_at limit 1 for update of l skip locked for key share of m skip locked`,
+    (row) => row.due_at,
   )
-  return claimed
-}
 
 export async function saveLossState(sql: Sql, state: StoredLossState, dueMs: number | null): Promise<void> {
   await sql`

@@ -1,7 +1,8 @@
 import type { Span } from '../../core/time/spans.ts'
 import type { Sql } from '../db/connection.ts'
 import { eachMonitor } from '../db/listing.ts'
-import { claimInTurn, type Turns } from '../db/turns.ts'
+import type { DueRows, Selection } from '../queues/due-rows.ts'
+import { monitorName } from '../queues/names.ts'
 import type { Tables } from '../tables.ts'
 import { closeWarnings } from '../warnings/warnings.ts'
 
@@ -37,18 +38,23 @@ export async function endPause(sql: Sql, { customer_id, id }: MonitorKey): Promi
   return count > 0
 }
 
-export async function claimDuePause(sql: Sql, turns?: Turns): Promise<MonitorKey | undefined> {
-  type Row = MonitorKey & { resume_at: number }
-  const [due] = await claimInTurn<Row>(
-    sql,
-    turns,
-    { table: 'monitors', column: 'resume_at', dueMsOf: (row) => row.resume_at },
-    (inTurn) => sql<Row[]>`
-      select customer_id, id, resume_at from monitors where resume_at <= now() and ${inTurn}
-      order by resume_at limit 1 for no key update skip locked`,
-  )
-  return due
+export const pausesToEnd: DueRows = {
+  queue: 'pauses',
+  table: 'monitors',
+  alias: 'm',
+  column: 'resume_at',
+  key: (sql) => sql`m.id`,
+  nameOf: monitorName,
+  isCalendarTime: true,
 }
+
+export const claimDuePauses = (sql: Sql, { inTurn }: Selection): Promise<MonitorKey[]> =>
+  inTurn(
+    (isDue) => sql<(MonitorKey & { resume_at: number })[]>`
+      select customer_id, id, resume_at from monitors m where ${isDue}
+      order by resume_at limit 1 for no key update skip locked`,
+    (row) => row.resume_at,
+  )
 
 export const pausesSince = (sql: Sql, monitors: readonly MonitorKey[], fromMs: number) =>
   sql<(Span & { monitor_id: string })[]>`

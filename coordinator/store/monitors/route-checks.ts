@@ -2,24 +2,34 @@ import type { MonitorStatus } from '../../core/evaluation/evidence.ts'
 import { nextRouteCheckMs, type RouteCheckCase } from '../../core/monitors/route-checks.ts'
 import type { Sql } from '../db/connection.ts'
 import { isLost, relayOf } from '../fleet/probes.ts'
+import type { DueRows, Selection } from '../queues/due-rows.ts'
+import { monitorName } from '../queues/names.ts'
 import type { Tables } from '../tables.ts'
 import type { MonitorKey } from './pauses.ts'
 
 type Named = Pick<Tables['route_surveys'], 'customer_id' | 'monitor_id'>
 export type DueRouteCheck = Named & RouteCheckCase & { now_ms: number }
 
+export const routeChecksToOrder: DueRows = {
+  queue: 'surveys',
+  table: 'route_surveys',
+  alias: 'r',
+  column: 'due_at',
+  key: (sql) => sql`r.monitor_id`,
+  nameOf: monitorName,
+}
+
 export const routeChecksAtOnce = 500
 
 /** Locks the route checks that have been due longest, skipping those that another coordinator has locked. */
-export async function claimDueRouteChecks(sql: Sql): Promise<DueRouteCheck[]> {
+export async function claimDueRouteChecks(sql: Sql, { isDue }: Selection): Promise<DueRouteCheck[]> {
   type Row = Omit<DueRouteCheck, 'vantages'> & {
     vantages: { probe_id: string; lost: boolean }[] | null
     decision: MonitorStatus
   }
   const rows = await sql<Row[]>`
     with due as (
-      select customer_id, monitor_id, due_at, probe_id from route_surveys
-      where due_at <= now()
+      select customer_id, monitor_id, due_at, probe_id from route_surveys r where ${isDue}
       order by due_at limit ${routeChecksAtOnce} for update skip locked)
     select due.customer_id, due.monitor_id, due.due_at as due_ms, due.probe_id as last_probe_id, s.decision,
       jsonb_typeof(s.state->'suspicion') = 'object' as suspected, s.incident_id is not null as has_incident,

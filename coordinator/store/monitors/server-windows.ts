@@ -11,6 +11,7 @@ import {
 import type { Part, Sql } from '../db/connection.ts'
 import { olderThan, type Paging } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
+import type { DueRows, Selection } from '../queues/due-rows.ts'
 import type { Tables } from '../tables.ts'
 import { hasLabels } from './labels.ts'
 import { isOnServer } from './on-server.ts'
@@ -56,10 +57,17 @@ export async function lockOpenWindowOf(sql: Sql, selector: Selector): Promise<Se
   return (await select(sql, sql`where selector = ${key} and ${isOpen(sql)} for no key update`))[0]
 }
 
-export const claimDueServerWindow = async (sql: Sql): Promise<ServerWindowRow | undefined> =>
-  (
-    await select(sql, sql`where review_at <= now() order by review_at limit 1 for no key update skip locked`)
-  )[0]
+export const serverWindowsToReview: DueRows = {
+  queue: 'server windows',
+  table: 'server_windows',
+  alias: 'server_windows',
+  column: 'review_at',
+  key: (sql) => sql`server_windows.id`,
+  nameOf: (sql, id) => sql`(select name from server_windows where id = ${id})`,
+}
+
+export const claimDueServerWindows = (sql: Sql, { isDue }: Selection): Promise<ServerWindowRow[]> =>
+  select(sql, sql`where ${isDue} order by review_at limit 1 for no key update skip locked`)
 
 export async function insertServerWindow(sql: Sql, window: ServerWindowRow): Promise<void> {
   const { id, name, labels, server, addresses, starts_at, ends_at } = window

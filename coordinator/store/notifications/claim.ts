@@ -1,9 +1,19 @@
 import type { NotificationKind } from '../../core/notifications/alert.ts'
 import { accountChannels, type Saturated } from '../../core/notifications/capacity.ts'
-import { type Due, earliestDue } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import { claimInTurn, type Turns } from '../db/turns.ts'
+import { type Due, type DueRows, readNextDue, type Selection } from '../queues/due-rows.ts'
+import { notificationName } from '../queues/names.ts'
 import type { ClaimedNotification } from './outbox.ts'
+
+export const notificationsToSend: DueRows = {
+  queue: 'notifications',
+  table: 'pages',
+  alias: 'pages',
+  column: 'due_at',
+  where: (sql) => sql`state in ('pending', 'sending') and merged_into is null`,
+  key: (sql) => sql`pages.id`,
+  nameOf: notificationName,
+}
 
 export type Claim = {
   coordinatorId: string
@@ -17,15 +27,18 @@ export type Claim = {
  * have reached the provider. The same applies to our own claims that are not in `inHand`: the database
  * connection was lost before we received the claim or stored the outcome.
  */
-export function claimDueNotifications(sql: Sql, claim: Claim, turns?: Turns): Promise<ClaimedNotification[]> {
+export function claimDueNotifications(
+  sql: Sql,
+  { inTurn }: Selection,
+  claim: Claim,
+): Promise<ClaimedNotification[]> {
   const { coordinatorId, leaseMs, inHand, saturated } = claim
   // Materialized, because the planner may run a plain subquery once per row. Each run would skip the rows
   // that are already locked, and so claim more notifications than are returned.
-  const find = (inTurn: Part) => sql<ClaimedNotification[]>`
+  const find = (isDue: Part) => sql<ClaimedNotification[]>`
     with due as materialized (
       select id, due_at, channel, address from pages
-      where state in ('pending', 'sending') and merged_into is null and due_at <= now()
-        and ${inTurn} and ${isFree(sql, saturated)}
+      where ${isDue} and ${isFree(sql, saturated)}
         and (state = 'pending'
           or claimed_until < now()
           or claimed_by = ${coordinatorId} and not id = any(${inHand}::uuid[])
@@ -47,7 +60,7 @@ export function claimDueNotifications(sql: Sql, claim: Claim, turns?: Turns): Pr
       created_at as created_ms,
       (extract(epoch from now() - created_at) * 1000)::float8 as age_ms`
   // Always search from the head of the queue, so that a notification committed late keeps its position.
-  return claimInTurn(sql, turns, { table: 'pages', column: 'due_at', dueMsOf: () => 0 }, find)
+  return inTurn(find, () => 0)
 }
 
 /** Sent in this order, after all other kinds. Timestamps and ids need not follow the commit order. */
@@ -96,4 +109,4 @@ function isFree(sql: Sql, { channels, customers, destinations, allCustomers }: S
 
 /** Ignores overdue rows that could not be claimed. They wait for a send to finish, or for the next poll. */
 export const nextNotificationDue = (sql: Sql): Promise<Due | null> =>
-  earliestDue(sql, sql`due_at`, sql`pages where state = 'pending' and merged_into is null and due_at > now()`)
+  readNextDue(sql, notificationsToSend, sql`state = 'pending' and due_at > now()`)

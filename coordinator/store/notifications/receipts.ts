@@ -6,8 +6,10 @@ import {
   type Receipt,
   receiptMsMax,
 } from '../../core/notifications/receipts.ts'
-import type { Sql } from '../db/connection.ts'
+import type { Part, Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
+import type { DueRows, Selection } from '../queues/due-rows.ts'
+import { notificationName } from '../queues/names.ts'
 import type { Tables } from '../tables.ts'
 import { changeNotifications } from './outbox.ts'
 
@@ -24,9 +26,23 @@ export type DueNotification = AcceptedNotification &
   Pick<Tables['pages'], 'id' | 'customer_id' | 'incident_id' | 'address' | 'recipient'> &
   Narrowed<Tables['pages'], { kind: NotificationKind }>
 
-/** Locks a notification whose receipts are due for processing: the one with `id`, or else the oldest. */
-export async function claimDueReceipt(sql: Sql, id?: string): Promise<DueNotification | undefined> {
-  const [notification] = await sql<DueNotification[]>`
+export const receiptsToEvaluate: DueRows = {
+  queue: 'receipts',
+  table: 'pages',
+  alias: 'p',
+  column: 'receipt_due_at',
+  key: (sql) => sql`p.id`,
+  nameOf: notificationName,
+}
+
+/** Locks the notification whose receipts have been due for processing longest. */
+export const claimDueReceipts = (sql: Sql, { isDue }: Selection) => lockReceipts(sql, isDue)
+
+/** Empty unless they are due for processing. */
+export const lockReceiptsOf = (sql: Sql, id: string) =>
+  lockReceipts(sql, sql`p.id = ${id} and receipt_due_at <= now()`)
+
+const lockReceipts = (sql: Sql, where: Part): Promise<DueNotification[]> => sql<DueNotification[]>`
     select p.id, p.customer_id, p.incident_id, p.kind, channel, address, gateway, receipts, queued_by,
       recipient, delivery, (extract(epoch from now() - accepted_at) * 1000)::float8 as waited_ms,
       p.kind in ('down', 'unconfirmed') and not exists (
@@ -36,10 +52,8 @@ export async function claimDueReceipt(sql: Sql, id?: string): Promise<DueNotific
         where (line.id = p.id or line.merged_into = p.id)
           and e.acknowledged_at is null and i.resolved_at is null) as is_handled
     from pages p
-    where receipt_due_at <= now() and ${id === undefined ? sql`true` : sql`p.id = ${id}`}
+    where ${where}
     order by receipt_due_at limit 1 for no key update of p skip locked`
-  return notification
-}
 
 /** Restores the receipt deadline after receipts that changed nothing. */
 export async function keepWaiting(sql: Sql, id: string): Promise<void> {

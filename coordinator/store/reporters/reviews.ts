@@ -2,6 +2,8 @@
 import type { ServerState } from '../../../common/wire/server-report.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
+import type { DueRows, Selection } from '../queues/due-rows.ts'
+import { nameIn } from '../queues/names.ts'
 import type { Tables } from '../tables.ts'
 import type { ReviewedPolicy } from '../warnings/evidence.ts'
 
@@ -11,17 +13,24 @@ export type ReviewedReporter = Pick<Tables['reporters'], 'id' | 'customer_id' | 
   listening_since_ms: number
 } & ({ state: ServerState; reported_ms: number } | { state: null; reported_ms: null })
 
+export const reportersToReview: DueRows = {
+  queue: 'reporters',
+  table: 'reporters',
+  alias: 'r',
+  column: 'review_at',
+  key: (sql) => sql`r.id`,
+  nameOf: nameIn('reporters'),
+}
+
 /** A coordinator's `started_at` begins anew after a gap in its heartbeat, such as a database outage. */
-export async function claimDueReporter(sql: Sql): Promise<ReviewedReporter | undefined> {
-  const [row] = await sql<ReviewedReporter[]>`
+export const claimDueReporters = (sql: Sql, { isDue }: Selection): Promise<ReviewedReporter[]> =>
+  sql<ReviewedReporter[]>`
     select id, customer_id, name, state, reported_at as reported_ms, clock_timestamp() as now_ms,
       (select name from customers where id = r.customer_id) as customer_name,
       (select coalesce(min(started_at), now()) from coordinators
         where seen_at > now() - interval '10 seconds') as listening_since_ms
-    from reporters r where review_at <= now()
+    from reporters r where ${isDue}
     order by review_at limit 1 for no key update skip locked`
-  return row
-}
 
 /** Null: no further review. */
 export async function scheduleReporterReview(sql: Sql, id: string, inMs: number | null): Promise<void> {

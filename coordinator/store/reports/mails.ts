@@ -1,16 +1,28 @@
 import { type MailState, retryMs } from '../../core/reports/mail.ts'
 import type { Sql } from '../db/connection.ts'
+import type { DueRows, Selection } from '../queues/due-rows.ts'
+import { customerName } from '../queues/names.ts'
 import type { Tables } from '../tables.ts'
 
-type DueCustomer = Pick<Tables['customers'], 'id' | 'time_zone'> & { due_ms: number | null; now_ms: number }
-
-export async function lockDueCustomer(sql: Sql): Promise<DueCustomer | undefined> {
-  const [row] = await sql<DueCustomer[]>`
-    select id, time_zone, report_due_at as due_ms, now() as now_ms from customers
-    where report_recipients <> '{}' and (report_due_at is null or report_due_at <= now())
-    order by report_due_at nulls first limit 1 for no key update skip locked`
-  return row
+export type DueCustomer = Pick<Tables['customers'], 'id' | 'time_zone'> & {
+  due_ms: number | null
+  now_ms: number
 }
+
+/** A customer whose report has no due time yet is due at once. */
+export const reportsToPlan: DueRows = {
+  queue: 'report schedule',
+  table: 'customers',
+  alias: 'c',
+  column: null,
+  where: (sql) => sql`report_recipients <> '{}' and (report_due_at is null or report_due_at <= now())`,
+  key: (sql) => sql`c.id`,
+  nameOf: customerName,
+}
+
+export const claimDueCustomers = (sql: Sql, { isDue }: Selection) => sql<DueCustomer[]>`
+  select id, time_zone, report_due_at as due_ms, now() as now_ms from customers c where ${isDue}
+  order by report_due_at nulls first limit 1 for no key update skip locked`
 
 export async function planMail(
   sql: Sql,
@@ -28,17 +40,25 @@ export type ClaimedMail = Pick<Tables['report_mails'], 'customer_id' | 'month' |
   recipients: string[]
 }
 
+export const reportsToSend: DueRows = {
+  queue: 'reports',
+  table: 'report_mails',
+  alias: 'm',
+  column: 'due_at',
+  where: (sql) => sql`state = 'pending'`,
+  key: (sql) => sql`m.customer_id || ' ' || m.month`,
+  nameOf: (sql, key) => customerName(sql, key.split(' ')[0] ?? ''),
+}
+
 /** Also schedules a retry, in case this coordinator dies before sending. */
-export async function claimMail(sql: Sql): Promise<ClaimedMail | undefined> {
-  const [row] = await sql<ClaimedMail[]>`
+export const claimMails = (sql: Sql, { isDue }: Selection): Promise<ClaimedMail[]> =>
+  sql<ClaimedMail[]>`
     update report_mails r set attempts = attempts + 1, due_at = now() + ${retryMs} * interval '1 millisecond'
     where (customer_id, month) = (
-      select customer_id, month from report_mails where state = 'pending' and due_at <= now()
+      select customer_id, month from report_mails m where ${isDue}
       order by due_at limit 1 for update skip locked)
     returning customer_id, month, attempts, date_part('epoch', now() - created_at) * 1000 as waited_ms,
       (select report_recipients from customers where id = r.customer_id) as recipients`
-  return row
-}
 
 /** False if another coordinator has claimed it since. */
 export async function recordMail(

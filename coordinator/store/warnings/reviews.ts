@@ -1,9 +1,19 @@
 /** The queue of monitors whose warnings must be reviewed. A monitor with nothing to report has no row. */
 import type { Sql } from '../db/connection.ts'
-import { claimInTurn, type Turns } from '../db/turns.ts'
+import type { DueRows, Selection } from '../queues/due-rows.ts'
+import { monitorName } from '../queues/names.ts'
 import type { Tables } from '../tables.ts'
 
 export type OfMonitor = Pick<Tables['finding_reviews'], 'customer_id' | 'monitor_id'>
+
+export const warningReviews: DueRows = {
+  queue: 'findings',
+  table: 'finding_reviews',
+  alias: 'r',
+  column: 'due_at',
+  key: (sql) => sql`r.monitor_id`,
+  nameOf: monitorName,
+}
 
 const idsOf = (monitors: readonly OfMonitor[]): string[] => monitors.map(({ monitor_id }) => monitor_id)
 
@@ -33,17 +43,15 @@ export async function requestReviews(
  * Dequeues the next due monitors. Their rows in `monitors` stay locked until the commit, which blocks other
  * coordinators and edits by users, but not results or evaluations.
  */
-export async function claimDueReviews(sql: Sql, limit: number, turns?: Turns): Promise<OfMonitor[]> {
+export async function claimDueReviews(sql: Sql, { inTurn }: Selection, limit: number): Promise<OfMonitor[]> {
   type Row = OfMonitor & Pick<Tables['finding_reviews'], 'due_at'>
-  const due = await claimInTurn<Row>(
-    sql,
-    turns,
-    { table: 'r', column: 'due_at', dueMsOf: (row) => row.due_at },
-    (inTurn) => sql<Row[]>`
+  const due = await inTurn(
+    (isDue) => sql<Row[]>`
       select r.customer_id, r.monitor_id, r.due_at
       from finding_reviews r join monitors m on m.customer_id = r.customer_id and m.id = r.monitor_id
-      where r.due_at <= now() and ${inTurn}
+      where ${isDue}
       order by r.due_at limit ${limit} for no key update of m skip locked`,
+    (row) => row.due_at,
   )
   // Delete before the evidence is read, so that a request caused by a later change stays in the queue.
   if (due.length > 0) await sql`delete from finding_reviews where monitor_id = any(${idsOf(due)}::uuid[])`
@@ -56,19 +64,4 @@ export async function scheduleReviews(sql: Sql, reviews: (OfMonitor & { due_ms: 
     insert into finding_reviews (customer_id, monitor_id, due_at)
     select customer_id, monitor_id, to_timestamp(due_ms / 1000)
     from jsonb_to_recordset(${sql.json(reviews)}) as r (customer_id uuid, monitor_id uuid, due_ms float8)`
-}
-
-/** Delays each review randomly, so a monitor whose review fails does not keep failing its whole batch. */
-export async function postponeReviews(
-  sql: Sql,
-  monitors: readonly OfMonitor[],
-  msMax: number,
-): Promise<void> {
-  await sql`
-    with failed as (
-      delete from finding_reviews where monitor_id = any(${idsOf(monitors)}::uuid[])
-      returning customer_id, monitor_id)
-    insert into finding_reviews (customer_id, monitor_id, due_at)
-    select customer_id, monitor_id, now() + random() * ${msMax} * interval '1 millisecond'
-    from failed group by customer_id, monitor_id`
 }

@@ -5,7 +5,7 @@ import type { VerdictReason } from '../../core/evaluation/verdict.ts'
 import { type KindText, textForKind } from './kinds.ts'
 import { humanise } from './verdicts.ts'
 
-const decisionReasons: Record<EvaluationReason | 'flapping', KindText> = {
+const decisionReasons: Record<EvaluationReason | 'flapping' | 'evaluation_fails', KindText> = {
   no_return_yet: { mail: 'No reply received yet', service: 'No test has passed yet' },
   root_key_replaced: 'No reply since the root key was replaced',
   first_return: { mail: 'First reply received', service: 'First test passed' },
@@ -22,6 +22,7 @@ const decisionReasons: Record<EvaluationReason | 'flapping', KindText> = {
   tests_say_nothing: 'Recent tests were inconclusive',
   too_few_witnesses: 'Too few independent locations to confirm an outage',
   flapping: 'Flapping: there have been several outages in a row',
+  evaluation_fails: 'Its results cannot be evaluated because of an error in Mailscout',
   over_before_heard: 'Up; an outage ended before its results arrived',
   recovered: { mail: 'Mail is working again', service: 'The service is working again' },
   paused: 'No tests run and no alerts are sent',

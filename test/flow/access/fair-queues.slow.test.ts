@@ -1,23 +1,20 @@
 /** A customer with a long backlog does not keep others waiting behind it. */
 
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
-import { systemRuntime } from '../../../common/runtime.ts'
-import { reviewAlertsNext } from '../../../coordinator/flow/alerting/engine.ts'
-import { assignNext } from '../../../coordinator/flow/fleet/assign.ts'
-import { evaluateNext } from '../../../coordinator/flow/incidents/evaluate.ts'
-import { monitorsAtOnce, Rounds } from '../../../coordinator/flow/incidents/rounds.ts'
-import { resumeNext } from '../../../coordinator/flow/monitors/pause.ts'
-import { takeNotifications } from '../../../coordinator/flow/notifications/dispatcher.ts'
-import { sendNotification } from '../../../coordinator/flow/notifications/send.ts'
+import { alertingQueue } from '../../../coordinator/flow/alerting/alerting-queue.ts'
+import { assignmentQueue } from '../../../coordinator/flow/fleet/assign.ts'
+import { evaluationQueue } from '../../../coordinator/flow/incidents/evaluation-queue.ts'
+import { monitorsAtOnce } from '../../../coordinator/flow/incidents/rounds.ts'
+import { pauseQueue } from '../../../coordinator/flow/monitors/pause.ts'
+import { notificationQueue, takeNotifications } from '../../../coordinator/flow/notifications/dispatcher.ts'
 import { startWorkers } from '../../../coordinator/process/workers.ts'
 import { saveCustomerAction } from '../../../coordinator/store/access/customer-actions.ts'
-import { shares, Turns } from '../../../coordinator/store/db/turns.ts'
 import { dropEarlierAlerts } from '../../support/alerting/time.ts'
-import { testSetup } from '../../support/coordinator/api.ts'
-import { withHeavyWork } from '../../support/coordinator/heavy-work.ts'
-import { sendingThrough, testKeys } from '../../support/coordinator/settings.ts'
+import { queueContextOf } from '../../support/coordinator/all-queues.ts'
+import { stepsOf } from '../../support/coordinator/queues.ts'
+import { sendingThrough } from '../../support/coordinator/settings.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
-import type { SendContext } from '../../support/notifications/sending.ts'
+import { dueNotifications, type SendContext } from '../../support/notifications/sending.ts'
 import { copyMonitor } from '../../support/samples/copy-monitor.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
@@ -72,8 +69,7 @@ function sending(): SendContext & { sentTo: string[] } {
 test('assignments', async () => {
   await copyMonitor(own.admin, large.id, 1100)
   await own.admin`update monitors set assign_at = ${dueAt()} where ${ofBoth()}`
-  const turns = new Turns(100, systemRuntime)
-  const step = () => assignNext(context, turns)
+  const step = stepsOf(context, { ...assignmentQueue(), share: 100 })
   expect(await stepsUntilServed(step, 'monitors where assign_at is not null')).toBe(2)
   while (await step());
   expect(await own.admin`select from monitors where assign_at <= now()`).toHaveLength(0)
@@ -83,16 +79,14 @@ test('expired pauses', async () => {
   await copyMonitor(own.admin, large.id, 20)
   const pause = own.admin.json({ since_ms: 0, by: 'Ann', with_customer: true })
   await own.admin`update monitors set pause = ${pause}, resume_at = ${dueAt()} where ${ofBoth()}`
-  const turns = new Turns(5, systemRuntime)
-  const step = () => resumeNext(context, turns)
+  const step = stepsOf(context, { ...pauseQueue(), share: 5 })
   expect(await stepsUntilServed(step, 'monitors where pause is not null')).toBe(6)
 })
 
 test('evaluations', async () => {
   await copyMonitor(own.admin, large.id, 3 * monitorsAtOnce)
   await own.admin`update monitor_states set judge_at = ${dueAt()} where ${ofBoth()}`
-  const rounds = new Rounds()
-  const step = () => evaluateNext(context, rounds)
+  const step = stepsOf(context, evaluationQueue(context))
   expect(await stepsUntilServed(step, "monitor_states where judge_at < now() - interval '30 seconds'")).toBe(
     1,
   )
@@ -106,8 +100,7 @@ test('escalation steps', async () => {
     insert into alert_reviews (customer_id, owner_id, subject_id)
     select ${large.customerId}, ${large.customerId}, gen_random_uuid() from generate_series(1, 1000)`
   await own.admin`update alert_reviews set due_at = ${dueAt()} where ${ofBoth()}`
-  const turns = new Turns(3, systemRuntime)
-  const step = () => reviewAlertsNext(context, turns)
+  const step = stepsOf(context, { ...alertingQueue(context), share: 3 })
   expect(await stepsUntilServed(step, 'alert_reviews where due_at <= now()')).toBe(4)
 })
 
@@ -117,12 +110,7 @@ test('notifications', async () => {
   await copyPage(40)
   await own.admin`update pages set due_at = ${dueAt()} where ${ofBoth()}`
   const sender = sending()
-  const turns = new Turns(shares.pages, systemRuntime)
-  const step = async () => {
-    const [page] = await takeNotifications(sender, [], undefined, turns)
-    if (page !== undefined) await sendNotification(sender, page)
-    return page !== undefined
-  }
+  const step = stepsOf(sender, notificationQueue(sender))
   expect(await stepsUntilServed(step, "pages where state = 'pending'")).toBe(9)
   while (await step());
   expect(sender.sentTo).toHaveLength(42)
@@ -138,11 +126,13 @@ test("SMS are sent while a customer's webhooks, or those of all customers, are a
     { ...room, allCustomers: true },
   ]) {
     await own.admin`update pages set state = 'pending' where ${ofBoth()}`
-    const sms = await takeNotifications(context, [], saturated)
+    const sms = await takeNotifications(context, dueNotifications(large.sql), [], saturated)
     expect(sms).toMatchObject([{ channel: 'sms' }])
-    expect(await takeNotifications(context, sms, saturated)).toEqual([])
+    expect(await takeNotifications(context, dueNotifications(large.sql), sms, saturated)).toEqual([])
   }
-  expect(await takeNotifications(context, [], room)).toMatchObject([{ channel: 'webhook' }])
+  expect(await takeNotifications(context, dueNotifications(large.sql), [], room)).toMatchObject([
+    { channel: 'webhook' },
+  ])
 })
 
 test("running workers alert the operator while customers' SMS occupy all eight senders, and finish a stored pause", async () => {
@@ -155,14 +145,10 @@ test("running workers alert the operator while customers' SMS occupy all eight s
     return to === operatorsPhone ? {} : await hanging.promise
   }
   const gateways = [{ name: 'g', kind: 'played', send }]
-  const workers = await startWorkers(
-    withHeavyWork({
-      ...sendingThrough(context, gateways),
-      secretKeys: testKeys,
-      retentionDays: null,
-      setup: testSetup(),
-    }),
-  )
+  const workers = await startWorkers({
+    ...queueContextOf(sendingThrough(context, gateways)),
+    retentionDays: null,
+  })
   onTestFinished(async () => {
     hanging.resolve({})
     await workers.stop()

@@ -1,9 +1,7 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
-import { continueCustomerAction } from '../../../coordinator/flow/access/customer-actions.ts'
-import { assignNext } from '../../../coordinator/flow/fleet/assign.ts'
-import { resumeNext } from '../../../coordinator/flow/monitors/pause.ts'
 import { saveCustomerAction } from '../../../coordinator/store/access/customer-actions.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { assignNext, continueCustomerAction, resumeNext } from '../../support/coordinator/queues.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi

@@ -7,14 +7,15 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { formatDuration } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
-import { reviewAlertsNext } from '../../../coordinator/flow/alerting/engine.ts'
 import { inTransaction } from '../../../coordinator/flow/context.ts'
 import { endIncidentByHand } from '../../../coordinator/flow/incidents/incident.ts'
-import { startDispatcher } from '../../../coordinator/flow/notifications/dispatcher.ts'
+import { notificationQueue } from '../../../coordinator/flow/notifications/dispatcher.ts'
+import { startRunner } from '../../../coordinator/flow/queues/runner.ts'
 import { readBacklog } from '../../../coordinator/store/fleet/backlog.ts'
 import { saveHeartbeat } from '../../../coordinator/store/fleet/probe-link.ts'
 import type { ClaimedNotification } from '../../../coordinator/store/notifications/outbox.ts'
 import { dropEarlierAlerts } from '../../support/alerting/time.ts'
+import { reviewAlertsNext } from '../../support/coordinator/queues.ts'
 import { sendingThrough } from '../../support/coordinator/settings.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { reviewAlerts, type SendContext, sendNextNotification } from '../../support/notifications/sending.ts'
@@ -386,9 +387,9 @@ describe('sending', () => {
     const { monitor, sending } = await down()
     await saveHeartbeat(monitor.sql, monitor.context.coordinatorId)
     const sound = gateway('sound', 'accepts')
-    const dispatcher = startDispatcher(sending(sound))
-    onTestFinished(dispatcher.stop)
-    for (let count = 0; count < 8; count++) dispatcher.wake()
+    const context = sending(sound)
+    onTestFinished((await startRunner(context, [notificationQueue(context)])).stop)
+    for (let count = 0; count < 8; count++) await context.database.notify('pages')
     await expect.poll(monitor.pages).toMatchObject([{ state: 'accepted', attempts: 1 }])
     expect(sound.sent).toHaveLength(1)
   })

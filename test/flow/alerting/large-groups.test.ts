@@ -1,9 +1,10 @@
 /** Alerting runs that are too large for the main process, or even for a worker. */
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { MailscoutError } from '../../../common/errors.ts'
+import { alertingQueue } from '../../../coordinator/flow/alerting/alerting-queue.ts'
 import { reviewOwner } from '../../../coordinator/flow/alerting/engine.ts'
-import { startEngine } from '../../../coordinator/flow/alerting/engine-worker.ts'
 import type { HeavyWork } from '../../../coordinator/flow/heavy-work.ts'
+import { startRunner } from '../../../coordinator/flow/queues/runner.ts'
 import { openEscalations, reviewAfterEdit } from '../../../coordinator/store/alerting/reviews.ts'
 import { dropEarlierAlerts } from '../../support/alerting/time.ts'
 import { heavyWorkHere } from '../../support/coordinator/heavy-work.ts'
@@ -60,9 +61,12 @@ const alertsOf = async ({ customerId }: WatchedMonitor) => {
 async function settle({ context, customerId }: WatchedMonitor): Promise<number> {
   const due = () => own.admin`select from alert_reviews where owner_id = ${customerId} and due_at <= now()`
   let looks = 0
-  for (; (await due()).length > 0; looks++) await reviewOwner(context, customerId)
+  for (; (await due()).length > 0; looks++) await reviewOwner(context, { owner_id: customerId })
   return looks
 }
+
+const startEngine = ({ context }: WatchedMonitor, heavyWork: HeavyWork) =>
+  startRunner(context, [alertingQueue({ ...context, heavyWork })])
 
 test('a large alerting run goes to a worker, and other customers are alerted meanwhile', async () => {
   const large = await outageOf(20, 20)
@@ -76,7 +80,7 @@ test('a large alerting run goes to a worker, and other customers are alerted mea
       return await heavyWorkHere(large.context).run(turn, task, input)
     },
   }
-  const engine = startEngine({ ...large.context, heavyWork })
+  const engine = await startEngine(large, heavyWork)
   onTestFinished(() => {
     worker.resolve()
     return engine.stop()
@@ -93,7 +97,7 @@ test('alerts go out although every worker dies', async () => {
   const heavyWork: HeavyWork = {
     run: () => Promise.reject(new MailscoutError('RESOURCE_LIMIT', 'The worker process ended')),
   }
-  onTestFinished(startEngine({ ...large.context, heavyWork }).stop)
+  onTestFinished((await startEngine(large, heavyWork)).stop)
   await expect.poll(() => alertsOf(large)).toEqual({ incidents: 25, messages: 1 })
 })
 

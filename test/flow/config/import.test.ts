@@ -6,13 +6,18 @@ import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
 import type { DiscoveredService } from '../../../common/wire/discovery.ts'
 import { importDiscoveriesPerProbe } from '../../../coordinator/core/imports/discovered.ts'
-import { advanceImports } from '../../../coordinator/manage/imports/worker.ts'
+import {
+  importLookUpQueue,
+  importProposalQueue,
+  importQueue,
+} from '../../../coordinator/manage/imports/queues.ts'
 import {
   readDiscoveriesToSend,
   saveDiscoveryReport,
 } from '../../../coordinator/store/monitors/discoveries.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { withHeavyWork } from '../../support/coordinator/heavy-work.ts'
+import { nextOf } from '../../support/coordinator/queues.ts'
 import { testKeys, testSettings } from '../../support/coordinator/settings.ts'
 import { addProbe } from '../../support/samples/records.ts'
 
@@ -25,6 +30,12 @@ beforeAll(async () => {
   await api.admin`update probes set capabilities = '{discovery}', last_seen_at = now() + interval '1 hour'`
 })
 afterAll(() => api.stop())
+
+const advanceImports = nextOf<Parameters<typeof importQueue>[0]>(
+  importProposalQueue,
+  importLookUpQueue,
+  importQueue,
+)
 
 /** Each step has a new context, as after a restart. */
 const step = () =>

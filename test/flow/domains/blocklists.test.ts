@@ -2,11 +2,11 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { blocklistOf } from '../../../common/deliverability/blocklists.ts'
 import { reviewListedProbes } from '../../../coordinator/flow/domains/listed-probes.ts'
-import { orderDomainChecks } from '../../../coordinator/flow/domains/order-checks.ts'
 import { takeDomainReport } from '../../../coordinator/flow/domains/take-reports.ts'
 import type { InstallationSettings } from '../../../coordinator/settings/installation-settings.ts'
 import { takeRequests } from '../../../coordinator/store/domains/schedule.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { orderDomainChecks } from '../../support/coordinator/queues.ts'
 import { testSettings } from '../../support/coordinator/settings.ts'
 import { checkedDomain, result } from '../../support/samples/checked-domain.ts'
 

@@ -2,8 +2,10 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { hourMs } from '../../../common/durations.ts'
 import { slotStartMs } from '../../../common/timetable.ts'
-import { assignNext } from '../../../coordinator/flow/fleet/assign.ts'
 import { followClock } from '../../../coordinator/flow/fleet/clock-step.ts'
+import { declareQueues } from '../../../coordinator/process/queues.ts'
+import { queueContextOf } from '../../support/coordinator/all-queues.ts'
+import { assignNext } from '../../support/coordinator/queues.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
@@ -12,6 +14,8 @@ beforeAll(async () => {
   own = await freshDatabase()
 })
 afterAll(() => own?.drop())
+
+const follow = ({ context }: WatchedMonitor) => followClock(context, declareQueues(queueContextOf(context)))
 
 async function setClockBack(monitor: WatchedMonitor): Promise<void> {
   const { admin } = own
@@ -27,7 +31,7 @@ async function setClockBack(monitor: WatchedMonitor): Promise<void> {
       finished_at = finished_at + interval '1 hour', ingested_at = ingested_at + interval '1 hour'`
   await admin`update clock_mark set seen_at = now() + interval '1 hour'`
   await monitor.passTime(-3600)
-  await Promise.all([followClock(monitor.context), followClock(monitor.context)])
+  await Promise.all([follow(monitor), follow(monitor)])
   await assignNext(monitor.context)
   await monitor.evaluate()
 }
@@ -59,9 +63,24 @@ test('the schedule goes on, the escalation does not wait an hour, and the incide
   expect(incident?.last_fail_at).toBeLessThan(nowMs)
 })
 
+test('other queues keep their spacing, and a pause still ends at its time', async () => {
+  const monitor = await WatchedMonitor.create(own)
+  const incidentId = await monitor.goDown()
+  const nowMs = await own.database.nowMs()
+  await own.admin`update incidents set diagnose_at = ${nowMs + hourMs + 60_000} where id = ${incidentId}`
+  await own.admin`update monitors set resume_at = ${nowMs + 2 * hourMs} where id = ${monitor.id}`
+  await setClockBack(monitor)
+  const [incident] = await monitor.incidents()
+  expect(Math.abs(Number(incident?.diagnose_at) - (nowMs + 60_000))).toBeLessThan(30_000)
+  expect(await own.admin`select resume_at from monitors where id = ${monitor.id}`).toEqual([
+    { resume_at: nowMs + 2 * hourMs },
+  ])
+  await own.admin`update monitors set assign_at = null`
+})
+
 test('a small correction changes nothing', async () => {
   const monitor = await WatchedMonitor.create(own)
   await own.admin`update clock_mark set seen_at = now() + interval '20 seconds'`
-  await followClock(monitor.context)
+  await follow(monitor)
   expect(await own.admin`select from monitors where assign_at is not null`).toHaveLength(0)
 })

@@ -3,9 +3,10 @@ import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { isoTime } from '../../../common/durations.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import type { Readiness } from '../../../coordinator/core/readiness/readiness.ts'
-import { assignNext, reviewAssignments } from '../../../coordinator/flow/fleet/assign.ts'
+import { reviewAssignments } from '../../../coordinator/flow/fleet/assign.ts'
 import { createMetrics } from '../../../coordinator/process/metrics.ts'
 import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { assignNext } from '../../support/coordinator/queues.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi

@@ -1,9 +1,9 @@
 /** An installation with one location gains more: what counts meanwhile, and the steps to a quorum of two. */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { assignNext } from '../../../coordinator/flow/fleet/assign.ts'
 import { loadFailures } from '../../../coordinator/store/fleet/fleet.ts'
 import { readUnanswered } from '../../../coordinator/store/incidents/unanswered.ts'
 import { type Json, startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
+import { assignNext } from '../../support/coordinator/queues.ts'
 import { healthy } from '../../support/probe/probe-parts.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 import { dnsServer } from '../../support/servers/dns-server.ts'

@@ -2,9 +2,9 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { dayMs, hourMs, isoTime } from '../../../common/durations.ts'
-import { rollUpNext } from '../../../coordinator/flow/history/history.ts'
 import { saveJobProgress } from '../../../coordinator/store/monitors/job-progress.ts'
 import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { rollUpNext } from '../../support/coordinator/queues.ts'
 import { addResult, unpackResults } from '../../support/samples/records.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 

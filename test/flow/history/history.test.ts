@@ -8,7 +8,7 @@ import { silentLogger as logger } from '../../../common/log.ts'
 import { systemRuntime as runtime, uuidv7 } from '../../../common/runtime.ts'
 import { figuresOf } from '../../../coordinator/core/history/percentiles.ts'
 import { within } from '../../../coordinator/core/time/spans.ts'
-import { rollUpNext, rotateWeeks } from '../../../coordinator/flow/history/history.ts'
+import { rotateWeeks } from '../../../coordinator/flow/history/history.ts'
 import { loadSnapshot, openSnapshot } from '../../../coordinator/store/db/backup.ts'
 import type { Sql } from '../../../coordinator/store/db/connection.ts'
 import { openDatabase } from '../../../coordinator/store/db/database.ts'
@@ -17,6 +17,7 @@ import { migrationsFolder } from '../../../coordinator/store/db/migrate.ts'
 import { readCoverage } from '../../../coordinator/store/history/coverage.ts'
 import { readHistograms, samplesOf } from '../../../coordinator/store/history/histograms.ts'
 import { defaultRetentionDays } from '../../../coordinator/store/history/result-weeks.ts'
+import { rollUpNext } from '../../support/coordinator/queues.ts'
 import { emptyDatabase, freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { uuidOf } from '../../support/probe/plans.ts'
 import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
@@ -48,7 +49,7 @@ const addOldTest = addTestTo('results')
 const addTest = addTestTo('full_results')
 
 async function rollUp({ database }: TestDatabase): Promise<void> {
-  while (await rollUpNext({ database, logger })) {}
+  while (await rollUpNext({ database })) {}
 }
 const rollups = async ({ admin }: TestDatabase, period: string) =>
   (await admin`select histograms from rollups where period = ${period} order by start_at`).map(
@@ -149,7 +150,7 @@ test('an old week is dropped once it is rolled up, and the evidence of its incid
   await admin`update history set rolled_up_until = ${daysAgo(100)}`
   for (let hour = 0; hour < 24; hour++) {
     await rotateWeeks({ database, logger }, null)
-    await rollUpNext({ database, logger })
+    await rollUpNext({ database })
   }
   expect(await places(admin)).toHaveLength(3)
   expect(await rollups(fresh, 'hour')).toHaveLength(2)

@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { dayMs, hourMs, isoTime, minuteMs } from '../../../common/durations.ts'
 import type { Outcome } from '../../../common/wire/results.ts'
-import { rollUpNext } from '../../../coordinator/flow/history/history.ts'
 import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { rollUpNext } from '../../support/coordinator/queues.ts'
 import { addResult } from '../../support/samples/records.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { dayMs, hourMs, isoTime } from '../../../common/durations.ts'
 import { startOfWeek } from '../../../coordinator/core/history/history.ts'
-import { rollUpNext } from '../../../coordinator/flow/history/history.ts'
 import { rollUpDay } from '../../../coordinator/store/history/rollups.ts'
 import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { rollUpNext } from '../../support/coordinator/queues.ts'
 import { addResult } from '../../support/samples/records.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 

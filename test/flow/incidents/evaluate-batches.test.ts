@@ -1,12 +1,12 @@
 /** Many monitors are due at once: they share statements, and none waits for another. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { DatabaseContext } from '../../../coordinator/flow/context.ts'
-import { evaluateNext } from '../../../coordinator/flow/incidents/evaluate.ts'
 import { monitorsAtOnce, othersMin, Rounds } from '../../../coordinator/flow/incidents/rounds.ts'
 import type { Sql, SqlPool } from '../../../coordinator/store/db/connection.ts'
 import { whenSent } from '../../../coordinator/store/db/driver/deadlines.ts'
 import { readMonitors } from '../../../coordinator/store/incidents/evaluation.ts'
 import { loadEvidence } from '../../../coordinator/store/incidents/evidence.ts'
+import { evaluateNext } from '../../support/coordinator/queues.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { copyMonitor } from '../../support/samples/copy-monitor.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
@@ -114,7 +114,8 @@ describe('the rest of a batch goes on', () => {
     const [rejected] = monitors
     for (const monitor of monitors) await monitor.report('eu', [lostAtSlot])
     await own.admin.unsafe(`alter table jobs add constraint odd check (monitor_id <> '${rejected.id}')`)
-    expect(await evaluateNext(rejected.context)).toBe(true)
+    await expect(evaluateNext(rejected.context)).rejects.toThrow('odd')
+    await own.admin`update failed_items set retry_at = now() + interval '1 minute'`
     await own.admin`alter table jobs drop constraint odd`
     expect(await decisionsOf(monitors)).toEqual(['up', 'suspected', 'suspected'])
     expect(await monitors[1]?.askedRegions()).toEqual(['ap', 'us'])

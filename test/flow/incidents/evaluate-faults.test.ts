@@ -1,7 +1,7 @@
 /** The database disconnects during due work. The work stays due, and runs as soon as the database is back. */
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { evaluateNext } from '../../../coordinator/flow/incidents/evaluate.ts'
+import { evaluateNext } from '../../support/coordinator/queues.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { sessionsWaitingForLocks } from '../../support/database/locks.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
@@ -46,6 +46,7 @@ test('an evaluation that fails for another reason is postponed, so that the othe
   await own.admin`alter table overdues rename to missing`
   await expect(evaluateNext(context)).rejects.toThrow('overdues')
   await own.admin`alter table missing rename to overdues`
+  await own.admin`update failed_items set retry_at = now() + interval '1 minute'`
   expect(await evaluateNext(context)).toBe(false)
   await monitor.passTime(60)
   expect(await evaluateNext(context)).toBe(true)

@@ -1,8 +1,8 @@
 /** From a probe's batch to the incident and its notifications, on a real database. */
 import { pino } from 'pino'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { evaluateNext } from '../../../coordinator/flow/incidents/evaluate.ts'
 import { markForEvaluation } from '../../../coordinator/store/incidents/evaluation-queue.ts'
+import { evaluateNext } from '../../support/coordinator/queues.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
@@ -119,9 +119,9 @@ describe('from results to an incident', () => {
       set state = '{"watched": true, "settled": null}', judge_at = now() - interval '1 hour'
       where monitor_id = ${poisoned.id}`
     await monitor.report('eu', [lostAtSlot])
-    expect(await evaluateNext(monitor.context)).toBe(true)
+    await expect(evaluateNext(monitor.context)).rejects.toThrow(TypeError)
     expect((await monitor.state()).decision).toBe('suspected')
-    expect((await poisoned.state()).judge_at).toBeGreaterThan(Date.now() + 30_000)
+    expect(await own.admin`select from failed_items where item = ${poisoned.id}`).toHaveLength(1)
     await own.admin`update monitor_states set judge_at = null where monitor_id = ${poisoned.id}`
   })
 

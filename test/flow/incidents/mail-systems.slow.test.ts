@@ -2,7 +2,6 @@
 
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { hourMs } from '../../../common/durations.ts'
-import { reviewAlertsNext } from '../../../coordinator/flow/alerting/engine.ts'
 import { inTransaction } from '../../../coordinator/flow/context.ts'
 import { endIncidentByHand } from '../../../coordinator/flow/incidents/incident.ts'
 import { reviewAfterEdit } from '../../../coordinator/store/alerting/reviews.ts'
@@ -10,6 +9,7 @@ import { insertMailSystem } from '../../../coordinator/store/monitors/mail-syste
 import { insertMaintenanceWindow } from '../../../coordinator/store/monitors/maintenance.ts'
 import { sendDue } from '../../support/alerting/phone-links.ts'
 import { dropEarlierAlerts } from '../../support/alerting/time.ts'
+import { reviewAlertsNext } from '../../support/coordinator/queues.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 

@@ -8,11 +8,8 @@ import {
   readMonitors,
   saveEvaluations,
 } from '../../../coordinator/store/incidents/evaluation.ts'
-import {
-  claimMonitors,
-  nextEvaluationDue,
-  postponeEvaluation,
-} from '../../../coordinator/store/incidents/evaluation-queue.ts'
+import { claimMonitors, monitorsToEvaluate } from '../../../coordinator/store/incidents/evaluation-queue.ts'
+import { readNextDue } from '../../../coordinator/store/queues/due-rows.ts'
 import { loadEvidenceOf } from '../../support/evaluation/load-evidence.ts'
 import { alive, other, storedMonitor } from '../../support/samples/stored-monitor.ts'
 import { newId } from '../../support/samples/watched-monitor.ts'
@@ -73,25 +70,13 @@ test('the saved state and due time are read back', async () => {
     awaiting_proof: [probeId],
     judge_at: dueMs,
   })
-  expect((await nextEvaluationDue(stage.sql))?.due_ms).toBe(dueMs)
+  expect((await readNextDue(stage.sql, monitorsToEvaluate))?.due_ms).toBe(dueMs)
   expect(await claimDueMonitor(stage.sql)).toBeNull()
   await stage.passTime(90)
   expect(await claimDueMonitor(stage.sql)).toMatchObject({
     incident_id: incidentId,
     state: { decision: 'down' },
   })
-})
-
-test('a failed evaluation is postponed', async () => {
-  await mark()
-  await stage.sql.begin(async (sql) => {
-    const monitor = await claimDueMonitor(sql)
-    if (monitor !== null) await postponeEvaluation(sql, monitor, 60_000)
-  })
-  await stage.passTime(59)
-  expect(await claimDueMonitor(stage.sql)).toBeNull()
-  await stage.passTime(1)
-  expect(await claimDueMonitor(stage.sql)).not.toBeNull()
 })
 
 test('the observation period begins at the earliest start among live coordinators', async () => {

@@ -5,10 +5,10 @@
 
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
-import { assignNext } from '../../../coordinator/flow/fleet/assign.ts'
 import { openSession, readJobsToSend, saveEnrolment } from '../../../coordinator/store/fleet/probe-link.ts'
 import { forgetProbeKey } from '../../../coordinator/store/fleet/probes.ts'
 import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { assignNext } from '../../support/coordinator/queues.ts'
 import { reviewAlerts } from '../../support/notifications/sending.ts'
 import { unpackResults } from '../../support/samples/records.ts'
 import { type ResultSpec, WatchedMonitor } from '../../support/samples/watched-monitor.ts'

@@ -3,7 +3,6 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { hourMs, isoTime } from '../../../common/durations.ts'
 import { type Schedule, weekdays } from '../../../coordinator/core/monitors/maintenance.ts'
-import { reviewAlertsNext } from '../../../coordinator/flow/alerting/engine.ts'
 import { inTransaction } from '../../../coordinator/flow/context.ts'
 import { endIncidentByHand } from '../../../coordinator/flow/incidents/incident.ts'
 import { reviewAfterEdit } from '../../../coordinator/store/alerting/reviews.ts'
@@ -13,6 +12,7 @@ import {
   replaceMaintenanceWindow,
 } from '../../../coordinator/store/monitors/maintenance.ts'
 import { dropEarlierAlerts } from '../../support/alerting/time.ts'
+import { reviewAlertsNext } from '../../support/coordinator/queues.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { sessionsWaitingForLocks } from '../../support/database/locks.ts'
 import { reviewAlerts } from '../../support/notifications/sending.ts'

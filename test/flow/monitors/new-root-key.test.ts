@@ -2,9 +2,9 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { createKeyPair } from '../../../common/wire/keys.ts'
 import { inTransaction } from '../../../coordinator/flow/context.ts'
-import { assignNext } from '../../../coordinator/flow/fleet/assign.ts'
 import { awaitResponders } from '../../../coordinator/flow/monitors/new-root-key.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { assignNext } from '../../support/coordinator/queues.ts'
 import { type ResultSpec, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi

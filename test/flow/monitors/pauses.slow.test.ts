@@ -1,12 +1,10 @@
 /** Pausing monitors and customers, and deleting a customer. */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { hourMs, isoTime } from '../../../common/durations.ts'
-import { continueCustomerAction } from '../../../coordinator/flow/access/customer-actions.ts'
-import { assignNext } from '../../../coordinator/flow/fleet/assign.ts'
-import { resumeNext } from '../../../coordinator/flow/monitors/pause.ts'
 import { deleteCustomer, lockCustomer } from '../../../coordinator/store/access/customers.ts'
 import { readJobsToSend } from '../../../coordinator/store/fleet/probe-link.ts'
 import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { assignNext, continueCustomerAction, resumeNext } from '../../support/coordinator/queues.ts'
 import { sessionsWaitingForLocks } from '../../support/database/locks.ts'
 import { copyMonitor } from '../../support/samples/copy-monitor.ts'
 import { addCoverage } from '../../support/samples/coverage.ts'

@@ -4,7 +4,8 @@
 
 import { Webhook } from 'standardwebhooks'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
-import { startDispatcher } from '../../../coordinator/flow/notifications/dispatcher.ts'
+import { notificationQueue } from '../../../coordinator/flow/notifications/dispatcher.ts'
+import { startRunner } from '../../../coordinator/flow/queues/runner.ts'
 import { dropEarlierAlerts } from '../../support/alerting/time.ts'
 import { providerWords } from '../../support/browser/provider-words.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
@@ -35,10 +36,9 @@ async function story(methods: object[], options: Parameters<typeof WatchedMonito
   const monitor = await WatchedMonitor.create(api, options)
   const { body: contact } = await api.operator('PATCH', `/v1/contacts/${monitor.contactId}`, { methods })
   const context = { ...monitor.context, settings, secretKeys: testKeys, publicUrl: 'https://scout.example' }
-  const dispatcher = startDispatcher(context)
-  const unlisten = await api.database.listen('pages', dispatcher.wake, () => {})
+  const dispatcher = await startRunner(context, [notificationQueue(context)])
   onTestFinished(async () => {
-    const stopped = Promise.all([unlisten(), dispatcher.stop()])
+    const stopped = dispatcher.stop()
     providers.reset()
     await stopped
   })
@@ -59,7 +59,7 @@ async function story(methods: object[], options: Parameters<typeof WatchedMonito
     /** Skips the retry delays. */
     async retryNow() {
       await api.admin`update pages set due_at = now() where state = 'pending'`
-      dispatcher.wake()
+      await api.database.notify('pages')
     },
   }
 }

@@ -5,9 +5,9 @@ import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import { createGateways, parseGateways } from '../../../coordinator/channels/sms/gateways/config.ts'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
-import { evaluateNextReceipt } from '../../../coordinator/flow/notifications/receipts.ts'
 import { alicesPhone, bobsPhone, publicUrl, putBobOnCall } from '../../support/alerting/phone-links.ts'
 import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { evaluateNextReceipt } from '../../support/coordinator/queues.ts'
 import { sendingThrough, testSettings } from '../../support/coordinator/settings.ts'
 import { callBack, callbackUrls, openIncident } from '../../support/notifications/calling-back.ts'
 import {
@@ -22,7 +22,6 @@ import {
   providers,
   serveProvider,
 } from '../../support/notifications/sms-providers.ts'
-
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 type Kind = keyof typeof callingProviders

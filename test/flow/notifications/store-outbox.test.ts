@@ -12,6 +12,7 @@ import {
   noteQueued,
 } from '../../../coordinator/store/notifications/outbox.ts'
 import { findPhoneLink, insertPhoneLink } from '../../../coordinator/store/notifications/phone-links.ts'
+import { dueNotifications } from '../../support/notifications/sending.ts'
 import { alive, other, storedMonitor } from '../../support/samples/stored-monitor.ts'
 import { newId } from '../../support/samples/watched-monitor.ts'
 
@@ -26,7 +27,7 @@ const claimOf = (coordinatorId: string, inHand: string[] = []) => ({
   saturated: saturatedBy([]),
 })
 const claim = async (coordinatorId = alive, inHand: string[] = []) =>
-  (await claimDueNotifications(stage.sql, claimOf(coordinatorId, inHand)))[0]
+  (await claimDueNotifications(stage.sql, dueNotifications(stage.sql), claimOf(coordinatorId, inHand)))[0]
 const accepted = { gateway: 'first', providerId: null, text: '(repeat) DOWN', givesReceipt: false }
 
 async function claimed(): Promise<ClaimedNotification> {
@@ -51,7 +52,7 @@ describe('a notification', () => {
     expect(await claim()).toBeUndefined()
     await stage.passTime(10)
     await saveHeartbeat(stage.sql, alive)
-    const first = await holding((sql) => claimDueNotifications(sql, claimOf(alive)))
+    const first = await holding((sql) => claimDueNotifications(sql, dueNotifications(sql), claimOf(alive)))
     expect(first.value).toMatchObject([{ incident_id, attempts: 1, doubts: 0 }])
     expect(await claim(other)).toBeUndefined()
     await first.end()
@@ -133,7 +134,7 @@ test('a claim returns no more notifications than requested, whatever the query p
     // Without these, only a join remains that runs its inner side once per row.
     for (const way of ['hashjoin', 'mergejoin', 'hashagg', 'sort', 'material'])
       await sql.unsafe(`set local enable_${way} = off`)
-    return await claimDueNotifications(sql, claimOf(alive))
+    return await claimDueNotifications(sql, dueNotifications(sql), claimOf(alive))
   })
   expect(await stage.sql`select id from pages where state = 'sending'`).toEqual([{ id: notification?.id }])
 })
@@ -148,7 +149,7 @@ test('a claim returns one notification per destination, up to the free capacity'
       address: `https://${name}.example`,
     })
   const take = async (room: number) => {
-    const notifications = await claimDueNotifications(stage.sql, {
+    const notifications = await claimDueNotifications(stage.sql, dueNotifications(stage.sql), {
       ...claimOf(alive),
       saturated: { ...saturatedBy([]), room },
     })

@@ -5,12 +5,11 @@ import type { AddressInfo } from 'node:net'
 import { text as readText } from 'node:stream/consumers'
 import { SMTPServer } from 'smtp-server'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
-import { silentLogger } from '../../../common/log.ts'
-import { systemRuntime } from '../../../common/runtime.ts'
 import { addMonths, mailDueMs, monthAt } from '../../../coordinator/core/reports/period.ts'
-import { advanceReports } from '../../../coordinator/reports/worker.ts'
+import { reportMailQueue, reportScheduleQueue } from '../../../coordinator/reports/queues.ts'
 import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { withHeavyWork } from '../../support/coordinator/heavy-work.ts'
+import { contextOf, nextOf } from '../../support/coordinator/queues.ts'
 import { testSettings } from '../../support/coordinator/settings.ts'
 
 const settings = testSettings()
@@ -53,8 +52,9 @@ beforeEach(async () => {
 })
 
 async function work(): Promise<void> {
-  const context = { database: api.database, settings, runtime: systemRuntime, logger: silentLogger }
-  while (await advanceReports(withHeavyWork(context))) {}
+  const context = withHeavyWork({ ...contextOf(api.database), settings })
+  while (await nextOf(reportScheduleQueue)(context)) {}
+  while (await nextOf<typeof context>(reportMailQueue)(context)) {}
 }
 const endMonth = () =>
   api.admin`update customers set report_due_at = ${mailDueMs(month, 'UTC')} where id = ${id}`

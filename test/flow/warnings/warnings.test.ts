@@ -2,11 +2,12 @@
 import { readFile } from 'node:fs/promises'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { dayMs } from '../../../common/durations.ts'
-import { reviewWarningsNext } from '../../../coordinator/flow/warnings/review.ts'
 import { tidyUp } from '../../../coordinator/store/db/housekeeping.ts'
-import { Turns } from '../../../coordinator/store/db/turns.ts'
-import { claimDueReviews } from '../../../coordinator/store/warnings/reviews.ts'
+import { selectionOf } from '../../../coordinator/store/queues/due-rows.ts'
+import { Turns } from '../../../coordinator/store/queues/turns.ts'
+import { claimDueReviews, warningReviews } from '../../../coordinator/store/warnings/reviews.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { reviewWarningsNext } from '../../support/coordinator/queues.ts'
 import { server, watchService, withCertificate, withQuota } from '../../support/samples/findings.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
@@ -103,7 +104,9 @@ describe('the review', () => {
     const { monitor, report, findings } = await watchService(api)
     await report(withQuota(81))
     await monitor.sql.begin(async (sql) => {
-      expect(await claimDueReviews(sql, 100)).toMatchObject([{ monitor_id: monitor.id }])
+      expect(await claimDueReviews(sql, selectionOf(sql, warningReviews), 100)).toMatchObject([
+        { monitor_id: monitor.id },
+      ])
       await report(withQuota(82))
       await reviewWarningsNext(monitor.context)
       expect(await findings()).toEqual([])
@@ -118,20 +121,14 @@ describe('the review', () => {
     const second = await watchService(api, large.monitor)
     for (const { report } of [large, second, small]) await report(withQuota(81))
     const turns = new Turns(1, { monotonicMs: () => 0 })
-    const next = async () => (await small.monitor.sql.begin((sql) => claimDueReviews(sql, 1, turns)))[0]
+    const next = async () =>
+      (
+        await small.monitor.sql.begin((sql) =>
+          claimDueReviews(sql, selectionOf(sql, warningReviews, { turns }), 1),
+        )
+      )[0]
     const order = [await next(), await next(), await next()].map((claimed) => claimed?.monitor_id)
     expect(order).toEqual([large, small, second].map(({ monitor }) => monitor.id))
-  })
-
-  test('that fails is postponed, so that it does not hold up the queue', async () => {
-    const { monitor, report } = await watchService(api)
-    await report(withQuota(81))
-    const [before] = await reviewsOf(monitor)
-    await api.admin`alter table findings add constraint broken check (false) not valid`
-    await expect(reviewWarningsNext(monitor.context)).rejects.toThrow('broken')
-    await api.admin`alter table findings drop constraint broken`
-    const [after] = await reviewsOf(monitor)
-    expect(after).toBeGreaterThan(before)
   })
 })
 

@@ -1,13 +1,11 @@
 /** An API with a name server of its own, and the background work for DMARC and TLS reports run by hand. */
-import { readMailboxNext } from '../../../coordinator/flow/aggregate-reports/mailbox/read-mailbox.ts'
-import { reviewReportsNext } from '../../../coordinator/flow/aggregate-reports/review.ts'
 import type { TaskContext } from '../../../coordinator/flow/heavy-work.ts'
-import { reviewWarningsNext } from '../../../coordinator/flow/warnings/review.ts'
 import type { InstallationSettings } from '../../../coordinator/settings/installation-settings.ts'
 import { reportZone } from '../samples/aggregate-reports.ts'
 import { dnsServer } from '../servers/dns-server.ts'
 import { type Ask, type Json, startTestApi, testSetup } from './api.ts'
 import { withHeavyWork } from './heavy-work.ts'
+import { readMailboxNext, reviewReportsNext, reviewWarningsNext } from './queues.ts'
 
 export type ReportsApi = Awaited<ReturnType<typeof startReportsApi>>
 

@@ -1,13 +1,18 @@
 /** The dispatcher's work, one notification at a time. */
 import { channelKinds } from '../../../coordinator/core/notifications/channels.ts'
-import { reviewAlertsNext } from '../../../coordinator/flow/alerting/engine.ts'
 import type { DatabaseContext } from '../../../coordinator/flow/context.ts'
 import { takeNotifications } from '../../../coordinator/flow/notifications/dispatcher.ts'
-import { type ChannelContext, sendNotification } from '../../../coordinator/flow/notifications/send.ts'
+import { attemptNotification, type ChannelContext } from '../../../coordinator/flow/notifications/send.ts'
+import type { Sql } from '../../../coordinator/store/db/connection.ts'
+import { notificationsToSend } from '../../../coordinator/store/notifications/claim.ts'
 import type { ClaimedNotification } from '../../../coordinator/store/notifications/outbox.ts'
+import { selectionOf } from '../../../coordinator/store/queues/due-rows.ts'
+import { reviewAlertsNext } from '../coordinator/queues.ts'
 
 /** `inHand`: what this coordinator is sending. */
 export type SendContext = ChannelContext & { inHand: Set<ClaimedNotification> }
+
+export const dueNotifications = (sql: Sql) => selectionOf(sql, notificationsToSend)
 
 /** Runs the alerting engine until nothing is due, and returns the number of runs. */
 export async function reviewAlerts(context: DatabaseContext): Promise<number> {
@@ -25,7 +30,7 @@ export async function sendNextNotification(
   await reviewAlerts(context)
   const inHand = [...context.inHand]
   const channels = channelKinds.filter((channel) => !only.includes(channel))
-  const [notification] = await takeNotifications(context, inHand, {
+  const [notification] = await takeNotifications(context, dueNotifications(context.database.system), inHand, {
     channels,
     destinations: [],
     customers: [],
@@ -35,7 +40,8 @@ export async function sendNextNotification(
   if (notification === undefined) return false
   context.inHand.add(notification)
   try {
-    await sendNotification(context, notification)
+    const record = await attemptNotification(context, notification)
+    await record()
   } finally {
     context.inHand.delete(notification)
   }

@@ -2,10 +2,10 @@
 import type { CheckName, CheckStatus } from '../../../common/deliverability/checks.ts'
 import type { ProblemCode } from '../../../common/deliverability/problems.ts'
 import type { CheckResult, DomainRecord, MessageSample } from '../../../common/wire/deliverability.ts'
-import { orderDomainChecks } from '../../../coordinator/flow/domains/order-checks.ts'
 import { takeDomainReport, takeSample } from '../../../coordinator/flow/domains/take-reports.ts'
 import { takeRequests } from '../../../coordinator/store/domains/schedule.ts'
 import type { Json, TestApi } from '../coordinator/api.ts'
+import { orderDomainChecks } from '../coordinator/queues.ts'
 import { newId, WatchedMonitor } from './watched-monitor.ts'
 
 export const result = (

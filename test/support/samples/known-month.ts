@@ -2,10 +2,9 @@
  * The latest complete October of a customer in Berlin, stored as results and incidents. What its figures must
  * be is worked out here minute by minute, without any code of the product.
  */
-import { silentLogger } from '../../../common/log.ts'
-import { rollUpNext } from '../../../coordinator/flow/history/history.ts'
 import { insertIncidents } from '../../../coordinator/store/incidents/incident-log.ts'
 import type { TestApi } from '../coordinator/api.ts'
+import { rollUpNext } from '../coordinator/queues.ts'
 import { addProbe, type RecordedMonitor } from './records.ts'
 import { newId } from './watched-monitor.ts'
 
@@ -150,5 +149,5 @@ export async function rollUp({ admin, database }: TestApi): Promise<void> {
   await admin`insert into stale_rollups select distinct customer_id, monitor_id, date_trunc('day', started_at)
     from results`
   await admin`update history set rolled_up_until = date_trunc('hour', now()) - interval '1 hour'`
-  while (await rollUpNext({ database, logger: silentLogger })) {}
+  while (await rollUpNext({ database })) {}
 }

@@ -40,6 +40,7 @@ export const bareFacts: ReadinessFacts = {
   probes: [],
   watched_domains: 0,
   evaluation_lag_s: 0,
+  failing_work: [],
   monitors: { count: 0, quorum_max: 0, sending: 0, withoutAlerts: { count: 0, first: [] } },
   password_error: null,
   newest: { customer_id: null, contact_id: null, policy_id: null },

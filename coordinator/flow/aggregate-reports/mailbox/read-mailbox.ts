@@ -1,15 +1,19 @@
 /** Reads the new messages of the report mailbox. One coordinator at a time does, in batches. */
+
+import { secondMs } from '../../../../common/durations.ts'
 import { isMailscoutError } from '../../../../common/errors.ts'
 import { uuidv7 } from '../../../../common/runtime.ts'
 import { aggregateLimits, inMebibytes } from '../../../core/aggregate-reports/limits.ts'
 import type { Skip } from '../../../core/aggregate-reports/report.ts'
 import type { InstallationSettings } from '../../../settings/installation-settings.ts'
-import { accountOf } from '../../../settings/report-mailbox.ts'
+import { accountOf, type ReportMailbox } from '../../../settings/report-mailbox.ts'
 import {
   type Cursor,
   claimMailbox,
   type Ending,
   holdMailbox,
+  leaseS,
+  mailboxToRead,
   readDueRetries,
   releaseMailbox,
   restartReading,
@@ -17,6 +21,7 @@ import {
 } from '../../../store/aggregate-reports/mailbox.ts'
 import type { DatabaseContext } from '../../context.ts'
 import type { HeavyWork } from '../../heavy-work.ts'
+import type { Queue } from '../../queues/queue.ts'
 import type { Folder, Listed } from './folder.ts'
 import { type Batch, type Fetched, takeMessagesTask } from './take-messages.ts'
 
@@ -31,14 +36,25 @@ const skips = {
   unavailable: { code: 'unavailable', reason: 'cannot be fetched from the mail server' },
 } satisfies Record<string, Skip>
 
-/** False if it was not due. */
-export async function readMailboxNext(context: Context): Promise<boolean> {
+type Reading = { mailbox: ReportMailbox; reader: string; cursor: Cursor }
+
+export const mailboxQueue = (context: Context): Queue<Reading> => ({
+  rows: mailboxToRead,
+  title: 'Reading the report mailbox',
+  async claim(sql, selection) {
+    const mailbox = context.settings.reportMailbox
+    if (mailbox === null) return []
+    const reader = uuidv7(context.runtime)
+    const cursors = await claimMailbox(sql, selection, accountOf(mailbox), reader)
+    return cursors.map((cursor) => ({ mailbox, reader, cursor }))
+  },
+  keyOf: () => 'mailbox',
+  leaseMs: leaseS * secondMs,
+  perform: (reading) => readMailbox(context, reading),
+})
+
+async function readMailbox(context: Context, { mailbox, reader, cursor }: Reading): Promise<void> {
   const { database, runtime, settings, logger, signal } = context
-  const mailbox = settings.reportMailbox
-  if (mailbox === null) return false
-  const reader = uuidv7(runtime)
-  const cursor = await claimMailbox(database.system, accountOf(mailbox), reader)
-  if (cursor === undefined) return false
   // Loaded here, because most installations never need the IMAP client.
   const { withFolder, MailboxError } = await import('./folder.ts')
   let ending: Ending = 'interrupted'
@@ -52,7 +68,6 @@ export async function readMailboxNext(context: Context): Promise<boolean> {
   } finally {
     await releaseMailbox(database.system, reader, ending)
   }
-  return true
 }
 
 async function readFolder(context: Context, folder: Folder, reader: string, cursor: Cursor): Promise<Ending> {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { type Scope, Turns } from '../../../coordinator/store/db/turns.ts'
+import { type Scope, Turns } from '../../../coordinator/store/queues/turns.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 
 /** A queue with one letter per item, naming its customer. `searchMs` is the cost of skipping a backlog. */

@@ -10,20 +10,25 @@ import { chooseProposals, freeDiscoverySlots } from '../../core/imports/discover
 import { namedAfter } from '../../core/imports/monitor-names.ts'
 import type { RowOutcome } from '../../core/imports/rows.ts'
 import { ambiguousName } from '../../core/text/field-errors.ts'
-import type { DatabaseContext } from '../../flow/context.ts'
+import type { DatabaseContext, Transaction } from '../../flow/context.ts'
 import type { HeavyWork } from '../../flow/heavy-work.ts'
-import { startWorker, type Worker } from '../../flow/worker.ts'
+import { oneByOne, type Queue } from '../../flow/queues/queue.ts'
 import {
   advanceRow,
   claimAbandonedRows,
   claimDiscoveredRows,
   claimQueuedRows,
   countLaterRoundTrips,
+  type DiscoveredRow,
+  discoveredRows,
   findMonitorIds,
-  hasRowsIn,
+  keyOfRow,
   lockRow,
-  nextRowToApply,
+  nextRowsToApply,
   type OpenRow,
+  queuedRows,
+  type RowToApply,
+  rowsToApply,
   startRowDiscovery,
 } from '../../store/config/imports.ts'
 import { tryLockConfig } from '../../store/config/snapshot.ts'
@@ -41,80 +46,96 @@ import { customerOnly, desiredOf, label } from './desired-row.ts'
 
 type Context = DatabaseContext & { heavyWork: HeavyWork }
 
-export const startImportWorker = (context: Context): Worker =>
-  startWorker({
-    name: 'imports',
-    concurrency: 1,
-    runtime: context.runtime,
-    logger: context.logger,
-    runOne: () => advanceImports(context),
-    nextDue: async () => null,
-  })
-
-/** False if there was nothing to do. */
-export async function advanceImports(context: Context): Promise<boolean> {
-  const { system } = context.database
-  const took = (await hasRowsIn(system, 'discovering')) && (await system.begin(takeReports))
-  const asked = (await hasRowsIn(system, 'queued')) && (await system.begin((sql) => askProbes(context, sql)))
-  return (await applyNextRow(context)) || took || asked
-}
-
 const fail = (sql: Sql, row: OpenRow, error: string, left_out = row.outcome.left_out) =>
   advanceRow(sql, row, { state: 'failed', outcome: { created: [], existing: [], left_out, error } })
 
-async function askProbes({ runtime }: Context, sql: Sql): Promise<boolean> {
-  const { probes } = await lockDiscoveryLoad(sql, null)
-  if (probes.length === 0) {
-    for (const row of await claimAbandonedRows(sql))
-      await fail(sql, row, 'No connected probe can look up the domain: start a probe, or give the host.')
-    return false
-  }
-  const places = freeDiscoverySlots(probes)
-  const rows = await claimQueuedRows(sql, places.length)
-  for (const [index, row] of rows.entries()) {
-    const id = uuidv7(runtime)
-    const probe_id = places[index] ?? ''
-    const subject = row.request.discover?.domain ?? ''
-    await insertDiscovery(sql, { id, customer_id: null, probe_id, subject })
-    await startRowDiscovery(sql, row, id)
-    await announce(sql, 'probe', { probe_id, discoveries: true })
-  }
-  return rows.length > 0
+/** `probe_id` is null if no probe can look the domain up. */
+type LookUp = { row: OpenRow; probe_id: string | null }
+
+export const importLookUpQueue = (): Queue<LookUp> => ({
+  rows: queuedRows,
+  title: 'Import',
+  async claim(sql, selection) {
+    const { probes } = await lockDiscoveryLoad(sql, null)
+    const places = freeDiscoverySlots(probes)
+    const rows =
+      probes.length === 0
+        ? await claimAbandonedRows(sql, selection)
+        : await claimQueuedRows(sql, selection, places.length)
+    return rows.map((row, index) => ({ row, probe_id: places[index] ?? null }))
+  },
+  keyOf: ({ row }) => keyOfRow(row),
+  handle: oneByOne(askProbe),
+})
+
+async function askProbe({ sql, runtime }: Transaction, { row, probe_id }: LookUp): Promise<void> {
+  if (probe_id === null)
+    return await fail(sql, row, 'No connected probe can look up the domain: start a probe, or give the host.')
+  const id = uuidv7(runtime)
+  const subject = row.request.discover?.domain ?? ''
+  await insertDiscovery(sql, { id, customer_id: null, probe_id, subject })
+  await startRowDiscovery(sql, row, id)
+  await announce(sql, 'probe', { probe_id, discoveries: true })
 }
 
-async function takeReports(sql: Sql): Promise<boolean> {
-  const rows = await claimDiscoveredRows(sql)
-  const fleet = rows.length === 0 ? [] : await readFleetAbilities(sql)
-  for (const { report, probe_id, ...row } of rows) {
-    const { request, outcome } = row
-    const { domain: subject = '', types = [], is_repeated } = request.discover ?? {}
-    if (report === null || probe_id === null || report.refusal !== undefined) {
-      // Retry once, because a restart of the probe or the coordinator can lose a report.
-      const again = { ...request, discover: { domain: subject, types, is_repeated: true } }
-      if (is_repeated)
-        await fail(sql, row, report?.refusal ?? 'The probe did not answer. Import the row again.')
-      else await advanceRow(sql, row, { state: 'queued', outcome, request: again })
-      continue
-    }
-    const { checks, left_out } = chooseProposals(propose({ subject, probe_id, report }, fleet), types)
-    const monitors = [...request.monitors, ...namedAfter(subject, checks)]
-    if (monitors.length === 0)
-      await fail(sql, row, 'No working mail server was found: check the domain, or give the host.', left_out)
-    else
-      await advanceRow(sql, row, {
-        state: 'checking',
-        request: { ...request, monitors, left_out },
-        outcome: { ...outcome, left_out },
-      })
+export const importProposalQueue = (): Queue<DiscoveredRow> => ({
+  rows: discoveredRows,
+  title: 'Import',
+  claim: claimDiscoveredRows,
+  keyOf: keyOfRow,
+  async handle({ sql }, rows) {
+    const fleet = await readFleetAbilities(sql)
+    for (const row of rows) await takeReport(sql, row, fleet)
+  },
+})
+
+async function takeReport(
+  sql: Sql,
+  { report, probe_id, ...row }: DiscoveredRow,
+  fleet: Parameters<typeof propose>[1],
+): Promise<void> {
+  const { request, outcome } = row
+  const { domain: subject = '', types = [], is_repeated } = request.discover ?? {}
+  if (report === null || probe_id === null || report.refusal !== undefined) {
+    // Retry once, because a restart of the probe or the coordinator can lose a report.
+    const again = { ...request, discover: { domain: subject, types, is_repeated: true } }
+    if (is_repeated)
+      await fail(sql, row, report?.refusal ?? 'The probe did not answer. Import the row again.')
+    else await advanceRow(sql, row, { state: 'queued', outcome, request: again })
+    return
   }
-  return rows.length > 0
+  const { checks, left_out } = chooseProposals(propose({ subject, probe_id, report }, fleet), types)
+  const monitors = [...request.monitors, ...namedAfter(subject, checks)]
+  if (monitors.length === 0)
+    await fail(sql, row, 'No working mail server was found: check the domain, or give the host.', left_out)
+  else
+    await advanceRow(sql, row, {
+      state: 'checking',
+      request: { ...request, monitors, left_out },
+      outcome: { ...outcome, left_out },
+    })
 }
 
-type DueRow = NonNullable<Awaited<ReturnType<typeof nextRowToApply>>>
+export function importQueue(context: Context): Queue<RowToApply> {
+  let wasApplied = false
+  return {
+    rows: rowsToApply,
+    title: 'Import',
+    claim: nextRowsToApply,
+    keyOf: keyOfRow,
+    leaseMs: 0,
+    async perform(row) {
+      wasApplied = await applyInWorker(context, row)
+    },
+    // Otherwise the configuration is locked, and the same row would come again.
+    goesOn: () => wasApplied,
+  }
+}
 
-async function applyNextRow({ database: { system }, heavyWork }: Context): Promise<boolean> {
-  const row = await nextRowToApply(system)
-  if (row === undefined) return false
+async function applyInWorker(
+  { database: { system }, heavyWork }: Context,
+  row: RowToApply,
+): Promise<boolean> {
   const task = { module: import.meta.url, run: applyRow }
   try {
     return await heavyWork.run({ owner: 'imports', name: 'import row' }, task, () => row)
@@ -126,7 +147,7 @@ async function applyNextRow({ database: { system }, heavyWork }: Context): Promi
 }
 
 /** The preview is the same change as the import, rolled back. */
-export async function applyRow(context: ManageContext, row: DueRow): Promise<boolean> {
+export async function applyRow(context: ManageContext, row: RowToApply): Promise<boolean> {
   const { system } = context.database
   const apply = async (sql: Sql): Promise<RowOutcome | undefined> => {
     if (!(await tryLockConfig(sql, null)) || !(await lockRow(sql, row))) return undefined

@@ -5,7 +5,6 @@
  * have had theirs, so no customer waits behind a whole backlog and no worker is idle. A round is one pass
  * along the index of due times. Each coordinator keeps its own counts.
  */
-import type { Part, Sql } from './connection.ts'
 
 type Clock = { monotonicMs(): number }
 
@@ -14,18 +13,6 @@ type Clock = { monotonicMs(): number }
  * `ageMsMax`, only what has become due within that time.
  */
 export type Scope = { fromMs: number; skipped: readonly string[]; ageMsMax: number | null }
-
-/** How many rows of each queue a customer gets in a round: about a second of work, or less. */
-export const shares = {
-  assignments: 1000,
-  looks: 5,
-  pages: 8,
-  resumes: 50,
-  findings: 500,
-  losses: 20,
-  domains: 100,
-  reportDomains: 3,
-}
 
 /** A round ends after this many shares without a further skip, so that a backlog is never starved. */
 const sharesPerRoundMax = 10
@@ -93,25 +80,4 @@ export class Turns {
     this.#servedSinceSkip = 0
     this.#longestSearchMs = 0
   }
-}
-
-/**
- * Passes `find` a condition on `table`, whose due time is in `column`, and runs the resulting query. Without
- * `turns`, the oldest rows come first regardless of customer.
- */
-export async function claimInTurn<Row extends { customer_id: string | null }>(
-  sql: Sql,
-  turns: Turns | undefined,
-  { table, column, dueMsOf }: { table: string; column: string; dueMsOf: (row: Row) => number },
-  find: (inTurn: Part) => PromiseLike<Row[]>,
-): Promise<Row[]> {
-  const within = (scope: Scope | null) =>
-    find(
-      scope === null
-        ? sql`true`
-        : sql`${sql(`${table}.${column}`)} >= greatest(${scope.fromMs}::timestamptz,
-            now() - ${scope.ageMsMax}::float8 * interval '1 ms')
-          and ${sql(table)}.customer_id <> all(${scope.skipped as string[]}::uuid[])`,
-    )
-  return await (turns === undefined ? within(null) : turns.claim(within, dueMsOf))
 }

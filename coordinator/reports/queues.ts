@@ -7,15 +7,24 @@ import type { Sent } from '../channels/channel.ts'
 import { email, noAccount, sendMail } from '../channels/email/channel.ts'
 import { fitToStore } from '../channels/kinds.ts'
 import { hideSecrets } from '../channels/secrets.ts'
-import { nextMail, stateAfter } from '../core/reports/mail.ts'
+import { nextMail, retryMs, stateAfter } from '../core/reports/mail.ts'
 import { daysOfMonth } from '../core/reports/period.ts'
 import type { DatabaseContext } from '../flow/context.ts'
 import type { HeavyWork, TaskContext } from '../flow/heavy-work.ts'
-import { startWorker, type Worker } from '../flow/worker.ts'
+import { oneByOne, type Queue } from '../flow/queues/queue.ts'
 import { found } from '../manage/errors.ts'
 import { readBranding } from '../store/access/branding.ts'
 import { findReportCustomer } from '../store/reports/customers.ts'
-import { type ClaimedMail, claimMail, lockDueCustomer, planMail, recordMail } from '../store/reports/mails.ts'
+import {
+  type ClaimedMail,
+  claimDueCustomers,
+  claimMails,
+  type DueCustomer,
+  planMail,
+  recordMail,
+  reportsToPlan,
+  reportsToSend,
+} from '../store/reports/mails.ts'
 import { buildReport } from './build.ts'
 import { reportMail } from './mail.ts'
 
@@ -23,34 +32,36 @@ type Context = Pick<DatabaseContext, 'database' | 'settings' | 'runtime' | 'logg
   heavyWork: HeavyWork
 }
 
-export const startReportWorker = (context: Context): Worker =>
-  startWorker({
-    name: 'reports',
-    concurrency: 1,
-    runtime: context.runtime,
-    logger: context.logger,
-    runOne: () => advanceReports(context),
-    nextDue: async () => null,
-  })
+export const reportScheduleQueue = (): Queue<DueCustomer> => ({
+  rows: reportsToPlan,
+  title: 'Scheduling the monthly report',
+  claim: claimDueCustomers,
+  keyOf: ({ id }) => id,
+  handle: oneByOne(({ sql }, { id, due_ms, time_zone, now_ms }) =>
+    planMail(sql, id, nextMail(due_ms, time_zone, now_ms)),
+  ),
+})
 
-/** Queues or sends one report. Returns false if there is nothing to do. */
-export const advanceReports = async (context: Context): Promise<boolean> =>
-  (await queueNext(context)) || (await sendNext(context))
+export const reportMailQueue = (context: Context): Queue<ClaimedMail> => ({
+  rows: reportsToSend,
+  title: 'Monthly report',
+  claim: claimMails,
+  keyOf: ({ customer_id, month }) => `${customer_id} ${month}`,
+  leaseMs: retryMs,
+  async perform(claimed) {
+    const sent = await attempt(context, claimed).catch(async (error: unknown) => {
+      await record(context, claimed, { outcome: 'unavailable', said: errorMessage(error) })
+      throw error
+    })
+    await record(context, claimed, sent)
+  },
+})
 
-const queueNext = ({ database }: Context): Promise<boolean> =>
-  database.system.begin(async (sql) => {
-    const due = await lockDueCustomer(sql)
-    if (due !== undefined) await planMail(sql, due.id, nextMail(due.due_ms, due.time_zone, due.now_ms))
-    return due !== undefined
-  })
-
-async function sendNext(context: Context): Promise<boolean> {
-  const { database, logger, settings } = context
-  const claimed = await claimMail(database.system)
-  if (claimed === undefined) return false
-  const { outcome, said } = await attempt(context, claimed).catch(
-    (error: unknown): Sent => ({ outcome: 'unavailable', said: errorMessage(error) }),
-  )
+async function record(
+  { database, logger, settings }: Context,
+  claimed: ClaimedMail,
+  { outcome, said }: Sent,
+): Promise<void> {
   const state = stateAfter(outcome, claimed.waited_ms)
   const response = fitToStore(
     hideSecrets(said, email, { kind: 'email', address: '' }, { link: null }, settings),
@@ -59,7 +70,6 @@ async function sendNext(context: Context): Promise<boolean> {
   const facts = { customer_id: claimed.customer_id, month: claimed.month, state, response }
   if (state === 'sent') logger.info(facts, 'a monthly report was sent')
   else logger.warn(facts, 'a monthly report was not sent')
-  return true
 }
 
 type Wanted = ClaimedMail & { from: Parameters<typeof reportMail>[2] }

@@ -1,0 +1,82 @@
+/** The alerting engine's queue. Large runs go to a worker process, so that other owners do not wait. */
+import { isMailscoutError } from '../../../common/errors.ts'
+import {
+  alertReviews,
+  claimDueOwner,
+  keyOfReview,
+  nextReviewDue,
+  type Review,
+  takeDueReviews,
+} from '../../store/alerting/reviews.ts'
+import type { DatabaseContext } from '../context.ts'
+import type { HeavyWork } from '../heavy-work.ts'
+import { HandOff, type Queue } from '../queues/queue.ts'
+import { reviewOwner, reviewTask, runEngine } from './engine.ts'
+import { ReviewTooLarge } from './load-review.ts'
+
+/** A run of this size takes some tens of milliseconds. */
+const sizeMax = 2000
+/** Detecting a large run delays the other owners, so the result is cached for this long. */
+const rememberMs = 30_000
+/** If a worker dies, this process does a part of its run, so that alerts never depend on a worker. */
+const fallbackSizeMax = 10_000
+
+type Claimed = Review & { now_ms: number }
+
+const ownersOf = (reviews: readonly Review[]): string[] => [...new Set(reviews.map((one) => one.owner_id))]
+
+/** A batch is one owner's. Without `heavyWork`, a run of any size stays in this process. */
+export function alertingQueue(
+  context: DatabaseContext & { heavyWork?: HeavyWork | undefined },
+): Queue<Claimed> {
+  const { database, runtime, heavyWork } = context
+  const foundLargeMs = new Map<string, number>()
+  const isLikelyLarge = (owner: string): boolean => {
+    for (const [one, atMs] of foundLargeMs)
+      if (runtime.monotonicMs() > atMs + rememberMs) foundLargeMs.delete(one)
+    return foundLargeMs.has(owner)
+  }
+  return {
+    rows: alertReviews,
+    title: 'Alerting',
+    share: 5,
+    urgent: {
+      channel: 'alerts',
+      worker: 'escalation',
+      nextDue: (inHand) => nextReviewDue(database.system, ownersOf(inHand)),
+    },
+    async claim(sql, selection, inHand) {
+      const due = await claimDueOwner(sql, selection, ownersOf(inHand))
+      if (due === undefined) return []
+      const reviews = await takeDueReviews(sql, selection, due.owner_id)
+      return reviews.map((review) => ({ ...review, now_ms: due.now_ms }))
+    },
+    keyOf: keyOfReview,
+    async handle(tx, reviews) {
+      const [first] = reviews
+      if (first === undefined) return
+      const { owner_id, now_ms } = first
+      if (heavyWork === undefined) return await runEngine(tx, { owner_id, now_ms, reviews }, {})
+      try {
+        if (!isLikelyLarge(owner_id)) return await runEngine(tx, { owner_id, now_ms, reviews }, { sizeMax })
+      } catch (error) {
+        if (!(error instanceof ReviewTooLarge)) throw error
+        foundLargeMs.set(owner_id, runtime.monotonicMs())
+      }
+      throw new HandOff((only) => reviewInWorker({ ...context, heavyWork }, owner_id, only))
+    },
+  }
+}
+
+async function reviewInWorker(
+  context: DatabaseContext & { heavyWork: HeavyWork },
+  owner_id: string,
+  only: readonly string[],
+): Promise<void> {
+  try {
+    await context.heavyWork.run({ owner: owner_id, name: 'alerting' }, reviewTask, () => ({ owner_id, only }))
+  } catch (error) {
+    if (!isMailscoutError(error, 'RESOURCE_LIMIT')) throw error
+    await reviewOwner(context, { owner_id, only, size: fallbackSizeMax })
+  }
+}

@@ -1,0 +1,49 @@
+/** The background work that runs at an interval. */
+import { hourMs, minuteMs, secondMs } from '../../common/durations.ts'
+import { reportUnreached } from '../flow/alerting/unreached.ts'
+import type { DatabaseContext } from '../flow/context.ts'
+import { reviewListedProbes } from '../flow/domains/listed-probes.ts'
+import { reviewAssignments } from '../flow/fleet/assign.ts'
+import { followClock } from '../flow/fleet/clock-step.ts'
+import { reportFaults } from '../flow/fleet/faults.ts'
+import { reviewFleet } from '../flow/fleet/fleet.ts'
+import { alertOfRejectedProbes } from '../flow/fleet/rejected-probes.ts'
+import { rotateWeeks } from '../flow/history/history.ts'
+import type { SetupFacts } from '../flow/monitors/installation.ts'
+import { queueMonthlyTests } from '../flow/notifications/monthly-tests.ts'
+import { reviewSmsAllowances } from '../flow/notifications/sms-allowance.ts'
+import type { Job } from '../flow/queues/jobs.ts'
+import type { Queue } from '../flow/queues/queue.ts'
+import { openEscalations } from '../store/alerting/reviews.ts'
+import { tidyUp } from '../store/db/housekeeping.ts'
+import { expediteChecksForIncidents } from '../store/domains/schedule.ts'
+
+export type JobContext = DatabaseContext & { setup: SetupFacts; retentionDays: number | null }
+
+export function declareJobs(context: JobContext, queues: readonly Queue[]): Job[] {
+  const { database, logger, retentionDays } = context
+  const review = (name: string, run: Job['run']): Job => ({ name, everyMs: 10 * secondMs, run })
+  return [
+    { name: 'following the clock', everyMs: 2 * secondMs, run: () => followClock(context, queues) },
+    review('reviewing assignments', () => reviewAssignments(context)),
+    review('reviewing the fleet', () => reviewFleet(context)),
+    review('alerting of rejected probes', () => alertOfRejectedProbes(context)),
+    review('reviewing listed probes', () => reviewListedProbes(context)),
+    review('checking the domains of incidents', () => expediteChecksForIncidents(database.system)),
+    review('involving the team', () => openEscalations(database.system)),
+    review('reporting alerts that reach nobody', () => reportUnreached(context)),
+    review('reporting faults of the installation', () => reportFaults(context)),
+    review('counting SMS', () => reviewSmsAllowances(context)),
+    {
+      name: 'queuing monthly tests',
+      everyMs: 5 * minuteMs,
+      run: async () => queueMonthlyTests(context, await database.nowMs()),
+    },
+    { name: 'turning the weeks of results', everyMs: hourMs, run: () => rotateWeeks(context, retentionDays) },
+    {
+      name: 'tidying up',
+      everyMs: hourMs,
+      run: async () => logger.debug({ removed: await tidyUp(database.system) }, 'tidied up'),
+    },
+  ]
+}

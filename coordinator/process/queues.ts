@@ -1,0 +1,61 @@
+/** All background work that is kept in the database. ARCHITECTURE.md says how to add to it. */
+import { customerActionQueue } from '../flow/access/customer-actions.ts'
+import { mailboxQueue } from '../flow/aggregate-reports/mailbox/read-mailbox.ts'
+import { reportReviewQueue } from '../flow/aggregate-reports/review.ts'
+import { alertingQueue } from '../flow/alerting/alerting-queue.ts'
+import { domainQueue } from '../flow/domains/order-checks.ts'
+import { assignmentQueue } from '../flow/fleet/assign.ts'
+import type { HeavyWork } from '../flow/heavy-work.ts'
+import { rollupQueue, staleRollupQueue } from '../flow/history/history.ts'
+import { evaluationQueue } from '../flow/incidents/evaluation-queue.ts'
+import { diagnosisQueue } from '../flow/incidents/review-diagnoses.ts'
+import { lossQueue } from '../flow/loss/review.ts'
+import type { SetupFacts } from '../flow/monitors/installation.ts'
+import { pauseQueue } from '../flow/monitors/pause.ts'
+import { routeCheckQueue } from '../flow/monitors/route-checks.ts'
+import { serverWindowQueue } from '../flow/monitors/server-windows.ts'
+import { notificationQueue } from '../flow/notifications/dispatcher.ts'
+import { receiptQueue } from '../flow/notifications/receipts.ts'
+import type { ChannelContext } from '../flow/notifications/send.ts'
+import type { Queue } from '../flow/queues/queue.ts'
+import { reporterQueue } from '../flow/reporters/review.ts'
+import { warningQueue } from '../flow/warnings/review.ts'
+import { importLookUpQueue, importProposalQueue, importQueue } from '../manage/imports/queues.ts'
+import { reportMailQueue, reportScheduleQueue } from '../reports/queues.ts'
+import type { InstallationSettings } from '../settings/installation-settings.ts'
+
+export type QueueContext = ChannelContext & {
+  settings: InstallationSettings
+  setup: SetupFacts
+  heavyWork: HeavyWork
+  /** Worker processes that only the alerting engine uses. */
+  alertWork: HeavyWork
+  /** Interrupts long conversations with other servers. */
+  signal: AbortSignal
+}
+
+export const declareQueues = (context: QueueContext): Queue[] => [
+  assignmentQueue(),
+  evaluationQueue(context),
+  alertingQueue({ ...context, heavyWork: context.alertWork }),
+  notificationQueue(context),
+  receiptQueue(),
+  diagnosisQueue(context),
+  routeCheckQueue(),
+  pauseQueue(),
+  serverWindowQueue(),
+  customerActionQueue(),
+  warningQueue(),
+  reporterQueue(),
+  lossQueue(),
+  domainQueue(),
+  rollupQueue(),
+  staleRollupQueue(),
+  importLookUpQueue(),
+  importProposalQueue(),
+  importQueue(context),
+  reportScheduleQueue(),
+  reportMailQueue(context),
+  mailboxQueue(context),
+  reportReviewQueue(context),
+]

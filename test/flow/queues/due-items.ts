@@ -1,0 +1,170 @@
+/** How to put an item into each queue, for the test that makes one fail in all of them. */
+import { noOutcome } from '../../../coordinator/core/imports/rows.ts'
+import { accountOf, type ReportMailbox } from '../../../coordinator/settings/report-mailbox.ts'
+import type { SqlPool } from '../../../coordinator/store/db/connection.ts'
+import { newId, type WatchedMonitor } from '../../support/samples/watched-monitor.ts'
+
+type Added = {
+  /** A condition on the item's row, `old`. */
+  row: string
+  /** The fault's name. */
+  name: string
+}
+
+/** Each monitor has a customer of its own, and both are called `name`. */
+type AddItem = (sql: SqlPool, monitor: WatchedMonitor, name: string) => Promise<Added>
+
+export const mailbox: ReportMailbox = {
+  address: 'dmarc@example.org',
+  user: 'dmarc',
+  password: 'secret',
+  // Nothing listens there, which is a problem of the mailbox and no error.
+  imap: { host: '127.0.0.1', port: 1, tls: 'none' },
+  folder: 'INBOX',
+}
+
+const ofMonitor = ({ id }: WatchedMonitor, title: string, name: string, column = 'monitor_id'): Added => ({
+  row: `old.${column} = '${id}'`,
+  name: `${title} for ${name} (${name})`,
+})
+
+async function addIncident(sql: SqlPool, monitor: WatchedMonitor): Promise<string> {
+  const id = await monitor.goDown()
+  await sql`update incidents set diagnose_at = 'infinity' where id = ${id}`
+  await sql`update pages set state = 'accepted', accepted_at = now() where incident_id = ${id}`
+  return id
+}
+
+async function addNotification(sql: SqlPool, monitor: WatchedMonitor, title: string, name: string) {
+  const id = await addIncident(sql, monitor)
+  return { id, row: `old.incident_id = '${id}'`, name: `${title} for +61400000001 (${name})` }
+}
+
+const addImportRow =
+  (state: string): AddItem =>
+  async (sql, _monitor, name) => {
+    const id = newId()
+    const actor = { key_id: newId(), scope: 'operator', customer_id: null, name: 'the operator' }
+    const request = { customer: { name: `New ${name}` }, monitors: [], discover: { domain: name, types: [] } }
+    await sql`
+      insert into imports (id, service_level, ignored_columns, actor)
+      values (${id}, 'standard', '[]', ${sql.json(actor)})`
+    await sql`
+      insert into import_rows (import_id, number, customer, subject, state, request, outcome)
+      values (${id}, 2, ${name}, ${name}, ${state}, ${sql.json(request)}, ${sql.json(noOutcome)})`
+    return { row: `old.import_id = '${id}'`, name: `Import for row 2 (${name})` }
+  }
+
+/** These have one item only. */
+export const singleItemQueues = ['rollups', 'report mailbox']
+
+export const addItemTo: Record<string, AddItem> = {
+  async assign(sql, monitor, name) {
+    await sql`update monitors set assign_at = now() where id = ${monitor.id}`
+    return ofMonitor(monitor, 'Assignment', name, 'id')
+  },
+  async judge(sql, monitor, name) {
+    await sql`update monitor_states set judge_at = now() where monitor_id = ${monitor.id}`
+    return ofMonitor(monitor, 'Evaluation', name)
+  },
+  async escalate(sql, monitor, name) {
+    const id = await addIncident(sql, monitor)
+    // The next incident runs the engine, so the earlier ones are requested again.
+    await sql`
+      insert into alert_reviews (customer_id, owner_id, subject_id)
+      select customer_id, owner_id, subject_id from escalations`
+    return { ...ofMonitor(monitor, 'Alerting', name), row: `old.subject_id = '${id}'` }
+  },
+  async notifications(sql, monitor, name) {
+    const added = await addNotification(sql, monitor, 'Notification', name)
+    await sql`update pages set state = 'pending' where incident_id = ${added.id}`
+    return added
+  },
+  async receipts(sql, monitor, name) {
+    const added = await addNotification(sql, monitor, 'Delivery receipt', name)
+    await sql`update pages set gateway = 'kannel', receipt_due_at = now() where incident_id = ${added.id}`
+    return added
+  },
+  async diagnoses(sql, monitor, name) {
+    await sql`update incidents set diagnose_at = now() where id = ${await addIncident(sql, monitor)}`
+    return ofMonitor(monitor, 'Diagnosis', name)
+  },
+  async surveys(sql, monitor, name) {
+    await sql`
+      insert into route_surveys (customer_id, monitor_id, due_at)
+      values (${monitor.customerId}, ${monitor.id}, now())
+      on conflict (customer_id, monitor_id) do update set due_at = now()`
+    return ofMonitor(monitor, 'Route check', name)
+  },
+  async pauses(sql, monitor, name) {
+    const pause = sql.json({ since_ms: 0, by: 'Ann', with_customer: false })
+    await sql`update monitors set pause = ${pause}, resume_at = now() where id = ${monitor.id}`
+    return ofMonitor(monitor, 'End of the pause', name, 'id')
+  },
+  async 'server windows'(sql, _monitor, name) {
+    const id = newId()
+    await sql`
+      insert into server_windows (id, name, labels, addresses, selector, starts_at, ends_at, review_at)
+      values (${id}, ${name}, '{}', '{}', ${id}, now() - interval '1 hour', now(), now())`
+    return { row: `old.id = '${id}'`, name: `Server window for ${name}` }
+  },
+  async 'customer actions'(sql, { customerId }, name) {
+    await sql`
+      insert into customer_actions (customer_id, action, actor, requested_at, continued_at)
+      values (${customerId}, 'resume', 'Ann', now(), now())`
+    return { row: `old.customer_id = '${customerId}'`, name: `Change to all monitors for ${name}` }
+  },
+  async findings(sql, monitor, name) {
+    await sql`insert into finding_reviews (customer_id, monitor_id) values (${monitor.customerId}, ${monitor.id})`
+    return ofMonitor(monitor, 'Review of warnings', name)
+  },
+  async reporters(sql, { customerId }, name) {
+    const id = newId()
+    await sql`insert into reporters (id, customer_id, name, review_at) values (${id}, ${customerId}, 'mx', now())`
+    return { row: `old.id = '${id}'`, name: `Review of server reports for mx (${name})` }
+  },
+  async losses(sql, monitor, name) {
+    await sql`
+      insert into loss_states (customer_id, monitor_id, due_at)
+      values (${monitor.customerId}, ${monitor.id}, now())`
+    return ofMonitor(monitor, 'Review of lost mail', name)
+  },
+  async domains(sql, { customerId }, name) {
+    await sql`insert into domains (customer_id, name, due_at) values (${customerId}, 'own.example', now())`
+    return { row: `old.customer_id = '${customerId}'`, name: `Domain check for own.example (${name})` }
+  },
+  async rollups(sql) {
+    await sql`update history set rolled_up_until = date_trunc('hour', now()) - interval '3 hours'`
+    return { row: 'true', name: 'Hourly history' }
+  },
+  async 'stale rollups'(sql, monitor, name) {
+    await sql`
+      insert into stale_rollups select ${monitor.customerId}, ${monitor.id}, rolled_up_until - interval '1 day'
+      from history`
+    return ofMonitor(monitor, 'Correction of the history', name)
+  },
+  'import look-ups': addImportRow('queued'),
+  'import proposals': addImportRow('discovering'),
+  imports: addImportRow('checking'),
+  async 'report schedule'(sql, { customerId }, name) {
+    await sql`update customers set report_recipients = '{it@example.org}' where id = ${customerId}`
+    return { row: `old.id = '${customerId}'`, name: `Scheduling the monthly report for ${name}` }
+  },
+  async reports(sql, { customerId }, name) {
+    await sql`insert into report_mails (customer_id, month) values (${customerId}, '2026-01')`
+    return { row: `old.customer_id = '${customerId}'`, name: `Monthly report for ${name}` }
+  },
+  async 'report mailbox'(sql) {
+    await sql`insert into report_mailbox (account) values (${accountOf(mailbox)})`
+    return { row: 'true', name: 'Reading the report mailbox' }
+  },
+  async 'report review'(sql, { customerId }, name) {
+    await sql`
+      insert into report_domains (customer_id, name, review_at)
+      values (${customerId}, 'own.example', now())`
+    return {
+      row: `old.customer_id = '${customerId}'`,
+      name: `Review of DMARC and TLS reports for own.example (${name})`,
+    }
+  },
+}

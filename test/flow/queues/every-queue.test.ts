@@ -1,0 +1,45 @@
+/** An item that keeps throwing, in each queue. The database refuses every change to its row. */
+import { expect, test } from 'vitest'
+import { declareQueues, type QueueContext } from '../../../coordinator/process/queues.ts'
+import { listDueKeys } from '../../../coordinator/store/queues/due-rows.ts'
+import { addItemTo, mailbox, singleItemQueues } from './due-items.ts'
+import { startScene } from './scene.ts'
+
+// Declaring a queue uses nothing of its context.
+const queues = declareQueues({ database: {} } as QueueContext).map(({ rows }) => rows)
+
+test('the table has every queue', () => {
+  expect(Object.keys(addItemTo).toSorted()).toEqual(queues.map(({ queue }) => queue).toSorted())
+})
+
+test.each(queues)('$queue: the others go on, and the operator hears of it and of its end', async (rows) => {
+  const scene = await startScene()
+  const { admin, context } = scene
+  const otherRows = singleItemQueues.includes(rows.queue)
+    ? queues.find(({ queue }) => queue === 'pauses')
+    : rows
+  const broken = await scene.addMonitor('Broken')
+  const healthy = await scene.addMonitor('Healthy')
+  const planted = await addItemTo[rows.queue]?.(admin, broken, 'Broken')
+  await addItemTo[otherRows?.queue ?? '']?.(admin, healthy, 'Healthy')
+  const due = () => listDueKeys(admin, otherRows ?? rows, 10)
+  expect(await due()).toHaveLength(otherRows === rows ? 2 : 1)
+  await admin.unsafe(`
+    create function refuse() returns trigger language plpgsql as $$ begin raise 'planted'; end $$;
+    create trigger planted before update or delete on ${rows.table}
+      for each row when (${planted?.row}) execute function refuse()`)
+  await admin`update probes set capabilities = '{discovery}', last_seen_at = now(), connected_at = now()`
+
+  Object.defineProperty(context.settings, 'reportMailbox', { value: mailbox })
+  await scene.run()
+  await scene.failTwice()
+  await expect.poll(due).toEqual([])
+  expect(await scene.failures()).toMatchObject([{ queue: rows.queue }])
+  await scene.expectFaults('fault', [planted?.name ?? ''])
+
+  await admin.unsafe(`drop trigger planted on ${rows.table}`)
+  await scene.retryNow()
+  await expect.poll(scene.failures).toEqual([])
+  await expect.poll(() => listDueKeys(admin, rows, 10)).toEqual([])
+  await scene.expectFaults('fault_over', [planted?.name ?? ''])
+})
