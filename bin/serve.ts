@@ -1,6 +1,6 @@
 /**
  * `mailscout serve`: an installation on one host. It is a coordinator in the usual DATA_DIR, with a probe in
- * a thread of the same process.
+ * a child process.
  */
 
 import { systemRuntime } from '../common/runtime.ts'
@@ -17,7 +17,7 @@ await runProcess({ isCommand: false }, async (prepare) => {
   const environment = { ...process.env, LOG_LEVEL: process.env.LOG_LEVEL?.trim() || 'warn' }
   const config = readCoordinatorConfig(environment)
   const probe = createProbeHost(config, environment)
-  const options = prepare(config, terminalLogger('', config.logLevel, outageInOneLine(systemRuntime)))
+  const options = await prepare(config, terminalLogger('', config.logLevel, outageInOneLine(systemRuntime)))
   options.write('Starting Mailscout …\n')
   const backups =
     config.backups.keep > 0 ? new DailyBackup(config.backups, { ...options, environment }) : undefined

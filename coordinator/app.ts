@@ -24,6 +24,7 @@ import { type Problem, stalledWorker } from './core/operations/self-monitoring.t
 import type { DatabaseContext } from './flow/context.ts'
 import { ReportBacklog } from './flow/fleet/report-backlog.ts'
 import { logUnreadableSecrets } from './flow/monitors/secrets.ts'
+import { KeyFollower } from './keys/key-follower.ts'
 import { openCoordinatorKeys } from './keys/root-key-check.ts'
 import { secretKeysFrom } from './keys/secret-keys.ts'
 import { findCoordinatorKeys } from './keys/signing-keys.ts'
@@ -31,6 +32,7 @@ import { setUpFirstStart } from './manage/access/first-start.ts'
 import { createStartupLink } from './manage/access/sign-in-links.ts'
 import type { ManageContext } from './manage/actor.ts'
 import { type DatabaseSource, startDatabaseSource } from './process/database-source.ts'
+import { startHangWatch } from './process/hangs/watch.ts'
 import { startHeartbeat } from './process/heartbeat.ts'
 import { serve, setupOf } from './process/serving.ts'
 import { startWorkers } from './process/workers.ts'
@@ -60,6 +62,8 @@ export type CoordinatorOptions = {
   write: (text: string) => void
   /** Called when the coordinator cannot continue. */
   onFatal: (error: Error) => void
+  /** Nothing else runs in this process, so a hang of it is the coordinator's. */
+  ownsProcess?: boolean
   /** For `mailscout serve`. `isInteractive`: the output goes to a person, not to a persistent log. */
   oneHost?: { probe: ProbeHost; isInteractive: boolean; backups?: DailyBackup | undefined }
 }
@@ -73,25 +77,22 @@ export async function startCoordinator(options: CoordinatorOptions): Promise<Run
   const startedMs = runtime.monotonicMs()
   let findProblem = (): Problem | null => ({ kind: 'not_started', since_ms: startedMs })
   const reach = new GatewayReach(runtime)
-  const settings = createSettings(options, reach)
-  const watchdog = startWatchdog(
-    {
-      runtime,
-      logger,
-      settings,
-      reach,
-      host: hostname(),
-      // Several coordinators may share the folder.
-      outageFile: join(config.dataDir, `outage-${hostname()}-${config.port}.json`),
-    },
-    () => findProblem(),
-  )
+  const keyFollower = new KeyFollower(config, options)
+  const settings = createSettings(options, reach, keyFollower.read)
+  const host = hostname()
+  // Several coordinators may share the folder.
+  const outageFile = join(config.dataDir, `outage-${host}-${config.port}.json`)
+  const watching = { runtime, logger, settings, host, outageFile }
+  const watchdog = startWatchdog({ ...watching, reach }, () => findProblem())
+  const stopHangWatch = options.ownsProcess
+    ? startHangWatch({ ...watching, config, alerts: watchdog.alerts })
+    : async () => {}
   const onFatal = (error: Error) =>
     void watchdog
       .stopWith({ kind: 'database_stopped', since_ms: runtime.monotonicMs() })
       .finally(() => options.onFatal(error))
   try {
-    const started = await startWhenDatabaseWorks({ ...options, onFatal }, settings, (error) => {
+    const started = await startWhenDatabaseWorks({ ...options, onFatal, keyFollower }, settings, (error) => {
       findProblem = () => ({ kind: problemOf(error), since_ms: startedMs })
     })
     findProblem = started.findProblem
@@ -99,9 +100,10 @@ export async function startCoordinator(options: CoordinatorOptions): Promise<Run
     return {
       signInToken,
       publicUrl,
-      stop: async () => void (await Promise.all([watchdog.stop(), started.stop()])),
+      stop: async () => void (await Promise.all([watchdog.stop(), started.stop().finally(stopHangWatch)])),
     }
   } catch (error) {
+    await stopHangWatch()
     // If the port or the data folder is in use, another coordinator is most likely running.
     if (isMailscoutError(error, 'CONFLICT')) await watchdog.stop()
     else await watchdog.stopWith({ kind: 'not_started', since_ms: startedMs })
@@ -112,6 +114,7 @@ export async function startCoordinator(options: CoordinatorOptions): Promise<Run
 function createSettings(
   { config, runtime, logger, write }: CoordinatorOptions,
   reach: GatewayReach,
+  secretKeys = secretKeysFrom(config, runtime),
 ): InstallationSettings {
   const { network } = config
   return new InstallationSettings({
@@ -127,13 +130,14 @@ function createSettings(
     network,
     logger,
     runtime,
-    secretKeys: secretKeysFrom(config, runtime),
+    secretKeys,
     cacheFile: join(config.dataDir, 'settings-cache.json'),
     createGateways: (gateways) =>
       createGateways(gateways, { runtime, write, network }).map((one) => reach.watch(one)),
   })
 }
 
+type Starting = CoordinatorOptions & { keyFollower: KeyFollower }
 type Started = RunningCoordinator & { findProblem: () => Problem | null }
 
 /**
@@ -141,7 +145,7 @@ type Started = RunningCoordinator & { findProblem: () => Problem | null }
  * slow machine would only begin again. An interrupted startup is retried, and nothing done so far is lost.
  */
 async function startWhenDatabaseWorks(
-  options: CoordinatorOptions,
+  options: Starting,
   settings: InstallationSettings,
   onDatabaseError: (error: unknown) => void,
 ): Promise<Started> {
@@ -173,7 +177,7 @@ const emptyDatabaseWarning = (dataDir: string): string =>
   'Mailscout, and set DATABASE_URL, copy the folder again, or move it away and run "mailscout restore FILE"'
 
 async function startOnce(
-  options: CoordinatorOptions,
+  options: Starting,
   settings: InstallationSettings,
   source: DatabaseSource,
 ): Promise<Started> {
@@ -188,7 +192,7 @@ async function startOnce(
     }
   }
   try {
-    const secretKeys = secretKeysFrom(config, runtime)
+    const secretKeys = options.keyFollower.read
     const database = await source.open({ waitMs: databaseWaitMs })
     stops.push(() => database.close())
     const keys = await openCoordinatorKeys(database.system, config.dataDir, runtime)
@@ -202,6 +206,7 @@ async function startOnce(
     const signInToken = await setUpOneHost(managing, options)
     await ensureBasics(context, options)
     await logUnreadableSecrets(context, secretKeys)
+    stops.push(options.keyFollower.follow())
     const builtIn = options.oneHost && new BuiltInProbe(options.oneHost.probe, managing)
     const backups = options.oneHost?.backups
     const replica = config.databaseReadUrl === null ? undefined : openReplica(config.databaseReadUrl, context)

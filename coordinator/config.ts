@@ -67,6 +67,8 @@ export type CoordinatorConfig = SecretKeySettings & {
   backups: BackupSettings
   /** The limits of one task in a worker process, and the variables that such a process starts with. */
   workers: { timeoutMs: number; heapMb: number; environment: Environment }
+  /** Something restarts this process, so it ends itself if it hangs. */
+  exitsOnHang: boolean
   /** A person is watching the terminal, as with `npm start`, so SMS printed there reach someone. */
   isDemo: boolean
   unread: UnreadSetting[]
@@ -126,6 +128,9 @@ export function readCoordinatorConfig(environment: Environment): CoordinatorConf
       heapMb: settings.integer('MAILSCOUT_WORKER_HEAP_MB', 512, { min: 64, max: 65_536 }),
       environment,
     },
+    exitsOnHang:
+      settings.oneOf('MAILSCOUT_EXIT_ON_HANG', ['on', 'off'], isSupervised(environment) ? 'on' : 'off') ===
+      'on',
     isDemo: settings.oneOf('MAILSCOUT_TRIAL', ['on', 'off'], 'off') === 'on',
     unread: unreadSettings(environment),
   }
@@ -213,3 +218,10 @@ function parseReferences(text: string): Reference[] {
     return { address, ...(server === undefined ? {} : parseHostPort(server, 25)) }
   })
 }
+
+/** A shell inherits systemd's variables from its terminal, so they must be meant for this very process. */
+const isSupervised = ({ SYSTEMD_EXEC_PID, INVOCATION_ID }: Environment): boolean =>
+  process.pid === 1 ||
+  (SYSTEMD_EXEC_PID === undefined
+    ? INVOCATION_ID !== undefined && process.ppid === 1
+    : SYSTEMD_EXEC_PID === String(process.pid))

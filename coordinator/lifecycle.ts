@@ -2,9 +2,11 @@
 import { setFlagsFromString } from 'node:v8'
 import { errorMessage } from '../common/errors.ts'
 import { describeFailure } from '../common/host/failure.ts'
+import { fileCalls } from '../common/host/file-calls.ts'
 import { requireWritable } from '../common/host/folders.ts'
+import { killThisProcess } from '../common/host/kill.ts'
 import type { Logger } from '../common/log.ts'
-import { systemRuntime } from '../common/runtime.ts'
+import { sleep, systemRuntime } from '../common/runtime.ts'
 import { unreadText } from '../common/setting-names.ts'
 import type { CoordinatorOptions } from './app.ts'
 import { reportFailure, type Stop } from './background.ts'
@@ -13,8 +15,18 @@ import { isUnhandledDriverError } from './store/db/errors.ts'
 
 /** The process exits after this long, even if shutdown has not finished. */
 const stopMsMax = 20_000
+const fileCallMsMax = 3_000
 
-type Prepare = (config: CoordinatorConfig, logger: Logger) => CoordinatorOptions
+type Prepare = (config: CoordinatorConfig, logger: Logger) => Promise<CoordinatorOptions>
+
+/** `process.exit` would wait for a file call that hangs. */
+async function exit(code: number): Promise<void> {
+  for (let waitedMs = 0; fileCalls.isBusy; waitedMs += 100) {
+    if (waitedMs >= fileCallMsMax) killThisProcess()
+    await sleep(systemRuntime, 100)
+  }
+  process.exit(code)
+}
 
 /** `start` returns the running service, or undefined if its work is done. */
 export async function runProcess(
@@ -30,9 +42,9 @@ export async function runProcess(
   async function end(code: number): Promise<void> {
     if (ending) return
     ending = true
-    setTimeout(() => process.exit(code === 0 ? 1 : code), stopMsMax).unref()
+    setTimeout(() => void exit(code === 0 ? 1 : code), stopMsMax).unref()
     await running?.stop()
-    process.exit(code)
+    await exit(code)
   }
 
   function fail(error: unknown): void {
@@ -40,16 +52,17 @@ export async function runProcess(
     void end(1)
   }
 
-  const prepare: Prepare = (config, logger) => {
+  const prepare: Prepare = async (config, logger) => {
     log = logger
     for (const setting of config.unread) logger.warn(unreadText(setting))
     for (const warning of config.network.proxies.warnings) logger.warn(warning)
     // World-readable, because the embedded PostgreSQL runs as another user. The keys have their own folder.
-    if (!isCommand) requireWritable(config.dataDir, 'data', 0o755)
+    if (!isCommand) await requireWritable(config.dataDir, 'data', 0o755)
     return {
       config,
       logger,
       runtime: systemRuntime,
+      ownsProcess: true,
       write: (text) => void process.stdout.write(text),
       onFatal: (error) => {
         logger.fatal({ reason: errorMessage(error) }, 'the coordinator stopped with a fatal error')

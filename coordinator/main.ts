@@ -23,7 +23,7 @@ await runProcess({ isCommand: args.length > 0 }, async (prepare) => {
   const logger = command
     ? terminalLogger('', config.logLevel, filter)
     : createLogger('coordinator', config.logLevel, filter)
-  const options = prepare(config, logger)
+  const options = await prepare(config, logger)
   if (command === undefined) return await startCoordinator(options)
   await command(options)
   return undefined

@@ -45,7 +45,7 @@ try {
   logger = createLogger('probe', config.logLevel)
   for (const setting of unreadSettings(process.env)) logger.warn(unreadText(setting))
   for (const warning of config.proxies.warnings) logger.warn(warning)
-  requireWritable(config.dataDir, 'data')
+  await requireWritable(config.dataDir, 'data')
   running = await startProbe({ config, runtime: systemRuntime, logger, signal: stopping.signal })
 } catch (error) {
   fail(error)

@@ -1,4 +1,4 @@
-/** The built-in probe's settings, as the usual environment variables. They never leave this process. */
+/** The built-in probe's settings, as the usual variables. It gets them by message, not in its environment. */
 import { isIPv6 } from 'node:net'
 import { join } from 'node:path'
 import type { Environment } from '../../common/config.ts'
@@ -14,7 +14,7 @@ const mailVariables = ['MAILSCOUT_INBOX', 'MAILSCOUT_RELAY', 'MAILSCOUT_RETURN_A
 export const mailVariableOf = (environment: Environment): string | null =>
   mailVariables.find((name) => environment[name]?.trim()) ?? null
 
-export const probeFolder = ({ dataDir }: Place): string => join(dataDir, 'probe')
+const probeFolder = ({ dataDir }: Place): string => join(dataDir, 'probe')
 
 export function probeEnvironment(place: Place, given: Environment, plan: ProbePlan): Environment {
   const host = { '0.0.0.0': '127.0.0.1', '::': '::1' }[place.host] ?? place.host
@@ -32,7 +32,7 @@ export function probeEnvironment(place: Place, given: Environment, plan: ProbePl
   }
 }
 
-/** With OAuth the password is a placeholder, which the probe's thread replaces with access tokens. */
+/** With OAuth the password is a placeholder, which the probe replaces with access tokens. */
 function accountVariables({ address, user, password = 'oauth', smtp, imap, ca }: MailAccount): Environment {
   const options = ca === undefined ? '' : `?ca=${encodeURIComponent(ca)}`
   const login = `${encodeURIComponent(user)}:${encodeURIComponent(password)}`

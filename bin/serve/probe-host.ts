@@ -1,16 +1,10 @@
-/** Implements the coordinator's `ProbeHost` interface for the built-in probe, using the probe's code. */
-import { rmSync } from 'node:fs'
-import { join } from 'node:path'
-import { Worker } from 'node:worker_threads'
+/** Implements the coordinator's `ProbeHost` interface. Only the probe's own process touches its folder. */
 import type { Environment } from '../../common/config.ts'
 import { errorMessage } from '../../common/errors.ts'
-import { isSystemError } from '../../common/host/failure.ts'
 import { domainOf } from '../../common/mail/headers.ts'
 import { providerOf } from '../../common/mail-providers.ts'
 import type { AccessTokens } from '../../common/oauth.ts'
 import { createResolver } from '../../common/smtp/mx.ts'
-import { terminalLogger } from '../../common/terminal-log.ts'
-import { isReturnAddress } from '../../common/wire/abilities.ts'
 import type {
   AccountTest,
   KnownProvider,
@@ -20,85 +14,68 @@ import type {
 } from '../../coordinator/built-in/host.ts'
 import type { CoordinatorConfig } from '../../coordinator/config.ts'
 import { readProbeConfig } from '../../probe/config.ts'
-import { setAsideDamagedIdentity, usableIdentity } from '../../probe/link/damaged-identity.ts'
-import { identityPath } from '../../probe/link/identity.ts'
-import { mailVariableOf, probeEnvironment, probeFolder } from './probe-environment.ts'
-import type { Task } from './probe-thread.ts'
-import { offerTokens } from './token-port.ts'
+import { mailVariableOf, probeEnvironment } from './probe-environment.ts'
+import { ProbeProcess } from './probe-process.ts'
 
 /** The longest that a probe takes to stop gracefully. */
 const stopMsMax = 10_000
 
 /** Throws CONFIG_INVALID if the probe's variables are invalid, so that errors show at startup. */
 export function createProbeHost(config: CoordinatorConfig, given: Environment): ProbeHost {
-  const folder = probeFolder(config)
   const environmentOf = (plan: ProbePlan) => probeEnvironment(config, given, plan)
   const { dnsServers } = readProbeConfig(environmentOf({ account: null, networks: [] }))
+  let latest: ProbeProcess | undefined
+  /** The process of the running probe, or else one that the next probe will run in. */
+  const current = (): ProbeProcess => {
+    if (!latest?.isUsable) latest = new ProbeProcess()
+    return latest
+  }
   return {
     mailVariable: mailVariableOf(given),
-    isEnrolled(plan, { rootX, probeX }) {
-      const identity = usableIdentity(folder)
-      const { returnAddress } = readProbeConfig(environmentOf(plan))
-      if (identity?.rootX !== rootX || identity.keyPair.x !== probeX) return false
-      return returnAddress === (isReturnAddress(identity.returnAddress) ? identity.returnAddress : undefined)
-    },
+    isEnrolled: (plan, known) => current().calls.call('isEnrolled', environmentOf(plan), known),
     start(plan, enrollment, tokens) {
-      if (enrollment !== null) dropIdentity(folder, enrollment.rootKids, config.logLevel)
-      const environment = { ...environmentOf(plan), MAILSCOUT_ENROLMENT_TOKEN: enrollment?.token }
+      const probe = current()
       // The stored account's tokens must not go to the servers that the variables name.
-      return runProbe(environment, mailVariableOf(given) === null ? tokens : undefined)
+      probe.tokens = mailVariableOf(given) === null ? tokens : undefined
+      const environment = { ...environmentOf(plan), MAILSCOUT_ENROLMENT_TOKEN: enrollment?.token }
+      return runProbe(probe, environment, enrollment?.rootKids ?? null)
     },
     testAccount: (account, tokens) => testAccount(environmentOf({ account, networks: [] }), tokens),
     findProvider: (address) => findProvider(domainOf(address), dnsServers),
   }
 }
 
-function dropIdentity(folder: string, rootKids: readonly string[], logLevel: string): void {
-  try {
-    for (const sentence of setAsideDamagedIdentity(folder)) terminalLogger('probe', logLevel).warn(sentence)
-    // Keep the keys and the queued results, unless they belong to another installation.
-    const identity = usableIdentity(folder)
-    const isForeign = identity !== undefined && !rootKids.includes(identity.root.kid)
-    rmSync(isForeign ? folder : identityPath(folder), { recursive: true, force: true })
-  } catch (error) {
-    // The probe then fails too, with the command that helps, and readiness shows that.
-    if (!isSystemError(error, 'EACCES')) throw error
-  }
-}
-
-function startThread(task: Task, tokens?: AccessTokens): { worker: Worker; ended: Promise<string> } {
-  const tokenPort = tokens && offerTokens(tokens)
-  const worker = new Worker(join(import.meta.dirname, './probe-thread.ts'), {
-    workerData: { ...task, tokenPort },
-    transferList: tokenPort ? [tokenPort] : [],
-  })
-  let reason = 'it ended unexpectedly'
-  worker.on('error', (error) => {
-    reason = errorMessage(error)
-  })
-  return { worker, ended: new Promise((resolve) => worker.once('exit', () => resolve(reason))) }
-}
-
-function runProbe(environment: Environment, tokens?: AccessTokens): ProbeRun {
-  const { worker, ended } = startThread({ work: 'run', environment }, tokens)
+function runProbe(
+  probe: ProbeProcess,
+  environment: Environment,
+  rootKids: readonly string[] | null,
+): ProbeRun {
+  const running = probe.calls.call('run', { environment, hasTokens: probe.tokens !== undefined }, rootKids)
   return {
-    ready: new Promise((resolve) => worker.once('message', () => resolve())),
-    ended,
+    ready: new Promise((resolve) =>
+      running.then(resolve, (error: unknown) => probe.kill(errorMessage(error))),
+    ),
+    ended: probe.ended,
     async stop() {
-      worker.postMessage('stop')
-      const timer = setTimeout(() => void worker.terminate(), stopMsMax)
-      await ended
+      const end = () => probe.kill('it was stopped')
+      const timer = setTimeout(end, stopMsMax)
+      probe.calls.call('stop').then(end, end)
+      await probe.ended
       clearTimeout(timer)
     },
   }
 }
 
-function testAccount(environment: Environment, tokens?: AccessTokens): Promise<AccountTest> {
-  const { worker, ended } = startThread({ work: 'test', environment }, tokens)
-  return Promise.race([
-    new Promise<AccountTest>((resolve) => worker.once('message', resolve)),
-    ended.then((detail): AccountTest => ({ ok: false, steps: [{ name: 'mailbox', ok: false, detail }] })),
-  ]).finally(() => void worker.terminate())
+async function testAccount(environment: Environment, tokens?: AccessTokens): Promise<AccountTest> {
+  const probe = new ProbeProcess()
+  probe.tokens = tokens
+  try {
+    return await probe.calls.call('testAccount', { environment, hasTokens: tokens !== undefined })
+  } catch (error) {
+    return { ok: false, steps: [{ name: 'mailbox', ok: false, detail: errorMessage(error) }] }
+  } finally {
+    probe.kill('the test is over')
+  }
 }
 
 async function findProvider(domain: string, dnsServers: readonly string[]): Promise<KnownProvider | null> {

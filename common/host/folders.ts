@@ -1,8 +1,8 @@
 /** Why Mailscout cannot write to a folder that it was given, and the commands that allow it. */
-import { accessSync, constants, mkdirSync, statSync } from 'node:fs'
+import { access, constants, mkdir, realpath, stat } from 'node:fs/promises'
 import { MailscoutError } from '../errors.ts'
-import { isSystemError, plainMessage } from './failure.ts'
-import { type Restriction, readSandbox, restrictionOn } from './sandbox.ts'
+import { isSystemError, systemReason } from './failure.ts'
+import { type Restriction, readSandbox, restrictionAmong } from './sandbox.ts'
 import { shellWord } from './shell.ts'
 import { userName } from './user.ts'
 
@@ -23,20 +23,22 @@ export class FolderError extends MailscoutError {
 }
 
 /** Creates the folder with `mode`, unless it is a spool. Throws a FolderError if it cannot be written to. */
-export function requireWritable(folder: string, use: FolderUse, mode = 0o700): void {
+export async function requireWritable(folder: string, use: FolderUse, mode = 0o700): Promise<void> {
   const sandbox = readSandbox()
-  const restriction = restrictionOn(sandbox, folder)
+  const restriction = restrictionAmong(sandbox.mountInfo, await realpath(folder).catch(() => folder))
   try {
     if (restriction === null) {
-      if (use !== 'spool') mkdirSync(folder, { recursive: true, mode })
-      accessSync(folder, constants.W_OK | constants.X_OK)
+      if (use !== 'spool') await mkdir(folder, { recursive: true, mode })
+      await access(folder, constants.W_OK | constants.X_OK)
       return
     }
   } catch (error) {
-    if (!isSystemError(error, 'EACCES')) throw new FolderError(plainMessage(error).replace(/\.$/, ''), [])
+    const path = (isSystemError(error) && error.path) || folder
+    if (!isSystemError(error, 'EACCES'))
+      throw new FolderError(`Cannot use ${path}: ${systemReason(error)}`, [])
   }
   const user = userName()
-  throw explain({ folder, use, user, unit: sandbox.unit, restriction, isOurs: isOurs(folder) })
+  throw explain({ folder, use, user, unit: sandbox.unit, restriction, isOurs: await isOurs(folder) })
 }
 
 export type Refusal = {
@@ -84,10 +86,8 @@ function dropInCommands({ folder, unit, restriction }: Refusal): string[] {
   return [`sudo mkdir -p ${dropIns}`, `printf '%s\\n' ${text} | sudo tee -a ${dropIns}/paths.conf`]
 }
 
-function isOurs(folder: string): boolean {
-  try {
-    return statSync(folder).uid === process.getuid?.()
-  } catch {
-    return false
-  }
-}
+const isOurs = (folder: string): Promise<boolean> =>
+  stat(folder).then(
+    ({ uid }) => uid === process.getuid?.(),
+    () => false,
+  )

@@ -63,8 +63,8 @@ export function parseKeyPair(pem: string): KeyPair | undefined {
 }
 
 /** Throws KEY_UNREADABLE if other users can read the file. */
-export function refuseOpenFile(path: string): void {
-  if (process.platform === 'win32' || (statSync(path).mode & 0o077) === 0) return
+export function refuseOpenFile(path: string, mode = statSync(path).mode): void {
+  if (process.platform === 'win32' || (mode & 0o077) === 0) return
   throw new MailscoutError(
     'KEY_UNREADABLE',
     `${path} is readable by other users. Replace the key if it may have leaked, and run: ` +

@@ -3,13 +3,14 @@
  * and memory use do not affect alerting.
  */
 import { execFile } from 'node:child_process'
-import { readdirSync, rmSync, statfsSync, statSync } from 'node:fs'
+import { readdir, rm, stat, statfs } from 'node:fs/promises'
 import { constants, getPriority, setPriority } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { hourMs } from '../../common/durations.ts'
+import { hourMs, minuteMs } from '../../common/durations.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { markExpendable } from '../../common/host/expendable.ts'
+import { fileCalls } from '../../common/host/file-calls.ts'
 import { FolderError, requireWritable } from '../../common/host/folders.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
@@ -29,6 +30,8 @@ type Options = { runtime: Runtime; logger: Logger; environment: NodeJS.ProcessEn
 
 const program = join(import.meta.dirname, '../main.ts')
 const backupMsMax = 6 * hourMs
+/** A network share may have to wake its disks first. */
+const folderMsMax = minuteMs
 
 function lowerPriority(pid: number): void {
   markExpendable(pid)
@@ -53,12 +56,7 @@ export class DailyBackup {
 
   start(): Stop {
     // Whoever has just changed the folder should not wait for the first backup to learn that it is unusable.
-    try {
-      requireWritable(this.status.folder, 'backups')
-      this.#list()
-    } catch (error) {
-      this.#noteProblem(error)
-    }
+    this.#prepare().catch((error: unknown) => this.#noteProblem(error))
     const stop = repeat(this.#options, 'daily backup', hourMs, () => this.makeIfDue())
     return () => {
       this.#stopping.abort()
@@ -68,9 +66,8 @@ export class DailyBackup {
 
   async makeIfDue(): Promise<void> {
     try {
-      requireWritable(this.status.folder, 'backups')
-      this.#remove(leftovers(this.#list()))
-      const name = dueBackup(this.#list(), this.#options.runtime.wallMs())
+      await this.#remove(leftovers(await this.#prepare()))
+      const name = dueBackup(await this.#list(), this.#options.runtime.wallMs())
       if (name !== null) await this.#make(name)
       this.status.problem = null
     } catch (error) {
@@ -87,35 +84,64 @@ export class DailyBackup {
     this.status.commands = isFolder ? error.commands : []
   }
 
+  async #prepare(): Promise<BackupFile[]> {
+    await this.#inFolder((folder) => requireWritable(folder, 'backups'))
+    return await this.#list()
+  }
+
   async #make(name: string): Promise<void> {
-    const { folder } = this.status
-    const { bavail, bsize } = statfsSync(folder)
+    const { bavail, bsize } = await this.#inFolder((folder) => statfs(folder))
     const freeMb = Math.floor((bavail * bsize) / 1e6)
-    const neededMb = Math.ceil(bytesNeeded(this.#list()) / 1e6)
+    const neededMb = Math.ceil(bytesNeeded(await this.#list()) / 1e6)
     if (freeMb < neededMb) throw new Error(`the disk has ${freeMb} MB free, and ${neededMb} MB are needed`)
-    const running = promisify(execFile)(process.execPath, [program, 'backup', join(folder, name)], {
+    await this.#write(join(this.status.folder, name))
+    await this.#remove(outdated(await this.#list(), name, this.#keep))
+  }
+
+  /** The folder is checked meanwhile, because a backup that hangs in it would go unnoticed for hours. */
+  async #write(path: string): Promise<void> {
+    const running = promisify(execFile)(process.execPath, [program, 'backup', path], {
       env: this.#options.environment,
       signal: this.#stopping.signal,
       timeout: backupMsMax,
     })
     if (running.child.pid !== undefined) lowerPriority(running.child.pid)
-    await running.catch((error: { stderr?: string; signal?: string }) => {
-      throw new Error(error.stderr?.trim().slice(0, 300) || `it was ended by ${error.signal}`)
-    })
-    this.#remove(outdated(this.#list(), name, this.#keep))
+    let folderError: unknown
+    const stopChecking = repeat(this.#options, 'checking the backup folder', minuteMs, () =>
+      this.#inFolder((folder) => statfs(folder)).catch((error: unknown) => {
+        folderError = error
+        running.child.kill('SIGKILL')
+      }),
+    )
+    await running
+      .catch((error: { stderr?: string; signal?: string }) => {
+        throw (
+          folderError ?? new Error(error.stderr?.trim().slice(0, 300) || `it was ended by ${error.signal}`)
+        )
+      })
+      .finally(stopChecking)
   }
 
-  #list(): BackupFile[] {
-    const { folder } = this.status
-    const files = readdirSync(folder).map((name) => ({
-      name,
-      bytes: statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0,
-    }))
+  async #list(): Promise<BackupFile[]> {
+    const files = await this.#inFolder(listFiles)
     this.status.newest = backupsAmong(files).at(-1)?.name ?? null
     return files
   }
 
-  #remove(names: readonly string[]): void {
-    for (const name of names) rmSync(join(this.status.folder, name), { force: true })
+  async #remove(names: readonly string[]): Promise<void> {
+    for (const name of names) await this.#inFolder((folder) => rm(join(folder, name), { force: true }))
   }
+
+  #inFolder<T>(work: (folder: string) => Promise<T>): Promise<T> {
+    const { folder } = this.status
+    return fileCalls.run(folder, () => work(folder), { msMax: folderMsMax, signal: this.#stopping.signal })
+  }
+}
+
+/** Only backups are measured, because the folder may be shared with any number of other files. */
+async function listFiles(folder: string): Promise<BackupFile[]> {
+  const files = (await readdir(folder)).map((name) => ({ name, bytes: 0 }))
+  for (const file of backupsAmong(files))
+    file.bytes = (await stat(join(folder, file.name)).catch(() => undefined))?.size ?? 0
+  return files
 }

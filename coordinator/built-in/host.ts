@@ -22,7 +22,7 @@ export type Enrollment = { token: string; rootKids: readonly string[] }
 export type ProbeRun = {
   /** Resolves once the probe runs tests. Stays pending if the probe exits before that. */
   ready: Promise<void>
-  /** Resolves with the reason when the probe exits, on request or not. */
+  /** Resolves with the reason when the probe exits, on request or not, or is ended because it hangs. */
   ended: Promise<string>
   stop: Stop
 }
@@ -31,7 +31,7 @@ export type ProbeHost = {
   /** The environment variable that sets the probe's mail account. Null if the stored one is used. */
   readonly mailVariable: string | null
   /** Whether the probe's folder has an identity for this plan, with the keys that the coordinator knows. */
-  isEnrolled(plan: ProbePlan, known: { rootX: string; probeX: string }): boolean
+  isEnrolled(plan: ProbePlan, known: { rootX: string; probeX: string }): Promise<boolean>
   /** With a token, the probe drops its identity and enrolls again. `tokens` are for OAuth. */
   start(plan: ProbePlan, enrollment: Enrollment | null, tokens?: AccessTokens): ProbeRun
   /** Never rejects. */

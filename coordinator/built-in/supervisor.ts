@@ -64,7 +64,8 @@ export class BuiltInProbe {
     const plan: ProbePlan = { account: settings.mailAccount, networks: settings.probeNetworks }
     const text = JSON.stringify(plan)
     const isEnrolled =
-      row.public_key !== null && this.host.isEnrolled(plan, { rootX: keys.rootX, probeX: row.public_key })
+      row.public_key !== null &&
+      (await this.host.isEnrolled(plan, { rootX: keys.rootX, probeX: row.public_key }))
     if (this.#current?.plan === text && (isEnrolled || !this.#current.isReady)) return
     if (row.is_elsewhere && !isEnrolled)
       return await this.#standDown('elsewhere', 'is run by another coordinator on this database')

@@ -3,7 +3,7 @@
  * decrypt, so a new key can be introduced while some secrets still use the old one.
  */
 import { createHmac, hkdfSync } from 'node:crypto'
-import { constants, existsSync, readFileSync } from 'node:fs'
+import { constants, existsSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { requireAccess } from '../../common/data-files.ts'
 import { errorMessage, MailscoutError } from '../../common/errors.ts'
@@ -48,28 +48,35 @@ export type SecretKeys = {
  */
 export type ReadSecretKeys = () => SecretKeys
 
+export type KeySource = SecretKeySettings & { dataDir: string }
+
 export const secretKeysFrom =
-  (config: SecretKeySettings & { dataDir: string }, runtime: Pick<Runtime, 'randomBytes'>): ReadSecretKeys =>
-  () => {
-    const [first, ...others] = config.secretKeys ?? keysInFile(config, runtime)
-    const current = keyOf(first)
-    const all = [current, ...others.map(keyOf)]
-    return {
-      current: current.id,
-      ids: all.map(({ id }) => id),
-      fingerprint: (secret) =>
-        createHmac('sha256', current.fingerprintKey).update(secret).digest('hex').slice(0, 12),
-      encrypt: ({ customer_id, id }, password) => {
-        const box = encrypt(current.key, password, [customer_id, id], runtime)
-        return { customer_id, id, key_id: current.id, box }
-      },
-      decrypt: ({ customer_id, id, key_id, box }) => {
-        const known = all.find((key) => key.id === key_id)
-        if (known !== undefined) return decrypt(known.key, box, [customer_id, id])
-        throw new MailscoutError('SECRET_UNREADABLE', `Its key, ${key_id}, is missing. ${whereKeysAre}`)
-      },
-    }
+  (config: KeySource, runtime: Pick<Runtime, 'randomBytes'>): ReadSecretKeys =>
+  () =>
+    secretKeysOf(config.secretKeys ?? keysInFile(config, runtime), runtime)
+
+export function secretKeysOf(
+  [first, ...others]: readonly [string, ...string[]],
+  runtime: Pick<Runtime, 'randomBytes'>,
+): SecretKeys {
+  const current = keyOf(first)
+  const all = [current, ...others.map(keyOf)]
+  return {
+    current: current.id,
+    ids: all.map(({ id }) => id),
+    fingerprint: (secret) =>
+      createHmac('sha256', current.fingerprintKey).update(secret).digest('hex').slice(0, 12),
+    encrypt: ({ customer_id, id }, password) => {
+      const box = encrypt(current.key, password, [customer_id, id], runtime)
+      return { customer_id, id, key_id: current.id, box }
+    },
+    decrypt: ({ customer_id, id, key_id, box }) => {
+      const known = all.find((key) => key.id === key_id)
+      if (known !== undefined) return decrypt(known.key, box, [customer_id, id])
+      throw new MailscoutError('SECRET_UNREADABLE', `Its key, ${key_id}, is missing. ${whereKeysAre}`)
+    },
   }
+}
 
 export const whereKeysAre =
   'Add the key from your backup or another host below the current key. If it is lost, enter the ' +
@@ -86,33 +93,42 @@ function keyOf(text: string): { id: string; key: Uint8Array; fingerprintKey: Uin
   }
 }
 
-function keysInFile(
-  { dataDir, secretKeyFile }: SecretKeySettings & { dataDir: string },
-  runtime: Pick<Runtime, 'randomBytes'>,
-): [string, ...string[]] {
-  const own = join(dataDir, 'keys', 'secrets.key')
+export const keyFileOf = ({ dataDir, secretKeyFile }: KeySource): string =>
+  secretKeyFile ?? join(dataDir, 'keys', 'secrets.key')
+
+function keysInFile(config: KeySource, runtime: Pick<Runtime, 'randomBytes'>): [string, ...string[]] {
+  const path = keyFileOf(config)
   try {
-    // The permissions of a configured file are not checked, because Docker makes secrets readable by all
-    // users of a container.
-    if (secretKeyFile !== null) return parseKeyFile(secretKeyFile, 'Put your copy of the key there')
-    requireAccess(dataDir, ['keys/secrets.key'], constants.R_OK)
-    if (!existsSync(own))
-      writePrivateFile(own, `${Buffer.from(runtime.randomBytes(32)).toString('base64')}\n`)
-    refuseOpenFile(own)
-    return parseKeyFile(own, restoreKeyAdvice(own))
+    if (config.secretKeyFile === null) {
+      requireAccess(config.dataDir, ['keys/secrets.key'], constants.R_OK)
+      if (!existsSync(path))
+        writePrivateFile(path, `${Buffer.from(runtime.randomBytes(32)).toString('base64')}\n`)
+    }
+    return parseKeyFile(config, readFileSync(path, 'utf8'), statSync(path).mode)
   } catch (cause) {
-    const problem = `The password encryption key, ${secretKeyFile ?? own}: ${errorMessage(cause)}`
-    throw new MailscoutError('KEY_UNREADABLE', problem, { cause })
+    throw unreadableKeys(config, cause)
   }
 }
 
-function parseKeyFile(path: string, advice: string): [string, ...string[]] {
-  const text = readFileSync(path, 'utf8')
+export const unreadableKeys = (config: KeySource, cause: unknown): MailscoutError =>
+  new MailscoutError(
+    'KEY_UNREADABLE',
+    `The password encryption key, ${keyFileOf(config)}: ${errorMessage(cause)}`,
+    { cause },
+  )
+
+export function parseKeyFile(config: KeySource, text: string, mode: number): [string, ...string[]] {
+  const path = keyFileOf(config)
+  const isOwn = config.secretKeyFile === null
+  // The permissions of a configured file are not checked, because Docker makes secrets readable by all users
+  // of a container.
+  if (isOwn) refuseOpenFile(path, mode)
   // Any long text is a key, so a file that a crash has filled with zeros would pass for a new one.
   const isZeroed = text.includes('\0'.repeat(8))
   try {
     return parseSecretKeys(isZeroed ? '' : text)
   } catch (cause) {
+    const advice = isOwn ? restoreKeyAdvice(path) : 'Put your copy of the key there'
     throw new Error(`it is damaged, or has a key of fewer than 32 characters. ${advice}`, { cause })
   }
 }

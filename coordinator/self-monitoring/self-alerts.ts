@@ -32,6 +32,7 @@ export class SelfAlerts {
   #unsent: { kind: 'alert' | 'recovery'; alert: DirectAlert } | null = null
   #written: string | null = null
   #turn = Promise.resolve()
+  #saving = Promise.resolve()
 
   constructor(options: SelfAlertOptions) {
     this.#options = options
@@ -41,6 +42,17 @@ export class SelfAlerts {
     // If the saved outage was not alerted, this start gets a new one-minute grace period, unless it fails
     // too.
     this.#outage = saved?.alerted ? this.#inherited : null
+  }
+
+  get isAlerted(): boolean {
+    return this.#outage?.alerted ?? false
+  }
+
+  /** Another thread has sent the alert, so the recovery is owed. */
+  adopt(since_ms: number): void {
+    this.#turn = this.#turn.then(() => {
+      this.#outage = { since_ms: this.#outage?.since_ms ?? since_ms, alerted: true, healthy_since_ms: null }
+    })
   }
 
   /** Records the current state, and resolves once any due notification has been attempted. */
@@ -55,6 +67,11 @@ export class SelfAlerts {
     if (!this.#outage?.alerted) this.#outage = this.#inherited ?? this.#outage
     await this.observe(problem)
     this.#save()
+  }
+
+  /** Resolves once the outage file is up to date. */
+  saved(): Promise<void> {
+    return this.#saving
   }
 
   async #step(problem: Problem | null): Promise<void> {
@@ -97,12 +114,11 @@ export class SelfAlerts {
       since_ms: Math.round(this.#outage.since_ms + this.#wallOffsetMs()),
       alerted: this.#outage.alerted,
     }
-    try {
-      writeOutage(this.#options.outageFile, saved)
-    } catch (error) {
+    // Nothing but the end of the process waits for this, because the folder may hang.
+    this.#saving = writeOutage(this.#options.outageFile, saved).catch((error: unknown) => {
       const reason = errorMessage(error)
       this.#options.logger.warn({ reason }, 'a restart may repeat the alert about this coordinator')
-    }
+    })
   }
 
   #wallOffsetMs(): number {

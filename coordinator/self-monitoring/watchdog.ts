@@ -5,6 +5,7 @@ import { heartbeatTo } from './heartbeat-url.ts'
 import { type SelfAlertOptions, SelfAlerts } from './self-alerts.ts'
 
 export type Watchdog = {
+  alerts: Pick<SelfAlerts, 'isAlerted' | 'adopt'>
   /** Stops the watchdog before the process exits because of this problem, and sends an alert if due. */
   stopWith(problem: Problem): Promise<void>
   stop: Stop
@@ -28,12 +29,15 @@ export function startWatchdog(
   })
   let stopping: Promise<void> | undefined
   return {
+    alerts,
     stop() {
-      stopping ??= stopChecking()
+      stopping ??= stopChecking().then(() => alerts.saved())
       return stopping
     },
     stopWith(problem) {
-      stopping ??= stopChecking().then(() => alerts.observeFatal(problem))
+      stopping ??= stopChecking()
+        .then(() => alerts.observeFatal(problem))
+        .then(() => alerts.saved())
       return stopping
     },
   }

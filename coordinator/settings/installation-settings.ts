@@ -39,6 +39,8 @@ type Options = {
   runtime: Runtime
   /** Null in a worker process, which never starts without the database. */
   cacheFile: string | null
+  /** What is stored, for a thread that can read neither the database nor the file. */
+  stored?: StoredSettings
   createGateways: (settings: readonly GatewaySettings[]) => readonly Gateway[]
 }
 
@@ -47,7 +49,7 @@ export class InstallationSettings implements LiveSettings {
   #network: Network
   readonly #options: Options
   readonly #listeners = new Set<() => void>()
-  #stored: StoredSettings = noSettings
+  #stored: StoredSettings
   #gateways: readonly Gateway[]
   /** The serialized rows that are applied, and those in the cache file. */
   #applied = textOfRows([])
@@ -61,11 +63,16 @@ export class InstallationSettings implements LiveSettings {
   constructor(options: Options) {
     this.#options = options
     this.environment = options.environment
-    this.#network = options.network
+    this.#stored = options.stored ?? noSettings
+    this.#network = this.#createNetwork()
     this.#gateways = this.#createGateways()
     const rows = options.cacheFile === null ? [] : readCache(options.cacheFile)
     this.#cached = textOfRows(rows)
     this.#apply(rows)
+  }
+
+  get stored(): StoredSettings {
+    return this.#stored
   }
 
   get gateways(): readonly Gateway[] {
@@ -156,7 +163,7 @@ export class InstallationSettings implements LiveSettings {
   async #read(sql: Sql): Promise<void> {
     const rows = await readSettingRows(sql)
     this.#apply(rows)
-    this.#cache(rows)
+    await this.#cache(rows)
   }
 
   readonly #rotations: Rotations = {
@@ -207,25 +214,25 @@ export class InstallationSettings implements LiveSettings {
       return
     }
     this.#gateways = this.#createGateways()
-    if (this.environment.destination_networks === null)
-      this.#network = this.#networkWith(this.#stored.destination_networks)
+    this.#network = this.#createNetwork()
     for (const listener of this.#listeners) listener()
   }
 
-  #cache(rows: readonly SettingRow[]): void {
+  async #cache(rows: readonly SettingRow[]): Promise<void> {
     const text = textOfRows(rows)
     if (text === this.#cached || this.#options.cacheFile === null) return
     this.#cached = text
     try {
-      writeCache(this.#options.cacheFile, rows)
+      await writeCache(this.#options.cacheFile, rows)
     } catch (error) {
       const reason = errorMessage(error)
       this.#options.logger.warn({ reason }, 'a start without the database will not know the latest settings')
     }
   }
 
-  #networkWith(allowed: readonly string[]): Network {
+  #createNetwork(): Network {
     const { network } = this.#options
+    const allowed = this.environment.destination_networks === null ? this.#stored.destination_networks : []
     return allowed.length === 0 ? network : { ...network, targets: createAddressPolicy(allowed) }
   }
 

@@ -7,7 +7,7 @@ export type DatabaseProblem = 'unavailable' | 'read_only' | 'disk_full' | 'wrong
 
 /** `since_ms`: when it began, which may be before it was noticed. */
 export type Problem = { since_ms: number } & (
-  | { kind: DatabaseProblem | 'not_started' | 'database_stopped' }
+  | { kind: DatabaseProblem | 'not_started' | 'database_stopped' | 'blocked' }
   | { kind: 'stalled'; worker: string }
 )
 

@@ -11,6 +11,7 @@ const causes: Record<Exclude<Problem['kind'], 'stalled'>, string> = {
   wrong_session: 'its database session is wrong (a pooler?)',
   not_started: 'it cannot start',
   database_stopped: 'its embedded database has stopped',
+  blocked: 'its process hangs',
 }
 
 export const causeOfProblem = (problem: Problem): string =>

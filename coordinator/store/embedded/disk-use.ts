@@ -1,5 +1,6 @@
 /** The free disk space of the embedded database, and the size of its growing tables. */
 import { statfs } from 'node:fs/promises'
+import { fileCalls } from '../../../common/host/file-calls.ts'
 import type { DiskUse } from '../../core/readiness/facts.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
@@ -10,8 +11,8 @@ export async function readDiskUse(
   sql: Sql,
   { dataDir, retentionDays }: { dataDir: string; retentionDays: number | null },
 ): Promise<DiskUse> {
-  const folder = await chosenFolder(dataDir)
-  const { bavail, bsize } = await statfs(folder)
+  const folder = await fileCalls.run(dataDir, () => chosenFolder(dataDir))
+  const { bavail, bsize } = await fileCalls.run(dataDir, () => statfs(folder))
   // The size is null if the table has just been dropped.
   const weeks = await sql<DiskUse['weeks'][number][]>`
     select to_date(right(relname, 8), 'YYYYMMDD')::timestamp at time zone 'UTC' as until_ms,

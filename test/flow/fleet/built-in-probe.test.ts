@@ -1,4 +1,4 @@
-/** The coordinator's side of `mailscout serve`, on a real database. The test acts as the probe's thread. */
+/** The coordinator's side of `mailscout serve`, on a real database. The test acts as the probe's process. */
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'

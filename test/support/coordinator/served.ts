@@ -1,5 +1,5 @@
 /** `mailscout serve` as a real process that uses only loopback. */
-import { execFile, spawn } from 'node:child_process'
+import { type ChildProcessWithoutNullStreams, execFile, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -11,8 +11,11 @@ const checkout = join(import.meta.dirname, '../../../bin/cli.ts')
 
 export type Served = Awaited<ReturnType<typeof startServe>>
 
+/** A command that runs the rest of its arguments. It gets `descriptor` as number 3. */
+type Wrapper = { command: string[]; descriptor?: number }
+
 /** `settings` must name a DATA_DIR. */
-export async function startServe(settings: Record<string, string>, program = checkout) {
+export async function startServe(settings: Record<string, string>, program = checkout, wrapper?: Wrapper) {
   const port = settings.PORT ?? String(await freePort())
   const env = {
     PATH: process.env.PATH,
@@ -23,9 +26,13 @@ export async function startServe(settings: Record<string, string>, program = che
     MAILSCOUT_DNS: '127.0.0.1:1',
     ...settings,
   }
-  const child = spawn(process.execPath, [program, 'serve'], { env })
+  const [command = '', ...args] = [...(wrapper?.command ?? []), process.execPath, program, 'serve']
+  const child = spawn(command, args, {
+    env,
+    stdio: ['pipe', 'pipe', 'pipe', wrapper?.descriptor ?? 'ignore'],
+  })
   const exited = once(child, 'exit')
-  const output = await untilRunning(child)
+  const output = await untilRunning(child as ChildProcessWithoutNullStreams)
   const url = `http://127.0.0.1:${port}`
   let cookie = ''
   const ask = async (method: string, path: string, body?: unknown): Promise<Answer> => {
@@ -42,6 +49,7 @@ export async function startServe(settings: Record<string, string>, program = che
     url,
     pid: child.pid ?? 0,
     output,
+    exited,
     /** Makes requests as the browser that signed in last. */
     ask,
     /** Signs in with the link in `text`. */
@@ -49,8 +57,8 @@ export async function startServe(settings: Record<string, string>, program = che
     /** What another `mailscout` command prints for this installation. */
     command: async (...text: string[]) =>
       (await promisify(execFile)(process.execPath, [program, ...text], { env })).stdout,
-    async stop(): Promise<number | null> {
-      child.kill()
+    async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<number | null> {
+      child.kill(signal)
       return (await exited)[0]
     },
   }

@@ -1,12 +1,13 @@
 /**
  * SMS Server Tools (smsd): a message is a file in its `outgoing` folder. smsd moves accepted messages to
  * `checked`, where they wait for the modem, and rejected ones to `failed`. A file that it has not picked up
- * can be withdrawn, so the outcome is always known.
+ * can be withdrawn, so the outcome is known unless the folder hangs.
  */
 import { chmod, readdir, readFile, rename, stat, unlink, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { Type } from 'typebox'
 import { errorMessage, MailscoutError } from '../../../../common/errors.ts'
+import { fileCalls, HungFolderError } from '../../../../common/host/file-calls.ts'
 import { requireWritable } from '../../../../common/host/folders.ts'
 import { type Runtime, sleep } from '../../../../common/runtime.ts'
 import { gatewayMsMax } from '../../http/exchange.ts'
@@ -33,10 +34,25 @@ async function send(folder: string, sms: Sms, runtime: Runtime): Promise<Accepta
   // smsd exits if a file name is used twice.
   const name = `mailscout-${sms.reference.replace(/[^\w-]/g, '')}-${attempt}`
   const file = join(folder, name)
-  await handOver(file, messageFile(sms))
+  await fileCalls
+    .run(folder, () => handOver(file, messageFile(sms)))
+    .catch((error: unknown) => {
+      throw error instanceof HungFolderError ? unavailable(error.message) : error
+    })
+  await awaitPickUp(folder, name, runtime).catch((error: unknown) => {
+    throw error instanceof HungFolderError
+      ? new MailscoutError('GATEWAY_OUTCOME_UNKNOWN', error.message)
+      : error
+  })
+  return { providerId: name, said: 'smsd has picked up the message' }
+}
+
+async function awaitPickUp(folder: string, name: string, runtime: Runtime): Promise<void> {
+  const inSpool = <T>(work: () => Promise<T>) => fileCalls.run(folder, work)
+  const file = join(folder, name)
   const untilMs = runtime.monotonicMs() + gatewayMsMax
-  while (await exists(file)) {
-    if (runtime.monotonicMs() >= untilMs && (await tryWithdraw(file))) {
+  while (await inSpool(() => exists(file))) {
+    if (runtime.monotonicMs() >= untilMs && (await inSpool(() => tryWithdraw(file)))) {
       const waited = `within ${gatewayMsMax / 1000} s`
       throw unavailable(`smsd did not pick up the message from ${folder} ${waited}: is it running?`)
     }
@@ -44,10 +60,9 @@ async function send(folder: string, sms: Sms, runtime: Runtime): Promise<Accepta
   }
   // The file is missing for a moment while smsd adds its reason to it.
   await sleep(runtime, pollMs)
-  const reason = await refusalOf(join(dirname(folder), 'failed', name))
+  const reason = await inSpool(() => refusalOf(join(dirname(folder), 'failed', name)))
   if (reason !== undefined) throw new MailscoutError('GATEWAY_REFUSED', `smsd rejected it: ${reason}`)
-  await assertModemWorks(join(dirname(folder), 'checked'), runtime)
-  return { providerId: name, said: 'smsd has picked up the message' }
+  await inSpool(() => assertModemWorks(join(dirname(folder), 'checked'), runtime))
 }
 
 const unavailable = (text: string) => new MailscoutError('GATEWAY_UNAVAILABLE', text)
@@ -71,19 +86,13 @@ async function handOver(file: string, message: Buffer): Promise<void> {
     await rename(unfinished, file)
   } catch (error) {
     await unlink(unfinished).catch(() => {})
-    throw unavailable(errorMessage(obstacleIn(dirname(file)) ?? error))
+    throw unavailable(errorMessage((await obstacleIn(dirname(file))) ?? error))
   }
 }
 
 /** The error with the commands that allow the folder, if that is why a message could not be written. */
-function obstacleIn(folder: string): unknown {
-  try {
-    requireWritable(folder, 'spool')
-    return undefined
-  } catch (error) {
-    return error
-  }
-}
+const obstacleIn = (folder: string): Promise<unknown> =>
+  requireWritable(folder, 'spool').catch((error: unknown) => error)
 
 const exists = (file: string): Promise<boolean> => succeeds(stat(file))
 const tryWithdraw = (file: string): Promise<boolean> => succeeds(unlink(file))

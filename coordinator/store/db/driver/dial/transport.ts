@@ -1,8 +1,10 @@
 import { once } from 'node:events'
 import { readFile } from 'node:fs/promises'
 import { connect, isIP, type Socket } from 'node:net'
+import { dirname } from 'node:path'
 import { type ConnectionOptions, connect as connectTls, getCACertificates } from 'node:tls'
 import { errorMessage } from '../../../../../common/errors.ts'
+import { fileCalls } from '../../../../../common/host/file-calls.ts'
 import type { Tls } from './parameters.ts'
 import type { Server } from './url.ts'
 import { closedError, int32 } from './wire.ts'
@@ -58,9 +60,11 @@ async function tlsOptions(host: string, tls: Tls): Promise<ConnectionOptions> {
   const read = async (kind: keyof Tls['files']) => {
     const path = tls.files[kind]
     if (path === undefined) return undefined
-    return await readFile(path).catch((error: unknown) => {
-      throw new UnreadableFileError(`cannot read ${parameterOf[kind]}: ${errorMessage(error)}`)
-    })
+    return await fileCalls
+      .run(dirname(path), () => readFile(path))
+      .catch((error: unknown) => {
+        throw new UnreadableFileError(`cannot read ${parameterOf[kind]}: ${errorMessage(error)}`)
+      })
   }
   const trusted = () => [...getCACertificates('default'), ...getCACertificates('system')]
   return {
