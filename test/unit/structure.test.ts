@@ -239,6 +239,14 @@ test('postgres.js and its workarounds are used only through store/db/connection.
   expect([...new Set(users.map(({ file }) => file))]).toEqual(['coordinator/store/db/connection.ts'])
 })
 
+test('queues are started only from their list, so that none is left out of its tests', () => {
+  const users = imports.filter(({ target }) =>
+    /^coordinator\/flow\/queues\/(runner|worker|batches)/.test(target),
+  )
+  const outside = users.filter(({ file }) => !file.startsWith('coordinator/flow/queues/'))
+  expect(outside.map(({ file }) => file)).toEqual(['coordinator/process/workers.ts'])
+})
+
 test('migrations are numbered consecutively, without duplicates', () => {
   const names = readdirSync(join(root, 'coordinator/store/migrations')).toSorted()
   expect(names.map((name) => Number(name.slice(0, 4)))).toEqual(names.map((_, index) => index + 1))

@@ -19,7 +19,7 @@ export const mailbox: ReportMailbox = {
   user: 'dmarc',
   password: 'secret',
   // Nothing listens there, which is a problem of the mailbox and no error.
-  imap: { host: '127.0.0.1', port: 1, tls: 'none' },
+  imap: { host: '127.0.0.1', port: 1, tls: 'implicit' },
   folder: 'INBOX',
 }
 

@@ -1,15 +1,22 @@
 /** An item that keeps throwing, in each queue. The database refuses every change to its row. */
+
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { declareQueues, type QueueContext } from '../../../coordinator/process/queues.ts'
 import { listDueKeys } from '../../../coordinator/store/queues/due-rows.ts'
+import { checkout } from '../../support/checkout.ts'
 import { addItemTo, mailbox, singleItemQueues } from './due-items.ts'
 import { startScene } from './scene.ts'
 
 // Declaring a queue uses nothing of its context.
 const queues = declareQueues({ database: {} } as QueueContext).map(({ rows }) => rows)
 
-test('the table has every queue', () => {
+test('this test and ARCHITECTURE.md have every queue', () => {
   expect(Object.keys(addItemTo).toSorted()).toEqual(queues.map(({ queue }) => queue).toSorted())
+  const page = readFileSync(join(checkout, 'ARCHITECTURE.md'), 'utf8')
+  for (const { queue, table, column } of queues)
+    expect(page).toContain(`|\`${queue}\`|\`${column === null ? table : `${table}.${column}`}\`|`)
 })
 
 test.each(queues)('$queue: the others go on, and the operator hears of it and of its end', async (rows) => {
