@@ -8,7 +8,8 @@ import type { HubContext, Session } from './context.ts'
 import { currentCertificate } from './handshake.ts'
 import type { ProbeSocket } from './socket.ts'
 
-const tickMs = 250
+/** Sockets that become due within this time share a statement. */
+const tickMsMin = 250
 
 /** Sends heartbeats, each socket on its own schedule. Returns a function that stops them. */
 export function keepAlive(context: HubContext, sockets: ReadonlySet<ProbeSocket>): () => void {
@@ -19,9 +20,10 @@ export function keepAlive(context: HubContext, sockets: ReadonlySet<ProbeSocket>
     beat(context, due, nowMs).catch((error: unknown) =>
       logger.error({ err: error }, `heartbeat: ${errorMessage(error)}`),
     )
-    cancel = runtime.setTimer(tickMs, tick)
+    const oldestMs = sockets.values().reduce((ms, { beatMs }) => Math.min(ms, beatMs), nowMs)
+    cancel = runtime.setTimer(Math.max(tickMsMin, oldestMs + heartbeatMs - nowMs), tick)
   }
-  let cancel = runtime.setTimer(tickMs, tick)
+  let cancel = runtime.setTimer(tickMsMin, tick)
   return () => cancel()
 }
 

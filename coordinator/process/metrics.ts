@@ -8,7 +8,7 @@ import type { Readiness } from '../core/readiness/readiness.ts'
 import type { Hub } from '../hub/server.ts'
 import type { Database } from '../store/db/database.ts'
 import { type Backlog, readBacklog } from '../store/fleet/backlog.ts'
-import { type DueRows, type QueueState, readQueueStates } from '../store/queues/due-rows.ts'
+import { type DueRows, type QueueState, queueStatesOf } from '../store/queues/due-rows.ts'
 import { heavyTasks } from '../worker-pool/pool.ts'
 
 type WatchedHub = Pick<Hub, 'sessions' | 'counts'>
@@ -74,7 +74,7 @@ export function createMetrics(
 }
 
 function addQueues(registry: Registry, database: Database, queues: readonly DueRows[]): void {
-  const read = shared(() => readQueueStates(database.system, queues))
+  const read = shared(queueStatesOf(database.system, queues))
   const gauge = (name: string, help: string, of: readonly DueRows[], value: (state: QueueState) => number) =>
     new Gauge({
       name: `mailscout_queue_${name}`,

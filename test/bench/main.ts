@@ -22,6 +22,7 @@ import { benchProbeCpu } from './probe-cpu.ts'
 import { print, type Row } from './report.ts'
 import { benchReport } from './report-time.ts'
 import { benchResponderCpu } from './responder-cpu.ts'
+import { benchServeIdle } from './serve-idle.ts'
 import { benchServeMemory } from './serve-memory.ts'
 import { serviceBenches } from './services.ts'
 import { isTiny } from './size.ts'
@@ -42,6 +43,7 @@ const benches: Record<string, Bench> = {
   growth: benchGrowth,
   'probe-connection-memory': benchConnectionMemory,
   'serve-memory': benchServeMemory,
+  'serve-idle': benchServeIdle,
   ingest: benchIngest,
   'bytes-per-result': benchBytesPerResult,
   'dashboard-queries': benchDashboardQueries,

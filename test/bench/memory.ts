@@ -2,7 +2,7 @@
 import { globSync, readFileSync } from 'node:fs'
 
 /** The process and its descendants. */
-const family = (pid: number): number[] => [
+export const family = (pid: number): number[] => [
   pid,
   ...globSync(`/proc/${pid}/task/*/children`)
     .flatMap((path) => readOrNothing(path).match(/\d+/g) ?? [])
@@ -10,7 +10,7 @@ const family = (pid: number): number[] => [
 ]
 
 /** A process may end while it is being read. */
-function readOrNothing(path: string): string {
+export function readOrNothing(path: string): string {
   try {
     return readFileSync(path, 'utf8')
   } catch {

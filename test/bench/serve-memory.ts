@@ -16,7 +16,7 @@ import { makeCertificate } from '../support/servers/certificate.ts'
 import { whyNoDovecot } from '../support/servers/dovecot.ts'
 import { mailProvider } from '../support/servers/mail-provider.ts'
 import { until } from '../system/lab/until.ts'
-import { familyMb, pssMb } from './memory.ts'
+import { familyMb, partsMb, pssMb } from './memory.ts'
 import type { Row } from './report.ts'
 import { sized } from './size.ts'
 
@@ -80,7 +80,7 @@ export async function benchServeMemory(): Promise<Row | string> {
       await pause(sampleS * 1000)
       await served.ask('GET', '/v1/monitors')
       if (samples.length < dashboardS / sampleS) await served.ask('GET', '/v1/readiness')
-      samples.push({ node: pssMb(served.pid), all: familyMb(served.pid) })
+      samples.push({ node: partsMb(served.pid).node, all: familyMb(served.pid) })
     }
     const areAllUp = async () => {
       const { body } = await served.ask('GET', '/v1/monitors')

@@ -15,8 +15,9 @@ export function install(version: Version): void {
     checkOutRelease(version, cwd)
     // 0.4 lists its libraries as development dependencies.
     const packages = version === '0.4' ? '--include=dev' : '--omit=dev'
-    execFileSync('npm', ['ci', packages, '--no-audit', '--no-fund'], { cwd, stdio: 'inherit' })
-    renameSync(cwd, folderOf(version))
+    execFileSync('npm', ['ci', packages, '--no-audit', '--no-fund'], { cwd, stdio: ['ignore', 2, 2] })
+    // The upgrade test and a benchmark may install it at the same time.
+    if (!existsSync(folderOf(version))) renameSync(cwd, folderOf(version))
   } finally {
     rmSync(cwd, { recursive: true, force: true })
   }

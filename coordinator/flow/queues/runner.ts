@@ -3,7 +3,7 @@
  * due time only shortens that wait, so a lost notification costs a second at most.
  */
 import { reportFailure, type Stop } from '../../background.ts'
-import { readNextDue, readQueueStates } from '../../store/queues/due-rows.ts'
+import { queueStatesOf, readNextDue } from '../../store/queues/due-rows.ts'
 import type { DatabaseContext } from '../context.ts'
 import { Batches } from './batches.ts'
 import type { Queue } from './queue.ts'
@@ -66,7 +66,10 @@ function assemble(context: DatabaseContext, queue: Queue, signal: AbortSignal): 
 }
 
 function startPolling({ database, runtime, logger }: DatabaseContext, all: readonly Running[]): Stop {
-  const allRows = all.map(({ queue }) => queue.rows)
+  const readStates = queueStatesOf(
+    database.system,
+    all.map(({ queue }) => queue.rows),
+  )
   let polling: Promise<void> | null = null
   // One locked or damaged table stops the poll, and must not stop the other queues.
   const wakeAll = () => {
@@ -74,7 +77,7 @@ function startPolling({ database, runtime, logger }: DatabaseContext, all: reado
   }
   const poll = async () => {
     try {
-      const stateOf = await readQueueStates(database.system, allRows)
+      const stateOf = await readStates()
       for (const { queue, batches, worker } of all) {
         const { lag_ms, failing } = stateOf(queue.rows)
         batches.noteFailing(failing)

@@ -13,8 +13,8 @@ export const checkWrite = (pool: SqlPool): Promise<string> =>
       returning id, pg_postmaster_start_time()::text as started,
         has_database_privilege(current_database(), 'temporary') as may_create,
         to_regclass('pg_temp.write_check') is not null as is_created`
-    await sql`delete from coordinators where id = ${row.id}`
-    if (!row.may_create) return row.started
+    const removed = sql`delete from coordinators where id = ${row.id}`
+    if (!row.may_create) return await removed.then(() => row.started)
     // That row fits into existing pages even on a full disk. This table is truncated by each commit, so each
     // insert needs new space.
     if (!row.is_created) {
@@ -23,7 +23,10 @@ export const checkWrite = (pool: SqlPool): Promise<string> =>
       // would end the wait, and a demoted primary could never shut down and rejoin its cluster.
       await sql`set synchronous_commit = local`
     }
-    await sql`set local synchronous_commit to default`
-    await sql`insert into pg_temp.write_check default values`
+    await Promise.all([
+      removed,
+      sql`set local synchronous_commit to default`,
+      sql`insert into pg_temp.write_check default values`,
+    ])
     return row.started
   })

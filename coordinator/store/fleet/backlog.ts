@@ -6,7 +6,7 @@ import { monitorsToEvaluate } from '../incidents/evaluation-queue.ts'
 import { countBlocked } from '../monitors/blocks.ts'
 import { countJunk } from '../monitors/junk-returns.ts'
 import { countMonitors } from '../monitors/monitor-counts.ts'
-import { type DueRows, readQueueStates } from '../queues/due-rows.ts'
+import { type DueRows, queueStatesOf } from '../queues/due-rows.ts'
 import { monitorsToAssign } from './assignments.ts'
 import { isConnected, isDrained } from './probes.ts'
 
@@ -23,7 +23,7 @@ export type Backlog = {
 }
 
 export async function readBacklog(sql: Sql): Promise<Backlog> {
-  const stateOf = await readQueueStates(sql, [monitorsToEvaluate, alertReviews, monitorsToAssign])
+  const stateOf = await queueStatesOf(sql, [monitorsToEvaluate, alertReviews, monitorsToAssign])()
   const lagS = (rows: DueRows) => Math.max(0, stateOf(rows).lag_ms ?? 0) / 1000
   const [unsent] = await sql<{ age_s: number | null }[]>`
     select extract(epoch from now() - min(created_at))::float8 as age_s from pages

@@ -101,25 +101,28 @@ export async function readNextDue(sql: Sql, rows: DueRows, condition?: Part): Pr
 /** `lag_ms`: for how long the oldest item has been due. Negative: not yet. Null: nothing within a minute. */
 export type QueueState = { lag_ms: number | null; failing: number }
 
-/** Reads the state of all these queues in one statement. */
-export async function readQueueStates(
+/** Reads the state of all these queues in one statement, which is put together only once. */
+export function queueStatesOf(
   sql: Sql,
   queues: readonly DueRows[],
-): Promise<(rows: DueRows) => QueueState> {
-  const times = queues.map((rows) => {
-    const first = earliest(sql, rows, sql`${dueTime(sql, rows)} < now() + interval '1 minute'`)
-    return rows.requests ? sql`least(${first}, (select now() from ${sql(rows.requests)} limit 1))` : first
-  })
-  const { lags, failing } = only(
-    await sql<{ lags: (number | null)[]; failing: Record<string, number> | null }[]>`
-      select (
-        select json_agg(date_part('epoch', now() - due_at) * 1000 order by place)
-        from unnest(array[${times.reduce((some, next) => sql`${some}, ${next}`)}])
-          with ordinality as t (due_at, place)) as lags, (
-        select json_object_agg(queue, count)
-        from (select queue, count(*) from failed_items group by queue) counted) as failing`,
-  )
-  return (rows) => ({ lag_ms: lags[queues.indexOf(rows)] ?? null, failing: failing?.[rows.queue] ?? 0 })
+): () => Promise<(rows: DueRows) => QueueState> {
+  const times = queues
+    .map((rows) => {
+      const first = earliest(sql, rows, sql`${dueTime(sql, rows)} < now() + interval '1 minute'`)
+      return rows.requests ? sql`least(${first}, (select now() from ${sql(rows.requests)} limit 1))` : first
+    })
+    .reduce((some, next) => sql`${some}, ${next}`)
+  return async () => {
+    const { lags, failing } = only(
+      await sql<{ lags: (number | null)[]; failing: Record<string, number> | null }[]>`
+        select (
+          select json_agg(date_part('epoch', now() - due_at) * 1000 order by place)
+          from unnest(array[${times}]) with ordinality as t (due_at, place)) as lags, (
+          select json_object_agg(queue, count)
+          from (select queue, count(*) from failed_items group by queue) counted) as failing`,
+    )
+    return (rows) => ({ lag_ms: lags[queues.indexOf(rows)] ?? null, failing: failing?.[rows.queue] ?? 0 })
+  }
 }
 
 /** Moves the due times that lie in the future back by `stepMs`. With null, they become due now. */
