@@ -121,6 +121,8 @@ export function tabTitle({ standings }: Counts, isLive: boolean, name = 'Mailsco
 /** Explains, below the headline, why some monitors cannot be evaluated. */
 export function whyUnconfirmed(open: readonly Incident[]): string {
   const unconfirmed = open.filter(({ kind }) => kind === 'unconfirmed')
+  // A monitor whose evaluation fails has no incident.
+  if (unconfirmed.length === 0) return 'each monitor’s page has the reason'
   const failing = unconfirmed.filter(({ every_test_failed }) => every_test_failed).length
   if (failing === 0) return 'too few healthy probes'
   const which =

@@ -54,7 +54,12 @@ const decisions: Record<Decision, MarkByKind> = {
   ),
   partial: byKind('warn', 'half', 'Partial', 'Tests pass from some locations and fail from others.'),
   down: byKind('bad', 'cross', 'Down', 'Tests are failing, and the failure is confirmed.'),
-  unconfirmed: byKind('unsure', 'question', 'Unconfirmed', 'Too few healthy probes to determine the status.'),
+  unconfirmed: byKind(
+    'unsure',
+    'question',
+    'Unconfirmed',
+    'The status cannot be determined, usually because too few probes are healthy.',
+  ),
   pending: byKind('idle', 'ring', 'Pending', 'Waiting for the first successful test. No alerts until then.'),
 }
 

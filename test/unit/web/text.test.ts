@@ -161,6 +161,7 @@ describe('the headline', () => {
   it('says why some cannot be evaluated, and whether all their tests fail', () => {
     const unconfirmed = (id: string, every_test_failed: boolean) =>
       sampleIncident({ id, kind: 'unconfirmed', every_test_failed })
+    expect(whyUnconfirmed([])).toBe('each monitor’s page has the reason')
     expect(whyUnconfirmed([unconfirmed('1', false)])).toBe('too few healthy probes')
     expect(whyUnconfirmed([unconfirmed('1', true)])).toBe(
       'every test is failing, but there are too few healthy probes to confirm an outage',
