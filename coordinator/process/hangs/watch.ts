@@ -39,7 +39,7 @@ export function startHangWatch(options: Options): Stop {
     Atomics.store(setup.isAlerted, 0, Number(alerts.isAlerted))
   }
   void beat()
-  const thread = new Worker(join(import.meta.dirname, './thread.ts'), { workerData: setup })
+  const thread = new Worker(join(import.meta.dirname, './thread.ts'), { workerData: setup, execArgv: [] })
   thread.on('message', (sinceMs: number) => alerts.adopt(sinceMs))
   thread.on('error', (error) => reportFailure(logger, jobName, error))
   const unsubscribe = settings.subscribe(() => thread.postMessage(settings.stored))

@@ -4,6 +4,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, onTestFinished, test } from 'vitest'
+import { silentLogger as logger } from '../../../common/log.ts'
+import { DailyBackup } from '../../../coordinator/backup/daily.ts'
+import { fastRuntime } from '../../support/fast-runtime.ts'
 
 const source = (path: string) => JSON.stringify(join(import.meta.dirname, '../../..', path))
 
@@ -23,4 +26,18 @@ test('a backup that fails at low priority reports its own error, and the process
   const node = [process.execPath, '--input-type=module', '--eval', script, folder]
   const { stdout } = await promisify(execFile)('nice', ['-n', '11', ...asUser, ...node])
   expect(stdout).toContain('has no keys')
+})
+
+test('a backup that hangs is ended when its folder stops working', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'mailscout-gone-'))
+  const hang = `import { rmdirSync } from 'node:fs'
+    rmdirSync(${JSON.stringify(folder)})
+    await new Promise(() => setInterval(() => {}, 1000))`
+  const environment = { NODE_OPTIONS: `--import="data:text/javascript,${encodeURIComponent(hang)}"` }
+  const daily = new DailyBackup(
+    { folder, keep: 2, passphrase: null },
+    { runtime: fastRuntime(600), logger, environment },
+  )
+  await expect(daily.makeIfDue()).rejects.toThrow('ENOENT')
+  expect(daily.status.problem).toContain(folder)
 })

@@ -3,7 +3,8 @@ import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, utimesSync, w
 import { mkdtemp } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, test } from 'vitest'
+import { afterEach, beforeEach, describe, expect, onTestFinished, test } from 'vitest'
+import { fileCalls } from '../../../common/host/file-calls.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import type { Acceptance } from '../../../coordinator/channels/http/verdict.ts'
 import { createGateways, parseGateways } from '../../../coordinator/channels/sms/gateways/config.ts'
@@ -135,5 +136,15 @@ describe('a message for smsd', () => {
       code: 'GATEWAY_UNAVAILABLE',
       message: expect.stringContaining('nowhere: no such file or directory'),
     })
+  })
+})
+
+test('a spool that has stopped answering makes the gateway unavailable, so that the next one is tried', async () => {
+  const mount = Promise.withResolvers<void>()
+  onTestFinished(() => mount.resolve())
+  await fileCalls.run(join(spool, 'outgoing'), () => mount.promise, { msMax: 0 }).catch(() => {})
+  await expect(send(() => {})).rejects.toMatchObject({
+    code: 'GATEWAY_UNAVAILABLE',
+    message: expect.stringContaining('has not answered'),
   })
 })
