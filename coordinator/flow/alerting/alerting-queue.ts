@@ -11,7 +11,7 @@ import {
 import type { DatabaseContext } from '../context.ts'
 import type { HeavyWork } from '../heavy-work.ts'
 import { HandOff, type Queue } from '../queues/queue.ts'
-import { reviewOwner, reviewTask, runEngine } from './engine.ts'
+import { type LargeRun, reviewOwner, reviewTask, runEngine } from './engine.ts'
 import { ReviewTooLarge } from './load-review.ts'
 
 /** A run of this size takes some tens of milliseconds. */
@@ -21,7 +21,7 @@ const rememberMs = 30_000
 /** If a worker dies, this process does a part of its run, so that alerts never depend on a worker. */
 const fallbackSizeMax = 10_000
 
-type Claimed = Review & { now_ms: number }
+type Claimed = Review & { now_ms: number; isIsolated: boolean }
 
 const ownersOf = (reviews: readonly Review[]): string[] => [...new Set(reviews.map((one) => one.owner_id))]
 
@@ -49,34 +49,37 @@ export function alertingQueue(
       const due = await claimDueOwner(sql, selection, ownersOf(inHand))
       if (due === undefined) return []
       const reviews = await takeDueReviews(sql, selection, due.owner_id)
-      return reviews.map((review) => ({ ...review, now_ms: due.now_ms }))
+      const isIsolated = selection.only !== null
+      return reviews.map((review) => ({ ...review, now_ms: due.now_ms, isIsolated }))
     },
     keyOf: keyOfReview,
     async handle(tx, reviews) {
       const [first] = reviews
       if (first === undefined) return
-      const { owner_id, now_ms } = first
-      if (heavyWork === undefined) return await runEngine(tx, { owner_id, now_ms, reviews }, {})
+      const { owner_id } = first
+      const due = { ...first, reviews }
+      if (heavyWork === undefined) return await runEngine(tx, due, {})
       try {
-        if (!isLikelyLarge(owner_id)) return await runEngine(tx, { owner_id, now_ms, reviews }, { sizeMax })
+        if (!isLikelyLarge(owner_id)) return await runEngine(tx, due, { sizeMax })
       } catch (error) {
         if (!(error instanceof ReviewTooLarge)) throw error
         foundLargeMs.set(owner_id, runtime.monotonicMs())
       }
-      throw new HandOff((only) => reviewInWorker({ ...context, heavyWork }, owner_id, only))
+      throw new HandOff((only, isIsolated) =>
+        reviewInWorker({ ...context, heavyWork }, { owner_id, only, isIsolated }),
+      )
     },
   }
 }
 
 async function reviewInWorker(
   context: DatabaseContext & { heavyWork: HeavyWork },
-  owner_id: string,
-  only: readonly string[],
+  run: LargeRun,
 ): Promise<void> {
   try {
-    await context.heavyWork.run({ owner: owner_id, name: 'alerting' }, reviewTask, () => ({ owner_id, only }))
+    await context.heavyWork.run({ owner: run.owner_id, name: 'alerting' }, reviewTask, () => run)
   } catch (error) {
     if (!isMailscoutError(error, 'RESOURCE_LIMIT')) throw error
-    await reviewOwner(context, { owner_id, only, size: fallbackSizeMax })
+    await reviewOwner(context, { ...run, size: fallbackSizeMax })
   }
 }

@@ -41,11 +41,11 @@ export async function runEngine(tx: Transaction, due: DueReviews, limits: Review
 }
 
 /** `only`: the keys of the requests to handle, instead of all that are due. */
-type LargeRun = { owner_id: string; only?: readonly string[]; size?: number }
+export type LargeRun = { owner_id: string; only?: readonly string[]; isIsolated?: boolean; size?: number }
 
 export const reviewOwner = (
   context: DatabaseContext,
-  { owner_id, only, size = workerSizeMax }: LargeRun,
+  { owner_id, only, isIsolated = false, size = workerSizeMax }: LargeRun,
 ): Promise<void> =>
   inTransaction(context, async (tx) => {
     const { sql } = tx
@@ -57,7 +57,7 @@ export const reviewOwner = (
       selectionOf(sql, alertReviews, { only: only ?? null }),
       owner_id,
     )
-    await runEngine(tx, { owner_id, now_ms, reviews }, { subjectsMax })
+    await runEngine(tx, { owner_id, now_ms, reviews, isIsolated }, { subjectsMax })
   })
 
 export const reviewTask = { module: import.meta.url, run: reviewOwner }

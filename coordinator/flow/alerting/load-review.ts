@@ -1,5 +1,6 @@
 import { teamId } from '../../core/access/team.ts'
 import { targetIdsOf } from '../../core/alerting/escalation.ts'
+import { withoutSuspects } from '../../core/alerting/failed-runs.ts'
 import { withTheirGroups } from '../../core/alerting/groups.ts'
 import { maintenanceLookbackMs, maintenanceStatus } from '../../core/alerting/holds.ts'
 import type { RunInput, Subject } from '../../core/alerting/inputs.ts'
@@ -23,7 +24,7 @@ import type { Transaction } from '../context.ts'
 import { readPeople } from './people.ts'
 import { applySafeguards } from './safeguards.ts'
 
-export type DueReviews = { owner_id: string; now_ms: number; reviews: readonly Review[] }
+export type DueReviews = { owner_id: string; now_ms: number; reviews: readonly Review[]; isIsolated: boolean }
 
 /** `shownAcknowledged`: the customer's incidents that show an acknowledgement. */
 export type LoadedReview = RunInput & { shownAcknowledged: Set<string> }
@@ -49,7 +50,7 @@ export const subjectsIn = async (sql: Sql, ownerId: string, size: number): Promi
  */
 export async function loadReview(
   tx: Transaction,
-  { owner_id: ownerId, now_ms, reviews }: DueReviews,
+  { owner_id: ownerId, now_ms, reviews, isIsolated }: DueReviews,
   limits: ReviewLimits,
 ): Promise<LoadedReview> {
   const { sql } = tx
@@ -64,7 +65,11 @@ export async function loadReview(
   )
   const live = await listLive(sql, ownerId, [...marked], sizeMax)
   const editedIds = live.flatMap(({ id, customer_id }) => (edited.has(customer_id) ? id : []))
-  const due = withTheirGroups(live, [...marked, ...editedIds], subjectsMax)
+  const due = withTheirGroups(
+    withoutSuspects(live, marked, isIsolated),
+    [...marked, ...editedIds],
+    subjectsMax,
+  )
   refuseAt(Math.max(live.length, due.length * subjectSize))
   const ids = due.map(({ id }) => id)
   const warningIds = due.flatMap(({ id, is_warning }) => (is_warning ? id : []))

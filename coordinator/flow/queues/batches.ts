@@ -85,7 +85,7 @@ export class Batches<Item> {
     try {
       await this.#withClaim(only, attempt)
     } catch (error) {
-      if (error instanceof HandOff) this.#detach(attempt.batch, error.work)
+      if (error instanceof HandOff) this.#detach(attempt.batch, error.work, only !== null)
       else await this.#isolateInClaim(error, attempt.batch, only)
       return true
     }
@@ -95,8 +95,8 @@ export class Batches<Item> {
     else
       for (const item of batch) {
         const work = () => queue.perform(item)
-        if (queue.isDetached) this.#detach([item], work)
-        else await this.#perform([item], work)
+        if (queue.isDetached) this.#detach([item], work, true)
+        else await this.#perform([item], work, true)
       }
     this.#events.onProgress()
     return (await queue.goesOn?.(batch)) ?? true
@@ -119,7 +119,7 @@ export class Batches<Item> {
   async #isolateInClaim(error: unknown, batch: readonly Item[], only: readonly string[] | null) {
     if (isNoFaultOfItem(error)) throw error
     const keys = batch.length > 0 ? this.#keysOf(batch) : (only ?? (await this.#listSuspects()))
-    await this.#isolate(error, keys, async (half) => void (await this.#take(half)))
+    await this.#isolate(error, keys, only !== null, async (some) => void (await this.#take(some)))
   }
 
   /** The claim itself has thrown. If it also throws when it can find nothing, no item is responsible. */
@@ -128,39 +128,47 @@ export class Batches<Item> {
     return await listDueKeys(this.#context.database.system, this.#queue.rows, suspectsMax)
   }
 
-  /** The work on `keys` has thrown. `retry` repeats it for some of them, and isolates its own failure. */
-  async #isolate(error: unknown, keys: readonly string[], retry: Work): Promise<void> {
+  /**
+   * The work on `keys` has thrown. `retry` repeats it for some of them, and isolates its own failure. Even a
+   * single item is blamed only after an isolated attempt, because the usual one may involve others.
+   */
+  async #isolate(
+    error: unknown,
+    keys: readonly string[],
+    wasIsolated: boolean,
+    retry: (keys: readonly string[]) => Promise<void>,
+  ): Promise<void> {
     const [first] = keys
     if (first === undefined || this.#events.signal.aborted || isNoFaultOfItem(error)) throw error
-    if (keys.length === 1) return await this.#postpone(first, error)
+    if (keys.length === 1) return await (wasIsolated ? this.#postpone(first, error) : retry(keys))
     await retry(keys.slice(0, keys.length / 2))
     await retry(keys.slice(keys.length / 2))
   }
 
-  /** Runs work that has no transaction of ours. Returns false if an item was postponed. */
-  async #perform(batch: readonly Item[], work: Work): Promise<boolean> {
+  /** Runs work that has no transaction of ours. Returns false if it has thrown. */
+  async #perform(batch: readonly Item[], work: Work, isIsolated: boolean): Promise<boolean> {
     let hasFailed = false
-    const attempt: Work = async (keys) => {
+    const attempt: Work = async (keys, isAlone) => {
       try {
-        await work(keys)
+        await work(keys, isAlone)
       } catch (error) {
         hasFailed = true
-        return await this.#isolate(error, keys, attempt)
+        return await this.#isolate(error, keys, isAlone, (some) => attempt(some, true))
       }
       await this.#succeeded(keys)
     }
-    await attempt(this.#keysOf(batch))
+    await attempt(this.#keysOf(batch), isIsolated)
     const vitals = batch.filter((item) => hasFailed && this.#queue.urgent?.isVital?.(item))
     for (const key of this.#keysOf(vitals)) this.#failingVitals.add(key)
     return !hasFailed
   }
 
-  #detach(batch: readonly Item[], work: Work): void {
+  #detach(batch: readonly Item[], work: Work, isIsolated: boolean): void {
     const { signal, onRoom, onError } = this.#events
     const finish = async () => {
       try {
         // After an error, the poll paces the retry.
-        if (await this.#perform(batch, work)) queueMicrotask(onRoom)
+        if (await this.#perform(batch, work, isIsolated)) queueMicrotask(onRoom)
       } catch (error) {
         if (!signal.aborted) onError(error)
       } finally {

@@ -55,7 +55,8 @@ type Leased<Item> = {
 
 /** `handle` throws this to roll its transaction back, and have the batch done in the background instead. */
 export class HandOff extends Error {
-  readonly work: (keys: readonly string[]) => Promise<void>
+  /** `isIsolated`: it has just thrown, and is repeated for these keys only. */
+  readonly work: (keys: readonly string[], isIsolated: boolean) => Promise<void>
 
   constructor(work: HandOff['work']) {
     super('The batch continues in the background')

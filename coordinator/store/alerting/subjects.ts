@@ -1,6 +1,7 @@
 /** Reads the inputs for one run of the alerting engine, in a fixed number of statements. */
 
 import { teamId } from '../../core/access/team.ts'
+import type { LiveSubject } from '../../core/alerting/failed-runs.ts'
 import type { Groupable } from '../../core/alerting/groups.ts'
 import type { Contact, Entry, Policy, Progress } from '../../core/alerting/inputs.ts'
 import type { StoredAcknowledgement, StoredIncident } from '../../core/alerting/stored-subject.ts'
@@ -9,6 +10,7 @@ import { teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { causeOf } from '../incidents/incidents.ts'
 import { disabledReason } from '../notifications/destinations.ts'
+import { alertReviews } from './reviews.ts'
 
 const groupable = (sql: Sql) => sql`
   e.subject_id as id, e.monitor_id, m.mail_system_id, i.server, i.server_name, i.id is null as is_warning,
@@ -21,8 +23,10 @@ const joined = (sql: Sql) => sql`
 
 /** The owner's unfinished subjects, plus those in `ids`. */
 export const listLive = (sql: Sql, ownerId: string, ids: readonly string[], limit: number | null) =>
-  sql<(Groupable & { customer_id: string })[]>`
-    select ${groupable(sql)}, e.customer_id from ${joined(sql)}
+  sql<LiveSubject[]>`
+    select ${groupable(sql)}, e.customer_id, e.owner_id || ' ' || e.subject_id in (
+      select item from failed_items where queue = ${alertReviews.queue}) as has_failed
+    from ${joined(sql)}
     where e.owner_id = ${ownerId} and (e.is_live or e.subject_id = any(${ids}::uuid[])) limit ${limit}`
 
 /** The owner's policy for `monitors m`. */
