@@ -7,13 +7,18 @@ const run = promisify(execFile)
 
 /** True while the process runs. A zombie counts as dead. */
 export async function isAlive(pid: number): Promise<boolean> {
+  const status = await processStatus(pid)
+  // Signal last: a process without a status has just ended, or /proc is missing or hides it.
+  return status === undefined ? takesSignals(pid) : !['Z', 'X'].includes(status.state)
+}
+
+function takesSignals(pid: number): boolean {
   try {
-    process.kill(pid, 0)
+    return process.kill(pid, 0)
   } catch (error) {
     // EPERM: the process is running as another user.
-    if ((error as NodeJS.ErrnoException).code !== 'EPERM') return false
+    return (error as NodeJS.ErrnoException).code === 'EPERM'
   }
-  return (await processStatus(pid))?.state !== 'Z'
 }
 
 /** The arguments of a process, joined by spaces; '' if it is gone. */
