@@ -33,7 +33,7 @@ describe.skipIf(chromiumPath === undefined)('long lists', () => {
     page = await browser.newPage({ baseURL: await api.app.listen({ host: '127.0.0.1', port: 0 }) })
     await page.goto(`/#key=${api.operatorKey}`)
     await see(/^Live$/)
-  }, 120_000)
+  })
   afterAll(async () => {
     await browser?.close()
     await api?.stop()

@@ -92,7 +92,7 @@ const ended = (ask: Ask, id: string): Promise<Json> =>
   vi.waitUntil(async () => {
     const { body } = await ask('GET', `/v1/discoveries/${id}`)
     return body.state !== 'running' && body
-  }, 10_000)
+  }, patienceMs)
 
 test('an address as typed becomes monitors that can be created, and nobody else sees them', async () => {
   const acme = await api.customer('Acme')

@@ -162,7 +162,7 @@ describe('a customer with more monitors than one request handles', () => {
     await finish()
     expect(await get(customer())).toMatchObject({ monitors: count + 1, monitors_paused: count })
     expect((await get(`monitors/${added.id}`)).pause).toBeNull()
-  }, 30_000)
+  })
 
   test('disappears at once when deleted, and its monitors and open incidents follow', async () => {
     const incidentId = await monitor.goDown()
@@ -172,7 +172,7 @@ describe('a customer with more monitors than one request handles', () => {
     for (const list of ['monitors', 'contacts', 'escalation-policies'])
       expect((await get(`${list}?customer_id=${monitor.customerId}`)).data).toEqual([])
     expect((await get(`incidents/${incidentId}`)).resolved_at).toEqual(expect.any(String))
-  }, 30_000)
+  })
 })
 
 test('no key is created for a customer that is being deleted', async () => {
