@@ -66,9 +66,10 @@ export class DailyBackup {
 
   async makeIfDue(): Promise<void> {
     try {
-      await this.#remove(leftovers(await this.#prepare()))
-      const name = dueBackup(await this.#list(), this.#options.runtime.wallMs())
-      if (name !== null) await this.#make(name)
+      const files = await this.#prepare()
+      await this.#remove(leftovers(files))
+      const name = dueBackup(files, this.#options.runtime.wallMs())
+      if (name !== null) await this.#make(name, files)
       this.status.problem = null
     } catch (error) {
       this.#noteProblem(error)
@@ -89,10 +90,10 @@ export class DailyBackup {
     return await this.#list()
   }
 
-  async #make(name: string): Promise<void> {
+  async #make(name: string, files: readonly BackupFile[]): Promise<void> {
     const { bavail, bsize } = await this.#inFolder((folder) => statfs(folder))
     const freeMb = Math.floor((bavail * bsize) / 1e6)
-    const neededMb = Math.ceil(bytesNeeded(await this.#list()) / 1e6)
+    const neededMb = Math.ceil(bytesNeeded(files) / 1e6)
     if (freeMb < neededMb) throw new Error(`the disk has ${freeMb} MB free, and ${neededMb} MB are needed`)
     await this.#write(join(this.status.folder, name))
     await this.#remove(outdated(await this.#list(), name, this.#keep))

@@ -12,7 +12,7 @@ import type { SettingRow } from '../store/access/settings.ts'
 export const textOfRows = (rows: readonly SettingRow[]): string =>
   JSON.stringify(rows.map((row) => ({ ...row, box: Buffer.from(row.box).toString('base64') })))
 
-/** After a power cut or with a full disk, the file has its old content or the new. */
+/** After a power cut or with a full disk, the file has its old content or the new. Either will do. */
 export const writeCache = (path: string, rows: readonly SettingRow[]): Promise<void> =>
   fileCalls.run(dirname(path), async () => {
     const draft = `${path}.new`

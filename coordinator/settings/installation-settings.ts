@@ -31,7 +31,7 @@ export type FromEnvironment = {
   destination_networks: string[] | null
 }
 
-type Options = {
+export type SettingsOptions = {
   environment: FromEnvironment
   network: Network
   secretKeys: ReadSecretKeys
@@ -47,7 +47,7 @@ type Options = {
 export class InstallationSettings implements LiveSettings {
   readonly environment: FromEnvironment
   #network: Network
-  readonly #options: Options
+  readonly #options: SettingsOptions
   readonly #listeners = new Set<() => void>()
   #stored: StoredSettings
   #gateways: readonly Gateway[]
@@ -60,7 +60,7 @@ export class InstallationSettings implements LiveSettings {
   /** Rotated refresh tokens wait here while the database is down, or their account is only being tested. */
   readonly #unsaved = new Map<string, string>()
 
-  constructor(options: Options) {
+  constructor(options: SettingsOptions) {
     this.#options = options
     this.environment = options.environment
     this.#stored = options.stored ?? noSettings

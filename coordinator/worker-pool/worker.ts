@@ -2,14 +2,11 @@
 import { flushCompileCache } from 'node:module'
 import { errorMessage } from '../../common/errors.ts'
 import { markExpendable } from '../../common/host/expendable.ts'
-import { readProxies } from '../../common/http/proxies.ts'
 import { createLogger } from '../../common/log.ts'
 import { systemRuntime as runtime } from '../../common/runtime.ts'
-import { createAddressPolicy } from '../../common/smtp/address-policy.ts'
-import { createGateways } from '../channels/sms/gateways/config.ts'
 import type { TaskContext } from '../flow/heavy-work.ts'
 import { secretKeysFrom } from '../keys/secret-keys.ts'
-import { InstallationSettings } from '../settings/installation-settings.ts'
+import { detachedSettings } from '../settings/detached.ts'
 import { isUnhandledDriverError } from '../store/db/errors.ts'
 import { openForTasks } from '../store/db/task-database.ts'
 import type { ResultMessage, TaskMessage } from './messages.ts'
@@ -51,22 +48,10 @@ function refuseLateCommit(): void {
 }
 
 function open({ settings: given }: TaskMessage) {
-  const { config, environment } = given
+  const { config, environment, proxyVariables } = given
   const logger = createLogger('worker', given.logLevel, undefined, { write: (line) => void log.push(line) })
   const secretKeys = secretKeysFrom(config, runtime)
-  const network = {
-    proxies: readProxies(given.proxyVariables),
-    targets: createAddressPolicy(environment.destination_networks ?? []),
-  }
-  const settings = new InstallationSettings({
-    environment,
-    network,
-    logger,
-    runtime,
-    secretKeys,
-    cacheFile: null,
-    createGateways: (gateways) => createGateways(gateways, { runtime, network, write: () => {} }),
-  })
+  const settings = detachedSettings({ environment, proxyVariables, logger, runtime, secretKeys, write() {} })
   const { database, onReplica, recover } = openForTasks(
     given.database,
     config.databaseReadUrl,

@@ -25,11 +25,9 @@ type Claimed = Review & { now_ms: number; isIsolated: boolean }
 
 const ownersOf = (reviews: readonly Review[]): string[] => [...new Set(reviews.map((one) => one.owner_id))]
 
-/** A batch is one owner's. Without `heavyWork`, a run of any size stays in this process. */
-export function alertingQueue(
-  context: DatabaseContext & { heavyWork?: HeavyWork | undefined },
-): Queue<Claimed> {
-  const { database, runtime, heavyWork } = context
+/** A batch is one owner's. */
+export function alertingQueue(context: DatabaseContext & { heavyWork: HeavyWork }): Queue<Claimed> {
+  const { database, runtime } = context
   const foundLargeMs = new Map<string, number>()
   const isLikelyLarge = (owner: string): boolean => {
     for (const [one, atMs] of foundLargeMs)
@@ -58,16 +56,13 @@ export function alertingQueue(
       if (first === undefined) return
       const { owner_id } = first
       const due = { ...first, reviews }
-      if (heavyWork === undefined) return await runEngine(tx, due, {})
       try {
         if (!isLikelyLarge(owner_id)) return await runEngine(tx, due, { sizeMax })
       } catch (error) {
         if (!(error instanceof ReviewTooLarge)) throw error
         foundLargeMs.set(owner_id, runtime.monotonicMs())
       }
-      throw new HandOff((only, isIsolated) =>
-        reviewInWorker({ ...context, heavyWork }, { owner_id, only, isIsolated }),
-      )
+      throw new HandOff((only, isIsolated) => reviewInWorker(context, { owner_id, only, isIsolated }))
     },
   }
 }

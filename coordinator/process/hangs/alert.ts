@@ -1,16 +1,13 @@
 /** Sends MAILSCOUT DOWN from the watching thread. The main thread, or its successor, sends the recovery. */
 import { write } from 'node:fs'
 import { errorMessage } from '../../../common/errors.ts'
-import { readProxies } from '../../../common/http/proxies.ts'
 import { createLogger, type Logger } from '../../../common/log.ts'
 import { systemRuntime as runtime, sleep } from '../../../common/runtime.ts'
-import { createAddressPolicy } from '../../../common/smtp/address-policy.ts'
 import { plainLine } from '../../../common/terminal-log.ts'
-import { createGateways } from '../../channels/sms/gateways/config.ts'
 import { smsText } from '../../core/sms/alert-text.ts'
 import { DirectAlert } from '../../self-monitoring/direct-alert.ts'
 import { writeOutage } from '../../self-monitoring/outage-file.ts'
-import { InstallationSettings } from '../../settings/installation-settings.ts'
+import { detachedSettings } from '../../settings/detached.ts'
 import type { HangSetup } from './setup.ts'
 
 const stdout = 1
@@ -60,25 +57,15 @@ export async function alertOfHang(
   return isSent
 }
 
-function settingsOf(
-  { environment, stored, proxyVariables }: HangSetup,
-  logger: Logger,
-): InstallationSettings {
-  const network = {
-    proxies: readProxies(proxyVariables),
-    targets: createAddressPolicy(environment.destination_networks ?? []),
-  }
-  return new InstallationSettings({
+const settingsOf = ({ environment, stored, proxyVariables }: HangSetup, logger: Logger) =>
+  detachedSettings({
     environment,
     stored,
-    network,
+    proxyVariables,
     logger,
     runtime,
-    cacheFile: null,
     secretKeys() {
       throw new Error('The settings are decrypted already')
     },
-    createGateways: (gateways) =>
-      createGateways(gateways, { runtime, network, write: (text) => print(stdout, text) }),
+    write: (text) => print(stdout, text),
   })
-}

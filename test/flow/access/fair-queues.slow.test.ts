@@ -11,6 +11,7 @@ import { startWorkers } from '../../../coordinator/process/workers.ts'
 import { saveCustomerAction } from '../../../coordinator/store/access/customer-actions.ts'
 import { dropEarlierAlerts } from '../../support/alerting/time.ts'
 import { queueContextOf } from '../../support/coordinator/all-queues.ts'
+import { withHeavyWork } from '../../support/coordinator/heavy-work.ts'
 import { stepsOf } from '../../support/coordinator/queues.ts'
 import { sendingThrough } from '../../support/coordinator/settings.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
@@ -100,7 +101,7 @@ test('escalation steps', async () => {
     insert into alert_reviews (customer_id, owner_id, subject_id)
     select ${large.customerId}, ${large.customerId}, gen_random_uuid() from generate_series(1, 1000)`
   await own.admin`update alert_reviews set due_at = ${dueAt()} where ${ofBoth()}`
-  const step = stepsOf(context, { ...alertingQueue(context), share: 3 })
+  const step = stepsOf(context, { ...alertingQueue(withHeavyWork(context)), share: 3 })
   expect(await stepsUntilServed(step, 'alert_reviews where due_at <= now()')).toBe(4)
 })
 

@@ -21,6 +21,7 @@ import { Batches } from '../../../coordinator/flow/queues/batches.ts'
 import type { Queue } from '../../../coordinator/flow/queues/queue.ts'
 import { reporterQueue } from '../../../coordinator/flow/reporters/review.ts'
 import { warningQueue } from '../../../coordinator/flow/warnings/review.ts'
+import { withHeavyWork } from './heavy-work.ts'
 import { testSettings } from './settings.ts'
 
 export const contextOf = (database: DatabaseContext['database']): DatabaseContext => ({
@@ -62,7 +63,7 @@ export const nextOf =
 
 export const assignNext = nextOf(assignmentQueue)
 export const evaluateNext = nextOf(evaluationQueue)
-export const reviewAlertsNext = nextOf((context) => alertingQueue({ ...context, heavyWork: undefined }))
+export const reviewAlertsNext = nextOf((context) => alertingQueue(withHeavyWork(context)))
 export const evaluateNextReceipt = nextOf(receiptQueue)
 export const reviewDiagnoses = nextOf(diagnosisQueue)
 export const orderRouteChecks = nextOf(routeCheckQueue)
