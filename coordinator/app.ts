@@ -22,7 +22,7 @@ import { createGateways, defaultGateways } from './channels/sms/gateways/config.
 import type { CoordinatorConfig } from './config.ts'
 import { type Problem, stalledWorker } from './core/operations/self-monitoring.ts'
 import type { DatabaseContext } from './flow/context.ts'
-import { ReportBacklog } from './flow/fleet/report-backlog.ts'
+import { ReportBacklog } from './flow/ingest/report-backlog.ts'
 import { logUnreadableSecrets } from './flow/monitors/secrets.ts'
 import { KeyFollower } from './keys/key-follower.ts'
 import { openCoordinatorKeys } from './keys/root-key-check.ts'

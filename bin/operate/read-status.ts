@@ -3,10 +3,10 @@
 import type { Static } from 'typebox'
 import type { Environment } from '../../common/config.ts'
 import type { Probe } from '../../coordinator/contract/fleet/probes.ts'
-import type { Readiness } from '../../coordinator/contract/fleet/readiness.ts'
 import type { Incident } from '../../coordinator/contract/incidents/incidents.ts'
 import type { Counts } from '../../coordinator/contract/monitors/monitors.ts'
 import type { ServerWindow } from '../../coordinator/contract/monitors/server-windows.ts'
+import type { Readiness } from '../../coordinator/contract/operations/readiness.ts'
 import type { Warning } from '../../coordinator/contract/warnings/warnings.ts'
 import { askApi, type Page } from '../client/api.ts'
 

@@ -14,12 +14,12 @@ import { registerConfig } from './config/config.ts'
 import { registerImports } from './config/imports.ts'
 import type { ApiServer, RouteContext } from './context.ts'
 import { registerDrains } from './fleet/drains.ts'
-import { registerReadiness } from './fleet/readiness.ts'
 import { createFramework } from './framework.ts'
 import { registerMonitorMetrics } from './history/monitor-metrics.ts'
 import { registerReports } from './history/reports.ts'
 import { registerMailSystems } from './monitors/mail-systems.ts'
 import { registerServerWindows } from './monitors/server-windows.ts'
+import { registerReadiness } from './operations/readiness.ts'
 
 /** Every module under /v1 that has a heavy route. */
 const resources = [

@@ -4,7 +4,7 @@ import { type ManageContext, systemActor } from '../manage/actor.ts'
 import { renewEnrollment } from '../manage/fleet/probes.ts'
 import type { InstallationSettings } from '../settings/installation-settings.ts'
 import { readBuiltInProbe } from '../store/fleet/built-in-probe.ts'
-import { readRootKeyRecord } from '../store/fleet/root-keys.ts'
+import { readRootKeyRecord } from '../store/operations/root-keys.ts'
 import type { Enrollment, ProbeHost, ProbePlan, ProbeRun } from './host.ts'
 
 type Context = ManageContext & { settings: InstallationSettings }

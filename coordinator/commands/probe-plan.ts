@@ -3,8 +3,8 @@ import type { ProbePlan } from '../built-in/host.ts'
 import type { CoordinatorConfig } from '../config.ts'
 import { secretKeysFrom } from '../keys/secret-keys.ts'
 import { openSettings } from '../settings/stored.ts'
-import { readSettingRows } from '../store/access/settings.ts'
 import { actAsOwner } from '../store/db/examine.ts'
+import { readSettingRows } from '../store/settings/settings.ts'
 import { inRunningDatabase } from './running-database.ts'
 
 /** What the built-in probe gets from the dashboard's settings. The database must be running. */

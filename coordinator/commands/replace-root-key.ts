@@ -9,7 +9,7 @@ import { responderUpdateCommands } from '../core/warnings/kinds/responder-outdat
 import { isRootKeyOffline, readRootKid, writeRootKey } from '../keys/root-key-files.ts'
 import { secretKeysFrom } from '../keys/secret-keys.ts'
 import { systemActor } from '../manage/actor.ts'
-import { type Replacement, replaceRootKey, stillRunning } from '../manage/fleet/root-key.ts'
+import { type Replacement, replaceRootKey, stillRunning } from '../manage/operations/root-key.ts'
 
 export async function runRootKeyReplacement(options: CoordinatorOptions): Promise<void> {
   const { config, runtime, write } = options

@@ -7,8 +7,8 @@ import type { CoordinatorOptions } from '../app.ts'
 import { secretKeysFrom } from '../keys/secret-keys.ts'
 import { createSignInLink, signInLinkTerms, signInUrl } from '../manage/access/sign-in-links.ts'
 import { openSettings } from '../settings/stored.ts'
-import { readSettingRows } from '../store/access/settings.ts'
 import { openDatabase } from '../store/db/database.ts'
+import { readSettingRows } from '../store/settings/settings.ts'
 import { atInstalledDatabase } from './backup.ts'
 
 const waitMs = 5000

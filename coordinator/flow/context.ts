@@ -4,7 +4,7 @@ import type { CallbackUrls } from '../channels/callback-urls.ts'
 import type { LiveSettings } from '../channels/live-settings.ts'
 import type { Sql } from '../store/db/connection.ts'
 import type { Database } from '../store/db/database.ts'
-import type { ReportBacklog } from './fleet/report-backlog.ts'
+import type { ReportBacklog } from './ingest/report-backlog.ts'
 
 export type DatabaseContext = {
   database: Database

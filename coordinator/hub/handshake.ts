@@ -20,7 +20,7 @@ import {
   saveCertificate,
   saveEnrolment,
 } from '../store/fleet/probe-link.ts'
-import { isReplacedRootKey } from '../store/fleet/root-keys.ts'
+import { isReplacedRootKey } from '../store/operations/root-keys.ts'
 import type { HubContext } from './context.ts'
 
 type Frame<T extends ProbeFrame['type']> = Extract<ProbeFrame, { type: T }>

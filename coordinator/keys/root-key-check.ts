@@ -2,9 +2,9 @@
 import { join } from 'node:path'
 import { MailscoutError } from '../../common/errors.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import { type RootKeyProblem, rootKeyProblem } from '../core/fleet/root-key.ts'
+import { type RootKeyProblem, rootKeyProblem } from '../core/operations/root-key.ts'
 import type { SqlPool } from '../store/db/connection.ts'
-import { lockRootKeys, readRootKeyRecord } from '../store/fleet/root-keys.ts'
+import { lockRootKeys, readRootKeyRecord } from '../store/operations/root-keys.ts'
 import { restoreKeysAdvice } from './advice.ts'
 import { type CoordinatorKeys, findCoordinatorKeys, loadCoordinatorKeys } from './signing-keys.ts'
 

@@ -7,7 +7,7 @@ import { severity } from '../core/readiness/item.ts'
 import type { Readiness } from '../core/readiness/readiness.ts'
 import type { Hub } from '../hub/server.ts'
 import type { Database } from '../store/db/database.ts'
-import { type Backlog, readBacklog } from '../store/fleet/backlog.ts'
+import { type Backlog, readBacklog } from '../store/operations/backlog.ts'
 import { type DueRows, type QueueState, queueStatesOf } from '../store/queues/due-rows.ts'
 import { heavyTasks } from '../worker-pool/pool.ts'
 

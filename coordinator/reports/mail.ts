@@ -4,7 +4,7 @@ import { automaticHeaders, literal } from '../channels/email/render.ts'
 import type { Report } from '../contract/history/reports.ts'
 import { doubtText, lengthText, lossText, periodName, targetText, uptimeText } from '../core/reports/text.ts'
 import { amount } from '../core/text/numbers.ts'
-import type { Branding } from '../store/access/branding.ts'
+import type { Branding } from '../store/settings/branding.ts'
 import { csvType, reportCsv } from './csv.ts'
 import { pageHeaders, renderReport, titleOf } from './page.ts'
 

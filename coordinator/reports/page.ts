@@ -8,7 +8,7 @@ import { inUnicode } from '../core/text/international-domains.ts'
 import { amount, measured, several } from '../core/text/numbers.ts'
 import { lossPercent } from '../core/text/uptime.ts'
 import { type Html, html, inlineStyle } from '../html.ts'
-import type { Branding } from '../store/access/branding.ts'
+import type { Branding } from '../store/settings/branding.ts'
 import { chart } from './chart.ts'
 
 const { style, policy } = inlineStyle(join(import.meta.dirname, 'report.css'), 'img-src data:')

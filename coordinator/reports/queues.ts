@@ -13,7 +13,6 @@ import type { DatabaseContext } from '../flow/context.ts'
 import type { HeavyWork, TaskContext } from '../flow/heavy-work.ts'
 import { oneByOne, type Queue } from '../flow/queues/queue.ts'
 import { found } from '../manage/errors.ts'
-import { readBranding } from '../store/access/branding.ts'
 import { findReportCustomer } from '../store/reports/customers.ts'
 import {
   type ClaimedMail,
@@ -25,6 +24,7 @@ import {
   reportsToPlan,
   reportsToSend,
 } from '../store/reports/mails.ts'
+import { readBranding } from '../store/settings/branding.ts'
 import { buildReport } from './build.ts'
 import { reportMail } from './mail.ts'
 

@@ -7,7 +7,7 @@ import { rename, rm, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { setAside } from '../../common/data-files.ts'
 import { fileCalls } from '../../common/host/file-calls.ts'
-import type { SettingRow } from '../store/access/settings.ts'
+import type { SettingRow } from '../store/settings/settings.ts'
 
 export const textOfRows = (rows: readonly SettingRow[]): string =>
   JSON.stringify(rows.map((row) => ({ ...row, box: Buffer.from(row.box).toString('base64') })))

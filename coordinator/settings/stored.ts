@@ -8,7 +8,7 @@ import type { GatewaySettings } from '../channels/sms/gateways/config.ts'
 import type { ShownDestination } from '../channels/stored-destination.ts'
 import type { VoiceAccount } from '../channels/voice/account.ts'
 import type { SecretKeys } from '../keys/secret-keys.ts'
-import type { SettingRow } from '../store/access/settings.ts'
+import type { SettingRow } from '../store/settings/settings.ts'
 import type { MailAccount } from './mail-account.ts'
 import type { ReportMailbox } from './report-mailbox.ts'
 

@@ -3,7 +3,7 @@
  * include the 31 s after which the first location re-tests.
  */
 import { setTimeout as pause } from 'node:timers/promises'
-import { holdMs } from '../../coordinator/core/fleet/mass-outage-hold.ts'
+import { holdMs } from '../../coordinator/core/alerting/mass-outage-hold.ts'
 import { only } from '../../coordinator/store/db/listing.ts'
 import { countOpenIncidents, type Scene, until, withScene } from './outage-scene.ts'
 import { againstGoal, type Row } from './report.ts'

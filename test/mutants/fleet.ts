@@ -3,7 +3,7 @@ import type { Mutant } from './mutant.ts'
 
 const alerts = 'test/flow/alerting/transcripts.slow.test.ts'
 const transcripts = 'test/scenarios/evaluation-transcripts.test.ts'
-const guard = 'test/unit/fleet/core-mass-outage-hold.test.ts'
+const guard = 'test/unit/alerting/core-mass-outage-hold.test.ts'
 const verdict = 'test/unit/incidents/core-verdict.test.ts'
 const fleet = 'test/flow/fleet/evaluate-fleet.slow.test.ts'
 
@@ -194,7 +194,7 @@ export const noticeMutants: Mutant[] = [
 export const fleetMutants: Mutant[] = [
   {
     name: 'guard-never-ends',
-    file: 'coordinator/core/fleet/mass-outage-hold.ts',
+    file: 'coordinator/core/alerting/mass-outage-hold.ts',
     find: 'holdUntilMs: nowMs < untilMs ? untilMs : null,',
     replace: 'holdUntilMs: nowMs + holdMs,',
     why: 'The mass-outage hold delays alerts for three minutes and ends by itself.',
@@ -205,7 +205,7 @@ export const fleetMutants: Mutant[] = [
   },
   {
     name: 'guard-begins-again',
-    file: 'coordinator/core/fleet/mass-outage-hold.ts',
+    file: 'coordinator/core/alerting/mass-outage-hold.ts',
     find: 'nowMs > hold.seen_ms + apartMs',
     replace: 'nowMs > hold.since_ms + holdMs',
     why: 'A mass failure that goes on is guarded once.',
@@ -216,7 +216,7 @@ export const fleetMutants: Mutant[] = [
   },
   {
     name: 'monitors-counted-for-domains',
-    file: 'coordinator/store/fleet/fleet.ts',
+    file: 'coordinator/store/fleet/probe-failures.ts',
     find: 'outageCountsOf(count ?? { domains: 0, servers: 0 }, watched)',
     replace: '{ failing: (await sql`select from incidents where resolved_at is null`).length, watched }',
     why: 'Many monitors of one mail system are one mail system.',
@@ -235,18 +235,18 @@ export const fleetMutants: Mutant[] = [
   },
   {
     name: 'blindness-told-monitor-by-monitor',
-    file: 'coordinator/core/fleet/monitoring-outage.ts',
+    file: 'coordinator/core/incidents/monitoring-outage.ts',
     find: 'if (unevaluated <= individualAlertsMax) return',
     replace: 'if (unevaluated <= individualAlertsMax * 1000) return',
     why: 'One fault of ours is one page to the operator, not one a monitor.',
     caughtBy: {
-      file: 'test/unit/fleet/core-monitoring-outage.test.ts',
+      file: 'test/unit/incidents/core-monitoring-outage.test.ts',
       test: "monitors that cannot be evaluated > are reported together from the fifth on, under the fifth one's incident code",
     },
   },
   {
     name: 'blind-spell-hides-what-joins',
-    file: 'coordinator/core/fleet/monitoring-outage.ts',
+    file: 'coordinator/core/incidents/monitoring-outage.ts',
     find: 'if (nowMs < outage.told_ms + notifyAgainMs) return',
     replace: 'if (nowMs < outage.told_ms + 1000 * notifyAgainMs) return',
     why: 'Incidents that join a monitoring outage are reported at most once an hour.',

@@ -76,7 +76,7 @@ export const healthyServerMutants: Mutant[] = [
     replace: 'stored',
     why: 'After the clock is set back, new tests must count.',
     caughtBy: {
-      file: 'test/flow/fleet/clock-step.test.ts',
+      file: 'test/flow/operations/clock-step.test.ts',
       test: 'the schedule goes on, the escalation does not wait an hour, and the incident can end',
     },
   },

@@ -29,7 +29,7 @@ export const commitMutants: Mutant[] = [
   },
   {
     name: 'acknowledged-before-commit',
-    file: 'coordinator/flow/fleet/ingest.ts',
+    file: 'coordinator/flow/ingest/ingest.ts',
     find: 'await system.begin(async (sql) => {',
     replace: 'system.begin(async (sql) => {',
     why: 'A result is acknowledged after it is durable.',

@@ -6,7 +6,7 @@ const flow = 'test/flow/monitors/evaluate-routes.test.ts'
 export const routeMutants: Mutant[] = [
   {
     name: 'survey-has-results',
-    file: 'coordinator/core/fleet/admission.ts',
+    file: 'coordinator/core/ingest/admission.ts',
     find: " && job.cause !== 'routes') return admitted(job)",
     replace: ') return admitted(job)',
     why: 'Mail over one route alone never votes, also where its probe calls it a result.',
@@ -17,7 +17,7 @@ export const routeMutants: Mutant[] = [
   },
   {
     name: 'route-tests-are-results',
-    file: 'coordinator/flow/fleet/ingest.ts',
+    file: 'coordinator/flow/ingest/ingest.ts',
     find: '    admitted.push(...(await admitResults(sql, probe, batch.results, refused)))',
     replace: `    for (const test of batch.routes ?? []) {
       const owner = (await findMonitorOwners(sql, probe.id, [test.monitor_id])).get(test.monitor_id) ?? ''

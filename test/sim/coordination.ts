@@ -1,7 +1,7 @@
 /** The interface between the simulated world and its coordinator. */
 import type { TestPlan } from '../../common/wire/assignment.ts'
 import type { Effect, MonitorRules, VoteView } from '../../coordinator/core/evaluation/evidence.ts'
-import type { GivenJob } from '../../coordinator/core/fleet/admission.ts'
+import type { GivenJob } from '../../coordinator/core/ingest/admission.ts'
 import type { Events } from './events.ts'
 import type { SpoolRecord } from './journal.ts'
 import type { SimProbe } from './probe.ts'

@@ -1,5 +1,5 @@
 /**
- * The stored test results: an in-memory version of coordinator/store/fleet/ingest.ts and the queries of
+ * The stored test results: an in-memory version of coordinator/store/ingest/ingest.ts and the queries of
  * store/incidents/evidence.ts.
  */
 
@@ -10,7 +10,6 @@ import type { Evidence, LocationEvidence, MonitorState } from '../../coordinator
 import { testsNeededSinceMs } from '../../coordinator/core/evaluation/long-outage.ts'
 import { isDelayedResult } from '../../coordinator/core/evaluation/past-outage.ts'
 import { isPass, isPossibleFailure, type TestFact } from '../../coordinator/core/evaluation/verdict.ts'
-import { admit } from '../../coordinator/core/fleet/admission.ts'
 import { estimateOffsetMs } from '../../coordinator/core/fleet/probe-clock.ts'
 import {
   healthDuring,
@@ -22,6 +21,7 @@ import {
   sameMomentMs,
 } from '../../coordinator/core/fleet/probe-health.ts'
 import type { TestEvidence } from '../../coordinator/core/incidents/failure-stage.ts'
+import { admit } from '../../coordinator/core/ingest/admission.ts'
 import type { LateReturnRow } from '../../coordinator/store/incidents/late-returns.ts'
 import type { SimBatch, SimJob, Surroundings } from './coordination.ts'
 import type { SpoolRecord } from './journal.ts'

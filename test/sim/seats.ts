@@ -6,8 +6,8 @@
 import { firstSlotFrom, slotStartMs } from '../../common/timetable.ts'
 import type { Assignment } from '../../common/wire/assignment.ts'
 import { domainOfTarget } from '../../coordinator/core/evaluation/contradiction.ts'
-import type { HeldAssignment } from '../../coordinator/core/fleet/admission.ts'
 import { fillPositions, phaseMs } from '../../coordinator/core/fleet/placement.ts'
+import type { HeldAssignment } from '../../coordinator/core/ingest/admission.ts'
 import type { Surroundings } from './coordination.ts'
 import type { SimProbe } from './probe.ts'
 

@@ -1,8 +1,8 @@
 import { repeat, reportFailure, type Stop } from '../../background.ts'
 import { keyOf } from '../../core/status/address.ts'
 import type { DatabaseContext } from '../../flow/context.ts'
-import { type Branding, readBranding } from '../../store/access/branding.ts'
 import type { Channels } from '../../store/db/announce.ts'
+import { type Branding, readBranding } from '../../store/settings/branding.ts'
 import { type PageAddress, readAddresses } from '../../store/status/pages.ts'
 
 /** A fallback in case a database notification is lost. */

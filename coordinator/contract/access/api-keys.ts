@@ -15,7 +15,7 @@ import {
   Time,
   Truth,
 } from '../schemas.ts'
-import { ShownBranding } from './branding.ts'
+import { ShownBranding } from '../settings/branding.ts'
 import { Suspension } from './customers.ts'
 
 const Scope = field(

@@ -17,7 +17,7 @@ import {
   Text,
   Time,
 } from '../schemas.ts'
-import { mailbox } from './setting-fields.ts'
+import { mailbox } from '../settings/setting-fields.ts'
 
 const Country = Type.Unsafe<CountryCode>({
   type: 'string',

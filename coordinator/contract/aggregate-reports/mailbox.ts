@@ -1,9 +1,9 @@
 import { type Static, Type } from 'typebox'
 import { skipCodes } from '../../core/aggregate-reports/report.ts'
-import { line, mailbox } from '../access/setting-fields.ts'
-import { MailAccount } from '../fleet/mail-account.ts'
 import { nameSchemas } from '../names.ts'
 import { at, field, Id, Int, oneOf, orNull, query, Text, Time, Truth } from '../schemas.ts'
+import { MailAccount } from '../settings/mail-account.ts'
+import { line, mailbox } from '../settings/setting-fields.ts'
 
 const { smtp: _, ...login } = MailAccount.properties
 

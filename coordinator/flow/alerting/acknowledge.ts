@@ -5,7 +5,7 @@ import { acknowledgeEscalation, findEscalation, readOwners } from '../../store/a
 import { lockOwner, reviewSubjects } from '../../store/alerting/reviews.ts'
 import { announce } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
-import { lockMonitoringOutage } from '../../store/fleet/fleet.ts'
+import { lockMonitoringOutage } from '../../store/incidents/monitoring-outage.ts'
 import { acknowledgeAsOperator, listUnevaluated } from '../../store/incidents/unconfirmed.ts'
 import { countQueued } from '../../store/notifications/outbox.ts'
 import type { Transaction } from '../context.ts'

@@ -9,8 +9,8 @@ import { isRelayCap } from '../../core/incidents/cause.ts'
 import { saveHeld } from '../../store/alerting/escalations.ts'
 import { countUnevaluatedSystems, readOperatorNotification } from '../../store/incidents/unconfirmed.ts'
 import type { Transaction } from '../context.ts'
-import { massOutageHold } from '../fleet/fleet.ts'
 import { notifyUnevaluated } from '../incidents/monitoring-outage.ts'
+import { massOutageHold } from './mass-outage-hold.ts'
 
 /** Long enough for each gateway in turn to respond or time out. */
 const sendingMsMax = 45_000

@@ -9,7 +9,7 @@ import { forgetExpiredFailures } from '../../store/queues/failures.ts'
 import { type DatabaseContext, inTransaction } from '../context.ts'
 import type { SetupFacts } from '../monitors/installation.ts'
 import { operatorsOf, writeNotices } from '../notifications/write-notifications.ts'
-import { readFaultFacts } from './readiness.ts'
+import { readFaultFacts } from '../operations/readiness.ts'
 
 export async function reportFaults(context: DatabaseContext & { setup: SetupFacts }): Promise<void> {
   await forgetExpiredFailures(context.database.system)

@@ -1,8 +1,8 @@
 /** Alerts the operator about monitors that cannot be evaluated: singly, or once per monitoring outage. */
 import type { IncidentSubject } from '../../core/alerting/inputs.ts'
 import { factsOf } from '../../core/alerting/wording.ts'
-import { isMonitoringOutageOver, reportUnevaluated } from '../../core/fleet/monitoring-outage.ts'
-import { lockMonitoringOutage, saveMonitoringOutage } from '../../store/fleet/fleet.ts'
+import { isMonitoringOutageOver, reportUnevaluated } from '../../core/incidents/monitoring-outage.ts'
+import { lockMonitoringOutage, saveMonitoringOutage } from '../../store/incidents/monitoring-outage.ts'
 import { withdrawMonitoringOutage } from '../../store/notifications/outbox.ts'
 import type { Transaction } from '../context.ts'
 import { logIncidentEvent, notifyOperator, writeNotifications } from '../notifications/write-notifications.ts'

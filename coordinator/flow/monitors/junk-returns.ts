@@ -1,6 +1,6 @@
 /** Stores replies that landed in the spam folder as evidence for a warning, and logs them. */
 import type { Logger } from '../../../common/log.ts'
-import type { ReportingProbe } from '../../core/fleet/admission.ts'
+import type { ReportingProbe } from '../../core/ingest/admission.ts'
 import { type Filing, filingOf } from '../../core/monitors/junk-returns.ts'
 import type { Database } from '../../store/db/database.ts'
 import type { AdmittedResult } from '../../store/history/compact-form.ts'

@@ -9,15 +9,15 @@ import type { Logger } from '../../../common/log.ts'
 import type { ResultBatch } from '../../../common/wire/documents.ts'
 import type { RouteTest } from '../../../common/wire/results.ts'
 import { isPass } from '../../core/evaluation/verdict.ts'
-import type { Rejection, ReportingProbe } from '../../core/fleet/admission.ts'
-import { admitRouteTest } from '../../core/fleet/admission.ts'
+import type { Rejection, ReportingProbe } from '../../core/ingest/admission.ts'
+import { admitRouteTest } from '../../core/ingest/admission.ts'
 import { type RouteFact, type RouteStatus, recordOf, statusOf } from '../../core/monitors/mail-routes.ts'
 import { suggestsWarning } from '../../core/warnings/kinds.ts'
 import { announce } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Database } from '../../store/db/database.ts'
-import { findGivenJobs } from '../../store/fleet/ingest.ts'
+import { findGivenJobs } from '../../store/ingest/ingest.ts'
 import {
   deleteTestsBefore,
   insertRouteTests,

@@ -4,7 +4,6 @@ import { isMailscoutError, MailscoutError } from '../../../common/errors.ts'
 import type { Logger } from '../../../common/log.ts'
 import { type ReadSecretKeys, type SecretKeys, whereKeysAre } from '../../keys/secret-keys.ts'
 import { openSetting, sealSetting } from '../../settings/stored.ts'
-import { lockSettings, readSettingRows, saveSetting } from '../../store/access/settings.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Database } from '../../store/db/database.ts'
 import {
@@ -13,6 +12,7 @@ import {
   replaceSecret,
   type SecretName,
 } from '../../store/monitors/secrets.ts'
+import { lockSettings, readSettingRows, saveSetting } from '../../store/settings/settings.ts'
 
 /** Only logs the error, because a wrong key affects only the monitors that log in. */
 export async function logUnreadableSecrets(

@@ -23,9 +23,9 @@ import { changePolicy } from '../alerting/escalation-policies.ts'
 import { followOwnContact } from '../alerting/own-contact.ts'
 import { changeSchedule, renewFeed } from '../alerting/schedules.ts'
 import { fieldError, found } from '../errors.ts'
+import { readStored } from '../settings/settings.ts'
 import { createApiKey, removeApiKey } from './api-keys.ts'
 import { lockedPerson } from './people.ts'
-import { readStored } from './settings.ts'
 
 type Choices = Static<typeof Removal>
 type Place = Static<typeof RemovalPreview>['places'][number]

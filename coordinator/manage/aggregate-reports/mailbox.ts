@@ -4,9 +4,9 @@ import type { ReportMailbox as Typed } from '../../contract/aggregate-reports/ma
 import { accountOf, type ReportMailbox } from '../../settings/report-mailbox.ts'
 import { resetMailbox } from '../../store/aggregate-reports/mailbox.ts'
 import { readAccountSecret } from '../access/account-login.ts'
-import { saveAccount } from '../access/settings.ts'
 import type { Actor, Tx } from '../actor.ts'
-import { completeImap, readAccountCa } from '../fleet/mail-account.ts'
+import { completeImap, readAccountCa } from '../settings/mail-account.ts'
+import { saveAccount } from '../settings/settings.ts'
 
 /** Fills in the defaults, and the stored secrets that the request keeps. */
 export function readReportMailbox(typed: Static<typeof Typed>, stored: ReportMailbox | null): ReportMailbox {

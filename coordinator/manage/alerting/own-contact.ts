@@ -5,11 +5,11 @@
  */
 import { ownCustomerId } from '../../core/operations/built-in.ts'
 import { type StoredSettings, sealSetting } from '../../settings/stored.ts'
-import { lockSettings, saveSetting } from '../../store/access/settings.ts'
 import { announce } from '../../store/db/announce.ts'
-import { readStored } from '../access/settings.ts'
+import { lockSettings, saveSetting } from '../../store/settings/settings.ts'
 import type { Actor, Tx } from '../actor.ts'
 import { enableChanged, type ReadDestination } from '../notifications/destinations.ts'
+import { readStored } from '../settings/settings.ts'
 
 /** Call this when a contact's methods are saved, and with no methods when it is deleted. */
 export async function followOwnContact(

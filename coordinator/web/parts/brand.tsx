@@ -1,7 +1,7 @@
 /** Whose service this is: the operator's name and logo, or else Mailscout's. */
 import { createContext } from 'preact'
 import { useContext } from 'preact/hooks'
-import type { ShownBranding } from '../../contract/access/branding.ts'
+import type { ShownBranding } from '../../contract/settings/branding.ts'
 
 export const BrandingContext = createContext<ShownBranding>({ name: null, logo_path: null })
 

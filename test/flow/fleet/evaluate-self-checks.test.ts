@@ -3,8 +3,8 @@
  * is tested in test/unit/fleet/core-probe-health.test.ts.
  */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { recordHealthEvidence } from '../../../coordinator/store/fleet/ingest.ts'
 import { lockMonitor } from '../../../coordinator/store/incidents/evaluation.ts'
+import { recordHealthEvidence } from '../../../coordinator/store/ingest/ingest.ts'
 import { findMonitors } from '../../../coordinator/store/monitors/monitor-rows.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { loadEvidenceOf } from '../../support/evaluation/load-evidence.ts'

@@ -1,6 +1,6 @@
 /** An installation with one location gains more: what counts meanwhile, and the steps to a quorum of two. */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { loadFailures } from '../../../coordinator/store/fleet/fleet.ts'
+import { loadFailures } from '../../../coordinator/store/fleet/probe-failures.ts'
 import { readUnanswered } from '../../../coordinator/store/incidents/unanswered.ts'
 import { type Json, startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
 import { assignNext } from '../../support/coordinator/queues.ts'

@@ -3,12 +3,14 @@
 import { expect, test } from 'vitest'
 import { saveHeld } from '../../../coordinator/store/alerting/escalations.ts'
 import {
-  lockFleet,
-  lockMonitoringOutage,
+  lockMassOutageHold,
   saveMassOutageHold,
-  saveMonitoringOutage,
-} from '../../../coordinator/store/fleet/fleet.ts'
+} from '../../../coordinator/store/alerting/mass-outage-hold.ts'
 import { closeIncidents, confirmIncident } from '../../../coordinator/store/incidents/incident-log.ts'
+import {
+  lockMonitoringOutage,
+  saveMonitoringOutage,
+} from '../../../coordinator/store/incidents/monitoring-outage.ts'
 import { cause, storedMonitor } from '../../support/samples/stored-monitor.ts'
 import { newId } from '../../support/samples/watched-monitor.ts'
 
@@ -16,7 +18,7 @@ const stage = storedMonitor()
 const { open, close, customerId, holding } = stage
 
 const windowMs = 300_000
-const look = () => lockFleet(stage.sql, windowMs)
+const look = () => lockMassOutageHold(stage.sql, windowMs)
 
 test('counts the mail domains with a recently opened, ongoing outage', async () => {
   const before = (await look()).fleet.failing
@@ -107,7 +109,7 @@ test('has one monitoring outage state, which transactions access serially', asyn
 test('has one mass-outage hold state, which transactions access serially', async () => {
   const hold = { since_ms: await stage.nowMs(), seen_ms: await stage.nowMs() }
   const saving = await holding(async (sql) => {
-    await saveMassOutageHold(sql, hold, (await lockFleet(sql, windowMs)).fleet)
+    await saveMassOutageHold(sql, hold, (await lockMassOutageHold(sql, windowMs)).fleet)
   })
   const looking = look()
   await saving.end()

@@ -2,7 +2,7 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
-import { insertSelfChecks, recordHealthEvidence } from '../../../coordinator/store/fleet/ingest.ts'
+import { insertSelfChecks, recordHealthEvidence } from '../../../coordinator/store/ingest/ingest.ts'
 import { type Ask, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { sessionsWaitingForLocks } from '../../support/database/locks.ts'
 import { startUptimeOf } from '../../support/evaluation/uptime.ts'

@@ -3,7 +3,7 @@
  * with the server's response stays until a test passes.
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
-import { readBacklog } from '../../../coordinator/store/fleet/backlog.ts'
+import { readBacklog } from '../../../coordinator/store/operations/backlog.ts'
 import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { type ResultSpec, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 

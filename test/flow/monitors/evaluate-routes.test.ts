@@ -1,7 +1,7 @@
 /** Routes are checked hourly, by each location in turn. The results are shown and logged, but never vote. */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import type { Outcome, ResultDetail, RouteTest } from '../../../common/wire/results.ts'
-import type { Rejection } from '../../../coordinator/core/fleet/admission.ts'
+import type { Rejection } from '../../../coordinator/core/ingest/admission.ts'
 import { ingestRouteTests } from '../../../coordinator/flow/monitors/route-tests.ts'
 import { moveTarget } from '../../../coordinator/flow/monitors/target.ts'
 import { tidyUp } from '../../../coordinator/store/db/housekeeping.ts'

@@ -1,7 +1,7 @@
 /** One account for test messages and alert e-mails. */
 import { expect, onTestFinished, test } from 'vitest'
 import { sealSetting } from '../../../coordinator/settings/stored.ts'
-import { saveSetting } from '../../../coordinator/store/access/settings.ts'
+import { saveSetting } from '../../../coordinator/store/settings/settings.ts'
 import { startTestApi } from '../../support/coordinator/api.ts'
 import { testKeys, testSettings } from '../../support/coordinator/settings.ts'
 

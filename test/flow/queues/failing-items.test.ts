@@ -1,7 +1,7 @@
 /** What follows when background work throws, beyond what every-queue.test.ts shows for all queues. */
 import { expect, onTestFinished, test } from 'vitest'
-import { readOwnReadiness } from '../../../coordinator/flow/fleet/readiness.ts'
 import type { HeavyWork } from '../../../coordinator/flow/heavy-work.ts'
+import { readOwnReadiness } from '../../../coordinator/flow/operations/readiness.ts'
 import { startJob } from '../../../coordinator/flow/queues/jobs.ts'
 import { createMetrics } from '../../../coordinator/process/metrics.ts'
 import { declareQueues } from '../../../coordinator/process/queues.ts'

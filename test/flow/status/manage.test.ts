@@ -1,6 +1,6 @@
 /** The rules for status pages, their updates and the branding. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { Branding } from '../../../coordinator/contract/access/branding.ts'
+import { Branding } from '../../../coordinator/contract/settings/branding.ts'
 import { updatesKeptMax } from '../../../coordinator/store/status/updates.ts'
 import {
   type Answer,

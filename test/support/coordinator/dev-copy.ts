@@ -40,7 +40,7 @@ export async function startDevCopy() {
 }
 
 export const component = 'coordinator/web/views/monitors/monitor-detail.tsx'
-export const healthRoute = 'coordinator/api/fleet/operations.ts'
+export const healthRoute = 'coordinator/api/operations/operations.ts'
 
 /** Whether the coordinator behind Vite answers at this path. */
 export const answersAt = async (address: string, path: string): Promise<boolean> =>

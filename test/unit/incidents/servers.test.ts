@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { outageCountsOf } from '../../../coordinator/core/fleet/mass-outage-hold.ts'
+import { outageCountsOf } from '../../../coordinator/core/alerting/mass-outage-hold.ts'
 import { type Contacted, serverOf } from '../../../coordinator/core/monitors/servers.ts'
 
 const relayed = { mx: 'smtp.example', address: '192.0.2.1', relay: 'smtp.example' }

@@ -1,8 +1,8 @@
 /** The pure rules of status pages. */
 import { expect, test } from 'vitest'
 import { dayMs, hourMs, minuteMs } from '../../../common/durations.ts'
-import { readLogo } from '../../../coordinator/core/access/logo.ts'
 import { type Past, type PastIncident, uptimeIn } from '../../../coordinator/core/history/gaps.ts'
+import { readLogo } from '../../../coordinator/core/settings/logo.ts'
 import { urlOf } from '../../../coordinator/core/status/address.ts'
 import { type Evaluated, type Status, statusOf, worstOf } from '../../../coordinator/core/status/current.ts'
 import { periodOf, recentDays, uptimeByDay } from '../../../coordinator/core/status/days.ts'

@@ -1,6 +1,6 @@
 /** The operator's name and logo. */
 import { useState } from 'preact/hooks'
-import { logoBytesMax, logoPixelsMax, logoTooLarge, readLogo } from '../../../core/access/logo.ts'
+import { logoBytesMax, logoPixelsMax, logoTooLarge, readLogo } from '../../../core/settings/logo.ts'
 import type { Branding } from '../../api/resources.ts'
 import { Field, useField } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'

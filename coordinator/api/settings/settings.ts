@@ -1,0 +1,109 @@
+/** The settings that the operator can change without a restart. */
+
+import type { Static } from 'typebox'
+import { Settings, SettingsChange } from '../../contract/settings/settings.ts'
+import { builtInProbeId } from '../../core/operations/built-in.ts'
+import { showAccount, showMailAccount } from '../../manage/access/account-login.ts'
+import type { Tx } from '../../manage/actor.ts'
+import { shownMethods } from '../../manage/config/compare.ts'
+import { checkHostNames } from '../../manage/notifications/refused-urls.ts'
+import { changeSettings, readStored, type SavedSettings, variables } from '../../manage/settings/settings.ts'
+import { maskedUrl, withMasks } from '../../settings/masks.ts'
+import { alertAccountOf } from '../../settings/stored.ts'
+import { problemsOfOperator } from '../../store/notifications/destinations.ts'
+import { lockSettings } from '../../store/settings/settings.ts'
+import { change } from '../change.ts'
+import type { ApiContext, ApiServer } from '../context.ts'
+import { etagOf, requireMatch } from '../etag.ts'
+import { showDestination } from '../notifications/destination-view.ts'
+
+export function registerSettings(app: ApiServer, context: ApiContext): void {
+  const { database, settings } = context
+  const config = { needs: 'operator' } as const
+  const common = { tags: ['settings'], response: { 200: Settings } }
+
+  async function show({ sql }: Tx, stored: SavedSettings): Promise<Static<typeof Settings>> {
+    const { voice } = stored
+    const { environment } = settings
+    const smtp = environment.smtp ?? stored.smtp
+    const { builtIn } = context.setup
+    const problems = await problemsOfOperator(sql)
+    const outlets = {
+      gateways: settings.gateways,
+      network: settings.network,
+      smtp: environment.smtp ?? alertAccountOf(stored),
+      voice,
+    }
+    const shown = {
+      public_url: environment.public_url ?? stored.public_url,
+      heartbeat_url: maskedUrl(environment.heartbeat_url ?? stored.heartbeat_url),
+      monitored_networks: stored.monitored_networks ?? [],
+      destination_networks: environment.destination_networks ?? stored.destination_networks,
+      mail_account: stored.mail_account && showMailAccount(stored.mail_account),
+      built_in_probe: builtIn === undefined ? null : { id: builtInProbeId, ...builtIn.status },
+      sms_gateways: (environment.sms_gateways ?? stored.sms_gateways).map(withMasks),
+      smtp: smtp && showAccount(smtp),
+      smtp_uses_mail_account: stored.smtp_uses_mail_account,
+      voice: voice && (withMasks(voice) as Static<typeof Settings>['voice']),
+      references: environment.references ?? stored.references,
+      blocklists: stored.blocklists.map(withMasks),
+      operator_destinations: stored.operator_destinations.map((one) =>
+        showDestination({ ...one, ...problems.get(one.address) }, outlets),
+      ),
+      operator_phone: environment.operator_phone,
+      locked: {
+        sms_gateways: environment.sms_gateways && variables.sms_gateways,
+        references: environment.references && variables.references,
+        public_url: environment.public_url && variables.public_url,
+        destination_networks: environment.destination_networks && variables.destination_networks,
+        heartbeat_url: environment.heartbeat_url && variables.heartbeat_url,
+        smtp: environment.smtp && variables.smtp,
+        mail_account: builtIn?.host.mailVariable ?? null,
+      },
+    }
+    const { built_in_probe: _, locked: __, ...editable } = shown
+    const operator_destinations = shownMethods(stored.operator_destinations)
+    return { ...shown, etag: etagOf({ ...editable, operator_destinations }) }
+  }
+
+  app.get(
+    '/settings',
+    { config, schema: { ...common, operationId: 'getSettings', summary: 'Show the settings' } },
+    async () => {
+      const tx = { ...context, sql: database.system }
+      return show(tx, await readStored(tx))
+    },
+  )
+
+  const description =
+    'Each member that is given replaces the stored one. The change applies on all coordinators without a ' +
+    'restart. A masked secret is kept, unless its host changes.'
+  app.patch(
+    '/settings',
+    {
+      config: { ...config, conditional: true },
+      schema: {
+        ...common,
+        operationId: 'updateSettings',
+        summary: 'Change the settings',
+        description,
+        body: SettingsChange,
+      },
+    },
+    async (request, reply) => {
+      const { heartbeat_url: text, destination_networks } = request.body
+      if (text && destination_networks === undefined && settings.environment.heartbeat_url === null)
+        await checkHostNames([{ field: 'heartbeat_url', text }], settings.network)
+      const shown = await change(context, { request, reply, whose: null }, async (tx) => {
+        await requireMatch(request, async () => {
+          await lockSettings(tx.sql)
+          return show(tx, await readStored(tx))
+        })
+        return show(tx, await changeSettings(tx, request.identity, request.body, settings.environment))
+      })
+      // Reload immediately, because the caller's next request may test the new settings.
+      await settings.load(database.system)
+      return shown
+    },
+  )
+}

@@ -1,0 +1,61 @@
+/** Reading and storing the built-in probe's mail account. */
+import type { Static } from 'typebox'
+import { errorMessage } from '../../../common/errors.ts'
+import type { MailAccount as Typed } from '../../contract/settings/mail-account.ts'
+import type { MailAccount, MailServer } from '../../settings/mail-account.ts'
+import { sealSetting } from '../../settings/stored.ts'
+import { saveSetting } from '../../store/settings/settings.ts'
+import { readAccountSecret } from '../access/account-login.ts'
+import type { Actor, Tx } from '../actor.ts'
+import { fieldError } from '../errors.ts'
+import { readCa } from '../monitors/pem.ts'
+import { saveAccount } from './settings.ts'
+
+type TypedAccount = Static<typeof Typed>
+
+/** Fills in the defaults, and the stored secrets that the request keeps. */
+export function readMailAccount(typed: TypedAccount, stored: MailAccount | null): MailAccount {
+  const { address, user = address } = typed
+  const smtp = completeServer('smtp', typed.smtp, { implicit: 465, starttls: 587 }, 'starttls')
+  const imap = completeImap(typed.imap)
+  const ca = typed.ca === undefined ? undefined : readAccountCa(typed.ca)
+  // With another CA, the same name can be another server.
+  const isSameHost =
+    smtp.host === stored?.smtp.host &&
+    imap.host === stored.imap.host &&
+    (ca === undefined || ca === stored.ca)
+  const secret = readAccountSecret({ ...typed, user }, { path: '', host: smtp.host, stored, isSameHost })
+  return { address, user, ...secret, smtp, imap, ...(ca !== undefined && { ca }) }
+}
+
+export function readAccountCa(pasted: string): string {
+  try {
+    return readCa(pasted)
+  } catch (error) {
+    throw fieldError('ca', errorMessage(error))
+  }
+}
+
+export const completeImap = (typed: TypedAccount['imap']): MailServer =>
+  completeServer('imap', typed, { implicit: 993, starttls: 143 }, 'implicit')
+
+function completeServer(
+  field: string,
+  { host, port, tls }: TypedAccount['smtp'],
+  ports: Record<MailServer['tls'], number>,
+  usual: MailServer['tls'],
+): MailServer {
+  const ofPort = (['implicit', 'starttls'] as const).find((mode) => ports[mode] === port)
+  const mode = tls ?? ofPort ?? usual
+  // This mismatch would otherwise show only as a timeout.
+  if (ofPort !== undefined && mode !== ofPort)
+    throw fieldError(`${field}.tls`, `does not match port ${port}: leave it at its default`)
+  return { host, port: port ?? ports[mode], tls: mode }
+}
+
+/** Null removes it. */
+export async function saveMailAccount(tx: Tx, actor: Actor, account: MailAccount | null): Promise<void> {
+  await saveAccount(tx, actor, 'mail_account', account)
+  if (account === null)
+    await saveSetting(tx.sql, sealSetting(tx.secretKeys(), 'smtp_uses_mail_account', false))
+}

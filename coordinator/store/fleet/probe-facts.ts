@@ -1,0 +1,49 @@
+import { domainOf } from '../../../common/mail/headers.ts'
+import { isReturnAddress } from '../../../common/wire/abilities.ts'
+import type { Health, Outcome, Reach } from '../../../common/wire/results.ts'
+import { cameBack } from '../../core/fleet/probe-health.ts'
+import type { ProbeFact } from '../../core/readiness/facts.ts'
+import type { Sql } from '../db/connection.ts'
+import { isConnected, isDrained } from './probes.ts'
+
+export async function readProbeFacts(sql: Sql): Promise<ProbeFact[]> {
+  type Row = Omit<ProbeFact, 'selfChecks' | 'returned_ms' | 'inbox_ok' | 'inbox_detail' | 'abilities'> & {
+    health: Health | null
+    selfChecks: { reference: string; outcome: Outcome; reached: Reach[] | null }[]
+    returned_ms: Record<string, number>
+  }
+  const rows = await sql<Row[]>`
+    select p.id, p.name, p.region, p.asn, lower(split_part(p.return_address, '@', 2)) as return_domain,
+      p.health, p.clock_offset_ms, p.rejected_by, p.monitors_held, p.needs_new_token,
+      ${isDrained(sql)} as drained,
+      case when p.enrolled_at is null then 'pending'
+        when ${isConnected(sql)} then 'connected'
+        else 'lost' end as state,
+      coalesce((
+        select jsonb_agg(
+          jsonb_build_object('reference', t.reference, 'outcome', t.outcome, 'reached', t.reached)
+          order by t.id desc)
+        from (
+          select id, reference, outcome, reached from control_trips
+          where probe_id = p.id and outcome <> 'not_run'
+          order by id desc limit 20) t), '[]') as "selfChecks",
+      coalesce((
+        select jsonb_object_agg(domain, (extract(epoch from returned_at) * 1000)::float8) from probe_proofs
+        where probe_id = p.id and control), '{}') as returned_ms
+    from probes p
+    where p.retired_at is null
+    order by p.region, p.name`
+  return rows.map(({ health, selfChecks, ...row }) => ({
+    ...row,
+    return_domain:
+      row.return_domain !== null && isReturnAddress(row.return_domain) ? row.return_domain : null,
+    abilities: health?.abilities ?? null,
+    inbox_ok: health?.inbox_ok ?? true,
+    inbox_detail: health?.inbox_detail ?? '',
+    selfChecks: selfChecks.map((selfCheck) => ({
+      ...selfCheck,
+      domain: domainOf(selfCheck.reference),
+      returned: cameBack(selfCheck.outcome),
+    })),
+  }))
+}

@@ -1,0 +1,157 @@
+/**
+ * Reads the facts for the readiness checklist. There may be ten thousand monitors, so they are counted and
+ * only the first few are named.
+ */
+
+import { teamId } from '../../core/access/team.ts'
+import type { ContactPhone, SilentStep } from '../../core/readiness/alerted-phones.ts'
+import type { OtherMethod } from '../../core/readiness/destinations.ts'
+import type { ReadinessFacts, UntestedPhone } from '../../core/readiness/facts.ts'
+import type { Named, Some } from '../../core/readiness/item.ts'
+import type { UsedPolicy } from '../../core/readiness/targets.ts'
+import { teamPolicyOf } from '../access/team.ts'
+import type { Sql } from '../db/connection.ts'
+import { only } from '../db/listing.ts'
+import { monitorsOf } from '../monitors/monitor-counts.ts'
+import { disabledReason } from '../notifications/destinations.ts'
+
+const namedMax = 5
+
+/** `total`: the number of rows without the limit. */
+const someOf = <T extends { total: number }>(rows: readonly T[]): Some<Omit<T, 'total'>> => ({
+  count: rows[0]?.total ?? 0,
+  first: rows.map(({ total: _, ...row }) => row),
+})
+
+export async function readMonitorFacts(sql: Sql): Promise<ReadinessFacts['monitors']> {
+  const { count, quorum_max, sending } = only(
+    await sql<{ count: number; quorum_max: number; sending: number }[]>`
+      select ${monitorsOf(sql, null)} as count, coalesce(max(quorum), 0)::int as quorum_max,
+        (count(*) filter (where kind in ('roundtrip', 'mailbox')))::int as sending
+      from monitors
+      where deleted_at is null`,
+  )
+  const withoutAlerts = await sql<
+    { id: string; name: string; customer: string; policy_id: string | null; total: number }[]
+  >`
+    select m.id, m.name, c.name as customer, count(*) over ()::int as total,
+      (select p.id from escalation_policies p
+        where p.customer_id = m.customer_id
+        order by p.id desc limit 1) as policy_id
+    from monitors m
+    join customers c on c.id = m.customer_id
+    where m.deleted_at is null and m.escalation_policy_id is null and ${teamPolicyOf(sql)} is null
+    order by m.id desc limit ${namedMax}`
+  return { count, quorum_max, sending, withoutAlerts: someOf(withoutAlerts) }
+}
+
+/** A paused monitor is not expected to pass. */
+export async function nameLongPending(sql: Sql): Promise<ReadinessFacts['long_pending']> {
+  const rows = await sql<(Named & { customer: string; total: number })[]>`
+    select m.id, m.name, c.name as customer, count(*) over ()::int as total
+    from monitor_states s
+    join monitors m on m.customer_id = s.customer_id and m.id = s.monitor_id
+    join customers c on c.id = m.customer_id
+    where s.decision = 'pending' and s.decision_since < now() - interval '1 day'
+      and m.deleted_at is null and m.pause is null
+    order by s.decision_since, m.id limit ${namedMax}`
+  return someOf(rows)
+}
+
+export async function readNewest(sql: Sql): Promise<ReadinessFacts['newest']> {
+  const [row] = await sql<{ customer_id: string; contact_id: string | null; policy_id: string | null }[]>`
+    select c.id as customer_id,
+      (select id from contacts where customer_id = c.id order by id desc limit 1) as contact_id,
+      (select id from escalation_policies where customer_id = c.id order by id desc limit 1) as policy_id
+    from customers c where deleted_at is null
+    order by c.id desc limit 1`
+  return row ?? { customer_id: null, contact_id: null, policy_id: null }
+}
+
+/**
+ * The policies that monitors use, newest first. The caller joins them with the phone numbers, because there
+ * may be as many policies as monitors, and a SQL join over their steps takes several times as long.
+ */
+export async function listUsedPolicies(sql: Sql): Promise<(UsedPolicy & { name: string })[]> {
+  return await sql<(UsedPolicy & { name: string })[]>`
+    select id, name, steps from escalation_policies p
+    where (select true from monitors where escalation_policy_id = p.id and deleted_at is null limit 1)
+      or p.customer_id = ${teamId} and (exists (select from service_levels where team_policy_id = p.id)
+        or exists (select from monitors where team_policy_id = p.id))
+    order by id desc`
+}
+
+export async function listPhones(sql: Sql): Promise<ContactPhone[]> {
+  return await sql<
+    ContactPhone[]
+  >`select contact_id, address from contact_methods where kind = 'sms' order by id desc`
+}
+
+export async function listOtherMethods(sql: Sql): Promise<OtherMethod[]> {
+  return await sql<OtherMethod[]>`
+    select m.contact_id, c.name, m.kind as channel, ${disabledReason(sql, 'm')} is not null as is_disabled
+    from contact_methods m
+    join contacts c on c.customer_id = m.customer_id and c.id = m.contact_id
+    where m.kind <> 'sms'
+    order by m.id desc`
+}
+
+/** The contacts' phones whose latest answered test SMS was confirmed as received. */
+export async function listReachedPhones(sql: Sql): Promise<ContactPhone[]> {
+  return await sql<ContactPhone[]>`
+    select m.contact_id, m.address
+    from (
+      select distinct on (customer_id, address) customer_id, address, arrived from sms_tests
+      where customer_id is not null and arrived is not null
+      order by customer_id, address, id desc) t
+    join contact_methods m on m.customer_id = t.customer_id and m.address = t.address
+    where t.arrived`
+}
+
+/** The round-trip monitors of these probes that need a reply from a responder. */
+export async function nameMonitorsOf(sql: Sql, probeIds: readonly string[]): Promise<Some<Named>> {
+  if (probeIds.length === 0) return { count: 0, first: [] }
+  const rows = await sql<(Named & { total: number })[]>`
+    select m.id, m.name, count(*) over ()::int as total from monitors m
+    where m.deleted_at is null and m.kind = 'roundtrip' and not m.accept_echo and exists (
+      select from assignments a
+      where a.customer_id = m.customer_id and a.monitor_id = m.id and a.probe_id = any(${probeIds}::uuid[])
+        and a.withdrawn_at is null and a.last_slot is null)
+    order by m.id desc limit ${namedMax}`
+  return someOf(rows)
+}
+
+/** Names only the first few. */
+export async function nameSilentSteps(
+  sql: Sql,
+  silent: readonly SilentStep[],
+): Promise<ReadinessFacts['silent_steps']> {
+  const named = silent.slice(0, namedMax)
+  const rows = await sql<{ id: string; name: string; customer: string }[]>`
+    select p.id, p.name, c.name as customer
+    from escalation_policies p
+    join customers c on c.id = p.customer_id
+    where p.id = any(${named.map(({ policy_id }) => policy_id)}::uuid[])`
+  const first = named.flatMap(({ policy_id, step }) =>
+    rows.filter(({ id }) => id === policy_id).map((row) => ({ ...row, step })),
+  )
+  return { count: silent.length, first }
+}
+
+export async function nameUntestedPhones(
+  sql: Sql,
+  untested: readonly ContactPhone[],
+): Promise<Some<Omit<UntestedPhone, 'error'>>> {
+  const named = untested.slice(0, namedMax)
+  const first = await sql<Omit<UntestedPhone, 'error'>[]>`
+    select c.id, c.name, o.name as customer, phone.address,
+      (select jsonb_build_object('id', t.id, 'state', t.state, 'arrived', t.arrived) from sms_tests t
+        where t.address = phone.address and t.customer_id = c.customer_id
+        order by t.id desc limit 1) as test
+    from unnest(${named.map(({ contact_id }) => contact_id)}::uuid[],
+      ${named.map(({ address }) => address)}::text[]) with ordinality as phone (contact_id, address, place)
+    join contacts c on c.id = phone.contact_id
+    join customers o on o.id = c.customer_id
+    order by place`
+  return { count: untested.length, first: [...first] }
+}
