@@ -58,7 +58,7 @@ declare module 'fastify' {
   interface FastifyContextConfig {
     /** The access that the caller's key must have. Every route under /v1 declares it. */
     needs?: Needs
-    /** The route's work grows with a customer's data, so it runs in a worker process (forward.ts). */
+    /** Its work grows with a customer's data, so it runs in a worker. List it in heavy-resources.ts. */
     heavy?: true
     /** The body is a whole file, and the route limits the size of its parts itself. */
     takesFile?: true

@@ -2,42 +2,10 @@
 import type { IncomingHttpHeaders, OutgoingHttpHeaders } from 'node:http'
 import { inThisProcess, type TaskContext } from '../flow/heavy-work.ts'
 import { createInstallation } from '../flow/monitors/installation.ts'
-import { registerAuditLog } from './access/audit-log.ts'
 import type { Identity } from './access/auth.ts'
-import { registerRemoval } from './access/removal.ts'
-import { registerReportDomains } from './aggregate-reports/domains.ts'
-import { registerReportUpload } from './aggregate-reports/upload.ts'
-import { registerEscalationPolicies } from './alerting/escalation-policies.ts'
-import { registerScheduleFeeds } from './alerting/schedule-feed.ts'
-import { registerSchedules } from './alerting/schedules.ts'
-import { registerConfig } from './config/config.ts'
-import { registerImports } from './config/imports.ts'
 import type { ApiServer, RouteContext } from './context.ts'
-import { registerDrains } from './fleet/drains.ts'
 import { createFramework } from './framework.ts'
-import { registerMonitorMetrics } from './history/monitor-metrics.ts'
-import { registerReports } from './history/reports.ts'
-import { registerMailSystems } from './monitors/mail-systems.ts'
-import { registerServerWindows } from './monitors/server-windows.ts'
-import { registerReadiness } from './operations/readiness.ts'
-
-/** Every module under /v1 that has a heavy route. */
-const resources = [
-  registerSchedules,
-  registerEscalationPolicies,
-  registerImports,
-  registerConfig,
-  registerMailSystems,
-  registerServerWindows,
-  registerMonitorMetrics,
-  registerReports,
-  registerReportUpload,
-  registerReportDomains,
-  registerDrains,
-  registerReadiness,
-  registerAuditLog,
-  registerRemoval,
-]
+import { registerHeavyPublicRoutes, registerHeavyResources } from './heavy-resources.ts'
 
 export type Forwarded = {
   method: 'GET' | 'POST' | 'PATCH' | 'DELETE'
@@ -86,12 +54,7 @@ async function buildServer(given: TaskContext): Promise<ApiServer> {
   app.addHook('onRequest', async (request) => {
     request.identity = JSON.parse(decodeURIComponent(String(request.headers[identityHeader])))
   })
-  registerScheduleFeeds(app, context)
-  await app.register(
-    async (v1) => {
-      for (const register of resources) register(v1.withTypeProvider(), context)
-    },
-    { prefix: '/v1' },
-  )
+  registerHeavyPublicRoutes(app, context)
+  await app.register(async (v1) => registerHeavyResources(v1.withTypeProvider(), context), { prefix: '/v1' })
   return app
 }

@@ -19,7 +19,6 @@ import { defaultProxies, type TrustedProxies } from '../settings/trusted-proxies
 import type { Replica } from '../store/db/replica.ts'
 import { registerAccount } from './access/account.ts'
 import { registerApiKeys } from './access/api-keys.ts'
-import { registerAuditLog } from './access/audit-log.ts'
 import { createAuthenticator, hasBearer, requireEnrolled, requireRights } from './access/auth.ts'
 import { registerCustomers } from './access/customers.ts'
 import { FailedSignIns } from './access/failed-sign-ins.ts'
@@ -27,43 +26,33 @@ import { registerMe } from './access/me.ts'
 import { PasswordChecker } from './access/passwords/checker.ts'
 import { registerInvitation } from './access/passwords/sign-in.ts'
 import { registerPeople } from './access/people.ts'
-import { registerRemoval } from './access/removal.ts'
 import { registerServiceLevels } from './access/service-levels.ts'
 import { registerSession } from './access/session.ts'
 import { requireOwnOrigin } from './access/session-cookie.ts'
 import { registerSignInRules } from './access/sign-in-rules.ts'
 import { registerSingleSignOn } from './access/sso/routes.ts'
 import { refuseIfSuspended } from './access/suspension.ts'
-import { registerReportDomains } from './aggregate-reports/domains.ts'
 import { registerReportMailbox } from './aggregate-reports/mailbox.ts'
 import { registerReportRecords } from './aggregate-reports/records.ts'
-import { registerReportUpload } from './aggregate-reports/upload.ts'
 import { registerContacts } from './alerting/contacts.ts'
-import { registerEscalationPolicies } from './alerting/escalation-policies.ts'
-import { registerScheduleFeeds } from './alerting/schedule-feed.ts'
-import { registerSchedules } from './alerting/schedules.ts'
 import { registerCallbacks } from './callbacks/routes.ts'
 import { identifyClients } from './client-address.ts'
-import { registerConfig } from './config/config.ts'
-import { registerImports } from './config/imports.ts'
 import { registerOnboarding } from './config/onboarding.ts'
 import { withConnectionShares } from './connection-share.ts'
 import type { ApiContext, ApiServer, Setup } from './context.ts'
 import { serveDashboard } from './dashboard.ts'
 import { registerDomainChanges } from './domains/changes.ts'
 import { registerDomains } from './domains/domains.ts'
-import { registerDrains } from './fleet/drains.ts'
 import { registerProbeRecords } from './fleet/probe-records.ts'
 import { registerProbes } from './fleet/probes.ts'
 import { registerRollout } from './fleet/rollout.ts'
 import { serveForms } from './forms.ts'
 import { forwardHeavyRoutes } from './forward.ts'
 import { createFramework } from './framework.ts'
+import { registerHeavyPublicRoutes, registerHeavyResources } from './heavy-resources.ts'
 import { registerAvailability } from './history/availability.ts'
 import { registerHistory } from './history/history.ts'
 import { registerLegs } from './history/legs.ts'
-import { registerMonitorMetrics } from './history/monitor-metrics.ts'
-import { registerReports } from './history/reports.ts'
 import { registerResults } from './history/results.ts'
 import { registerIncidentGroups } from './incidents/groups.ts'
 import { registerIncidents } from './incidents/incidents.ts'
@@ -72,21 +61,18 @@ import { liveReaders } from './incidents/live-readers.ts'
 import { registerStream } from './incidents/stream.ts'
 import { registerDiscoveries } from './monitors/discoveries.ts'
 import { registerJobProgress } from './monitors/job-progress.ts'
-import { registerMailSystems } from './monitors/mail-systems.ts'
 import { registerMaintenanceWindows } from './monitors/maintenance-windows.ts'
 import { registerMonitorPreview } from './monitors/monitor-preview.ts'
 import { registerMonitors } from './monitors/monitors.ts'
 import { registerPauses } from './monitors/pauses.ts'
 import { registerResponder } from './monitors/responder.ts'
 import { registerResponderFiles } from './monitors/responder-downloads.ts'
-import { registerServerWindows } from './monitors/server-windows.ts'
 import { registerNotifications } from './notifications/notifications.ts'
 import { registerSmsGateways } from './notifications/sms-gateways.ts'
 import { registerSmsTests } from './notifications/sms-tests.ts'
 import { registerTestMessages } from './notifications/test-messages.ts'
 import { collectReference, serveReference } from './openapi/reference.ts'
 import { registerOperations } from './operations/operations.ts'
-import { registerReadiness } from './operations/readiness.ts'
 import { registerPhonePages } from './phone/routes.ts'
 import { describeProblem, RateLimited, sendProblem } from './problem.ts'
 import { TokenBuckets } from './rate-limit.ts'
@@ -174,7 +160,7 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
   if (options.singleSignOn) registerSingleSignOn(app, context, options.singleSignOn)
   registerResponderFiles(app, context)
   registerPhonePages(app, context)
-  registerScheduleFeeds(app, context)
+  registerHeavyPublicRoutes(app, context)
   registerCallbacks(app, context)
   await serveReference(app, reference, options.setup)
   await serveDashboard(app, options.webRoot)
@@ -195,26 +181,18 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerServiceLevels(app, context)
   registerApiKeys(app, context)
   registerPeople(app, context)
-  registerRemoval(app, context)
   registerSignInRules(app, context)
   registerContacts(app, context)
-  registerSchedules(app, context)
-  registerEscalationPolicies(app, context)
   registerMonitors(app, context)
   registerMonitorPreview(app, context)
   registerDiscoveries(app, context)
-  registerImports(app, context)
-  registerConfig(app, context)
   registerOnboarding(app, context)
   registerPauses(app, context)
-  registerMailSystems(app, context)
-  registerMonitorMetrics(app, context)
   registerResults(app, context)
   registerJobProgress(app, context)
   registerAvailability(app, context)
   registerHistory(app, context)
   registerLegs(app, context)
-  registerReports(app, context)
   registerResponder(app, context)
   registerReporters(app, context)
   registerQueueHistory(app, context)
@@ -224,15 +202,11 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerDomains(app, context)
   registerDomainChanges(app, context)
   registerReportRecords(app, context)
-  registerReportUpload(app, context)
-  registerReportDomains(app, context)
   registerNotifications(app, context)
   registerMaintenanceWindows(app, context)
-  registerServerWindows(app, context)
   registerStatusPages(app, context)
   registerBranding(app, context)
   registerProbes(app, context)
-  registerDrains(app, context)
   registerProbeRecords(app, context)
   registerRollout(app, context)
   registerSmsTests(app, context)
@@ -241,9 +215,8 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerSettings(app, context)
   registerMailAccount(app, context)
   registerReportMailbox(app, context)
-  registerReadiness(app, context)
-  registerAuditLog(app, context)
   registerStream(app, context)
+  registerHeavyResources(app, context)
 }
 
 /** Authenticates, rate-limits and authorizes requests. Every route must declare `needs`. */

@@ -1,0 +1,40 @@
+/** The modules that have a heavy route. The coordinator and its worker processes both register these. */
+import { registerAuditLog } from './access/audit-log.ts'
+import { registerRemoval } from './access/removal.ts'
+import { registerReportDomains } from './aggregate-reports/domains.ts'
+import { registerReportUpload } from './aggregate-reports/upload.ts'
+import { registerEscalationPolicies } from './alerting/escalation-policies.ts'
+import { registerScheduleFeeds } from './alerting/schedule-feed.ts'
+import { registerSchedules } from './alerting/schedules.ts'
+import { registerConfig } from './config/config.ts'
+import { registerImports } from './config/imports.ts'
+import type { ApiServer, RouteContext } from './context.ts'
+import { registerDrains } from './fleet/drains.ts'
+import { registerMonitorMetrics } from './history/monitor-metrics.ts'
+import { registerReports } from './history/reports.ts'
+import { registerMailSystems } from './monitors/mail-systems.ts'
+import { registerServerWindows } from './monitors/server-windows.ts'
+import { registerReadiness } from './operations/readiness.ts'
+
+/** Under /v1. */
+export function registerHeavyResources(app: ApiServer, context: RouteContext): void {
+  registerSchedules(app, context)
+  registerEscalationPolicies(app, context)
+  registerImports(app, context)
+  registerConfig(app, context)
+  registerMailSystems(app, context)
+  registerServerWindows(app, context)
+  registerMonitorMetrics(app, context)
+  registerReports(app, context)
+  registerReportUpload(app, context)
+  registerReportDomains(app, context)
+  registerDrains(app, context)
+  registerReadiness(app, context)
+  registerAuditLog(app, context)
+  registerRemoval(app, context)
+}
+
+/** These take no API key. */
+export function registerHeavyPublicRoutes(app: ApiServer, context: RouteContext): void {
+  registerScheduleFeeds(app, context)
+}
