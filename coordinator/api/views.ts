@@ -8,7 +8,7 @@ import type { Place, Result } from '../contract/history/results.ts'
 import type { Notification } from '../contract/notifications/notifications.ts'
 import { failsWidely } from '../core/evaluation/verdict.ts'
 import type { Legs } from '../core/history/legs.ts'
-import { classify } from '../core/incidents/failure-stage.ts'
+import { classify } from '../core/incidents/failure-table.ts'
 import { quotaWarnings } from '../core/monitors/setting-warnings.ts'
 import { probeExcesses, probeVolume } from '../core/quotas/probe-quota.ts'
 import { inboxSourceOf } from '../core/text/released-wording.ts'
@@ -46,7 +46,7 @@ const withoutHops = ({ hops: _, ...detail }: ResultRow['detail']) => detail
 
 function placeOf({ outcome, detail, late_rtt_ms }: ResultRow, legs: Legs | null): Static<typeof Place> {
   const late = late_rtt_ms === null ? null : { rtt_ms: late_rtt_ms, legs }
-  return classify({ outcome, detail, late })?.place ?? null
+  return classify({ outcome, detail, late })?.stage ?? null
 }
 
 export const showNotification = ({ recipient: _, ...row }: NotificationRow): Static<typeof Notification> => ({

@@ -20,7 +20,7 @@ import {
   type SelfCheck,
   sameMomentMs,
 } from '../../coordinator/core/fleet/probe-health.ts'
-import type { TestEvidence } from '../../coordinator/core/incidents/failure-stage.ts'
+import type { TestEvidence } from '../../coordinator/core/incidents/failure-table.ts'
 import { admit } from '../../coordinator/core/ingest/admission.ts'
 import type { LateReturnRow } from '../../coordinator/store/incidents/late-returns.ts'
 import type { SimBatch, SimJob, Surroundings } from './coordination.ts'

@@ -1,11 +1,11 @@
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import type { Incident } from '../../contract/incidents/incidents.ts'
-import { showDiagnosis } from '../../core/diagnosis/shown.ts'
 import { everyTestFailed } from '../../core/evaluation/every-test-failed.ts'
 import type { VoteView } from '../../core/evaluation/evidence.ts'
 import { outageBounds } from '../../core/history/availability.ts'
 import { publicCause } from '../../core/incidents/cause.ts'
+import { showDiagnosis } from '../../core/incidents/shown-diagnosis.ts'
 import type { ReadIncident } from '../../store/incidents/incidents.ts'
 import { isoOrNull } from '../views.ts'
 

@@ -3,8 +3,8 @@
  * and what they can do.
  */
 import { formatDuration, hourMs, minuteMs } from '../../../common/durations.ts'
-import { showDiagnosis } from '../../core/diagnosis/shown.ts'
-import { whereText } from '../../core/diagnosis/where-text.ts'
+import { showDiagnosis } from '../../core/incidents/shown-diagnosis.ts'
+import { whereText } from '../../core/incidents/where-text.ts'
 import { clockTime, shortTime } from '../../core/notifications/short-time.ts'
 import { cutEnd } from '../../core/sms/room.ts'
 import type { NextCall } from '../../flow/alerting/next-call.ts'

@@ -1,6 +1,6 @@
 import { Type } from 'typebox'
 import { outcomes } from '../../../common/wire/results.ts'
-import { failureStages } from '../../core/incidents/failure-stage.ts'
+import { failureStages } from '../../core/incidents/failure-table.ts'
 import { nameSchemas } from '../names.ts'
 import {
   at,

@@ -1,5 +1,5 @@
 import { Type } from 'typebox'
-import { steps } from '../../core/diagnosis/steps.ts'
+import { steps } from '../../core/incidents/steps.ts'
 import { nameSchemas } from '../names.ts'
 import { field, oneOf, orNull, Text } from '../schemas.ts'
 

@@ -1,10 +1,10 @@
 /** Builds the facts of a message, for one subject or as a summary of several. */
 
-import { showDiagnosis } from '../diagnosis/shown.ts'
 import type { VoteView } from '../evaluation/evidence.ts'
 import { sawFailure } from '../evaluation/votes.ts'
 import { causeFactsOf, withoutDoubt } from '../incidents/cause.ts'
 import { briefCauseText, causeText } from '../incidents/cause-text.ts'
+import { showDiagnosis } from '../incidents/shown-diagnosis.ts'
 import { nameWithin } from '../monitors/mail-system.ts'
 import type { Alert, IncidentAlert, NotificationFacts, SummaryAlert } from '../notifications/alert.ts'
 import { listOf } from '../notifications/summary.ts'

@@ -1,11 +1,11 @@
 /** An incident's cause as a code with parameters. cause-text.ts writes the sentence. */
 import type { ReasonCode } from '../../../common/reason-codes.ts'
 import type { ResultDetail } from '../../../common/wire/results.ts'
-import type { OfReporter } from '../diagnosis/reporter-finding.ts'
-import type { Classification } from './failure-stage.ts'
+import type { FailureCause } from './failure-table.ts'
+import type { OfReporter } from './reporter-explanation.ts'
 
 export type CauseCode =
-  | Classification['evidence']
+  | FailureCause
   // Kinds of `not_run`.
   | 'no_token'
   | 'own_network'
@@ -48,11 +48,11 @@ export type CauseFacts = {
   late_ms?: number | undefined
   /** The regions that pass. */
   passing?: readonly string[] | undefined
-  finding?: Finding | undefined
+  finding?: Explanation | undefined
 }
 
 /** What explains a failed test, beyond its own result. */
-export type Finding = OfReporter | OfMx | OfMonitor
+export type Explanation = OfReporter | OfMx | OfMonitor
 
 /** The probe has asked the MX for the recipient. If not `is_certain`, the MX may defer only the probe. */
 type OfMx = { source: 'mx'; answer: CauseFacts; is_certain: boolean }

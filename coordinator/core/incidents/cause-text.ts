@@ -2,8 +2,8 @@
 import { withLoginAdvice } from '../../../common/dialogue/login-advice.ts'
 import { formatDuration } from '../../../common/durations.ts'
 import type { ReasonCode } from '../../../common/reason-codes.ts'
-import { briefReporterText, hasReporterText, reporterText } from '../diagnosis/reporter-text.ts'
 import type { CauseCode, CauseFacts, Doubt } from './cause-facts.ts'
+import { briefReporterText, hasReporterText, reporterText } from './reporter-text.ts'
 
 /** `knownHost`: a server that the surrounding text has already named. */
 export function causeText(facts: CauseFacts, knownHost?: string): string {

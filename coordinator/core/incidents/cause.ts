@@ -1,11 +1,17 @@
 /** Chooses the evidence that explains an incident, and reduces it to the facts of a cause. */
 import { type Outcome, ownNetworkStage, type ResultDetail } from '../../../common/wire/results.ts'
-import type { Diagnosis } from '../diagnosis/diagnose.ts'
 import type { VoteView } from '../evaluation/evidence.ts'
 import { releasedCauseFacts } from '../text/released-wording.ts'
 import type { CauseCode, CauseFacts, Doubt } from './cause-facts.ts'
 import { causeText, hasSentence } from './cause-text.ts'
-import { type Classification, classify, type FailureStage, type TestEvidence } from './failure-stage.ts'
+import type { Diagnosis } from './diagnose.ts'
+import {
+  type Classification,
+  classify,
+  type FailureStage,
+  refusesAll,
+  type TestEvidence,
+} from './failure-table.ts'
 
 export type Cause = {
   outcome: Outcome | 'no_data'
@@ -54,10 +60,10 @@ export function clearestFailure(failures: readonly VoteView[], evidence: Readonl
   const classified = failures.flatMap((vote) => {
     if (vote.outcome === null) return []
     const test = evidence.get(vote.test_id ?? '') ?? { outcome: vote.outcome, detail: {}, late: null }
-    return [{ vote, outcome: vote.outcome, test, stage: asVoted(vote, classify(test)) }]
+    return [{ vote, outcome: vote.outcome, test, failure: asVoted(vote, classify(test)) }]
   })
-  const isSpecific = ({ test, stage }: (typeof classified)[number]) =>
-    test.detail.mx_answer !== undefined || (stage?.evidence !== 'nothing' && stage?.evidence !== 'relayed')
+  const isSpecific = ({ test, failure }: (typeof classified)[number]) =>
+    test.detail.mx_answer !== undefined || (failure?.cause !== 'nothing' && failure?.cause !== 'relayed')
   return classified.find(isSpecific) ?? classified[0]
 }
 
@@ -78,11 +84,12 @@ export function describeCause(
       null,
       passing.length === 0 ? { code: 'no_results' } : { code: 'too_few_passing', passing },
     )
-  const { vote, outcome, test, stage } = best
-  if (stage === null) return worded(outcome, null, { code: 'mail_returns' })
-  const facts = factsOf(stage, test, timeoutS)
-  if (vote.vote !== 'abstain' && vote.reason !== 'awaiting_proof') return worded(outcome, stage.place, facts)
-  const doubt = stage.place === 'our_side' ? undefined : doubts[vote.reason]
+  const { vote, outcome, test, failure } = best
+  if (failure === null) return worded(outcome, null, { code: 'mail_returns' })
+  const facts = factsOf(failure, test, timeoutS)
+  if (vote.vote !== 'abstain' && vote.reason !== 'awaiting_proof')
+    return worded(outcome, failure.stage, facts)
+  const doubt = failure.stage === 'our_side' ? undefined : doubts[vote.reason]
   return worded(outcome, 'our_side', { ...facts, doubt })
 }
 
@@ -94,10 +101,10 @@ const worded = (outcome: Cause['outcome'], place: Cause['place'], facts: CauseFa
 })
 
 /** A policy rejection is blamed on the server only if all regions are rejected. */
-const asVoted = ({ vote }: VoteView, stage: Classification | null): Classification | null =>
-  stage?.evidence === 'blocked' && vote === 'fail'
-    ? { ...stage, evidence: 'refuses_all', place: 'refused' }
-    : stage
+const asVoted = ({ vote }: VoteView, failure: Classification | null): Classification | null =>
+  failure?.cause === 'blocked' && vote === 'fail'
+    ? { ...failure, cause: refusesAll.cause, stage: refusesAll.stage }
+    : failure
 
 const doubts: Partial<Record<VoteView['reason'], Doubt>> = {
   probe_unproven: 'not_verified',
@@ -110,11 +117,11 @@ const doubts: Partial<Record<VoteView['reason'], Doubt>> = {
 }
 
 function factsOf(
-  { evidence, words }: Classification,
+  { cause, response }: Classification,
   { service, detail, late }: TestEvidence,
   timeoutS: number,
 ): CauseFacts {
-  const code = evidence === 'not_run' ? whyNotRun(detail) : evidence
+  const code = cause === 'not_run' ? whyNotRun(detail) : cause
   const in_mailbox = service === 'mailbox'
   // In a mailbox check, the message may be rejected before it reaches the mailbox.
   const isAboutMessage = in_mailbox && (detail.port === undefined || detail.direction === 'outgoing')
@@ -125,7 +132,7 @@ function factsOf(
     stage: detail.stage,
     reason_code: detail.reason_code,
     host: detail.mx,
-    response: words ?? undefined,
+    response: response ?? undefined,
     is_bounce: detail.dsn_words !== undefined,
     reason: code === 'no_token' || code === 'over_limit' ? detail.reason : undefined,
     certificate_problem: detail.certificate?.problem,

@@ -1,6 +1,6 @@
 /** Whether an outage in which replies were missing was a delay, as far as is known when it ends. */
 import { formatDuration } from '../../../common/durations.ts'
-import type { TestEvidence } from './failure-stage.ts'
+import type { TestEvidence } from './failure-table.ts'
 
 /**
  * `ongoing`: mail arrives, but as late as that which caused the alert. `over`: the missing mail has come.

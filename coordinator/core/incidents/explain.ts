@@ -1,10 +1,10 @@
 /** Adds the diagnosis to an incident's cause, once for the customer and once for the operator. */
 import { hourMs } from '../../../common/durations.ts'
-import type { ReporterEvidence } from '../diagnosis/by-reporter.ts'
-import { diagnose, type FailedTest, type OtherMonitor, type Surroundings } from '../diagnosis/diagnose.ts'
 import { hasPassedDuring, type Member, partName } from '../monitors/mail-system.ts'
+import type { ReporterEvidence } from './by-reporter.ts'
 import { type Cause, causeFactsOf } from './cause.ts'
 import { causeText } from './cause-text.ts'
+import { diagnose, type FailedTest, type OtherMonitor, type Surroundings } from './diagnose.ts'
 
 export type CauseEvidence = Omit<Surroundings, 'reporters'> & {
   /** `is_customers`: the incident's customer owns it. */

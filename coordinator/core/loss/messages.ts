@@ -5,7 +5,7 @@ import type { MonitorRules } from '../evaluation/evidence.ts'
 import type { TestWithVerdict } from '../evaluation/verdict.ts'
 import { possibleSpansOf } from '../history/availability.ts'
 import type { Past } from '../history/gaps.ts'
-import { classify } from '../incidents/failure-stage.ts'
+import { classify } from '../incidents/failure-table.ts'
 import type { Server } from '../monitors/servers.ts'
 import type { Span } from '../time/spans.ts'
 
@@ -33,8 +33,8 @@ export function statusOfTimeout(
   detail: ResultDetail,
   { seesLateMail }: { seesLateMail: boolean },
 ): MessageStatus {
-  const evidence = classify({ outcome: 'timeout', detail, late: null })?.evidence
-  if (evidence !== 'nothing' && evidence !== 'relayed') return 'excluded'
+  const cause = classify({ outcome: 'timeout', detail, late: null })?.cause
+  if (cause !== 'nothing' && cause !== 'relayed') return 'excluded'
   // The probe stopped looking early, so the message may well have arrived within the timeout.
   if (detail.short_timeout_s !== undefined && !seesLateMail) return 'excluded'
   if (verdict === 'waiting') return 'unverified'

@@ -1,8 +1,8 @@
 /** The status of a mail system's other monitors, for an alert about one of them. */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
-import { misleadsAbout, type Step, type Tested } from '../diagnosis/steps.ts'
 import type { MonitorStatus } from '../evaluation/evidence.ts'
 import type { Cause } from '../incidents/cause.ts'
+import { misleadsAbout, type PathStep, type Tested } from '../incidents/steps.ts'
 
 export type Member = {
   monitor_id: string
@@ -62,7 +62,7 @@ export function systemFacts(
   name: string,
   own: Pick<Member, 'monitor_id' | 'name' | 'kind'>,
   members: readonly Member[],
-  suspects: readonly Step[] = [],
+  suspects: readonly PathStep[] = [],
 ): SystemFacts {
   const others = members.filter(({ monitor_id }) => monitor_id !== own.monitor_id)
   const partOf = (part: Part): string => partName(name, part, [own, ...others])

@@ -1,8 +1,8 @@
 /** The contents of notifications as typed facts. The outbox stores them, and each channel renders them. */
 
-import type { ShownDiagnosis } from '../diagnosis/shown.ts'
 import type { CauseFacts } from '../incidents/cause-facts.ts'
 import type { Delay } from '../incidents/delay.ts'
+import type { ShownDiagnosis } from '../incidents/shown-diagnosis.ts'
 import type { Urgency } from '../monitors/certificates.ts'
 import type { SystemFacts } from '../monitors/mail-system.ts'
 import type { FaultKind } from '../operations/fault-kinds.ts'

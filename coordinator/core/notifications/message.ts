@@ -1,8 +1,8 @@
 /** Renders an alert as plain text, for the channels that have more room than an SMS. */
 
 import { formatDuration } from '../../../common/durations.ts'
-import { whereText } from '../diagnosis/where-text.ts'
 import { delayText } from '../incidents/delay.ts'
+import { whereText } from '../incidents/where-text.ts'
 import { faultAdvice } from '../operations/fault-kinds.ts'
 import { cutEnd, tidy } from '../sms/room.ts'
 import { causeOfProblem } from '../sms/self-alert-text.ts'

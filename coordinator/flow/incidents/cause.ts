@@ -44,8 +44,8 @@ export async function findCauses<T extends Voted & { before?: Cause | undefined 
     const { kind, target, port, now_ms, mail_system_id, system_name } = monitor
     const passing = new Set(votes.flatMap(({ vote, region }) => (vote === 'pass' ? [region] : [])))
     const plain = describeCause(failures, tests, monitor.rules.timeout_s, [...passing])
-    const { vote, test, stage } = clearestFailure(failures, tests) ?? {}
-    if (!vote || !test || !stage) return { ...voted, cause: plain }
+    const { vote, test, failure } = clearestFailure(failures, tests) ?? {}
+    if (!vote || !test || !failure) return { ...voted, cause: plain }
     const members = port === null && mail_system_id !== null ? membersOf(mail_system_id) : []
     const surroundings: CauseEvidence = {
       monitor: { kind, target },
@@ -57,7 +57,7 @@ export async function findCauses<T extends Voted & { before?: Cause | undefined 
       })),
       others: otherMonitors({ name: system_name ?? '', members }, { monitor_id, since_ms, now_ms }),
     }
-    const failedTest = { id: vote.test_id, outcome: test.outcome, place: stage.place, detail: test.detail }
+    const failedTest = { id: vote.test_id, outcome: test.outcome, place: failure.stage, detail: test.detail }
     return { ...voted, cause: explainCause(plain, failedTest, surroundings, before) }
   })
 }

@@ -4,7 +4,7 @@
  */
 
 import { isoTime } from '../../../common/durations.ts'
-import { classify, type TestEvidence } from '../../core/incidents/failure-stage.ts'
+import { classify, type TestEvidence } from '../../core/incidents/failure-table.ts'
 import type { ClaimedMonitor } from '../../store/incidents/evaluation.ts'
 import { setIncidentCause } from '../../store/incidents/incident-log.ts'
 import { type LateReturnRow, listUnloggedReturns } from '../../store/incidents/late-returns.ts'
@@ -57,7 +57,7 @@ function describeReturn(
     stamp_at: stamp_at === null ? null : isoTime(stamp_at),
     rtt_ms,
     late_ms: Math.max(0, rtt_ms - timeoutS * 1000),
-    place: test === undefined ? null : (classify(test)?.place ?? null),
+    place: test === undefined ? null : (classify(test)?.stage ?? null),
     outbound_ms: legs?.outbound_ms ?? null,
     return_ms: legs?.return_ms ?? null,
   }

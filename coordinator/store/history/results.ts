@@ -2,7 +2,7 @@
 
 import type { Outcome, ResultDetail, Stage } from '../../../common/wire/results.ts'
 import { expiredCertificate } from '../../core/fleet/probe-health.ts'
-import type { TestEvidence } from '../../core/incidents/failure-stage.ts'
+import type { TestEvidence } from '../../core/incidents/failure-table.ts'
 import { withReasonCode } from '../../core/text/released-wording.ts'
 import { type Key, keyTable } from '../db/batch.ts'
 import type { Part, Sql } from '../db/connection.ts'

@@ -1,6 +1,6 @@
 /** Combines the monitors of a domain into the state of each step of its mail's path. Pure. */
-import type { Position } from '../../core/diagnosis/by-test.ts'
-import { isDelivery, type Step as StepName, steps, stepsOf } from '../../core/diagnosis/steps.ts'
+import type { Position } from '../../core/incidents/by-test.ts'
+import { isDelivery, type PathStep as StepName, steps, stepsOf } from '../../core/incidents/steps.ts'
 import type { Monitor } from '../api/resources.ts'
 import { statusOf } from '../text/verdicts.ts'
 

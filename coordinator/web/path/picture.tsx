@@ -1,7 +1,7 @@
 /** The mail's path through a domain, live, with the broken step marked and the server's response under it. */
-import { positionByTest } from '../../core/diagnosis/by-test.ts'
-import { isDelivery, type Step as StepName } from '../../core/diagnosis/steps.ts'
-import { stepList, stepNames } from '../../core/diagnosis/where-text.ts'
+import { positionByTest } from '../../core/incidents/by-test.ts'
+import { isDelivery, type PathStep as StepName } from '../../core/incidents/steps.ts'
+import { stepList, stepNames } from '../../core/incidents/where-text.ts'
 import { asSentence } from '../api/problem.ts'
 import type { Monitor } from '../api/resources.ts'
 import type { IconName } from '../icons/paths.ts'

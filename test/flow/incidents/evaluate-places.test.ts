@@ -1,7 +1,7 @@
 /** Every failure stage, from the probes' reports to the incident, the API and the SMS. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Outcome, ResultDetail, TestResult } from '../../../common/wire/results.ts'
-import { failureStages } from '../../../coordinator/core/incidents/failure-stage.ts'
+import { failureStages } from '../../../coordinator/core/incidents/failure-table.ts'
 import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { type ResultSpec, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 

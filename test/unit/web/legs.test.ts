@@ -1,6 +1,6 @@
 /** The dashboard's wording for delivery and return times, and for the failure stage. */
 import { describe, expect, it } from 'vitest'
-import { failureStages } from '../../../coordinator/core/incidents/failure-stage.ts'
+import { failureStages } from '../../../coordinator/core/incidents/failure-table.ts'
 import type { LegsReading, Place } from '../../../coordinator/web/api/resources.ts'
 import { placeBeside, placeMeaning } from '../../../coordinator/web/text/failure-stages.ts'
 import { clockText, intervalText, legsExplanation } from '../../../coordinator/web/text/legs.ts'

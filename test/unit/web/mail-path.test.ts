@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
-import { type Failure, positionByTest } from '../../../coordinator/core/diagnosis/by-test.ts'
-import { isDelivery } from '../../../coordinator/core/diagnosis/steps.ts'
+import { type Failure, positionByTest } from '../../../coordinator/core/incidents/by-test.ts'
+import { isDelivery } from '../../../coordinator/core/incidents/steps.ts'
 import type { Monitor } from '../../../coordinator/web/api/resources.ts'
 import { mailPath } from '../../../coordinator/web/path/mail-path.ts'
 import { at, sampleMonitor } from '../../support/browser/web-samples.ts'

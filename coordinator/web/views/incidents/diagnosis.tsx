@@ -1,5 +1,5 @@
 /** The top of the incident page: what is broken, what still works, and what to do. */
-import { misleadsAbout } from '../../../core/diagnosis/steps.ts'
+import { misleadsAbout } from '../../../core/incidents/steps.ts'
 import { hasPassedDuring, partName } from '../../../core/monitors/mail-system.ts'
 import { asSentence } from '../../api/problem.ts'
 import type { Incident, Monitor } from '../../api/resources.ts'

@@ -5,9 +5,14 @@ import { ipAddressPattern } from '../evaluation/contradiction.ts'
 export const deliverySteps = ['relay', 'dns', 'mx', 'queue', 'mailbox', 'responder', 'reply'] as const
 export const accessSteps = ['imap', 'pop3', 'submission'] as const
 export const steps = [...deliverySteps, ...accessSteps] as const
-export type Step = (typeof steps)[number]
+export type PathStep = (typeof steps)[number]
 
-export const isDelivery = (step: Step | undefined): boolean => deliverySteps.some((one) => one === step)
+export const isDelivery = (step: PathStep | undefined): boolean => deliverySteps.some((one) => one === step)
+
+export const between = (first: PathStep, last: PathStep): PathStep[] => {
+  const all: readonly PathStep[] = deliverySteps
+  return all.slice(all.indexOf(first), all.indexOf(last) + 1)
+}
 
 export type Tested = {
   kind: string
@@ -24,14 +29,14 @@ export type Tested = {
 
 const submissionPorts = [465, 587]
 
-export const readingStep = ({ target }: Tested): Step =>
+export const readingStep = ({ target }: Tested): PathStep =>
   target.mailbox?.protocol === 'pop3' ? 'pop3' : 'imap'
 
 /** `isRelayed`: the probe sends its message through a relay. */
-export function stepsOf(monitor: Tested, isRelayed = false): Step[] {
+export function stepsOf(monitor: Tested, isRelayed = false): PathStep[] {
   const { host, port = 0, auth, tls, submission } = monitor.target
-  const toServer: Step[] = ipAddressPattern.test(host ?? '') ? ['mx'] : ['dns', 'mx']
-  const toMailbox: Step[] = [...(isRelayed ? (['relay'] as const) : []), ...toServer, 'queue', 'mailbox']
+  const toServer: PathStep[] = ipAddressPattern.test(host ?? '') ? ['mx'] : ['dns', 'mx']
+  const toMailbox: PathStep[] = [...(isRelayed ? (['relay'] as const) : []), ...toServer, 'queue', 'mailbox']
   switch (monitor.kind) {
     case 'roundtrip':
       return [...toMailbox, 'responder', 'reply']
@@ -48,7 +53,7 @@ export function stepsOf(monitor: Tested, isRelayed = false): Step[] {
 
 /** A server can greet an SMTP check and still refuse every message, so that check's pass would mislead. */
 export const misleadsAbout = (
-  suspects: readonly Step[],
+  suspects: readonly PathStep[],
   failed: Pick<Tested, 'kind'>,
   passing: Tested,
 ): boolean =>

@@ -8,16 +8,16 @@
  */
 import { fitsGreylisting } from '../../../common/greylisting.ts'
 import type { MxAnswer, ResultDetail } from '../../../common/wire/results.ts'
-import type { CauseFacts, Finding, OfMonitor } from '../incidents/cause-facts.ts'
 import { type ReporterEvidence, sightingOf } from './by-reporter.ts'
 import { type Failure, type Position, positionAt, positionByTest } from './by-test.ts'
-import type { Step, Tested } from './steps.ts'
+import type { CauseFacts, Explanation, OfMonitor } from './cause-facts.ts'
+import type { PathStep, Tested } from './steps.ts'
 
 /** Another monitor of the mail system that is down, or that has passed a test during this outage. */
 export type OtherMonitor = {
   name: string
   kind: string
-  failure?: { facts: CauseFacts; suspects: readonly Step[] }
+  failure?: { facts: CauseFacts; suspects: readonly PathStep[] }
 }
 
 /** What is known apart from the failed test. */
@@ -43,7 +43,7 @@ export type Diagnosis = Position & {
   found_ms?: number | undefined
 }
 
-export function diagnose(test: FailedTest, around: Surroundings): Diagnosis & { finding?: Finding } {
+export function diagnose(test: FailedTest, around: Surroundings): Diagnosis & { finding?: Explanation } {
   const { monitor, since_ms, now_ms } = around
   const address = monitor.kind === 'smtp' ? undefined : monitor.target.address
   const own = { ...positionByTest(monitor, test), test_id: test.id, address }
@@ -73,7 +73,7 @@ export function diagnose(test: FailedTest, around: Surroundings): Diagnosis & { 
     const { outcome, stage = '', server_words = '' } = answer
     const mayBeGreylisting = outcome === 'deferred' && fitsGreylisting(server_words, stage)
     const is_certain = outcome !== 'blocked' && !mayBeGreylisting
-    const finding: Finding = { source: 'mx', answer: factsOfAnswer(answer), is_certain }
+    const finding: Explanation = { source: 'mx', answer: factsOfAnswer(answer), is_certain }
     if (!is_certain) return { ...own, finding }
     const step = outcome === 'dns' ? 'dns' : 'mx'
     return { ...own, direction: 'incoming', suspects: [step], finding }
@@ -100,8 +100,8 @@ const factsOfAnswer = (answer: MxAnswer): CauseFacts => ({
 })
 
 /** Other monitors use other messages, recipients and perhaps servers, so they rule nothing out. */
-function hintOf({ monitor, others }: Surroundings, suspects: readonly Step[]): OfMonitor | undefined {
-  const isNarrower = (theirs: readonly Step[]) =>
+function hintOf({ monitor, others }: Surroundings, suspects: readonly PathStep[]): OfMonitor | undefined {
+  const isNarrower = (theirs: readonly PathStep[]) =>
     theirs.length === 1 && theirs.every((step) => suspects.includes(step))
   const failing = others.find(({ failure }) => failure && isNarrower(failure.suspects))
   if (failing?.failure) return { source: 'monitor', name: failing.name, failure: failing.failure.facts }

@@ -8,12 +8,12 @@ import type { VoteView } from '../../../coordinator/core/evaluation/evidence.ts'
 import { describeCause, publicCause } from '../../../coordinator/core/incidents/cause.ts'
 import {
   classify,
-  type EvidenceKind,
+  type FailureCause,
   type FailureStage,
   failureStages,
-  rules,
+  failureTable,
   type TestEvidence,
-} from '../../../coordinator/core/incidents/failure-stage.ts'
+} from '../../../coordinator/core/incidents/failure-table.ts'
 import type { NotificationFacts } from '../../../coordinator/core/notifications/alert.ts'
 import type { SmsText } from '../../../coordinator/core/sms/fit-text.ts'
 import { septets } from '../../../coordinator/core/sms/gsm7.ts'
@@ -28,7 +28,7 @@ const span = (min: number, max: number) => ({ min, max })
 const late = { rtt_ms: 840_000, legs: null }
 
 /** The result, the failure stage that it indicates, and what the incident says. */
-const cases: [string, EvidenceKind, FailureStage | null, Partial<TestEvidence>, string][] = [
+const cases: [string, FailureCause, FailureStage | null, Partial<TestEvidence>, string][] = [
   [
     'lost behind a relay',
     'relayed',
@@ -328,17 +328,17 @@ const voteOf = (test: TestEvidence, changes: Partial<VoteView> = {}): VoteView =
 
 describe('the failure stage', () => {
   it.each(cases)('%s: %s, %s', (_, evidence, place, given) => {
-    expect(classify(testOf(given))).toMatchObject({ evidence, place })
+    expect(classify(testOf(given))).toMatchObject({ cause: evidence, stage: place })
   })
 
   it('quotes the most informative server response', () => {
-    expect(classify(testOf({ detail: { ...accepted, dsn_words: '452 full' } }))?.words).toBe('452 full')
-    expect(classify(testOf({ detail: accepted }))?.words).toBe('250 2.0.0 Ok: queued as 4F1')
-    expect(classify(testOf({ outcome: 'dns' }))?.words).toBeNull()
+    expect(classify(testOf({ detail: { ...accepted, dsn_words: '452 full' } }))?.response).toBe('452 full')
+    expect(classify(testOf({ detail: accepted }))?.response).toBe('250 2.0.0 Ok: queued as 4F1')
+    expect(classify(testOf({ outcome: 'dns' }))?.response).toBeNull()
     // The reply arrived, so the first server's response on accepting the message says nothing about the
     // problem.
-    expect(classify(testOf({ detail: accepted, late }))?.words).toBeNull()
-    expect(classify(testOf({ outcome: 'echo', detail: accepted }))?.words).toBeNull()
+    expect(classify(testOf({ detail: accepted, late }))?.response).toBeNull()
+    expect(classify(testOf({ outcome: 'echo', detail: accepted }))?.response).toBeNull()
   })
 
   it('exists for every failing outcome, and every rule and stage has a test case', () => {
@@ -346,10 +346,10 @@ describe('the failure stage', () => {
       const good = outcome === 'ok' || outcome === 'slow'
       expect(classify(testOf({ outcome })) === null, outcome).toBe(good)
     }
-    expect(new Set(cases.map(([, evidence]) => evidence))).toEqual(
-      new Set(rules.map(({ evidence }) => evidence)),
+    expect(new Set([...cases.map(([, cause]) => cause), 'refuses_all'])).toEqual(
+      new Set(failureTable.map(({ cause }) => cause)),
     )
-    expect(new Set(rules.map(({ place }) => place))).toEqual(new Set([...failureStages, null]))
+    expect(new Set(failureTable.map(({ stage }) => stage))).toEqual(new Set([...failureStages, null]))
   })
 
   it('table in docs/internals/evaluation-rules.md matches the code', () => {
@@ -358,11 +358,15 @@ describe('the failure stage', () => {
       'utf8',
     )
     const section = notification.split(/^## /m).find((text) => text.startsWith('Causes of failure'))
-    const rows = [...(section ?? '').matchAll(/^\| (.+?) \| `(\w+)` \|$/gm)].map(([, means, place]) => ({
-      means,
-      place,
-    }))
-    expect(rows).toEqual(rules.map(({ means, place }) => ({ means, place: String(place) })))
+    const rows = (section ?? '').split('\n').filter((line) => line.startsWith('|'))
+    const code = (name?: string | null) => (name ? `\`${name}\`` : '')
+    const span = (steps: readonly string[]) => [...new Set([steps[0], steps.at(-1)])].map(code).join(' to ')
+    expect(rows.slice(2)).toEqual(
+      failureTable.map(
+        ({ means, outcome, cause, stage, steps }) =>
+          `|${means}|${[outcome, cause, stage].map(code).join('|')}|${span(steps)}|`,
+      ),
+    )
   })
 })
 
@@ -490,7 +494,7 @@ describe('the cause in an SMS', () => {
     ['UNCONFIRMED', 6, unconfirmedText, { vote: 'abstain', reason: 'probe_unproven' }],
   ]
   const spoken = cases.flatMap(([name, , , given]) => {
-    const words = classify(testOf(given))?.words ?? null
+    const words = classify(testOf(given))?.response ?? null
     return words === null ? [] : [{ name, given, words }]
   })
 

@@ -2,8 +2,8 @@
 import { minuteMs, secondMs } from '../../../common/durations.ts'
 import type { ReportedTest, ServerProblem, ServerState, Trace } from '../../../common/wire/server-report.ts'
 import { refusesMail } from '../reporters/spool.ts'
-import type { OfReporter, Problem } from './reporter-finding.ts'
-import type { Step } from './steps.ts'
+import type { OfReporter, Problem } from './reporter-explanation.ts'
+import type { PathStep } from './steps.ts'
 
 /** A reporter that has seen recent tests of the monitor. */
 export type ReporterEvidence = {
@@ -17,7 +17,7 @@ export type ReporterEvidence = {
 
 export type Question = {
   /** By the test's own result. A reporter can only narrow them down. */
-  suspects: readonly Step[]
+  suspects: readonly PathStep[]
   /** Where the monitor's message should end up. */
   destination: 'mailbox' | 'responder'
   address: string | undefined
@@ -32,7 +32,12 @@ export type Question = {
  * `is_fault`: the server has recorded that something went wrong. Otherwise the trail only ends here, which
  * may change with the next report.
  */
-export type Sighting = { suspects: Step[]; finding: OfReporter; test_id: string | null; is_fault: boolean }
+export type Sighting = {
+  suspects: PathStep[]
+  finding: OfReporter
+  test_id: string | null
+  is_fault: boolean
+}
 
 /** After this, a report no longer describes the present. */
 const freshMs = 3 * minuteMs
@@ -51,7 +56,10 @@ export function sightingOf(reporters: readonly ReporterEvidence[], question: Que
   )
 }
 
-type Seen = Omit<OfReporter, 'source' | 'host' | 'system' | 'log'> & { suspects: Step[]; is_fault: boolean }
+type Seen = Omit<OfReporter, 'source' | 'host' | 'system' | 'log'> & {
+  suspects: PathStep[]
+  is_fault: boolean
+}
 
 function sightingsOfTests(reporter: ReporterEvidence, question: Question): Sighting[] {
   return reporter.tests.flatMap((test) => {
@@ -96,7 +104,7 @@ function seenOf({ incoming, responder, outgoing }: ReportedTest, question: Quest
 
 const isFault = ({ state }: Trace): boolean => state !== 'queued' && state !== 'sent'
 
-function seenOutgoing(trace: Trace, step: Step): Seen {
+function seenOutgoing(trace: Trace, step: PathStep): Seen {
   const { state: code, ...facts } = trace
   return { code, ...facts, is_outgoing: true, suspects: [step], is_fault: isFault(trace) }
 }
@@ -107,7 +115,7 @@ function seenIncoming(trace: Trace, last: Question['destination']): Seen {
   return { code, ...facts, is_outgoing: false, suspects, is_fault: isFault(trace) }
 }
 
-function incomingSuspects({ state, next, response }: Trace, last: Question['destination']): Step[] {
+function incomingSuspects({ state, next, response }: Trace, last: Question['destination']): PathStep[] {
   if (state === 'rejected') return ['mx']
   if (state === 'held' || state === 'queued' || next === 'filter') return ['queue']
   // Postfix has not tried a transport that is in `defer_transports`.

@@ -1,7 +1,7 @@
 /** Where a failed test may have stopped, by its own result alone. */
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
-import { type FailureStage, responderName } from '../incidents/failure-stage.ts'
-import { deliverySteps, isDelivery, readingStep, type Step, stepsOf, type Tested } from './steps.ts'
+import { type FailureStage, responderName, rowOf } from './failure-table.ts'
+import { isDelivery, type PathStep, readingStep, stepsOf, type Tested } from './steps.ts'
 
 export type Failure = {
   outcome: Outcome
@@ -15,7 +15,7 @@ export type Direction = 'incoming' | 'outgoing' | 'both'
  * `suspects`: one step if it is known, several if the evidence cannot tell them apart, and none if the probe
  * was at fault. `passed`: the steps that this message is known to have passed.
  */
-export type Position = { direction: Direction | null; suspects: Step[]; passed: Step[] }
+export type Position = { direction: Direction | null; suspects: PathStep[]; passed: PathStep[] }
 
 export function positionByTest(monitor: Tested, failure: Failure): Position {
   const { place, detail } = failure
@@ -28,7 +28,7 @@ export function positionByTest(monitor: Tested, failure: Failure): Position {
 }
 
 /** The position of a message that stopped at one of `candidates`, and passed what lies before them. */
-export function positionAt(monitor: Tested, { detail }: Failure, candidates: readonly Step[]): Position {
+export function positionAt(monitor: Tested, { detail }: Failure, candidates: readonly PathStep[]): Position {
   const own = stepsOf(monitor, detail.relay !== undefined)
   const known = candidates.filter((step) => own.includes(step))
   const suspects = known.length > 0 ? known : own.slice(-1)
@@ -38,42 +38,19 @@ export function positionAt(monitor: Tested, { detail }: Failure, candidates: rea
   return { direction: detail.direction ?? directionOf(suspects), suspects, passed }
 }
 
-function directionOf(suspects: readonly Step[]): Direction | null {
+function directionOf(suspects: readonly PathStep[]): Direction | null {
   if (suspects.every((step) => step === 'reply' || step === 'submission')) return 'outgoing'
   return suspects.every((step) => isDelivery(step) && step !== 'reply') ? 'incoming' : null
-}
-
-const between = (first: Step, last: Step): Step[] => {
-  const all: readonly Step[] = deliverySteps
-  return all.slice(all.indexOf(first), all.indexOf(last) + 1)
 }
 
 /** RFC 3463: an unknown recipient, or the state of its mailbox. */
 const mailboxStatus = /^[45]\.(1\.1|2\.[012])$/
 
-function deliverySuspects({ outcome, place, detail }: Failure): Step[] {
-  const isRelayed = detail.relay !== undefined
-  // A relay's acceptance says nothing about the servers after it.
-  const firstUnseen = isRelayed ? 'relay' : 'queue'
-  switch (place) {
-    case 'name_resolution':
-      return ['dns']
-    case 'connection':
-    case 'tls':
-      return isRelayed ? between('relay', 'mx') : ['mx']
-    case 'refused':
-    case 'deferred':
-      if (outcome !== 'bounced' && outcome !== 'timeout') return isRelayed ? between('relay', 'mx') : ['mx']
-      if (!isRelayed && mailboxStatus.test(detail.dsn_status ?? '')) return ['mailbox']
-      return between(firstUnseen, 'responder')
-    case 'responder_silent':
-      // Filters and delivery agents are commands too.
-      return outcome === 'echo' || responderName.test(detail.dsn_words ?? '')
-        ? ['responder']
-        : between('queue', 'responder')
-    case 'return_leg':
-      return ['reply']
-    default:
-      return between(firstUnseen, 'reply')
-  }
+/** The steps of the failure's row, unless a bounce names one. */
+function deliverySuspects({ outcome, place, detail }: Failure): readonly PathStep[] {
+  const { cause, steps = [], relayedSteps = steps } = rowOf(place, { outcome, detail }) ?? {}
+  if (cause === 'responder_failed') return responderName.test(detail.dsn_words ?? '') ? ['responder'] : steps
+  if (detail.relay !== undefined) return relayedSteps
+  const isFromBounce = cause === 'bounced' || cause === 'bounced_after_delay' || cause === 'delayed'
+  return isFromBounce && mailboxStatus.test(detail.dsn_status ?? '') ? ['mailbox'] : steps
 }

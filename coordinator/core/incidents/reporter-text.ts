@@ -1,6 +1,6 @@
 /** Words what a reporter has seen. */
 import { several } from '../text/numbers.ts'
-import type { OfReporter, Problem } from './reporter-finding.ts'
+import type { OfReporter, Problem } from './reporter-explanation.ts'
 
 export function reporterText(finding: OfReporter): string {
   const why = reasonOf(finding)

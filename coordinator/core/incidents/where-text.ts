@@ -1,7 +1,7 @@
 import type { Position } from './by-test.ts'
-import { isDelivery, type Step } from './steps.ts'
+import { isDelivery, type PathStep } from './steps.ts'
 
-export const stepNames: Record<Step, string> = {
+export const stepNames: Record<PathStep, string> = {
   relay: 'Relay',
   dns: 'DNS',
   mx: 'MX',
@@ -16,7 +16,7 @@ export const stepNames: Record<Step, string> = {
 
 const directions = { incoming: 'incoming mail', outgoing: 'outgoing mail', both: 'both directions' }
 
-export const stepList = (steps: readonly Step[]): string =>
+export const stepList = (steps: readonly PathStep[]): string =>
   new Intl.ListFormat('en-GB', { type: 'disjunction' }).format(steps.map((step) => stepNames[step]))
 
 /** `Queue (incoming mail)`. Null if it would add nothing to the monitor's name. */

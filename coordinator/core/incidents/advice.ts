@@ -1,9 +1,9 @@
 /** What to try next, and the command that finds the test message in the mail log. */
 import { shellWord } from '../../../common/host/shell.ts'
-import type { CauseFacts } from '../incidents/cause-facts.ts'
+import type { CauseFacts } from './cause-facts.ts'
 import type { Diagnosis } from './diagnose.ts'
-import type { OfReporter } from './reporter-finding.ts'
-import type { Step } from './steps.ts'
+import type { OfReporter } from './reporter-explanation.ts'
+import type { PathStep } from './steps.ts'
 
 export function adviceOf({ suspects, address }: Diagnosis, facts: CauseFacts): string {
   const { finding } = facts
@@ -32,7 +32,7 @@ const adviceByCode: Partial<Record<CauseFacts['code'], string>> = {
   over_limit: 'Empty the mailbox, or raise the limit.',
 }
 
-const adviceByStep: Record<Step, string> = {
+const adviceByStep: Record<PathStep, string> = {
   relay: "Check the relay's log.",
   dns: "Check the domain's MX and address records, and its name servers.",
   mx: 'Check that the mail server is running, and read its log.',
@@ -45,7 +45,7 @@ const adviceByStep: Record<Step, string> = {
   submission: "Check the submission service and the server's outgoing queue.",
 }
 
-function reporterAdvice(finding: OfReporter, step: Step): string {
+function reporterAdvice(finding: OfReporter, step: PathStep): string {
   const { code, problem, host, next, system } = finding
   const flush = `then flush the queue with ${system === 'exim' ? 'exim -qff' : 'postqueue -f'}.`
   if (problem?.part === 'spool_full' || problem?.part === 'disk') return `Free up disk space on ${host}.`

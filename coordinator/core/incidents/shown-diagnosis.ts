@@ -1,16 +1,17 @@
 /** A diagnosis as the API, webhooks, messages and pages show it. */
-import { type Cause, causeFactsOf } from '../incidents/cause.ts'
-import type { CauseFacts, Finding } from '../incidents/cause-facts.ts'
+
 import { adviceOf, logCommandOf } from './advice.ts'
 import type { Position } from './by-test.ts'
-import type { Step } from './steps.ts'
+import { type Cause, causeFactsOf } from './cause.ts'
+import type { CauseFacts, Explanation } from './cause-facts.ts'
+import type { PathStep } from './steps.ts'
 
 export type ShownDiagnosis = Position & {
-  step: Step | null
+  step: PathStep | null
   reason: string
   response: string | null
   advice: string
-  source: Finding['source'] | 'test'
+  source: Explanation['source'] | 'test'
   log_command: string | null
 }
 
