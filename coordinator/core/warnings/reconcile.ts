@@ -50,7 +50,8 @@ function continued<W extends AnyWarning>(
   const current = { ...last, ...condition, unobserved_since_ms: null }
   if (last.closed_ms === null) return { ...current, since_ms: last.since_ms }
   const reopens = last.flapping && last.close_reason === 'cleared' && closedRecently(last, nowMs)
-  return reopens ? { ...current, closed_ms: null, close_reason: null } : null
+  if (!reopens) return null
+  return { ...current, closed_ms: null, close_reason: null, acknowledged_ms: null, acknowledged_by: null }
 }
 
 function opened<Name extends AnyWarningKind>(

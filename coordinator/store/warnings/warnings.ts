@@ -140,7 +140,11 @@ export async function saveWarning(sql: Sql, warning: StoredWarning | StoredServe
     escalates: warning.escalates,
   } satisfies Partial<Tables['findings']>
   const row = { customer_id, id, ...subject, kind, key, opened_at: warning.opened_ms, ...changing }
-  await sql`insert into findings ${sql(row)} on conflict (customer_id, id) do update set ${sql(changing)}`
+  const reopens = sql`findings.closed_at is not null and excluded.closed_at is null`
+  await sql`
+    insert into findings ${sql(row)} on conflict (customer_id, id) do update set ${sql(changing)},
+      acknowledged_at = case when not (${reopens}) then findings.acknowledged_at end,
+      acknowledged_by = case when not (${reopens}) then findings.acknowledged_by end`
   if (warning.escalates) await reviewSubjects(sql, [id])
 }
 

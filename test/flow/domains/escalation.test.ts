@@ -62,6 +62,20 @@ test('acknowledging it on any monitor of the domain stops the steps, but its cle
   expect(await sentAfter(0)).toEqual(['warning 0.0', 'warning_cleared 0.0'])
 })
 
+test('a warning that reopens has lost its acknowledgement, and its steps go on', async () => {
+  const { report, sentAfter, findings } = await escalating()
+  const good = [result('dane', 'good')]
+  await report(both, severe)
+  await sentAfter(700)
+  for (const results of [good, severe]) await report(both, results)
+  const [{ id }] = await findings()
+  await api.operator('POST', `/v1/findings/${id}/acknowledge`, {})
+  const sent = await sentAfter(601)
+  for (const results of [good, severe]) await report(both, results)
+  expect((await findings())[0]).toMatchObject({ id, state: 'open', acknowledged_at: null, escalating: true })
+  expect(await sentAfter(1)).toEqual([...sent, 'warning 0.1'])
+})
+
 test('a less severe warning does not escalate', async () => {
   const { report, sentAfter, findings } = await escalating()
   await report(both, [result('dmarc', 'good')])
