@@ -4,16 +4,14 @@ import { reportUnreached } from '../flow/alerting/unreached.ts'
 import type { DatabaseContext } from '../flow/context.ts'
 import { reviewListedProbes } from '../flow/domains/listed-probes.ts'
 import { reviewAssignments } from '../flow/fleet/assign.ts'
-import { reportFaults } from '../flow/fleet/faults.ts'
 import { reviewFleet } from '../flow/fleet/fleet.ts'
-import { alertOfRejectedProbes } from '../flow/fleet/rejected-probes.ts'
 import { rotateWeeks } from '../flow/history/history.ts'
 import type { SetupFacts } from '../flow/monitors/installation.ts'
 import { queueMonthlyTests } from '../flow/notifications/monthly-tests.ts'
-import { reviewSmsAllowances } from '../flow/notifications/sms-allowance.ts'
 import { followClock } from '../flow/operations/clock-step.ts'
 import type { Job } from '../flow/queues/jobs.ts'
 import type { Queue } from '../flow/queues/queue.ts'
+import { reviewInstallation } from '../flow/warnings/installation.ts'
 import { openEscalations } from '../store/alerting/reviews.ts'
 import { tidyUp } from '../store/db/housekeeping.ts'
 import { expediteChecksForIncidents } from '../store/domains/schedule.ts'
@@ -27,13 +25,11 @@ export function declareJobs(context: JobContext, queues: readonly Queue[]): Job[
     { name: 'following the clock', everyMs: 2 * secondMs, run: () => followClock(context, queues) },
     review('reviewing assignments', () => reviewAssignments(context)),
     review('reviewing the fleet', () => reviewFleet(context)),
-    review('alerting of rejected probes', () => alertOfRejectedProbes(context)),
     review('reviewing listed probes', () => reviewListedProbes(context)),
     review('checking the domains of incidents', () => expediteChecksForIncidents(database.system)),
     review('involving the team', () => openEscalations(database.system)),
     review('reporting alerts that reach nobody', () => reportUnreached(context)),
-    review('reporting faults of the installation', () => reportFaults(context)),
-    review('counting SMS', () => reviewSmsAllowances(context)),
+    review('reporting faults of the installation', () => reviewInstallation(context)),
     {
       name: 'queuing monthly tests',
       everyMs: 5 * minuteMs,

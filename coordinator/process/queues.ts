@@ -18,8 +18,9 @@ import { notificationQueue } from '../flow/notifications/dispatcher.ts'
 import { receiptQueue } from '../flow/notifications/receipts.ts'
 import type { ChannelContext } from '../flow/notifications/send.ts'
 import type { Queue } from '../flow/queues/queue.ts'
-import { reporterQueue } from '../flow/reporters/review.ts'
-import { warningQueue } from '../flow/warnings/review.ts'
+import { destinationQueue } from '../flow/warnings/destinations.ts'
+import { warningQueue } from '../flow/warnings/monitors.ts'
+import { reporterQueue } from '../flow/warnings/reporters.ts'
 import { importLookUpQueue, importProposalQueue, importQueue } from '../manage/imports/queues.ts'
 import { reportMailQueue, reportScheduleQueue } from '../reports/queues.ts'
 import type { InstallationSettings } from '../settings/installation-settings.ts'
@@ -47,6 +48,7 @@ export const declareQueues = (context: QueueContext): Queue[] => [
   customerActionQueue(),
   warningQueue(),
   reporterQueue(),
+  destinationQueue(),
   lossQueue(),
   domainQueue(),
   rollupQueue(),

@@ -12,7 +12,7 @@ import { countDays, type Days, pastOf, spanOf } from '../core/reports/period.ts'
 import { sourcesFor } from '../core/reports/sources.ts'
 import { uptimeOfAll } from '../core/reports/uptime.ts'
 import { type Span, within } from '../core/time/spans.ts'
-import { isMailArriving } from '../core/warnings/kind.ts'
+import { isMailArriving } from '../core/warnings/evidence.ts'
 import { textOf } from '../core/warnings/warning.ts'
 import { busiestDomains, readDays } from '../store/aggregate-reports/days.ts'
 import type { Sql } from '../store/db/connection.ts'
@@ -22,7 +22,7 @@ import { isCutOff } from '../store/history/past.ts'
 import { readLossRates } from '../store/loss/rates.ts'
 import { windowVersions } from '../store/monitors/maintenance.ts'
 import { monitorsDuring, type ReportCustomer, type ReportMonitor } from '../store/reports/customers.ts'
-import { listWarnings } from '../store/warnings/warnings.ts'
+import { listWarnings } from '../store/warnings/rows.ts'
 import { DailyDurations, timesOf } from './durations.ts'
 import { inBatches, type Measured, measurer, type Read } from './pasts.ts'
 
@@ -175,10 +175,14 @@ async function readReportedDomains(sql: Sql, customerId: string, days: Days) {
 
 async function readWarnings(sql: Sql, customerId: string): Promise<Report['findings']> {
   const paging = { before: undefined, limit: reportLimits.listed }
-  const rows = await listWarnings(sql, customerId, paging, { about: 'monitors', state: 'open', muted: false })
+  const rows = await listWarnings(sql, customerId, paging, {
+    subjects: ['monitor'],
+    state: 'open',
+    muted: false,
+  })
   return rows.slice(0, paging.limit).map((row) => ({
     monitor_id: row.monitor_id,
-    monitor_name: row.monitor_name,
+    monitor_name: row.subject_name,
     kind: row.kind,
     text: textOf(row, { now_ms: row.now_ms, mail_arrives: isMailArriving(row.decision) }),
     since: isoTime(row.since_ms),

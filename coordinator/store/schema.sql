@@ -260,7 +260,6 @@ create table customers (
   service_level_id uuid references service_levels(id),
   created_at timestamptz not null default now(),
   country text check (country ~ '^[A-Z]{2}$'),
-  sms_exceeded_at timestamptz,
   deleted_at timestamptz,
   time_zone text not null default 'UTC',
   report_recipients text[] not null default '{}',
@@ -272,7 +271,6 @@ create table customers (
   report_tag text not null default "right"(replace(gen_random_uuid()::text, '-', ''), 15),
   check ((deleted_at is null) = (service_level_id is not null))
 );
-comment on column customers.sms_exceeded_at is 'Unused: see notice_keys';
 create index customers_by_name on customers (name collate "C", id);
 create unique index customers_external_id on customers (external_id)
   where external_id is not null and deleted_at is null;
@@ -294,9 +292,13 @@ create table destination_states (
   failing_since timestamptz,
   failing_reason text,
   is_undelivered boolean not null default false,
-  is_reported boolean not null default false,
+  id uuid default time_ordered_id() primary key,
+  failed_at timestamptz,
+  is_rejected boolean not null default false,
+  review_at timestamptz,
   unique nulls not distinct (address, customer_id)
 );
+create index destination_states_to_review on destination_states (review_at) where review_at is not null;
 alter table destination_states enable row level security, force row level security;
 create policy customer on destination_states using (customer_matches(customer_id))
   with check (customer_matches(customer_id));
@@ -376,12 +378,10 @@ create table domains (
   tallies jsonb not null default '[]',
   summary jsonb not null default '{}',
   records jsonb not null default '[]',
-  alerted_at timestamptz,
   unique (customer_id, id),
   unique (customer_id, name),
   check ((customer_id is null) <> (probe_id is null))
 );
-comment on column domains.alerted_at is 'Unused: see notice_keys';
 create index domains_by_suffix on domains (customer_id, reverse(name) collate "C");
 create index domains_due on domains (due_at);
 alter table domains enable row level security, force row level security;
@@ -488,19 +488,28 @@ create table findings (
   acknowledged_by text,
   escalates boolean not null default false,
   reporter_id uuid references reporters(id) on delete cascade,
+  probe_id uuid references probes(id),
+  destination_id uuid references destination_states(id) on delete cascade,
+  pending_seen_at timestamptz,
+  gone_at timestamptz,
   primary key (customer_id, id),
   foreign key (customer_id, monitor_id) references monitors(customer_id, id),
   check ((closed_at is null) = (close_reason is null)),
-  constraint findings_subject check ((monitor_id is null) <> (reporter_id is null))
+  constraint findings_subject check (num_nonnulls(monitor_id, reporter_id, probe_id, destination_id) <= 1)
 );
 create index findings_by_closing on findings (closed_at) where closed_at is not null;
+create index findings_by_destination on findings (destination_id) where destination_id is not null;
 create index findings_by_id on findings (id);
 create index findings_by_monitor on findings (monitor_id, id);
 create index findings_by_reporter on findings (reporter_id, id) where reporter_id is not null;
 create index findings_notified on findings (customer_id, kind, key) where notified;
 create index findings_notified_by_server on findings using gin ((facts -> 'servers')) where notified;
+create index findings_of_installation on findings (closed_at)
+  where monitor_id is null and reporter_id is null and destination_id is null;
 create unique index findings_open on findings (monitor_id, kind, key) where closed_at is null;
 create index findings_open_by_id on findings (id) where closed_at is null;
+create unique index findings_open_of_others on findings (probe_id, destination_id, kind, key) nulls not
+  distinct where closed_at is null and monitor_id is null and reporter_id is null;
 create unique index findings_open_of_reporter on findings (reporter_id, kind, key)
   where closed_at is null and reporter_id is not null;
 alter table findings enable row level security, force row level security;
@@ -656,19 +665,6 @@ alter table incidents enable row level security, force row level security;
 create policy customer on incidents using (customer_matches(customer_id))
   with check (customer_matches(customer_id));
 grant select, insert, update, delete on incidents to mailscout_app;
-
-create table installation_faults (
-  id uuid primary key,
-  kind text not null,
-  subject text not null,
-  name text not null,
-  text text not null,
-  since_at timestamptz not null,
-  seen_at timestamptz not null,
-  gone_at timestamptz,
-  unique (kind, subject)
-);
-grant select, insert, update, delete on installation_faults to mailscout_app;
 
 create table jobs (
   customer_id uuid not null,
@@ -899,14 +895,6 @@ create policy customer on monitors using (customer_matches(customer_id))
   with check (customer_matches(customer_id));
 grant select, insert, update, delete on monitors to mailscout_app;
 
-create table notice_keys (
-  type text not null,
-  subject_id uuid not null,
-  quiet_until timestamptz not null,
-  primary key (type, subject_id)
-);
-grant select, insert, update, delete on notice_keys to mailscout_app;
-
 create table overdues (
   customer_id uuid not null,
   test_id uuid not null,
@@ -961,7 +949,6 @@ create table pages (
 );
 create index pages_about_destinations on pages (created_at)
   where kind in ('destination_disabled', 'destination_failing');
-create index pages_about_faults on pages ((facts ->> 'fault_id')) where kind = 'fault';
 create index pages_by_acceptance on pages (accepted_at) where accepted_at is not null;
 create index pages_by_creation on pages (created_at);
 create index pages_by_customer on pages (customer_id, incident_id);
@@ -1117,7 +1104,6 @@ create table probes (
   return_address_since timestamptz,
   offered_to text,
   rejected_by int not null default 0,
-  rejection_alert_at timestamptz,
   counts_by_customer jsonb not null default '{}',
   capabilities text[] not null default '{}',
   relay_capped_at timestamptz,
@@ -1126,7 +1112,6 @@ create table probes (
   drained_at timestamptz,
   drained_until timestamptz
 );
-comment on column probes.rejection_alert_at is 'Unused: see notice_keys';
 grant select, insert, update, delete on probes to mailscout_app;
 
 create table queue_samples (

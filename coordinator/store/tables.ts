@@ -171,7 +171,6 @@ export type Tables = {
     service_level_id: string | null
     created_at: number
     country: string | null
-    sms_exceeded_at: number | null
     deleted_at: number | null
     time_zone: string
     report_recipients: string[]
@@ -192,7 +191,10 @@ export type Tables = {
     failing_since: number | null
     failing_reason: string | null
     is_undelivered: boolean
-    is_reported: boolean
+    id: string
+    failed_at: number | null
+    is_rejected: boolean
+    review_at: number | null
   }
   discoveries: {
     id: string
@@ -245,7 +247,6 @@ export type Tables = {
     tallies: unknown
     summary: unknown
     records: unknown
-    alerted_at: number | null
   }
   escalation_policies: {
     customer_id: string
@@ -314,6 +315,10 @@ export type Tables = {
     acknowledged_by: string | null
     escalates: boolean
     reporter_id: string | null
+    probe_id: string | null
+    destination_id: string | null
+    pending_seen_at: number | null
+    gone_at: number | null
   }
   fleet: {
     id: boolean
@@ -420,16 +425,6 @@ export type Tables = {
     server: string | null
     server_name: string | null
     diagnose_at: number
-  }
-  installation_faults: {
-    id: string
-    kind: string
-    subject: string
-    name: string
-    text: string
-    since_at: number
-    seen_at: number
-    gone_at: number | null
   }
   jobs: {
     customer_id: string
@@ -552,11 +547,6 @@ export type Tables = {
     external_id: string | null
     labels: unknown
     locked_fields: string[]
-  }
-  notice_keys: {
-    type: string
-    subject_id: string
-    quiet_until: number
   }
   overdues: {
     customer_id: string
@@ -690,7 +680,6 @@ export type Tables = {
     return_address_since: number | null
     offered_to: string | null
     rejected_by: number
-    rejection_alert_at: number | null
     counts_by_customer: unknown
     capabilities: string[]
     relay_capped_at: number | null

@@ -6,14 +6,14 @@ const votes = 'test/flow/incidents/evaluate-votes.test.ts'
 
 export const commitMutants: Mutant[] = [
   {
-    name: 'notice-repeated',
-    file: 'coordinator/flow/notifications/notify-once.ts',
-    find: 'if (!(await claimNotice(tx.sql, key))) return false',
-    replace: 'await claimNotice(tx.sql, key)',
-    why: 'A notice is written only by the transaction that has claimed its key.',
+    name: 'fault-repeated',
+    file: 'coordinator/flow/warnings/audience.ts',
+    find: 'isOpeningDue(openings.get(address), nowMs)',
+    replace: 'isOpeningDue(undefined, nowMs)',
+    why: "Each of the operator's destinations gets a warning once.",
     caughtBy: {
-      file: 'test/flow/notifications/notify-once.test.ts',
-      test: 'of several coordinators one notifies, and a transaction that fails does not count',
+      file: 'test/flow/warnings/faults.test.ts',
+      test: 'each lost probe is reported after five minutes, once, and so is its return',
     },
   },
   {

@@ -247,6 +247,26 @@ test('queues are started only from their list, so that none is left out of its t
   expect(outside.map(({ file }) => file)).toEqual(['coordinator/process/workers.ts'])
 })
 
+test('only the engine, the warning sender and the exceptions of ARCHITECTURE.md write notifications', () => {
+  const writers = [
+    ...imports.filter(({ target }) => target.endsWith('/write-notifications.ts')).map(({ file }) => file),
+    ...linesWith(/\b(insert|carry)Notifications\b|\binsert into pages\b/, () => false).map(
+      (line) => line.split(':')[0],
+    ),
+  ]
+  expect([...new Set(writers)].toSorted()).toEqual([
+    'coordinator/flow/alerting/engine.ts',
+    'coordinator/flow/alerting/mass-outage-hold.ts',
+    'coordinator/flow/alerting/unreached.ts',
+    'coordinator/flow/incidents/monitoring-outage.ts',
+    // A test message is about no problem.
+    'coordinator/flow/notifications/monthly-tests.ts',
+    'coordinator/flow/notifications/write-notifications.ts',
+    'coordinator/flow/warnings/send.ts',
+    'coordinator/store/notifications/outbox.ts',
+  ])
+})
+
 test('migrations are numbered consecutively, without duplicates', () => {
   const names = readdirSync(join(root, 'coordinator/store/migrations')).toSorted()
   expect(names.map((name) => Number(name.slice(0, 4)))).toEqual(names.map((_, index) => index + 1))

@@ -6,7 +6,7 @@ import { findResults } from '../../store/history/results.ts'
 import { findIncidents } from '../../store/incidents/incidents.ts'
 import { findMonitors } from '../../store/monitors/monitor-rows.ts'
 import { findNotifications } from '../../store/notifications/notifications.ts'
-import { findAnyWarnings, findWarnings } from '../../store/warnings/warnings.ts'
+import { findWarnings } from '../../store/warnings/rows.ts'
 import { showMonitor } from '../monitors/monitor-view.ts'
 import { showNotification, showProbe, showResult } from '../views.ts'
 import { showWarning } from '../warnings/warning-view.ts'
@@ -14,6 +14,9 @@ import { showIncident } from './incident-view.ts'
 import type { LiveEvent, LiveKind, LiveReader } from './live.ts'
 
 const idsOf = (events: LiveEvent[]): string[] => events.map((event) => event.id)
+
+const readWarnings: LiveReader = async (sql, whose, events) =>
+  (await findWarnings(sql, whose, idsOf(events))).map(showWarning)
 
 export const liveReaders = (installation: ReadInstallation): Record<LiveKind, LiveReader> => ({
   result: async (sql, whose, events) => {
@@ -27,9 +30,10 @@ export const liveReaders = (installation: ReadInstallation): Record<LiveKind, Li
   incident: async (sql, whose, events) => (await findIncidents(sql, whose, idsOf(events))).map(showIncident),
   page: async (sql, whose, events) =>
     (await findNotifications(sql, whose, idsOf(events))).map(showNotification),
-  finding: async (sql, whose, events) => (await findWarnings(sql, whose, idsOf(events))).map(showWarning),
-  server_finding: async (sql, whose, events) =>
-    (await findAnyWarnings(sql, whose, idsOf(events))).map(showWarning),
+  // Released clients rely on the subject that each of these events has.
+  finding: readWarnings,
+  server_finding: readWarnings,
+  installation_warning: readWarnings,
   probe: async (sql, whose, events) =>
     whose === null ? (await findProbes(sql, idsOf(events))).map(showProbe) : [],
 })

@@ -50,6 +50,7 @@ const kinds: readonly LiveKind[] = [
   'probe',
   'finding',
   'server_finding',
+  'installation_warning',
 ]
 
 type Audience = {

@@ -27,8 +27,9 @@ export function registerStream(app: ApiServer, context: ApiContext): void {
         operationId: 'streamUpdates',
         summary: 'Stream live updates',
         description:
-          'Server-Sent Events named `result`, `monitor`, `incident`, `finding`, `page` and `probe`, and ' +
-          "`server_finding` for a reporter's warning. Each " +
+          'Server-Sent Events named `result`, `monitor`, `incident`, `finding`, `page` and `probe`. ' +
+          "`server_finding` is a reporter's warning, and `installation_warning` one about a probe, a " +
+          'destination or the installation. Each ' +
           'carries the resource in the same format as its own endpoint. A keep-alive comment is sent ' +
           'every 15 seconds. If the stream ends, reconnect and reload your data, because events may have ' +
           'been missed.',

@@ -17,13 +17,13 @@ import {
   type TimedLocation,
   timeToAlert,
 } from '../../core/time-to-alert/time-to-alert.ts'
-import { isMailArriving } from '../../core/warnings/kind.ts'
+import { isMailArriving } from '../../core/warnings/evidence.ts'
 import { showTarget } from '../../manage/monitors/login.ts'
 import type { LatestTest } from '../../store/monitors/latest-tests.ts'
 import type { MonitorRow } from '../../store/monitors/monitor-rows.ts'
 import { etagOf } from '../etag.ts'
 import { isoOrNull } from '../views.ts'
-import { showNotices } from '../warnings/warning-view.ts'
+import { showMonitorWarnings } from '../warnings/warning-view.ts'
 import { showCertificates } from './monitor-certificates.ts'
 import { showRoute } from './monitor-routes.ts'
 
@@ -97,7 +97,7 @@ export function showMonitor(
     watched_since: isoOrNull(watched_since),
     decision_since: isoTime(decision_since),
     verdicts: locations.map(showVerdict),
-    notices: warnings.flatMap((warning) => showNotices(warning, situation)),
+    notices: warnings.flatMap((warning) => showMonitorWarnings(warning, situation)),
     messages_per_day: volumeOf(use),
     warnings: [
       ...quotaWarnings('mailbox_quota', [mailboxExcess(use)]),

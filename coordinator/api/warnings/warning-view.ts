@@ -1,29 +1,41 @@
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
-import type { Notice } from '../../contract/monitors/monitor-warnings.ts'
+import type { MonitorWarning } from '../../contract/monitors/monitor-warnings.ts'
 import type { Warning as Shown } from '../../contract/warnings/warnings.ts'
 import { teamId } from '../../core/access/team.ts'
-import { isMailArriving, type Situation } from '../../core/warnings/kind.ts'
-import { noticesOf, textOf, type Warning } from '../../core/warnings/warning.ts'
-import type { AnyWarningRow } from '../../store/warnings/warnings.ts'
+import {
+  isMailArriving,
+  type NamedDestination,
+  type Situation,
+  type SubjectType,
+} from '../../core/warnings/evidence.ts'
+import { subjectOf } from '../../core/warnings/kinds.ts'
+import { localWarningsOf, nameOfWarning, textOf, type Warning } from '../../core/warnings/warning.ts'
+import type { WarningRow } from '../../store/warnings/rows.ts'
 import { isoOrNull } from '../views.ts'
 
-export function showWarning(row: AnyWarningRow): Static<typeof Shown> {
+export function showWarning(row: WarningRow): Static<typeof Shown> {
   const situation = { now_ms: row.now_ms, mail_arrives: isMailArriving(row.decision) }
   const isOperators = row.customer_id === teamId
+  const subject = subjectOf(row.kind)
+  const only = (type: SubjectType, value: string | null) => (subject === type ? value : null)
   return {
     id: row.id,
     customer_id: isOperators ? null : row.customer_id,
     customer_name: isOperators ? null : row.customer_name,
-    monitor_id: row.monitor_id,
-    monitor_name: row.monitor_id === null ? null : row.monitor_name,
-    reporter_id: row.monitor_id === null ? row.reporter_id : null,
-    reporter_name: row.monitor_id === null ? row.reporter_name : null,
+    subject,
+    name: nameOfWarning(row),
+    monitor_id: only('monitor', row.subject_id),
+    monitor_name: only('monitor', row.subject_name),
+    reporter_id: only('reporter', row.subject_id),
+    reporter_name: only('reporter', row.subject_name),
+    probe_id: only('probe', row.subject_id),
+    contact_id: only('destination', (row.facts as Partial<NamedDestination>).contact_id ?? null),
     kind: row.kind,
     state: row.closed_ms === null ? 'open' : 'closed',
     urgency: row.urgency,
     text: textOf(row, situation),
-    regions: [...new Set(noticesOf(row, situation).map(({ region }) => region))],
+    regions: [...new Set(localWarningsOf(row, situation).map(({ region }) => region))],
     since: isoTime(row.since_ms),
     opened_at: isoTime(row.opened_ms),
     unobserved_since: isoOrNull(row.unobserved_since_ms),
@@ -40,8 +52,11 @@ export function showWarning(row: AnyWarningRow): Static<typeof Shown> {
 }
 
 /** Converts a warning to entries for its monitor's `notices`. */
-export const showNotices = (warning: Warning, situation: Situation): Static<typeof Notice>[] =>
-  noticesOf(warning, situation).map(({ probe_id, region, since_ms = warning.since_ms, text }) => ({
+export const showMonitorWarnings = (
+  warning: Warning<'monitor'>,
+  situation: Situation,
+): Static<typeof MonitorWarning>[] =>
+  localWarningsOf(warning, situation).map(({ probe_id, region, since_ms = warning.since_ms, text }) => ({
     kind: warning.kind,
     urgency: warning.urgency,
     probe_id,

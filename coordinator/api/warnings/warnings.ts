@@ -1,8 +1,8 @@
 import { query } from '../../contract/schemas.ts'
-import { Warning, WarningsQuery } from '../../contract/warnings/warnings.ts'
-import { serverWarningKinds } from '../../core/warnings/kinds.ts'
+import { subjectsByName, Warning, WarningsQuery } from '../../contract/warnings/warnings.ts'
+import { subjectOf } from '../../core/warnings/kinds.ts'
 import { acknowledgeWarning, muteOrUnmuteWarning } from '../../manage/warnings/warnings.ts'
-import { findWarning, listWarnings } from '../../store/warnings/warnings.ts'
+import { findWarning, listWarnings } from '../../store/warnings/rows.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { resourceRoutes } from '../resource.ts'
 import { showWarning } from './warning-view.ts'
@@ -11,7 +11,7 @@ const verbs = [
   {
     verb: 'mute',
     summary: 'Mute a warning',
-    description: "Nothing more is sent for it. It stays open, and stays in the monitor's `notices`.",
+    description: 'Nothing more is sent for it. It stays open, and stays in `notices` and in readiness.',
   },
   { verb: 'unmute', summary: 'Unmute a warning', description: 'If it was never sent, it is sent now.' },
 ] as const
@@ -24,10 +24,12 @@ export function registerWarnings(app: ApiServer, context: ApiContext): void {
     view: () => showWarning,
   })
   routes.list({ summary: 'List warnings', querystring: WarningsQuery }, (sql, whose, paging, filter) => {
-    const asksForServer =
-      filter.reporter_id !== undefined || serverWarningKinds.some((one) => one === filter.kind)
-    // Released clients rely on `monitor_id`, so they get a reporter's warnings only by asking.
-    return listWarnings(sql, whose, paging, { about: asksForServer ? 'reporters' : 'monitors', ...filter })
+    const { about, reporter_id, kind } = filter
+    const implied = reporter_id !== undefined ? 'reporter' : kind === undefined ? 'monitor' : subjectOf(kind)
+    return listWarnings(sql, whose, paging, {
+      ...filter,
+      subjects: about ? subjectsByName[about] : [implied],
+    })
   })
   routes.show({ summary: 'Show a warning' }, findWarning)
   routes.change(

@@ -58,6 +58,8 @@ export function eventOf(outgoing: OutgoingMessage) {
 function typeOf({ alert, escalated }: OutgoingMessage): string {
   // Consumers of `warning.*` rely on `data.monitor`, and ignore types that they do not know.
   if ('reporter_id' in alert) return `server_${eventTypes[alert.type]}`
+  if ('subject' in alert)
+    return alert.subject === 'destination' ? 'destination.cleared' : 'installation.cleared'
   return escalated ? `${alert.type === 'warning' ? 'warning' : 'incident'}.escalated` : eventTypes[alert.type]
 }
 
@@ -70,9 +72,10 @@ function subjectOf({ alert, incident, monitor }: OutgoingMessage) {
   if ('finding_id' in alert) {
     const { finding_id: id, finding_kind: kind, urgency, text } = alert
     return {
-      ...('reporter_id' in alert
-        ? { reporter: { id: alert.reporter_id, name: alert.monitor_name } }
-        : { monitor: { id: alert.monitor_id, name: alert.monitor_name, ...identifiersIn(monitor) } }),
+      ...('reporter_id' in alert && { reporter: { id: alert.reporter_id, name: alert.monitor_name } }),
+      ...('monitor_id' in alert && {
+        monitor: { id: alert.monitor_id, name: alert.monitor_name, ...identifiersIn(monitor) },
+      }),
       warning: { id, kind, urgency, text, since: isoTime(alert.since_ms) },
     }
   }

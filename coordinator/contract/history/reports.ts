@@ -1,7 +1,7 @@
 import { type Static, Type } from 'typebox'
 import { reportLimits } from '../../core/reports/limits.ts'
 import { mailStates } from '../../core/reports/mail.ts'
-import { warningKinds } from '../../core/warnings/kinds.ts'
+import { kindsAbout } from '../../core/warnings/kinds.ts'
 import { shownIdentifiers } from '../labels.ts'
 import { nameSchemas } from '../names.ts'
 import {
@@ -141,7 +141,7 @@ const Maintenance = Type.Object({
 const Warning = Type.Object({
   monitor_id: MonitorId,
   monitor_name,
-  kind: field(oneOf(...warningKinds), 'The kind of warning', 'certificate_expires'),
+  kind: field(oneOf(...kindsAbout('monitor')), 'The kind of warning', 'certificate_expires'),
   text: field(Text, 'What is wrong, and what to do', 'The certificate of mx.acme.example expires in 12 days'),
   since: field(Time, 'Since when', at('09:00:00.000')),
 })

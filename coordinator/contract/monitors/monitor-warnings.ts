@@ -2,13 +2,13 @@ import { Type } from 'typebox'
 import { outcomes } from '../../../common/wire/results.ts'
 import { urgencies } from '../../core/monitors/certificates.ts'
 import { settingWarningCodes } from '../../core/monitors/setting-warnings.ts'
-import { warningKinds } from '../../core/warnings/kinds.ts'
+import { kindsAbout } from '../../core/warnings/kinds.ts'
 import { nameSchemas } from '../names.ts'
 import { at, field, Int, oneOf, orNull, ProbeId, Text, Time } from '../schemas.ts'
 
-export const Notice = Type.Object({
+export const MonitorWarning = Type.Object({
   kind: field(
-    oneOf(...warningKinds),
+    oneOf(...kindsAbout('monitor')),
     "`sender_blocked`: the mail server rejects a probe's address by policy; clears when a test from that " +
       'probe passes. `route_failing`: one of the hourly checks in `routes` fails; clears when it passes. ' +
       "`filed_as_junk`: replies land in a probe's spam folder; clears when one reaches the inbox. " +
@@ -18,7 +18,8 @@ export const Notice = Type.Object({
       '`dmarc`, `mta_sts`, `dane`, `blocklisted`, `reverse_dns`, `outgoing_tls`: a deliverability check of ' +
       "the monitor's domain fails (see `/domains`). `mail_loss`: the server keeps losing some of the " +
       'messages that it accepts. `responder_outdated`: the root key was replaced, and the responder has ' +
-      'not replied under the new one',
+      'not replied under the new one. `sender_failing`, `tls_failing`: DMARC or TLS reports show a new ' +
+      'failure. `reports_stopped`: they no longer arrive',
     'route_failing',
   ),
   urgency: field(
@@ -103,4 +104,4 @@ export const MessagesPerDay = Type.Object(
   },
 )
 
-nameSchemas({ MonitorWarning: Notice, Route, Certificate, SettingWarning, MessagesPerDay })
+nameSchemas({ MonitorWarning, Route, Certificate, SettingWarning, MessagesPerDay })

@@ -29,7 +29,7 @@ import {
   Time,
 } from '../schemas.ts'
 import { monitorSettings, Preset } from './monitor-settings.ts'
-import { Certificate, MessagesPerDay, Notice, Route, SettingWarning } from './monitor-warnings.ts'
+import { Certificate, MessagesPerDay, MonitorWarning, Route, SettingWarning } from './monitor-warnings.ts'
 
 export const decisions = ['pending', 'up', 'slow', 'suspected', 'partial', 'down', 'unconfirmed'] as const
 export const verdicts = ['pass', 'slow', 'fail', 'abstain', 'no_data'] as const
@@ -144,7 +144,7 @@ export const Monitor = Type.Object({
     examples: [null],
   }),
   verdicts: Type.Array(Verdict, { description: 'The latest result from each location' }),
-  notices: Type.Array(Notice, {
+  notices: Type.Array(MonitorWarning, {
     description:
       'The open warnings that the latest tests show, with one entry for each affected location or ' +
       'server. `GET /v1/findings` has their ids and history',

@@ -1,7 +1,7 @@
 /** The bodies of webhook requests, as `channels/webhook/render.ts` writes them. */
 import { type TSchema, Type } from 'typebox'
 import { urgencies } from '../../core/monitors/certificates.ts'
-import { faultAdvice } from '../../core/operations/fault-kinds.ts'
+import { faultKinds } from '../../core/warnings/kinds.ts'
 import { Diagnosis } from '../incidents/diagnosis.ts'
 import { shownIdentifiers } from '../labels.ts'
 import { nameSchemas } from '../names.ts'
@@ -80,7 +80,7 @@ const WebhookWarning = Type.Object(
 const WebhookFault = Type.Object(
   {
     id: field(Id, 'The id of the fault'),
-    kind: field(oneOf(...Object.keys(faultAdvice)), 'Which part of the installation it concerns', 'probe'),
+    kind: field(oneOf(...faultKinds), 'Which part of the installation it concerns', 'probe'),
     name: field(Text, 'The name of that part', 'Virginia'),
     text: field(Text, 'What is wrong, for people', 'It is not connected'),
     since: field(Time, 'When it began'),
@@ -152,6 +152,14 @@ const faults = eventsAbout(
   },
 )
 
+const ends = eventsAbout(
+  { warning: WebhookWarning },
+  {
+    'destination.cleared': 'A warning about another destination is over',
+    'installation.cleared': 'A probe is no longer rejected, listed or capped, or an SMS limit is kept again',
+  },
+)
+
 const messages = eventsAbout(
   {},
   {
@@ -173,7 +181,7 @@ const messages = eventsAbout(
 )
 
 /** Every event type, with the schema of its body. */
-export const webhookEvents = [incidents, warnings, serverWarnings, faults, messages].flatMap(
+export const webhookEvents = [incidents, warnings, serverWarnings, faults, ends, messages].flatMap(
   ({ schema, summaries }) =>
     Object.entries<string>(summaries).map(([type, summary]) => ({ type, summary, schema })),
 )
@@ -183,6 +191,7 @@ nameSchemas({
   WarningWebhook: warnings.schema,
   ServerWarningWebhook: serverWarnings.schema,
   FaultWebhook: faults.schema,
+  ClearedWebhook: ends.schema,
   MessageWebhook: messages.schema,
   WebhookCustomer,
   WebhookMonitor,

@@ -1,11 +1,12 @@
 import { Type } from 'typebox'
-import { allWarningKinds } from '../../core/warnings/kinds.ts'
+import { subjectTypes, warningKinds } from '../../core/warnings/kinds.ts'
 import { closeReasons } from '../../core/warnings/warning.ts'
-import { Notice } from '../monitors/monitor-warnings.ts'
+import { MonitorWarning } from '../monitors/monitor-warnings.ts'
 import { nameSchemas } from '../names.ts'
 import { ReporterId } from '../reporters/reporters.ts'
 import {
   at,
+  ContactId,
   CustomerId,
   field,
   Id,
@@ -13,29 +14,39 @@ import {
   OwnedListQuery,
   oneOf,
   orNull,
+  ProbeId,
   query,
   Text,
   Time,
   Truth,
 } from '../schemas.ts'
 
-const { urgency, since, text } = Notice.properties
+const { urgency, since, text } = MonitorWarning.properties
 const kind = field(
-  oneOf(...allWarningKinds),
+  oneOf(...warningKinds),
   'For a monitor, one of the kinds of its `notices`. For a reporter, `queue_piling`: deferred mail piles ' +
-    "up. `spool_full`: the queue's disk is nearly full. `reporter_silent`: no report for 10 minutes",
+    "up. `spool_full`: the queue's disk is nearly full. `reporter_silent`: no report for 10 minutes. " +
+    'The manual lists those of probes, destinations and the installation',
   'route_failing',
 )
 const State = oneOf('open', 'closed')
 
 export const Warning = Type.Object({
   id: field(Id, 'The id of the warning', '01a2091d-8c3a-7b52-8e07-3c9a41d6f2b8'),
-  customer_id: field(orNull(CustomerId), "The customer; null only for a warning of the operator's reporter"),
+  customer_id: field(orNull(CustomerId), 'The customer; null for a warning of the operator'),
   customer_name: field(orNull(Text), 'The name of the customer', 'Acme'),
-  monitor_id: field(orNull(MonitorId), "The monitor; null only for a reporter's warning"),
+  subject: field(oneOf(...subjectTypes), 'What it is about', 'monitor'),
+  name: field(Text, 'The name of that monitor, reporter, destination or other part', 'Acme'),
+  monitor_id: field(orNull(MonitorId), 'The monitor; null for any other subject'),
   monitor_name: field(orNull(Text), 'The name of the monitor', 'Acme'),
-  reporter_id: field(orNull(ReporterId), "The reporter; null for a monitor's warning", null),
+  reporter_id: field(orNull(ReporterId), 'The reporter; null for any other subject', null),
   reporter_name: field(orNull(Text), 'The name of the reporter', null),
+  probe_id: field(orNull(ProbeId), 'The probe; null for any other subject', null),
+  contact_id: field(
+    orNull(ContactId),
+    "The destination's contact; null for any other subject, and for the operator's",
+    null,
+  ),
   kind,
   state: field(State, 'Whether the warning is open or closed', 'open'),
   urgency,
@@ -45,7 +56,7 @@ export const Warning = Type.Object({
   opened_at: field(Time, 'When the warning was opened', at('10:02:18.100')),
   unobserved_since: field(
     orNull(Time),
-    'Since when the tests have shown neither the condition nor its end, as during an outage. Otherwise null',
+    'Since when the evidence has shown neither the condition nor its end, as during an outage. Otherwise null',
     null,
   ),
   flapping: field(Truth, 'Whether the condition came back soon after it had cleared', false),
@@ -64,13 +75,25 @@ export const Warning = Type.Object({
   acknowledged_by: field(orNull(Text), 'Who acknowledged it; null if nobody did', null),
 })
 
+/** The values of `about`. Released clients rely on `monitor_id` or `reporter_id` in what they ask for. */
+export const subjectsByName = {
+  monitors: ['monitor'],
+  reporters: ['reporter'],
+  probes: ['probe'],
+  destinations: ['destination'],
+  installation: ['installation'],
+  all: ['monitor', 'reporter'],
+  everything: subjectTypes,
+} as const
+
 export const WarningsQuery = query({
   ...OwnedListQuery.properties,
   about: Type.Optional(
     field(
-      oneOf('monitors', 'reporters', 'all'),
-      'Whose warnings to list. Default: `monitors`, unless `reporter_id` or `kind` asks for others',
-      'all',
+      oneOf(...(Object.keys(subjectsByName) as (keyof typeof subjectsByName)[])),
+      'Whose warnings to list. `all`: those of monitors and reporters. `everything`: those of every ' +
+        'subject. Default: `monitors`, unless `reporter_id` or `kind` asks for others',
+      'everything',
     ),
   ),
   reporter_id: Type.Optional(field(ReporterId, 'Filter by reporter')),

@@ -5,10 +5,13 @@ import type { Delay } from '../incidents/delay.ts'
 import type { ShownDiagnosis } from '../incidents/shown-diagnosis.ts'
 import type { Urgency } from '../monitors/certificates.ts'
 import type { SystemFacts } from '../monitors/mail-system.ts'
-import type { FaultKind } from '../operations/fault-kinds.ts'
 import type { Problem } from '../operations/self-monitoring.ts'
+import type { SmsOverage } from '../warnings/evidence.ts'
+import type { DestinationFacts } from '../warnings/kinds/destination/failing.ts'
+import type { ListedFacts } from '../warnings/kinds/probe/listed.ts'
+import type { RejectedFacts } from '../warnings/kinds/probe/rejected.ts'
+import type { CappedFacts } from '../warnings/kinds/probe/relay-capped.ts'
 import type { WarningSource } from '../warnings/warning-text.ts'
-import type { ChannelKind } from './channels.ts'
 
 /** `alert` is urgent enough to wake somebody up. */
 export type Level = 'alert' | 'warning' | 'recovery' | 'info'
@@ -64,13 +67,16 @@ export type IncidentAlert = NotificationFacts &
     | { type: 'past'; ended_ms: number }
   )
 
-export type WarningSubject = { monitor_id: string } | { reporter_id: string }
+export type WarningSubject =
+  | { monitor_id: string }
+  | { reporter_id: string }
+  | { subject: 'probe' | 'destination' | 'installation' }
 
 export type WarningAlert = OfCustomer & {
   type: 'warning' | 'warning_cleared'
   finding_id: string
   finding_kind: string
-  /** Or the name of the reporter. */
+  /** Or the name of its other subject. */
   monitor_name: string
   urgency: Urgency
   text: string
@@ -120,40 +126,36 @@ export type UnreachedAlert = {
   incidents: { name: string; reason: string }[]
 }
 
-export type DestinationAlert = {
-  type: 'destination_disabled' | 'destination_failing'
-  owner: string
-  channel: ChannelKind
-  address: string
-  reason: string
-}
+/**
+ * The opening of a warning whose kind has its own keyword, with the warning's facts. `warning_id` is absent
+ * in rows of versions up to 0.5.
+ */
+export type KeywordAlert = { warning_id?: string } & (
+  | ({ type: 'destination_disabled' | 'destination_failing' } & Omit<DestinationFacts, 'contact_id'>)
+  | ({ type: 'probe_rejected' } & RejectedFacts)
+  | ({ type: 'probe_listed' } & ListedFacts)
+  | ({ type: 'relay_capped' } & CappedFacts)
+  | ({ type: 'sms_exceeded' } & Omit<SmsOverage, 'customer_id' | 'incident_id'>)
+)
 
 /** For the operator: a part of the installation has stopped working, or works again. */
 export type FaultAlert = {
   type: 'fault' | 'fault_over'
   fault_id: string
-  fault_kind: FaultKind
+  fault_kind: string
   name: string
   text: string
   since_ms: number
 }
 
-/** Notifications that belong to no incident. */
-export type Notice =
-  | WarningAlert
-  | UnreachedAlert
-  | DestinationAlert
-  | FaultAlert
-  | { type: 'probe_rejected'; name: string; rejected_by: number }
-  | { type: 'probe_listed'; name: string; listings: string }
-  | { type: 'relay_capped'; name: string; customer_name: string; per_hour: number }
+/** Notifications that are about no incident. */
+export type StandaloneAlert = WarningAlert | FaultAlert | KeywordAlert | UnreachedAlert
 
-/** For the operator, about many monitors or a customer. `code` is that of the incident that triggered it. */
+/** For the operator, about many monitors. `code` is that of the incident that triggered it. */
 type InstallationAlert = { code: string } & (
   | { type: 'fleet'; failing: number; watched: number; until_ms: number }
   | { type: 'blind'; unjudged: number }
   | { type: 'blind_over'; since_ms: number; over_ms: number; unjudged: number }
-  | { type: 'sms_exceeded'; name: string; service_level: string; sms: number; sms_per_day: number }
 )
 
 /** Alerts about Mailscout itself. They bypass the outbox. */
@@ -166,7 +168,7 @@ export type Alert = Zoned &
   (
     | IncidentAlert
     | SummaryAlert
-    | Notice
+    | StandaloneAlert
     | InstallationAlert
     | SelfAlert
     | { type: 'test'; is_monthly?: true }
@@ -187,6 +189,5 @@ export type NotificationKind =
   | 'fleet'
   | 'blind'
   | 'blind_resolved'
-  | 'sms_exceeded'
   | 'test'
-  | Notice['type']
+  | StandaloneAlert['type']

@@ -1,4 +1,5 @@
 /** Chooses the contact methods through which to report that another method does not work. */
+import { accountChannels } from './capacity.ts'
 import { type ChannelKind, isPaid, isSystem } from './channels.ts'
 
 type Method = { channel: ChannelKind; contact_name: string; is_same_contact: boolean }
@@ -16,3 +17,7 @@ export function chooseFallbacks<M extends Method>(methods: readonly M[]): M[] {
   )
   return own.size === 0 ? ranked.slice(0, 1) : [...own.values()].flatMap((theirs) => theirs.slice(0, 1))
 }
+
+/** Only the operator can fix an account, and its other destinations would fail too. */
+export const mayBeAccountProblem = (channel: ChannelKind, isRejected: boolean): boolean =>
+  accountChannels.includes(channel) && !isRejected

@@ -3,9 +3,10 @@
 import { formatDuration } from '../../../common/durations.ts'
 import { delayText } from '../incidents/delay.ts'
 import { whereText } from '../incidents/where-text.ts'
-import { faultAdvice } from '../operations/fault-kinds.ts'
 import { cutEnd, tidy } from '../sms/room.ts'
 import { causeOfProblem } from '../sms/self-alert-text.ts'
+import { hasKeyword, wordingOf } from '../warnings/alerts.ts'
+import { ownKindOf } from '../warnings/kinds.ts'
 import {
   type Alert,
   closings,
@@ -52,6 +53,10 @@ export const wholeText = (message: Message): string => `${message.title}\n${deta
 const checkProbes = 'Check the probes and reference servers.'
 
 function draftOf(alert: Alert): Draft {
+  if (hasKeyword(alert)) {
+    const { title, details } = wordingOf(alert)
+    return ['warning', title, details]
+  }
   switch (alert.type) {
     case 'warning':
       return [
@@ -67,26 +72,6 @@ function draftOf(alert: Alert): Draft {
       return summaryDraft(alert)
     case 'warning_cleared':
       return ['recovery', `CLEARED: ${alert.monitor_name}`, { cleared: alert.text }]
-    case 'destination_disabled':
-      return [
-        'warning',
-        `DESTINATION DISABLED: ${alert.channel} of ${alert.owner}`,
-        {
-          address: alert.address,
-          response: alert.reason,
-          advice: 'It gets no alerts. Enter a new address, or send it a test message to enable it again.',
-        },
-      ]
-    case 'destination_failing':
-      return [
-        'warning',
-        `DESTINATION FAILING: ${alert.channel} of ${alert.owner}`,
-        {
-          address: alert.address,
-          response: alert.reason,
-          advice: 'Alerts do not reach it. Fix the cause, and send it a test message.',
-        },
-      ]
     case 'unreached':
       return [
         alert.is_urgent ? 'alert' : 'warning',
@@ -104,37 +89,10 @@ function draftOf(alert: Alert): Draft {
       return [
         'warning',
         `MAILSCOUT FAULT: ${alert.name}`,
-        { cause: alert.text, ...since(alert), advice: faultAdvice[alert.fault_kind] },
+        { cause: alert.text, ...since(alert), advice: ownKindOf(alert.fault_kind)?.advice },
       ]
     case 'fault_over':
       return ['recovery', `MAILSCOUT FAULT OVER: ${alert.name}`, { cleared: alert.text }]
-    case 'probe_rejected':
-      return [
-        'warning',
-        `PROBE REJECTED: ${alert.name}`,
-        {
-          cause: `${alert.rejected_by} domains reject its mail`,
-          advice: 'Check blocklists, reverse DNS and SPF.',
-        },
-      ]
-    case 'relay_capped':
-      return [
-        'warning',
-        `RELAY CAP: ${alert.name}`,
-        {
-          cause: `Tests of ${alert.customer_name} are skipped at ${alert.per_hour} relayed messages an hour`,
-          advice: 'Use longer intervals, or raise MAILSCOUT_RELAY_PER_HOUR on the probe.',
-        },
-      ]
-    case 'probe_listed':
-      return [
-        'warning',
-        `PROBE LISTED: ${alert.name}`,
-        {
-          cause: alert.listings,
-          advice: "Servers that use the list reject its tests. Ask for removal on the list's website.",
-        },
-      ]
     case 'fleet':
       return [
         'alert',
@@ -159,15 +117,6 @@ function draftOf(alert: Alert): Draft {
           duration: formatDuration(alert.over_ms - alert.since_ms),
           still_unknown: alert.unjudged === 0 ? null : String(alert.unjudged),
           code: alert.code,
-        },
-      ]
-    case 'sms_exceeded':
-      return [
-        'warning',
-        `SMS LIMIT: ${alert.name}`,
-        {
-          sms_sent: String(alert.sms),
-          limit: `${alert.sms_per_day} on ${alert.service_level}. Alerts are still sent.`,
         },
       ]
     case 'self_down':

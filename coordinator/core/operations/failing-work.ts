@@ -1,6 +1,5 @@
-/** Background work that throws: when it is tried again, and how it is put to the operator. */
+/** Background work that throws: when it is tried again, and how much of it is named. */
 import { minuteMs, secondMs } from '../../../common/durations.ts'
-import { several } from '../text/numbers.ts'
 
 /** The delay doubles with each further failure. */
 export const firstRetryMs = secondMs
@@ -18,16 +17,4 @@ export type FailingWork = {
   delays_alerts: boolean
   place: number
   count: number
-}
-
-/** `subject` is the same for as long as it is about the same thing. */
-export function describeFailingWork({ queue, item, name, error, place, count }: FailingWork) {
-  const others = count - place
-  return place <= namedMax || others === 0
-    ? { subject: `${queue} ${item}`, name, text: `It keeps failing: ${error}` }
-    : {
-        subject: `${queue} ${item}`,
-        name: `${name} and ${several(others, 'other')}`,
-        text: `They keep failing, the first with: ${error}`,
-      }
 }

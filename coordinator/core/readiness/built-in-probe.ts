@@ -1,4 +1,6 @@
 /** The probe of `mailscout serve`. Under other commands the list has no such item. */
+
+import { stoppedText } from '../warnings/kinds/probe/offline.ts'
 import type { ReadinessFacts } from './facts.ts'
 import { item, type ReadinessItem, step } from './item.ts'
 
@@ -13,7 +15,7 @@ export function builtInProbe({ built_in: status }: ReadinessFacts): ReadinessIte
   if (status === null) return null
   const title = 'Built-in probe'
   if (status.state !== 'failed') return item('built_in_probe', title, 'ok', statusTexts[status.state])
-  return item('built_in_probe', title, 'failing', `It has stopped: ${status.problem}`, {
+  return item('built_in_probe', title, 'failing', stoppedText(status) ?? '', {
     consequence: 'No tests run from this host.',
     steps: [step('Remove the cause. The probe is restarted at least once a minute.')],
   })

@@ -1,6 +1,8 @@
 /** What is wrong only because a drained probe is away is still shown, but not as a warning or failure. */
+
+import type { ProbeFact } from '../fleet/probe-fact.ts'
 import { builtInProbeId } from '../operations/built-in.ts'
-import type { ProbeFact, ReadinessFacts } from './facts.ts'
+import type { ReadinessFacts } from './facts.ts'
 import { type ReadinessItem, severity } from './item.ts'
 import { names } from './probes.ts'
 

@@ -1,10 +1,14 @@
 /** Probes whose address is on one of the blocklists that the operator has switched on. */
+
+import { probeListed } from '../warnings/kinds/probe/listed.ts'
 import type { ReadinessFacts } from './facts.ts'
 import { item, type ReadinessItem, step } from './item.ts'
+import { byName, probesWith } from './observed.ts'
 
 const shown = 5
 
-export function listedProbes({ listed_probes: listed }: ReadinessFacts): ReadinessItem | null {
+export function listedProbes(facts: ReadinessFacts): ReadinessItem | null {
+  const listed = probesWith(probeListed, facts).toSorted(byName)
   if (listed.length === 0) return null
   const first = listed.slice(0, shown)
   const finding = first.map(({ name, listings }) => `${name}: ${listings}`).join(' ')

@@ -1,4 +1,6 @@
 /** Whether every enrolled probe is connected, even if the others are enough for a quorum. */
+
+import { isOffline } from '../warnings/kinds/probe/offline.ts'
 import type { ReadinessFacts } from './facts.ts'
 import { item, type ReadinessItem, step } from './item.ts'
 import { isLone } from './lone.ts'
@@ -8,7 +10,7 @@ export function offlineProbes(facts: ReadinessFacts): ReadinessItem | null {
   // In these cases `independent_probes` says all there is to say.
   if (isLone(facts) || facts.probes.every(({ state }) => state === 'pending')) return null
   const title = 'Probe connections'
-  const offline = facts.probes.filter(({ state, drained }) => state === 'lost' && !drained)
+  const offline = facts.probes.filter((probe) => isOffline(probe) && !probe.drained)
   const drained = facts.probes.filter((probe) => probe.drained)
   if (offline.length === 0) {
     const finding =

@@ -1,6 +1,9 @@
 /** Whether the probes can send test messages, and whether the built-in one runs at all. */
+
+import type { ProbeFact } from '../fleet/probe-fact.ts'
 import { builtInProbeId } from '../operations/built-in.ts'
-import type { ProbeFact, ReadinessFacts } from './facts.ts'
+import { relayProblemOf } from '../warnings/kinds/probe/relay.ts'
+import type { ReadinessFacts } from './facts.ts'
 import { item, type ReadinessItem, type Step, some, step, suggestion } from './item.ts'
 import { concerning, connected, names } from './probes.ts'
 
@@ -10,7 +13,7 @@ const title = 'Test messages'
 export function outgoingMail(facts: ReadinessFacts): ReadinessItem {
   const online = connected(facts)
   if (online.length === 0) return item(id, title, 'ok', 'No probe is connected.')
-  const failing = online.filter(({ abilities }) => abilities?.relay_problem)
+  const failing = online.filter(relayProblemOf)
   if (failing.length > 0) return failingRelays(failing, online)
   const blocked = online.filter(
     ({ abilities }) => abilities?.port_25 === 'blocked' && abilities.relay === null,
@@ -44,7 +47,7 @@ export function outgoingMail(facts: ReadinessFacts): ReadinessItem {
 }
 
 function failingRelays(failing: readonly ProbeFact[], online: readonly ProbeFact[]): ReadinessItem {
-  const why = failing.slice(0, 5).map(({ name, abilities }) => `${name} (${abilities?.relay_problem})`)
+  const why = failing.slice(0, 5).map((probe) => `${probe.name} (${relayProblemOf(probe)})`)
   const hasOthers = online.some((probe) => !failing.includes(probe) && probe.return_domain !== null)
   return item(
     id,

@@ -1,10 +1,13 @@
 /** Readiness items about probes and reference servers: whether an outage can be detected and confirmed. */
 import { formatDuration, minuteMs, secondMs } from '../../../common/durations.ts'
 import { type FailureDomain, independentLocations, shareFailureDomain } from '../evaluation/failure-domain.ts'
+import type { ProbeFact } from '../fleet/probe-fact.ts'
 import { builtInProbeId } from '../operations/built-in.ts'
 import { canSelfCheck, selfCheckDomainsMin } from '../time-to-alert/time-to-alert.ts'
+import { cannotReceive } from '../warnings/kinds/probe/inbox.ts'
+import { isOffline } from '../warnings/kinds/probe/offline.ts'
 import { call, ownInbox, probeCommand, probeRecords, setting, withKey } from './commands.ts'
-import type { ProbeFact, ReadinessFacts } from './facts.ts'
+import type { ReadinessFacts } from './facts.ts'
 import {
   ago,
   item,
@@ -117,7 +120,7 @@ function sharing(a: ProbeFact, b: ProbeFact): string[] {
 
 /** Steps to reconnect existing probes, which is quicker than setting up a new one. */
 function reconnectSteps({ probes, public_url }: ReadinessFacts): Step[] {
-  const lost = probes.filter(({ state }) => state === 'lost')
+  const lost = probes.filter(isOffline)
   const [pending] = probes.filter(({ state }) => state === 'pending')
   const steps: Step[] = []
   if (lost.length > 0)
@@ -339,7 +342,7 @@ function responderFile({ root_key, probes, references: [reference], ...named }: 
 }
 
 export function inboxes(facts: ReadinessFacts): ReadinessItem {
-  const failing = receiving(facts).filter(({ inbox_ok }) => !inbox_ok)
+  const failing = connected(facts).filter(cannotReceive)
   const title = 'Probe inboxes'
   if (connected(facts).length === 0) return item('inboxes', title, 'ok', 'No probe is connected.')
   if (receiving(facts).length === 0) return item('inboxes', title, 'ok', 'No connected probe has an inbox.')

@@ -1,13 +1,15 @@
 /** Probes that many unrelated mail systems reject as a sender. */
-import { isRejectedWidely } from '../evaluation/verdict.ts'
+
+import { probeRejected } from '../warnings/kinds/probe/rejected.ts'
 import type { ReadinessFacts } from './facts.ts'
 import { item, type ReadinessItem, some, step } from './item.ts'
+import { probesWith } from './observed.ts'
 
 const shown = 5
 
-export function rejectedProbes({ probes }: ReadinessFacts): ReadinessItem {
+export function rejectedProbes(facts: ReadinessFacts): ReadinessItem {
   const title = 'Probe sender reputation'
-  const rejected = probes.filter(isRejectedWidely)
+  const rejected = probesWith(probeRejected, facts)
   if (rejected.length === 0)
     return item('rejected_probes', title, 'ok', 'No probe is rejected by many domains.')
   const first = rejected.slice(0, shown)

@@ -3,7 +3,8 @@
  * declare them before the probes exist.
  */
 import { isWithin } from '../../../common/domains.ts'
-import type { ProbeFact, ReadinessFacts } from './facts.ts'
+import type { ProbeFact } from '../fleet/probe-fact.ts'
+import type { ReadinessFacts } from './facts.ts'
 import { item, listed, plural, type ReadinessItem, some, step } from './item.ts'
 
 /** The domains for a responder's configuration: the declared ones, and those of probes outside them. */

@@ -1,5 +1,5 @@
 /** What is left to do after the root key was replaced. */
-import { responderUpdateCommands } from '../warnings/kinds/responder-outdated.ts'
+import { responderUpdateCommands } from '../warnings/kinds/monitor/responder-outdated.ts'
 import type { ReadinessFacts } from './facts.ts'
 import { item, type ReadinessItem, some, step } from './item.ts'
 import { concerning, names } from './probes.ts'

@@ -1,5 +1,6 @@
 import { formatDuration } from '../../../common/durations.ts'
 import { type GatewayName, gatewayStatus, isConsole, smsDelivery } from '../sms/delivery.ts'
+import { smsExceeded } from '../warnings/kinds/installation/sms-exceeded.ts'
 import { call, setting, withKey } from './commands.ts'
 import type { ReadinessFacts, UntestedPhone } from './facts.ts'
 import {
@@ -230,7 +231,7 @@ const testableContact = ({ id, name, customer, address, test }: UntestedPhone): 
 })
 
 export function smsPerDay(facts: ReadinessFacts): ReadinessItem {
-  const { overdrafts } = facts
+  const overdrafts = smsExceeded.observe(facts).map((condition) => condition.facts)
   const title = 'Daily SMS limit'
   if (overdrafts.length === 0) return item('sms_per_day', title, 'ok', 'It has not been exceeded.')
   const first = overdrafts.slice(0, 5)

@@ -3,7 +3,7 @@ import { delayText } from '../incidents/delay.ts'
 import type { Alert, Monitors, SummaryAlert } from '../notifications/alert.ts'
 import { fullNameOf, headlineOf, unreachedSubject } from '../notifications/summary.ts'
 import { releasedCauseFacts, releasedSms } from '../text/released-wording.ts'
-import { smsExceededText } from './allowance.ts'
+import { hasKeyword, wordingOf } from '../warnings/alerts.ts'
 import { causeOf, codeOf, codeToAcknowledge, compose, nameOf, type Piece, type SmsText } from './fit-text.ts'
 import { tidy } from './room.ts'
 import { selfAlertText, selfRecoveryText } from './self-alert-text.ts'
@@ -31,6 +31,7 @@ export const smsText = (alert: Alert, linkRoom = 0): string => composeSms(alert,
 /** `linkRoom`: how much to leave free if the alert has a link. */
 export function composeSms(given: Alert, linkRoom = 0): SmsText {
   const alert = 'monitor_name' in given ? { ...given, monitor_name: fullNameOf(given) } : given
+  if (hasKeyword(alert)) return compose(wordingOf(alert).sms)
   switch (alert.type) {
     case 'summary':
       return summaryText(alert, linkRoom)
@@ -67,38 +68,15 @@ export function composeSms(given: Alert, linkRoom = 0): SmsText {
       return monitoringOutageText(alert.unjudged, alert.code, linkRoom)
     case 'blind_over':
       return monitoringOutageOverText(alert)
-    case 'sms_exceeded':
-      return smsExceededText(alert)
     case 'warning':
     case 'warning_cleared': {
       const word = alert.type === 'warning' ? 'WARNING ' : 'CLEARED '
       return compose([word, nameOf(alert), ': ', causeOf({ cause: alert.text })])
     }
-    case 'destination_disabled': {
-      const why = causeOf({ cause: alert.reason })
-      return compose([`DISABLED ${alert.channel} of `, named(alert.owner), ' gets no more alerts: ', why])
-    }
-    case 'destination_failing':
-      return compose([
-        `FAILING ${alert.channel} of `,
-        named(alert.owner),
-        ': ',
-        causeOf({ cause: alert.reason }),
-      ])
     case 'fault':
       return compose(['MAILSCOUT FAULT ', named(alert.name), ': ', causeOf({ cause: alert.text })])
     case 'fault_over':
       return compose(['MAILSCOUT FAULT OVER ', named(alert.name)])
-    case 'probe_rejected': {
-      const advice = `: ${alert.rejected_by} domains reject its mail. Check blocklists, reverse DNS and SPF`
-      return compose(['PROBE REJECTED ', named(alert.name), advice])
-    }
-    case 'relay_capped': {
-      const cap = `: over ${alert.per_hour} messages an hour, tests are skipped for `
-      return compose(['RELAY CAP ', named(alert.name), cap, causeOf({ cause: alert.customer_name })])
-    }
-    case 'probe_listed':
-      return compose(['PROBE LISTED ', named(alert.name), ': ', causeOf({ cause: alert.listings })])
     case 'self_down':
       return selfAlertText(alert.host, alert.problem, alert.since_ms)
     case 'self_up':

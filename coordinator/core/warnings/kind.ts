@@ -1,68 +1,49 @@
-import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
-import type { Trends } from '../aggregate-reports/trends.ts'
-import type { Location, Tally } from '../domains/tally.ts'
-import type { SeenBlock } from '../evaluation/blocked.ts'
-import type { AwaitedRootKey } from '../evaluation/evidence.ts'
-import type { Loss } from '../loss/review.ts'
-import type { SeenCertificate, Urgency } from '../monitors/certificates.ts'
-import type { CheckedRoute } from '../monitors/mail-routes.ts'
-
-export type { Location }
-export type TestOutcome = { outcome: Outcome; detail: ResultDetail }
-export type BlockedLocation = Location & SeenBlock & { since_ms: number }
-export type JunkLocation = Location & { return_address: string; since_ms: number }
-
-/** What the text of a warning depends on, apart from its facts. */
-export type Situation = {
-  now_ms: number
-  /** The monitor is up, though perhaps slow. */
-  mail_arrives: boolean
-  /** The reader's zone, by default UTC. */
-  time_zone?: string
-}
-
-/** `listened_ms`: reports that arrived until then are in `trends`. Null if that is not known. */
-export type ReportEvidence = {
-  domain: string
-  trends: Trends
-  has_mailbox: boolean
-  listened_ms: number | null
-}
-
-/** What is known about one monitor's present target. */
-export type WarningEvidence = Situation & {
-  is_service?: boolean
-  tests: readonly (Location & TestOutcome & { finished_ms: number })[]
-  certificates: readonly SeenCertificate[]
-  routes: readonly CheckedRoute[]
-  blocks: readonly BlockedLocation[]
-  junk: readonly JunkLocation[]
-  /** Set while the server keeps losing mail. */
-  loss?: Loss | undefined
-  awaited_root_key?: AwaitedRootKey | null
-  /** The checks of its domain and of its own messages; null if it sends no mail. */
-  domain: { name: string; tallies: readonly Tally[] } | null
-  /** The DMARC and TLS reports about that domain and its parents. */
-  reports?: readonly ReportEvidence[]
-}
+/** What the file of a kind of warning says: its detection, delay, severity, recipients and words. */
+import { dayMs, hourMs } from '../../../common/durations.ts'
+import type { Urgency } from '../monitors/certificates.ts'
+import type { DetailName } from '../notifications/detail-labels.ts'
+import type { Piece } from '../sms/fit-text.ts'
+import type { Location, MonitorEvidence, Situation, TestOutcome } from './evidence.ts'
 
 /** One problem as a person sees it, however many locations report it. `key` is unique within its kind. */
 export type Condition<Facts> = { key: string; urgency: Urgency; since_ms: number; facts: Facts }
 
 /** An entry of a monitor's `notices`. `since_ms` defaults to that of the warning. */
-export type LocalNotice = Location & { text: string; since_ms?: number }
+export type LocalWarning = Location & { text: string; since_ms?: number }
 
-export type Kind<Facts, Evidence = WarningEvidence> = {
+export type Timing = {
+  /** Until its condition has lasted this long, a warning is neither listed nor sent. */
+  opensAfterMs: number
+  clearsAfterMs: number
+  /** A condition that returns within this time is flapping. It must then stay away this long to be over. */
+  flappingMs: number
+  /** A warning closes if the evidence has shown neither its condition nor its end for this long. */
+  unobservedMsMax: number
+}
+
+export const usualTiming: Timing = {
+  opensAfterMs: 0,
+  clearsAfterMs: 0,
+  flappingMs: 6 * hourMs,
+  unobservedMsMax: 7 * dayMs,
+}
+
+/** For conditions that come and go with the day's traffic. */
+export const dailyTiming: Timing = { ...usualTiming, flappingMs: dayMs }
+
+export type Kind<Facts, Evidence = MonitorEvidence> = {
+  /** Its name in the dashboard. */
+  title: string
   /** `open` has the facts of its open warnings, for a kind that takes more to clear than to open. */
   observe(evidence: Evidence, open?: readonly Facts[]): Condition<Facts>[]
   /** For a condition that is not observed any more: true if it is over, false if the evidence cannot tell. */
   isOver(facts: Facts, evidence: Evidence): boolean
-  /** What was observed, and what to do. */
+  /** What was observed and, unless it has `advice`, what to do. */
   describe(facts: Facts, situation: Situation): string
   /** `describe` names a time, so a notification keeps the facts, to be worded in its reader's zone. */
   namesTime?: true
   /** Left out by a kind that no probe observes. */
-  notices?(facts: Facts, situation: Situation): LocalNotice[]
+  byLocation?(facts: Facts, situation: Situation): LocalWarning[]
   /** True if this new result calls for a review. It runs for every result, so it must be cheap. */
   isSuggestedBy?(test: TestOutcome, nowMs: number): boolean
   /** The times at which `observe` can give another answer for the same evidence. */
@@ -71,10 +52,35 @@ export type Kind<Facts, Evidence = WarningEvidence> = {
   spansMonitors?: true
   /** Warnings that share one of these servers are sent once per destination. Stored as `facts.servers`. */
   serversOf?(facts: Facts): string[]
-  isSevere?: true
+  /** A severe warning can escalate like an outage. */
+  isSevere?(urgency: Urgency): boolean
+  timing?: Timing
+  /** By default, it is sent to the owner of its subject. */
+  recipients?: 'operator'
 }
 
-export const isMailArriving = (decision: string | null): boolean => decision === 'up' || decision === 'slow'
+/** An opening message, for all channels and for SMS. */
+export type Wording = { title: string; details: Partial<Record<DetailName, string>>; sms: (Piece | string)[] }
+
+/** A kind about Mailscout's own means to watch and alert: a probe, a destination or the installation. */
+export type OwnKind<Facts, Evidence> = Kind<Facts, Evidence> & {
+  /** What it is about, as messages and the dashboard name it. */
+  nameOf(facts: Facts): string
+  /** What to do. `describe` leaves that out. */
+  advice: string
+  /** Without it, the kind is sent as MAILSCOUT FAULT. Queued messages keep their facts, also over an upgrade. */
+  wording?(facts: Facts): Wording
+  /** The customer that its messages name, and the incident in whose log they appear. */
+  concerns?(facts: Facts): { customer_id: string; incident_id: string | null }
+}
+
+/** For a condition whose beginning the evidence does not show. */
+export const seenNow = <Facts>(facts: Facts, now_ms: number, key = ''): Condition<Facts> => ({
+  key,
+  urgency: 'normal',
+  since_ms: now_ms,
+  facts,
+})
 
 /** One condition for all affected locations, or none if there is no such location. */
 export function acrossLocations<T extends { since_ms: number }>(

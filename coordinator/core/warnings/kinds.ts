@@ -1,55 +1,128 @@
-/** All kinds of warning. A new kind is a file in `kinds` and a line here. */
+/** All kinds of warning, by subject. A new kind is a file in `kinds` and a line here. */
+import type { EvidenceBySubject, SubjectType, TestOutcome } from './evidence.ts'
+import { type Kind, type OwnKind, type Timing, usualTiming } from './kind.ts'
+import { destinationDisabled } from './kinds/destination/disabled.ts'
+import { destinationFailing } from './kinds/destination/failing.ts'
+import { workFailing } from './kinds/installation/background-work.ts'
+import { backupFailing } from './kinds/installation/backup.ts'
+import { diskFilling } from './kinds/installation/disk.ts'
+import { referenceSilent } from './kinds/installation/reference.ts'
+import { replicaUnused } from './kinds/installation/replica.ts'
+import { reportMailboxFailing } from './kinds/installation/report-mailbox.ts'
+import { smsExceeded } from './kinds/installation/sms-exceeded.ts'
+import { certificateExpires } from './kinds/monitor/certificate-expires.ts'
+import { deliverabilityKinds } from './kinds/monitor/deliverability.ts'
+import { filedAsJunk } from './kinds/monitor/filed-as-junk.ts'
+import { mailLoss } from './kinds/monitor/mail-loss.ts'
+import { nearLimit } from './kinds/monitor/near-limit.ts'
+import { oauthRejected } from './kinds/monitor/oauth-rejected.ts'
+import { reportsStopped } from './kinds/monitor/reports-stopped.ts'
+import { responderOutdated } from './kinds/monitor/responder-outdated.ts'
+import { routeFailing } from './kinds/monitor/route-failing.ts'
+import { senderBlocked } from './kinds/monitor/sender-blocked.ts'
+import { senderFailing } from './kinds/monitor/sender-failing.ts'
+import { tlsFailing } from './kinds/monitor/tls-failing.ts'
+import { inboxFailing } from './kinds/probe/inbox.ts'
+import { probeListed } from './kinds/probe/listed.ts'
+import { probeOffline } from './kinds/probe/offline.ts'
+import { probeRejected } from './kinds/probe/rejected.ts'
+import { relayFailing } from './kinds/probe/relay.ts'
+import { relayCapped } from './kinds/probe/relay-capped.ts'
+import { queuePiling } from './kinds/reporter/queue-piling.ts'
+import { reporterSilent } from './kinds/reporter/reporter-silent.ts'
+import { spoolFull } from './kinds/reporter/spool-full.ts'
 
-import type { ServerEvidence } from '../reporters/evidence.ts'
-import type { Kind, TestOutcome } from './kind.ts'
-import { aggregateReportKinds } from './kinds/aggregate-reports.ts'
-import { certificateExpires } from './kinds/certificate-expires.ts'
-import { deliverabilityKinds } from './kinds/deliverability.ts'
-import { filedAsJunk } from './kinds/filed-as-junk.ts'
-import { mailLoss } from './kinds/mail-loss.ts'
-import { nearLimit } from './kinds/near-limit.ts'
-import { oauthRejected } from './kinds/oauth-rejected.ts'
-import { queuePiling } from './kinds/queue-piling.ts'
-import { reporterSilent } from './kinds/reporter-silent.ts'
-import { responderOutdated } from './kinds/responder-outdated.ts'
-import { routeFailing } from './kinds/route-failing.ts'
-import { senderBlocked } from './kinds/sender-blocked.ts'
-import { spoolFull } from './kinds/spool-full.ts'
+type OwnSubject = Exclude<SubjectType, 'monitor' | 'reporter'>
+type KindAbout<S extends SubjectType> = S extends OwnSubject
+  ? OwnKind<object, EvidenceBySubject[S]>
+  : Kind<object, EvidenceBySubject[S]>
 
-/** In the order of a monitor's `notices`. */
-const kinds = {
-  mail_loss: mailLoss,
-  sender_blocked: senderBlocked,
-  filed_as_junk: filedAsJunk,
-  route_failing: routeFailing,
-  certificate_expires: certificateExpires,
-  near_limit: nearLimit,
-  oauth_rejected: oauthRejected,
-  responder_outdated: responderOutdated,
-  ...deliverabilityKinds,
-  ...aggregateReportKinds,
+const bySubject = {
+  // In the order of a monitor's `notices`.
+  monitor: {
+    mail_loss: mailLoss,
+    sender_blocked: senderBlocked,
+    filed_as_junk: filedAsJunk,
+    route_failing: routeFailing,
+    certificate_expires: certificateExpires,
+    near_limit: nearLimit,
+    oauth_rejected: oauthRejected,
+    responder_outdated: responderOutdated,
+    ...deliverabilityKinds,
+    sender_failing: senderFailing,
+    tls_failing: tlsFailing,
+    reports_stopped: reportsStopped,
+  },
+  reporter: {
+    queue_piling: queuePiling,
+    spool_full: spoolFull,
+    reporter_silent: reporterSilent,
+  },
+  probe: {
+    probe: probeOffline,
+    inbox: inboxFailing,
+    relay: relayFailing,
+    probe_rejected: probeRejected,
+    probe_listed: probeListed,
+    relay_capped: relayCapped,
+  },
+  destination: {
+    destination_failing: destinationFailing,
+    destination_disabled: destinationDisabled,
+  },
+  installation: {
+    reference: referenceSilent,
+    backup: backupFailing,
+    disk: diskFilling,
+    replica: replicaUnused,
+    report_mailbox: reportMailboxFailing,
+    background_work: workFailing,
+    sms_exceeded: smsExceeded,
+  },
+} satisfies { [S in SubjectType]: Record<string, KindAbout<S>> }
+
+type KindNames = { [S in SubjectType]: keyof (typeof bySubject)[S] }
+export type WarningKind<S extends SubjectType = SubjectType> = KindNames[SubjectType] & KindNames[S]
+
+export const subjectTypes = Object.keys(bySubject) as SubjectType[]
+
+export const kindsAbout = <S extends SubjectType>(...subjects: S[]): WarningKind<S>[] =>
+  subjects.flatMap((subject) => Object.keys(bySubject[subject]) as WarningKind<S>[])
+
+export const warningKinds = kindsAbout(...subjectTypes)
+
+const entries = new Map(
+  subjectTypes.flatMap((subject) =>
+    Object.entries(bySubject[subject]).map(([name, kind]) => [name, { subject, kind }] as const),
+  ),
+)
+
+function entryOf(name: WarningKind) {
+  const entry = entries.get(name)
+  if (entry === undefined) throw new Error(`There is no kind of warning called ${name}`)
+  return entry
 }
 
-export type WarningKind = keyof typeof kinds
-export const warningKinds = Object.keys(kinds) as WarningKind[]
+export const subjectOf = (name: WarningKind): SubjectType => entryOf(name).subject
 
 /** The facts of a warning are only ever passed back to the kind that made them. */
-export const kindOf = (name: WarningKind): Kind<object> => kinds[name]
+export const kindOf = <S extends SubjectType = SubjectType>(
+  name: WarningKind<S>,
+): Kind<object, EvidenceBySubject[S]> => entryOf(name).kind
 
-/** These are about a reporter's server instead of a monitor. */
-const serverKinds = { queue_piling: queuePiling, spool_full: spoolFull, reporter_silent: reporterSilent }
+/** Undefined for a kind about a monitor or a reporter. */
+export function ownKindOf(name: string): OwnKind<object, never> | undefined {
+  const kind = entries.get(name)?.kind
+  return kind !== undefined && 'advice' in kind ? kind : undefined
+}
 
-export type ServerWarningKind = keyof typeof serverKinds
-export const serverWarningKinds = Object.keys(serverKinds) as ServerWarningKind[]
-export const serverKindOf = (name: ServerWarningKind): Kind<object, ServerEvidence> => serverKinds[name]
+export const timingOf = (name: WarningKind): Timing => kindOf(name).timing ?? usualTiming
 
-export type AnyWarningKind = WarningKind | ServerWarningKind
-export const allWarningKinds: AnyWarningKind[] = [...warningKinds, ...serverWarningKinds]
-const allKinds = { ...kinds, ...serverKinds }
+/** The kinds that are sent as MAILSCOUT FAULT, and those that have a keyword of their own. */
+export const faultKinds = warningKinds.filter((name) => ownKindOf(name) && !ownKindOf(name)?.wording)
+export const keywordKinds = warningKinds.filter((name) => ownKindOf(name)?.wording)
 
-/** What a kind can do without evidence, such as wording its facts. */
-export const traitsOf = (name: AnyWarningKind): Omit<Kind<object>, 'observe' | 'isOver' | 'changesAt'> =>
-  allKinds[name]
+const ofMonitors: Kind<object>[] = Object.values(bySubject.monitor)
 
 export const suggestsWarning = (test: TestOutcome, nowMs: number): boolean =>
-  warningKinds.some((name) => kindOf(name).isSuggestedBy?.(test, nowMs))
+  ofMonitors.some((kind) => kind.isSuggestedBy?.(test, nowMs))

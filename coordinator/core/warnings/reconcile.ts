@@ -1,73 +1,103 @@
-/** Opens, updates and closes the warnings of one monitor or one reporter according to its evidence. */
-import { dayMs, hourMs } from '../../../common/durations.ts'
-import type { ServerEvidence } from '../reporters/evidence.ts'
-import type { Condition, Kind, WarningEvidence } from './kind.ts'
-import { type AnyWarningKind, kindOf, serverKindOf, serverWarningKinds, warningKinds } from './kinds.ts'
-import type { AnyWarning, Warning } from './warning.ts'
+/**
+ * The lifecycle of every warning:
+ *
+ *   pending ─► open ─► gone ─► closed ─► open again, if it is flapping
+ *
+ * Only a kind with delays is ever pending or gone. A pending warning whose condition ends is dropped.
+ */
+import { hourMs } from '../../../common/durations.ts'
+import type { EvidenceBySubject, MonitorEvidence, SubjectType } from './evidence.ts'
+import type { Condition } from './kind.ts'
+import { kindOf, kindsAbout, timingOf, type WarningKind } from './kinds.ts'
+import type { CloseReason, Warning } from './warning.ts'
 
-/** A condition that returns within this time is flapping. It must then stay away this long to be over. */
-export const flappingMs = 6 * hourMs
-/** For example, the server that presented a certificate was taken out of service. */
-const unobservedMsMax = 7 * dayMs
 /** Open warnings are reviewed this often even without results, which also picks up changed policies. */
 const openReviewMs = hourMs
 
-/** `known`: the open and the recently closed warnings, oldest first. Returns them and any new ones. */
-export const reconcile = reconciler(warningKinds, kindOf)
-export const reconcileServer = reconciler(serverWarningKinds, serverKindOf)
-
-function reconciler<Name extends AnyWarningKind, Evidence extends WarningEvidence | ServerEvidence>(
-  names: readonly Name[],
-  rulesOf: (name: Name) => Kind<object, Evidence>,
-) {
-  return (known: readonly Warning<Name>[], evidence: Evidence, newId: () => string): Warning<Name>[] => {
-    const { now_ms } = evidence
-    const openFacts = (name: Name) =>
-      known.flatMap(({ kind, closed_ms, facts }) => (kind === name && closed_ms === null ? [facts] : []))
-    const observed = names.flatMap((kind) =>
-      rulesOf(kind)
-        .observe(evidence, openFacts(kind))
-        .map((condition) => {
-          const last = known.findLast((warning) => warning.kind === kind && warning.key === condition.key)
-          return continued(last, condition, now_ms) ?? opened(kind, condition, last, now_ms, newId())
-        }),
-    )
-    // A probe's report could name one condition twice.
-    const distinct = [...new Map(observed.map((one) => [`${one.kind} ${one.key}`, one])).values()]
-    const others = known.filter(({ id }) => !distinct.some((warning) => warning.id === id))
-    const isOver = ({ kind, facts }: Warning<Name>) => rulesOf(kind).isOver(facts, evidence)
-    return [...others.map((warning) => notObserved(warning, isOver, now_ms)), ...distinct]
-  }
+/** `known`: the subject's current and recently closed warnings, oldest first. Returns them and any new ones. */
+export function reconcile<S extends SubjectType>(
+  subject: S,
+  known: readonly Warning<S>[],
+  evidence: EvidenceBySubject[S],
+  newId: () => string,
+): Warning<S>[] {
+  const { now_ms } = evidence
+  const followed = known.filter((warning) => isFollowed(warning, now_ms))
+  const observed = kindsAbout(subject).flatMap((kind) => {
+    const ofKind = followed.filter((warning) => warning.kind === kind)
+    const open = ofKind.flatMap(({ closed_ms, facts }) => (closed_ms === null ? [facts] : []))
+    return kindOf<S>(kind)
+      .observe(evidence, open)
+      .map((condition) => {
+        const last = ofKind.findLast(({ key }) => key === condition.key)
+        const warning = continued(last, condition, now_ms) ?? begun(kind, condition, last, now_ms, newId())
+        return afterDelay(warning, now_ms)
+      })
+  })
+  // A probe's result could name one condition twice.
+  const distinct = [...new Map(observed.map((one) => [`${one.kind} ${one.key}`, one])).values()]
+  const others = followed
+    .filter(({ id }) => !distinct.some((warning) => warning.id === id))
+    .map((warning) => {
+      if (!isOpen(warning)) return warning
+      const isOver = kindOf<S>(warning.kind).isOver(warning.facts, evidence)
+      return isOver ? ended(warning, 'cleared', now_ms) : unobserved(warning, now_ms)
+    })
+  return [...others, ...distinct]
 }
 
+/** Takes the place of `reconcile` once the subject is gone. */
+export const withoutSubject = <W extends Warning>(
+  known: readonly W[],
+  reason: CloseReason,
+  nowMs: number,
+): W[] =>
+  known
+    .filter((warning) => isFollowed(warning, nowMs))
+    .map((warning) => (isOpen(warning) ? ended(warning, reason, nowMs) : warning))
+
+export const isOpen = ({ closed_ms, pending_seen_ms }: Warning): boolean =>
+  closed_ms === null && pending_seen_ms === null
+
+/** Time in which nobody saw the condition, as while no coordinator ran, does not count towards the delay. */
+const isFollowed = ({ kind, pending_seen_ms }: Warning, nowMs: number): boolean =>
+  pending_seen_ms === null || nowMs - pending_seen_ms <= timingOf(kind).clearsAfterMs
+
+const closedRecently = ({ kind, closed_ms }: Warning, nowMs: number): boolean =>
+  closed_ms !== null && nowMs - closed_ms < timingOf(kind).flappingMs
+
 /** Null if the condition needs a new warning. */
-function continued<W extends AnyWarning>(
+function continued<W extends Warning>(
   last: W | undefined,
   condition: Condition<object>,
   nowMs: number,
 ): W | null {
   if (last === undefined) return null
-  const current = { ...last, ...condition, unobserved_since_ms: null }
+  const current = { ...last, ...condition, unobserved_since_ms: null, gone_ms: null }
   if (last.closed_ms === null) return { ...current, since_ms: last.since_ms }
   const reopens = last.flapping && last.close_reason === 'cleared' && closedRecently(last, nowMs)
   if (!reopens) return null
   return { ...current, closed_ms: null, close_reason: null, acknowledged_ms: null, acknowledged_by: null }
 }
 
-function opened<Name extends AnyWarningKind>(
-  kind: Name,
+function begun<S extends SubjectType>(
+  kind: WarningKind<S>,
   condition: Condition<object>,
-  last: AnyWarning | undefined,
+  last: Warning | undefined,
   now_ms: number,
   id: string,
-): Warning<Name> {
-  const isBack = last !== undefined && last.close_reason !== 'target_changed' && closedRecently(last, now_ms)
+): Warning<S> {
+  const isOfSameThing =
+    last?.close_reason !== 'target_changed' && last?.close_reason !== 'destination_changed'
+  const isBack = last !== undefined && isOfSameThing && closedRecently(last, now_ms)
   return {
     ...condition,
     id,
     kind,
+    pending_seen_ms: now_ms,
     opened_ms: now_ms,
     unobserved_since_ms: null,
+    gone_ms: null,
     flapping: isBack && last.close_reason === 'cleared',
     closed_ms: null,
     close_reason: null,
@@ -80,21 +110,32 @@ function opened<Name extends AnyWarningKind>(
   }
 }
 
-const closedRecently = ({ closed_ms }: AnyWarning, nowMs: number): boolean =>
-  closed_ms !== null && nowMs - closed_ms < flappingMs
-
-function notObserved<W extends AnyWarning>(warning: W, isOver: (warning: W) => boolean, now_ms: number): W {
-  if (warning.closed_ms !== null) return warning
-  if (isOver(warning)) return { ...warning, closed_ms: now_ms, close_reason: 'cleared' }
-  const unobserved_since_ms = warning.unobserved_since_ms ?? now_ms
-  return now_ms - unobserved_since_ms < unobservedMsMax
-    ? { ...warning, unobserved_since_ms }
-    : { ...warning, closed_ms: now_ms, close_reason: 'unobserved' }
+/** For a warning whose condition is seen now. `since_ms` may be by a probe's clock, and lie ahead. */
+function afterDelay<W extends Warning>(warning: W, nowMs: number): W {
+  if (warning.pending_seen_ms === null) return warning
+  return Math.max(0, nowMs - warning.since_ms) < timingOf(warning.kind).opensAfterMs
+    ? { ...warning, pending_seen_ms: nowMs }
+    : { ...warning, pending_seen_ms: null, opened_ms: nowMs }
 }
 
-/** The times at which the monitor must be reviewed again even if no result arrives. */
-export function reviewTimes(warnings: readonly Warning[], evidence: WarningEvidence): number[] {
-  const changes = warningKinds.flatMap((kind) => kindOf(kind).changesAt?.(evidence) ?? [])
+function ended<W extends Warning>(warning: W, close_reason: CloseReason, nowMs: number): W {
+  const gone_ms = warning.gone_ms ?? nowMs
+  return nowMs - gone_ms < timingOf(warning.kind).clearsAfterMs
+    ? { ...warning, gone_ms }
+    : { ...warning, gone_ms: null, closed_ms: nowMs, close_reason }
+}
+
+/** It closes in the end, as when the server that presented a certificate was taken out of service. */
+function unobserved<W extends Warning>(warning: W, nowMs: number): W {
+  const unobserved_since_ms = warning.unobserved_since_ms ?? nowMs
+  return nowMs - unobserved_since_ms < timingOf(warning.kind).unobservedMsMax
+    ? { ...warning, unobserved_since_ms, gone_ms: null }
+    : { ...warning, closed_ms: nowMs, close_reason: 'unobserved' }
+}
+
+/** The times at which a monitor must be reviewed again even if no result arrives. */
+export function reviewTimes(warnings: readonly Warning[], evidence: MonitorEvidence): number[] {
+  const changes = kindsAbout('monitor').flatMap((kind) => kindOf<'monitor'>(kind).changesAt?.(evidence) ?? [])
   const regular = warnings.some(({ closed_ms }) => closed_ms === null) ? [evidence.now_ms + openReviewMs] : []
   return [...changes, ...regular].filter((ms) => ms > evidence.now_ms)
 }

@@ -9,7 +9,7 @@ import { lockMonitoringOutage } from '../../store/incidents/monitoring-outage.ts
 import { acknowledgeAsOperator, listUnevaluated } from '../../store/incidents/unconfirmed.ts'
 import { countQueued } from '../../store/notifications/outbox.ts'
 import type { Transaction } from '../context.ts'
-import { logIncidentEvent } from '../notifications/write-notifications.ts'
+import { logIncidentEvent } from '../incidents/incident-log.ts'
 
 type Key = { customer_id: string; id: string; monitor_id: string }
 type Named = Key & { kind: 'down' | 'unconfirmed' }

@@ -6,8 +6,8 @@ import { maintenanceLookbackMs, maintenanceStatus } from '../../core/alerting/ho
 import type { RunInput, Subject } from '../../core/alerting/inputs.ts'
 import { acknowledgementOf, incidentFactsOf } from '../../core/alerting/stored-subject.ts'
 import { byCoverage } from '../../core/monitors/maintenance-coverage.ts'
-import { isMailArriving } from '../../core/warnings/kind.ts'
-import { alertOf } from '../../core/warnings/notify.ts'
+import { warningAlertOf } from '../../core/warnings/alerts.ts'
+import { isMailArriving } from '../../core/warnings/evidence.ts'
 import { deferEdit, dropReviews, type Review } from '../../store/alerting/reviews.ts'
 import {
   countDestinationsMax,
@@ -19,7 +19,7 @@ import {
 } from '../../store/alerting/subjects.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { windowsBetween } from '../../store/monitors/maintenance.ts'
-import { findWarnings, type WarningRow } from '../../store/warnings/warnings.ts'
+import { findMonitorWarnings, type MonitorWarningRow } from '../../store/warnings/rows.ts'
 import type { Transaction } from '../context.ts'
 import { readPeople } from './people.ts'
 import { applySafeguards } from './safeguards.ts'
@@ -80,7 +80,7 @@ export async function loadReview(
     readSubjects(sql, ownerId, ids),
     readLog(sql, ownerId, ids, sizeMax),
     readPolicies(sql, ownerId, ids),
-    warningIds.length === 0 ? [] : findWarnings(sql, null, warningIds),
+    warningIds.length === 0 ? [] : findMonitorWarnings(sql, warningIds),
   ])
   const fromMs = rows.reduce(
     (ms, row) => (row.is_warning || row.resolved_ms === null ? ms : Math.min(ms, row.since_ms)),
@@ -146,9 +146,9 @@ export async function loadReview(
 
 const monitorOf = ({ customer_id, monitor_id }: SubjectRow) => ({ customer_id, id: monitor_id })
 
-function asWarning(warning: WarningRow) {
-  const { monitor_id, monitor_name: name, now_ms, since_ms, opened_ms, closed_ms } = warning
-  const alert = alertOf(
+function asWarning(warning: MonitorWarningRow) {
+  const { monitor_id, subject_name: name, now_ms, since_ms, opened_ms, closed_ms } = warning
+  const alert = warningAlertOf(
     warning,
     { monitor_id, name },
     { now_ms, mail_arrives: isMailArriving(warning.decision) },

@@ -11,7 +11,7 @@ import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { PhoneLink } from '../../store/notifications/phone-links.ts'
 import type { Transaction } from '../context.ts'
-import { logIncidentEvent } from '../notifications/write-notifications.ts'
+import { logIncidentEvent } from '../incidents/incident-log.ts'
 import { readPeople } from './people.ts'
 
 /** `due_ms`: when the step is due by itself. `held`: the escalation is on hold for maintenance. */

@@ -3,7 +3,8 @@ import { unreachedNotification } from '../../core/alerting/unreached.ts'
 import { listUnreached, lockLastUnreached } from '../../store/alerting/escalations.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import { type DatabaseContext, inTransaction } from '../context.ts'
-import { operatorsOf, writeNotices } from '../notifications/write-notifications.ts'
+import { operatorsOf } from '../notifications/operators.ts'
+import { writeNotifications } from '../notifications/write-notifications.ts'
 
 export const reportUnreached = (context: DatabaseContext): Promise<void> =>
   inTransaction(context, async (tx) => {
@@ -14,6 +15,7 @@ export const reportUnreached = (context: DatabaseContext): Promise<void> =>
         lastReported,
         await databaseNowMs(tx.sql),
       )
-      if (alert !== null) await writeNotices(tx, null, alert, [to])
+      if (alert === null) continue
+      await writeNotifications(tx, { customer_id: null, id: null }, { kind: alert.type, alert }, [to])
     }
   })

@@ -1,8 +1,7 @@
 import { withReasonCode } from '../../core/text/released-wording.ts'
 import { noteCapped } from '../../store/fleet/relay-caps.ts'
 import type { AdmittedResult } from '../../store/history/compact-form.ts'
-import { type DatabaseContext, inTransaction } from '../context.ts'
-import { notifyOperatorOnce } from '../notifications/notify-once.ts'
+import type { DatabaseContext } from '../context.ts'
 
 export async function noteRelayCaps(
   context: DatabaseContext,
@@ -13,10 +12,5 @@ export async function noteRelayCaps(
     const per_hour = outcome === 'not_run' ? withReasonCode(outcome, detail).relay_per_hour : undefined
     return per_hour === undefined ? [] : { customer_id, per_hour }
   })
-  if (capped === undefined) return
-  await inTransaction(context, async (tx) => {
-    const names = await noteCapped(tx.sql, probeId, capped)
-    if (names === undefined) return
-    await notifyOperatorOnce(tx, probeId, { type: 'relay_capped', ...names, per_hour: capped.per_hour })
-  })
+  if (capped !== undefined) await noteCapped(context.database.system, probeId, capped)
 }

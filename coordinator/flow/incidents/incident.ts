@@ -16,8 +16,8 @@ import { joinedLocations } from '../../store/incidents/mail-systems.ts'
 import { countQueued } from '../../store/notifications/outbox.ts'
 import type { Transaction } from '../context.ts'
 import { requestTests } from '../monitors/request-tests.ts'
-import { type IncidentEvent, logIncidentEvents } from '../notifications/write-notifications.ts'
 import { findDelays } from './cause.ts'
+import { type IncidentEvent, logIncidentEvents } from './incident-log.ts'
 import { endMonitoringOutage } from './monitoring-outage.ts'
 
 export const announceIncidents = ({ sql }: Transaction, incidents: readonly Key[]): Promise<void> =>

@@ -9,9 +9,9 @@ import type { ClaimedMonitor } from '../../store/incidents/evaluation.ts'
 import { setIncidentCause } from '../../store/incidents/incident-log.ts'
 import { type LateReturnRow, listUnloggedReturns } from '../../store/incidents/late-returns.ts'
 import type { Transaction } from '../context.ts'
-import { type IncidentEvent, logIncidentEvents } from '../notifications/write-notifications.ts'
 import { reviseCauses } from './cause.ts'
 import { announceIncidents } from './incident.ts'
+import { type IncidentEvent, logIncidentEvents } from './incident-log.ts'
 
 /** Needs the locks on the monitors' states, so that each late reply is logged once. */
 export async function noteLateReturns(

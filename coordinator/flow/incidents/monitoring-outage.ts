@@ -5,7 +5,8 @@ import { isMonitoringOutageOver, reportUnevaluated } from '../../core/incidents/
 import { lockMonitoringOutage, saveMonitoringOutage } from '../../store/incidents/monitoring-outage.ts'
 import { withdrawMonitoringOutage } from '../../store/notifications/outbox.ts'
 import type { Transaction } from '../context.ts'
-import { logIncidentEvent, notifyOperator, writeNotifications } from '../notifications/write-notifications.ts'
+import { notifyOperator, writeNotifications } from '../notifications/write-notifications.ts'
+import { logIncidentEvent } from './incident-log.ts'
 
 /** `subjects`: unconfirmed incidents not on hold, oldest first. The stored count already includes them. */
 export async function notifyUnevaluated(

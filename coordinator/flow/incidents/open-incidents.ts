@@ -19,9 +19,9 @@ import {
 } from '../../store/incidents/incident-log.ts'
 import { corroborateIncident } from '../../store/incidents/unconfirmed.ts'
 import type { Transaction } from '../context.ts'
-import { type IncidentEvent, logIncidentEvents } from '../notifications/write-notifications.ts'
 import { findCauses, reviseCauses } from './cause.ts'
 import { announceIncidents, noteChanges } from './incident.ts'
+import { type IncidentEvent, logIncidentEvents } from './incident-log.ts'
 import { endMonitoringOutage } from './monitoring-outage.ts'
 
 type Todo<Kind> = { monitor: ClaimedMonitor; effect: Extract<Effect, { kind: Kind }> }

@@ -21,9 +21,9 @@ import { readMonitor } from '../../store/incidents/evaluation.ts'
 import { readEvaluationLagS } from '../../store/incidents/evaluation-queue.ts'
 import { setIncidentCause } from '../../store/incidents/incident-log.ts'
 import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
-import { logIncidentEvent } from '../notifications/write-notifications.ts'
 import type { Queue } from '../queues/queue.ts'
 import { findCauses } from './cause.ts'
+import { logIncidentEvent } from './incident-log.ts'
 
 /** An interrupted review is made up for by the next one. */
 export const diagnosisQueue = (context: DatabaseContext): Queue<DueIncident> => ({

@@ -28,9 +28,9 @@ import {
   noteQueued,
 } from '../../store/notifications/outbox.ts'
 import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
+import { logIncidentEvent } from '../incidents/incident-log.ts'
 import { recordFailure } from './destination-health.ts'
 import { issueLink } from './phone-link.ts'
-import { logIncidentEvent } from './write-notifications.ts'
 
 export type ChannelContext = DatabaseContext & { secretKeys: ReadSecretKeys }
 

@@ -43,7 +43,7 @@ export async function sendTest(
     const failure = { outcome: sent.outcome, said, channel: test.channel, isMonthlyTest: false }
     if (gateways.length === settings.gateways.length)
       await inTransaction(context, (tx) => recordFailure(tx, test, failure))
-  } else if (await enableDestination(database.system, test))
+  } else if ((await enableDestination(database.system, test))?.was_disabled)
     await reviewAfterEdit(database.system, test.customer_id ?? teamId)
   return await endTest(database.system, test.id, {
     outcome: sent.outcome,

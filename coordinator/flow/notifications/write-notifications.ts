@@ -1,27 +1,19 @@
-/** Writes notifications and incident log entries, in the caller's transaction. */
+/** Writes notifications in the caller's transaction. test/unit/structure.test.ts lists who may. */
 import { uuidv7 } from '../../../common/runtime.ts'
-import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
 import type { Destination } from '../../core/alerting/inputs.ts'
-import type { Alert, Notice, NotificationKind } from '../../core/notifications/alert.ts'
+import type { Alert, NotificationKind } from '../../core/notifications/alert.ts'
 import { supportsAlert } from '../../core/notifications/carries.ts'
 import { describeAlert, wholeText } from '../../core/notifications/message.ts'
 import { smsText } from '../../core/sms/alert-text.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
-import { insertIncidentEvents } from '../../store/incidents/incident-log.ts'
 import { insertNotifications, type NewNotification } from '../../store/notifications/outbox.ts'
 import type { Transaction } from '../context.ts'
+import { logIncidentEvent } from '../incidents/incident-log.ts'
+import { operatorsOf } from './operators.ts'
 import { linkRoom } from './phone-link.ts'
 
-type NotificationScope = { customer_id: string | null; id: string | null }
+type NotificationScope = { customer_id: string | null; id: string | null; finding_id?: string }
 type Draft = { kind: NotificationKind; alert: Alert; round?: number }
-
-export const operatorsOf = ({ settings }: Transaction): Destination[] =>
-  settings.operator.map(({ address, destination }) => ({
-    recipient: 'operator',
-    contact_method_id: null,
-    channel: destination.kind,
-    address,
-  }))
 
 export function buildNotification(
   tx: Transaction,
@@ -43,15 +35,12 @@ export function buildNotification(
     incident_id: scope.id,
     facts: alert,
     about_id: ('customer' in alert ? alert.customer?.id : undefined) ?? scope.customer_id,
-    finding_id: 'finding_id' in alert ? alert.finding_id : null,
+    finding_id: 'finding_id' in alert ? alert.finding_id : (scope.finding_id ?? null),
     text: channel === 'sms' ? smsText(alert, linkRoom(tx)) : wholeText(describeAlert(alert, null)),
   }
 }
 
-/**
- * For notifications that do not come from the alerting engine. It writes on every call: use notify-once.ts,
- * unless the caller follows what each destination was sent, or has just changed a state under a lock.
- */
+/** It writes on every call, so the caller must know under a lock what has been sent. */
 export async function writeNotifications(
   tx: Transaction,
   scope: NotificationScope,
@@ -65,13 +54,6 @@ export async function writeNotifications(
     .map((one) => buildNotification(tx, scope, draft, one))
   await insertNotifications(tx.sql, notifications, await databaseNowMs(tx.sql))
 }
-
-export const writeNotices = (
-  tx: Transaction,
-  customer_id: string | null,
-  alert: Notice,
-  to: readonly Destination[],
-): Promise<void> => writeNotifications(tx, { customer_id, id: null }, { kind: alert.type, alert }, to)
 
 /** For problems on our side, or when it is unknown whether a customer's mail works. */
 export async function notifyOperator(
@@ -92,29 +74,3 @@ export async function notifyOperator(
   await writeNotifications(tx, incident, draft, operatorsOf(tx))
   await logIncidentEvent(tx, incident, nowMs, 'paged', { kind, to: ['operator'] })
 }
-
-export type IncidentEvent = {
-  incident: { customer_id: string; id: string }
-  at_ms: number
-  type: IncidentEventType
-  detail: Record<string, unknown>
-}
-
-export const logIncidentEvents = ({ sql, runtime }: Transaction, events: readonly IncidentEvent[]) =>
-  insertIncidentEvents(
-    sql,
-    events.map(({ incident: { customer_id, id: incident_id }, ...event }) => ({
-      ...event,
-      id: uuidv7(runtime),
-      customer_id,
-      incident_id,
-    })),
-  )
-
-export const logIncidentEvent = (
-  tx: Transaction,
-  incident: IncidentEvent['incident'],
-  at_ms: number,
-  type: IncidentEventType,
-  detail: Record<string, unknown>,
-): Promise<void> => logIncidentEvents(tx, [{ incident, at_ms, type, detail }])

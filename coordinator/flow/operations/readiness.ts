@@ -1,39 +1,31 @@
 /** Collects the facts for the readiness list, and logs what is not ready after the start. */
 
-import { hourMs } from '../../../common/durations.ts'
 import { errorMessage } from '../../../common/errors.ts'
 import type { Logger } from '../../../common/log.ts'
-import { domainOf } from '../../../common/mail/headers.ts'
 import type { Runtime } from '../../../common/runtime.ts'
 import { channelsWithoutAccount, type LiveSettings, operatorPhoneOf } from '../../channels/live-settings.ts'
 import { reviewPhones } from '../../core/readiness/alerted-phones.ts'
 import { unusableLists } from '../../core/readiness/blocklists.ts'
 import { reviewMethods } from '../../core/readiness/destinations.ts'
 import type { ReadinessFacts } from '../../core/readiness/facts.ts'
-import type { FaultFacts } from '../../core/readiness/faults.ts'
 import { findGaps } from '../../core/readiness/on-call.ts'
 import { evaluateReadiness, type Readiness } from '../../core/readiness/readiness.ts'
 import { probesOutside } from '../../core/readiness/return-domains.ts'
 import { phoneError } from '../../core/sms/phone-numbers.ts'
 import type { ReadSecretKeys } from '../../keys/secret-keys.ts'
 import { hasOneCustomer } from '../../store/access/customers.ts'
-import { readMailboxState } from '../../store/aggregate-reports/mailbox.ts'
 import { listUnreached } from '../../store/alerting/escalations.ts'
 import { readSchedules } from '../../store/alerting/schedules.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Database } from '../../store/db/database.ts'
 import { sampleBlocklistTallies } from '../../store/domains/domains.ts'
-import { listListedProbes } from '../../store/domains/listed-probes.ts'
-import { readDiskUse } from '../../store/embedded/disk-use.ts'
-import { readProbeFacts } from '../../store/fleet/probe-facts.ts'
 import { listLoadedProbes } from '../../store/fleet/probes.ts'
-import { listCapped, listRelayLoads } from '../../store/fleet/relay-caps.ts'
+import { listRelayLoads } from '../../store/fleet/relay-caps.ts'
 import { readEvaluationLagS } from '../../store/incidents/evaluation-queue.ts'
 import { listBusyMailboxes } from '../../store/monitors/volumes.ts'
 import { listFailingMethods } from '../../store/notifications/destination-failures.ts'
 import { problemsOfOperator } from '../../store/notifications/destinations.ts'
-import { listSmsOverages } from '../../store/notifications/sms-allowance.ts'
 import {
   countedDomains,
   listOperatorTests,
@@ -52,10 +44,10 @@ import {
   readNewest,
 } from '../../store/operations/readiness.ts'
 import { nameOutdatedResponders } from '../../store/operations/root-keys.ts'
-import { listFailingWork } from '../../store/queues/failures.ts'
 import type { HeavyWork, TaskContext } from '../heavy-work.ts'
 import type { SetupFacts } from '../monitors/installation.ts'
 import { errorOfSecrets } from '../monitors/secrets.ts'
+import { readInstallationEvidence } from '../warnings/installation.ts'
 
 export type ReadinessContext = {
   database: Database
@@ -124,25 +116,6 @@ export function logReadiness(
   return runtime.setTimer(reconnectMs, () => check(false))
 }
 
-/** The facts that take little time to read, whatever the number of monitors. */
-export async function readFaultFacts({
-  database,
-  settings,
-  setup,
-}: Pick<ReadinessContext, 'database' | 'settings' | 'setup'>): Promise<FaultFacts> {
-  return {
-    now_ms: await database.nowMs(),
-    probes: await readProbeFacts(database.system),
-    built_in: setup.builtIn?.status ?? null,
-    replica: setup.replica ?? null,
-    report_mailbox: await readMailboxState(database.system),
-    failing_work: await listFailingWork(database.system),
-    backups: setup.backups ?? null,
-    disk: setup.embedded === undefined ? null : await readDiskUse(database.system, setup.embedded),
-    references: settings.references.map(({ address }) => ({ address, domain: domainOf(address) })),
-  }
-}
-
 async function readFacts({
   database,
   settings,
@@ -153,17 +126,15 @@ async function readFacts({
   const { system: sql } = database
   const operatorPhone = operatorPhoneOf(settings)
   const passwordError = await errorOfSecrets(database, secretKeys)
-  const [parts, monitors, newest, phones, overdrafts, operator_tests, stuck, watched_domains] =
-    await Promise.all([
-      readFaultFacts({ database, settings, setup }),
-      readMonitorFacts(sql),
-      readNewest(sql),
-      readPhoneFacts(sql, settings),
-      listSmsOverages(sql),
-      listOperatorTests(sql, operatorPhone),
-      readStuckNotifications(sql),
-      countedDomains(sql),
-    ])
+  const [parts, monitors, newest, phones, operator_tests, stuck, watched_domains] = await Promise.all([
+    readInstallationEvidence({ database, settings, setup }),
+    readMonitorFacts(sql),
+    readNewest(sql),
+    readPhoneFacts(sql, settings),
+    listOperatorTests(sql, operatorPhone),
+    readStuckNotifications(sql),
+    countedDomains(sql),
+  ])
   const [busy_mailboxes, loaded_probes] = await Promise.all([listBusyMailboxes(sql), listLoadedProbes(sql)])
   const outside = probesOutside(parts.probes, setup.returnDomains).map(({ id }) => id)
   const zones = settings.blocklists.map(({ zone }) => zone)
@@ -171,7 +142,6 @@ async function readFacts({
     ...parts,
     monitors,
     newest,
-    overdrafts,
     operator_tests,
     stuck,
     watched_domains,
@@ -192,8 +162,6 @@ async function readFacts({
     busy_mailboxes,
     loaded_probes,
     relay_loads: await listRelayLoads(sql, null),
-    relay_capped: await listCapped(sql, hourMs),
-    listed_probes: await listListedProbes(sql),
     unusable_blocklists: zones.length === 0 ? [] : unusableLists(zones, await sampleBlocklistTallies(sql)),
     long_pending: await nameLongPending(sql),
     unanswered: await nameMonitorsOf(sql, outside),

@@ -13,6 +13,7 @@ import type { NewDestination } from '../../contract/notifications/destinations.t
 import type { Country } from '../../core/sms/phone-numbers.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { enableDestination } from '../../store/notifications/destinations.ts'
+import { closeWarningsOf } from '../../store/warnings/warnings.ts'
 import type { ManageContext } from '../actor.ts'
 import { type FieldError, fieldError, RequestError } from '../errors.ts'
 import { refusalError } from './refused-urls.ts'
@@ -74,9 +75,11 @@ export async function enableChanged(
   destinations: readonly ReadDestination[],
   before: readonly KnownDestination[],
 ): Promise<void> {
-  for (const { address, destination } of destinations)
-    if (!before.some((known) => isDeepStrictEqual(known.destination, destination)))
-      await enableDestination(sql, { customer_id, address })
+  for (const { address, destination } of destinations) {
+    if (before.some((known) => isDeepStrictEqual(known.destination, destination))) continue
+    const state = await enableDestination(sql, { customer_id, address })
+    if (state !== undefined) await closeWarningsOf(sql, 'destination', [state.id], 'destination_changed')
+  }
 }
 
 function readOne(context: ManageContext, typed: TypedDestination, reading: ReadOptions): ReadDestination {

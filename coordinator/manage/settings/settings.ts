@@ -18,6 +18,7 @@ import { hasOverlongSender } from '../../channels/sms/gateways/numbers.ts'
 import { isMasked } from '../../channels/stored-destination.ts'
 import type { VoiceAccount } from '../../channels/voice/account.ts'
 import type { SettingsChange, Smtp, Voice } from '../../contract/settings/settings.ts'
+import type { ChannelKind } from '../../core/notifications/channels.ts'
 import { readPhone } from '../../core/sms/phone-numbers.ts'
 import type { FromEnvironment } from '../../settings/installation-settings.ts'
 import { maskedUrl, withMasks, withoutMasks } from '../../settings/masks.ts'
@@ -32,6 +33,7 @@ import {
 import { announce } from '../../store/db/announce.ts'
 import { clearFailures } from '../../store/notifications/destination-failures.ts'
 import { lockSettings, readSettingRows, saveSetting } from '../../store/settings/settings.ts'
+import { closeWarningsOf } from '../../store/warnings/warnings.ts'
 import { readAccountSecret, showAccount, showMailAccount } from '../access/account-login.ts'
 import { type Actor, audit, type Tx } from '../actor.ts'
 import { fieldError, RequestError } from '../errors.ts'
@@ -108,9 +110,11 @@ async function afterAccountChanges({ sql, secretKeys }: Tx, before: StoredSettin
   for (const name of ['smtp', 'mail_account', 'report_mailbox'] as const)
     if (before[name]?.oauth?.refresh_token !== after[name]?.oauth?.refresh_token)
       await saveSetting(sql, sealSetting(secretKeys(), `${name}_refresh_token`, null))
-  if (!isDeepStrictEqual(alertAccountOf(before), alertAccountOf(after))) await clearFailures(sql, 'email')
-  if (!isDeepStrictEqual(before.sms_gateways, after.sms_gateways)) await clearFailures(sql, 'sms')
-  if (!isDeepStrictEqual(before.voice, after.voice)) await clearFailures(sql, 'voice')
+  const forgetFailures = async (channel: ChannelKind) =>
+    await closeWarningsOf(sql, 'destination', await clearFailures(sql, channel), 'destination_changed')
+  if (!isDeepStrictEqual(alertAccountOf(before), alertAccountOf(after))) await forgetFailures('email')
+  if (!isDeepStrictEqual(before.sms_gateways, after.sms_gateways)) await forgetFailures('sms')
+  if (!isDeepStrictEqual(before.voice, after.voice)) await forgetFailures('voice')
 }
 
 /** A client may send back what it read, but not change what the environment sets. */

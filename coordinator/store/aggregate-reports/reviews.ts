@@ -1,6 +1,6 @@
 /** The queue of domains with new reports, and what their review leaves for the warnings. */
 import type { Trends } from '../../core/aggregate-reports/trends.ts'
-import type { ReportEvidence } from '../../core/warnings/kind.ts'
+import type { ReportEvidence } from '../../core/warnings/evidence.ts'
 import type { Sql } from '../db/connection.ts'
 import type { DueRows, Selection } from '../queues/due-rows.ts'
 import { nameIn } from '../queues/names.ts'

@@ -42,12 +42,12 @@ const expiryConditions = (sql: Sql): Record<string, Part> => ({
   reported_tests: sql`reported_at < now() - interval '3 hours'`,
   queue_samples: sql`at < now() - ${queueHoursMax} * interval '1 hour'`,
   reporters: sql`revoked_at is not null and not exists (select from findings where reporter_id = t.id)`,
-  notice_keys: sql`quiet_until < now()`,
   sms_replies: sql`received_at < now() - interval '30 days'`,
   sms_tests: sql`channel <> 'sms' and created_at < now() - interval '2 days'`,
   destination_states: sql`disabled_reason is null and (held_until is null or held_until < now())
     and (failures = 0 or customer_id is not null and not exists (
-      select from contact_methods m where m.customer_id = t.customer_id and m.address = t.address))`,
+      select from contact_methods m where m.customer_id = t.customer_id and m.address = t.address))
+    and review_at is null and not exists (select from findings where destination_id = t.id)`,
   discoveries: isExpiredDiscovery(sql),
   imports: isExpiredImport(sql),
   domain_requests: sql`created_at < now() - interval '1 hour'`,

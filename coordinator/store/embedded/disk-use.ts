@@ -1,7 +1,7 @@
 /** The free disk space of the embedded database, and the size of its growing tables. */
 import { statfs } from 'node:fs/promises'
 import { fileCalls } from '../../../common/host/file-calls.ts'
-import type { DiskUse } from '../../core/readiness/facts.ts'
+import type { DiskUse } from '../../core/operations/disk-use.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 import { defaultRetentionDays } from '../history/result-weeks.ts'

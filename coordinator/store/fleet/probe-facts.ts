@@ -1,12 +1,14 @@
 import { domainOf } from '../../../common/mail/headers.ts'
 import { isReturnAddress } from '../../../common/wire/abilities.ts'
 import type { Health, Outcome, Reach } from '../../../common/wire/results.ts'
+import type { ProbeFact } from '../../core/fleet/probe-fact.ts'
 import { cameBack } from '../../core/fleet/probe-health.ts'
-import type { ProbeFact } from '../../core/readiness/facts.ts'
 import type { Sql } from '../db/connection.ts'
+import { isBad } from '../domains/schedule.ts'
 import { isConnected, isDrained } from './probes.ts'
 
-export async function readProbeFacts(sql: Sql): Promise<ProbeFact[]> {
+/** `hasBlocklists`: any is switched on. Otherwise the last listings of the probes are outdated. */
+export async function readProbeFacts(sql: Sql, hasBlocklists: boolean): Promise<ProbeFact[]> {
   type Row = Omit<ProbeFact, 'selfChecks' | 'returned_ms' | 'inbox_ok' | 'inbox_detail' | 'abilities'> & {
     health: Health | null
     selfChecks: { reference: string; outcome: Outcome; reached: Reach[] | null }[]
@@ -16,6 +18,14 @@ export async function readProbeFacts(sql: Sql): Promise<ProbeFact[]> {
     select p.id, p.name, p.region, p.asn, lower(split_part(p.return_address, '@', 2)) as return_domain,
       p.health, p.clock_offset_ms, p.rejected_by, p.monitors_held, p.needs_new_token,
       ${isDrained(sql)} as drained,
+      (select string_agg(tally#>>'{problem,seen,detail}', ' ')
+        from domains d, jsonb_array_elements(d.tallies) tally
+        where ${hasBlocklists} and d.probe_id = p.id and ${isBad(sql, sql`d.summary`)}) as listings,
+      (select jsonb_build_object('customer', jsonb_build_object('id', c.id, 'name', c.name),
+          'per_hour', p.relay_capped->'per_hour')
+        from customers c
+        where c.id = (p.relay_capped->>'customer_id')::uuid and p.relay_capped_at > now() - interval '1 hour')
+        as relay_cap,
       case when p.enrolled_at is null then 'pending'
         when ${isConnected(sql)} then 'connected'
         else 'lost' end as state,

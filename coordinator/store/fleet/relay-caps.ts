@@ -2,7 +2,6 @@
 import { relayPerHourDefault } from '../../../common/wire/relay-cap.ts'
 import type { RelayLoad } from '../../core/quotas/relay-cap.ts'
 import type { Sql } from '../db/connection.ts'
-import type { Tables } from '../tables.ts'
 import { relayOf } from './probes.ts'
 
 /** Null `customerIds`: all customers. An unassigned monitor may go to any probe, so it counts for each. */
@@ -27,24 +26,10 @@ export const listRelayLoads = (
       and ${customerIds === null ? sql`true` : sql`c.id = any(${customerIds}::uuid[])`}
     order by p.name, c.name`
 
-/** Returns the names of the probe and the customer. */
 export async function noteCapped(
   sql: Sql,
   probeId: string,
-  { customer_id, per_hour }: { customer_id: string; per_hour: number },
-) {
-  const [names] = await sql<(Pick<Tables['probes'], 'name'> & { customer_name: string })[]>`
-    update probes set relay_capped_at = now(), relay_capped = ${sql.json({ customer_id, per_hour })}
-    where id = ${probeId}
-    returning name, coalesce((select name from customers where id = ${customer_id}), '') as customer_name`
-  return names
+  cap: { customer_id: string; per_hour: number },
+): Promise<void> {
+  await sql`update probes set relay_capped_at = now(), relay_capped = ${sql.json(cap)} where id = ${probeId}`
 }
-
-/** The probes that have skipped a test because of the cap within `withinMs`. */
-export const listCapped = (sql: Sql, withinMs: number): Promise<Omit<RelayLoad, 'per_day'>[]> =>
-  sql<Omit<RelayLoad, 'per_day'>[]>`
-    select jsonb_build_object('id', p.id, 'name', p.name) as probe,
-      jsonb_build_object('id', c.id, 'name', c.name) as customer, (relay_capped->>'per_hour')::int as per_hour
-    from probes p join customers c on c.id = (relay_capped->>'customer_id')::uuid
-    where p.retired_at is null and relay_capped_at > now() - ${withinMs} * interval '1 ms'
-    order by p.name`

@@ -1,7 +1,7 @@
 /** Locations that a target rejects by policy, with the server's response, for warnings and metrics. */
 
 import type { MonitorState } from '../../core/evaluation/evidence.ts'
-import type { BlockedLocation } from '../../core/warnings/kind.ts'
+import type { BlockedLocation } from '../../core/warnings/evidence.ts'
 import type { Sql } from '../db/connection.ts'
 import { resultById } from '../history/result-rows.ts'
 

@@ -1,5 +1,5 @@
 /** Locations whose replies arrive in the spam folder, by monitor. */
-import type { JunkLocation } from '../../core/warnings/kind.ts'
+import type { JunkLocation } from '../../core/warnings/evidence.ts'
 import type { Sql } from '../db/connection.ts'
 import { newestResults } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'

@@ -15,7 +15,7 @@ import { readProbeRecords } from '../fleet/health-evidence.ts'
 import { listRelayLoads } from '../fleet/relay-caps.ts'
 import { readUnanswered } from '../incidents/unanswered.ts'
 import type { Tables } from '../tables.ts'
-import { observedWarnings } from '../warnings/warnings.ts'
+import { observedWarnings } from '../warnings/rows.ts'
 import { hasResult, type LatestTest, latestTestOf, readLatestTests } from './latest-tests.ts'
 import { routesOfMonitors } from './mail-routes.ts'
 import { readMaintained, readMaintenanceOf } from './maintenance.ts'
@@ -54,7 +54,7 @@ export type MonitorRow = MonitorSettings &
     /** The customer's load at each probe that has a relay. */
     relay_loads: RelayLoad[]
     /** The open warnings that the latest tests still show. */
-    warnings: Warning[]
+    warnings: Warning<'monitor'>[]
     routes: CheckedRoute[]
     /** The steps of its escalation policy, or else of the team's. Null if it has neither. */
     steps: StoredStep[] | null

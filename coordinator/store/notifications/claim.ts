@@ -2,7 +2,7 @@ import type { NotificationKind } from '../../core/notifications/alert.ts'
 import { accountChannels, type Saturated } from '../../core/notifications/capacity.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { type Due, type DueRows, readNextDue, type Selection } from '../queues/due-rows.ts'
-import { notificationName } from '../queues/names.ts'
+import { addressIn } from '../queues/names.ts'
 import type { ClaimedNotification } from './outbox.ts'
 
 export const notificationsToSend: DueRows = {
@@ -12,7 +12,7 @@ export const notificationsToSend: DueRows = {
   column: 'due_at',
   where: (sql) => sql`state in ('pending', 'sending') and merged_into is null`,
   key: (sql) => sql`pages.id`,
-  nameOf: notificationName,
+  nameOf: addressIn('pages'),
 }
 
 export type Claim = {
@@ -101,8 +101,8 @@ function isFree(sql: Sql, { channels, customers, destinations, allCustomers }: S
     and not ${waitsFor(
       sql`coalesce(earlier.incident_id, earlier.finding_id) = coalesce(pages.incident_id, pages.finding_id)`,
     )}
-    and not (kind = 'fault_over'
-      and ${waitsFor(sql`earlier.kind = 'fault' and earlier.facts->>'fault_id' = pages.facts->>'fault_id'`)})
+    -- The opening may be filed under an incident.
+    and not (kind = 'warning_cleared' and ${waitsFor(sql`earlier.finding_id = pages.finding_id`)})
     and not (kind in ('unreached', 'unreached_over')
       and ${waitsFor(sql`earlier.kind in ('unreached', 'unreached_over')`)})`
 }

@@ -39,20 +39,27 @@ export async function holdDestination(sql: Sql, key: DestinationKey, forMs: numb
     set held_until = greatest(destination_states.held_until, excluded.held_until)`
 }
 
-/** False if it was disabled already. */
-export async function disableDestination(sql: Sql, key: DestinationKey, reason: string): Promise<boolean> {
-  const { count } = await sql`
-    insert into destination_states as d (customer_id, address, disabled_reason)
-    values (${key.customer_id}, ${key.address}, ${reason})
-    on conflict (address, customer_id) do update set disabled_reason = excluded.disabled_reason
-    where d.disabled_reason is null`
-  return count > 0
+export async function disableDestination(sql: Sql, key: DestinationKey, reason: string): Promise<void> {
+  await sql`
+    insert into destination_states as d (customer_id, address, disabled_reason, review_at)
+    values (${key.customer_id}, ${key.address}, ${reason}, now())
+    on conflict (address, customer_id) do update
+    set disabled_reason = excluded.disabled_reason, review_at = now() where d.disabled_reason is null`
 }
 
-/** True if it was disabled. */
-export async function enableDestination(sql: Sql, key: DestinationKey): Promise<boolean> {
-  const [row] = await sql`delete from destination_states where ${isState(sql, key)} returning disabled_reason`
-  return Boolean(row?.disabled_reason)
+/** Assignments that forget a destination's failures, and have its warnings reviewed if it has any. */
+export const withoutFailures = (sql: Sql) => sql`
+  failures = 0, failing_since = null, failed_at = null, failing_reason = null, is_rejected = false,
+  review_at = case when review_at is not null then now() end`
+
+/** Undefined if nothing is known against it. */
+export async function enableDestination(sql: Sql, key: DestinationKey) {
+  const [state] = await sql<{ id: string; was_disabled: boolean }[]>`
+    update destination_states d set ${withoutFailures(sql)}, disabled_reason = null, held_until = null
+    from (select id, disabled_reason from destination_states where ${isState(sql, key)} for no key update) old
+    where d.id = old.id
+    returning d.id, old.disabled_reason is not null as was_disabled`
+  return state
 }
 
 export type DestinationProblem = Pick<Tables['destination_states'], 'disabled_reason' | 'failing_reason'>
@@ -175,15 +182,4 @@ export function listFallbacks(sql: Sql, { customer_id, address }: DestinationKey
     where m.customer_id = ${customer_id} and ${disabledReason(sql, 'm')} is null
       and ${failingReason(sql, 'm')} is null
     order by is_same_contact desc, m.id limit 100`
-}
-
-export async function contactNameOf(
-  sql: Sql,
-  { customer_id, address }: DestinationKey,
-): Promise<string | null> {
-  const [row] = await sql<{ name: string }[]>`
-    select c.name from contact_methods m
-    join contacts c on c.customer_id = m.customer_id and c.id = m.contact_id
-    where m.customer_id = ${customer_id} and m.address = ${address} order by m.id limit 1`
-  return row?.name ?? null
 }

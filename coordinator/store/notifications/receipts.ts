@@ -9,7 +9,7 @@ import {
 import type { Part, Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
 import type { DueRows, Selection } from '../queues/due-rows.ts'
-import { notificationName } from '../queues/names.ts'
+import { addressIn } from '../queues/names.ts'
 import type { Tables } from '../tables.ts'
 import { changeNotifications } from './outbox.ts'
 
@@ -32,7 +32,7 @@ export const receiptsToEvaluate: DueRows = {
   alias: 'p',
   column: 'receipt_due_at',
   key: (sql) => sql`p.id`,
-  nameOf: notificationName,
+  nameOf: addressIn('pages'),
 }
 
 /** Locks the notification whose receipts have been due for processing longest. */

@@ -1,6 +1,7 @@
 /** Compares a customer's SMS in the last 24 hours with its allowance. Notifications are never held back. */
+
+import type { SmsOverage } from '../../core/warnings/evidence.ts'
 import type { Sql } from '../db/connection.ts'
-import type { Tables } from '../tables.ts'
 
 const aDayAgo = (sql: Sql) => sql`now() - interval '24 hours'`
 
@@ -10,29 +11,22 @@ const acceptedNotifications = (sql: Sql) => sql`
   where accepted_at > ${aDayAgo(sql)} and recipient <> 'operator' and channel = 'sms' and merged_into is null
   group by customer_id`
 
-export type SmsOverage = Pick<Tables['customers'], 'name'> &
-  Pick<Tables['service_levels'], 'sms_per_day'> & { customer_id: string; service_level: string; sms: number }
-
 /** The customers that exceeded their allowance, the largest excess first. */
 export function listSmsOverages(sql: Sql): Promise<SmsOverage[]> {
   return sql<SmsOverage[]>`
-    select c.id as customer_id, c.name, l.name as service_level, p.sms, l.sms_per_day
+    select c.id as customer_id, c.name, l.name as service_level, p.sms, l.sms_per_day,
+      latest.id as incident_id, latest.code
     from (${acceptedNotifications(sql)}) p
     join customers c on c.id = p.customer_id
     join service_levels l on l.id = c.service_level_id
+    left join lateral (
+      select i.id, i.code from pages sent
+      join incidents i on i.customer_id = sent.customer_id and i.id = sent.incident_id
+      where p.sms > l.sms_per_day and sent.customer_id = c.id and sent.accepted_at > ${aDayAgo(sql)}
+        and sent.recipient <> 'operator'
+      order by sent.accepted_at desc limit 1) latest on true
     where p.sms > l.sms_per_day
     order by p.sms - l.sms_per_day desc, c.id`
-}
-
-/** The incident of the customer's newest notification in the last 24 hours. */
-export async function findLastNotifiedIncident(sql: Sql, customerId: string) {
-  const [incident] = await sql<Pick<Tables['incidents'], 'customer_id' | 'id' | 'code'>[]>`
-    select i.customer_id, i.id, i.code
-    from pages p
-    join incidents i on i.customer_id = p.customer_id and i.id = p.incident_id
-    where p.customer_id = ${customerId} and p.accepted_at > ${aDayAgo(sql)} and p.recipient <> 'operator'
-    order by p.accepted_at desc limit 1`
-  return incident
 }
 
 /** How many test SMS the customer may still send today. Notifications and tests share the allowance. */

@@ -48,7 +48,11 @@ function timesInUse(sql: Sql): TimeColumns[] {
   return [
     { table: 'coordinators', columns: ['started_at', 'seen_at'] },
     { table: 'probes', columns: ['connected_at', 'last_seen_at', 'return_address_since'] },
-    { table: 'installation_faults', columns: ['since_at', 'seen_at', 'gone_at'] },
+    {
+      table: 'findings',
+      columns: ['since', 'pending_seen_at', 'gone_at'],
+      where: sql`closed_at is null and coalesce(pending_seen_at, gone_at) is not null`,
+    },
     { table: 'fleet', columns: ['since_at', 'seen_at'] },
     { table: 'incidents', columns: ['last_good_at', 'since_at'], where: sql`resolved_at is null` },
     {

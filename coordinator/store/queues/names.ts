@@ -16,6 +16,10 @@ export const nameIn =
 
 export const monitorName = nameIn('monitors')
 
-export const notificationName = (sql: Sql, id: Id): Part => sql`(
-  select concat(address, ' (' || ${customerName(sql, sql`named.customer_id`)} || ')')
-  from pages named where named.id = ${id}::uuid)`
+/** The address of a row in `table`, with the name of its customer if it has one. */
+export const addressIn =
+  (table: 'pages' | 'destination_states') =>
+  (sql: Sql, id: Id): Part =>
+    sql`(
+    select concat(address, ' (' || ${customerName(sql, sql`named.customer_id`)} || ')')
+    from ${sql(table)} named where named.id = ${id}::uuid)`

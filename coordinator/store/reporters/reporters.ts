@@ -3,7 +3,7 @@ import { teamId } from '../../core/access/team.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, only, type Paging, type Whose } from '../db/listing.ts'
 import type { Tables } from '../tables.ts'
-import { closeServerWarnings } from '../warnings/warnings.ts'
+import { closeWarningsOf } from '../warnings/warnings.ts'
 
 type Stored = Tables['reporters']
 export type ReporterRow = Pick<Stored, 'id' | 'customer_id' | 'name' | 'created_at' | 'reported_at'> & {
@@ -66,5 +66,5 @@ async function revoke(sql: Sql, which: Part): Promise<void> {
   const ids = revoked.map(({ id }) => id)
   await sql`delete from reported_tests where reporter_id = any(${ids}::uuid[])`
   await sql`delete from queue_samples where reporter_id = any(${ids}::uuid[])`
-  await closeServerWarnings(sql, ids)
+  await closeWarningsOf(sql, 'reporter', ids, 'reporter_revoked')
 }

@@ -5,7 +5,7 @@ import type { EscalationPolicy } from '../../core/alerting/escalation.ts'
 import type { AwaitedRootKey, MonitorState } from '../../core/evaluation/evidence.ts'
 import { certificatesSeen } from '../../core/monitors/certificates.ts'
 import type { Maintenance } from '../../core/monitors/maintenance.ts'
-import { isMailArriving, type WarningEvidence } from '../../core/warnings/kind.ts'
+import { isMailArriving, type MonitorEvidence } from '../../core/warnings/evidence.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import { reportsOfMonitors } from '../aggregate-reports/reviews.ts'
 import type { Sql } from '../db/connection.ts'
@@ -32,7 +32,7 @@ export type ReviewedMonitor = OfMonitor & {
   /** The monitor's own policy, or else the team's. */
   policy: ReviewedPolicy | null
   /** Null if the monitor is paused or deleted. */
-  evidence: WarningEvidence | null
+  evidence: MonitorEvidence | null
 }
 
 type Row = OfMonitor &
@@ -104,7 +104,7 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
 
 async function latestTests(sql: Sql, monitorIds: string[]) {
   const counts = sql`not ${isBackedOff(sql, 'r')} and ${ofTarget(sql, sql`r`, sql`m.target_generation`)}`
-  const rows = await sql<(WarningEvidence['tests'][number] & { monitor_id: string; started_ms: number })[]>`
+  const rows = await sql<(MonitorEvidence['tests'][number] & { monitor_id: string; started_ms: number })[]>`
     select a.monitor_id, a.probe_id, p.region, r.outcome, r.detail, r.started_at as started_ms,
       r.finished_at as finished_ms
     from monitors m

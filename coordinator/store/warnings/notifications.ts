@@ -1,14 +1,20 @@
 import type { Destination } from '../../core/alerting/inputs.ts'
+import { keywordKinds } from '../../core/warnings/kinds.ts'
+import type { Opening } from '../../core/warnings/notify.ts'
+import type { Warning } from '../../core/warnings/warning.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { disabledReason } from '../notifications/destinations.ts'
+import type { OfMonitor } from './reviews.ts'
 import type { StoredWarning } from './warnings.ts'
 
-type OfWarning = Pick<StoredWarning, 'customer_id' | 'id'>
+type OfWarning = Pick<StoredWarning, 'id'>
+
+const openingKinds = ['warning', 'fault', ...keywordKinds]
 
 /** For `pages`: it reports that a warning opened, and has arrived, may have arrived, or is still queued. */
 export const isOpening = (sql: Sql) =>
-  sql`kind = 'warning' and (state not in ('failed', 'cancelled') or doubts > 0)`
+  sql`kind = any(${openingKinds}::text[]) and (state not in ('failed', 'cancelled') or doubts > 0)`
 
 const openings = (sql: Sql, { id }: { id: string }) =>
   sql`pages where finding_id = ${id} and ${isOpening(sql)}`
@@ -23,12 +29,15 @@ export const readWarned = (sql: Sql, warning: OfWarning) =>
       select customer_id, contact_method_id, address from ${openings(sql, warning)})
     order by m.id`
 
-/** The operator's own addresses that were notified of the warning. */
-export async function readWarnedOperators(sql: Sql, id: string): Promise<Set<string>> {
-  const rows = await sql<{ address: string }[]>`
-    select address from ${openings(sql, { id })} and recipient = 'operator'`
-  return new Set(rows.map(({ address }) => address))
-}
+/** The newest opening to each of the operator's destinations, with the customer that it was about. */
+export const readOperatorOpenings = (sql: Sql, { id }: OfWarning) =>
+  sql<(Opening & { customer_id: string | null })[]>`
+    select distinct on (address) address, customer_id, created_at as written_ms,
+      (state = 'failed' and doubts = 0 or state = 'accepted' and delivery = 'failed') is true as has_failed
+    from pages
+    where finding_id = ${id} and recipient = 'operator' and kind = any(${openingKinds}::text[])
+      and (state <> 'cancelled' or doubts > 0)
+    order by address, created_at desc`
 
 /** Cancels queued notifications. Returns true if somebody may already have been notified of the warning. */
 export async function cancelNotifications(sql: Sql, warning: OfWarning): Promise<boolean> {
@@ -41,7 +50,7 @@ export async function cancelNotifications(sql: Sql, warning: OfWarning): Promise
 /** True if the same condition was sent for another monitor of this policy, and has not been cleared there. */
 export async function isSentForOtherMonitor(
   sql: Sql,
-  { customer_id, monitor_id, kind, key }: StoredWarning,
+  { customer_id, monitor_id, kind, key }: Warning & OfMonitor,
   policyId: string,
 ): Promise<boolean> {
   const rows = await sql`

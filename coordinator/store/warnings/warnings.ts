@@ -1,136 +1,87 @@
-/** Reads and writes warnings (the table `findings`). Writing one requires the lock on its subject's row. */
+/** Stores warnings (the table `findings`). Writing one requires its subject's lock (`lockSubject`). */
 
-import {
-  type AnyWarningKind,
-  allWarningKinds,
-  type ServerWarningKind,
-  warningKinds,
-} from '../../core/warnings/kinds.ts'
-import { flappingMs } from '../../core/warnings/reconcile.ts'
+import { storable } from '../../../common/storable.ts'
+import type { SubjectType } from '../../core/warnings/evidence.ts'
+import { kindsAbout, subjectOf, timingOf, warningKinds } from '../../core/warnings/kinds.ts'
 import type { CloseReason, Warning } from '../../core/warnings/warning.ts'
 import { reviewSubjects } from '../alerting/reviews.ts'
 import { announceAll, type Channels } from '../db/announce.ts'
-import type { Sql } from '../db/connection.ts'
-import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
+import type { Part, Sql } from '../db/connection.ts'
 import { settleLosses } from '../loss/states.ts'
 import type { Tables } from '../tables.ts'
 import { type OfMonitor, requestReview } from './reviews.ts'
 
-export type StoredWarning = Warning & OfMonitor
-/** For a reporter of the operator, `customer_id` is the team's, which hides the row from all customers. */
-type OfReporter = { customer_id: string; monitor_id: null; reporter_id: string }
-type StoredServerWarning = Warning<ServerWarningKind> & OfReporter
+/**
+ * For the operator's warnings, `customer_id` is the team's, which hides the row from all customers.
+ * `subject_id` is null for the installation.
+ */
+export type OfSubject = { customer_id: string; subject_id: string | null }
+export type StoredWarning<S extends SubjectType = SubjectType> = Warning<S> & OfSubject
 
-type Shown = {
-  /** The monitor's status, or null if it is deleted. */
-  decision: string | null
-  /** More steps will follow unless somebody acts. */
-  escalating: boolean
-  now_ms: number
-}
-export type WarningRow = StoredWarning & Shown & { monitor_name: string; customer_name: string }
-export type AnyWarningRow =
-  | WarningRow
-  | (StoredServerWarning & Shown & { reporter_name: string; customer_name: string | null })
+const subjectColumns = {
+  monitor: 'monitor_id',
+  reporter: 'reporter_id',
+  probe: 'probe_id',
+  destination: 'destination_id',
+  installation: null,
+} as const satisfies Record<SubjectType, keyof Tables['findings'] | null>
 
-export type WarningFilter = {
-  monitor_id?: string
-  state?: 'open' | 'closed'
-  reporter_id?: string
-  kind?: AnyWarningKind
-  muted?: boolean
-}
+const subjectId = (sql: Sql) =>
+  sql`coalesce(f.monitor_id, f.reporter_id, f.probe_id, f.destination_id) as subject_id`
 
-const columns = (sql: Sql) => sql`
-  f.customer_id, f.id, f.monitor_id, f.kind, f.key, f.urgency, f.facts, f.since as since_ms,
-  f.opened_at as opened_ms, f.unobserved_since as unobserved_since_ms, f.flapping, f.closed_at as closed_ms,
+export const columns = (sql: Sql) => sql`
+  f.customer_id, f.id, ${subjectId(sql)}, f.monitor_id, f.kind, f.key,
+  f.urgency, f.facts, f.since as since_ms, f.pending_seen_at as pending_seen_ms, f.opened_at as opened_ms,
+  f.unobserved_since as unobserved_since_ms, f.gone_at as gone_ms, f.flapping, f.closed_at as closed_ms,
   f.close_reason, f.muted_at as muted_ms, f.muted_by, f.notified, f.escalates,
   f.acknowledged_at as acknowledged_ms, f.acknowledged_by`
 
-/** During a rolling upgrade, a newer coordinator may store kinds that this one cannot read. */
-const isKnownKind = (sql: Sql) => sql`f.kind = any(${allWarningKinds}::text[])`
+/** Also leaves out kinds that only a newer coordinator can read. */
+export const isAbout = (sql: Sql, subjects: readonly SubjectType[]): Part =>
+  sql`f.kind = any(${kindsAbout(...subjects)}::text[])`
 
-export type Subjects = 'monitors' | 'reporters' | 'all'
-type RowOf<About extends Subjects> = About extends 'monitors' ? WarningRow : AnyWarningRow
+const flappingMsMax = Math.max(...warningKinds.map((kind) => timingOf(kind).flappingMs))
 
-const isAbout = (sql: Sql, about: Subjects) =>
-  ({ monitors: sql`f.monitor_id is not null`, reporters: sql`f.reporter_id is not null`, all: sql`true` })[
-    about
-  ]
+/** Oldest first, the warnings that a review may still change or refer to. */
+const toReview = <S extends SubjectType>(sql: Sql, subjects: readonly S[], which: Part) => sql<
+  StoredWarning<S>[]
+>`
+  select ${columns(sql)} from findings f
+  where ${which} and ${isAbout(sql, subjects)}
+    and (closed_at is null or notified or closed_at > now() - ${flappingMsMax} * interval '1 millisecond')
+  order by opened_at, id`
 
-const warningRows = (sql: Sql, whose: Whose, about: Subjects) => sql`
-  select ${columns(sql)}, m.name as monitor_name, clock_timestamp() as now_ms,
-    f.reporter_id, (select name from reporters where id = f.reporter_id) as reporter_name,
-    f.escalates and coalesce(f.closed_at, f.muted_at, f.acknowledged_at) is null and not exists (
-      select from escalations where subject_id = f.id and progress ? 'last' and not progress ? 'next')
-        as escalating,
-    (select name from customers where id = f.customer_id) as customer_name,
-    (select decision from monitor_states where customer_id = m.customer_id and monitor_id = m.id) as decision
-  from findings f left join monitors m on m.customer_id = f.customer_id and m.id = f.monitor_id
-  where ${ofCustomer(sql, whose, 'f.customer_id')} and ${isKnownKind(sql)} and ${isAbout(sql, about)}`
-
-export function listWarnings<About extends Subjects>(
+/** By subject. */
+export async function warningsToReview<S extends 'monitor' | 'reporter' | 'destination'>(
   sql: Sql,
-  whose: Whose,
-  paging: Paging,
-  { about, monitor_id, reporter_id, state, kind, muted }: WarningFilter & { about: About },
-): Promise<RowOf<About>[]> {
-  return sql<RowOf<About>[]>`
-    ${warningRows(sql, whose, about)} and ${olderThan(sql, paging, 'f.id')}
-      ${reporter_id === undefined ? sql`` : sql`and f.reporter_id = ${reporter_id}`}
-      ${monitor_id === undefined ? sql`` : sql`and f.monitor_id = ${monitor_id}`}
-      ${state === 'open' ? sql`and f.closed_at is null` : sql``}
-      ${state === 'closed' ? sql`and f.closed_at is not null` : sql``}
-      ${kind === undefined ? sql`` : sql`and f.kind = ${kind}`}
-      ${muted === undefined ? sql`` : sql`and (f.muted_at is not null) = ${muted}`}
-    order by f.id desc limit ${paging.limit + 1}`
+  subject: S,
+  ids: readonly string[],
+): Promise<Map<string | null, StoredWarning<S>[]>> {
+  const column: string = subjectColumns[subject]
+  const rows = await toReview(sql, [subject], sql`${sql(column)} = any(${[...ids]}::uuid[])`)
+  return Map.groupBy(rows, ({ subject_id }) => subject_id)
 }
 
-export const findWarnings = (sql: Sql, whose: Whose, ids: string[]): Promise<WarningRow[]> =>
-  sql<WarningRow[]>`${warningRows(sql, whose, 'monitors')} and f.id = any(${ids}::uuid[])`
+/** Those of all probes, or of the installation. */
+export const installationWarningsToReview = <S extends 'probe' | 'installation'>(sql: Sql, subject: S) =>
+  toReview(sql, [subject], sql`monitor_id is null and reporter_id is null and destination_id is null`)
 
-export const findAnyWarnings = (sql: Sql, whose: Whose, ids: string[]): Promise<AnyWarningRow[]> =>
-  sql<AnyWarningRow[]>`${warningRows(sql, whose, 'all')} and f.id = any(${ids}::uuid[])`
-
-export const findWarning = async (sql: Sql, whose: Whose, id: string): Promise<AnyWarningRow | undefined> =>
-  (await findAnyWarnings(sql, whose, [id]))[0]
-
-/** By monitor, the open warnings that the latest tests still show. */
-export async function observedWarnings(sql: Sql, monitorIds: string[]): Promise<Map<string, Warning[]>> {
-  const rows = await sql<StoredWarning[]>`
-    select ${columns(sql)} from findings f
-    where monitor_id = any(${monitorIds}::uuid[]) and closed_at is null and unobserved_since is null
-      and ${isKnownKind(sql)}
-    order by array_position(${warningKinds}::text[], kind), key`
-  return Map.groupBy(rows, ({ monitor_id }) => monitor_id)
+/** The probes share the installation's lock, because every coordinator reviews all of them. */
+export async function lockInstallation(sql: Sql): Promise<void> {
+  await sql`select pg_advisory_xact_lock(hashtext('installation warnings'))`
 }
 
-const isReviewed = (sql: Sql) =>
-  sql`(closed_at is null or notified or closed_at > now() - ${flappingMs} * interval '1 millisecond')`
-
-/** By monitor and oldest first, the warnings that a review may still change or refer to. */
-export async function warningsToReview(sql: Sql, monitorIds: string[]): Promise<Map<string, Warning[]>> {
-  const rows = await sql<StoredWarning[]>`
-    select ${columns(sql)} from findings f
-    where monitor_id = any(${monitorIds}::uuid[]) and ${isKnownKind(sql)} and ${isReviewed(sql)}
-    order by opened_at, id`
-  return Map.groupBy(rows, ({ monitor_id }) => monitor_id)
-}
-
-export const serverWarningsToReview = (sql: Sql, reporterId: string): Promise<Warning<ServerWarningKind>[]> =>
-  sql<StoredServerWarning[]>`
-    select ${columns(sql)} from findings f
-    where reporter_id = ${reporterId} and ${isKnownKind(sql)} and ${isReviewed(sql)}
-    order by opened_at, id`
-
-export async function saveWarning(sql: Sql, warning: StoredWarning | StoredServerWarning): Promise<void> {
-  const { customer_id, id, monitor_id, kind, key } = warning
-  const subject = { monitor_id, reporter_id: warning.monitor_id === null ? warning.reporter_id : null }
+export async function saveWarning(sql: Sql, warning: StoredWarning): Promise<void> {
+  const { customer_id, id, subject_id, kind, key } = warning
+  const column = subjectColumns[subjectOf(kind)]
   const changing = {
     urgency: warning.urgency,
-    facts: sql.json(warning.facts as never),
+    facts: sql.json(storable(warning.facts) as never),
     since: warning.since_ms,
+    pending_seen_at: warning.pending_seen_ms,
+    opened_at: warning.opened_ms,
     unobserved_since: warning.unobserved_since_ms,
+    gone_at: warning.gone_ms,
     flapping: warning.flapping,
     closed_at: warning.closed_ms,
     close_reason: warning.close_reason,
@@ -139,7 +90,7 @@ export async function saveWarning(sql: Sql, warning: StoredWarning | StoredServe
     notified: warning.notified,
     escalates: warning.escalates,
   } satisfies Partial<Tables['findings']>
-  const row = { customer_id, id, ...subject, kind, key, opened_at: warning.opened_ms, ...changing }
+  const row = { customer_id, id, ...(column && { [column]: subject_id }), kind, key, ...changing }
   const reopens = sql`findings.closed_at is not null and excluded.closed_at is null`
   await sql`
     insert into findings ${sql(row)} on conflict (customer_id, id) do update set ${sql(changing)},
@@ -148,19 +99,28 @@ export async function saveWarning(sql: Sql, warning: StoredWarning | StoredServe
   if (warning.escalates) await reviewSubjects(sql, [id])
 }
 
+export async function setNotified(sql: Sql, id: string, notified: boolean): Promise<void> {
+  await sql`update findings set notified = ${notified} where id = ${id}`
+}
+
+/** For pending warnings, which nobody has seen. */
+export async function dropWarnings(sql: Sql, ids: string[]): Promise<void> {
+  if (ids.length > 0) await sql`delete from findings where id = any(${ids}::uuid[])`
+}
+
 /**
  * Also acknowledges the same problem on other monitors with the same policy, because only one of those
- * warnings is sent. `saveWarning` never writes these columns, so this needs no lock on those monitors.
+ * warnings is sent. `saveWarning` never sets these columns, so this needs no lock on those monitors.
  */
-export async function acknowledgeWarnings(sql: Sql, warning: StoredWarning, by: string): Promise<void> {
+export async function acknowledgeWarnings(sql: Sql, warning: Warning & OfMonitor, by: string): Promise<void> {
   const { customer_id, id, monitor_id, kind, key } = warning
-  const acknowledged = await sql<(OfMonitor & { id: string })[]>`
+  const acknowledged = await sql<Announced[]>`
     update findings f set acknowledged_at = now(), acknowledged_by = ${by} from monitors m
     where f.customer_id = ${customer_id} and f.kind = ${kind} and f.key = ${key} and f.closed_at is null
       and f.acknowledged_at is null and m.customer_id = f.customer_id and m.id = f.monitor_id
       and (f.id = ${id} or f.escalates and m.escalation_policy_id is not distinct from (
         select escalation_policy_id from monitors where customer_id = ${customer_id} and id = ${monitor_id}))
-    returning f.customer_id, f.monitor_id, f.id`
+    returning f.customer_id, f.id, f.kind, f.monitor_id as subject_id`
   await reviewSubjects(
     sql,
     acknowledged.map((one) => one.id),
@@ -168,44 +128,48 @@ export async function acknowledgeWarnings(sql: Sql, warning: StoredWarning, by: 
   await announceWarnings(sql, acknowledged)
 }
 
-/** Closes all open warnings of a monitor. The review that follows notifies everybody who was warned. */
-export async function closeWarnings(sql: Sql, monitor: OfMonitor, reason: CloseReason): Promise<void> {
-  await settleLosses(sql, monitor)
-  const closed = await sql<(OfMonitor & { id: string })[]>`
-    update findings set closed_at = now(), close_reason = ${reason}
-    where monitor_id = ${monitor.monitor_id} and closed_at is null
-    returning customer_id, monitor_id, id`
-  if (closed.length === 0) return
-  await requestReview(sql, monitor)
+/** Returns how many were open. The caller asks for the review, which notifies everybody who was warned. */
+export async function closeWarningsOf(
+  sql: Sql,
+  subject: 'monitor' | 'reporter' | 'destination',
+  ids: readonly string[],
+  reason: CloseReason,
+): Promise<number> {
+  if (ids.length === 0) return 0
+  const closed = await sql<Announced[]>`
+    update findings f set closed_at = now(), close_reason = ${reason}
+    where ${sql(subjectColumns[subject])} = any(${[...ids]}::uuid[]) and closed_at is null
+      and ${isAbout(sql, [subject])}
+    returning customer_id, id, kind, ${subjectId(sql)}`
   await announceWarnings(sql, closed)
+  return closed.length
 }
 
-/** Like `closeWarnings`. The caller has asked for the review. */
-export async function closeServerWarnings(sql: Sql, reporterIds: string[]): Promise<void> {
-  const closed = await sql<Announced[]>`
-    update findings set closed_at = now(), close_reason = ${'reporter_revoked' satisfies CloseReason}
-    where reporter_id = any(${reporterIds}::uuid[]) and closed_at is null
-    returning customer_id, monitor_id, id`
-  await announceWarnings(sql, closed)
+/** Closes all open warnings of a monitor, and asks for the review. */
+export async function closeWarnings(sql: Sql, monitor: OfMonitor, reason: CloseReason): Promise<void> {
+  await settleLosses(sql, monitor)
+  if ((await closeWarningsOf(sql, 'monitor', [monitor.monitor_id], reason)) > 0)
+    await requestReview(sql, monitor)
 }
 
 export async function deleteWarnings(sql: Sql, monitorId: string): Promise<void> {
   await sql`delete from findings where monitor_id = ${monitorId}`
 }
 
-type Announced = Pick<Tables['findings'], 'customer_id' | 'monitor_id' | 'id'>
+export type Announced = Pick<StoredWarning, 'customer_id' | 'subject_id' | 'id' | 'kind'>
 
 /** Announces the warnings to the dashboards, and also their monitors, whose `notices` depend on them. */
 export const announceWarnings = (sql: Sql, warnings: readonly Announced[]): Promise<void> =>
   announceAll(
     sql,
     'live',
-    warnings.flatMap(({ customer_id, id, monitor_id }): Channels['live'][] =>
-      monitor_id === null
-        ? [{ kind: 'server_finding', customer_id, id }]
-        : [
-            { kind: 'finding', customer_id, id },
-            { kind: 'monitor', customer_id, id: monitor_id },
-          ],
-    ),
+    warnings.flatMap(({ customer_id, id, kind, subject_id }): Channels['live'][] => {
+      const subject = subjectOf(kind)
+      if (subject !== 'monitor')
+        return [{ kind: subject === 'reporter' ? 'server_finding' : 'installation_warning', customer_id, id }]
+      return [
+        { kind: 'finding', customer_id, id },
+        { kind: 'monitor', customer_id, id: subject_id ?? '' },
+      ]
+    }),
   )

@@ -33,7 +33,16 @@ export const silenceMsMax = 45_000
 const refreshMs = 20_000
 /** Events are passed on in batches, so that a burst costs one redraw. */
 const batchMs = 120
-const eventNames = new Set(['result', 'monitor', 'incident', 'finding', 'server_finding', 'page', 'probe'])
+const eventNames = new Set([
+  'result',
+  'monitor',
+  'incident',
+  'finding',
+  'server_finding',
+  'installation_warning',
+  'page',
+  'probe',
+])
 
 /** 1, 2, 4 … 30 s, each plus up to a quarter, so that many screens do not reconnect in the same instant. */
 export function retryDelayMs(failures: number, random: number): number {

@@ -123,6 +123,7 @@ function applyEvent(state: State, event: StreamEvent): State {
       return { ...state, incidents: withOne(state.incidents, event.resource) }
     case 'finding':
     case 'server_finding':
+    case 'installation_warning':
       return { ...state, warnings: withOne(state.warnings, event.resource) }
     case 'page':
       return { ...state, notifications: newestNotifications(withOne(state.notifications, event.resource)) }

@@ -14,7 +14,7 @@ export type StreamEvent =
   | { kind: 'result'; resource: Result }
   | { kind: 'monitor'; resource: Monitor }
   | { kind: 'incident'; resource: Incident }
-  | { kind: 'finding' | 'server_finding'; resource: Warning }
+  | { kind: 'finding' | 'server_finding' | 'installation_warning'; resource: Warning }
   | { kind: 'page'; resource: Notification }
   | { kind: 'probe'; resource: Probe }
 

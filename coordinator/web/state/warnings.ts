@@ -4,15 +4,20 @@ import { withQuery } from '../links.ts'
 import { type Loading, useLoad } from './hooks.ts'
 import { useSession } from './session.tsx'
 
-/** The API's filters, each named after the field that it compares. */
+/** Each filter is named after the field that it compares. */
 export type WarningFilter = Partial<
-  Record<'customer_id' | 'monitor_id' | 'reporter_id' | 'state' | 'kind' | 'muted', string | undefined>
+  Record<
+    'customer_id' | 'monitor_id' | 'reporter_id' | 'subject' | 'state' | 'kind' | 'muted',
+    string | undefined
+  >
 >
 type Listed = { items: Warning[]; complete: boolean }
 
 export function useWarnings(filter: WarningFilter, count: number): [Loading<Listed>, () => void] {
   const { api, state } = useSession()
-  const path = withQuery('/findings', filter.monitor_id ? filter : { ...filter, about: 'all' })
+  const { subject, ...others } = filter
+  const about = subject === undefined ? 'everything' : subject === 'installation' ? subject : `${subject}s`
+  const path = withQuery('/findings', filter.monitor_id ? others : { ...others, about })
   // A full load discards the collected changes, so reload the list with it.
   const [loading, reload] = useLoad(() => api.list<Warning>(path, count), `${path} ${count} ${state.loads}`)
   if (loading.state !== 'ready') return [loading, reload]

@@ -56,7 +56,9 @@ function Line({ at, actor, action, object, object_name, detail }: AuditLine) {
   const href = isWarning
     ? detail.reporter_id
       ? reporterHref(String(detail.reporter_id))
-      : monitorHref(String(detail.monitor_id))
+      : detail.monitor_id
+        ? monitorHref(String(detail.monitor_id))
+        : '#/warnings'
     : isSettings
       ? settingsHref()
       : kind === 'person'

@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks'
+import { kindsAbout, subjectTypes } from '../../core/warnings/kinds.ts'
 import type { Monitor } from '../api/resources.ts'
 import { CustomerFilter } from '../parts/filters.tsx'
 import { Page } from '../parts/page.tsx'
@@ -7,31 +8,44 @@ import { optionsFrom, Select } from '../parts/select.tsx'
 import { useCustomers } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
 import { useWarnings, type WarningFilter } from '../state/warnings.ts'
-import { warningKinds } from '../text/warnings.ts'
+import { kindTitle, subjectNames } from '../text/warnings.ts'
 import { WarningRow } from './warning-row.tsx'
 
 const pageSize = 50
-const choices = [
-  { name: 'state', label: 'Status', none: 'Open', options: optionsFrom({ closed: 'Closed', any: 'Any' }) },
-  { name: 'kind', label: 'Type', none: 'Any', options: optionsFrom(warningKinds) },
-  { name: 'muted', label: 'Muted', none: 'Any', options: optionsFrom({ true: 'Yes', false: 'No' }) },
-]
+/** Only the operator has probes and an installation. */
+function choicesFor(isOperator: boolean, chosen: string | undefined) {
+  const subjects = subjectTypes.filter((one) => isOperator || (one !== 'probe' && one !== 'installation'))
+  const kinds = kindsAbout(...subjects.filter((one) => chosen === undefined || one === chosen))
+  const named = <T extends string>(values: T[], nameOf: (value: T) => string) =>
+    optionsFrom(Object.fromEntries(values.map((value) => [value, nameOf(value)])))
+  return [
+    { name: 'state', label: 'Status', none: 'Open', options: optionsFrom({ closed: 'Closed', any: 'Any' }) },
+    {
+      name: 'subject',
+      label: 'About',
+      none: 'Anything',
+      options: named(subjects, (one) => subjectNames[one]),
+    },
+    { name: 'kind', label: 'Type', none: 'Any', options: named(kinds, kindTitle) },
+    { name: 'muted', label: 'Muted', none: 'Any', options: optionsFrom({ true: 'Yes', false: 'No' }) },
+  ]
+}
 
 export function WarningList() {
-  const { route, setParams } = useSession()
-  const { customer, state = 'open', kind, muted } = route.params
+  const { me, route, setParams } = useSession()
+  const { customer, state = 'open', subject, kind, muted } = route.params
   const [count, setCount] = useState(pageSize)
-  const filter = { customer_id: customer, state: state === 'any' ? undefined : state, kind, muted }
+  const filter = { customer_id: customer, state: state === 'any' ? undefined : state, subject, kind, muted }
   return (
     <Page title="Warnings" about="Problems that need attention but are not outages. A muted one is not sent.">
       <div class="filters">
         <CustomerFilter customers={useCustomers()} />
-        {choices.map(({ name, ...choice }) => (
+        {choicesFor(me.customer_id === null, subject).map(({ name, ...choice }) => (
           <Select
             key={name}
             {...choice}
             value={route.params[name]}
-            onChange={(value) => setParams({ [name]: value })}
+            onChange={(value) => setParams({ ...(name === 'subject' && { kind: undefined }), [name]: value })}
           />
         ))}
       </div>

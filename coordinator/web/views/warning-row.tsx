@@ -1,21 +1,21 @@
 import { asSentence } from '../api/problem.ts'
 import type { Warning } from '../api/resources.ts'
 import { browser } from '../browser.ts'
-import { monitorHref, reporterHref } from '../links.ts'
+import { monitorHref, overviewHref, reporterHref, settingsHref } from '../links.ts'
 import { StateShape } from '../parts/mark.tsx'
 import { ActionError } from '../parts/panel.tsx'
 import { Moment } from '../parts/time.tsx'
 import { useAction } from '../state/hooks.ts'
 import { showsCustomers } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
-import { closedBecause, warningKinds } from '../text/warnings.ts'
+import { closedBecause, kindTitle } from '../text/warnings.ts'
 
 function toneOf({ state, muted, urgency }: Warning) {
   if (state === 'closed' || muted) return 'idle'
   return urgency === 'highest' ? 'bad' : 'warn'
 }
 
-/** With `named`, the row includes the name of the monitor or reporter. */
+/** With `named`, the row includes the name of its subject. */
 export function WarningRow({ warning, named = false }: { warning: Warning; named?: boolean }) {
   const session = useSession()
   return (
@@ -24,7 +24,7 @@ export function WarningRow({ warning, named = false }: { warning: Warning; named
       <div>
         {named && (
           <h3>
-            <Subject warning={warning} />{' '}
+            <a href={subjectHref(warning)}>{warning.name}</a>{' '}
             {showsCustomers(session) && <span class="quiet small">{warning.customer_name}</span>}
           </h3>
         )}
@@ -36,22 +36,33 @@ export function WarningRow({ warning, named = false }: { warning: Warning; named
   )
 }
 
-function Subject({ warning }: { warning: Warning }) {
-  const { monitor_id, monitor_name, reporter_id, reporter_name } = warning
-  const href = monitor_id === null ? reporterHref(reporter_id ?? '') : monitorHref(monitor_id)
-  return <a href={href}>{monitor_name ?? reporter_name}</a>
+/** Where its subject is shown, or can be repaired. */
+function subjectHref({
+  subject,
+  monitor_id,
+  reporter_id,
+  probe_id,
+  contact_id,
+  customer_id,
+}: Warning): string {
+  if (monitor_id !== null) return monitorHref(monitor_id)
+  if (reporter_id !== null) return reporterHref(reporter_id)
+  if (probe_id !== null) return `#/probes/${probe_id}`
+  if (subject === 'installation') return overviewHref
+  if (contact_id === null) return settingsHref('destinations')
+  return customer_id === null ? '#/team' : `#/contacts/${contact_id}`
 }
 
 function History({ warning }: { warning: Warning }) {
   const { kind, since, flapping, unobserved_since, close_reason, closed_at, muted_by } = warning
   return (
     <p class="quiet small">
-      {warningKinds[kind]} · since <Moment time={since} />
+      {kindTitle(kind)} · since <Moment time={since} />
       {flapping && ' · comes and goes'}
       {close_reason === null && unobserved_since !== null && (
         <>
           {' '}
-          · {warning.reporter_id ? 'not seen' : 'tests could not check it'} since{' '}
+          · {warning.subject === 'monitor' ? 'tests could not check it' : 'not seen'} since{' '}
           <Moment time={unobserved_since} />
         </>
       )}

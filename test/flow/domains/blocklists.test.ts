@@ -3,9 +3,10 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { blocklistOf } from '../../../common/deliverability/blocklists.ts'
 import { reviewListedProbes } from '../../../coordinator/flow/domains/listed-probes.ts'
 import { takeDomainReport } from '../../../coordinator/flow/domains/take-reports.ts'
+import { reviewInstallation } from '../../../coordinator/flow/warnings/installation.ts'
 import type { InstallationSettings } from '../../../coordinator/settings/installation-settings.ts'
 import { takeRequests } from '../../../coordinator/store/domains/schedule.ts'
-import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { type Json, startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
 import { orderDomainChecks } from '../../support/coordinator/queues.ts'
 import { testSettings } from '../../support/coordinator/settings.ts'
 import { checkedDomain, result } from '../../support/samples/checked-domain.ts'
@@ -80,7 +81,7 @@ test('a listed probe shows in readiness, and the operator is notified once', asy
     ]
     for (const probe of [eu, us]) {
       await takeDomainReport(context, probe, { domain_id: request?.domain_id ?? '', results, records: [] })
-      await reviewListedProbes(context)
+      await reviewInstallation({ ...context, setup: testSetup() })
     }
     return (await api.operator('GET', '/v1/readiness')).body.items.find(
       ({ id }: Json) => id === 'listed_probes',

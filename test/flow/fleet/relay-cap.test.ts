@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { reviewInstallation } from '../../../coordinator/flow/warnings/installation.ts'
+import { startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
@@ -54,6 +55,7 @@ test.each([
   expect(await monitor.incidents()).toMatchObject([
     { kind: 'unconfirmed', cause: { facts: { code: 'relay_cap', relay_per_hour: 6 } } },
   ])
+  await reviewInstallation({ ...monitor.context, setup: testSetup() })
   expect(await api.admin`select facts from pages`).toMatchObject([
     { facts: { type: 'relay_capped', customer_name: 'Example', per_hour: 6 } },
   ])

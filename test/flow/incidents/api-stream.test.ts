@@ -1,7 +1,8 @@
 /** The event stream over a real connection: it reports changes, and only to clients that may see them. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { reviewInstallation } from '../../../coordinator/flow/warnings/installation.ts'
 import { announce } from '../../../coordinator/store/db/announce.ts'
-import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
 import { addAssignment, addFinding, addIncident, addProbe, addResult } from '../../support/samples/records.ts'
 
 let api: TestApi
@@ -163,4 +164,17 @@ test('when the server stops, the streams end', async () => {
   const reading = response.text().catch(() => 'cut off')
   await stopping.stop()
   await reading
+})
+
+test('a warning about the installation has an event that released clients do not know', async () => {
+  const operator = await openStream(api.operatorKey)
+  const setup = testSetup({ replica: { problem: 'it is behind' } })
+  await reviewInstallation({ ...api.context, setup })
+  const [pending] =
+    await api.admin`update findings set since = since - interval '5 min' where kind = 'replica' returning id`
+  await reviewInstallation({ ...api.context, setup })
+  const { data } = await operator.until('installation_warning', pending?.id)
+  expect(data).toMatchObject({ subject: 'installation', name: 'Read replica', state: 'open' })
+  expect(operator.seen.filter(({ event }) => event.endsWith('finding'))).toEqual([])
+  operator.close()
 })

@@ -5,9 +5,9 @@ import { systemRuntime } from '../../../common/runtime.ts'
 import { createGateways } from '../../../coordinator/channels/sms/gateways/config.ts'
 import type { MonitorSettings } from '../../../coordinator/contract/monitors/monitor-settings.ts'
 import { reviewFleet } from '../../../coordinator/flow/fleet/fleet.ts'
-import { alertOfRejectedProbes } from '../../../coordinator/flow/fleet/rejected-probes.ts'
+import { reviewInstallation } from '../../../coordinator/flow/warnings/installation.ts'
 import { dropEarlierAlerts } from '../../support/alerting/time.ts'
-import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
 import { sendingThrough } from '../../support/coordinator/settings.ts'
 import { sendNextNotification } from '../../support/notifications/sending.ts'
 import { type ResultSpec, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
@@ -128,7 +128,7 @@ test('the operator is warned of a probe that many systems reject, until they acc
     write: (text) => sent.push(text),
   })
   await dropEarlierAlerts(api.admin)
-  for (const _ of ['first', 'again']) await alertOfRejectedProbes(monitor.context)
+  for (const _ of ['first', 'again']) await reviewInstallation({ ...monitor.context, setup: testSetup() })
   while (await sendNextNotification(sendingThrough(monitor.context, gateways)));
   expect(sent).toEqual([expect.stringMatching(/PROBE REJECTED eu .*3 domains reject its mail/)])
   for (const other of rejecting) await tell(other, 'eu', { outcome: 'ok', agoS: 10 })

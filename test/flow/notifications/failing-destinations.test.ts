@@ -100,12 +100,22 @@ test('a short outage of a provider is not reported, and the next success clears 
 })
 
 test('a corrected account clears its destinations', async () => {
-  const { sendTest, method } = await customerWith([{ kind: 'email', address: 'bo@example.org' }, ntfy])
+  const { sendTest, sendAll, method } = await customerWith([
+    { kind: 'email', address: 'bo@example.org' },
+    ntfy,
+  ])
   for (const _ of [1, 2, 3]) await sendTest()
+  await passAlertTime(api.admin, 300)
+  await sendTest()
+  await sendAll()
   await configure({ smtp })
   expect((await method()).notice).toContain('keeps failing')
   await configure({ smtp: { ...smtp, port: 2 } })
   expect((await method()).notice).toBeNull()
+  await sendAll()
+  expect(providers.of('ntfy').at(-1)?.raw).toMatch(
+    /\(its settings were changed\) It keeps failing: .*\(bo@example.org\)/,
+  )
 })
 
 test('dead destinations flood nobody, and affect no other customer at the same address', async () => {

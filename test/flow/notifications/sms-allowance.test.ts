@@ -1,12 +1,13 @@
 /**
- * When a customer exceeds its daily SMS allowance, the operator is notified once a day and no alert is
+ * When a customer exceeds its daily SMS allowance, the operator is notified once and no alert is
  * withheld.
  */
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
-import { reviewSmsAllowances } from '../../../coordinator/flow/notifications/sms-allowance.ts'
+import { reviewInstallation } from '../../../coordinator/flow/warnings/installation.ts'
 import { listSmsOverages } from '../../../coordinator/store/notifications/sms-allowance.ts'
+import { testSetup } from '../../support/coordinator/api.ts'
 import { sendingThrough } from '../../support/coordinator/settings.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { sendNextNotification } from '../../support/notifications/sending.ts'
@@ -18,7 +19,7 @@ beforeAll(async () => {
 })
 afterAll(() => own?.drop())
 
-test('the operator is notified once a day, and the alerts are still sent', async () => {
+test('the operator is notified once, and the alerts are still sent', async () => {
   const monitor = await WatchedMonitor.create(own)
   const sent: string[] = []
   const gateway: Gateway = {
@@ -34,6 +35,7 @@ test('the operator is notified once a day, and the alerts are still sent', async
     while (await sendNextNotification(sending)) {}
     return sent.splice(0)
   }
+  const review = () => reviewInstallation({ ...monitor.context, setup: testSetup() })
   const customer = own.admin`(select service_level_id from customers where id = ${monitor.customerId})`
   await monitor.goDown()
   await own.admin`
@@ -42,11 +44,11 @@ test('the operator is notified once a day, and the alerts are still sent', async
     from incidents`
   expect(await sendAll()).toHaveLength(2)
 
-  await reviewSmsAllowances(monitor.context)
+  await review()
   expect(await sendAll()).toEqual([])
   await own.admin`update service_levels set sms_per_day = 1, name = 'small' where id = ${customer}`
-  await reviewSmsAllowances(monitor.context)
-  await reviewSmsAllowances(monitor.context)
+  await review()
+  await review()
   const told = await sendAll()
   expect(told).toEqual([
     expect.stringMatching(
@@ -55,9 +57,25 @@ test('the operator is notified once a day, and the alerts are still sent', async
   ])
   expect(await listSmsOverages(own.admin)).toMatchObject([{ name: 'Example', sms: 2, sms_per_day: 1 }])
 
-  await own.admin`update notice_keys set quiet_until = quiet_until - interval '25 hours'`
-  await reviewSmsAllowances(monitor.context)
-  expect(await sendAll()).toHaveLength(1)
+  expect((await monitor.pages()).at(-1)).toMatchObject({ kind: 'sms_exceeded' })
+
   await own.admin`update pages set accepted_at = accepted_at - interval '25 hours'`
-  expect(await listSmsOverages(own.admin)).toEqual([])
+  await review()
+  expect(await sendAll()).toEqual([
+    expect.stringMatching(/^\+61400000000 CLEARED SMS limit of Example: 2 SMS/),
+  ])
+})
+
+test('a customer that has had only warnings by SMS counts too', async () => {
+  const { context, customerId } = await WatchedMonitor.create(own)
+  await own.admin`
+    insert into pages (customer_id, id, kind, step, round, recipient, address, text, state, due_at, accepted_at)
+    select ${customerId}, gen_random_uuid(), 'warning', 0, 0, 'somebody', '+61400000002', '', 'accepted', now(), now()
+    from generate_series(1, 101)`
+  await reviewInstallation({ ...context, setup: testSetup() })
+  expect(
+    await own.admin`select text from pages where kind = 'sms_exceeded' and customer_id = ${customerId}`,
+  ).toMatchObject([
+    { text: expect.stringMatching(/^SMS LIMIT Example: 101 in 24 h, .* Alerts are still sent$/) },
+  ])
 })

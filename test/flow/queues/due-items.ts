@@ -123,6 +123,10 @@ export const addItemTo: Record<string, AddItem> = {
     await sql`insert into reporters (id, customer_id, name, review_at) values (${id}, ${customerId}, 'mx', now())`
     return { row: `old.id = '${id}'`, name: `Review of server reports for mx (${name})` }
   },
+  async destinations(sql, { customerId }, name) {
+    await sql`insert into destination_states (customer_id, address, review_at) values (${customerId}, 'hook', now())`
+    return { row: `old.customer_id = '${customerId}'`, name: `Review of warnings for hook (${name})` }
+  },
   async losses(sql, monitor, name) {
     await sql`
       insert into loss_states (customer_id, monitor_id, due_at)

@@ -1,7 +1,7 @@
 /** Runs every queue on a database of its own, with a fast poll. */
 import { expect, onTestFinished } from 'vitest'
-import { reportFaults } from '../../../coordinator/flow/fleet/faults.ts'
 import { startRunner } from '../../../coordinator/flow/queues/runner.ts'
+import { reviewInstallation } from '../../../coordinator/flow/warnings/installation.ts'
 import { declareQueues, type QueueContext } from '../../../coordinator/process/queues.ts'
 import { queueContextOf } from '../../support/coordinator/all-queues.ts'
 import { contextOf } from '../../support/coordinator/queues.ts'
@@ -63,11 +63,11 @@ export async function startScene() {
     },
     /** Lets six minutes pass for the faults, and expects these messages to have reached the operator. */
     async expectFaults(kind: 'fault' | 'fault_over', names: string[]): Promise<void> {
-      await reportFaults(context)
+      await reviewInstallation(context)
       await admin`
-        update installation_faults
-        set since_at = since_at - interval '6 minutes', gone_at = gone_at - interval '6 minutes'`
-      await reportFaults(context)
+        update findings set since = since - interval '6 minutes', gone_at = gone_at - interval '6 minutes'
+        where kind = 'background_work'`
+      await reviewInstallation(context)
       await expect.poll(() => faults(kind)).toEqual(names)
     },
   }

@@ -129,7 +129,7 @@ test
       const host = join(settings.DATA_DIR, 'postgres/sockets')
       const admin = connect({ host, port: 5432, user: 'postgres', database: 'postgres' }, adminSession)
       const afterFiveMinutes = async () => {
-        await admin`update installation_faults set since_at = now() - interval '5 min' where kind = 'backup'`
+        await admin`update findings set since = now() - interval '5 min' where kind = 'backup'`
         return smsOf(served, 'MAILSCOUT FAULT Daily backup')
       }
       await expect

@@ -1,9 +1,10 @@
 /** The operator hears once of each lasting fault of the installation, and of its end. */
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { minuteMs } from '../../../common/durations.ts'
-import { findFaults } from '../../../coordinator/core/readiness/faults.ts'
-import { reportFaults } from '../../../coordinator/flow/fleet/faults.ts'
+import { diskFilling } from '../../../coordinator/core/warnings/kinds/installation/disk.ts'
+import { referenceSilent } from '../../../coordinator/core/warnings/kinds/installation/reference.ts'
 import type { SetupFacts } from '../../../coordinator/flow/monitors/installation.ts'
+import { reviewInstallation } from '../../../coordinator/flow/warnings/installation.ts'
 import { testSetup } from '../../support/coordinator/api.ts'
 import { testSettings } from '../../support/coordinator/settings.ts'
 import { type ClockedDatabase, clockedDatabase } from '../../support/database/clock.ts'
@@ -24,7 +25,7 @@ beforeAll(async () => {
 afterAll(() => own?.drop())
 beforeEach(async () => {
   await own.admin.unsafe(
-    'delete from installation_faults; update probes set health = null, retired_at = null, drained_until = null',
+    'delete from findings; update probes set health = null, retired_at = null, drained_until = null',
   )
   offline = []
   setup = testSetup()
@@ -39,8 +40,8 @@ async function after(minutes: number): Promise<string[]> {
     nowMs += minuteMs
     await own.setClock(nowMs)
     await own.admin`update probes set last_seen_at = now() - (region = any(${offline}::text[]))::int * interval '1 min'`
-    await reportFaults({ ...context, setup })
-    await reportFaults({ ...context, setup: testSetup() })
+    await reviewInstallation({ ...context, setup })
+    await reviewInstallation({ ...context, setup: testSetup() })
   }
   const rows = await own.admin`select text from pages where created_at > ${fromMs} order by created_at, text`
   return rows.map(({ text }) => text)
@@ -112,10 +113,10 @@ test('a destination that is added later gets the fault, and an undelivered repor
 })
 
 test.each([
-  [100, [{ text: expect.stringContaining('100 MB free') }]],
-  [220, [{ text: null }]],
-  [300, []],
-])('a disk with %i MB free is a fault, keeps one open, or ends it', (freeMb, found) => {
+  [100, [{ facts: { text: expect.stringContaining('100 MB free') } }], false],
+  [220, [], false],
+  [300, [], true],
+])('a disk with %i MB free is a fault, keeps one open, or ends it', (freeMb, found, isOver) => {
   const disk = {
     folder: '/data',
     free_bytes: freeMb * 1e6,
@@ -124,21 +125,29 @@ test.each([
     began_ms: null,
     retention_days: 90,
   }
-  expect(findFaults({ ...bareFacts, disk })).toMatchObject(found)
+  expect(diskFilling.observe({ ...bareFacts, disk })).toMatchObject(found)
+  expect(diskFilling.isOver({ key: '', name: '', text: '' }, { ...bareFacts, disk })).toBe(isOver)
 })
 
 test('a silent reference server is a fault, unless the relays explain it', () => {
-  const kindsWith = (relay_problem: string | null) => {
+  const faultsWith = (relay_problem: string | null) => {
     const probes = readyFacts.probes.map((probe) => ({
       ...probe,
       abilities: { relay: 'smtp.relay.example', relay_problem, port_25: 'blocked' },
       selfChecks: probe.selfChecks.map((selfCheck) => ({ ...selfCheck, returned: false })),
     }))
-    return new Set(
-      findFaults({ ...readyFacts, probes }).flatMap(({ kind, text }) => (text === null ? [] : kind)),
-    )
+    return referenceSilent.observe({ ...readyFacts, probes })
   }
-  expect(findFaults(readyFacts)).toEqual([])
-  expect(kindsWith(null)).toEqual(new Set(['reference']))
-  expect(kindsWith('login failed')).toEqual(new Set(['relay']))
+  expect(referenceSilent.observe(readyFacts)).toEqual([])
+  expect(faultsWith(null)).toHaveLength(1)
+  expect(faultsWith('login failed')).toEqual([])
+})
+
+test('of several coordinators at once, one sends a fault', async () => {
+  offline = ['eu']
+  await after(5)
+  await own.admin`update findings set since = since - interval '1 min'`
+  const context = { ...new WatchedMonitor(own).context, settings: testSettings({ operatorPhone }), setup }
+  await Promise.all([1, 2, 3].map(() => reviewInstallation(context)))
+  expect(await own.admin`select from pages where finding_id in (select id from findings)`).toHaveLength(1)
 })

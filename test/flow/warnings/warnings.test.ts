@@ -19,7 +19,7 @@ afterAll(() => api?.stop())
 
 const reviewsOf = async ({ id }: WatchedMonitor) =>
   (await api.admin`select due_at from finding_reviews where monitor_id = ${id}`).map(({ due_at }) => due_at)
-const noticesOf = async ({ id }: WatchedMonitor) =>
+const localWarningsOf = async ({ id }: WatchedMonitor) =>
   (await api.operator('GET', `/v1/monitors/${id}`)).body.notices
 
 describe('a warning', () => {
@@ -31,7 +31,7 @@ describe('a warning', () => {
     await see(withQuota(83), ['us'])
     const text = 'the mailbox is 83 % full (warning threshold: 80 %)'
     expect(await findings()).toEqual([{ ...first, text, regions: ['us'] }])
-    expect(await noticesOf(monitor)).toMatchObject([{ since: first.since, text }])
+    expect(await localWarningsOf(monitor)).toMatchObject([{ since: first.since, text }])
     await see(server)
     expect(await findings()).toMatchObject([{ id: first.id, state: 'closed', close_reason: 'cleared' }])
     expect(await reviewsOf(monitor)).toEqual([])
@@ -48,7 +48,7 @@ describe('a warning', () => {
     expect(body.data).toMatchObject([
       { regions: ['eu', 'us'], text: expect.stringMatching(/probe in eu .*Also affected: us$/) },
     ])
-    expect(await noticesOf(monitor)).toMatchObject([{ region: 'eu' }, { region: 'us' }])
+    expect(await localWarningsOf(monitor)).toMatchObject([{ region: 'eu' }, { region: 'us' }])
   })
 
   test('stays open, but leaves `notices`, while the server is unreachable', async () => {
@@ -57,7 +57,7 @@ describe('a warning', () => {
     await monitor.report('eu', [{ outcome: 'unreachable', agoS: 50, tookS: 1, cause: 'open' }])
     await monitor.reviewFindings()
     expect(await findings()).toMatchObject([{ state: 'open', unobserved_since: expect.any(String) }])
-    expect(await noticesOf(monitor)).toEqual([])
+    expect(await localWarningsOf(monitor)).toEqual([])
   })
 
   const target = { host: 'other.acme.example', port: 993, tls: 'implicit' }
@@ -151,7 +151,7 @@ test('the API filters, paginates, mutes and unmutes', async () => {
   await see(withCertificate(10), ['us'])
   expect((await post(open, 'mute')).body).toMatchObject({ muted_at: muted.muted_at })
   expect((await list('muted=true')).data).toMatchObject([{ id: open.id }])
-  expect(await noticesOf(monitor)).toHaveLength(1)
+  expect(await localWarningsOf(monitor)).toHaveLength(1)
   await post(open, 'unmute')
   expect((await api.operator('GET', `/v1/findings/${open.id}`)).body).toMatchObject({ muted: false })
   expect((await post(closed, 'mute')).body).toMatchObject({ code: 'CONFLICT' })

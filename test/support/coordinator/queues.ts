@@ -19,8 +19,9 @@ import { serverWindowQueue } from '../../../coordinator/flow/monitors/server-win
 import { receiptQueue } from '../../../coordinator/flow/notifications/receipts.ts'
 import { Batches } from '../../../coordinator/flow/queues/batches.ts'
 import type { Queue } from '../../../coordinator/flow/queues/queue.ts'
-import { reporterQueue } from '../../../coordinator/flow/reporters/review.ts'
-import { warningQueue } from '../../../coordinator/flow/warnings/review.ts'
+import { destinationQueue } from '../../../coordinator/flow/warnings/destinations.ts'
+import { warningQueue } from '../../../coordinator/flow/warnings/monitors.ts'
+import { reporterQueue } from '../../../coordinator/flow/warnings/reporters.ts'
 import { withHeavyWork } from './heavy-work.ts'
 import { testSettings } from './settings.ts'
 
@@ -72,6 +73,7 @@ export const reviewServerWindowNext = nextOf(serverWindowQueue)
 export const continueCustomerAction = nextOf(customerActionQueue)
 export const reviewWarningsNext = nextOf(warningQueue)
 export const reviewReporterNext = nextOf(reporterQueue)
+export const reviewDestinationsNext = nextOf(destinationQueue)
 export const reviewLossNext = nextOf(lossQueue)
 export const orderDomainChecks = nextOf(domainQueue)
 export const rollUpNext = ({ database }: Pick<DatabaseContext, 'database'>) =>

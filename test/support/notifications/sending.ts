@@ -7,7 +7,7 @@ import type { Sql } from '../../../coordinator/store/db/connection.ts'
 import { notificationsToSend } from '../../../coordinator/store/notifications/claim.ts'
 import type { ClaimedNotification } from '../../../coordinator/store/notifications/outbox.ts'
 import { selectionOf } from '../../../coordinator/store/queues/due-rows.ts'
-import { reviewAlertsNext } from '../coordinator/queues.ts'
+import { reviewAlertsNext, reviewDestinationsNext } from '../coordinator/queues.ts'
 
 /** `inHand`: what this coordinator is sending. */
 export type SendContext = ChannelContext & { inHand: Set<ClaimedNotification> }
@@ -22,12 +22,13 @@ export async function reviewAlerts(context: DatabaseContext): Promise<number> {
   return count
 }
 
-/** Lets the engine catch up, and then sends one due notification on these channels. False if none is due. */
+/** Lets the engine and the review of destinations catch up, and sends one notification. False if none is due. */
 export async function sendNextNotification(
   context: SendContext,
   only: readonly string[] = ['sms'],
 ): Promise<boolean> {
   await reviewAlerts(context)
+  while (await reviewDestinationsNext(context));
   const inHand = [...context.inHand]
   const channels = channelKinds.filter((channel) => !only.includes(channel))
   const [notification] = await takeNotifications(context, dueNotifications(context.database.system), inHand, {

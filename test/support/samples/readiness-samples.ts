@@ -1,5 +1,7 @@
 /** The readiness facts of two installations: one with nothing set up, and one that is complete. */
-import type { ProbeFact, ReadinessFacts } from '../../../coordinator/core/readiness/facts.ts'
+
+import type { ProbeFact } from '../../../coordinator/core/fleet/probe-fact.ts'
+import type { ReadinessFacts } from '../../../coordinator/core/readiness/facts.ts'
 
 export const sampleNowMs = Date.UTC(2026, 10, 23, 3, 26, 14)
 const hourMs = 3_600_000
@@ -28,7 +30,6 @@ export const bareFacts: ReadinessFacts = {
   unanswered: { count: 0, first: [] },
   busy_mailboxes: [],
   loaded_probes: [],
-  listed_probes: [],
   unusable_blocklists: [],
   on_call_gaps: [],
   unreached: [],
@@ -46,9 +47,8 @@ export const bareFacts: ReadinessFacts = {
   newest: { customer_id: null, contact_id: null, policy_id: null },
   silent_steps: { count: 0, first: [] },
   untested: { count: 0, first: [] },
-  overdrafts: [],
+  sms_overages: [],
   relay_loads: [],
-  relay_capped: [],
 }
 
 const reference = { address: 'scout@reference.example', domain: 'reference.example' }
@@ -72,6 +72,8 @@ export const probeFact = (region: string, changes: Partial<ProbeFact> = {}): Pro
   inbox_ok: true,
   inbox_detail: '',
   rejected_by: 0,
+  listings: null,
+  relay_cap: null,
   monitors_held: 0,
   clock_offset_ms: null,
   selfChecks: [tripTo()],

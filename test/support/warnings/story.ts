@@ -2,11 +2,8 @@
 import { onTestFinished } from 'vitest'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import { channelKinds } from '../../../coordinator/core/notifications/channels.ts'
-import { reviewListedProbes } from '../../../coordinator/flow/domains/listed-probes.ts'
-import { reportFaults } from '../../../coordinator/flow/fleet/faults.ts'
-import { alertOfRejectedProbes } from '../../../coordinator/flow/fleet/rejected-probes.ts'
 import type { SetupFacts } from '../../../coordinator/flow/monitors/installation.ts'
-import { reviewSmsAllowances } from '../../../coordinator/flow/notifications/sms-allowance.ts'
+import { reviewInstallation } from '../../../coordinator/flow/warnings/installation.ts'
 import { type Json, startTestApi, type TestApi, testSetup } from '../coordinator/api.ts'
 import { reviewReporterNext, reviewWarningsNext } from '../coordinator/queues.ts'
 import { testKeys, testSettings } from '../coordinator/settings.ts'
@@ -43,6 +40,7 @@ export class WarningStory {
     const settings = testSettings({ network: loopbackAllowed, gateways: [gateway] })
     const [api, providers] = await Promise.all([startTestApi({ settings }, own), startChatProviders()])
     onTestFinished(async () => void (await Promise.all([api.stop(), providers.close()])))
+    await settings.load(own.database.system)
     const story: WarningStory = new WarningStory(own, api, providers)
     story.nowMs = await own.database.nowMs()
     return story
@@ -101,10 +99,7 @@ export class WarningStory {
 
   async #review(): Promise<void> {
     const context = { ...this.context, setup: this.setup }
-    await alertOfRejectedProbes(context)
-    await reviewListedProbes(context)
-    await reportFaults(context)
-    await reviewSmsAllowances(context)
+    await reviewInstallation(context)
     while (await reviewWarningsNext(context));
     while (await reviewReporterNext(context));
     while (await sendNextNotification(context, channelKinds));
@@ -116,7 +111,7 @@ export class WarningStory {
     return {}
   }
 
-  /** Ids are numbered in the order of their first appearance. */
+  /** Ids are numbered in the order of their first appearance, and this run's URLs are left out. */
   #takeArrived(): string[] {
     const events = this.providers.received.splice(0).flatMap(({ kind, body }) => {
       if (kind === 'webhook') return `webhook: ${body.type} ${JSON.stringify(body.data)}`
@@ -127,7 +122,7 @@ export class WarningStory {
       if (!this.#ids.has(id)) this.#ids.set(id, `#${this.#ids.size + 1}`)
       return this.#ids.get(id) ?? id
     }
-    const arrived = [...this.#sms.splice(0), ...events]
+    const arrived = [...this.#sms.splice(0), ...events].map((text) => text.replace(/http:[^)]+/, 'URL'))
     const withoutIds = (text: string) => text.replace(uuid, '')
     return arrived
       .toSorted((a, b) => withoutIds(a).localeCompare(withoutIds(b), 'en'))

@@ -50,6 +50,7 @@ beforeEach(async () => {
     probe: reader,
     finding: reader,
     server_finding: reader,
+    installation_warning: reader,
   }
   hub = await startLive({ database, runtime, logger: silentLogger }, readers)
 })

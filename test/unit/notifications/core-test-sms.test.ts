@@ -1,12 +1,13 @@
 import { expect, test } from 'vitest'
 import { markRepeat } from '../../../coordinator/core/sms/additions.ts'
-import { smsExceededText } from '../../../coordinator/core/sms/allowance.ts'
+import { composeSms } from '../../../coordinator/core/sms/alert-text.ts'
 import { septets } from '../../../coordinator/core/sms/gsm7.ts'
 import { testSmsText } from '../../../coordinator/core/sms/test-sms.ts'
 
 test('test texts fit into one SMS, even with long names and a repeat marker', () => {
   expect(septets(testSmsText)).toBeLessThanOrEqual(160)
-  const text = smsExceededText({
+  const text = composeSms({
+    type: 'sms_exceeded',
     name: 'Č'.repeat(120),
     service_level: 'x'.repeat(120),
     sms: 100_000,

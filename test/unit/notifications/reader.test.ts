@@ -7,7 +7,7 @@ import { inTimeZone } from '../../../coordinator/core/notifications/reader.ts'
 import { shortTime } from '../../../coordinator/core/notifications/short-time.ts'
 import { addLink, markRepeat } from '../../../coordinator/core/sms/additions.ts'
 import { composeSms, smsText } from '../../../coordinator/core/sms/alert-text.ts'
-import { alertOf } from '../../../coordinator/core/warnings/notify.ts'
+import { warningAlertOf } from '../../../coordinator/core/warnings/alerts.ts'
 import type { Warning } from '../../../coordinator/core/warnings/warning.ts'
 
 const since_ms = Date.UTC(2026, 10, 24, 3, 12)
@@ -71,7 +71,7 @@ test.each(alerts)('$type fits one SMS with a long zone, name and cause', (stored
 test("a warning is worded anew in its reader's zone, whatever text was stored", () => {
   const route = { mx: 'mx2', family: 'ipv4', since_ms, region: 'eu', outcome: 'refused', words: null }
   const open: Partial<Warning> = { kind: 'route_failing', facts: route, since_ms, closed_ms: null }
-  const stored = alertOf(
+  const stored = warningAlertOf(
     open as Warning,
     { monitor_id: 'm', name: 'Acme' },
     { now_ms: later, mail_arrives: true },

@@ -102,6 +102,13 @@ const events = [
   render({ type: 'warning', ...warning, monitor_id: id }, true),
   render({ type: 'warning', ...warning, finding_kind: 'spool_full', reporter_id: id }),
   render({ type: 'warning_cleared', ...warning, finding_kind: 'spool_full', reporter_id: id }),
+  render({ type: 'warning_cleared', ...warning, finding_kind: 'probe_listed', subject: 'probe' }),
+  render({
+    type: 'warning_cleared',
+    ...warning,
+    finding_kind: 'destination_failing',
+    subject: 'destination',
+  }),
 ]
 
 /** The published schemas allow more fields, because later versions may add some. */

@@ -248,8 +248,16 @@ describe('the readiness list', () => {
     [
       'more SMS than agreed',
       {
-        overdrafts: [
-          { customer_id: 'c1', name: 'Acme', service_level: 'standard', sms: 51, sms_per_day: 50 },
+        sms_overages: [
+          {
+            customer_id: 'c1',
+            name: 'Acme',
+            service_level: 'standard',
+            sms: 51,
+            sms_per_day: 50,
+            incident_id: null,
+            code: null,
+          },
         ],
       },
       'sms_per_day',
@@ -324,7 +332,19 @@ describe('for a lone administrator', () => {
     ['wrong settings', { unread: [{ name: 'PROT', meant: 'PORT' }], password_error: 'No key' }],
     [
       'many SMS',
-      { overdrafts: [{ ...own, customer_id: 'c', service_level: 'own', sms: 9, sms_per_day: 1 }] },
+      {
+        sms_overages: [
+          {
+            ...own,
+            customer_id: 'c',
+            service_level: 'own',
+            sms: 9,
+            sms_per_day: 1,
+            incident_id: null,
+            code: null,
+          },
+        ],
+      },
     ],
   ])("with %s, the list has no provider's words and asks for no more hosts", (_, changes) => {
     const { items } = evaluateReadiness({ ...lone, ...changes })

@@ -3,8 +3,7 @@ import { randomUUID } from 'node:crypto'
 import { expect, test } from 'vitest'
 import { minuteMs } from '../../../common/durations.ts'
 import type { Deferral, ServerReport, Spool } from '../../../common/wire/server-report.ts'
-import type { ServerWarningKind } from '../../../coordinator/core/warnings/kinds.ts'
-import { reconcileServer } from '../../../coordinator/core/warnings/reconcile.ts'
+import { reconcile } from '../../../coordinator/core/warnings/reconcile.ts'
 import { textOf, type Warning } from '../../../coordinator/core/warnings/warning.ts'
 import { deferral, queueOf, roomySpool, serverReport } from '../../support/samples/server-reports.ts'
 
@@ -14,11 +13,11 @@ const gib = 2 ** 30
 
 /** One report a minute. Returns the texts of the warnings that are open after the last. */
 function openAfter(...reports: Partial<ServerReport>[]): string[] {
-  let known: Warning<ServerWarningKind>[] = []
+  let known: Warning<'reporter'>[] = []
   for (const [index, changes] of reports.entries()) {
     const now_ms = index * minuteMs
     const evidence = { now_ms, reported_ms: now_ms, listening_since_ms: 0, state: serverReport(changes) }
-    known = reconcileServer(known, evidence, randomUUID)
+    known = reconcile('reporter', known, evidence, randomUUID)
   }
   expect(known.length, 'it has flapped').toBeLessThan(2)
   const open = known.filter(({ closed_ms }) => closed_ms === null)

@@ -3,11 +3,11 @@ import { dayMs, hourMs, minuteMs } from '../../../common/durations.ts'
 import type { LimitExcess as Reading } from '../../../common/wire/results.ts'
 import type { SeenCertificate } from '../../../coordinator/core/monitors/certificates.ts'
 import type { CheckedRoute } from '../../../coordinator/core/monitors/mail-routes.ts'
-import type { WarningEvidence } from '../../../coordinator/core/warnings/kind.ts'
+import type { MonitorEvidence } from '../../../coordinator/core/warnings/evidence.ts'
 import { reconcile, reviewTimes } from '../../../coordinator/core/warnings/reconcile.ts'
-import { noticesOf, textOf, type Warning } from '../../../coordinator/core/warnings/warning.ts'
+import { localWarningsOf, textOf, type Warning } from '../../../coordinator/core/warnings/warning.ts'
 
-type Seen = Partial<WarningEvidence>
+type Seen = Partial<MonitorEvidence>
 const startMs = Date.parse('2026-11-23T12:00:00Z')
 const eu = { probe_id: 'p', region: 'eu' }
 const nothing = {
@@ -19,15 +19,16 @@ const nothing = {
   domain: null,
   mail_arrives: true,
 }
-const at = (afterMs: number, seen: Seen): WarningEvidence => ({
+const at = (afterMs: number, seen: Seen): MonitorEvidence => ({
   ...nothing,
   now_ms: startMs + afterMs,
   ...seen,
 })
 
-function after(steps: [number, Seen][], known: Warning[] = []): Warning[] {
+function after(steps: [number, Seen][], known: Warning<'monitor'>[] = []): Warning<'monitor'>[] {
   return steps.reduce(
-    (warnings, [afterMs, seen]) => reconcile(warnings, at(afterMs, seen), () => `id ${warnings.length}`),
+    (warnings, [afterMs, seen]) =>
+      reconcile('monitor', warnings, at(afterMs, seen), () => `id ${warnings.length}`),
     known,
   )
 }
@@ -109,13 +110,13 @@ test('one certificate on two servers is one warning, with a remark for each serv
   expect(warnings.map((warning) => textOf(warning, evidence))).toEqual([
     expect.stringMatching(/of mx1.example .* in 10 days.* Also affected: mx2.example on port 25$/),
   ])
-  expect(warnings.flatMap((warning) => noticesOf(warning, evidence))).toHaveLength(2)
+  expect(warnings.flatMap((warning) => localWarningsOf(warning, evidence))).toHaveLength(2)
 })
 
 test('a certificate opens its warning and raises the urgency on time, without new results', () => {
   const seen = { certificates: [certificate({ valid_until: startMs + 22 * dayMs })] }
   const changes: [number, string | undefined][] = []
-  let warnings: Warning[] = []
+  let warnings: Warning<'monitor'>[] = []
   for (let afterMs = 0; afterMs < 22 * dayMs; ) {
     warnings = after([[afterMs, seen]], warnings)
     const urgency = warnings[0]?.urgency

@@ -1,0 +1,33 @@
+import type { Reach } from '../../../common/wire/results.ts'
+import type { ReferenceSelfCheck } from '../time-to-alert/time-to-alert.ts'
+
+/** A probe that has not been retired. */
+export type ProbeFact = {
+  id: string
+  name: string
+  region: string
+  asn: number | null
+  /** Null: it has no return address, or has not enrolled. */
+  return_domain: string | null
+  /** Null: it has reported none. */
+  abilities: { relay: string | null; relay_problem: string | null; port_25: string } | null
+  state: 'pending' | 'connected' | 'lost'
+  /** It is being serviced, so its absence is expected. */
+  drained: boolean
+  /** It enrolled under a root key that has been replaced since. */
+  needs_new_token: boolean
+  inbox_ok: boolean
+  inbox_detail: string
+  /** How many mail systems reject it as a sender and, if any do, how many monitors it tests. */
+  rejected_by: number
+  monitors_held: number
+  /** The blocklists that its address is on, in whole sentences. */
+  listings: string | null
+  /** The customer whose test it last skipped at its relay cap, if that was within an hour. */
+  relay_cap: { customer: { id: string; name: string }; per_hour: number } | null
+  clock_offset_ms: number | null
+  /** Its latest self-checks, newest first. */
+  selfChecks: readonly (ReferenceSelfCheck & { outcome: string; reached?: readonly Reach[] | null })[]
+  /** By mail domain, when the last reply arrived. */
+  returned_ms: Readonly<Record<string, number>>
+}

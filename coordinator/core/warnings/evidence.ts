@@ -1,0 +1,124 @@
+/** What the kinds of warning look at, for each type of subject. */
+import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
+import type { Trends } from '../aggregate-reports/trends.ts'
+import type { Location, Tally } from '../domains/tally.ts'
+import type { SeenBlock } from '../evaluation/blocked.ts'
+import type { AwaitedRootKey } from '../evaluation/evidence.ts'
+import type { ProbeFact } from '../fleet/probe-fact.ts'
+import type { Loss } from '../loss/review.ts'
+import type { SeenCertificate } from '../monitors/certificates.ts'
+import type { CheckedRoute } from '../monitors/mail-routes.ts'
+import type { ChannelKind } from '../notifications/channels.ts'
+import type { BuiltInStatus } from '../operations/built-in.ts'
+import type { DailyBackups } from '../operations/daily-backups.ts'
+import type { DiskUse } from '../operations/disk-use.ts'
+import type { FailingWork } from '../operations/failing-work.ts'
+import type { ServerEvidence } from '../reporters/evidence.ts'
+
+export type EvidenceBySubject = {
+  monitor: MonitorEvidence
+  reporter: ServerEvidence
+  probe: ProbeEvidence
+  destination: DestinationEvidence
+  installation: InstallationEvidence
+}
+
+/** What a warning is about. */
+export type SubjectType = keyof EvidenceBySubject
+
+export type { Location }
+export type TestOutcome = { outcome: Outcome; detail: ResultDetail }
+export type BlockedLocation = Location & SeenBlock & { since_ms: number }
+export type JunkLocation = Location & { return_address: string; since_ms: number }
+
+/** What the text of a warning depends on, apart from its facts. */
+export type Situation = {
+  now_ms: number
+  /** The monitor is up, though perhaps slow. */
+  mail_arrives: boolean
+  /** The reader's zone, by default UTC. */
+  time_zone?: string
+}
+
+/** `listened_ms`: reports that arrived until then are in `trends`. Null if that is not known. */
+export type ReportEvidence = {
+  domain: string
+  trends: Trends
+  has_mailbox: boolean
+  listened_ms: number | null
+}
+
+/** What is known about one monitor's present target. */
+export type MonitorEvidence = Situation & {
+  is_service?: boolean
+  tests: readonly (Location & TestOutcome & { finished_ms: number })[]
+  certificates: readonly SeenCertificate[]
+  routes: readonly CheckedRoute[]
+  blocks: readonly BlockedLocation[]
+  junk: readonly JunkLocation[]
+  /** Set while the server keeps losing mail. */
+  loss?: Loss | undefined
+  awaited_root_key?: AwaitedRootKey | null
+  /** The checks of its domain and of its own messages; null if it sends no mail. */
+  domain: { name: string; tallies: readonly Tally[] } | null
+  /** The DMARC and TLS reports about that domain and its parents. */
+  reports?: readonly ReportEvidence[]
+}
+
+export const isMailArriving = (decision: string | null): boolean => decision === 'up' || decision === 'slow'
+
+export type ProbeEvidence = Pick<InstallationEvidence, 'now_ms' | 'built_in'> & { probe: ProbeFact }
+
+/** `owner`: the name of its contact, or "the operator", whose `contact_id` is null. */
+export type NamedDestination = {
+  owner: string
+  contact_id: string | null
+  channel: ChannelKind
+  address: string
+}
+
+export type DestinationEvidence = {
+  now_ms: number
+  destination: NamedDestination
+  disabled_reason: string | null
+  /** Set once it counts as failing. */
+  failing_reason: string | null
+  /** The first and the latest failed attempt since its last success. */
+  failing_since_ms: number | null
+  failed_ms: number | null
+  /** The latest attempt failed permanently. */
+  is_rejected: boolean
+}
+
+/** `incident_id` and `code`: the incident of the customer's newest notification, if there is one. */
+export type SmsOverage = {
+  customer_id: string
+  name: string
+  service_level: string
+  sms: number
+  sms_per_day: number
+  incident_id: string | null
+  code: string | null
+}
+
+/** These take little time to read, whatever the number of monitors. Readiness shows them too. */
+export type InstallationEvidence = {
+  now_ms: number
+  probes: readonly ProbeFact[]
+  /** Null: this coordinator has no built-in probe. */
+  built_in: BuiltInStatus | null
+  references: readonly { address: string; domain: string }[]
+  replica: { problem: string | null } | null
+  /** `is_shared`: the installation has several customers. */
+  report_mailbox?:
+    | ({ problem: string | null; is_shared: boolean } & Record<
+        'failing_since' | 'read_at' | 'last_report_at',
+        number | null
+      >)
+    | undefined
+  backups: DailyBackups | null
+  /** Null: the database is not the embedded one. */
+  disk: DiskUse | null
+  failing_work: readonly FailingWork[]
+  sms_overages: readonly SmsOverage[]
+}

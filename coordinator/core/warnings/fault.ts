@@ -1,0 +1,40 @@
+/** A fault is a warning to the operator about a part of the installation that has stopped working. */
+import { minuteMs } from '../../../common/durations.ts'
+import { type OwnKind, seenNow, type Timing } from './kind.ts'
+
+/**
+ * `key` tells several faults of one subject apart. `text` says what is wrong. It is null if that cannot be
+ * told now, which neither opens nor ends the fault.
+ */
+export type Sighting = { key?: string; name: string; text: string | null }
+
+export type FaultFacts = { key: string; name: string; text: string }
+
+/** The delays keep it from flapping. They rely on a review every few seconds. */
+const timing: Timing = {
+  opensAfterMs: 5 * minuteMs,
+  // A probe that crashes again and again has one fault. It also gives every coordinator time to look.
+  clearsAfterMs: minuteMs,
+  flappingMs: 0,
+  unobservedMsMax: Number.POSITIVE_INFINITY,
+}
+
+export const fault = <Evidence extends { now_ms: number }>({
+  find,
+  ...words
+}: {
+  title: string
+  advice: string
+  find(evidence: Evidence): Sighting[]
+}): OwnKind<FaultFacts, Evidence> => ({
+  ...words,
+  observe: (evidence) =>
+    find(evidence).flatMap(({ key = '', name, text }) =>
+      text === null ? [] : seenNow({ key, name, text }, evidence.now_ms, key),
+    ),
+  isOver: (facts, evidence) => !find(evidence).some(({ key = '' }) => key === facts.key),
+  describe: ({ text }) => text,
+  nameOf: ({ name }) => name,
+  timing,
+  recipients: 'operator',
+})

@@ -1,0 +1,14 @@
+/** The daily backup has failed. After a restart, that is not known until it has been tried again. */
+import type { InstallationEvidence } from '../../evidence.ts'
+import { fault } from '../../fault.ts'
+
+export const backupFailing = fault<InstallationEvidence>({
+  title: 'Backup failed',
+  advice: 'Remove the cause, or set MAILSCOUT_BACKUP_DIR to another folder. It is tried again every hour.',
+  find({ backups }) {
+    if (backups === null || (backups.was_tried && backups.problem === null)) return []
+    return [
+      { name: 'Daily backup', text: backups.problem === null ? null : `It failed: ${backups.problem}.` },
+    ]
+  },
+})

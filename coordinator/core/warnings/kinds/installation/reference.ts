@@ -1,0 +1,18 @@
+/** A reference server replies to no probe that works. */
+import type { InstallationEvidence } from '../../evidence.ts'
+import { fault } from '../../fault.ts'
+import { relayProblemOf } from '../probe/relay.ts'
+
+export const referenceSilent = fault<InstallationEvidence>({
+  title: 'Reference server silent',
+  advice: 'Check that the server runs, and read its responder.log.',
+  find: ({ references, probes }) =>
+    references.flatMap(({ address }) => {
+      const newest = probes
+        .filter((probe) => probe.state === 'connected' && probe.inbox_ok && relayProblemOf(probe) === null)
+        .flatMap(({ selfChecks }) => selfChecks.filter(({ reference }) => reference === address).slice(0, 2))
+      if (newest.some(({ returned }) => returned)) return []
+      const text = newest.length < 2 ? null : 'It replies to no probe.'
+      return { key: address, name: `Reference server ${address}`, text }
+    }),
+})

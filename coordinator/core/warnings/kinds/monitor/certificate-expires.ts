@@ -1,0 +1,62 @@
+/** A certificate expires soon. It is one warning, however many servers present it. */
+import { warnFromMs } from '../../../../../common/certificate-warning.ts'
+import { dayMs } from '../../../../../common/durations.ts'
+import type { Certificate } from '../../../../../common/wire/results.ts'
+import {
+  expiryStepsMs,
+  expiryWarning,
+  needsExpiryWarning,
+  type SeenCertificate,
+  urgencyOf,
+} from '../../../monitors/certificates.ts'
+import { type Kind, withOthers } from '../../kind.ts'
+
+/** Longer than any test interval, so that some result schedules the review for the exact time. */
+const lookAheadMs = 2 * dayMs
+
+/** Probes report no fingerprint. */
+const keyOf = ({ subject, issuer, valid_until }: Certificate): string => `${subject} ${issuer} ${valid_until}`
+const serverOf = ({ host, port }: SeenCertificate): string => `${host} on port ${port}`
+
+export const certificateExpires: Kind<{ servers: SeenCertificate[] }> = {
+  title: 'Certificate expiry',
+  observe({ certificates, now_ms }) {
+    const expiring = certificates
+      .filter((certificate) => needsExpiryWarning(certificate, now_ms))
+      .toSorted((a, b) => a.host.localeCompare(b.host))
+    return [...Map.groupBy(expiring, keyOf)].flatMap(([key, servers]) =>
+      servers.slice(0, 1).map((first) => ({
+        key,
+        urgency: urgencyOf(first, now_ms),
+        since_ms: Math.floor(warnFromMs(first)),
+        facts: { servers },
+      })),
+    )
+  },
+
+  // It is not over if the server is unreachable, or if the certificate has expired and now fails the tests.
+  isOver: ({ servers }, { certificates, routes }) =>
+    servers.every((server) => {
+      // Only a route check sees a second certificate.
+      if (
+        server.key_type &&
+        !routes.some(({ mx, outcome }) => mx === server.host.toLowerCase() && outcome === 'ok')
+      )
+        return false
+      const presented = certificates.filter((certificate) => serverOf(certificate) === serverOf(server))
+      return presented.length > 0 && presented.every((certificate) => keyOf(certificate) !== keyOf(server))
+    }),
+
+  describe: ({ servers }, { now_ms }) =>
+    withOthers(
+      servers.map((server) => expiryWarning(server, now_ms)),
+      servers.map(serverOf),
+    ),
+  byLocation: ({ servers }, { now_ms }) =>
+    servers.map((server) => ({ ...server, text: expiryWarning(server, now_ms) })),
+  isSuggestedBy: ({ outcome, detail: { certificate } }, nowMs) =>
+    certificate !== undefined &&
+    needsExpiryWarning({ ...certificate, refused: outcome === 'tls' }, nowMs + lookAheadMs),
+  changesAt: ({ certificates }) => certificates.flatMap(expiryStepsMs),
+  spansMonitors: true,
+}

@@ -1,0 +1,26 @@
+/** DMARC reports show that a sender which used to pass now fails. */
+import { adviceFor } from '../../../aggregate-reports/advice.ts'
+import type { FailingSender } from '../../../aggregate-reports/trends.ts'
+import { dateText } from '../../../text/dates.ts'
+import { amount, several } from '../../../text/numbers.ts'
+import type { Kind } from '../../kind.ts'
+
+import { evidenceOf, ifRecent, type Of } from './aggregate-reports.ts'
+
+export const senderFailing: Kind<Of<FailingSender>> = {
+  title: 'Sender fails DMARC',
+  observe: ({ reports = [], now_ms }) =>
+    reports.flatMap(({ domain, trends }) =>
+      trends.failing.flatMap((one) => ifRecent(`${domain} ${one.sender}`, { ...one, domain }, now_ms)),
+    ),
+  isOver: ({ domain, sender }, evidence) =>
+    evidenceOf(domain, evidence)?.trends.passing.includes(sender) ?? true,
+  describe({ domain, sender, since, failed, total, cause }) {
+    const { detail, fix } = adviceFor(cause, domain)
+    return (
+      `Mail from ${sender} used to pass DMARC for ${domain}, but has failed since ${dateText(since)} ` +
+      `(${amount(failed)} of ${several(total, 'message')}). ${detail} ${fix}`
+    )
+  },
+  spansMonitors: true,
+}

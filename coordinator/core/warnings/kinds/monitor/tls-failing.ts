@@ -1,0 +1,26 @@
+/** TLS reports show that senders cannot establish TLS with the domain. */
+import { tlsAdviceFor } from '../../../aggregate-reports/advice.ts'
+import type { FailingTls } from '../../../aggregate-reports/trends.ts'
+import { dateText } from '../../../text/dates.ts'
+import { amount, several } from '../../../text/numbers.ts'
+import type { Kind } from '../../kind.ts'
+
+import { evidenceOf, ifRecent, type Of } from './aggregate-reports.ts'
+
+export const tlsFailing: Kind<Of<FailingTls>> = {
+  title: 'Senders report TLS failures',
+  observe: ({ reports = [], now_ms }) =>
+    reports.flatMap(({ domain, trends: { tls } }) =>
+      tls ? ifRecent(domain, { ...tls, domain }, now_ms) : [],
+    ),
+  isOver: ({ domain }, evidence) => !evidenceOf(domain, evidence)?.trends.tls,
+  describe(facts) {
+    const { domain, since, failed, total, reason } = facts
+    const { detail, fix } = tlsAdviceFor(facts, domain)
+    return (
+      `Senders have reported TLS failures for ${domain} since ${dateText(since)} ` +
+      `(${amount(failed)} of ${several(total, 'session')}). ${reason === '' ? '' : `${detail} `}${fix}`
+    )
+  },
+  spansMonitors: true,
+}

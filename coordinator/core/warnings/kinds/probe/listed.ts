@@ -1,0 +1,26 @@
+/** A probe's address is on one of the blocklists that the operator has switched on. */
+
+import { causeOf, nameOf } from '../../../sms/fit-text.ts'
+import type { ProbeEvidence } from '../../evidence.ts'
+import { dailyTiming, type OwnKind, seenNow } from '../../kind.ts'
+
+export type ListedFacts = { name: string; listings: string }
+
+const advice = "Servers that use the list reject its tests. Ask for removal on the list's website."
+
+export const probeListed: OwnKind<ListedFacts, ProbeEvidence> = {
+  title: 'Probe on a blocklist',
+  observe: ({ probe: { name, listings }, now_ms }) =>
+    listings === null ? [] : [seenNow({ name, listings }, now_ms)],
+  isOver: () => true,
+  timing: dailyTiming,
+  recipients: 'operator',
+  nameOf: ({ name }) => `Probe ${name}`,
+  describe: ({ listings }) => listings,
+  advice,
+  wording: ({ name, listings }) => ({
+    title: `PROBE LISTED: ${name}`,
+    details: { cause: listings, advice },
+    sms: ['PROBE LISTED ', nameOf({ monitor_name: name }), ': ', causeOf({ cause: listings })],
+  }),
+}

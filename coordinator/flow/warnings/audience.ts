@@ -1,0 +1,49 @@
+/** Who gets a warning. The owner's audience depends on the subject, and the operator's is the same for all. */
+import type { Destination } from '../../core/alerting/inputs.ts'
+import type { Maintenance } from '../../core/monitors/maintenance.ts'
+import { ownKindOf } from '../../core/warnings/kinds.ts'
+import { isOpeningDue } from '../../core/warnings/notify.ts'
+import type { Warning } from '../../core/warnings/warning.ts'
+import { readOperatorOpenings, readWarned } from '../../store/warnings/notifications.ts'
+import type { Transaction } from '../context.ts'
+import { operatorsOf } from '../notifications/operators.ts'
+
+/** `owner_id`: the customer or the team that the message is filed under. Null for the operator alone. */
+export type Recipient = Destination & { owner_id: string | null }
+
+export type Audience = {
+  /** Who is to get the opening now. */
+  toWarn(): Promise<Recipient[]>
+  /** How long `toWarn` is asked: once, until it names somebody, or as long as the condition is seen. */
+  asked: 'once' | 'until_sent' | 'while_seen'
+  maintenance?(): Promise<Maintenance | null>
+  /** True while the end must wait. */
+  holdsEnd?(): Promise<boolean>
+}
+
+/** A warning is not worth a call to the operator. */
+export const operatorRecipients = (tx: Transaction, owner_id: string | null = null): Recipient[] =>
+  operatorsOf(tx).flatMap((one) => (one.channel === 'voice' ? [] : { ...one, owner_id }))
+
+/** A destination that is added later gets the open warnings, and so does one whose message has failed. */
+export const operatorAudience = (tx: Transaction, warning: Warning, nowMs: number): Audience => ({
+  asked: 'while_seen',
+  async toWarn() {
+    const operators = operatorRecipients(tx, ownKindOf(warning.kind)?.concerns?.(warning.facts).customer_id)
+    if (operators.length === 0) return []
+    const openings = new Map((await readOperatorOpenings(tx.sql, warning)).map((one) => [one.address, one]))
+    return operators.filter(({ address }) => isOpeningDue(openings.get(address), nowMs))
+  },
+})
+
+/** Those who got the opening, as far as they still exist. The end goes to them. */
+export async function warnedOf(tx: Transaction, warning: Warning): Promise<Recipient[]> {
+  const [contacts, openings] = await Promise.all([
+    readWarned(tx.sql, warning),
+    readOperatorOpenings(tx.sql, warning),
+  ])
+  const operators = openings.flatMap(({ address, customer_id }) =>
+    operatorsOf(tx).flatMap((one) => (one.address === address ? { ...one, owner_id: customer_id } : [])),
+  )
+  return [...contacts, ...operators]
+}

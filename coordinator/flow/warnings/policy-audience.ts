@@ -1,0 +1,78 @@
+/** A monitor's warnings go to the first step of its policy, once for each server or domain. */
+import { Recipients } from '../../core/alerting/recipients.ts'
+import { kindOf } from '../../core/warnings/kinds.ts'
+import { sendsWarnings } from '../../core/warnings/notify.ts'
+import type { Warning } from '../../core/warnings/warning.ts'
+import { openWarningEscalation } from '../../store/alerting/reviews.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import type { ReviewedMonitor, ReviewedPolicy } from '../../store/warnings/evidence.ts'
+import { isSentForOtherMonitor } from '../../store/warnings/notifications.ts'
+import {
+  isOpenForOtherMonitor,
+  isServerSentByPolicy,
+  readWarnedAddresses,
+  type ServerWarning,
+} from '../../store/warnings/same-server.ts'
+import { setNotified } from '../../store/warnings/warnings.ts'
+import { readPeople } from '../alerting/people.ts'
+import type { Audience } from './audience.ts'
+import type { Sent } from './send.ts'
+
+export const policyAudience = (sql: Sql, monitor: ReviewedMonitor, warning: Warning): Audience => ({
+  asked: 'until_sent',
+  toWarn: () => recipientsOf(sql, monitor, warning),
+  maintenance: async () => monitor.maintenance,
+  // The notification stood for the whole server. Cleared now, it would be sent again for the next monitor.
+  async holdsEnd() {
+    const shared = asServerWarning(monitor, warning)
+    return shared !== null && warning.close_reason === 'cleared' && (await isOpenForOtherMonitor(sql, shared))
+  },
+})
+
+/** The engine sends the opening. The sender sends the end, to those whom the engine has reached. */
+export async function escalate(
+  sql: Sql,
+  monitor: ReviewedMonitor,
+  policy: ReviewedPolicy,
+  warning: Warning,
+): Promise<Sent> {
+  if (await isSentElsewhere(sql, monitor, policy, warning)) return {}
+  const shared = asServerWarning(monitor, warning)
+  if (shared && !warning.notified && (await isServerSentByPolicy(sql, shared, policy.id))) return {}
+  await openWarningEscalation(sql, { ...monitor, id: warning.id }, policy.customer_id)
+  if (warning.notified || warning.muted_ms !== null) return {}
+  await setNotified(sql, warning.id, true)
+  return { is_changed: true }
+}
+
+async function recipientsOf(sql: Sql, monitor: ReviewedMonitor, warning: Warning) {
+  const { policy } = monitor
+  if (policy === null) return []
+  const chosen = new Recipients({
+    ...(await readPeople(sql, policy.customer_id, [policy])),
+    now_ms: monitor.now_ms,
+  })
+    .first(policy)
+    .filter(({ channel }) => sendsWarnings(policy.warnings, channel))
+    .map((recipient) => ({ ...recipient, owner_id: policy.customer_id }))
+  if (chosen.length === 0 || (await isSentElsewhere(sql, monitor, policy, warning))) return []
+  const shared = asServerWarning(monitor, warning)
+  if (shared === null) return chosen
+  const warned = await readWarnedAddresses(sql, shared)
+  return chosen.filter(({ address }) => !warned.has(address))
+}
+
+function asServerWarning({ policy }: ReviewedMonitor, { id, kind, facts }: Warning): ServerWarning | null {
+  const servers = kindOf(kind).serversOf?.(facts)
+  return servers && policy ? { id, kind, servers, owner_id: policy.customer_id } : null
+}
+
+const isSentElsewhere = async (
+  sql: Sql,
+  { customer_id, monitor_id }: ReviewedMonitor,
+  policy: ReviewedPolicy,
+  warning: Warning,
+): Promise<boolean> =>
+  kindOf(warning.kind).spansMonitors === true &&
+  !warning.notified &&
+  (await isSentForOtherMonitor(sql, { ...warning, customer_id, monitor_id }, policy.id))

@@ -1,0 +1,74 @@
+/** The one sender of warnings: their opening, unless the alerting engine escalates them, and their end. */
+import { minuteMs } from '../../../common/durations.ts'
+import { alertOf, type NamedSubject } from '../../core/warnings/alerts.ts'
+import type { Situation } from '../../core/warnings/evidence.ts'
+import { kindOf, ownKindOf } from '../../core/warnings/kinds.ts'
+import { whatIsDue } from '../../core/warnings/notify.ts'
+import type { Warning } from '../../core/warnings/warning.ts'
+import { setNotified } from '../../store/warnings/warnings.ts'
+import type { Transaction } from '../context.ts'
+import { logIncidentEvent } from '../incidents/incident-log.ts'
+import { writeNotifications } from '../notifications/write-notifications.ts'
+import { type Audience, operatorAudience, type Recipient, warnedOf } from './audience.ts'
+
+export type Subject = NamedSubject & {
+  /** Its owner: a customer, or the team for what is the operator's. */
+  owner_id: string
+  /** For messages to the team about a customer's monitor or reporter. */
+  customer?: { id: string; name: string } | undefined
+  situation: Situation
+  /** The audience of its owner. The operator's probes and installation need none. */
+  audienceOf?(warning: Warning): Audience
+}
+
+/** `is_changed`: the warning's `notified` has changed. `wait_ms`: when to try a notification that waits. */
+export type Sent = { is_changed?: boolean; wait_ms?: number }
+
+const heldEndRecheckMs = 5 * minuteMs
+
+/** Sends whatever is due. `warning` must be stored as given, and its subject locked. */
+export async function sendWarning(tx: Transaction, subject: Subject, warning: Warning): Promise<Sent> {
+  const { now_ms } = subject.situation
+  const ofOwner = kindOf(warning.kind).recipients === 'operator' ? undefined : subject.audienceOf?.(warning)
+  const audience = ofOwner ?? operatorAudience(tx, warning, now_ms)
+  const isSeen = (warning.closed_ms ?? warning.gone_ms ?? warning.unobserved_since_ms) === null
+  const owed = audience.asked === 'while_seen' && isSeen ? { ...warning, notified: false } : warning
+  if (whatIsDue(owed, null, now_ms).action === 'nothing') return {}
+  const due = whatIsDue(owed, (await audience.maintenance?.()) ?? null, now_ms)
+  if (due.action === 'wait') return { wait_ms: due.until_ms }
+  const opens = due.action === 'send_opening'
+  if (!opens && (await audience.holdsEnd?.())) return { wait_ms: now_ms + heldEndRecheckMs }
+  // An end counts as sent even if it goes to nobody.
+  const recipients = opens
+    ? await audience.toWarn()
+    : due.action === 'send_clearing'
+      ? await warnedOf(tx, warning)
+      : []
+  if (opens && recipients.length === 0 && audience.asked !== 'once') return {}
+  await write(tx, subject, warning, recipients)
+  if (warning.notified === opens) return {}
+  await setNotified(tx.sql, warning.id, opens)
+  return { is_changed: true }
+}
+
+async function write(
+  tx: Transaction,
+  subject: Subject,
+  warning: Warning,
+  recipients: Recipient[],
+): Promise<void> {
+  const { customer, situation } = subject
+  const plain = alertOf(warning, subject, situation)
+  const concerned =
+    warning.closed_ms === null ? ownKindOf(warning.kind)?.concerns?.(warning.facts) : undefined
+  const incidentId = concerned?.incident_id ?? null
+  for (const [owner_id, to] of Map.groupBy(recipients, (one) => one.owner_id)) {
+    const isOthers = customer !== undefined && customer.id !== owner_id
+    const alert = isOthers ? { ...plain, customer } : plain
+    const scope = { customer_id: owner_id, id: incidentId, finding_id: warning.id }
+    await writeNotifications(tx, scope, { kind: alert.type, alert }, to)
+    if (owner_id === null || incidentId === null) continue
+    const detail = { kind: alert.type, to: ['operator'] }
+    await logIncidentEvent(tx, { customer_id: owner_id, id: incidentId }, situation.now_ms, 'paged', detail)
+  }
+}

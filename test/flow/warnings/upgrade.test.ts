@@ -1,0 +1,82 @@
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { expect, test } from 'vitest'
+import { enableDestination } from '../../../coordinator/store/notifications/destinations.ts'
+import type { Json } from '../../support/coordinator/api.ts'
+import { clockedDatabase } from '../../support/database/clock.ts'
+import { databaseOfRelease } from '../../support/database/released.ts'
+import { endProblem, holdProblem, problemNames } from '../../support/warnings/problems.ts'
+import { WarningStory } from '../../support/warnings/story.ts'
+
+/** `changes`: SQL that runs before the upgrade. */
+async function upgraded(changes = ''): Promise<WarningStory> {
+  const rows = readFileSync(join(import.meta.dirname, 'released-0.5.sql'), 'utf8')
+  const [storedAt = ''] = /[\d-]+T[\d:.]+Z/.exec(rows) ?? []
+  const story = await WarningStory.resume(
+    await clockedDatabase(await databaseOfRelease(89), (admin) =>
+      admin.unsafe(`update clock.time set at = '${storedAt}'; ${rows}; ${changes}`),
+    ),
+  )
+  for (const name of problemNames) holdProblem(story, name)
+  return story
+}
+
+const openKinds = async (story: WarningStory): Promise<string[]> =>
+  (await story.ask('GET', 'findings?about=everything&state=open')).data
+    .map(({ kind }: Json) => kind)
+    .toSorted()
+
+const headlines = (lines: string[]) => lines.map((line) => /^\S+ ([^:]+:[^:]+)/.exec(line)?.[1]).toSorted()
+
+test('what 0.5 has sent is not sent again, and its end goes to the same destinations', async () => {
+  const story = await upgraded()
+  expect(await openKinds(story)).toEqual(problemNames.toSorted())
+  expect([...(await story.until(14 * 60)), ...(await story.until(50 * 3600, 25 * 3600))]).toEqual([])
+  expect(await openKinds(story)).toEqual(problemNames.toSorted())
+
+  for (const name of problemNames) if (!name.startsWith('destination')) await endProblem(story, name)
+  // Their addresses have the port of another run, so no test message would reach them.
+  for (const key of await story.admin<Json[]>`select customer_id, address from destination_states`)
+    await enableDestination(story.admin, key)
+  expect(headlines(await story.until(80 * 3600, 2 * 3600))).toEqual([
+    'Alice: CLEARED Mail',
+    'Alice: CLEARED mx1',
+    'Alice: CLEARED slack of Alice',
+    'Alice: CLEARED teams of Alice',
+    'operator: CLEARED Probe sa-1',
+    'operator: CLEARED Probe sa-1',
+    'operator: CLEARED Probe sa-1',
+    'operator: CLEARED SMS limit of Acme',
+    'operator: MAILSCOUT FAULT OVER Daily backup',
+    'operator: MAILSCOUT FAULT OVER Disk space',
+    'operator: MAILSCOUT FAULT OVER Inbox of us-1',
+    'operator: MAILSCOUT FAULT OVER Probe eu-1',
+    'operator: MAILSCOUT FAULT OVER Read replica',
+    'operator: MAILSCOUT FAULT OVER Reference server scout@reference.example',
+    'operator: MAILSCOUT FAULT OVER Relay of ap-1',
+    'operator: MAILSCOUT FAULT OVER Report mailbox',
+  ])
+  expect(await openKinds(story)).toEqual([])
+})
+
+test("what 0.5 had not sent to the operator yet is sent, and a destination's warning stays unsent", async () => {
+  const story = await upgraded(`
+    delete from pages where kind in ('probe_listed', 'destination_disabled') or facts->>'fault_kind' = 'backup';
+    update installation_faults set since_at = now() - interval '2 min' where kind = 'backup'`)
+  expect(await story.until(12 * 60)).toEqual([
+    expect.stringMatching(/^8:00 operator: PROBE LISTED sa-1/),
+    expect.stringMatching(/^10:00 operator: MAILSCOUT FAULT Daily backup/),
+  ])
+  expect(await openKinds(story)).toEqual(problemNames.toSorted())
+})
+
+test('the end resolves the alert that 0.5 has opened in PagerDuty', async () => {
+  const messageId = '01a2091d-8c3a-730a-965e-da32dae44550'
+  const { admin } = await upgraded(`
+    insert into pages (id, kind, step, round, recipient, channel, address, text, facts, state, due_at, created_at)
+    select '${messageId}', kind, 0, 0, recipient, 'pagerduty', 'key', text, facts, state, due_at, created_at
+    from pages where kind = 'probe_rejected'`)
+  expect(await admin`select id from findings where kind = 'probe_rejected'`).toMatchObject([
+    { id: messageId },
+  ])
+})
