@@ -2,7 +2,7 @@
 import { errorMessage } from '../../common/errors.ts'
 
 /** With the codes 1 and 64, `text` is an error message. */
-export type Outcome = { code: number; text: string }
+export type CommandResult = { code: number; text: string }
 
 export class UsageError extends Error {}
 
@@ -11,8 +11,8 @@ export const urlHelp = '  MAILSCOUT_URL        the coordinator (default: http://
 export async function runCommand(
   [name, ...args]: string[],
   help: string,
-  run: (args: string[]) => Promise<Outcome>,
-): Promise<Outcome> {
+  run: (args: string[]) => Promise<CommandResult>,
+): Promise<CommandResult> {
   if (args.includes('--help') || args.includes('-h')) return { code: 0, text: help }
   try {
     return await run(args)
@@ -24,7 +24,7 @@ export async function runCommand(
   }
 }
 
-export function finish({ code, text }: Outcome): void {
+export function finish({ code, text }: CommandResult): void {
   if (code === 1 || code === 64) console.error(text)
   else console.log(text)
   process.exitCode = code

@@ -8,7 +8,7 @@ import { errorMessage } from '../../common/errors.ts'
 import type { Applied } from '../../coordinator/contract/config/config.ts'
 import { configBytesMax, configTooLarge } from '../../coordinator/core/config/limits.ts'
 import { callApi } from '../client/api.ts'
-import { type Outcome, runCommand, UsageError, urlHelp } from '../client/command.ts'
+import { type CommandResult, runCommand, UsageError, urlHelp } from '../client/command.ts'
 import { type Environment, type LineError, readYaml } from './read-yaml.ts'
 import { describeApplied, describeErrors, shortField } from './text.ts'
 
@@ -26,10 +26,10 @@ ${urlHelp}
 
 In FILE, "password: !env NAME" reads a secret from the environment variable NAME.`
 
-export const runConfigCommand = (words: string[], environment: Environment): Promise<Outcome> =>
+export const runConfigCommand = (words: string[], environment: Environment): Promise<CommandResult> =>
   runCommand(words, help, (args) => (words[0] === 'export' ? exportFile : applyFile)(args, environment))
 
-async function exportFile(args: string[], environment: Environment): Promise<Outcome> {
+async function exportFile(args: string[], environment: Environment): Promise<CommandResult> {
   const { values } = parseArgs({ args, options: { customer: { type: 'string' } } })
   const answer = await callApi<object>(environment, `config?${new URLSearchParams({ ...values })}`)
   if ('problem' in answer) throw new Error(answer.problem.detail)
@@ -38,7 +38,7 @@ async function exportFile(args: string[], environment: Environment): Promise<Out
   return { code: 0, text: text.trimEnd() }
 }
 
-async function applyFile(args: string[], environment: Environment): Promise<Outcome> {
+async function applyFile(args: string[], environment: Environment): Promise<CommandResult> {
   const flag = { type: 'boolean', default: false } as const
   const options = { 'dry-run': flag, prune: flag, 'delete-customers': flag }
   const { values, positionals } = parseArgs({ args, options, allowPositionals: true })

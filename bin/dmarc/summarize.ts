@@ -14,9 +14,9 @@ import {
 } from '../../coordinator/core/aggregate-reports/day.ts'
 import { aggregateLimits } from '../../coordinator/core/aggregate-reports/limits.ts'
 import {
+  type AggregateReport,
   dayOf,
   type Refusal,
-  type Report,
   showHead,
 } from '../../coordinator/core/aggregate-reports/report.ts'
 import { summarize } from '../../coordinator/core/aggregate-reports/summary.ts'
@@ -69,7 +69,7 @@ function summaryOf(domain: string, days: [string, ReceivedReport[]][], hostOf: H
 }
 
 /** Old signatures no longer verify, and files have no history of arrival, so none is authenticated. */
-const asReceived = (report: Report): ReceivedReport => ({
+const asReceived = (report: AggregateReport): ReceivedReport => ({
   ...report,
   signer: null,
   trust: 'unauthenticated',

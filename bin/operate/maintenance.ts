@@ -10,7 +10,7 @@ import { type Labels, labelPairs, readLabelFilter } from '../../coordinator/core
 import { onceDaysMax } from '../../coordinator/core/monitors/maintenance.ts'
 import { coverageText, selectorText } from '../../coordinator/core/monitors/server-windows.ts'
 import { askApi, type Page } from '../client/api.ts'
-import { type Outcome, runCommand, UsageError, urlHelp } from '../client/command.ts'
+import { type CommandResult, runCommand, UsageError, urlHelp } from '../client/command.ts'
 import { minuteOf, windowLine } from './text.ts'
 
 const help = `mailscout maintenance start SELECTOR --for 30m   holds the alerts of the selected monitors
@@ -37,7 +37,7 @@ const selectorOptions = {
 } as const
 const ifUnanswered = 'It is safe to run the command again'
 
-export const runMaintenance = (words: string[], environment: Environment): Promise<Outcome> =>
+export const runMaintenance = (words: string[], environment: Environment): Promise<CommandResult> =>
   runCommand(words, help, async ([verb, ...args]) => {
     if (verb !== 'start' && verb !== 'stop') throw new UsageError('say start or stop')
     return await (verb === 'start' ? start : stop)(args, environment)
@@ -59,9 +59,12 @@ function readSeconds(text: string | undefined): number {
   throw new UsageError(`--for needs a duration from 1m to ${onceDaysMax}d, like 30m`)
 }
 
-const outcome = (code: number, lines: string[]): Outcome => ({ code, text: lines.map(printable).join('\n') })
+const outcome = (code: number, lines: string[]): CommandResult => ({
+  code,
+  text: lines.map(printable).join('\n'),
+})
 
-async function start(args: string[], environment: Environment): Promise<Outcome> {
+async function start(args: string[], environment: Environment): Promise<CommandResult> {
   const options = { ...selectorOptions, for: { type: 'string' }, name: { type: 'string' } } as const
   const { values } = parseArgs({ args, options })
   const body = JSON.stringify({
@@ -79,7 +82,7 @@ async function start(args: string[], environment: Environment): Promise<Outcome>
   ])
 }
 
-async function stop(args: string[], environment: Environment): Promise<Outcome> {
+async function stop(args: string[], environment: Environment): Promise<CommandResult> {
   const { labels, server } = readSelector(parseArgs({ args, options: selectorOptions }).values)
   const list = async (filter: Record<string, string>) =>
     (await askApi<Page<ServerWindow>>(environment, `server-windows?${new URLSearchParams(filter)}`)).data

@@ -2,7 +2,7 @@
 import { parseArgs } from 'node:util'
 import type { Environment } from '../../common/config.ts'
 import { systemRuntime } from '../../common/runtime.ts'
-import { type Outcome, runCommand, urlHelp } from '../client/command.ts'
+import { type CommandResult, runCommand, urlHelp } from '../client/command.ts'
 import { listedMax, readStatus } from './read-status.ts'
 import { describeStatus } from './text.ts'
 
@@ -23,7 +23,7 @@ Settings (environment variables):
 ${urlHelp}
   MAILSCOUT_KEY        an API key of the operator, or of a customer for its own monitors`
 
-export const runStatus = (words: string[], environment: Environment): Promise<Outcome> =>
+export const runStatus = (words: string[], environment: Environment): Promise<CommandResult> =>
   runCommand(words, help, async (args) => {
     const { values } = parseArgs({ args, options: { json: { type: 'boolean' } } })
     const status = await readStatus(environment)

@@ -15,7 +15,7 @@ export type Certificate = {
   problem?: string
 }
 
-export type TlsReport = {
+export type TlsDetails = {
   /** For example `TLSv1.3`. */
   protocol: string
   cipher: string
@@ -36,12 +36,12 @@ const nameMax = 200
  * `host` is the name that we connected to. Pass `shown` if Node has already parsed the certificate to check
  * the name, because parsing it again takes 0.1 ms.
  */
-export function reportTls(
+export function describeTls(
   socket: TLSSocket,
   host: string,
   nowMs: number,
   shown?: PeerCertificate,
-): TlsReport {
+): TlsDetails {
   const { authorized } = socket
   const peer: Partial<PeerCertificate> = shown ?? socket.getPeerCertificate(false)
   // This is an error code, although Node's types say otherwise.

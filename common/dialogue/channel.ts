@@ -14,7 +14,7 @@ import {
 import { errorMessage } from '../errors.ts'
 import { printable } from '../printable.ts'
 import type { Runtime } from '../runtime.ts'
-import { isUnknownAuthority, reportTls, type TlsReport } from './certificate.ts'
+import { describeTls, isUnknownAuthority, type TlsDetails } from './certificate.ts'
 import { DialogueError, socketReason } from './failure.ts'
 import { isNotTls, tlsProblem } from './tls-problem.ts'
 
@@ -64,7 +64,7 @@ export class Channel<Reply> {
   #giveReply: ((reply: Reply) => void) | undefined
   #handshake: UpgradeOptions | undefined
   #hasReplied = false
-  #tls: TlsReport | undefined
+  #tls: TlsDetails | undefined
   #socketError: Error | undefined
   #error: DialogueError | undefined
   readonly #waiting = new Set<(error: DialogueError) => void>()
@@ -150,7 +150,7 @@ export class Channel<Reply> {
   }
 
   /** The negotiated TLS details, even if the certificate was rejected. */
-  get tls(): TlsReport | undefined {
+  get tls(): TlsDetails | undefined {
     return this.#tls
   }
 
@@ -196,7 +196,7 @@ export class Channel<Reply> {
       return undefined
     })
     this.#handshake = undefined
-    this.#tls = reportTls(secure, options.host, this.#runtime.wallMs(), shown)
+    this.#tls = describeTls(secure, options.host, this.#runtime.wallMs(), shown)
     if (options.verify && !this.#tls.authorized) {
       const problem = this.#tls.certificate?.problem ?? 'cannot be read'
       const reasonCode = isUnknownAuthority(secure.authorizationError) ? 'unknown_authority' : undefined

@@ -2,7 +2,7 @@
 
 import { type ErrorCode, MailscoutError } from '../errors.ts'
 import type { ReasonCode } from '../reason-codes.ts'
-import type { TlsReport } from './certificate.ts'
+import type { TlsDetails } from './certificate.ts'
 import { type Credentials, redactor } from './credentials.ts'
 
 /** A server response as plain data of bounded size. Only SMTP has codes. */
@@ -134,7 +134,7 @@ type Details = {
   acceptedUnknown?: boolean
   attempts?: readonly Attempt[]
   reached?: readonly Reached[]
-  tls?: TlsReport | undefined
+  tls?: TlsDetails | undefined
   cause?: unknown
 }
 
@@ -150,7 +150,7 @@ export class DialogueFailure extends MailscoutError {
   /** The attempts in order, if several addresses were tried. */
   readonly attempts: readonly Attempt[]
   readonly reached: readonly Reached[]
-  readonly tls: TlsReport | undefined
+  readonly tls: TlsDetails | undefined
 
   constructor(category: FailureCategory, stage: string, message: string, details: Details = {}) {
     super(codes[category], message, { cause: details.cause })

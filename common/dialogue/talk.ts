@@ -5,7 +5,7 @@
 import type { SecureContext } from 'node:tls'
 import { errorMessage, isMailscoutError } from '../errors.ts'
 import type { Runtime } from '../runtime.ts'
-import type { TlsReport } from './certificate.ts'
+import type { TlsDetails } from './certificate.ts'
 import { Channel, type Protocol } from './channel.ts'
 import { DialogueError, DialogueFailure, type Reached, type StageTime } from './failure.ts'
 import { type TlsChoices, tlsContextOf } from './tls-options.ts'
@@ -35,10 +35,10 @@ export type TalkOptions = TlsChoices & {
   runtime: Runtime
 }
 
-export type TalkReport = {
+export type TalkResult = {
   stages: readonly StageTime[]
   reached: readonly Reached[]
-  tls?: TlsReport
+  tls?: TlsDetails
 }
 
 const connectMsDefault = 30_000
@@ -67,7 +67,7 @@ export class Talk<Reply> {
     return this.#stage
   }
 
-  get report(): TalkReport {
+  get report(): TalkResult {
     const { tls } = this.channel
     const reached = [
       ...(this.greeted ? ['ehlo' as const] : []),

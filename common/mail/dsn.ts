@@ -1,9 +1,9 @@
 /** Parses delivery status notifications strictly: RFC 3464 inside RFC 6522, and qmail's QSBMF. */
 import { anyOf } from '../patterns.ts'
+import { readable } from './bounce-text.ts'
 import { plainText } from './headers.ts'
 import { contentType, type Header, headerValue, type Message, readHeaders } from './message.ts'
 import { type Part, readParts } from './parts.ts'
-import { readable } from './report-text.ts'
 
 export type DsnRecipient = {
   finalRecipient?: string
@@ -25,7 +25,7 @@ const actions = new Set(['failed', 'delayed', 'delivered', 'relayed', 'expanded'
 export function parseDsn(message: Message, parts: readonly Part[] = readParts(message)): Dsn | undefined {
   return parts
     .filter(({ type }) => /^message\/(global-)?delivery-status$/.test(type))
-    .map(({ text }) => readReport(text))
+    .map(({ text }) => readFields(text))
     .find((report) => report !== undefined)
 }
 
@@ -35,7 +35,7 @@ export function parseDsnInText(parts: readonly Part[]): Dsn | undefined {
     .filter(({ type }) => /^(text|multipart)\//.test(type))
     .map(({ text }) => text.slice(0, 16_000))
   const report = texts.find((text) => /^(final|original)-recipient: *rfc822;/im.test(text))
-  return report === undefined ? undefined : readReport(report)
+  return report === undefined ? undefined : readFields(report)
 }
 
 /** Recognizes a bounce without DSN fields by its sender, headers or opening text. */
@@ -58,7 +58,7 @@ const systemSender = anyOf(
 /** QSBMF (qmail). */
 const qsbmf = /^\s*Hi\. This is the /
 
-function readReport(text: string): Dsn | undefined {
+function readFields(text: string): Dsn | undefined {
   const groups = text
     .trim()
     .split(/\r?\n(?:[ \t]*\r?\n)+/, recipientsMax + 1)

@@ -6,9 +6,9 @@
  * References and Message-ID prove nothing.
  */
 import { durationMsMax } from '../limits.ts'
+import { answersTo, isReply, readAutomaticResponse } from './automatic-response.ts'
 import type { DsnRecipient } from './dsn.ts'
 import { findTokens, readMessage, texts } from './message.ts'
-import { answersTo, isReply, readReport } from './report.ts'
 import { findStamp } from './stamp.ts'
 import { type TokenClaims, type VerifiedToken, verifyToken } from './token.ts'
 
@@ -41,7 +41,7 @@ export function readReturnedMail(
   const bodyTexts = texts(message)
   const token = ownToken(findTokens(message, bodyTexts), trusted)
   const stamp = token === undefined ? undefined : findStamp(message, bodyTexts, token.tid)
-  const report = readReport(message, { token, hasStamp: stamp !== undefined })
+  const report = readAutomaticResponse(message, { token, hasStamp: stamp !== undefined })
   if (report !== undefined) return report
   if (token === undefined) return { kind: isReply(message) ? 'auto_reply' : 'foreign' }
 

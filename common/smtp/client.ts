@@ -1,6 +1,6 @@
 /** Delivers one message to one server address (RFC 5321), and reports the time of each stage. */
 import { DialogueError } from '../dialogue/failure.ts'
-import type { TalkReport } from '../dialogue/talk.ts'
+import type { TalkResult } from '../dialogue/talk.ts'
 import { checkAddress, type DsnRequest, type Envelope, encodeBody } from './commands.ts'
 import { type SessionOptions, SmtpDialogue } from './dialogue.ts'
 import type { Capabilities, SmtpResponse } from './reply.ts'
@@ -15,7 +15,7 @@ export type SendOptions = SessionOptions & {
   message: Uint8Array
 }
 
-export type SendResult = TalkReport & {
+export type SendResult = TalkResult & {
   startedAtWallMs: number
   startedAtMonotonicMs: number
   /** When the message was written to the socket, in one write. Its last byte cannot have left earlier. */

@@ -66,13 +66,13 @@ export type DomainCheckRequest = Static<typeof DomainCheckRequest>
 
 const CheckResults = Type.Array(CheckResult, { maxItems: limits.results })
 
-export const DomainCheckReport = strict({
+export const DomainCheckResults = strict({
   domain_id: Uuid,
   results: CheckResults,
   /** Only those that DNS gave a definite answer for. */
   records: Type.Array(DomainRecord, { maxItems: limits.records }),
 })
-export type DomainCheckReport = Static<typeof DomainCheckReport>
+export type DomainCheckResults = Static<typeof DomainCheckResults>
 
 export const MessageSample = strict({
   monitor_id: Uuid,

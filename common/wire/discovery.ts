@@ -30,7 +30,7 @@ const DiscoveredService = strict({
 })
 export type DiscoveredService = Static<typeof DiscoveredService>
 
-export const DiscoveryReport = strict({
+export const DiscoveryResult = strict({
   id: Uuid,
   /** Why the probe did not run the discovery. */
   refusal: Type.Optional(Sentence),
@@ -41,4 +41,4 @@ export const DiscoveryReport = strict({
   private_addresses: Type.Array(Type.String({ maxLength: 64 }), { maxItems: discoveredMax }),
   notes: Type.Array(Sentence, { maxItems: discoveredMax }),
 })
-export type DiscoveryReport = Static<typeof DiscoveryReport>
+export type DiscoveryResult = Static<typeof DiscoveryResult>

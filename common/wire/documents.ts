@@ -4,8 +4,8 @@ import { type Static, Type } from 'typebox'
 import { assignmentsPerChunkMax, referencesMax, resultsPerBatchMax, secretsPerFrameMax } from '../limits.ts'
 import { TokenAnswer, TokenRequest } from './access-token.ts'
 import { Assignment, Job, Reference } from './assignment.ts'
-import { DomainCheckReport, DomainCheckRequest, MessageSample } from './deliverability.ts'
-import { DiscoveryReport, DiscoveryRequest } from './discovery.ts'
+import { DomainCheckRequest, DomainCheckResults, MessageSample } from './deliverability.ts'
+import { DiscoveryRequest, DiscoveryResult } from './discovery.ts'
 import { BootId, Health, LateReturn, Overdue, RouteTest, SelfCheck, TestResult } from './results.ts'
 import { Base64Url, MailAddress, Nonce, PublicKeyX, strict, Thumbprint, TimeMs, Uuid } from './schema.ts'
 
@@ -79,9 +79,9 @@ export const documents = {
   secrets_request: { typ: 'mailscout-secrets-request+jwt', schema: SecretsRequest },
   secrets: { typ: 'mailscout-secrets+jwt', schema: Secrets },
   discovery_request: { typ: 'mailscout-discovery-request+jwt', schema: DiscoveryRequest },
-  discovery_report: { typ: 'mailscout-discovery-report+jwt', schema: DiscoveryReport },
+  discovery_report: { typ: 'mailscout-discovery-report+jwt', schema: DiscoveryResult },
   domain_check_request: { typ: 'mailscout-domain-check-request+jwt', schema: DomainCheckRequest },
-  domain_check_report: { typ: 'mailscout-domain-check-report+jwt', schema: DomainCheckReport },
+  domain_check_report: { typ: 'mailscout-domain-check-report+jwt', schema: DomainCheckResults },
   message_sample: { typ: 'mailscout-message-sample+jwt', schema: MessageSample },
   token_request: { typ: 'mailscout-token-request+jwt', schema: TokenRequest },
   token: { typ: 'mailscout-access-token+jwt', schema: TokenAnswer },

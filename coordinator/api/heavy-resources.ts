@@ -11,7 +11,7 @@ import { registerImports } from './config/imports.ts'
 import type { ApiServer, RouteContext } from './context.ts'
 import { registerDrains } from './fleet/drains.ts'
 import { registerMonitorMetrics } from './history/monitor-metrics.ts'
-import { registerReports } from './history/reports.ts'
+import { registerMonthlyReports } from './history/monthly-reports.ts'
 import { registerMailSystems } from './monitors/mail-systems.ts'
 import { registerServerWindows } from './monitors/server-windows.ts'
 import { registerReadiness } from './operations/readiness.ts'
@@ -25,7 +25,7 @@ export function registerHeavyResources(app: ApiServer, context: RouteContext): v
   registerMailSystems(app, context)
   registerServerWindows(app, context)
   registerMonitorMetrics(app, context)
-  registerReports(app, context)
+  registerMonthlyReports(app, context)
   registerReportUpload(app, context)
   registerReportDomains(app, context)
   registerDrains(app, context)

@@ -4,7 +4,7 @@ import type { CallbackUrls } from '../channels/callback-urls.ts'
 import type { LiveSettings } from '../channels/live-settings.ts'
 import type { Sql } from '../store/db/connection.ts'
 import type { Database } from '../store/db/database.ts'
-import type { ReportBacklog } from './ingest/report-backlog.ts'
+import type { ResultBacklog } from './ingest/result-backlog.ts'
 
 export type DatabaseContext = {
   database: Database
@@ -22,7 +22,7 @@ export type DatabaseContext = {
   /** MAILSCOUT_RETURN_DOMAINS. Responders are given these domains even before a probe uses them. */
   returnDomains?: readonly string[]
   /** Shared by the hub and the evaluation of one process. */
-  reportBacklog?: ReportBacklog
+  resultBacklog?: ResultBacklog
 }
 
 export type Transaction = DatabaseContext & { sql: Sql }

@@ -1,7 +1,7 @@
 /** Sends a probe the discoveries that wait for it, and stores its reports. */
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { open, seal } from '../../common/wire/seal.ts'
-import { readDiscoveriesToSend, saveDiscoveryReport } from '../store/monitors/discoveries.ts'
+import { readDiscoveriesToSend, saveDiscoveryResult } from '../store/monitors/discoveries.ts'
 import type { HubContext, Session } from './context.ts'
 import { signedBy } from './handshake.ts'
 
@@ -25,5 +25,5 @@ export async function receiveDiscovery(
   frame: Extract<ProbeFrame, { type: 'discovered' }>,
 ): Promise<void> {
   const { body } = await open('discovery_report', frame.report, signedBy(context, probe))
-  await saveDiscoveryReport(context.database.system, probe.id, body)
+  await saveDiscoveryResult(context.database.system, probe.id, body)
 }

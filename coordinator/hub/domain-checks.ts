@@ -7,7 +7,7 @@ import { KeyedLimiter } from '../../common/keyed-limiter.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { open, seal } from '../../common/wire/seal.ts'
 import { withoutFalseListing } from '../core/text/released-wording.ts'
-import { takeDomainReport, takeSample } from '../flow/domains/take-reports.ts'
+import { takeDomainResults, takeSample } from '../flow/domains/take-results.ts'
 import { takeRequests } from '../store/domains/schedule.ts'
 import type { HubContext, Session } from './context.ts'
 import { signedBy } from './handshake.ts'
@@ -68,5 +68,5 @@ async function store(
     ? []
     : context.settings.blocklists.map(blocklistOf)
   const results = body.results.map((result) => withoutFalseListing(result, unknownToProbe))
-  await takeDomainReport(context, probe.id, { ...body, results })
+  await takeDomainResults(context, probe.id, { ...body, results })
 }

@@ -6,7 +6,7 @@ import { type Capabilities, sharedCapabilities } from '../../common/wire/capabil
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { knowsFieldsOf02 } from '../../common/wire/knows.ts'
 import { open } from '../../common/wire/seal.ts'
-import { takeHealthReport } from '../flow/fleet/health-report.ts'
+import { takeHealth } from '../flow/fleet/health.ts'
 import { withClockKnown } from '../flow/ingest/ingest.ts'
 import { ingestOrSetAside } from '../flow/ingest/set-aside.ts'
 import { announce } from '../store/db/announce.ts'
@@ -37,7 +37,7 @@ export async function receive(
   frame: ProbeFrame,
 ): Promise<void> {
   const { session, challenged } = connection
-  if (session !== null) return await receiveReport(context, session, frame)
+  if (session !== null) return await receiveResults(context, session, frame)
   if (frame.type === 'enrol') return connection.sendFrame(await enrol(context, frame))
   if (frame.type === 'hello') {
     const { challenged: next, answer } = await challenge(context, frame)
@@ -88,7 +88,7 @@ async function welcome(
   return session
 }
 
-async function receiveReport(context: LinkContext, session: Session, frame: ProbeFrame): Promise<void> {
+async function receiveResults(context: LinkContext, session: Session, frame: ProbeFrame): Promise<void> {
   switch (frame.type) {
     case 'batch':
       return await receiveBatch(context, session, frame)
@@ -139,6 +139,6 @@ async function receiveBatch(
     throw new MailscoutError('DOCUMENT_REPLAYED', 'The signed batch is not the one that the frame names')
   const batch = await withClockKnown(context.database.system, body, issuedAtMs)
   const refused = await ingestOrSetAside(context, probe, batch)
-  await takeHealthReport(context.database.system, probe.id, batch.health)
+  await takeHealth(context.database.system, probe.id, batch.health)
   session.socket.sendFrame({ v: wireVersion, type: 'ack', batch_id: frame.id, refused })
 }

@@ -22,7 +22,7 @@ import { destinationQueue } from '../flow/warnings/destinations.ts'
 import { warningQueue } from '../flow/warnings/monitors.ts'
 import { reporterQueue } from '../flow/warnings/reporters.ts'
 import { importLookUpQueue, importProposalQueue, importQueue } from '../manage/imports/queues.ts'
-import { reportMailQueue, reportScheduleQueue } from '../reports/queues.ts'
+import { reportMailQueue, reportScheduleQueue } from '../monthly-reports/queues.ts'
 import type { InstallationSettings } from '../settings/installation-settings.ts'
 
 export type QueueContext = ChannelContext & {

@@ -32,9 +32,9 @@ import { DomainList } from './views/domains/domain-list.tsx'
 import { IncidentDetail } from './views/incidents/incident-detail.tsx'
 import { IncidentList } from './views/incidents/incident-list.tsx'
 import { MonitorDetail } from './views/monitors/monitor-detail.tsx'
+import { MonthlyReportsPage } from './views/monthly-reports.tsx'
 import { NotificationsPage } from './views/notifications.tsx'
 import { Overview } from './views/overview.tsx'
-import { ReportsPage } from './views/reports.tsx'
 import { WarningList } from './views/warning-list.tsx'
 
 const AddMonitor = lazy('the page', async () => (await import('./setup/monitors/add-monitor.tsx')).AddMonitor)
@@ -67,7 +67,7 @@ const views = new Map<string, ComponentType>([
   ['incidents', IncidentList],
   ['warnings', WarningList],
   ['notifications', NotificationsPage],
-  ['reports', ReportsPage],
+  ['reports', MonthlyReportsPage],
   ['team', TeamPage],
   ['import', ImportPage],
   ['settings', SettingsPages],

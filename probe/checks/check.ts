@@ -1,5 +1,5 @@
 import type { Credentials } from '../../common/dialogue/credentials.ts'
-import type { TalkOptions, TalkReport } from '../../common/dialogue/talk.ts'
+import type { TalkOptions, TalkResult } from '../../common/dialogue/talk.ts'
 import type { KeyType } from '../../common/dialogue/tls-options.ts'
 import type { OpenFolder } from '../../common/imap/open-folder.ts'
 import type { ServiceKind } from '../../common/monitor-types/kinds.ts'
@@ -33,7 +33,7 @@ export type CheckOptions = {
 }
 
 export type Checked = Tried<
-  TalkReport & {
+  TalkResult & {
     /** The server's greeting or last response. */
     response: string
     measures?: Measures

@@ -3,7 +3,7 @@
  * longer to load than a check takes to run.
  */
 
-import type { TlsReport } from '../../common/dialogue/certificate.ts'
+import type { TlsDetails } from '../../common/dialogue/certificate.ts'
 import { type Attempt, DialogueFailure, type StageTime } from '../../common/dialogue/failure.ts'
 import type { ServiceKind } from '../../common/monitor-types/kinds.ts'
 import type { TargetOf } from '../../common/wire/assignment.ts'
@@ -23,7 +23,7 @@ export type ServiceResult = {
   stages: readonly StageTime[]
   detail: ResultDetail
   attempts: readonly Attempt[]
-  tls?: TlsReport | undefined
+  tls?: TlsDetails | undefined
   measures?: Measures | undefined
   /** Why no address accepted a TCP connection. */
   noConnection?: 'refused' | 'timeout' | 'no_route' | undefined

@@ -2,12 +2,12 @@
 import { checkTitles } from '../../common/deliverability/checks.ts'
 import { gapsOf, lackingText } from '../../common/deliverability/gaps.ts'
 import { problemOf } from '../../common/deliverability/problems.ts'
-import type { CheckResult, DomainCheckReport } from '../../common/wire/deliverability.ts'
+import type { CheckResult, DomainCheckResults } from '../../common/wire/deliverability.ts'
 
-export type CheckReport = ReturnType<typeof describe>
-export type DeliverabilityReport = { checks: CheckReport[]; records: DomainCheckReport['records'] }
+export type DomainCheckOutput = ReturnType<typeof describe>
+export type DeliverabilityOutput = { checks: DomainCheckOutput[]; records: DomainCheckResults['records'] }
 
-export const reportDeliverability = ({ results, records }: DomainCheckReport): DeliverabilityReport => ({
+export const reportDeliverability = ({ results, records }: DomainCheckResults): DeliverabilityOutput => ({
   checks: results.map(describe),
   records: records.filter(({ values }) => values.length > 0),
 })
@@ -20,7 +20,7 @@ function describe({ check, subject, status, code, detail }: CheckResult) {
 }
 
 /** The summary for the first line of output, or undefined if no check failed. */
-export function deliverabilityProblem({ checks }: DeliverabilityReport): string | undefined {
+export function deliverabilityProblem({ checks }: DeliverabilityOutput): string | undefined {
   const [first, ...others] = checks.filter(({ status }) => status === 'bad')
   if (first === undefined) return undefined
   const titles = [...new Set(others.map(({ check }) => checkTitles[check]))]
@@ -28,7 +28,7 @@ export function deliverabilityProblem({ checks }: DeliverabilityReport): string 
 }
 
 /** What the first line adds so that OK is not read as more than it is. Empty if nothing. */
-export function deliverabilityGaps({ checks }: DeliverabilityReport): string[] {
+export function deliverabilityGaps({ checks }: DeliverabilityOutput): string[] {
   const working = checks.map((one) => (one.code === 'partly_ignored' ? { ...one, status: 'good' } : one))
   const { lacking, not_checked } = gapsOf(working, ['dkim'])
   const titles = not_checked.map((name) =>
@@ -43,7 +43,7 @@ export function deliverabilityGaps({ checks }: DeliverabilityReport): string[] {
 const labels = { good: 'OK', bad: 'WARNING', advice: 'advice', unknown: 'unknown' }
 
 /** Each has a title, a status and a text. */
-export const deliverabilityRows = ({ checks }: DeliverabilityReport): string[][] =>
+export const deliverabilityRows = ({ checks }: DeliverabilityOutput): string[][] =>
   checks.flatMap(({ check, status, detail, impact, fix }) => [
     [checkTitles[check], labels[status], detail],
     ...(impact === undefined
@@ -54,7 +54,7 @@ export const deliverabilityRows = ({ checks }: DeliverabilityReport): string[][]
         ]),
   ])
 
-export function deliverabilityLines(report: DeliverabilityReport): string[] {
+export function deliverabilityLines(report: DeliverabilityOutput): string[] {
   // All checks have the same detail if, say, the domain does not exist. Advice on each would only distract.
   const details = new Set(report.checks.map(({ detail }) => detail))
   const rows = deliverabilityRows(report).map(

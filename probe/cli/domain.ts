@@ -2,7 +2,7 @@
 import { setMaxListeners } from 'node:events'
 import { domainOf } from '../../common/mail/headers.ts'
 import { uuidv7 } from '../../common/runtime.ts'
-import type { DomainCheckReport } from '../../common/wire/deliverability.ts'
+import type { DomainCheckResults } from '../../common/wire/deliverability.ts'
 import { type Discovery, discover } from '../discovery/discover.ts'
 import { createNetwork, type NetworkOptions } from '../discovery/network.ts'
 import type { ServiceCheck } from './both-certificates.ts'
@@ -16,7 +16,7 @@ export async function examineDomain(
   given: DomainOptions | undefined,
   options: Options,
   extend: (check: ServiceCheck) => ServiceCheck,
-): Promise<[Discovery, DomainCheckReport | undefined]> {
+): Promise<[Discovery, DomainCheckResults | undefined]> {
   // Load this before timing any service, because loading mailauth briefly blocks the process.
   const checks = given?.servicesOnly ? undefined : await import('../deliverability/domain/check-domain.ts')
   // Each check listens for the abort, and Node warns about more than ten listeners.

@@ -5,20 +5,24 @@ import type { Source } from '../discovery/candidates.ts'
 import type { Thresholds } from './arguments.ts'
 import { deliverabilityLines, deliverabilityRows } from './deliverability.ts'
 import { formatMs } from './diagnose.ts'
-import type { Report, ServiceReport } from './report.ts'
+import type { CheckOutput, ServiceOutput } from './output.ts'
 
 /** JSON escapes only some control characters, and `jq -r` would restore those. */
-export const formatJson = (report: Report): string =>
+export const formatJson = (report: CheckOutput): string =>
   JSON.stringify(report, (_, value: unknown) => (typeof value === 'string' ? printable(value) : value), 2)
 
 /** `run` is absent when reporting a usage error. `columns`: the width of the terminal, if it is one. */
-export function formatText(report: Report, run?: Thresholds & { target: string }, columns?: number): string {
+export function formatText(
+  report: CheckOutput,
+  run?: Thresholds & { target: string },
+  columns?: number,
+): string {
   const { status, summary, provider, services, deliverability, notes } = report
   const clean = (text: string) => printable(asTyped(text, run?.target))
   const verdict = `${status} - ${summary}`
   const ofProvider = provider === undefined ? [] : ['', `Provider: ${provider}`]
   const ofNotes = notes.length === 0 ? [] : ['', ...notes.map((note) => `Note: ${note}`)]
-  const details = (some: ServiceReport[]) => some.flatMap((service) => ['', ...serviceLines(service)])
+  const details = (some: ServiceOutput[]) => some.flatMap((service) => ['', ...serviceLines(service)])
   const isDomain = deliverability !== undefined || services.some(({ sources }) => sources !== undefined)
   if (columns !== undefined && isDomain) {
     const rows = [
@@ -70,7 +74,7 @@ const sourceNames: Record<Source, string> = {
   guess: 'trying the usual names',
 }
 
-function serviceLines(service: ServiceReport): string[] {
+function serviceLines(service: ServiceOutput): string[] {
   const { url, status, sources, stages, tls, certificate, measures = {} } = service
   const second = service.second_certificate
   const failedAt = service.failed_stage === undefined ? -1 : stages.length - 1
@@ -96,7 +100,7 @@ function serviceLines(service: ServiceReport): string[] {
   return [`${url}  ${status}`, ...filled.map(([name, value]) => `  ${name.padEnd(13)}${value}`)]
 }
 
-function performanceData(services: readonly ServiceReport[], { slowMs, timeoutMs }: Thresholds): string {
+function performanceData(services: readonly ServiceOutput[], { slowMs, timeoutMs }: Thresholds): string {
   return services
     .flatMap(({ url, sources, ms, measures = {} }) => {
       // A label may not contain the = of a query.

@@ -15,7 +15,7 @@ import { type ServiceCheck, withSecondCertificate } from './both-certificates.ts
 import { withCa } from './ca-file.ts'
 import type { Status } from './diagnose.ts'
 import { formatJson, formatText } from './format.ts'
-import { type Report, reportDomain, reportService, withDeliverability } from './report.ts'
+import { type CheckOutput, reportDomain, reportService, withDeliverability } from './output.ts'
 import { parseTarget, type ServiceTarget, urlOf } from './target.ts'
 import { help, UsageError } from './usage.ts'
 
@@ -36,7 +36,7 @@ export async function runCheck(
   machine: Machine,
 ): Promise<{ output: string; exitCode: number }> {
   if (argv.some((word) => ['--help', '-h', 'help'].includes(word))) return { output: help, exitCode: 0 }
-  const finish = (report: Report, args?: Arguments) => ({
+  const finish = (report: CheckOutput, args?: Arguments) => ({
     output: argv.includes('--json') ? formatJson(report) : formatText(report, args, machine.columns),
     exitCode: exitCodes[report.status],
   })
@@ -48,7 +48,7 @@ export async function runCheck(
   }
 }
 
-async function check(args: Arguments, machine: Machine): Promise<Report> {
+async function check(args: Arguments, machine: Machine): Promise<CheckOutput> {
   const { runtime } = machine
   const target = parseTarget(args.target)
   const { dnsServers, proxies, password } = readCheckConfig(machine.environment)

@@ -13,8 +13,8 @@ import { readMessage } from '../../common/mail/message.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { type AddressPolicy, createAddressPolicy } from '../../common/smtp/address-policy.ts'
 import type {
-  DomainCheckReport,
   DomainCheckRequest,
+  DomainCheckResults,
   MessageSample,
 } from '../../common/wire/deliverability.ts'
 import type { ReturnedMail } from '../inbox/inbox.ts'
@@ -58,7 +58,7 @@ export class Deliverability {
   }
 
   /** Resolves with undefined if the request was dropped, or if its domain is being checked already. */
-  async checkDomain(request: DomainCheckRequest): Promise<DomainCheckReport | undefined> {
+  async checkDomain(request: DomainCheckRequest): Promise<DomainCheckResults | undefined> {
     const { domain_id: id, customer_id: customerId, domain } = request
     if (customerId !== null) this.#sampling.request(customerId, domain)
     if (this.#checking.has(id)) return undefined

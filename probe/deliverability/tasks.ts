@@ -1,7 +1,7 @@
 /** What the probe and its deliverability thread send each other. All of it survives structured cloning. */
 import type {
-  DomainCheckReport,
   DomainCheckRequest,
+  DomainCheckResults,
   MessageSample,
 } from '../../common/wire/deliverability.ts'
 import type { ProbeConfig } from '../config.ts'
@@ -16,7 +16,7 @@ export type Reply = Pick<MessageSample, 'monitor_id' | 'test_id' | 'domain'> & {
 }
 
 export type Tasks = {
-  domain: { input: { request: DomainCheckRequest; port25Blocked: boolean }; output: DomainCheckReport }
+  domain: { input: { request: DomainCheckRequest; port25Blocked: boolean }; output: DomainCheckResults }
   message: { input: Reply; output: MessageSample }
 }
 

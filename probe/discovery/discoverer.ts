@@ -5,11 +5,11 @@ import type { Runtime } from '../../common/runtime.ts'
 import { createAddressPolicy } from '../../common/smtp/address-policy.ts'
 import { createResolver } from '../../common/smtp/mx.ts'
 import type { NotePort25 } from '../../common/smtp/try-hosts.ts'
-import type { DiscoveryReport, DiscoveryRequest } from '../../common/wire/discovery.ts'
+import type { DiscoveryRequest, DiscoveryResult } from '../../common/wire/discovery.ts'
 import type { ProbeConfig } from '../config.ts'
 import { discover } from './discover.ts'
 import { createNetwork } from './network.ts'
-import { reportOf } from './report.ts'
+import { resultOf } from './result.ts'
 
 export type DiscovererOptions = {
   runtime: Runtime
@@ -26,7 +26,7 @@ export async function runDiscovery(
   { id, subject }: DiscoveryRequest,
   signal: AbortSignal,
   { runtime, config, sender, notePort25 }: DiscovererOptions,
-): Promise<DiscoveryReport> {
+): Promise<DiscoveryResult> {
   // Each check listens for the abort, and Node warns about more than ten listeners.
   setMaxListeners(0, signal)
   const privateHosts = new Map<string, string>()
@@ -41,5 +41,5 @@ export async function runDiscovery(
     proxies: config.proxies,
     onPrivate: (host, address) => privateHosts.set(host, address),
   })
-  return reportOf(id, await discover(subject, network), privateHosts)
+  return resultOf(id, await discover(subject, network), privateHosts)
 }

@@ -25,8 +25,8 @@ import type { Identity } from './identity.ts'
 import { JobIntake } from './job-intake.ts'
 import { createJobs } from './jobs.ts'
 import { Link } from './link.ts'
-import { Reporter } from './report-results.ts'
 import { Secrets } from './secrets.ts'
+import { Reporter } from './send-results.ts'
 import { createSpool, type Spool } from './spool.ts'
 
 type Parts = {

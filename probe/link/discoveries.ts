@@ -7,14 +7,14 @@ import { discoveriesPerProbeMax } from '../../common/limits.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { Capabilities } from '../../common/wire/capabilities.ts'
-import { type DiscoveryReport, type DiscoveryRequest, discoveryMsMax } from '../../common/wire/discovery.ts'
+import { type DiscoveryRequest, type DiscoveryResult, discoveryMsMax } from '../../common/wire/discovery.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { open, seal } from '../../common/wire/seal.ts'
 import type { CoordinatorKeys } from './coordinator-keys.ts'
 import type { Identity } from './identity.ts'
 import { fromCoordinator, toCoordinator } from './parties.ts'
 
-export type Discover = (request: DiscoveryRequest, signal: AbortSignal) => Promise<DiscoveryReport>
+export type Discover = (request: DiscoveryRequest, signal: AbortSignal) => Promise<DiscoveryResult>
 
 export type DiscoveriesOptions = {
   runtime: Runtime
@@ -64,21 +64,21 @@ export class Discoveries {
     if (!running.signal.aborted) await this.#answer(report)
   }
 
-  async #answer(found: DiscoveryReport): Promise<void> {
+  async #answer(found: DiscoveryResult): Promise<void> {
     const { runtime, identity, send, capabilities } = this.#options
-    const body = reportFor(capabilities(), found)
+    const body = resultFor(capabilities(), found)
     const report = await seal('discovery_report', body, toCoordinator(identity, runtime.wallMs()))
     send({ v: wireVersion, type: 'discovered', report })
   }
 }
 
 /** An older coordinator rejects a report with fields that it does not know. */
-export const reportFor = (capabilities: Capabilities, report: DiscoveryReport): DiscoveryReport =>
+export const resultFor = (capabilities: Capabilities, report: DiscoveryResult): DiscoveryResult =>
   capabilities.includes('greetings')
     ? report
     : { ...report, services: report.services.map(({ greeting: _, ...service }) => service) }
 
-const refused = (id: string, refusal: string): DiscoveryReport => ({
+const refused = (id: string, refusal: string): DiscoveryResult => ({
   id,
   refusal,
   services: [],

@@ -7,8 +7,8 @@ import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { Capabilities } from '../../common/wire/capabilities.ts'
 import type {
-  DomainCheckReport,
   DomainCheckRequest,
+  DomainCheckResults,
   MessageSample,
 } from '../../common/wire/deliverability.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
@@ -18,7 +18,7 @@ import type { Identity } from './identity.ts'
 import { fromCoordinator, toCoordinator } from './parties.ts'
 
 /** Resolves with undefined if there is nothing to report. */
-export type CheckDomain = (request: DomainCheckRequest) => Promise<DomainCheckReport | undefined>
+export type CheckDomain = (request: DomainCheckRequest) => Promise<DomainCheckResults | undefined>
 
 export type DomainChecksOptions = {
   runtime: Runtime
@@ -69,7 +69,7 @@ export function createDomainChecks(options: DomainChecksOptions): DomainChecks {
   }
 }
 
-const withoutTlsRpt = ({ domain_id, results, records }: DomainCheckReport): DomainCheckReport => ({
+const withoutTlsRpt = ({ domain_id, results, records }: DomainCheckResults): DomainCheckResults => ({
   domain_id,
   results: results.filter(({ check }) => check !== 'tls_rpt'),
   records: records.filter(({ kind }) => kind !== 'tls_rpt'),

@@ -8,8 +8,8 @@ import type { Discoveries } from './discoveries.ts'
 import type { DomainChecks } from './domain-checks.ts'
 import type { Identity } from './identity.ts'
 import type { JobIntake } from './job-intake.ts'
-import type { Reporter } from './report-results.ts'
 import type { Secrets } from './secrets.ts'
+import type { Reporter } from './send-results.ts'
 import type { Delivery } from './session.ts'
 
 /** Signed documents are rejected beyond a minute of clock skew, so warn at half of that. */

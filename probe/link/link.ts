@@ -14,7 +14,14 @@ import { type ProbeFrame, readCoordinatorFrame, wireVersion, writeFrame } from '
 import type { CoordinatorKeys } from './coordinator-keys.ts'
 import type { Identity } from './identity.ts'
 import { type Attempts, afterEnd, firstAttempt, isRefusal, planAttempt } from './reconnect.ts'
-import { codeNamed, type Delivery, greet, type SessionState, type Step, step } from './session.ts'
+import {
+  codeNamed,
+  type Delivery,
+  greet,
+  type SessionState,
+  type SessionTransition,
+  step,
+} from './session.ts'
 import { dial, type Socket } from './socket.ts'
 
 /** The timeout from starting to connect until the `welcome` frame. */
@@ -157,7 +164,7 @@ export class Link {
     if (next.deliver !== undefined) await handlers.frame(next.deliver)
   }
 
-  #apply(session: Session, next: Step): void {
+  #apply(session: Session, next: SessionTransition): void {
     const { runtime, logger, handlers } = this.#options
     const opens = session.state.phase !== 'open' && next.state.phase === 'open'
     session.state = next.state

@@ -34,7 +34,7 @@ export type Delivery = Extract<
   }
 >
 
-export type Step = {
+export type SessionTransition = {
   state: SessionState
   send?: ProbeFrame
   /** A frame to pass on to the frame handler. */
@@ -45,7 +45,7 @@ export type Step = {
 
 type Self = Pick<Identity, 'probeId' | 'keyPair' | 'root' | 'installation'>
 
-export const greet = (self: Self, nonce: string, version: string, bootId: string): Step => ({
+export const greet = (self: Self, nonce: string, version: string, bootId: string): SessionTransition => ({
   state: { phase: 'greeting', nonce },
   send: { v: wireVersion, type: 'hello', probe_id: self.probeId, nonce, version, boot_id: bootId },
 })
@@ -56,7 +56,7 @@ export async function step(
   frame: CoordinatorFrame,
   self: Self,
   nowMs: number,
-): Promise<Step> {
+): Promise<SessionTransition> {
   if (state.phase === 'greeting' && frame.type === 'challenge')
     return await answerChallenge(state.nonce, frame, self, nowMs)
   if (state.phase === 'proving' && frame.type === 'welcome')
@@ -73,7 +73,7 @@ async function answerChallenge(
   frame: Extract<CoordinatorFrame, { type: 'challenge' }>,
   self: Self,
   nowMs: number,
-): Promise<Step> {
+): Promise<SessionTransition> {
   const key = await verifyCoordinatorCertificate(frame.coordinator_certificate, self.root, nowMs)
   await checkProof(frame.proof, key, nonce, self, nowMs)
   const proof = await seal(

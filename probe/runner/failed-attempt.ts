@@ -1,7 +1,7 @@
 /** Converts the error of a failed attempt to an outcome and its evidence. */
 
 import { isIP } from 'node:net'
-import type { TlsReport } from '../../common/dialogue/certificate.ts'
+import type { TlsDetails } from '../../common/dialogue/certificate.ts'
 import { DialogueFailure, formatResponse, responseIn } from '../../common/dialogue/failure.ts'
 import { loginAdvice } from '../../common/dialogue/login-advice.ts'
 import { errorMessage, isMailscoutError } from '../../common/errors.ts'
@@ -101,7 +101,7 @@ const reasonCodeOf = (error: DialogueFailure): ReasonCode | undefined =>
 export function serverAt(server: {
   host: string
   address: string
-  tls?: TlsReport | undefined
+  tls?: TlsDetails | undefined
 }): Pick<ResultDetail, 'mx' | 'address' | 'certificate'> {
   const certificate = server.tls?.certificate
   return {

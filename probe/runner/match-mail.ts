@@ -56,7 +56,7 @@ export function readArrival(mail: ReturnedMail, trusted: { rootX: string; probeX
     case 'bounce':
     case 'delayed': {
       if (inbound.tid === undefined) return { tid: undefined, outcome: 'foreign' }
-      const detail = reportDetail(inbound)
+      const detail = bounceDetail(inbound)
       if (inbound.kind === 'delayed') return { tid: inbound.tid, event: { kind: 'delayed', detail } }
       const blocked = isAboutUs(detail.dsn_status, detail.dsn_words ?? '')
       return { tid: inbound.tid, event: { kind: 'bounce', blocked, detail } }
@@ -199,7 +199,7 @@ const arrivalOf = ({
 const validTimestamp = (stampMs: number | null): number | null =>
   stampMs !== null && Number.isInteger(stampMs) && stampMs >= 0 && stampMs <= timeMsMax ? stampMs : null
 
-function reportDetail(report: Extract<InboundMail, { kind: 'bounce' | 'delayed' }>): ResultDetail {
+function bounceDetail(report: Extract<InboundMail, { kind: 'bounce' | 'delayed' }>): ResultDetail {
   const { kind, status, diagnostic, remoteMta } = report
   const what = kind === 'bounce' ? 'could not be delivered' : 'is delayed'
   return {

@@ -11,7 +11,7 @@
  * GMX, Orange, Comcast, Proofpoint, Mimecast, Postfix, Exim, Sendmail and others.
  */
 import { responseCharsMax } from '../../common/limits.ts'
-import { findStatus } from '../../common/mail/report-text.ts'
+import { findStatus } from '../../common/mail/bounce-text.ts'
 import { anyOf, wordsInOrder } from '../../common/patterns.ts'
 
 type Rule = { kind: string; isAboutUs: boolean; status?: RegExp; pattern?: readonly RegExp[] }

@@ -15,12 +15,12 @@ import type {
   Instant,
   RoundTrip,
   RoundTripRules,
-  Step,
   TestEffect,
   TestEvent,
+  Transition,
 } from './round-trip-state.ts'
 
-export function end(state: RoundTrip, how: Omit<Ending, 'finishedAt'>, now: Instant): Step {
+export function end(state: RoundTrip, how: Omit<Ending, 'finishedAt'>, now: Instant): Transition {
   const blamed = withDirection(state, {
     ...how,
     finishedAt: now,
@@ -38,7 +38,7 @@ export function end(state: RoundTrip, how: Omit<Ending, 'finishedAt'>, now: Inst
   }
 }
 
-function reportOrLookUp(state: RoundTrip, ending: Ending): Step {
+function reportOrLookUp(state: RoundTrip, ending: Ending): Transition {
   if (!state.course.checksNetwork) return report(state, ending)
   if (!needsLookup(ending)) return report(state, withWorkingNetwork(ending))
   return {
@@ -48,7 +48,7 @@ function reportOrLookUp(state: RoundTrip, ending: Ending): Step {
   }
 }
 
-function whileLookingUp(state: RoundTrip, held: Ending, event: TestEvent, now: Instant): Step {
+function whileLookingUp(state: RoundTrip, held: Ending, event: TestEvent, now: Instant): Transition {
   if (event.kind === 'resume') {
     const resumed = event.sameBoot ? 'same_boot' : 'new_boot'
     return report({ ...state, resumed }, withoutWorkingNetwork({ ...held, finishedAt: now }))
@@ -59,7 +59,7 @@ function whileLookingUp(state: RoundTrip, held: Ending, event: TestEvent, now: I
   return { state, effects: [], reason: 'nothing_to_do' }
 }
 
-export function whileHeld(before: RoundTrip, held: Ending, event: TestEvent, now: Instant): Step {
+export function whileHeld(before: RoundTrip, held: Ending, event: TestEvent, now: Instant): Transition {
   if (before.awaitsLookup) return whileLookingUp(before, held, event, now)
   const ending = { ...held, finishedAt: now }
   if (event.kind === 'resume') {
@@ -76,7 +76,7 @@ export function whileHeld(before: RoundTrip, held: Ending, event: TestEvent, now
 
 const asksForSelfCheck = ({ kind }: RoundTripRules): boolean => kind === 'test' || kind === 'check'
 
-function report(state: RoundTrip, ending: Ending): Step {
+function report(state: RoundTrip, ending: Ending): Transition {
   const effects: TestEffect[] = [{ kind: 'report_result', ending }]
   if (asksForSelfCheck(state.course) && isFailure(ending.outcome)) {
     effects.push({ kind: 'self_check', sinceMs: state.startedAt.monotonicMs })

@@ -152,4 +152,4 @@ export type TestReason =
 /** Why the probe does not run a test. It becomes the result's detail. */
 export type Refusal = { reason: string } & Pick<ResultDetail, 'reason_code' | 'relay_per_hour'>
 
-export type Step = { state: RoundTrip; effects: TestEffect[]; reason: TestReason }
+export type Transition = { state: RoundTrip; effects: TestEffect[]; reason: TestReason }

@@ -29,16 +29,16 @@ import type {
   RoundTrip,
   RoundTripRules,
   Sent,
-  Step,
   TestEffect,
   TestEvent,
   TestReason,
+  Transition,
 } from './round-trip-state.ts'
 
 /** If the reply arrives first, how long to wait for the response to the final dot, for the stage timings. */
 const answerWaitMs = 5000
 
-export function begin(course: RoundTripRules, now: Instant): Step {
+export function begin(course: RoundTripRules, now: Instant): Transition {
   const state: RoundTrip = {
     course,
     phase: 'waiting',
@@ -61,7 +61,7 @@ export function begin(course: RoundTripRules, now: Instant): Step {
   return { ...first, effects: [...effects, ...control], reason: 'begun' }
 }
 
-export function step(state: RoundTrip, event: TestEvent, now: Instant): Step {
+export function step(state: RoundTrip, event: TestEvent, now: Instant): Transition {
   if (state.phase === 'over') return { state, effects: [], reason: 'nothing_to_do' }
   if (state.held !== undefined) return whileHeld(state, state.held, event, now)
   if (event.kind === 'resume') return resume(state, event.sameBoot, now)
@@ -150,7 +150,7 @@ function arrivedInTime(state: RoundTrip, event: TestEvent): boolean {
   return event.kind === 'bounce' || (event.kind === 'unread' && !wasAcceptedTooLate(state))
 }
 
-function accepted(state: RoundTrip, sent: Sent, now: Instant): Step {
+function accepted(state: RoundTrip, sent: Sent, now: Instant): Transition {
   const next: RoundTrip = { ...state, phase: 'out', sent, retryAtMs: null }
   if (next.back !== null) return endReturned(next, next.back, now)
   const step = proceed(next, 'accepted', now)
@@ -159,7 +159,7 @@ function accepted(state: RoundTrip, sent: Sent, now: Instant): Step {
   return { ...step, effects: [...step.effects, { kind: 'look', budgetMs: lookMs }] }
 }
 
-function failed(state: RoundTrip, failure: Failure, now: Instant): Step {
+function failed(state: RoundTrip, failure: Failure, now: Instant): Transition {
   const next: RoundTrip = { ...state, failure: failureToReport(state, failure) }
   // A verified reply outweighs a failed SMTP session.
   if (next.back !== null) return endReturned(next, next.back, now)
@@ -177,28 +177,28 @@ function failed(state: RoundTrip, failure: Failure, now: Instant): Step {
   return { ...step, effects: [...step.effects, { kind: 'check_network', isAwaited: false }] }
 }
 
-const endFailed = (state: RoundTrip, { outcome, detail, silent }: Failure, now: Instant): Step =>
+const endFailed = (state: RoundTrip, { outcome, detail, silent }: Failure, now: Instant): Transition =>
   end(state, { outcome, hard: !softOutcomes.has(outcome), detail, ...(silent && { silent }) }, now)
 
 /** For a service check, the server's response counts as the reply. */
-function answered(state: RoundTrip, sent: Sent, now: Instant): Step {
+function answered(state: RoundTrip, sent: Sent, now: Instant): Transition {
   const back: ReceivedReply = { at: sent.at, stampAtMs: null, detail: {} }
   return endReturned({ ...state, sent, back }, back, now)
 }
 
-function returned(state: RoundTrip, back: ReceivedReply, now: Instant): Step {
+function returned(state: RoundTrip, back: ReceivedReply, now: Instant): Transition {
   const next: RoundTrip = { ...state, back: state.back ?? back }
   return state.phase === 'sending'
     ? proceed(next, 'returned_while_sending', now)
     : endReturned(next, back, now)
 }
 
-function arrived(state: RoundTrip, now: Instant): Step {
+function arrived(state: RoundTrip, now: Instant): Transition {
   const back = bothArrived(state)
   return back === null ? proceed(state, 'one_direction_done', now) : returned(state, back, now)
 }
 
-function timer(state: RoundTrip, now: Instant): Step {
+function timer(state: RoundTrip, now: Instant): Transition {
   const { back } = state
   if (back !== null && now.monotonicMs >= back.at.monotonicMs + answerWaitMs)
     return endReturned(state, back, now)
@@ -210,7 +210,7 @@ function timer(state: RoundTrip, now: Instant): Step {
  * If a restart interrupted the SMTP session, the message may have gone out. It is not resent, and the test
  * counts as not run.
  */
-function resume(before: RoundTrip, sameBoot: boolean, now: Instant): Step {
+function resume(before: RoundTrip, sameBoot: boolean, now: Instant): Transition {
   const state: RoundTrip = { ...before, resumed: sameBoot ? 'same_boot' : 'new_boot' }
   const notRun = (reason: string) => end(state, { outcome: 'not_run', hard: false, detail: { reason } }, now)
   if (state.back !== null) return endReturned(state, state.back, now)
@@ -223,13 +223,13 @@ function resume(before: RoundTrip, sameBoot: boolean, now: Instant): Step {
   return proceed(state, 'resumed', now)
 }
 
-function proceed(state: RoundTrip, reason: TestReason, now: Instant): Step {
+function proceed(state: RoundTrip, reason: TestReason, now: Instant): Transition {
   const step = dueEffects(state, [], now)
   return { ...step, reason: reason === 'nothing_to_do' && step.effects.length > 0 ? 'mark_passed' : reason }
 }
 
 /** Emits the effects that are due: the next attempt, the overdue report, the follow-up and self-checks. */
-function dueEffects(state: RoundTrip, effects: TestEffect[], now: Instant): Omit<Step, 'reason'> {
+function dueEffects(state: RoundTrip, effects: TestEffect[], now: Instant): Omit<Transition, 'reason'> {
   if (state.back !== null) return { state, effects }
   let next = state
   const nowMs = now.monotonicMs
@@ -270,7 +270,7 @@ const softOutcomes: ReadonlySet<Failure['outcome']> = new Set(['unreachable', 'b
 const failureToReport = (state: RoundTrip, failure: Failure): Failure =>
   failure.cutOff ? (state.failure ?? failure) : failure
 
-function endAtDeadline(state: RoundTrip, now: Instant): Step {
+function endAtDeadline(state: RoundTrip, now: Instant): Transition {
   if (state.back !== null) return endReturned(state, state.back, now)
   if (state.echo !== null && !state.course.bothWays) {
     const reason = "The test message came back without the responder's timestamp."
@@ -308,7 +308,7 @@ function endAtDeadline(state: RoundTrip, now: Instant): Step {
   )
 }
 
-function endReturned(state: RoundTrip, back: ReceivedReply, now: Instant): Step {
+function endReturned(state: RoundTrip, back: ReceivedReply, now: Instant): Transition {
   const outcome = rttMs(state, back) >= state.course.slowMs ? 'slow' : 'ok'
   return end(state, { outcome, hard: false, detail: { ...state.sent?.detail, ...back.detail } }, now)
 }

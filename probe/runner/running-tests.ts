@@ -17,7 +17,14 @@ import { type AfterCommit, type Store, storeRetryMs } from '../store.ts'
 import type { AskMx } from './ask-mx.ts'
 import type { Journal } from './journal.ts'
 import { begin, nextWakeAt, step } from './round-trip.ts'
-import type { Instant, Refusal, RoundTripRules, Step, TestEffect, TestEvent } from './round-trip-state.ts'
+import type {
+  Instant,
+  Refusal,
+  RoundTripRules,
+  TestEffect,
+  TestEvent,
+  Transition,
+} from './round-trip-state.ts'
 import type { Runner } from './runner.ts'
 import {
   isMailboxOrder,
@@ -234,7 +241,7 @@ export class RunningTests {
   }
 
   /** The in-memory state changes only once the new state is durable. */
-  #write(test: RunningTest, next: Step): void {
+  #write(test: RunningTest, next: Transition): void {
     const { store, journal, spool, clock, onEnd, runtime } = this.#options
     const { order } = test
     // After a power failure, a test without a reply counts as not run anyway, so its progress needs no fsync.

@@ -13,7 +13,7 @@ export type ReceivedMail = {
   lmtp: boolean
   raw: Buffer
 }
-export type Step = { reply: string; mail?: ReceivedMail; close: boolean }
+export type SessionReply = { reply: string; mail?: ReceivedMail; close: boolean }
 export type SessionOptions = {
   hostName: string
   accepts(recipient: string): boolean
@@ -64,13 +64,13 @@ export class SmtpSession {
     return this.#transaction === undefined && this.#incoming === undefined && this.#awaiting === undefined
   }
 
-  feed(bytes: Uint8Array): Step {
+  feed(bytes: Uint8Array): SessionReply {
     this.#input = Buffer.concat([this.#input, bytes])
     return this.#run()
   }
 
   /** Supplies the response to the last step's message, such as `250 2.0.0 Ok`. */
-  settle(verdict: string): Step {
+  settle(verdict: string): SessionReply {
     const { recipients } = this.#awaiting ?? { recipients: [] }
     this.#awaiting = undefined
     // LMTP answers for each recipient separately (RFC 2033 §4.2).
@@ -78,13 +78,13 @@ export class SmtpSession {
     return this.#run()
   }
 
-  #run(): Step {
+  #run(): SessionReply {
     this.#mail = undefined
     while (!this.#closed && this.#awaiting === undefined) {
       const moved = this.#incoming === undefined ? this.#readCommand() : this.#readData(this.#incoming)
       if (!moved) break
     }
-    const step: Step = { reply: this.#reply, close: this.#closed }
+    const step: SessionReply = { reply: this.#reply, close: this.#closed }
     if (this.#mail !== undefined) step.mail = this.#mail
     this.#reply = ''
     return step

@@ -10,7 +10,7 @@ import { checkPage, tooWide } from '../support/browser/page-checks.ts'
 import { startTestApi, type TestApi } from '../support/coordinator/api.ts'
 import { testSettings } from '../support/coordinator/settings.ts'
 import { addCustomers, addMonitors } from '../support/samples/large-installation.ts'
-import { addFinding, unpackResults } from '../support/samples/records.ts'
+import { addWarning, unpackResults } from '../support/samples/records.ts'
 import { failures, Scene } from '../support/samples/seeded-scene.ts'
 
 if (chromiumPath === undefined) console.warn(`skipped test/e2e/dashboard.test.ts: ${noChromium}`)
@@ -230,7 +230,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     await see('No alerts')
     await page.goto('/#/warnings')
     await see('No warnings found.')
-    const warning = { id: await addFinding(api.admin, own.imap), customer_id }
+    const warning = { id: await addWarning(api.admin, own.imap), customer_id }
     await scene.announce('finding', warning)
     await press('Mute')
     await see('muted by')

@@ -6,7 +6,7 @@ import type { Browser } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
 import type { DiscoveredService } from '../../common/wire/discovery.ts'
-import { insertDiscovery, saveDiscoveryReport } from '../../coordinator/store/monitors/discoveries.ts'
+import { insertDiscovery, saveDiscoveryResult } from '../../coordinator/store/monitors/discoveries.ts'
 import { selfSigned } from '../../probe/inbox/self-signed.ts'
 import { webDirectory } from '../../scripts/build-web.ts'
 import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
@@ -62,7 +62,7 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
   async function open(key: string, subject: string, found: Found): Promise<void> {
     const id = uuidv7(systemRuntime)
     await insertDiscovery(api.admin, { id, customer_id: acme.id, probe_id: probe.id, subject })
-    await saveDiscoveryReport(api.admin, probe.id, { id, private_addresses: [], notes: [], ...found })
+    await saveDiscoveryResult(api.admin, probe.id, { id, private_addresses: [], notes: [], ...found })
     await ann.page.goto(`/#key=${key}`)
     await ann.see(/^Live$/)
     await ann.page.goto(`/#/monitors/new/choose?discovery=${id}`)

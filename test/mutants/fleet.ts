@@ -216,7 +216,7 @@ export const fleetMutants: Mutant[] = [
   },
   {
     name: 'monitors-counted-for-domains',
-    file: 'coordinator/store/fleet/probe-failures.ts',
+    file: 'coordinator/store/alerting/mass-outage-hold.ts',
     find: 'outageCountsOf(count ?? { domains: 0, servers: 0 }, watched)',
     replace: '{ failing: (await sql`select from incidents where resolved_at is null`).length, watched }',
     why: 'Many monitors of one mail system are one mail system.',

@@ -31,12 +31,12 @@ type Session = {
 }
 
 /**
- * As in probe/link/report-results.ts: records that arrive together are batched, and an unacknowledged batch
+ * As in probe/link/send-results.ts: records that arrive together are batched, and an unacknowledged batch
  * ends the session.
  */
 const gatherMs = 20
 const acknowledgementMsMax = 30_000
-/** As in probe/link/report-results.ts: a probe with nothing else to report sends its health. */
+/** As in probe/link/send-results.ts: a probe with nothing else to report sends its health. */
 const healthMs = 30_000
 /** How often a live session is recorded as seen (the heartbeat in common/limits.ts). */
 const heartbeatMs = 15_000

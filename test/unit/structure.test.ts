@@ -109,7 +109,7 @@ const layers = [
   ['settings', 'self-monitoring'],
   ['config.ts', 'flow'],
   ['manage'],
-  ['reports', 'backup', 'built-in', 'worker-pool'],
+  ['monthly-reports', 'backup', 'built-in', 'worker-pool'],
   ['api', 'hub'],
   ['process'],
   ['app.ts'],

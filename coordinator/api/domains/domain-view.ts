@@ -9,7 +9,7 @@ import { expectedChecks, whyNotChecked } from '../../core/domains/not-checked.ts
 import { mergeSummaries, overallStatus, statusOf } from '../../core/domains/status.ts'
 import type { Tally } from '../../core/domains/tally.ts'
 import type { DomainDetail, DomainRow } from '../../store/domains/domains.ts'
-import type { StoredSample } from '../../store/domains/reports.ts'
+import type { StoredSample } from '../../store/domains/results.ts'
 import { isoOrNull } from '../views.ts'
 
 export function showDomain(row: DomainRow): Static<typeof contract.Domain> {

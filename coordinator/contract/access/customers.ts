@@ -1,5 +1,5 @@
 import { Type } from 'typebox'
-import { reportLimits } from '../../core/reports/limits.ts'
+import { monthlyReportLimits } from '../../core/monthly-reports/limits.ts'
 import { type Country as CountryCode, countries } from '../../core/sms/phone-numbers.ts'
 import { isTimeZone } from '../../core/time/local-time.ts'
 import { externalIdField, Labels, shownIdentifiers } from '../labels.ts'
@@ -47,7 +47,7 @@ const settings = {
     // Reject address literals, which would make the operator's mail server connect to an arbitrary IP
     // address.
     Type.Refine(mailbox('A recipient', 'it@acme.example'), (address) => !address.endsWith(']')),
-    { maxItems: reportLimits.recipients, uniqueItems: true, description: recipientsMeaning },
+    { maxItems: monthlyReportLimits.recipients, uniqueItems: true, description: recipientsMeaning },
   ),
   external_id: externalIdField('Its id in another system, such as billing. No two customers have the same'),
   labels: Labels,

@@ -32,7 +32,7 @@ const head = {
   kind: field(oneOf(...reportKinds), 'DMARC or TLS', 'dmarc'),
   domain: field(Text, 'The domain that it is about', 'acme.example'),
   organization: field(Text, 'Who claims to have written it', 'google.com'),
-  report_id: field(Text, "The reporter's id for it", '9493488660755141'),
+  report_id: field(Text, "The reporting organization's id for it", '9493488660755141'),
   begins_at: field(Time, 'The start of its period', at('00:00:00.000')),
   ends_at: field(Time, 'The end of its period', at('23:59:59.000')),
   records: field(Int, 'The number of DMARC records or TLS policies', 2),
@@ -86,13 +86,13 @@ const Row = Type.Object({
   dkim: Outcome('The result of the most relevant signature'),
   dkim_domain: field(Text, 'Its domain, shortened in the same way', 'acme.example'),
   selector: field(Text, "Its selector, if the signature is the domain's own", 's1'),
-  forwarded: field(Truth, 'Whether the reporter saw that they were forwarded', false),
+  forwarded: field(Truth, 'Whether the reporting organization saw that they were forwarded', false),
 })
 
 const Failure = Type.Object({
   mx: field(Text, 'The receiving host; empty if the report names none', 'mx.acme.example'),
   reason: field(Text, 'A result type of RFC 8460, or `other`', 'certificate-expired'),
-  detail: field(Text, "The reporter's own words", ''),
+  detail: field(Text, "The reporting organization's own words", ''),
   sessions: count('How many sessions failed', 3),
 })
 
@@ -101,7 +101,11 @@ export const AggregateReport = Type.Object({
   ...head,
   trust: Trust,
   received_at: field(Time, 'When it arrived', '2026-11-24T09:12:40.000Z'),
-  policy: field(orNull(Text), 'The DMARC policy that the reporter saw; null if it names none', 'none'),
+  policy: field(
+    orNull(Text),
+    'The DMARC policy that the reporting organization saw; null if it names none',
+    'none',
+  ),
   rows: Type.Array(Row, { description: 'The records of a DMARC report' }),
   failures: Type.Array(Failure, { description: 'The failures in a TLS report' }),
 })

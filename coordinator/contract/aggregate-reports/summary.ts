@@ -10,13 +10,15 @@ export const SummaryQuery = query({
     Day(`Default: 29 days before the last. At most ${aggregateLimits.summaryDays} days in all`, '2026-11-01'),
   ),
   last_day: Type.Optional(Day('The last day, included. Default: today', '2026-11-30')),
-  trusted: Type.Optional(field(Truth, 'true: only the reports of established reporters', false)),
+  trusted: Type.Optional(
+    field(Truth, 'true: only the reports of established reporting organizations', false),
+  ),
 })
 
 export const Trust = field(
   oneOf(...trustLevels),
-  '`established`: signed by a reporter with history for this domain. Only these cause warnings. `new`: ' +
-    'signed, without that history. `unauthenticated`: anybody can have written it',
+  '`established`: signed by a reporting organization with history for this domain. Only these cause ' +
+    'warnings. `new`: signed, without that history. `unauthenticated`: anybody can have written it',
   'established',
 )
 

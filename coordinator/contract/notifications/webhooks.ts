@@ -156,7 +156,7 @@ const ends = eventsAbout(
   { warning: WebhookWarning },
   {
     'destination.cleared': 'A warning about another destination is over',
-    'installation.cleared': 'A probe is no longer rejected, listed or capped, or an SMS limit is kept again',
+    'installation.cleared': 'A warning about a probe or an SMS limit is over',
   },
 )
 

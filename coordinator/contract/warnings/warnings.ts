@@ -56,7 +56,7 @@ export const Warning = Type.Object({
   opened_at: field(Time, 'When the warning was opened', at('10:02:18.100')),
   unobserved_since: field(
     orNull(Time),
-    'Since when the evidence has shown neither the condition nor its end, as during an outage. Otherwise null',
+    'Since when the evidence has shown neither the condition nor its end, as in an outage. Otherwise null',
     null,
   ),
   flapping: field(Truth, 'Whether the condition came back soon after it had cleared', false),

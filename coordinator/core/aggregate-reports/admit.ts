@@ -3,9 +3,12 @@ import { dayMs } from '../../../common/durations.ts'
 import { amount } from '../text/numbers.ts'
 import { aggregateLimits } from './limits.ts'
 import { organizationOf } from './organization.ts'
-import { dayOf, type Refusal, type Report, type Signed } from './report.ts'
+import { type AggregateReport, dayOf, type Refusal, type Signed } from './report.ts'
 
-export type Copy = Pick<Report, 'kind' | 'reporter' | 'report_id' | 'begin_ms' | 'end_ms' | 'records'> &
+export type Copy = Pick<
+  AggregateReport,
+  'kind' | 'reporter' | 'report_id' | 'begin_ms' | 'end_ms' | 'records'
+> &
   Signed
 
 export type Admission = { status: 'stored' | 'duplicate' } | { status: 'refused'; refusal: Refusal }
@@ -25,12 +28,12 @@ const { reportsPerDay, recordsPerDay } = aggregateLimits
 const overLimit: Refusal = {
   code: 'over_limit',
   reason:
-    `exceeds the limit for one reporter, domain and day: ${amount(reportsPerDay)} reports or ` +
+    `exceeds the limit for one reporting organization, domain and day: ${amount(reportsPerDay)} reports or ` +
     `${amount(recordsPerDay)} records`,
 }
 
 /** A period that has not begun would stay the domain's latest for good. */
-export const refusalOfDate = (report: Report, nowMs: number): Refusal | null =>
+export const refusalOfDate = (report: AggregateReport, nowMs: number): Refusal | null =>
   Date.parse(dayOf(report)) > nowMs + dayMs ? { code: 'future', reason: 'is about days in the future' } : null
 
 /** `stored`: the domain's reports for the days of `arriving`. `kept` is what remains of both. */

@@ -1,10 +1,10 @@
 /** Sums up one domain's reports for one day. Pages and warnings read only these sums. */
 import { isInOrganization, organizationOf } from './organization.ts'
 import {
+  type AggregateReport,
   type Authentication,
   type DmarcRow,
   passes,
-  type Report,
   type ReportKind,
   type Signed,
   sumOf,
@@ -17,10 +17,10 @@ import { isService } from './services.ts'
 /** The mail of one sender that was authenticated in one way. `addresses` holds a few examples. */
 export type Flow = Authentication & { sender: string; addresses: string[]; messages: number; blocked: number }
 
-export type Reporter = { name: string; trust: Trust; reports: number }
+export type ReportingOrganization = { name: string; trust: Trust; reports: number }
 
 export type DaySum = {
-  reporters: Reporter[]
+  reporters: ReportingOrganization[]
   policy: string | null
   flows: Flow[]
   tls: { sessions: number; failed: number; failures: TlsFailure[] }
@@ -30,7 +30,7 @@ export type DaySum = {
 
 export type Day = { date: string; sum: DaySum }
 
-export type ReceivedReport = Report & Signed & { trust: Trust; received_ms: number }
+export type ReceivedReport = AggregateReport & Signed & { trust: Trust; received_ms: number }
 
 /** The forward-confirmed name of an address, or null. */
 export type HostOf = (address: string) => string | null
@@ -40,7 +40,7 @@ const flowsMax = 100
 /** Of those, how many may be nothing but an address that fails. */
 const bareFlowsMax = 25
 const failuresMax = 20
-const reportersMax = 20
+const organizationsMax = 20
 const examplesMax = 3
 /** A botnet can bring thousands of addresses a day, and nobody needs their names. */
 const namedAddressesMax = 1000
@@ -56,7 +56,7 @@ export function sumDay(domain: string, reports: readonly ReceivedReport[], hostO
   const tls = reports.filter((report) => report.kind === 'tls')
   const byArrival = reports.toSorted((a, b) => a.received_ms - b.received_ms)
   return {
-    reporters: limitReporters(
+    reporters: limitOrganizations(
       reports.map(({ signer, organization, trust }) => ({ name: signer ?? organization, trust, reports: 1 })),
     ),
     policy: byArrival.findLast(({ policy }) => policy !== null)?.policy ?? null,
@@ -70,11 +70,11 @@ export function sumDay(domain: string, reports: readonly ReceivedReport[], hostO
   }
 }
 
-const rowsOf = (reports: readonly Report[]): DmarcRow[] =>
+const rowsOf = (reports: readonly AggregateReport[]): DmarcRow[] =>
   reports.flatMap((report) => (report.kind === 'dmarc' ? report.rows : []))
 
 /** The addresses whose names are worth looking up, the most important first. */
-export function addressesToName(reports: readonly Report[]): string[] {
+export function addressesToName(reports: readonly AggregateReport[]): string[] {
   const rows = rowsOf(reports).sort(
     (a, b) => Number(passes(b)) - Number(passes(a)) || b.messages - a.messages,
   )
@@ -139,7 +139,7 @@ export const limitFailures = (failures: readonly TlsFailure[]): TlsFailure[] =>
     mergeFailures(failures).map((one, place) => (place < failuresMax ? one : { ...one, mx: '', detail: '' })),
   )
 
-const mergeReporters = (reporters: readonly Reporter[]): Reporter[] =>
+const mergeOrganizations = (reporters: readonly ReportingOrganization[]): ReportingOrganization[] =>
   merge(
     reporters,
     ({ name, trust }) => `${trust} ${name}`,
@@ -149,7 +149,9 @@ const mergeReporters = (reporters: readonly Reporter[]): Reporter[] =>
   ).sort((a, b) => Number(a.name === '') - Number(b.name === '') || b.reports - a.reports)
 
 /** The most frequent first. The rest has an empty name. */
-export const limitReporters = (reporters: readonly Reporter[]): Reporter[] =>
-  mergeReporters(
-    mergeReporters(reporters).map((one, place) => (place < reportersMax ? one : { ...one, name: '' })),
+export const limitOrganizations = (reporters: readonly ReportingOrganization[]): ReportingOrganization[] =>
+  mergeOrganizations(
+    mergeOrganizations(reporters).map((one, place) =>
+      place < organizationsMax ? one : { ...one, name: '' },
+    ),
   )

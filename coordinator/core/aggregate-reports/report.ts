@@ -6,28 +6,28 @@ export type ReportKind = (typeof reportKinds)[number]
 
 /** `aligned`: it passed for the domain in From. `passed`: it passed, but does not count for DMARC. */
 export const outcomes = ['aligned', 'passed', 'failed', 'none'] as const
-export type Outcome = (typeof outcomes)[number]
+export type DmarcOutcome = (typeof outcomes)[number]
 
 /** Of several signatures, this holds the one that says most. */
 export type Authentication = {
-  spf: Outcome
+  spf: DmarcOutcome
   spf_domain: string
-  dkim: Outcome
+  dkim: DmarcOutcome
   dkim_domain: string
   selector: string
-  /** The reporter says so. */
+  /** The reporting organization says so. */
   forwarded: boolean
 }
 
-/** `address` is empty if the reporter gave none. `blocked`: how many were rejected or quarantined. */
+/** `address` is empty if the report gives none. `blocked`: how many were rejected or quarantined. */
 export type DmarcRow = Authentication & { address: string; messages: number; blocked: number }
 
-/** `mx` is empty if the session failed before one was chosen. `detail` is the reporter's own text. */
+/** `mx` is empty if the session failed before one was chosen. `detail` is the report's own text. */
 export type TlsFailure = { mx: string; reason: string; detail: string; sessions: number }
 
 export type Content = { kind: 'dmarc'; rows: DmarcRow[] } | { kind: 'tls'; rows: TlsFailure[] }
 
-export type Report = Content & {
+export type AggregateReport = Content & {
   domain: string
   /** Its contact address, or else its name. Anybody can claim either. */
   reporter: string
@@ -35,7 +35,7 @@ export type Report = Content & {
   report_id: string
   begin_ms: number
   end_ms: number
-  /** The DMARC policy that the reporter saw. */
+  /** The DMARC policy that the reporting organization saw. */
   policy: string | null
   /** DMARC records, or TLS policies. */
   records: number
@@ -49,11 +49,11 @@ export type Report = Content & {
 /** The From address of a report's message, if its domain has signed that message. */
 export type Signed = { signer: string | null }
 
-/** `established`: signed, by a reporter with history for the domain. `new`: signed, without it. */
+/** `established`: signed, by an organization with history for the domain. `new`: signed, without it. */
 export const trustLevels = ['established', 'new', 'unauthenticated'] as const
 export type Trust = (typeof trustLevels)[number]
 
-/** A reporter has history this long after its first report arrived, which is with its third daily one. */
+/** An organization has history this long after its first report arrived, as with its third daily one. */
 export const historyHours = 36
 
 /** `unconfirmed`: a real service that never passed. Only the domain's owner knows whether it is theirs. */
@@ -87,11 +87,11 @@ export const dateOf = (ms: number): string => isoTime(ms).slice(0, 10)
 export const addDays = (date: string, days: number): string => dateOf(Date.parse(date) + days * dayMs)
 
 /** Many periods do not start at midnight, so a report counts for the UTC day that holds its middle. */
-export const dayOf = ({ begin_ms, end_ms }: Pick<Report, 'begin_ms' | 'end_ms'>): string =>
+export const dayOf = ({ begin_ms, end_ms }: Pick<AggregateReport, 'begin_ms' | 'end_ms'>): string =>
   dateOf((begin_ms + Math.max(begin_ms, end_ms)) / 2)
 
 /** What the API and the command show of each report. */
-export const showHead = (report: Report) => ({
+export const showHead = (report: AggregateReport) => ({
   kind: report.kind,
   domain: report.domain,
   organization: report.organization,

@@ -1,7 +1,7 @@
 /** What the reports of a period say about one domain. The API and `mailscout dmarc` both show this. */
 import { adviceFor, tlsAdviceFor } from './advice.ts'
 import { causesOf } from './causes.ts'
-import { type Day, examplesOf, type Flow, limitFailures, limitReporters } from './day.ts'
+import { type Day, examplesOf, type Flow, limitFailures, limitOrganizations } from './day.ts'
 import { grouperOf } from './groups.ts'
 import { passes, type SenderGroup, senderGroups, sumOf } from './report.ts'
 import { otherSenders } from './sender.ts'
@@ -36,7 +36,7 @@ export function summarize(domain: string, days: readonly Day[]) {
   })
   const groups = byGroup((group) => tallyOf([...senders[group].values()]))
   const { messages, failed } = tallyOf(Object.values(groups))
-  const reporters = limitReporters(days.flatMap(({ sum }) => sum.reporters))
+  const reporters = limitOrganizations(days.flatMap(({ sum }) => sum.reporters))
   return {
     domain,
     policy: days.findLast(({ sum }) => sum.policy !== null)?.sum.policy ?? null,

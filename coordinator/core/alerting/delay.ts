@@ -2,10 +2,10 @@
 import type { Delay } from '../incidents/delay.ts'
 import type { Entry, Subject } from './inputs.ts'
 import { countsAsSent, followUpMsMax, has } from './notified.ts'
-import type { Outcome } from './outcome.ts'
+import type { RunOutput } from './run-output.ts'
 
 /** Keeps the subject active until its delay is over. A later outage of the monitor has its own recovery. */
-export function followDelay(out: Outcome, subject: Subject, ofMonitor: readonly Subject[]): void {
+export function followDelay(out: RunOutput, subject: Subject, ofMonitor: readonly Subject[]): void {
   const { end, incident, progress, log } = subject
   if (end === null || currentDelay(subject)?.state !== 'ongoing') return
   const isSuperseded = ofMonitor.some((one) => one.opened_ms >= end.at_ms && one.incident?.status === 'down')

@@ -7,7 +7,7 @@ import { awaitsEndOfDelay } from './delay.ts'
 import { maintenanceHold } from './holds.ts'
 import type { Destination, Entry, RunInput } from './inputs.ts'
 import { alertKindOf, believesDown, countsAsSent, has, mayHaveArrived, retryMs } from './notified.ts'
-import type { Line, Outcome } from './outcome.ts'
+import type { Line, RunOutput } from './run-output.ts'
 import type { Escalated } from './steps.ts'
 
 /** `contact_id` is missing if the destination has been removed or disabled. */
@@ -55,7 +55,7 @@ export function owedNotifications(
 }
 
 /** Returns the notifications that are due now, and schedules a run for the others. */
-export function takeDue(out: Outcome, owed: readonly Owed[]): Line[] {
+export function takeDue(out: RunOutput, owed: readonly Owed[]): Line[] {
   for (const { line, due_ms } of owed) {
     // One that is due may still have to wait for another message.
     if (due_ms <= out.nowMs) out.keep(line.subject)

@@ -4,7 +4,7 @@ import type { Context, Situation } from './context.ts'
 import { type Hold, maintenanceHold, massOutageHold } from './holds.ts'
 import type { Policy, RunInput, Subject } from './inputs.ts'
 import { nextStep } from './next-step.ts'
-import type { Outcome } from './outcome.ts'
+import type { RunOutput } from './run-output.ts'
 
 export type Phase =
   /** There is no policy, the tests do not show the problem, or the first step is not due yet. */
@@ -70,7 +70,7 @@ const hasLeftMaintenance = (subject: Subject, nowMs: number): boolean =>
   (subject.end === null || subject.progress.past === 'waiting') &&
   maintenanceHold(subject, nowMs) === null
 
-function applyHold(out: Outcome, subject: Subject, hold: Hold): void {
+function applyHold(out: RunOutput, subject: Subject, hold: Hold): void {
   const { progress } = subject
   out.scheduleRun(subject, hold.until_ms)
   if (!isAlertWaiting(subject, out.nowMs) || isLogged(hold, subject)) return
@@ -93,7 +93,7 @@ function isLogged(hold: Hold, { progress: { logged_hold: logged } }: Subject): b
   return logged?.kind === hold.kind
 }
 
-function logMissingPolicy(out: Outcome, subject: Subject): void {
+function logMissingPolicy(out: RunOutput, subject: Subject): void {
   const lacks = subject.policy === null && !subject.has_team
   if (lacks && !subject.progress.lacks_policy) out.log(subject, 'no_policy')
   subject.progress.lacks_policy = lacks || undefined

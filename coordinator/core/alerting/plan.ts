@@ -15,9 +15,9 @@ import { steadyAfterMs, steadyMs } from './flapping.ts'
 import { byAge, groupsOf } from './groups.ts'
 import type { Entry, IncidentSubject, RunInput, Subject } from './inputs.ts'
 import { alertKindOf, has, isQueued } from './notified.ts'
-import { Outcome } from './outcome.ts'
 import { isPast, reportPast, reportUndelivered } from './past.ts'
 import { Recipients } from './recipients.ts'
+import { RunOutput } from './run-output.ts'
 import { continueSeries } from './series.ts'
 import { type Escalated, escalate } from './steps.ts'
 import { followUpUnconfirmed } from './unconfirmed.ts'
@@ -29,13 +29,13 @@ import { eventAbout } from './wording.ts'
 export const recheckMs = 5 * minuteMs
 
 /** `subjects`: copies, with their new progress. */
-export type Plan = Pick<Outcome, 'messages' | 'cancelled' | 'carried' | 'events' | 'nextRuns'> & {
+export type Plan = Pick<RunOutput, 'messages' | 'cancelled' | 'carried' | 'events' | 'nextRuns'> & {
   subjects: Subject[]
 }
 
 export function planAlerts(input: RunInput): Plan {
   const { now_ms } = input
-  const out = new Outcome(now_ms, input.is_team, now_ms + recheckMs)
+  const out = new RunOutput(now_ms, input.is_team, now_ms + recheckMs)
   const context = { input, out, recipients: new Recipients(input, now_ms + recheckMs) }
   const subjects = input.subjects
     .map((one) => ({ ...one, progress: { ...one.progress, ...(one.is_edited && { edited_ms: now_ms }) } }))

@@ -6,10 +6,10 @@ import { isSystem } from '../notifications/channels.ts'
 import { steadyAfterMs } from './flapping.ts'
 import type { Entry, Series, Subject } from './inputs.ts'
 import { believesDown, has, mayHaveArrived } from './notified.ts'
-import type { Outcome } from './outcome.ts'
+import type { RunOutput } from './run-output.ts'
 
 /** `byMonitor`: the subjects of one group, oldest first for each monitor. */
-export function continueSeries(out: Outcome, byMonitor: readonly (readonly Subject[])[]): void {
+export function continueSeries(out: RunOutput, byMonitor: readonly (readonly Subject[])[]): void {
   const recoveries = lastRecoveries(byMonitor.flat())
   for (const subjects of byMonitor) {
     const outages = subjects.filter(isOutage)
@@ -58,7 +58,7 @@ function lastRecoveries(group: readonly Subject[]): Map<string, number> {
  * outage too. The recovery of another monitor of the group counts, because it may be read as all clear.
  */
 function carryAlerts(
-  out: Outcome,
+  out: RunOutput,
   previous: Subject,
   subject: Subject,
   recoveries: ReadonlyMap<string, number>,

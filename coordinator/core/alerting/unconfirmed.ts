@@ -8,14 +8,14 @@ import type { Context } from './context.ts'
 import { maintenanceHold, unconfirmedNotification } from './holds.ts'
 import type { Entry, IncidentSubject } from './inputs.ts'
 import { has, mayHaveArrived } from './notified.ts'
-import type { Outcome } from './outcome.ts'
 import { namesOf } from './recipients.ts'
+import type { RunOutput } from './run-output.ts'
 import { factsOf, unconfirmedEnd } from './wording.ts'
 
 const isToOperator = ({ recipient }: Entry): boolean => recipient === 'operator'
 
 /** The destinations notified that the status is unknown but not that this has ended, with their entries. */
-function awaitingEnd(out: Outcome, { log }: IncidentSubject, ofOperator: boolean): [Entry, Entry[]][] {
+function awaitingEnd(out: RunOutput, { log }: IncidentSubject, ofOperator: boolean): [Entry, Entry[]][] {
   const entries = log.filter(
     (entry) => isToOperator(entry) === ofOperator && !out.cancelled.has(entry.message_id),
   )

@@ -8,7 +8,7 @@ import type { Context } from './context.ts'
 import { type Addressee, owedNotifications, takeDue } from './due.ts'
 import type { Entry, Subject } from './inputs.ts'
 import { alertKindOf, believesDown, has, mayHaveArrived } from './notified.ts'
-import type { Line, Message, Outcome } from './outcome.ts'
+import type { Line, Message, RunOutput } from './run-output.ts'
 import type { Escalated } from './steps.ts'
 import { alertAbout } from './wording.ts'
 
@@ -163,7 +163,7 @@ function unsteadyMembers(to: Addressee, members: readonly Member[], nowMs: numbe
   return new Map(waits.filter(([, untilMs]) => untilMs > nowMs))
 }
 
-function delayRecovery(out: Outcome, subject: Subject, untilMs: number): void {
+function delayRecovery(out: RunOutput, subject: Subject, untilMs: number): void {
   out.keep(subject)
   out.scheduleRun(subject, untilMs)
   if (!subject.progress.recovery_waits) out.log(subject, 'all_clear_waits')

@@ -11,7 +11,7 @@ import { listOf } from '../notifications/summary.ts'
 import { currentDelay } from './delay.ts'
 import { steadyAfterMs } from './flapping.ts'
 import type { IncidentSubject, RunInput, Subject } from './inputs.ts'
-import type { Line } from './outcome.ts'
+import type { Line } from './run-output.ts'
 
 const regionsOf = (votes: readonly VoteView[]): string[] => [...new Set(votes.map(({ region }) => region))]
 

@@ -1,6 +1,6 @@
 /** Turns a probe's discovery report into monitors to choose from, and advice on what limits them. */
 
-import type { DiscoveredService, DiscoveryReport } from '../../../common/wire/discovery.ts'
+import type { DiscoveredService, DiscoveryResult } from '../../../common/wire/discovery.ts'
 import { isAtGoogle, isAtMicrosoft } from '../quotas/providers.ts'
 import { inUnicode } from '../text/international-domains.ts'
 import { operatorReader, type Reader, remedyFor } from '../text/remedies.ts'
@@ -10,7 +10,7 @@ import { isHosted } from './software.ts'
 /** The abilities of an active probe. */
 export type FleetProbe = { id: string; returns_mail: boolean; has_relay: boolean; port_25_blocked: boolean }
 
-export type Discovered = { subject: string; probe_id: string; report: DiscoveryReport }
+export type Discovered = { subject: string; probe_id: string; report: DiscoveryResult }
 
 export function propose(
   { subject, probe_id, report }: Discovered,
@@ -34,7 +34,7 @@ export function propose(
 
 /** The one end-to-end test to lead with. At a provider, nobody can install the responder on the server. */
 export function deliveryTestOf(
-  { services }: DiscoveryReport,
+  { services }: DiscoveryResult,
   proposals: readonly Proposal[],
 ): 'roundtrip' | 'mailbox' | null {
   const role = isHosted(services) ? 'mailbox' : 'roundtrip'
@@ -49,7 +49,7 @@ const lacking = (proposal: Proposal, need: Proposal['needs'][number], detail: st
 })
 
 /** One MX that is down is no sign of a blocked port, unless other ports work and no MX answers. */
-function seemsBlocked({ services }: DiscoveryReport, isKnownBlocked: boolean): boolean {
+function seemsBlocked({ services }: DiscoveryResult, isKnownBlocked: boolean): boolean {
   const mx = services.filter(({ role }) => role === 'mx')
   if (mx.some(answers)) return false
   const allTimedOut = mx.length > 0 && mx.every(({ state }) => state === 'timeout')
@@ -212,7 +212,7 @@ function whyNoMessages(fleet: readonly FleetProbe[]): string | undefined {
 }
 
 function advise(
-  report: DiscoveryReport,
+  report: DiscoveryResult,
   fleet: readonly FleetProbe[],
   isBlocked: boolean,
   reader: Reader,

@@ -5,7 +5,7 @@ import { slotStartMs } from '../../../common/timetable.ts'
 import type { JobCause } from '../../../common/wire/assignment.ts'
 import type { RouteTest, TestResult } from '../../../common/wire/results.ts'
 
-export type ReportingProbe = { id: string; region: string }
+export type BatchSender = { id: string; region: string }
 
 export type Rejection = { id: string; code: ErrorCode; detail: string }
 

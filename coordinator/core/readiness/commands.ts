@@ -1,5 +1,5 @@
 /** Commands and settings to paste, filled in with what is known of this installation. */
-import { type Step, step } from './item.ts'
+import { type ReadinessStep, step } from './item.ts'
 
 const keyHint = 'MAILSCOUT_OPERATOR_KEY is the API key you sign in with'
 
@@ -14,9 +14,10 @@ export function call(publicUrl: string, path: string, body: object, method?: 'PA
 }
 
 /** A step that also explains the API key variable, for the first call in a list. */
-export const withKey = (text: string, code: string): Step => step(`${text} (${keyHint}):`, 'Command', code)
+export const withKey = (text: string, code: string): ReadinessStep =>
+  step(`${text} (${keyHint}):`, 'Command', code)
 
-export const setting = (text: string, ...lines: string[]): Step =>
+export const setting = (text: string, ...lines: string[]): ReadinessStep =>
   step(`${text}. Add this to Mailscout's environment and restart it:`, 'Setting', lines.join('\n'))
 
 /** The probe link has the same address as everything else. */

@@ -5,7 +5,7 @@ export type Some<T> = { count: number; first: T[] }
 
 export type Status = 'ok' | 'warning' | 'failing'
 
-export type Step = {
+export type ReadinessStep = {
   text: string
   code: string | null
   label: string | null
@@ -29,7 +29,7 @@ export type ReadinessItem = {
   finding: string
   /** The effect on alerting during an outage, or null if there is none. */
   consequence: string | null
-  steps: Step[]
+  steps: ReadinessStep[]
   concerns: Some<Named & { kind: 'monitor' | 'probe' | 'policy' | 'contact' | 'customer' }>
   testable: Testable[]
 }
@@ -61,7 +61,11 @@ export const suggestion = (
   more: Parameters<typeof item>[4],
 ): ReadinessItem => ({ ...item(id, title, 'ok', warning, more), suggestion: true })
 
-export const step = (text: string, label: string | null = null, code: string | null = null): Step => ({
+export const step = (
+  text: string,
+  label: string | null = null,
+  code: string | null = null,
+): ReadinessStep => ({
   text,
   label,
   code,

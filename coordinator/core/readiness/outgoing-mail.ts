@@ -4,7 +4,7 @@ import type { ProbeFact } from '../fleet/probe-fact.ts'
 import { builtInProbeId } from '../operations/built-in.ts'
 import { relayProblemOf } from '../warnings/kinds/probe/relay.ts'
 import type { ReadinessFacts } from './facts.ts'
-import { item, type ReadinessItem, type Step, some, step, suggestion } from './item.ts'
+import { item, type ReadinessItem, type ReadinessStep, some, step, suggestion } from './item.ts'
 import { concerning, connected, names } from './probes.ts'
 
 const id = 'outgoing_mail'
@@ -70,7 +70,7 @@ function failingRelays(failing: readonly ProbeFact[], online: readonly ProbeFact
 
 const isBuiltIn = ({ id }: ProbeFact): boolean => id === builtInProbeId
 
-function relaySteps(probes: readonly ProbeFact[]): Step[] {
+function relaySteps(probes: readonly ProbeFact[]): ReadinessStep[] {
   const remote = probes.filter((probe) => !isBuiltIn(probe))
   const ofBuiltIn = step('Enter an account at any mail provider under Settings > Account for test messages.')
   const ofRemote = step(

@@ -14,8 +14,8 @@ import {
   listed,
   plural,
   type ReadinessItem,
+  type ReadinessStep,
   type Status,
-  type Step,
   some,
   step,
   suggestion,
@@ -119,10 +119,10 @@ function sharing(a: ProbeFact, b: ProbeFact): string[] {
 }
 
 /** Steps to reconnect existing probes, which is quicker than setting up a new one. */
-function reconnectSteps({ probes, public_url }: ReadinessFacts): Step[] {
+function reconnectSteps({ probes, public_url }: ReadinessFacts): ReadinessStep[] {
   const lost = probes.filter(isOffline)
   const [pending] = probes.filter(({ state }) => state === 'pending')
-  const steps: Step[] = []
+  const steps: ReadinessStep[] = []
   if (lost.length > 0)
     steps.push(
       step(
@@ -143,7 +143,7 @@ function reconnectSteps({ probes, public_url }: ReadinessFacts): Step[] {
 /** Suggestions only, by where most customers are. Any region name is allowed. */
 const regions = ['eu', 'us', 'ap', 'sa', 'af']
 
-function newProbe({ probes, public_url }: ReadinessFacts, missing: number): Step[] {
+function newProbe({ probes, public_url }: ReadinessFacts, missing: number): ReadinessStep[] {
   const region = regions.find((one) => probes.every((probe) => probe.region !== one)) ?? 'another-region'
   const host = `${region}.probe.example`
   return [
@@ -296,7 +296,7 @@ function lastReturns({ references, now_ms }: ReadinessFacts, online: readonly Pr
   return each.join('. ')
 }
 
-function newReference(facts: ReadinessFacts): Step[] {
+function newReference(facts: ReadinessFacts): ReadinessStep[] {
   const first =
     facts.built_in === null
       ? "Connect the probes first: a reference server's configuration must list their return domains."
@@ -322,7 +322,12 @@ function newReference(facts: ReadinessFacts): Step[] {
 }
 
 /** The responder answers only probes whose domain it knows. */
-function responderFile({ root_key, probes, references: [reference], ...named }: ReadinessFacts): Step[] {
+function responderFile({
+  root_key,
+  probes,
+  references: [reference],
+  ...named
+}: ReadinessFacts): ReadinessStep[] {
   const used = [...new Set(probes.flatMap(({ return_domain }) => return_domain ?? []))].sort()
   const return_domains = domainsToPin(named.return_domains, used)
   if (return_domains.length === 0)

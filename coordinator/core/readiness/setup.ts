@@ -3,7 +3,7 @@
 import { smsDelivery } from '../sms/delivery.ts'
 import { call, isLocal, withKey } from './commands.ts'
 import type { ReadinessFacts } from './facts.ts'
-import { item, plural, type ReadinessItem, type Step, some, step } from './item.ts'
+import { item, plural, type ReadinessItem, type ReadinessStep, some, step } from './item.ts'
 import { isLone } from './lone.ts'
 
 export function settingNames({ unread }: ReadinessFacts): ReadinessItem {
@@ -95,7 +95,7 @@ export function passwords({ password_error: error }: ReadinessFacts): ReadinessI
 }
 
 /** Skips the steps that are done and fills in their ids, so the list shrinks after each command. */
-function onboarding({ public_url, newest }: ReadinessFacts): Step[] {
+function onboarding({ public_url, newest }: ReadinessFacts): ReadinessStep[] {
   const { customer_id, contact_id, policy_id } = newest
   const customer = customer_id ?? 'CUSTOMER_ID'
   const steps: [boolean, string, string, object][] = [
@@ -150,7 +150,7 @@ function onboarding({ public_url, newest }: ReadinessFacts): Step[] {
   ]
 }
 
-function policyFor({ public_url, monitors: { withoutAlerts } }: ReadinessFacts): Step[] {
+function policyFor({ public_url, monitors: { withoutAlerts } }: ReadinessFacts): ReadinessStep[] {
   const [first] = withoutAlerts.first
   if (first === undefined) return []
   const policy = first.policy_id ?? 'POLICY_ID'

@@ -8,8 +8,8 @@ import {
   item,
   listed,
   type ReadinessItem,
+  type ReadinessStep,
   type Status,
-  type Step,
   some,
   step,
   type Testable,
@@ -85,7 +85,7 @@ function textOf(
   }
 }
 
-function gatewaySteps(facts: ReadinessFacts): Step[] {
+function gatewaySteps(facts: ReadinessFacts): ReadinessStep[] {
   const { public_url, gateways, operator_phone, operator_tests } = facts
   if (operator_phone === null)
     return [step('Add your phone number under Settings > Alerts about Mailscout. Gateway tests go to it.')]

@@ -41,7 +41,7 @@ export type Situation = {
 }
 
 /** `listened_ms`: reports that arrived until then are in `trends`. Null if that is not known. */
-export type ReportEvidence = {
+export type AggregateReportEvidence = {
   domain: string
   trends: Trends
   has_mailbox: boolean
@@ -62,7 +62,7 @@ export type MonitorEvidence = Situation & {
   /** The checks of its domain and of its own messages; null if it sends no mail. */
   domain: { name: string; tallies: readonly Tally[] } | null
   /** The DMARC and TLS reports about that domain and its parents. */
-  reports?: readonly ReportEvidence[]
+  reports?: readonly AggregateReportEvidence[]
 }
 
 export const isMailArriving = (decision: string | null): boolean => decision === 'up' || decision === 'slow'

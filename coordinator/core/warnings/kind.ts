@@ -68,7 +68,7 @@ export type OwnKind<Facts, Evidence> = Kind<Facts, Evidence> & {
   nameOf(facts: Facts): string
   /** What to do. `describe` leaves that out. */
   advice: string
-  /** Without it, the kind is sent as MAILSCOUT FAULT. Queued messages keep their facts, also over an upgrade. */
+  /** Without it, the kind is sent as MAILSCOUT FAULT. Queued messages keep their facts over an upgrade. */
   wording?(facts: Facts): Wording
   /** The customer that its messages name, and the incident in whose log they appear. */
   concerns?(facts: Facts): { customer_id: string; incident_id: string | null }

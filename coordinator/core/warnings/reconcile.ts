@@ -14,7 +14,7 @@ import type { CloseReason, Warning } from './warning.ts'
 /** Open warnings are reviewed this often even without results, which also picks up changed policies. */
 const openReviewMs = hourMs
 
-/** `known`: the subject's current and recently closed warnings, oldest first. Returns them and any new ones. */
+/** `known`: its current and recently closed warnings, oldest first. Returns them and any new ones. */
 export function reconcile<S extends SubjectType>(
   subject: S,
   known: readonly Warning<S>[],

@@ -7,7 +7,7 @@ import { createDnsClient } from '../../../common/dns/client.ts'
 import { type Runtime, uuidv7 } from '../../../common/runtime.ts'
 import { type Admission, admit, refusalOfDate } from '../../core/aggregate-reports/admit.ts'
 import { type Owner, ownersOf } from '../../core/aggregate-reports/owners.ts'
-import { dayOf, type Refusal, type Report } from '../../core/aggregate-reports/report.ts'
+import { type AggregateReport, dayOf, type Refusal } from '../../core/aggregate-reports/report.ts'
 import { type DomainKey, openReportDomains, readDirectory } from '../../store/aggregate-reports/domains.ts'
 import {
   deleteCopies,
@@ -32,7 +32,7 @@ export type Item<File> = Found & Verified & { file: File }
 export type Taken<File> = Pick<Item<File>, 'file' | 'name' | 'message' | 'signer' | 'is_undecided'> & {
   /** `dropped`: its customer has been deleted. */
   status: Admission['status'] | 'dropped'
-  report?: Report | undefined
+  report?: AggregateReport | undefined
   refusal?: Refusal | undefined
   /** The first, if it was sent to several customers. */
   owner?: DomainKey | undefined
@@ -97,7 +97,7 @@ export async function storeReports<File extends Arrival>(
   })
 }
 
-type Usable<File> = Item<File> & { report: Report }
+type Usable<File> = Item<File> & { report: AggregateReport }
 
 /** An upload for a customer needs no look-up. */
 async function ownerRule<File>(

@@ -12,7 +12,7 @@ import { evaluateMonitors } from './evaluate.ts'
 import { Rounds } from './rounds.ts'
 
 /** It has no share, because its rounds give every customer a turn. */
-export function evaluationQueue({ database: { system }, reportBacklog }: DatabaseContext): Queue<OfMonitor> {
+export function evaluationQueue({ database: { system }, resultBacklog }: DatabaseContext): Queue<OfMonitor> {
   const rounds = new Rounds()
   return {
     rows: monitorsToEvaluate,
@@ -20,7 +20,7 @@ export function evaluationQueue({ database: { system }, reportBacklog }: Databas
     lanes: 2,
     urgent: { channel: 'judge', worker: 'evaluation' },
     async prepare() {
-      await reportBacklog?.giveWay()
+      await resultBacklog?.giveWay()
       await rounds.refill(system)
       return !rounds.isEmpty
     },

@@ -3,7 +3,7 @@
  * because commits with NOTIFY wait for each other. If it fails, the probe resends the batch.
  */
 import type { ResultBatch } from '../../../common/wire/documents.ts'
-import type { Rejection, ReportingProbe } from '../../core/ingest/admission.ts'
+import type { BatchSender, Rejection } from '../../core/ingest/admission.ts'
 import { suggestsWarning } from '../../core/warnings/kinds.ts'
 import { announceAll, announceResults } from '../../store/db/announce.ts'
 import type { OfMonitor } from '../../store/db/batch.ts'
@@ -26,7 +26,7 @@ type Stored = {
 /** Returns the rejected records. */
 export async function afterIngest(
   context: DatabaseContext,
-  probe: ReportingProbe,
+  probe: BatchSender,
   batch: ResultBatch,
   { admitted, lates, overdues }: Stored,
 ): Promise<Rejection[]> {

@@ -13,7 +13,7 @@ import { repeatsFailure } from '../../core/evaluation/long-outage.ts'
 import { isDelayedResult } from '../../core/evaluation/past-outage.ts'
 import { isPass, isPossibleFailure } from '../../core/evaluation/verdict.ts'
 import { estimateOffsetMs } from '../../core/fleet/probe-clock.ts'
-import { admit, type Rejection, type ReportingProbe, type ServicePort } from '../../core/ingest/admission.ts'
+import { admit, type BatchSender, type Rejection, type ServicePort } from '../../core/ingest/admission.ts'
 import { announce } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
@@ -76,11 +76,11 @@ const withMailSystem = (result: Admitted) => ({
 /** Commits the batch and returns the rejected records. All others are durable when it resolves. */
 export async function ingestBatch(
   context: DatabaseContext,
-  probe: ReportingProbe,
+  probe: BatchSender,
   batch: ResultBatch,
 ): Promise<Rejection[]> {
   const { system } = context.database
-  context.reportBacklog?.noteBatch(batch.results.length)
+  context.resultBacklog?.noteBatch(batch.results.length)
   const refused: Rejection[] = []
   const admitted: Admitted[] = []
   const { lates, overdues } = await system.begin(async (sql) => {
@@ -122,7 +122,7 @@ export async function ingestBatch(
 
 async function admitResults(
   sql: Sql,
-  probe: ReportingProbe,
+  probe: BatchSender,
   results: TestResult[],
   refused: Rejection[],
 ): Promise<Admitted[]> {
@@ -149,7 +149,7 @@ const isAboutPast = ({ outcome, finished_at, clock_offset_ms }: TestResult, nowM
   isPossibleFailure(outcome) && isDelayedResult(finished_at + (clock_offset_ms ?? 0), nowMs)
 
 /** Stores late replies and overdue messages. Returns them, and in `returned` the replies that are new. */
-async function writeNotes(sql: Sql, probe: ReportingProbe, batch: ResultBatch, refused: Rejection[]) {
+async function writeNotes(sql: Sql, probe: BatchSender, batch: ResultBatch, refused: Rejection[]) {
   const monitorIds = unique([...batch.lates, ...batch.overdues].map((note) => note.monitor_id))
   const owners = await findMonitorOwners(sql, probe.id, monitorIds)
   const owned = <T extends { monitor_id: string; test_id: string }>(notes: T[]) =>
@@ -176,7 +176,7 @@ async function writeNotes(sql: Sql, probe: ReportingProbe, batch: ResultBatch, r
  */
 async function storeHealthEvidence(
   sql: Sql,
-  probe: ReportingProbe,
+  probe: BatchSender,
   admitted: Admitted[],
   batch: ResultBatch,
 ): Promise<boolean> {

@@ -5,7 +5,7 @@
 
 import { errorMessage } from '../../../common/errors.ts'
 import type { ResultBatch } from '../../../common/wire/documents.ts'
-import type { Rejection, ReportingProbe } from '../../core/ingest/admission.ts'
+import type { BatchSender, Rejection } from '../../core/ingest/admission.ts'
 import type { DatabaseContext } from '../context.ts'
 import { ingestBatch } from './ingest.ts'
 
@@ -18,7 +18,7 @@ type BatchRecord = NonNullable<ResultBatch[(typeof kinds)[number]]>[number]
 /** Bisects a rejected batch until the bad record is isolated. A record that is stored twice counts once. */
 export async function ingestOrSetAside(
   context: Context,
-  probe: ReportingProbe,
+  probe: BatchSender,
   batch: ResultBatch,
 ): Promise<Rejection[]> {
   try {
@@ -44,7 +44,7 @@ function partOf(batch: ResultBatch, records: readonly BatchRecord[]): ResultBatc
 }
 
 /** The log keeps the whole record, since the probe will delete its copy. */
-function setAside(context: Context, probe: ReportingProbe, record: BatchRecord, error: unknown): Rejection {
+function setAside(context: Context, probe: BatchSender, record: BatchRecord, error: unknown): Rejection {
   context.counts.setAside += 1
   context.logger.error(
     { probe: probe.id, record, reason: errorMessage(error) },

@@ -1,6 +1,6 @@
 /** Stores replies that landed in the spam folder as evidence for a warning, and logs them. */
 import type { Logger } from '../../../common/log.ts'
-import type { ReportingProbe } from '../../core/ingest/admission.ts'
+import type { BatchSender } from '../../core/ingest/admission.ts'
 import { type Filing, filingOf } from '../../core/monitors/junk-returns.ts'
 import type { Database } from '../../store/db/database.ts'
 import type { AdmittedResult } from '../../store/history/compact-form.ts'
@@ -9,7 +9,7 @@ import { endJunkReturns, insertJunkReturns } from '../../store/monitors/junk-ret
 /** `results`: committed results for the monitors' current targets. The same result may be passed again. */
 export async function noteJunkReturns(
   { database, logger }: { database: Database; logger: Logger },
-  probe: ReportingProbe,
+  probe: BatchSender,
   results: readonly AdmittedResult[],
 ): Promise<void> {
   const { system } = database

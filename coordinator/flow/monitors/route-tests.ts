@@ -9,7 +9,7 @@ import type { Logger } from '../../../common/log.ts'
 import type { ResultBatch } from '../../../common/wire/documents.ts'
 import type { RouteTest } from '../../../common/wire/results.ts'
 import { isPass } from '../../core/evaluation/verdict.ts'
-import type { Rejection, ReportingProbe } from '../../core/ingest/admission.ts'
+import type { BatchSender, Rejection } from '../../core/ingest/admission.ts'
 import { admitRouteTest } from '../../core/ingest/admission.ts'
 import { type RouteFact, type RouteStatus, recordOf, statusOf } from '../../core/monitors/mail-routes.ts'
 import { suggestsWarning } from '../../core/warnings/kinds.ts'
@@ -35,7 +35,7 @@ type Change = { test: RouteTestRow; before: RouteStatus; after: RouteStatus }
 /** Commits the tests, and returns those that were rejected. */
 export async function ingestRouteTests(
   { database, logger }: { database: Database; logger: Logger },
-  probe: ReportingProbe,
+  probe: BatchSender,
   { routes: reported = [], health }: Pick<ResultBatch, 'routes' | 'health'>,
 ): Promise<Rejection[]> {
   if (reported.length === 0) return []
@@ -62,7 +62,7 @@ export async function ingestRouteTests(
 
 async function admitTests(
   sql: Sql,
-  probe: ReportingProbe,
+  probe: BatchSender,
   tests: readonly RouteTest[],
   clockOffsetMs: number,
   refused: Rejection[],

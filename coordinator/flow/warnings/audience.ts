@@ -1,4 +1,4 @@
-/** Who gets a warning. The owner's audience depends on the subject, and the operator's is the same for all. */
+/** Who gets a warning. The owner's audience depends on the subject, but the operator's does not. */
 import type { Destination } from '../../core/alerting/inputs.ts'
 import type { Maintenance } from '../../core/monitors/maintenance.ts'
 import { ownKindOf } from '../../core/warnings/kinds.ts'

@@ -24,7 +24,7 @@ import { applyReview } from './apply.ts'
 import type { Recipient } from './audience.ts'
 import type { Subject } from './send.ts'
 
-/** Each failure and repair asks for a review at once. This one notices a removal, and sends an end that waits. */
+/** Each failure and repair asks for a review at once. This one notices a removal, and sends a held end. */
 const reviewMs = minuteMs
 /** The outcome of a message to one of these waits for the commit. */
 const reviewsAtOnce = 20

@@ -27,7 +27,7 @@ import { changeWindow, createWindow, removeWindow } from '../monitors/maintenanc
 import { changeMonitor, createMonitor, removeMonitor } from '../monitors/monitors.ts'
 import { changeStatusPage, createStatusPage, removeStatusPage } from '../status/status-pages.ts'
 import { refuseIfMany } from './many-errors.ts'
-import { errorsAt, type Plan, type Step } from './plan.ts'
+import { errorsAt, type Plan, type PlanStep } from './plan.ts'
 import {
   finishMonitors,
   inGroups,
@@ -71,7 +71,7 @@ export async function execute(
   const run = new Run({ ...tx, countsAtEnd: true }, actor, [...known])
   const excessBefore = await run.excess(steps)
   const groups = Map.groupBy(steps, ({ action, list }) => `${action} ${list}`)
-  const of = (action: Step['action'], ...lists: List[]) =>
+  const of = (action: PlanStep['action'], ...lists: List[]) =>
     lists.flatMap((list) => groups.get(`${action} ${list}`) ?? [])
   const moved = new Set(of('change', 'monitors').filter(isMoved))
   const disruptive = moved.size + of('delete', 'monitors').length
@@ -130,7 +130,7 @@ const tooDisruptive = (count: number): FieldError => ({
  * Sets the new country and service level early, so that contacts and monitors are checked against them.
  * `changeCustomer` runs after the monitors are changed, and checks that they all fit.
  */
-async function changeLevelEarly({ sql }: Tx, { id, fields }: Step): Promise<void> {
+async function changeLevelEarly({ sql }: Tx, { id, fields }: PlanStep): Promise<void> {
   const level = await findServiceLevelByName(sql, String(fields.service_level))
   await updateCustomer(sql, id, {
     country: fields.country as never,
@@ -150,7 +150,7 @@ class Run {
     this.errors = errors
   }
 
-  async each(steps: readonly Step[], work = (step: Step) => this.#perform(step)): Promise<void> {
+  async each(steps: readonly PlanStep[], work = (step: PlanStep) => this.#perform(step)): Promise<void> {
     for (const planned of steps) {
       const step = this.#withIds(planned)
       try {
@@ -163,7 +163,7 @@ class Run {
   }
 
   /** The exceeded limits of the customers that these steps change. Customers not yet created are skipped. */
-  excess(steps: readonly Step[]) {
+  excess(steps: readonly PlanStep[]) {
     const owners = steps.flatMap(({ owner }) =>
       owner === null ? [] : (this.#createdIds.get(owner) ?? owner),
     )
@@ -171,7 +171,7 @@ class Run {
     return readExcess(this.#tx.sql, ids, ids.length === 0 ? [] : (Object.keys(customerLimits) as Limited[]))
   }
 
-  async writeMonitors(steps: readonly Step[]): Promise<Step[]> {
+  async writeMonitors(steps: readonly PlanStep[]): Promise<PlanStep[]> {
     const resolved = steps.flatMap((step) => this.#withIds(step) ?? [])
     const { change = [], create = [] } = Object.groupBy(resolved, ({ action }) => action)
     await inGroups(change, (step) => writeChangedMonitor(this.#tx, this.#actor, step))
@@ -180,7 +180,7 @@ class Run {
     return [...change, ...created]
   }
 
-  async #perform({ action, list, id, owner, fields }: Step): Promise<void> {
+  async #perform({ action, list, id, owner, fields }: PlanStep): Promise<void> {
     const [create, change, remove] = operations[list]
     if (action === 'delete') await remove(this.#tx, this.#actor, { id } as never)
     else if (action === 'change') await change(this.#tx, this.#actor, { ...fields, id } as never)
@@ -194,7 +194,7 @@ class Run {
    * Replaces placeholders with real ids. Undefined if the step needs an object that could not be created,
    * which has already been reported.
    */
-  #withIds(step: Step): Step | undefined {
+  #withIds(step: PlanStep): PlanStep | undefined {
     let isComplete = true
     const real = (id: string) => {
       const found = isPlaceholder(id) ? this.#createdIds.get(id) : id
@@ -213,7 +213,7 @@ class Run {
 
 const refusals = ['REQUEST_INVALID', 'CONFLICT', 'SERVICE_LEVEL_EXCEEDED', 'FORBIDDEN', 'NOT_FOUND']
 
-function errorsOf({ action, list, name, customer, path }: Step, error: unknown): FieldError[] {
+function errorsOf({ action, list, name, customer, path }: PlanStep, error: unknown): FieldError[] {
   if (!isMailscoutError(error) || !refusals.includes(error.code)) throw error
   if (action === 'delete') {
     const what = `the ${nouns[list]} "${name}"${customer === null ? '' : ` of ${customer}`}`

@@ -19,7 +19,7 @@ import type { Actor } from '../actor.ts'
 import { fieldError, RequestError } from '../errors.ts'
 import { type CompareContext, compare } from './compare.ts'
 
-export type Step = {
+export type PlanStep = {
   action: 'create' | 'change' | 'delete'
   list: List
   /** For new objects, ids here and in `fields` are placeholders. */
@@ -36,11 +36,11 @@ export type Step = {
 }
 
 /** What a response shows of a step. */
-export type Change = Pick<Step, 'action' | 'list' | 'name' | 'customer' | 'differences'>
+export type Change = Pick<PlanStep, 'action' | 'list' | 'name' | 'customer' | 'differences'>
 
 export type Pruning = { prune?: boolean; delete_customers?: boolean }
 /** `kept`: objects that are not in the file and are not deleted. */
-export type Plan = { steps: Step[]; errors: FieldError[]; unchanged: number; kept: Stored[] }
+export type Plan = { steps: PlanStep[]; errors: FieldError[]; unchanged: number; kept: Stored[] }
 
 export type Planning = Omit<CompareContext, 'customer'> & Pruning & { actor: Actor; nowMs: number }
 
@@ -111,7 +111,7 @@ export function planSteps(matching: Matching, stored: readonly Stored[], plannin
 }
 
 /** The link of a page without a slug is a secret, so it does not move to another installation. */
-export const newLinkNotes = (steps: readonly Step[]): string[] =>
+export const newLinkNotes = (steps: readonly PlanStep[]): string[] =>
   steps
     .filter(({ action, list, fields }) => action === 'create' && list === 'status_pages' && !fields.slug)
     .map(({ name, customer }) => `The status page "${name}" of ${customer} gets a new link.`)

@@ -22,7 +22,7 @@ import { showTarget, takeTarget } from '../monitors/login.ts'
 import { needsReassignment } from '../monitors/monitor-rules.ts'
 import { type NewMonitorRequest, storePassword } from '../monitors/monitors.ts'
 import { isDifferentTarget } from '../monitors/target-identity.ts'
-import type { Step } from './plan.ts'
+import type { PlanStep } from './plan.ts'
 
 type Attached = MonitorIdentifiers & { team_policy_id: string | null }
 type Given = Required<NewMonitorRequest> & Attached
@@ -40,7 +40,7 @@ export async function inGroups<T>(items: readonly T[], work: (item: T) => Promis
 }
 
 /** Whether the monitor gets another target, which resets its state and closes its incident. */
-export function isMoved({ fields, before }: Step): boolean {
+export function isMoved({ fields, before }: PlanStep): boolean {
   const { kind, target } = fields as Given
   return (
     before !== undefined &&
@@ -48,8 +48,12 @@ export function isMoved({ fields, before }: Step): boolean {
   )
 }
 
-export async function writeNewMonitors(tx: Tx, actor: Actor, steps: readonly Step[]): Promise<Step[]> {
-  const written: Step[] = []
+export async function writeNewMonitors(
+  tx: Tx,
+  actor: Actor,
+  steps: readonly PlanStep[],
+): Promise<PlanStep[]> {
+  const written: PlanStep[] = []
   for (let first = 0; first < steps.length; first += perStatement) {
     const rows = steps.slice(first, first + perStatement).map((step) => {
       const { team_policy_id, ...given } = step.fields as Given
@@ -81,7 +85,7 @@ export async function writeNewMonitors(tx: Tx, actor: Actor, steps: readonly Ste
 }
 
 /** For a monitor that keeps its target. Call `finishMonitors` afterwards. */
-export async function writeChangedMonitor(tx: Tx, actor: Actor, step: Step): Promise<void> {
+export async function writeChangedMonitor(tx: Tx, actor: Actor, step: PlanStep): Promise<void> {
   const given = step.fields as Given
   const before = step.before as Before
   const key = keyOf(step)
@@ -110,14 +114,14 @@ export async function writeChangedMonitor(tx: Tx, actor: Actor, step: Step): Pro
  * Spreads the assignments over time, except for monitors with a new password. Probes need that at once,
  * because the old one is deleted.
  */
-export const paceMonitors = ({ sql }: Tx, steps: readonly Step[]): Promise<void> =>
+export const paceMonitors = ({ sql }: Tx, steps: readonly PlanStep[]): Promise<void> =>
   spreadAssignments(sql, steps.filter((step) => !hasNewSecret(step)).map(keyOf))
 
-const hasNewSecret = ({ differences }: Step): boolean =>
+const hasNewSecret = ({ differences }: PlanStep): boolean =>
   differences.some(({ field }) => field.startsWith('target.') && field.endsWith('auth'))
 
 /** Takes the locks that alerting waits for, so call it just before the commit. */
-export async function finishMonitors({ sql }: Tx, steps: readonly Step[]): Promise<void> {
+export async function finishMonitors({ sql }: Tx, steps: readonly PlanStep[]): Promise<void> {
   if (steps.length === 0) return
   const live = steps.map((step) => ({ kind: 'monitor' as const, ...keyOf(step) }))
   await announceAll(sql, 'live', live)
@@ -140,4 +144,4 @@ const columnsOf = (row: MonitorSettings & MonitorIdentifiers) => ({
   ...identifiersOf(row),
 })
 
-const keyOf = ({ id, owner }: Step): MonitorKey => ({ id, customer_id: owner ?? '' })
+const keyOf = ({ id, owner }: PlanStep): MonitorKey => ({ id, customer_id: owner ?? '' })

@@ -6,11 +6,11 @@ import type { Preset } from '../../contract/monitors/monitor-settings.ts'
 import { type Fields, nameKey } from '../../core/config/entries.ts'
 import type { Creation, RowContact, RowMonitor } from '../../core/imports/rows.ts'
 import { several } from '../../core/text/numbers.ts'
-import type { Step } from '../config/plan.ts'
+import type { PlanStep } from '../config/plan.ts'
 import { label, monitorKey, policyName } from './desired-row.ts'
 import { describeMethods } from './row-contact.ts'
 
-export function describeStep(step: Step, contact: RowContact | undefined, preset: Preset): Creation {
+export function describeStep(step: PlanStep, contact: RowContact | undefined, preset: Preset): Creation {
   const { list, name, fields } = step
   return {
     list,
@@ -20,7 +20,7 @@ export function describeStep(step: Step, contact: RowContact | undefined, preset
   }
 }
 
-function settingsOf({ list, fields }: Step, contact: RowContact | undefined, preset: Preset): unknown[] {
+function settingsOf({ list, fields }: PlanStep, contact: RowContact | undefined, preset: Preset): unknown[] {
   if (list === 'customers') {
     const { service_level, country, time_zone } = fields
     return [`service level ${service_level}`, country && `country ${country}`, `time zone ${time_zone}`]

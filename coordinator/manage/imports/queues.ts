@@ -85,11 +85,11 @@ export const importProposalQueue = (): Queue<DiscoveredRow> => ({
   keyOf: keyOfRow,
   async handle({ sql }, rows) {
     const fleet = await readFleetAbilities(sql)
-    for (const row of rows) await takeReport(sql, row, fleet)
+    for (const row of rows) await takeResult(sql, row, fleet)
   },
 })
 
-async function takeReport(
+async function takeResult(
   sql: Sql,
   { report, probe_id, ...row }: DiscoveredRow,
   fleet: Parameters<typeof propose>[1],

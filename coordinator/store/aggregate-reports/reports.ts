@@ -1,7 +1,12 @@
 /** The stored reports. Their domain must be locked to change them. */
 import { type Copy, rankOf } from '../../core/aggregate-reports/admit.ts'
 import type { ReceivedReport } from '../../core/aggregate-reports/day.ts'
-import { dayOf, historyHours, type Report, type Signed } from '../../core/aggregate-reports/report.ts'
+import {
+  type AggregateReport,
+  dayOf,
+  historyHours,
+  type Signed,
+} from '../../core/aggregate-reports/report.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { olderThan, type Paging } from '../db/listing.ts'
 import type { DomainKey } from './domains.ts'
@@ -12,7 +17,7 @@ export const keyOfDay = ({ domain_id, day }: DayKey): string => `${domain_id} ${
 
 export type StoredReport = ReceivedReport & DayKey & { id: string; stored_ms: number }
 export type StoredCopy = Copy & { id: string; domain_id: string }
-export type NewReport = Report & Signed & { id: string; received_ms: number; owner: DomainKey }
+export type NewReport = AggregateReport & Signed & { id: string; received_ms: number; owner: DomainKey }
 
 /** The reports `a` of these days. */
 const ofDays = (sql: Sql, days: readonly DayKey[]): Part => sql`

@@ -1,6 +1,6 @@
 /** The queue of domains with new reports, and what their review leaves for the warnings. */
 import type { Trends } from '../../core/aggregate-reports/trends.ts'
-import type { ReportEvidence } from '../../core/warnings/evidence.ts'
+import type { AggregateReportEvidence } from '../../core/warnings/evidence.ts'
 import type { Sql } from '../db/connection.ts'
 import type { DueRows, Selection } from '../queues/due-rows.ts'
 import { nameIn } from '../queues/names.ts'
@@ -62,7 +62,7 @@ export async function requestWarningReviews(sql: Sql, id: string): Promise<void>
  * fault, and its operator is notified instead of every customer.
  */
 export async function reportsOfMonitors(sql: Sql, monitorIds: string[]) {
-  const rows = await sql<(ReportEvidence & { monitor_id: string })[]>`
+  const rows = await sql<(AggregateReportEvidence & { monitor_id: string })[]>`
     select l.monitor_id, r.name as domain, r.trends, exists (select from report_mailbox) as has_mailbox,
       case when r.are_trends_current then (
         select case when ${isShared(sql)}

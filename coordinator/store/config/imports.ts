@@ -1,6 +1,6 @@
 /** Imports and their rows. Only the operator can import. */
 
-import type { DiscoveryReport } from '../../../common/wire/discovery.ts'
+import type { DiscoveryResult } from '../../../common/wire/discovery.ts'
 import type { Preset } from '../../contract/monitors/monitor-settings.ts'
 import type { KeyScope } from '../../core/access/roles.ts'
 import type { RowOutcome, RowRequest, RowState } from '../../core/imports/rows.ts'
@@ -136,7 +136,7 @@ export async function startRowDiscovery(sql: Sql, row: OpenRow, discoveryId: str
     where import_id = ${row.import_id} and number = ${row.number}`
 }
 
-export type DiscoveredRow = OpenRow & { probe_id: string | null; report: DiscoveryReport | null }
+export type DiscoveredRow = OpenRow & { probe_id: string | null; report: DiscoveryResult | null }
 
 export const claimDiscoveredRows = (sql: Sql, { isDue }: Selection) => sql<DiscoveredRow[]>`
   select r.*, d.probe_id, d.report from import_rows r left join discoveries d on d.id = r.discovery_id

@@ -6,7 +6,7 @@ import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts
 import type { Narrowed } from '../db/narrowed.ts'
 import type { Tables } from '../tables.ts'
 import { probesOfDomain } from './locations.ts'
-import type { StoredSample } from './reports.ts'
+import type { StoredSample } from './results.ts'
 import { hasBadCheck, isBad } from './schedule.ts'
 
 export type DomainRow = Pick<Tables['domains'], 'id' | 'name'> &

@@ -1,7 +1,7 @@
 /** Discoveries are requested through the API, and sent by the coordinator that holds the probe's session. */
 import {
-  type DiscoveryReport,
   type DiscoveryRequest,
+  type DiscoveryResult,
   discoveryMsMax,
 } from '../../../common/wire/discovery.ts'
 import type { CustomerLoad, Discoverer } from '../../core/discovery/admission.ts'
@@ -16,7 +16,7 @@ export type DiscoveryRow = Pick<
   Tables['discoveries'],
   'id' | 'customer_id' | 'probe_id' | 'subject' | 'created_at'
 > &
-  Narrowed<Tables['discoveries'], { report: DiscoveryReport | null }> & {
+  Narrowed<Tables['discoveries'], { report: DiscoveryResult | null }> & {
     expires_at: number
     is_running: boolean
   }
@@ -82,7 +82,7 @@ export const readDiscoveriesToSend = (sql: Sql, probeId: string) =>
     select id, subject, answer_by from discoveries where probe_id = ${probeId} and ${isRunning(sql)}`
 
 /** Accepts only the first report, and only if it is on time and from the probe that was asked. */
-export async function saveDiscoveryReport(sql: Sql, probeId: string, report: DiscoveryReport): Promise<void> {
+export async function saveDiscoveryResult(sql: Sql, probeId: string, report: DiscoveryResult): Promise<void> {
   await sql`
     update discoveries set report = ${sql.json(report)}
     where id = ${report.id} and probe_id = ${probeId} and ${isRunning(sql)}`

@@ -14,10 +14,11 @@ export async function countFailure(sql: Sql, key: DestinationKey, attempt: Faile
     await sql<{ failures: number }[]>`
       insert into destination_states as d (customer_id, address, channel, failures, failing_since, failed_at,
         is_rejected, is_undelivered)
-      values (${key.customer_id}, ${key.address}, ${channel}, 1, now(), now(), ${isRejected}, ${isUndelivered})
+      values (${key.customer_id}, ${key.address}, ${channel}, 1, now(), now(),
+        ${isRejected}, ${isUndelivered})
       on conflict (address, customer_id) do update set channel = excluded.channel, failures = d.failures + 1,
-        failing_since = coalesce(d.failing_since, now()), failed_at = now(), is_rejected = excluded.is_rejected,
-        is_undelivered = excluded.is_undelivered
+        failing_since = coalesce(d.failing_since, now()), failed_at = now(),
+        is_rejected = excluded.is_rejected, is_undelivered = excluded.is_undelivered
       returning failures`,
   )
   return failures

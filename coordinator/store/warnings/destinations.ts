@@ -1,4 +1,4 @@
-/** The queue of destinations whose warnings must be reviewed. The lock on a destination's state guards them. */
+/** The queue of destinations whose warnings must be reviewed. The lock on a state's row guards them. */
 import type { DestinationEvidence, NamedDestination } from '../../core/warnings/evidence.ts'
 import type { Sql } from '../db/connection.ts'
 import type { DestinationKey } from '../notifications/destinations.ts'
@@ -25,7 +25,8 @@ export const claimDueDestinations = (sql: Sql, { isDue }: Selection, limit: numb
   sql<ReviewedDestination[]>`
     select id, customer_id, address, disabled_reason, failing_reason, failing_since as failing_since_ms,
       failed_at as failed_ms, is_rejected, clock_timestamp() as now_ms, (
-        select jsonb_build_object('owner', c.name, 'contact_id', c.id, 'channel', m.kind) from contact_methods m
+        select jsonb_build_object('owner', c.name, 'contact_id', c.id, 'channel', m.kind)
+        from contact_methods m
         join contacts c on c.customer_id = m.customer_id and c.id = m.contact_id
         where m.customer_id = d.customer_id and m.address = d.address order by m.id limit 1) as method
     from destination_states d where ${isDue}

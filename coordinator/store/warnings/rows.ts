@@ -36,7 +36,8 @@ const warningRows = (sql: Sql, whose: Whose, subjects: readonly SubjectType[]) =
     (select name from customers where id = f.customer_id) as customer_name,
     (select decision from monitor_states where customer_id = m.customer_id and monitor_id = m.id) as decision
   from findings f left join monitors m on m.customer_id = f.customer_id and m.id = f.monitor_id
-  where ${ofCustomer(sql, whose, 'f.customer_id')} and ${isAbout(sql, subjects)} and f.pending_seen_at is null`
+  where ${ofCustomer(sql, whose, 'f.customer_id')} and ${isAbout(sql, subjects)}
+    and f.pending_seen_at is null`
 
 export function listWarnings<S extends SubjectType>(
   sql: Sql,

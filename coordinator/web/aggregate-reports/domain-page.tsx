@@ -3,7 +3,7 @@ import type { ReportDomain } from '../../contract/aggregate-reports/domains.ts'
 import type { ReportSummary } from '../../contract/aggregate-reports/summary.ts'
 import { addDays, dateOf, sumOf } from '../../core/aggregate-reports/report.ts'
 import { rejectionText, shareText } from '../../core/aggregate-reports/text.ts'
-import { periodText } from '../../core/reports/text.ts'
+import { periodText } from '../../core/monthly-reports/text.ts'
 import { dateText } from '../../core/text/dates.ts'
 import { inUnicode } from '../../core/text/international-domains.ts'
 import { amount, several } from '../../core/text/numbers.ts'
@@ -71,7 +71,7 @@ function Period({ domain, path, nowMs }: { domain: ReportDomain; path: string; n
         <Select label="Period" options={lengths} value={days} onChange={(days) => setParams({ days })} />
         <TextFilter name="until" label="Last day (optional)" type="date" />
         <Select
-          label="Reporters"
+          label="Reporting organizations"
           none="All"
           options={optionsFrom({ true: 'Only established' })}
           value={trusted}
@@ -88,7 +88,7 @@ function Period({ domain, path, nowMs }: { domain: ReportDomain; path: string; n
               {!domain.reviewed && <p class="waiting">Looking up the names of new senders…</p>}
               <Senders senders={value.senders} />
               <Tls summary={value} />
-              <Reporters summary={value} />
+              <Organizations summary={value} />
             </>
           )
         }
@@ -160,17 +160,18 @@ const trustWords = {
   unauthenticated: 'Not authenticated',
 }
 
-const Reporters = ({ summary: { reports, reporters } }: { summary: ReportSummary }) => (
+const Organizations = ({ summary: { reports, reporters } }: { summary: ReportSummary }) => (
   <Fold title={several(reports, 'report')}>
     <p class="quiet">
-      Anybody can send a report. Only established reporters cause warnings: their messages pass DKIM, and they
-      have reported on this domain before.
+      Anybody can send a report. Only established reporting organizations cause warnings: their messages pass
+      DKIM, and they have reported on this domain before.
     </p>
     <ul class="rows">
       {reporters.map(({ name, trust, reports }) => (
         <li key={`${name} ${trust}`}>
           <span class="words">
-            {name ?? 'Other reporters'} <span class="quiet small">{several(reports, 'report')}</span>
+            {name ?? 'Other reporting organizations'}{' '}
+            <span class="quiet small">{several(reports, 'report')}</span>
           </span>
           <span class={trust === 'established' ? 'small' : 'small tone-warn'}>{trustWords[trust]}</span>
         </li>

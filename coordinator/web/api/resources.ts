@@ -18,7 +18,7 @@ import type * as probes from '../../contract/fleet/probes.ts'
 import type * as rollout from '../../contract/fleet/rollout.ts'
 import type * as history from '../../contract/history/history.ts'
 import type * as legs from '../../contract/history/legs.ts'
-import type * as reports from '../../contract/history/reports.ts'
+import type * as reports from '../../contract/history/monthly-reports.ts'
 import type * as results from '../../contract/history/results.ts'
 import type * as incidents from '../../contract/incidents/incidents.ts'
 import type * as discoveries from '../../contract/monitors/discoveries.ts'
@@ -53,7 +53,7 @@ export type Me = NonNullable<SessionInfo['me']>
 export type ApiKey = Static<typeof keys.ApiKey> & Partial<Static<typeof keys.CreatedApiKey>>
 export type AuditLine = Static<typeof audit.AuditLine>
 export type Customer = Static<typeof customers.Customer>
-export type Report = reports.Report
+export type MonthlyReport = reports.MonthlyReport
 export type CustomerUsage = reports.CustomerUsage
 export type LevelPresets = Static<typeof levels.LevelPresets>
 export type ServiceLevel = Static<typeof levels.ShownServiceLevel>

@@ -51,7 +51,7 @@ const sections: Section[] = [
       { path: 'team', title: 'Team', isFor: operators, isListed: ({ team }) => team },
     ],
   },
-  { name: 'Reports', icon: 'chart', pages: [{ path: 'reports', title: 'Reports' }] },
+  { name: 'Reports', icon: 'chart', pages: [{ path: 'reports', title: 'Monthly reports' }] },
   {
     name: 'Customers',
     icon: 'people',

@@ -1,6 +1,6 @@
 /** Combines the monitors of a domain into the state of each step of its mail's path. Pure. */
 import type { Position } from '../../core/incidents/by-test.ts'
-import { isDelivery, type PathStep as StepName, steps, stepsOf } from '../../core/incidents/steps.ts'
+import { isDelivery, type PathStep, steps, stepsOf } from '../../core/incidents/steps.ts'
 import type { Monitor } from '../api/resources.ts'
 import { statusOf } from '../text/verdicts.ts'
 
@@ -28,27 +28,27 @@ export type Failure = Pick<Position, 'suspects' | 'passed'> & {
   response: string | null
   is_incident?: true
 }
-export type Step = { name: StepName; state: StepState; monitor?: Monitor; failure?: Failure }
+export type ShownStep = { name: PathStep; state: StepState; monitor?: Monitor; failure?: Failure }
 
 export const isPassing = (monitor: Monitor): boolean => ['up', 'slow'].includes(statusOf(monitor))
 
 /** These are left out unless a monitor tests them. */
-const optionalSteps: readonly StepName[] = ['relay', 'pop3']
+const optionalSteps: readonly PathStep[] = ['relay', 'pop3']
 
 /** `failureOf` is asked for each monitor that runs and does not pass. */
 export function mailPath(
   monitors: readonly Monitor[],
   failureOf: (monitor: Monitor) => Failure | undefined,
-): Step[] {
+): ShownStep[] {
   const ranked = monitors
     .flatMap((monitor) => stepsSeenBy(monitor, failureOf))
     .toSorted((a, b) => states.indexOf(a.state) - states.indexOf(b.state))
   return steps
-    .map((name): Step => ranked.find((step) => step.name === name) ?? { name, state: 'untested' })
+    .map((name): ShownStep => ranked.find((step) => step.name === name) ?? { name, state: 'untested' })
     .filter(({ name, state }) => !optionalSteps.includes(name) || state !== 'untested')
 }
 
-function stepsSeenBy(monitor: Monitor, failureOf: (monitor: Monitor) => Failure | undefined): Step[] {
+function stepsSeenBy(monitor: Monitor, failureOf: (monitor: Monitor) => Failure | undefined): ShownStep[] {
   const failure = monitor.pause || isPassing(monitor) ? undefined : failureOf(monitor)
   const { suspects = [], passed = [] } = failure ?? {}
   const isRelayed = monitor.verdicts.some(({ relay }) => relay !== null) || suspects.includes('relay')

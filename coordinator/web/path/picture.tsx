@@ -1,6 +1,6 @@
 /** The mail's path through a domain, live, with the broken step marked and the server's response under it. */
 import { positionByTest } from '../../core/incidents/by-test.ts'
-import { isDelivery, type PathStep as StepName } from '../../core/incidents/steps.ts'
+import { isDelivery, type PathStep } from '../../core/incidents/steps.ts'
 import { stepList, stepNames } from '../../core/incidents/where-text.ts'
 import { asSentence } from '../api/problem.ts'
 import type { Monitor } from '../api/resources.ts'
@@ -15,7 +15,7 @@ import type { Group } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
 import { explanation } from '../text/results.ts'
 import { type Mark, outcomeMark } from '../text/verdicts.ts'
-import { type Failure, isPassing, mailPath, type Step, type StepState } from './mail-path.ts'
+import { type Failure, isPassing, mailPath, type ShownStep, type StepState } from './mail-path.ts'
 
 const marks: Record<StepState, Omit<Mark, 'meaning'>> = {
   failed: { tone: 'bad', shape: 'cross', word: 'Fails here' },
@@ -30,7 +30,7 @@ const marks: Record<StepState, Omit<Mark, 'meaning'>> = {
   untested: { tone: 'idle', shape: 'ring', word: 'Not tested' },
 }
 
-const icons: Record<StepName, IconName> = {
+const icons: Record<PathStep, IconName> = {
   relay: 'send',
   dns: 'globe',
   mx: 'server',
@@ -80,7 +80,7 @@ export function MailPath({ monitors, explained }: Props) {
   )
 }
 
-function Lane({ label, steps, class: extra }: { label: string; steps: readonly Step[]; class: string }) {
+function Lane({ label, steps, class: extra }: { label: string; steps: readonly ShownStep[]; class: string }) {
   return (
     <div class={extra}>
       <ol class="path-steps" aria-label={label}>
@@ -105,7 +105,7 @@ function Lane({ label, steps, class: extra }: { label: string; steps: readonly S
   )
 }
 
-function Response({ steps }: { steps: readonly Step[] }) {
+function Response({ steps }: { steps: readonly ShownStep[] }) {
   const [step] = steps
   if (step?.failure === undefined) return null
   const { text, response } = step.failure

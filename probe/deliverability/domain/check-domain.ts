@@ -8,8 +8,8 @@ import { normalName } from '../../../common/dns/records.ts'
 import { isWithin } from '../../../common/domains.ts'
 import type {
   CheckResult,
-  DomainCheckReport,
   DomainCheckRequest,
+  DomainCheckResults,
 } from '../../../common/wire/deliverability.ts'
 import { checkBlocklist } from './blocklist.ts'
 import { checkDane } from './dane.ts'
@@ -23,13 +23,21 @@ import { createNetwork, type DomainCheckOptions, type DomainNetwork } from './ne
 import { ascii, nameCharsMax, recordOf } from './records.ts'
 import { checkSpf } from './spf.ts'
 import { checkTlsRpt } from './tls-rpt.ts'
-import { absent, excused, lookupFailed, type Outcome, outcome, unknown, type Verdict } from './verdict.ts'
+import {
+  absent,
+  excused,
+  lookupFailed,
+  outcome,
+  unknown,
+  type Verdict,
+  type VerdictWithRecords,
+} from './verdict.ts'
 
 export type { DomainCheckOptions }
 
-type Checked = Outcome & { check: CheckName; subject: string }
+type Checked = VerdictWithRecords & { check: CheckName; subject: string }
 type Context = DomainCheckOptions & DomainNetwork
-type OwnOutcomes = Record<'mx' | 'spf' | 'dmarc' | 'mta_sts' | 'tls_rpt' | 'dane', Outcome>
+type OwnOutcomes = Record<'mx' | 'spf' | 'dmarc' | 'mta_sts' | 'tls_rpt' | 'dane', VerdictWithRecords>
 
 /** Time reserved after I/O is aborted, for the checks to report what is unfinished. */
 const wrapUpMs = 1000
@@ -39,7 +47,7 @@ export async function checkDomain(
   request: DomainCheckRequest,
   options: DomainCheckOptions,
   connect: (options: DomainCheckOptions) => DomainNetwork = createNetwork,
-): Promise<DomainCheckReport> {
+): Promise<DomainCheckResults> {
   const deadline = new AbortController()
   const cancel = options.runtime.setTimer(limits.ms - wrapUpMs, () => deadline.abort())
   const bounded = { ...options, signal: AbortSignal.any([options.signal, deadline.signal]) }
@@ -139,7 +147,7 @@ const daneWithoutDnssec = (domain: string, ofHosts: Verdict): Verdict =>
     ? ofHosts
     : absent('dane_missing', `DANE needs DNSSEC, which ${domain} does not have.`)
 
-const behindBrokenDnssec = (domain: string): Outcome =>
+const behindBrokenDnssec = (domain: string): VerdictWithRecords =>
   outcome(unknown(`This cannot be checked while DNSSEC is broken for ${domain}.`))
 
 /** The outcomes for a domain that is not in DNS, such as an internal name. */
@@ -171,10 +179,10 @@ function checkBlocklists(
 }
 
 /** Unexpected input fails one check, not the whole report. The error is dropped as it may quote a key. */
-const safely = (check: Promise<Outcome>): Promise<Outcome> =>
+const safely = (check: Promise<VerdictWithRecords>): Promise<VerdictWithRecords> =>
   check.catch(() => outcome(unknown('The check ended with an unexpected error.')))
 
-const checked = (check: CheckName, result: Outcome, subject = ''): Checked => ({
+const checked = (check: CheckName, result: VerdictWithRecords, subject = ''): Checked => ({
   ...result,
   check,
   subject: subject.slice(0, nameCharsMax),

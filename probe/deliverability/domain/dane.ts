@@ -14,11 +14,11 @@ import {
   excused,
   good,
   lookupFailed,
-  type Outcome,
   outcome,
   quoted,
   unknown,
   type Verdict,
+  type VerdictWithRecords,
   withRemarks,
   worstVerdict,
 } from './verdict.ts'
@@ -30,14 +30,14 @@ type Context = DnsContext & Pick<DomainNetwork, 'visit'> & { domains: string[] }
 const recordsMax = 32
 
 /** Call only if the resolver validates DNSSEC. */
-export async function checkDane(hosts: readonly Host[], context: Context): Promise<Outcome> {
+export async function checkDane(hosts: readonly Host[], context: Context): Promise<VerdictWithRecords> {
   const outcomes = await Promise.all(hosts.slice(0, visitedHostsMax).map((host) => checkHost(host, context)))
   const verdict =
     worstVerdict(outcomes.map(({ verdict }) => verdict)) ?? absent('dane_missing', 'There is no MX host.')
   return outcome(verdict, ...outcomes.flatMap(({ records }) => records))
 }
 
-async function checkHost(host: Host, context: Context): Promise<Outcome> {
+async function checkHost(host: Host, context: Context): Promise<VerdictWithRecords> {
   if (host.failure !== undefined) return outcome(excused(lookupFailed('address', host.name, host.failure)))
   let result = outcome(absent('dane_missing', `The zone of ${host.name} is not signed.`))
   for (const name of await baseDomains(host, context.dns)) {
@@ -59,7 +59,7 @@ async function baseDomains({ name, canonicalName, secure }: Host, dns: DnsClient
 }
 
 /** `host.name` is the base domain, which senders also use for SNI (§8.1). */
-async function checkBase(host: Host, context: Context): Promise<Outcome> {
+async function checkBase(host: Host, context: Context): Promise<VerdictWithRecords> {
   const name = `_25._tcp.${host.name}`
   const { answer, isBogus } = await askValidated(name, 'TLSA', context)
   if (isBogus) return outcome(bad('dane_bogus', `The TLSA answer for ${name} has no valid DNSSEC signature.`))

@@ -9,11 +9,11 @@ import {
   bad,
   good,
   lookupFailed,
-  type Outcome,
   outcome,
   parsedCharsMax,
   tooLong,
   type Verdict,
+  type VerdictWithRecords,
   withRemarks,
 } from './verdict.ts'
 
@@ -21,7 +21,7 @@ import {
 const rsaBitsMin = 1024
 
 /** `name`: `SELECTOR._domainkey.DOMAIN`. */
-export async function checkDkimKey(name: string, dns: DnsClient): Promise<Outcome> {
+export async function checkDkimKey(name: string, dns: DnsClient): Promise<VerdictWithRecords> {
   const answer = await dns.ask(name, 'TXT')
   if (answer.status === 'failed') return outcome(lookupFailed('TXT', name, answer))
   const values = answer.records.map((text) => normalTags(text))

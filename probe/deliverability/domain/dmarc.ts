@@ -18,12 +18,12 @@ import {
   excused,
   good,
   lookupFailed,
-  type Outcome,
   outcome,
   parsedCharsMax,
   quoted,
   tooLong,
   type Verdict,
+  type VerdictWithRecords,
   withRemarks,
 } from './verdict.ts'
 
@@ -32,7 +32,7 @@ type Reading = Partial<Selection> & { tags?: DmarcTags; problem?: Verdict }
 
 const policies = ['none', 'quarantine', 'reject']
 
-export async function checkDmarc(domain: string, dns: DnsClient): Promise<Outcome> {
+export async function checkDmarc(domain: string, dns: DnsClient): Promise<VerdictWithRecords> {
   const readings = new Map<string, Reading>()
   const found = await discoverPolicy(domain, async (owner) => {
     const name = `_dmarc.${owner}`

@@ -14,11 +14,11 @@ import {
   good,
   listed,
   lookupFailed,
-  type Outcome,
   outcome,
   parsedCharsMax,
   tooLong,
   type Verdict,
+  type VerdictWithRecords,
   withRemarks,
 } from './verdict.ts'
 
@@ -29,7 +29,7 @@ export async function checkMtaSts(
   domain: string,
   hosts: readonly Host[] | Verdict,
   network: DomainNetwork,
-): Promise<Outcome> {
+): Promise<VerdictWithRecords> {
   const name = `_mta-sts.${domain}`
   const answer = await network.dns.ask(name, 'TXT')
   if (answer.status === 'failed') return outcome(lookupFailed('TXT', name, answer))

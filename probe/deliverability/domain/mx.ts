@@ -2,9 +2,18 @@
 import type { Mx } from '../../../common/dns/records.ts'
 import { type Host, hasNoAddress } from './mail-hosts.ts'
 import { recordOf } from './records.ts'
-import { absent, bad, good, listed, lookupFailed, type Outcome, outcome, type Verdict } from './verdict.ts'
+import {
+  absent,
+  bad,
+  good,
+  listed,
+  lookupFailed,
+  outcome,
+  type Verdict,
+  type VerdictWithRecords,
+} from './verdict.ts'
 
-export function checkMx(domain: string, records: readonly Mx[], hosts: readonly Host[]): Outcome {
+export function checkMx(domain: string, records: readonly Mx[], hosts: readonly Host[]): VerdictWithRecords {
   const values = records.map(({ priority, exchange }) => `${priority} ${exchange || '.'}`)
   return outcome(evaluate(domain, records, hosts), recordOf('mx', domain, values))
 }

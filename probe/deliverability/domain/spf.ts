@@ -14,12 +14,12 @@ import {
   good,
   listed,
   lookupFailed,
-  type Outcome,
   outcome,
   parsedCharsMax,
   quoted,
   tooLong,
   type Verdict,
+  type VerdictWithRecords,
   withRemarks,
 } from './verdict.ts'
 
@@ -43,7 +43,7 @@ type Tally = {
 /** `path`: the domain of the current record, followed by those that led to it. */
 type Walk = { dns: DnsClient; tally: Tally; path: readonly [string, ...string[]] }
 
-export async function checkSpf(domain: string, dns: DnsClient): Promise<Outcome> {
+export async function checkSpf(domain: string, dns: DnsClient): Promise<VerdictWithRecords> {
   const answer = await dns.ask(domain, 'TXT')
   if (answer.status === 'failed') return outcome(lookupFailed('TXT', domain, answer))
   const { records, remarks } = selectRecords(domain, answer.records, formats.spf)

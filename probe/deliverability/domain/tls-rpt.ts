@@ -10,15 +10,15 @@ import {
   good,
   listed,
   lookupFailed,
-  type Outcome,
   outcome,
   parsedCharsMax,
   tooLong,
   type Verdict,
+  type VerdictWithRecords,
   withRemarks,
 } from './verdict.ts'
 
-export async function checkTlsRpt(domain: string, dns: DnsClient): Promise<Outcome> {
+export async function checkTlsRpt(domain: string, dns: DnsClient): Promise<VerdictWithRecords> {
   const name = `_smtp._tls.${domain}`
   const answer = await dns.ask(name, 'TXT')
   // No delivery depends on this record.

@@ -6,14 +6,17 @@ import type { DomainRecord } from '../../../common/wire/deliverability.ts'
 
 export type Verdict = { status: CheckStatus; code?: ProblemCode; detail: string }
 /** `records`: the DNS records that the check read. */
-export type Outcome = { verdict: Verdict; records: DomainRecord[] }
+export type VerdictWithRecords = { verdict: Verdict; records: DomainRecord[] }
 
 export const good = (detail: string): Verdict => ({ status: 'good', detail })
 export const bad = (code: ProblemCode, detail: string): Verdict => ({ status: 'bad', code, detail })
 export const absent = (code: ProblemCode, detail: string): Verdict => ({ status: 'absent', code, detail })
 export const unknown = (detail: string): Verdict => ({ status: 'unknown', detail })
 
-export const outcome = (verdict: Verdict, ...records: DomainRecord[]): Outcome => ({ verdict, records })
+export const outcome = (verdict: Verdict, ...records: DomainRecord[]): VerdictWithRecords => ({
+  verdict,
+  records,
+})
 
 /** Each completes "The look-up …". */
 export const failureText: Record<DnsFailure, string> = {

@@ -4,7 +4,7 @@ import { upload } from '../../support/coordinator/aggregate-reports.ts'
 import { type Ask, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { addPerson, password } from '../../support/coordinator/people.ts'
 import { dmarcXml } from '../../support/samples/aggregate-reports.ts'
-import { addAssignment, addFinding, addIncident, addProbe, addResult } from '../../support/samples/records.ts'
+import { addAssignment, addIncident, addProbe, addResult, addWarning } from '../../support/samples/records.ts'
 import { serverReport } from '../../support/samples/server-reports.ts'
 
 let api: TestApi
@@ -45,7 +45,7 @@ async function populate(name: string, code: string, probe: { id: string; region:
   })
   const incident = await addIncident(api.admin, monitor, probe.id, code)
   const smsTest = (await ask('POST', '/v1/sms-tests', { contact_id: contact.id })).body
-  const finding = await addFinding(api.admin, monitor)
+  const finding = await addWarning(api.admin, monitor)
   const discovery = (await ask('POST', '/v1/discoveries', { subject: `${name}.example` })).body
   const [domain] = (await ask('GET', '/v1/domains')).body.data
   await api.admin`

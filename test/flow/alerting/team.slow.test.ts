@@ -6,7 +6,7 @@ import { alicesPhone, linkIn, sendDue } from '../../support/alerting/phone-links
 import { annsPhone, bensPhone, sharedServer, startTeam } from '../../support/alerting/team.ts'
 import { passAlertTime } from '../../support/alerting/time.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
-import { withQuota } from '../../support/samples/findings.ts'
+import { withQuota } from '../../support/samples/warnings.ts'
 import type { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
@@ -255,7 +255,7 @@ test("maintenance also suppresses the team's alerts, and warnings reach the team
   const monitor = await team.watch('a')
   await team.must('PATCH', `escalation-policies/${team.policy.id}`, { warnings: 'all_channels' })
   await monitor.report('eu', [{ outcome: 'ok', agoS: 2000, cause: 'open', detail: withQuota(81) }])
-  await monitor.reviewFindings()
+  await monitor.reviewWarnings()
   expect(lines(await team.sentAfter(0))).toEqual([expect.stringMatching(/^\+61491570156 WARNING a: /)])
   const [starts_at, ends_at] = [-0.01, 1].map((hours) =>
     new Date(Date.now() + hours * 3_600_000).toISOString(),

@@ -10,7 +10,7 @@ import { type Json, startTestApi, type TestApi } from '../../support/coordinator
 import { dereference, operationsOf } from '../../support/coordinator/openapi.ts'
 import { gapsBetween } from '../../support/coordinator/schema-gaps.ts'
 import { releases } from '../../support/released.ts'
-import { addFinding } from '../../support/samples/records.ts'
+import { addWarning } from '../../support/samples/records.ts'
 import { Scene } from '../../support/samples/seeded-scene.ts'
 
 type Operations = Map<string, Json>
@@ -36,7 +36,7 @@ beforeAll(async () => {
   const { roundTrip, imap } = await scene.addCustomer('Acme', 'acme.example')
   await scene.fail(roundTrip)
   await scene.reportStuck(roundTrip)
-  await addFinding(api.admin, imap)
+  await addWarning(api.admin, imap)
   const { customer_id } = roundTrip
   const weekly = { days: ['sun'], start_time: '02:00', duration_s: 3600, time_zone: 'UTC' }
   await scene.send('POST', '/maintenance-windows', { customer_id, name: 'Sundays', weekly })

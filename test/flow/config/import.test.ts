@@ -13,7 +13,7 @@ import {
 } from '../../../coordinator/manage/imports/queues.ts'
 import {
   readDiscoveriesToSend,
-  saveDiscoveryReport,
+  saveDiscoveryResult,
 } from '../../../coordinator/store/monitors/discoveries.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { withHeavyWork } from '../../support/coordinator/heavy-work.ts'
@@ -65,7 +65,7 @@ async function answerDiscoveries(): Promise<number> {
       service('pop3', `pop.${subject}`, 995, 'implicit', 'untrusted'),
     ]
     const found = subject === 'gone.example' ? { services: [], mx_problem: 'No such domain.' } : { services }
-    await saveDiscoveryReport(api.admin, probeId, { id, ...found, private_addresses: [], notes: [] })
+    await saveDiscoveryResult(api.admin, probeId, { id, ...found, private_addresses: [], notes: [] })
   }
   return asked.length
 }

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { blocklistOf } from '../../../common/deliverability/blocklists.ts'
 import { reviewListedProbes } from '../../../coordinator/flow/domains/listed-probes.ts'
-import { takeDomainReport } from '../../../coordinator/flow/domains/take-reports.ts'
+import { takeDomainResults } from '../../../coordinator/flow/domains/take-results.ts'
 import { reviewInstallation } from '../../../coordinator/flow/warnings/installation.ts'
 import type { InstallationSettings } from '../../../coordinator/settings/installation-settings.ts'
 import { takeRequests } from '../../../coordinator/store/domains/schedule.ts'
@@ -80,7 +80,7 @@ test('a listed probe shows in readiness, and the operator is notified once', asy
       result('blocklist', status, status === 'bad' ? 'listed' : undefined, '192.0.2.9 bl.example'),
     ]
     for (const probe of [eu, us]) {
-      await takeDomainReport(context, probe, { domain_id: request?.domain_id ?? '', results, records: [] })
+      await takeDomainResults(context, probe, { domain_id: request?.domain_id ?? '', results, records: [] })
       await reviewInstallation({ ...context, setup: testSetup() })
     }
     return (await api.operator('GET', '/v1/readiness')).body.items.find(

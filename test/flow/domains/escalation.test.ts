@@ -30,7 +30,7 @@ async function escalating() {
       await domain.monitor.passTime(seconds)
       await api.admin`
         update finding_reviews set due_at = due_at - ${seconds} * interval '1 s' where customer_id = ${customerId}`
-      await domain.monitor.reviewFindings()
+      await domain.monitor.reviewWarnings()
       return (await pages()).map(({ kind, round, step }) => `${kind} ${round}.${step}`)
     },
   }

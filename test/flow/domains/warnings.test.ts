@@ -1,6 +1,6 @@
 /** From the probes' reports to warnings, the domain's page and its metrics. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { takeDomainReport } from '../../../coordinator/flow/domains/take-reports.ts'
+import { takeDomainResults } from '../../../coordinator/flow/domains/take-results.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { checkedDomain, mx, result } from '../../support/samples/checked-domain.ts'
 import { addIncident, addProbe } from '../../support/samples/records.ts'
@@ -104,7 +104,7 @@ test('reports from a probe that does not test the domain are ignored', async () 
   const { id, monitor, show } = await checkedDomain(api)
   const stranger = await addProbe(api.admin, 'elsewhere')
   await api.admin`update probes set capabilities = '{deliverability}' where id = ${stranger.id}`
-  await takeDomainReport(monitor.context, stranger.id, {
+  await takeDomainResults(monitor.context, stranger.id, {
     domain_id: id,
     results: [result('mx', 'good')],
     records: [],

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { slotStartMs } from '../../../common/timetable.ts'
 import type { Abilities } from '../../../common/wire/results.ts'
 import { reviewAssignments } from '../../../coordinator/flow/fleet/assign.ts'
-import { takeHealthReport } from '../../../coordinator/flow/fleet/health-report.ts'
+import { takeHealth } from '../../../coordinator/flow/fleet/health.ts'
 import { deleteMonitor } from '../../../coordinator/store/monitors/monitors.ts'
 import { assignNext } from '../../support/coordinator/queues.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
@@ -116,7 +116,7 @@ test.each([
 
 describe("a probe's abilities", () => {
   const report = (region: string, abilities: Partial<Abilities>) =>
-    takeHealthReport(own.admin, monitor.probe(region).id, {
+    takeHealth(own.admin, monitor.probe(region).id, {
       version: '0.3.0',
       inbox_ok: true,
       inbox_detail: '',

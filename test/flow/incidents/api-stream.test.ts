@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { reviewInstallation } from '../../../coordinator/flow/warnings/installation.ts'
 import { announce } from '../../../coordinator/store/db/announce.ts'
 import { startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
-import { addAssignment, addFinding, addIncident, addProbe, addResult } from '../../support/samples/records.ts'
+import { addAssignment, addIncident, addProbe, addResult, addWarning } from '../../support/samples/records.ts'
 
 let api: TestApi
 let base: string
@@ -94,7 +94,7 @@ test("changes are sent in the resource's usual format, and only to clients that 
     (await acme.ask('GET', `/v1/incidents/${incident.id}`)).body,
   )
   expect((await acmes.until('page', incident.pageId)).data).toMatchObject({ state: 'pending' })
-  const findingId = await addFinding(api.admin, monitor)
+  const findingId = await addWarning(api.admin, monitor)
   const { body: muted } = await acme.ask('POST', `/v1/findings/${findingId}/mute`)
   expect((await acmes.until('finding', findingId)).data).toEqual(muted)
   await operators.until('page', incident.operatorNotificationId)

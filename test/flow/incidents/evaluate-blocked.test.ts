@@ -38,7 +38,7 @@ async function tell(region: string, ...told: ResultSpec[]): Promise<void> {
 }
 
 async function notices() {
-  await monitor.reviewFindings()
+  await monitor.reviewWarnings()
   return (await api.operator('GET', `/v1/monitors/${monitor.id}`)).body.notices
 }
 

@@ -1,7 +1,7 @@
 /** How the coordinator evaluates follow-up tests, what it learns from replies, and when it tests early. */
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import type { MonitorSettings } from '../../../coordinator/contract/monitors/monitor-settings.ts'
-import { takeDomainReport } from '../../../coordinator/flow/domains/take-reports.ts'
+import { takeDomainResults } from '../../../coordinator/flow/domains/take-results.ts'
 import { readJobsToSend } from '../../../coordinator/store/fleet/probe-link.ts'
 import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { newId, type ResultSpec, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
@@ -112,7 +112,7 @@ test('a changed MX record starts the Quick round trips too', async () => {
   const [domain] = await api.admin<{ id: string }[]>`select id from domains`
   await api.admin`update probes set capabilities = '{deliverability}'`
   const report = (mx: string) =>
-    takeDomainReport(monitor.context, monitor.probe('eu').id, {
+    takeDomainResults(monitor.context, monitor.probe('eu').id, {
       domain_id: domain?.id ?? '',
       results: [],
       records: [{ kind: 'mx', name: 'customer.example', values: [`10 ${mx}`] }],

@@ -17,7 +17,7 @@ const service = {
 }
 const watch = () => WatchedMonitor.create(api, { settings: service })
 async function shown(monitor: WatchedMonitor) {
-  await monitor.reviewFindings()
+  await monitor.reviewWarnings()
   return (await api.operator('GET', `/v1/monitors/${monitor.id}`)).body
 }
 

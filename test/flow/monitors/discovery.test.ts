@@ -10,7 +10,7 @@ import { runningPerCustomerMax } from '../../../coordinator/core/discovery/admis
 import { startHub } from '../../../coordinator/hub/server.ts'
 import { loadCoordinatorKeys } from '../../../coordinator/keys/signing-keys.ts'
 import { tidyUp } from '../../../coordinator/store/db/housekeeping.ts'
-import { saveDiscoveryReport } from '../../../coordinator/store/monitors/discoveries.ts'
+import { saveDiscoveryResult } from '../../../coordinator/store/monitors/discoveries.ts'
 import { freePort } from '../../../demo/free-port.ts'
 import { startProbe } from '../../../probe/app.ts'
 import { readProbeConfig } from '../../../probe/config.ts'
@@ -173,7 +173,7 @@ test('requests wait for a probe that reconnects, a few for each customer', async
   await api.admin`update discoveries set answer_by = now() where id = ${late}`
   const stranger = await addProbe(api.admin, 'us')
   const report = { id: foreign, provider: 'Forged', services: [], private_addresses: [], notes: [] }
-  await saveDiscoveryReport(api.database.system, stranger.id, report)
+  await saveDiscoveryResult(api.database.system, stranger.id, report)
   probe = await runProbe()
   expect(await ended(acme.ask, foreign)).toMatchObject({ state: 'done', provider: null })
   expect(await ended(acme.ask, late)).toMatchObject({ state: 'failed', failure: /did not answer/ })

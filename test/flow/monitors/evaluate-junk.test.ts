@@ -29,7 +29,7 @@ const returned = (agoS: number, detail: ResultSpec['detail'] = { via: 'imap' }):
 })
 const asJunk = (agoS: number) => returned(agoS, { via: 'imap', filed_as_junk: true })
 async function notices() {
-  await monitor.reviewFindings()
+  await monitor.reviewWarnings()
   return (await api.operator('GET', `/v1/monitors/${monitor.id}`)).body.notices
 }
 const sinceS = (agoS: number) => ({ since: new Date(monitor.startMs - agoS * 1000).toISOString() })
@@ -97,7 +97,7 @@ test('the warning is cleared when the target changes, or the probe stops testing
   await monitor.report('eu', [asJunk(200)])
   expect(await notices()).toHaveLength(1)
   await monitor.sql`update assignments set withdrawn_at = now() where monitor_id = ${monitor.id}`
-  await monitor.reviewFindings('forced')
+  await monitor.reviewWarnings('forced')
   expect([await notices(), await counted()]).toEqual([[], undefined])
   expect(await tidyUp(monitor.sql)).toMatchObject({ junk_returns: 1 })
 })

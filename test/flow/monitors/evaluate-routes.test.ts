@@ -84,7 +84,7 @@ async function tell(...told: ResultSpec[]): Promise<Rejection[]> {
 }
 
 async function shown() {
-  await monitor.reviewFindings()
+  await monitor.reviewWarnings()
   return (await api.operator('GET', `/v1/monitors/${monitor.id}`)).body
 }
 const words = '550 5.7.1 Relay access denied'

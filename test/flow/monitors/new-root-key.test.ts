@@ -35,7 +35,7 @@ const act = (verb: string) => api.operator('POST', `/v1/monitors/${monitor.id}/$
 async function settle(): Promise<void> {
   while (await assignNext(monitor.context));
   await monitor.evaluate()
-  await monitor.reviewFindings()
+  await monitor.reviewWarnings()
 }
 
 async function replace(): Promise<void> {

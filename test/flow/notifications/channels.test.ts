@@ -9,6 +9,7 @@ import { startRunner } from '../../../coordinator/flow/queues/runner.ts'
 import { dropEarlierAlerts } from '../../support/alerting/time.ts'
 import { providerWords } from '../../support/browser/provider-words.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { reviewDestinationsNext } from '../../support/coordinator/queues.ts'
 import { testKeys, testSettings } from '../../support/coordinator/settings.ts'
 import {
   type ChatProviders,
@@ -54,7 +55,10 @@ async function story(methods: object[], options: Parameters<typeof WatchedMonito
     settled: () =>
       until(async () => {
         const queued = (await pages()).filter(({ state }) => /ing$/.test(state))
-        return { queued, looks: await reviewAlerts(context) }
+        return {
+          queued,
+          looks: (await reviewAlerts(context)) + Number(await reviewDestinationsNext(context)),
+        }
       }).toEqual({ queued: [], looks: 0 }),
     /** Skips the retry delays. */
     async retryNow() {

@@ -5,7 +5,7 @@ import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import type { CheckResult } from '../../../common/wire/deliverability.ts'
-import { withDeliverability } from '../../../probe/cli/report.ts'
+import { withDeliverability } from '../../../probe/cli/output.ts'
 import { runCheck } from '../../../probe/cli/run.ts'
 import { type Table, testResolver } from '../../support/servers/resolver.ts'
 

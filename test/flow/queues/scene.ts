@@ -28,7 +28,7 @@ export async function startScene() {
     await own.drop()
   })
   const failures = () => admin<{ queue: string; attempts: number; delay_s: number }[]>`
-    select queue, attempts, round(date_part('epoch', retry_at - now())) as delay_s from failed_items`
+    select queue, error, attempts, round(date_part('epoch', retry_at - now())) as delay_s from failed_items`
   const retryNow = () => admin`update failed_items set retry_at = now()`
   const faults = async (kind: string) =>
     (

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { tidyUp } from '../../../coordinator/store/db/housekeeping.ts'
-import { reportedTestsMax } from '../../../coordinator/store/reporters/reports.ts'
+import { reportedTestsMax } from '../../../coordinator/store/reporters/server-reports.ts'
 import { type Ask, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 import { serverReport } from '../../support/samples/server-reports.ts'

@@ -36,7 +36,7 @@ async function watch(options: Parameters<typeof WatchedMonitor.create>[1] = {}, 
   const settle = async () => {
     await monitor.evaluate()
     await api.admin`update loss_states set due_at = now() where monitor_id = ${monitor.id} and due_at is not null`
-    await monitor.reviewFindings('forced')
+    await monitor.reviewWarnings('forced')
   }
   return {
     monitor,

@@ -1,7 +1,7 @@
 /** Who is notified of a warning, and how often. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
-import { server, watchService, withCertificate, withQuota } from '../../support/samples/findings.ts'
+import { server, watchService, withCertificate, withQuota } from '../../support/samples/warnings.ts'
 import type { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
@@ -53,7 +53,7 @@ test('a warning is sent once when it opens and once when it clears, by the free 
   ])
   await setPolicy(monitor, { warnings: 'all_channels' })
   for (const region of ['eu', 'us', 'ap']) await see(withCertificate(89), [region])
-  await monitor.reviewFindings('forced')
+  await monitor.reviewWarnings('forced')
   expect(await sent()).toEqual(both)
 })
 
@@ -63,7 +63,7 @@ test('the policy chooses the channels, even for a warning that is already open',
   await see(withQuota(81))
   expect(await sent()).toEqual([])
   await setPolicy(monitor, { warnings: 'all_channels' })
-  await monitor.reviewFindings()
+  await monitor.reviewWarnings()
   expect(await sent()).toEqual(['warning ntfy', 'warning sms'])
   await api.admin`update pages set state = 'failed' where channel = 'sms'`
   await see(server)
@@ -78,7 +78,7 @@ test('a condition that flaps with every test is reported as cleared again only o
     where monitor_id = ${monitor.id}`
   await api.admin`update finding_reviews set due_at = due_at - interval '6 hours 1 ms'
     where monitor_id = ${monitor.id}`
-  await monitor.reviewFindings()
+  await monitor.reviewWarnings()
   expect(await sent()).toEqual([...both, ...both])
 })
 
@@ -90,11 +90,11 @@ test('muting cancels queued notifications and the one for clearing, and unmuting
   await see(withQuota(82))
   expect(await sent()).toEqual([])
   await change('POST', `findings/${id}/unmute`)
-  await monitor.reviewFindings()
+  await monitor.reviewWarnings()
   await api.admin`update pages set state = 'accepted' where finding_id = ${id} and state = 'pending'`
   for (const verb of ['mute', 'unmute', 'mute']) {
     await change('POST', `findings/${id}/${verb}`)
-    await monitor.reviewFindings()
+    await monitor.reviewWarnings()
   }
   await see(server)
   expect(await sent()).toEqual(['warning ntfy'])
@@ -114,7 +114,7 @@ test('maintenance delays a warning, and drops one that clears meanwhile', async 
   await api.operator('DELETE', `/v1/maintenance-windows/${window.id}`)
   await api.admin`update finding_reviews set due_at = due_at - interval '5 minutes 1 ms'
     where monitor_id = ${monitor.id}`
-  await monitor.reviewFindings()
+  await monitor.reviewWarnings()
   expect([...(await pages())]).toMatchObject([{ facts: { finding_kind: 'certificate_expires' } }])
 })
 
@@ -122,7 +122,7 @@ test('a certificate shared by two monitors is reported for one, and for the othe
   const first = await watch()
   const second = await watchService(api, first.monitor)
   for (const { report } of [first, second]) await report(withCertificate(10))
-  await first.monitor.reviewFindings()
+  await first.monitor.reviewWarnings()
   expect(await first.sent()).toEqual(['warning ntfy'])
   await first.see(withCertificate(89))
   await second.see(withCertificate(10))
@@ -133,7 +133,7 @@ test('the cleared notification says so if the monitor was only deleted', async (
   const { monitor, see, pages } = await watch()
   await see(withQuota(81))
   await api.operator('DELETE', `/v1/monitors/${monitor.id}`)
-  await monitor.reviewFindings()
+  await monitor.reviewWarnings()
   expect((await pages())[1]?.facts).toMatchObject({
     type: 'warning_cleared',
     text: '(the monitor was deleted) the mailbox is 81 % full (warning threshold: 80 %)',

@@ -8,7 +8,7 @@ import { Turns } from '../../../coordinator/store/queues/turns.ts'
 import { claimDueReviews, warningReviews } from '../../../coordinator/store/warnings/reviews.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { reviewWarningsNext } from '../../support/coordinator/queues.ts'
-import { server, watchService, withCertificate, withQuota } from '../../support/samples/findings.ts'
+import { server, watchService, withCertificate, withQuota } from '../../support/samples/warnings.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
@@ -43,7 +43,7 @@ describe('a warning', () => {
       await monitor.report(region, [{ outcome: 'blocked', agoS: 300, tookS: 1, cause: 'open' }])
     await monitor.report('ap', [{ outcome: 'ok', agoS: 200, cause: 'open' }])
     await monitor.evaluate()
-    await monitor.reviewFindings()
+    await monitor.reviewWarnings()
     const { body } = await api.operator('GET', `/v1/findings?monitor_id=${monitor.id}`)
     expect(body.data).toMatchObject([
       { regions: ['eu', 'us'], text: expect.stringMatching(/probe in eu .*Also affected: us$/) },
@@ -55,7 +55,7 @@ describe('a warning', () => {
     const { monitor, see, findings } = await watchService(api)
     await see(withCertificate(10))
     await monitor.report('eu', [{ outcome: 'unreachable', agoS: 50, tookS: 1, cause: 'open' }])
-    await monitor.reviewFindings()
+    await monitor.reviewWarnings()
     expect(await findings()).toMatchObject([{ state: 'open', unobserved_since: expect.any(String) }])
     expect(await localWarningsOf(monitor)).toEqual([])
   })
@@ -70,7 +70,7 @@ describe('a warning', () => {
     await see(withCertificate(10))
     expect((await api.operator(method, `/v1/monitors/${monitor.id}${tail}`, body)).status).toBeLessThan(300)
     expect(await findings()).toMatchObject([{ state: 'closed', close_reason }])
-    await monitor.reviewFindings()
+    await monitor.reviewWarnings()
     expect(await findings()).toMatchObject([{ state: 'closed', close_reason }])
     expect(await reviewsOf(monitor)).toEqual([])
   })
@@ -84,7 +84,7 @@ describe('a warning', () => {
     await tidyUp(monitor.sql)
     expect(await findings()).toMatchObject([{ kind: 'certificate_expires' }])
     await api.operator('DELETE', `/v1/customers/${monitor.customerId}`)
-    await monitor.reviewFindings()
+    await monitor.reviewWarnings()
     expect(await findings()).toEqual([])
   })
 })
@@ -111,7 +111,7 @@ describe('the review', () => {
       await reviewWarningsNext(monitor.context)
       expect(await findings()).toEqual([])
     })
-    await monitor.reviewFindings()
+    await monitor.reviewWarnings()
     expect(await findings()).toMatchObject([{ text: expect.stringContaining('82 %') }])
   })
 
@@ -168,10 +168,12 @@ test('the migration finds conditions that existed before it', async () => {
     const path = `../../../coordinator/store/migrations/${name}.sql`
     await api.admin.unsafe(await readFile(new URL(path, import.meta.url), 'utf8'))
   }
-  // As in 0060 and 0083, which cannot run twice.
-  await api.admin`alter table findings add column reporter_id uuid`
+  // As in 0060, 0083 and 0091, which cannot run twice.
+  await api.admin`
+    alter table findings add column reporter_id uuid, add column probe_id uuid, add column destination_id uuid,
+      add column pending_seen_at timestamptz, add column gone_at timestamptz`
   await api.admin`alter table findings add column escalates boolean not null default false`
   await api.admin`update finding_reviews set due_at = due_at - interval '1 second'`
-  await monitor.reviewFindings()
+  await monitor.reviewWarnings()
   expect(await findings()).toMatchObject([{ kind: 'certificate_expires', state: 'open' }])
 })

@@ -4,14 +4,14 @@
 import { noProxies } from '../../../common/http/proxies.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { createAddressPolicy } from '../../../common/smtp/address-policy.ts'
-import { DomainCheckReport, type DomainCheckRequest } from '../../../common/wire/deliverability.ts'
+import { type DomainCheckRequest, DomainCheckResults } from '../../../common/wire/deliverability.ts'
 import { checker } from '../../../common/wire/schema.ts'
 import { checkDomain, type DomainCheckOptions } from '../../../probe/deliverability/domain/check-domain.ts'
 import { createNetwork } from '../../../probe/deliverability/domain/network.ts'
 import type { Table, TestResolver } from '../servers/resolver.ts'
 
 const id = '00000000-0000-7000-8000-000000000000'
-const validReport = checker(DomainCheckReport, 'CONFIG_INVALID')
+const validReport = checker(DomainCheckResults, 'CONFIG_INVALID')
 
 /** A healthy domain with no records that would make the checks open connections. */
 export const soundDomain = (): Table => ({

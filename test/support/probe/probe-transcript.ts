@@ -4,7 +4,7 @@
  */
 
 import { begin, nextWakeAt, step as tripStep } from '../../../probe/runner/round-trip.ts'
-import type { Instant, RoundTrip, Step as TripStep } from '../../../probe/runner/round-trip-state.ts'
+import type { Instant, RoundTrip, Transition as TripStep } from '../../../probe/runner/round-trip-state.ts'
 import { afterBegin, afterTest, type Sequence } from '../../../probe/schedule/retest.ts'
 import { SelfCheckRounds } from '../../../probe/schedule/self-checks.ts'
 import { asTold, check, type Line, oneOf, type Step, secondsOf, type Transcript } from '../transcript.ts'

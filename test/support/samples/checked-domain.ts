@@ -2,7 +2,7 @@
 import type { CheckName, CheckStatus } from '../../../common/deliverability/checks.ts'
 import type { ProblemCode } from '../../../common/deliverability/problems.ts'
 import type { CheckResult, DomainRecord, MessageSample } from '../../../common/wire/deliverability.ts'
-import { takeDomainReport, takeSample } from '../../../coordinator/flow/domains/take-reports.ts'
+import { takeDomainResults, takeSample } from '../../../coordinator/flow/domains/take-results.ts'
 import { takeRequests } from '../../../coordinator/store/domains/schedule.ts'
 import type { Json, TestApi } from '../coordinator/api.ts'
 import { orderDomainChecks } from '../coordinator/queues.ts'
@@ -41,8 +41,8 @@ export async function checkedDomain(api: TestApi, options: Parameters<typeof Wat
 
     async report(by: readonly string[], results: CheckResult[], records: DomainRecord[] = []) {
       for (const region of by)
-        await takeDomainReport(context, monitor.probe(region).id, { domain_id: id, results, records })
-      await monitor.reviewFindings()
+        await takeDomainResults(context, monitor.probe(region).id, { domain_id: id, results, records })
+      await monitor.reviewWarnings()
     },
 
     async sample(by: readonly string[], results: CheckResult[], changes: Partial<MessageSample> = {}) {
@@ -63,7 +63,7 @@ export async function checkedDomain(api: TestApi, options: Parameters<typeof Wat
           header_from: `scout@${name}`,
           ...changes,
         })
-      await monitor.reviewFindings()
+      await monitor.reviewWarnings()
     },
 
     /** Advances the domain's schedule, and returns the resulting check requests by region. */

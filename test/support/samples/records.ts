@@ -182,7 +182,7 @@ export async function addIncident(
 }
 
 /** An open warning about a mailbox. Returns its id. */
-export async function addFinding(
+export async function addWarning(
   sql: Sql,
   { customer_id, id: monitor_id }: RecordedMonitor,
 ): Promise<string> {

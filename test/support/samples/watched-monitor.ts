@@ -250,7 +250,7 @@ export class WatchedMonitor {
   }
 
   /** Reviews the warnings of all due monitors. `forced` includes this one, as the hourly review does. */
-  async reviewFindings(forced?: 'forced'): Promise<void> {
+  async reviewWarnings(forced?: 'forced'): Promise<void> {
     if (forced) await requestReview(this.sql, { customer_id: this.customerId, monitor_id: this.id })
     while (await reviewLossNext(this.context)) {}
     while (await reviewWarningsNext(this.context)) {}

@@ -6,7 +6,7 @@ import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { problemOf } from '../../../common/deliverability/problems.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
-import type { CheckReport } from '../../../probe/cli/deliverability.ts'
+import type { DomainCheckOutput } from '../../../probe/cli/deliverability.ts'
 import { selfSigned } from '../../../probe/inbox/self-signed.ts'
 import { useLab } from '../lab/current.ts'
 import { SignedZones, txt, type Zone } from '../lab/deliverability/signed-zones.ts'
@@ -118,7 +118,7 @@ describe('DANE and MTA-STS as a sender sees them', () => {
     const command = [process.execPath, cli, 'check', named(row, 'HERE'), '--json']
     const { stdout } = await runInside(host, command, { env: { NODE_EXTRA_CA_CERTS: caFile } })
     const own = row.policy ? 'mta_sts' : 'dane'
-    const all: CheckReport[] = JSON.parse(stdout).deliverability.checks
+    const all: DomainCheckOutput[] = JSON.parse(stdout).deliverability.checks
     const checks = all.filter(({ check }) => ['dnssec', 'mx', own].includes(check))
     const output = checks.map(({ status, code, detail }) => `${status} ${code}: ${detail}`).join('\n')
     if (checks.some(({ status, code }) => status !== 'advice' && problemOf(code)?.severity === 'severe'))

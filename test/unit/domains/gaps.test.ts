@@ -4,7 +4,7 @@ import { checkNames } from '../../../common/deliverability/checks.ts'
 import { gapsOf } from '../../../common/deliverability/gaps.ts'
 import { expectedChecks } from '../../../coordinator/core/domains/not-checked.ts'
 import { domainMark } from '../../../coordinator/web/text/domains.ts'
-import { withDeliverability } from '../../../probe/cli/report.ts'
+import { withDeliverability } from '../../../probe/cli/output.ts'
 
 test.each<[Record<string, string>, string, string]>([
   [{}, 'good', 'No problems'],

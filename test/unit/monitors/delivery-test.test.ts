@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import type { DiscoveredService } from '../../../common/wire/discovery.ts'
 import { deliveryTestOf, propose } from '../../../coordinator/core/discovery/propose.ts'
 import { softwareOf } from '../../../coordinator/core/discovery/software.ts'
-import { reportFor } from '../../../probe/link/discoveries.ts'
+import { resultFor } from '../../../probe/link/discoveries.ts'
 
 const ports = { mx: 25, submission: 465, imap: 993 }
 const server = (role: keyof typeof ports, host: string, greeting?: string): DiscoveredService => ({
@@ -87,6 +87,6 @@ test.each<[string, DiscoveredService[], string | null]>([
 
 test('a coordinator gets greetings only if it knows them', () => {
   const report = reportOf([filter])
-  expect(reportFor(['discovery', 'greetings'], report)).toEqual(report)
-  expect(reportFor(['discovery'], report).services).toEqual([server('mx', filter.host)])
+  expect(resultFor(['discovery', 'greetings'], report)).toEqual(report)
+  expect(resultFor(['discovery'], report).services).toEqual([server('mx', filter.host)])
 })

@@ -3,7 +3,7 @@ import type { SrvRecord } from 'node:dns'
 import { expect, test } from 'vitest'
 import type { ServiceResult } from '../../../probe/checks/service.ts'
 import { formatText } from '../../../probe/cli/format.ts'
-import { reportDomain } from '../../../probe/cli/report.ts'
+import { reportDomain } from '../../../probe/cli/output.ts'
 import { urlOf } from '../../../probe/cli/target.ts'
 import { discover } from '../../../probe/discovery/discover.ts'
 

@@ -10,8 +10,8 @@ import type {
   RoundTrip,
   RoundTripRules,
   Sent,
-  Step,
   TestEvent,
+  Transition,
 } from '../../../probe/runner/round-trip-state.ts'
 
 const course: RoundTripRules = { timeoutMs: 600_000, slowMs: 120_000, acceptEcho: false, kind: 'test' }
@@ -62,7 +62,7 @@ function story(moments: Moment[], changes: Partial<RoundTripRules> = {}): string
   const lines: string[] = []
   const clock = (seconds: number) =>
     `${Math.floor(seconds / 60)}:${String(Math.floor(seconds % 60)).padStart(2, '0')}`
-  const take = (taken: Step, seconds: number): RoundTrip => {
+  const take = (taken: Transition, seconds: number): RoundTrip => {
     for (const effect of taken.effects) lines.push(`${clock(seconds)} ${said(effect)}`)
     return taken.state
   }
@@ -91,7 +91,7 @@ function story(moments: Moment[], changes: Partial<RoundTripRules> = {}): string
   return lines
 }
 
-function said(effect: Step['effects'][number]): string {
+function said(effect: Transition['effects'][number]): string {
   switch (effect.kind) {
     case 'send':
       return `send ${effect.attempt}`

@@ -1,14 +1,14 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { messageBytesMax } from '../../../common/mail/message.ts'
-import { SmtpSession, type Step } from '../../../responder/sink/smtp-session.ts'
+import { type SessionReply, SmtpSession } from '../../../responder/sink/smtp-session.ts'
 
 const make = (options: { accepts?: (recipient: string) => boolean } = {}) =>
   new SmtpSession({ hostName: 'mx.customer.example', accepts: () => true, ...options })
-const feed = (session: SmtpSession, text: string): Step => session.feed(Buffer.from(text, 'latin1'))
+const feed = (session: SmtpSession, text: string): SessionReply => session.feed(Buffer.from(text, 'latin1'))
 const hello = (session: SmtpSession) => feed(session, 'EHLO probe.example\r\n')
 const envelope = 'MAIL FROM:<rt@eu.probe.example>\r\nRCPT TO:<scout@customer.example>\r\nDATA\r\n'
-const codes = (step: Step) =>
+const codes = (step: SessionReply) =>
   step.reply
     .split('\r\n')
     .filter((line) => /^\d{3} /.test(line))

@@ -1,10 +1,10 @@
-/** Reads DMARC aggregate reports: RFC 7489 appendix C, RFC 9990, and what reporters make of them. */
+/** Reads DMARC aggregate reports: RFC 7489 appendix C, RFC 9990, and what their senders make of them. */
 import { isInOrganization, organizationOf } from '../../../core/aggregate-reports/organization.ts'
 import {
+  type AggregateReport,
+  type DmarcOutcome,
   type DmarcRow,
-  type Outcome,
   passes,
-  type Report,
   sumOf,
 } from '../../../core/aggregate-reports/report.ts'
 import { addressOf, countOf, headOf, nameOf, requireDomain, wordOf } from './fields.ts'
@@ -13,8 +13,8 @@ import { readSections, type Section, sectionAt, sectionsIn } from './xml-section
 const policies = ['none', 'quarantine', 'reject']
 const forwardingReasons = ['forwarded', 'trusted_forwarder', 'mailing_list']
 
-export function readDmarc(xml: string): Report[] {
-  const reports: Report[] = []
+export function readDmarc(xml: string): AggregateReport[] {
+  const reports: AggregateReport[] = []
   let rows: DmarcRow[] = []
   let records = 0
   readSections(xml, {
@@ -32,7 +32,7 @@ export function readDmarc(xml: string): Report[] {
   return reports
 }
 
-function reportOf(report: Section, rows: DmarcRow[], records: number): Report {
+function reportOf(report: Section, rows: DmarcRow[], records: number): AggregateReport {
   const { org_name, email, report_id } = sectionAt(report, 'report_metadata').values
   const { begin, end } = sectionAt(report, 'report_metadata', 'date_range').values
   const { domain, p } = sectionAt(report, 'policy_published').values
@@ -59,7 +59,7 @@ function rowOf(record: Section, domain: string): DmarcRow | null {
   const results = sectionAt(record, 'auth_results')
   const spf = mainResult(sectionsIn(results, 'spf'), own)
   const dkim = mainResult(sectionsIn(results, 'dkim'), own)
-  const outcomeOf = (check: 'spf' | 'dkim', { outcome }: Result): Outcome =>
+  const outcomeOf = (check: 'spf' | 'dkim', { outcome }: Result): DmarcOutcome =>
     wordOf(evaluated.values[check]) === 'pass' ? 'aligned' : outcome
   return {
     address: addressOf(source_ip),
@@ -81,7 +81,7 @@ function rowOf(record: Section, domain: string): DmarcRow | null {
 const shortened = (name: string, own: string): string =>
   name === '' || isInOrganization(name, own) ? name : organizationOf(name)
 
-type Result = { domain: string; selector: string; outcome: Outcome; isOwn: boolean; isHelo: boolean }
+type Result = { domain: string; selector: string; outcome: DmarcOutcome; isOwn: boolean; isHelo: boolean }
 const noResult: Result = { domain: '', selector: '', outcome: 'none', isOwn: false, isHelo: false }
 
 /** The result that explains most: one for the domain itself comes before one that passed for another. */

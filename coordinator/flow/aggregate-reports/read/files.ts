@@ -1,7 +1,7 @@
 /** Finds the reports in a file. Its content decides how, because names and types are often wrong. */
 import { decodeJson } from '../../../../common/encoding.ts'
 import { aggregateLimits, inMebibytes } from '../../../core/aggregate-reports/limits.ts'
-import type { Refusal, Report } from '../../../core/aggregate-reports/report.ts'
+import type { AggregateReport, Refusal } from '../../../core/aggregate-reports/report.ts'
 import { Budget, gunzip, listZip, OverBudget } from './archives.ts'
 import { readDmarc } from './dmarc.ts'
 import { textOf } from './fields.ts'
@@ -11,7 +11,8 @@ import { readTls } from './tls.ts'
 
 /** `name` is the path inside the file, and empty for the file itself. `message` is the innermost one. */
 type Place = { name: string; message: Message | null }
-export type Found = Place & ({ report: Report; refusal?: never } | { report?: never; refusal: Refusal })
+export type Found = Place &
+  ({ report: AggregateReport; refusal?: never } | { report?: never; refusal: Refusal })
 
 type Reading = Place & { fileName: string; depth: number; budget: Budget }
 

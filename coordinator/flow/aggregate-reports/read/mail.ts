@@ -35,7 +35,7 @@ export async function openMessage(raw: Buffer) {
     name: filename ?? '',
     bytes: Buffer.from(content as ArrayBuffer),
   }))
-  // A few reporters send the report as the text of the message.
+  // A few reporting organizations send the report as the text of the message.
   const text = /^\s*[<{]/.test(mail.text ?? '') ? [{ name: '', bytes: Buffer.from(mail.text ?? '') }] : []
   return { message, parts: [...parts, ...text] }
 }

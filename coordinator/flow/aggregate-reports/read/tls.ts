@@ -2,7 +2,7 @@
 import { jsonError } from '../../../../common/json.ts'
 import { isTlsReason, otherTlsReason } from '../../../core/aggregate-reports/advice.ts'
 import { limitFailures } from '../../../core/aggregate-reports/day.ts'
-import { type Report, sumOf, type TlsFailure } from '../../../core/aggregate-reports/report.ts'
+import { type AggregateReport, sumOf, type TlsFailure } from '../../../core/aggregate-reports/report.ts'
 import { addressOf, countOf, headOf, nameOf, requireDomain, textOf, wordOf } from './fields.ts'
 import { notAReport, Refused } from './refuse.ts'
 
@@ -17,7 +17,7 @@ function fieldsOf(value: unknown): Fields {
 const listOf = (value: unknown): Fields[] => [value ?? []].flat().map(fieldsOf)
 
 /** One report for each policy domain. `domainHint` is for a policy that names none. */
-export function readTls(json: string, domainHint: string): Report[] {
+export function readTls(json: string, domainHint: string): AggregateReport[] {
   const reports = listOf(parse(json))
   if (reports.length === 0 || !reports.every((report) => 'policies' in report)) throw notAReport()
   return reports.flatMap((report) => {
@@ -42,7 +42,7 @@ function parse(json: string): unknown {
   }
 }
 
-function reportOf(report: Fields, domain: string, policies: readonly Fields[]): Report {
+function reportOf(report: Fields, domain: string, policies: readonly Fields[]): AggregateReport {
   const range = fieldsOf(report['date-range'])
   const head = {
     organization: report['organization-name'],
@@ -54,7 +54,7 @@ function reportOf(report: Fields, domain: string, policies: readonly Fields[]): 
   const counted = policies.flatMap((entry) => {
     const summary = fieldsOf(entry.summary)
     const counts = [summary['total-successful-session-count'], summary['total-failure-session-count']]
-    // Some reporters leave out a count of zero.
+    // Some reporting organizations leave out a count of zero.
     const [passed = null, failed = null] = counts.map((count) => (count === undefined ? 0 : countOf(count)))
     const isMissing = counts.every((count) => count === undefined)
     return isMissing || passed === null || failed === null ? [] : { passed, failed }

@@ -31,9 +31,9 @@ export const reportsStopped: Kind<Of<Rhythm>> = {
     return trends.rhythms.some((rhythm) => rhythm.kind === kind && rhythm.last_ms > last_ms)
   },
   describe: (facts) =>
-    `No ${facts.kind.toUpperCase()} report for ${facts.domain} has arrived from its usual reporters since ` +
-    `${calendarDay(facts.last_ms)}. Check the rua address at ${recordOf(facts)}, and that the ` +
-    'report mailbox still receives mail.',
+    `No ${facts.kind.toUpperCase()} report for ${facts.domain} has arrived from its usual reporting ` +
+    `organizations since ${calendarDay(facts.last_ms)}. Check the rua address at ${recordOf(facts)}, and ` +
+    'that the report mailbox still receives mail.',
   // The mailbox may be read a little after the deadline, or much later.
   changesAt: ({ reports = [], now_ms }) =>
     reports

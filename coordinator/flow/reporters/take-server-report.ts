@@ -1,0 +1,25 @@
+import type { ServerReport } from '../../../common/wire/server-report.ts'
+import { withRetry } from '../../store/db/retry.ts'
+import { saveReportedTests } from '../../store/incidents/reported-tests.ts'
+import { saveQueueSample } from '../../store/reporters/queue-history.ts'
+import { saveServerState, trimReportedTests } from '../../store/reporters/server-reports.ts'
+import type { DatabaseContext } from '../context.ts'
+
+/** False if the reporter has been revoked. */
+export function takeReport(
+  { database, runtime }: DatabaseContext,
+  reporterId: string,
+  { v: _, tests, ...state }: ServerReport,
+): Promise<boolean> {
+  return withRetry(runtime, () =>
+    database.system.begin(async (sql) => {
+      if (!(await saveServerState(sql, reporterId, state))) return false
+      if (state.queue !== null) await saveQueueSample(sql, reporterId, state.queue)
+      if (tests.length > 0) {
+        await saveReportedTests(sql, reporterId, tests)
+        await trimReportedTests(sql, reporterId)
+      }
+      return true
+    }),
+  )
+}

@@ -1,0 +1,51 @@
+import { teamId } from '../../core/access/team.ts'
+import type { Span } from '../../core/time/spans.ts'
+import type { Sql } from '../db/connection.ts'
+import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
+import type { MonitorKey } from '../monitors/pauses.ts'
+import type { Tables } from '../tables.ts'
+
+export type MonthlyReportCustomer = Pick<Tables['customers'], 'id' | 'name' | 'external_id' | 'time_zone'> &
+  Pick<Tables['service_levels'], 'uptime_target_percent'> & {
+    deleted: boolean
+    /** Null for a deleted customer. */
+    service_level: string | null
+    now_ms: number
+  }
+
+const customers = (sql: Sql) => sql`
+  select c.id, c.name, c.external_id, c.time_zone, c.deleted_at is not null as deleted,
+    l.name as service_level, l.uptime_target_percent, clock_timestamp() as now_ms
+  from customers c left join service_levels l on l.id = c.service_level_id
+  where c.id <> ${teamId}`
+
+export async function findReportCustomer(
+  sql: Sql,
+  whose: Whose,
+  id: string,
+): Promise<MonthlyReportCustomer | undefined> {
+  const [row] = await sql<MonthlyReportCustomer[]>`
+    ${customers(sql)} and c.id = ${id} and ${ofCustomer(sql, whose, 'c.id')}`
+  return row
+}
+
+/** Omits customers that were deleted before `sinceMs`. */
+export const listReportCustomers = (sql: Sql, paging: Paging, sinceMs: number) => sql<
+  MonthlyReportCustomer[]
+>`
+  ${customers(sql)} and (c.deleted_at is null or c.deleted_at > ${sinceMs})
+    and ${olderThan(sql, paging, 'c.id')}
+  order by c.id desc limit ${paging.limit + 1}`
+
+export type ReportMonitor = MonitorKey &
+  Pick<Tables['monitors'], 'name' | 'kind'> & { created_ms: number; deleted_ms: number | null }
+
+/** For a row `m` of `monitors`. */
+export const existedIn = (sql: Sql, { start_ms, end_ms }: Span) =>
+  sql`m.created_at < ${end_ms} and (m.deleted_at is null or m.deleted_at > ${start_ms})`
+
+export const monitorsDuring = (sql: Sql, customerIds: string[], period: Span, limit: number) =>
+  sql<ReportMonitor[]>`
+    select customer_id, id, name, kind, created_at as created_ms, deleted_at as deleted_ms from monitors m
+    where customer_id = any(${customerIds}::uuid[]) and ${existedIn(sql, period)}
+    order by lower(name), id limit ${limit}`
