@@ -35,7 +35,6 @@ import { MonitorDetail } from './views/monitors/monitor-detail.tsx'
 import { MonthlyReportsPage } from './views/monthly-reports.tsx'
 import { NotificationsPage } from './views/notifications.tsx'
 import { Overview } from './views/overview.tsx'
-import { WarningList } from './views/warning-list.tsx'
 
 const AddMonitor = lazy('the page', async () => (await import('./setup/monitors/add-monitor.tsx')).AddMonitor)
 const DomainPage = lazy(
@@ -53,6 +52,7 @@ const ReportDomains = lazy(
   'the page',
   async () => (await import('./aggregate-reports/pages.tsx')).ReportDomainPages,
 )
+const WarningList = lazy('the page', async () => (await import('./views/warning-list.tsx')).WarningList)
 const ServerWindows = lazy('the page', async () => (await import('./setup/server-windows.tsx')).ServerWindows)
 
 const ofCollection = <T extends { id: string }>(of: Collection<T>) =>

@@ -9,7 +9,7 @@ import {
   type Situation,
   type SubjectType,
 } from '../../core/warnings/evidence.ts'
-import { subjectOf } from '../../core/warnings/kinds.ts'
+import { kindOf, subjectOf } from '../../core/warnings/kinds.ts'
 import { localWarningsOf, nameOfWarning, textOf, type Warning } from '../../core/warnings/warning.ts'
 import type { WarningRow } from '../../store/warnings/rows.ts'
 import { isoOrNull } from '../views.ts'
@@ -32,6 +32,7 @@ export function showWarning(row: WarningRow): Static<typeof Shown> {
     probe_id: only('probe', row.subject_id),
     contact_id: only('destination', (row.facts as Partial<NamedDestination>).contact_id ?? null),
     kind: row.kind,
+    title: kindOf(row.kind).title,
     state: row.closed_ms === null ? 'open' : 'closed',
     urgency: row.urgency,
     text: textOf(row, situation),

@@ -48,6 +48,7 @@ export const Warning = Type.Object({
     null,
   ),
   kind,
+  title: field(Text, 'The kind, for people', 'Host or address failing'),
   state: field(State, 'Whether the warning is open or closed', 'open'),
   urgency,
   text,

@@ -46,8 +46,10 @@ async function reviewAll(tx: Transaction, due: readonly ReviewedDestination[]): 
   )
   const followed: string[] = []
   const settled: string[] = []
-  for (const state of due)
-    ((await review(tx, state, known.get(state.id) ?? [])) ? followed : settled).push(state.id)
+  for (const state of due) {
+    if (await review(tx, state, known.get(state.id) ?? [])) followed.push(state.id)
+    else settled.push(state.id)
+  }
   await scheduleDestinationReviews(sql, followed, reviewMs)
   await scheduleDestinationReviews(sql, settled, null)
 }

@@ -31,19 +31,18 @@ export async function sendWarning(tx: Transaction, subject: Subject, warning: Wa
   const { now_ms } = subject.situation
   const ofOwner = kindOf(warning.kind).recipients === 'operator' ? undefined : subject.audienceOf?.(warning)
   const audience = ofOwner ?? operatorAudience(tx, warning, now_ms)
-  const isSeen = (warning.closed_ms ?? warning.gone_ms ?? warning.unobserved_since_ms) === null
-  const owed = audience.asked === 'while_seen' && isSeen ? { ...warning, notified: false } : warning
+  // While the condition is seen, the opening stays due for whoever lacks it.
+  const isSeen = (warning.gone_ms ?? warning.unobserved_since_ms) === null
+  const catchesUp = audience.asked === 'while_seen' && warning.closed_ms === null
+  const owed = catchesUp ? { ...warning, notified: !isSeen } : warning
   if (whatIsDue(owed, null, now_ms).action === 'nothing') return {}
   const due = whatIsDue(owed, (await audience.maintenance?.()) ?? null, now_ms)
   if (due.action === 'wait') return { wait_ms: due.until_ms }
   const opens = due.action === 'send_opening'
   if (!opens && (await audience.holdsEnd?.())) return { wait_ms: now_ms + heldEndRecheckMs }
-  // An end counts as sent even if it goes to nobody.
-  const recipients = opens
-    ? await audience.toWarn()
-    : due.action === 'send_clearing'
-      ? await warnedOf(tx, warning)
-      : []
+  // The end of a muted warning goes to nobody, and still counts as sent.
+  const isSkipped = due.action === 'skip_clearing'
+  const recipients = isSkipped ? [] : await (opens ? audience.toWarn() : warnedOf(tx, warning))
   if (opens && recipients.length === 0 && audience.asked !== 'once') return {}
   await write(tx, subject, warning, recipients)
   if (warning.notified === opens) return {}

@@ -1,9 +1,6 @@
 /** Labels for warning subjects, close reasons and delivery options. */
 
-import { kindOf } from '../../core/warnings/kinds.ts'
 import type { EscalationPolicy, Warning } from '../api/resources.ts'
-
-export const kindTitle = (kind: Warning['kind']): string => kindOf(kind).title
 
 export const subjectNames: Record<Warning['subject'], string> = {
   monitor: 'Monitors',

@@ -1,14 +1,13 @@
 import { useState } from 'preact/hooks'
-import { kindsAbout, subjectTypes } from '../../core/warnings/kinds.ts'
-import type { Monitor } from '../api/resources.ts'
+import { kindOf, kindsAbout, subjectTypes } from '../../core/warnings/kinds.ts'
 import { CustomerFilter } from '../parts/filters.tsx'
 import { Page } from '../parts/page.tsx'
-import { Empty, Failure, Loaded } from '../parts/panel.tsx'
+import { Empty, Loaded } from '../parts/panel.tsx'
 import { optionsFrom, Select } from '../parts/select.tsx'
 import { useCustomers } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
-import { useWarnings, type WarningFilter } from '../state/warnings.ts'
-import { kindTitle, subjectNames } from '../text/warnings.ts'
+import { useWarnings } from '../state/warnings.ts'
+import { subjectNames } from '../text/warnings.ts'
 import { WarningRow } from './warning-row.tsx'
 
 const pageSize = 50
@@ -26,7 +25,7 @@ function choicesFor(isOperator: boolean, chosen: string | undefined) {
       none: 'Anything',
       options: named(subjects, (one) => subjectNames[one]),
     },
-    { name: 'kind', label: 'Type', none: 'Any', options: named(kinds, kindTitle) },
+    { name: 'kind', label: 'Type', none: 'Any', options: named(kinds, (kind) => kindOf(kind).title) },
     { name: 'muted', label: 'Muted', none: 'Any', options: optionsFrom({ true: 'Yes', false: 'No' }) },
   ]
 }
@@ -70,22 +69,5 @@ export function WarningList() {
         </Loaded>
       </div>
     </Page>
-  )
-}
-
-export const MonitorWarnings = ({ monitor }: { monitor: Monitor }) => (
-  <OpenWarnings of={{ monitor_id: monitor.id }} />
-)
-
-export function OpenWarnings({ of }: { of: WarningFilter }) {
-  const [loading, reload] = useWarnings({ ...of, state: 'open' }, pageSize)
-  if (loading.state === 'failed') return <Failure sentence={loading.sentence} onRetry={reload} />
-  if (loading.state === 'loading' || loading.value.items.length === 0) return null
-  return (
-    <ul class="monitor-warnings" aria-label="Warnings">
-      {loading.value.items.map((warning) => (
-        <WarningRow key={warning.id} warning={warning} />
-      ))}
-    </ul>
   )
 }

@@ -8,7 +8,7 @@ import { Moment } from '../parts/time.tsx'
 import { useAction } from '../state/hooks.ts'
 import { showsCustomers } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
-import { closedBecause, kindTitle } from '../text/warnings.ts'
+import { closedBecause } from '../text/warnings.ts'
 
 function toneOf({ state, muted, urgency }: Warning) {
   if (state === 'closed' || muted) return 'idle'
@@ -54,10 +54,10 @@ function subjectHref({
 }
 
 function History({ warning }: { warning: Warning }) {
-  const { kind, since, flapping, unobserved_since, close_reason, closed_at, muted_by } = warning
+  const { title, since, flapping, unobserved_since, close_reason, closed_at, muted_by } = warning
   return (
     <p class="quiet small">
-      {kindTitle(kind)} · since <Moment time={since} />
+      {title} · since <Moment time={since} />
       {flapping && ' · comes and goes'}
       {close_reason === null && unobserved_since !== null && (
         <>

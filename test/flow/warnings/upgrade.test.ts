@@ -38,7 +38,8 @@ test('what 0.5 has sent is not sent again, and its end goes to the same destinat
   // Their addresses have the port of another run, so no test message would reach them.
   for (const key of await story.admin<Json[]>`select customer_id, address from destination_states`)
     await enableDestination(story.admin, key)
-  expect(headlines(await story.until(80 * 3600, 2 * 3600))).toEqual([
+  const ends = [...(await story.until(50 * 3600 + 60)), ...(await story.until(80 * 3600, 6 * 3600))]
+  expect(headlines(ends)).toEqual([
     'Alice: CLEARED Mail',
     'Alice: CLEARED mx1',
     'Alice: CLEARED slack of Alice',

@@ -146,7 +146,7 @@ export const problems = {
         from incident, generate_series(1, 2) round`
     },
     hold: ({ admin }) => admin`update pages set accepted_at = now() where kind = 'down'`,
-    end: ({ admin }) => admin`update pages set accepted_at = accepted_at - interval '1 day'`,
+    end: ({ admin }) => admin`update service_levels set sms_per_day = 50`,
   },
   destination_failing: {
     async begin(story) {

@@ -1,5 +1,6 @@
 /** An installation with a test clock, in which every problem that is no outage can begin and end. */
 import { onTestFinished } from 'vitest'
+import type { ServerOptions } from '../../../coordinator/api/server.ts'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import { channelKinds } from '../../../coordinator/core/notifications/channels.ts'
 import type { SetupFacts } from '../../../coordinator/flow/monitors/installation.ts'
@@ -35,10 +36,13 @@ export class WarningStory {
   }
 
   /** Goes on with what is in `own`. The story ends with the test. */
-  static async resume(own: ClockedDatabase): Promise<WarningStory> {
+  static async resume(own: ClockedDatabase, options: Partial<ServerOptions> = {}): Promise<WarningStory> {
     const gateway: Gateway = { name: 'sms', kind: 'http', send: async (sms) => story.#takeSms(sms) }
     const settings = testSettings({ network: loopbackAllowed, gateways: [gateway] })
-    const [api, providers] = await Promise.all([startTestApi({ settings }, own), startChatProviders()])
+    const [api, providers] = await Promise.all([
+      startTestApi({ ...options, settings }, own),
+      startChatProviders(),
+    ])
     onTestFinished(async () => void (await Promise.all([api.stop(), providers.close()])))
     await settings.load(own.database.system)
     const story: WarningStory = new WarningStory(own, api, providers)
@@ -47,10 +51,10 @@ export class WarningStory {
   }
 
   /** Four probes, and the customer Acme with a monitor and a reporter. Its policy sends all warnings to Alice. */
-  static async begin(): Promise<WarningStory> {
+  static async begin(options: Partial<ServerOptions> = {}): Promise<WarningStory> {
     const own = await clockedDatabase()
     await own.setClock(storyStartMs)
-    const story = await WarningStory.resume(own)
+    const story = await WarningStory.resume(own, options)
     for (const region of ['eu', 'us', 'ap', 'sa']) await addProbe(own.admin, region, `${region}-1`)
     await story.setOperator(['sms'])
     const { id: customer_id } = await story.api.customer('Acme')
