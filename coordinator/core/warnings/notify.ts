@@ -30,7 +30,6 @@ export type Due =
 export function whatIsDue(warning: Warning, maintenance: Maintenance | null, nowMs: number): Due {
   const { closed_ms, notified, muted_ms, acknowledged_ms, flapping, close_reason } = warning
   const { flappingMs } = timingOf(warning.kind)
-  if (warning.pending_seen_ms !== null) return { action: 'nothing' }
   if (closed_ms === null ? notified || (muted_ms ?? acknowledged_ms) !== null : !notified)
     return { action: 'nothing' }
   if (closed_ms !== null && flapping && close_reason === 'cleared' && nowMs < closed_ms + flappingMs)

@@ -1,4 +1,4 @@
-/** Stores warnings (the table `findings`). Writing one requires its subject's lock (`lockSubject`). */
+/** Stores warnings (the table `findings`). Writing one requires the lock on its subject. */
 
 import { storable } from '../../../common/storable.ts'
 import type { SubjectType } from '../../core/warnings/evidence.ts'
