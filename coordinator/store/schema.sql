@@ -401,6 +401,7 @@ create table escalation_policies (
   escalate_warnings boolean not null default false,
   repeat_until_acknowledged boolean not null default false,
   external_id text,
+  severe_warnings_by_sms boolean not null default false,
   primary key (customer_id, id)
 );
 create index escalation_policies_by_id on escalation_policies (id);
@@ -524,7 +525,10 @@ create table fleet (
   counted_at timestamptz,
   blind_spell jsonb,
   counts jsonb,
-  recount_at timestamptz
+  recount_at timestamptz,
+  held_customer_id uuid,
+  has_passed boolean,
+  silence_checked_at timestamptz
 );
 grant select, insert, update, delete on fleet to mailscout_app;
 
@@ -894,6 +898,17 @@ alter table monitors enable row level security, force row level security;
 create policy customer on monitors using (customer_matches(customer_id))
   with check (customer_matches(customer_id));
 grant select, insert, update, delete on monitors to mailscout_app;
+
+create table onboarding_records (
+  customer_id uuid not null references customers(id),
+  list text not null,
+  external_id text not null,
+  record jsonb not null,
+  primary key (customer_id, list, external_id)
+);
+alter table onboarding_records enable row level security, force row level security;
+create policy customer on onboarding_records using (customer_matches(customer_id));
+grant select, insert, update, delete on onboarding_records to mailscout_app;
 
 create table overdues (
   customer_id uuid not null,
@@ -1437,6 +1452,18 @@ create table sign_in_rules (
   seed text not null
 );
 grant select, update on sign_in_rules to mailscout_app;
+
+create table silent_monitors (
+  customer_id uuid not null,
+  monitor_id uuid primary key,
+  since_at timestamptz not null,
+  found_at timestamptz not null,
+  text text not null,
+  foreign key (customer_id, monitor_id) references monitors(customer_id, id) on delete cascade
+);
+alter table silent_monitors enable row level security, force row level security;
+create policy customer on silent_monitors using (customer_matches(customer_id));
+grant select, insert, update, delete on silent_monitors to mailscout_app;
 
 create table skipped_messages (
   id uuid not null default time_ordered_id() unique,

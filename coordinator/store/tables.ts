@@ -260,6 +260,7 @@ export type Tables = {
     escalate_warnings: boolean
     repeat_until_acknowledged: boolean
     external_id: string | null
+    severe_warnings_by_sms: boolean
   }
   escalations: {
     customer_id: string
@@ -329,6 +330,9 @@ export type Tables = {
     blind_spell: unknown
     counts: unknown
     recount_at: number | null
+    held_customer_id: string | null
+    has_passed: boolean | null
+    silence_checked_at: number | null
   }
   full_results: {
     customer_id: string
@@ -547,6 +551,12 @@ export type Tables = {
     external_id: string | null
     labels: unknown
     locked_fields: string[]
+  }
+  onboarding_records: {
+    customer_id: string
+    list: string
+    external_id: string
+    record: unknown
   }
   overdues: {
     customer_id: string
@@ -905,6 +915,13 @@ export type Tables = {
   sign_in_rules: {
     require_second_factor: boolean
     seed: string
+  }
+  silent_monitors: {
+    customer_id: string
+    monitor_id: string
+    since_at: number
+    found_at: number
+    text: string
   }
   skipped_messages: {
     id: string
