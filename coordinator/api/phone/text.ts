@@ -3,6 +3,7 @@
  * and what they can do.
  */
 import { formatDuration, hourMs, minuteMs } from '../../../common/durations.ts'
+import { flapMsMax } from '../../core/alerting/flapping.ts'
 import { showDiagnosis } from '../../core/incidents/shown-diagnosis.ts'
 import { whereText } from '../../core/incidents/where-text.ts'
 import { clockTime, shortTime } from '../../core/notifications/short-time.ts'
@@ -67,11 +68,14 @@ const time = (ms: number, { now_ms, time_zone }: Story): string =>
 const howLong = (ms: number): string =>
   formatDuration(ms < minuteMs ? ms : Math.floor(ms / minuteMs) * minuteMs)
 
-function markOf({ link, incident }: Story): string {
+const isFlap = ({ flapping, since_at }: Story['incident'], atMs: number): boolean =>
+  flapping && atMs < since_at + flapMsMax
+
+function markOf({ link, incident, now_ms }: Story): string {
   if (link.kind === 'fleet') return 'FLEET'
   if (link.kind === 'blind') return 'BLIND'
   if (incident.kind === 'unconfirmed') return link.is_operator ? 'UNCONFIRMED' : 'MAYBE DOWN'
-  return incident.flapping ? 'UNSTABLE' : 'DOWN'
+  return isFlap(incident, now_ms) ? 'UNSTABLE' : 'DOWN'
 }
 
 function factsOf(story: Story): string[] {
@@ -169,7 +173,7 @@ function detailsOf(story: Story, isOfMany: boolean): Screen['details'] {
 }
 
 function ending(story: Story, endedMs: number): Pick<Screen, 'tone' | 'mark' | 'facts' | 'settled'> {
-  const { kind, first_pass_at, since_at, flapping } = story.incident
+  const { kind, first_pass_at, since_at } = story.incident
   const how = story.events.findLast(({ type }) => type in endings)?.type ?? 'resolved'
   const isBack = how === 'resolved'
   const whenMs = isBack && kind === 'down' ? (first_pass_at ?? endedMs) : endedMs
@@ -180,7 +184,7 @@ function ending(story: Story, endedMs: number): Pick<Screen, 'tone' | 'mark' | '
     tone: isBack ? 'good' : 'idle',
     mark: isBack ? back : 'CLOSED',
     settled:
-      isBack && flapping
+      isBack && isFlap(story.incident, endedMs)
         ? 'This incident is over, but the monitor is flapping. It may fail again until you get UP.'
         : 'This incident is over. No action is needed.',
     facts: [

@@ -48,5 +48,5 @@ export function eventsOf(outgoing: OutgoingMessage): [object, object?] {
     client: 'Mailscout',
     links: link === null ? [] : [{ href: link, text: 'Acknowledge in Mailscout' }],
   }
-  return alert.type === 'past' || alert.type === 'test' ? [trigger, event('resolve')] : [trigger]
+  return ['past', 'fleet_over', 'test'].includes(alert.type) ? [trigger, event('resolve')] : [trigger]
 }

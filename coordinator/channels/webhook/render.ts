@@ -29,6 +29,7 @@ export const eventTypes = {
   unreached: 'installation.not_reached',
   unreached_over: 'installation.not_reached_over',
   fleet: 'installation.mass_outage',
+  fleet_over: 'installation.mass_outage_over',
   blind: 'installation.monitoring_outage',
   blind_over: 'installation.monitoring_resumed',
   sms_exceeded: 'installation.sms_limit',

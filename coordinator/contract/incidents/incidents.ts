@@ -90,7 +90,8 @@ export const Incident = Type.Object({
   opened_at: field(Time, 'When the incident was opened', at('15:54:21.114')),
   flapping: field(
     Truth,
-    'Whether the monitor is flapping. If so, people get the recovery notification after 15 minutes of passes',
+    'Whether the monitor is flapping. If so, people get the recovery notification after 15 minutes of ' +
+      'passes, unless this outage has lasted 15 minutes',
     false,
   ),
   acknowledged_at: field(orNull(Time), 'When it was acknowledged; null if not yet', at('15:57:02.460')),

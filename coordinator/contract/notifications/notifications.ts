@@ -27,7 +27,8 @@ export const Notification = Type.Object({
       '`unconfirmed_resolved`: the end of that incident. `acknowledged`, `reminder`: somebody has ' +
       'acknowledged it, and it is still open later. `warning`, `warning_cleared`: a warning. ' +
       '`past`: an outage that was already over when it ' +
-      'was detected. For the operator only: `fleet` (mass outage), `blind` and `blind_resolved` ' +
+      'was detected, or whose alert may not have arrived. For the operator only: `fleet` and `fleet_over` ' +
+      '(mass outage, and its end during the hold), `blind` and `blind_resolved` ' +
       '(monitoring outage and its end), `sms_exceeded` (a customer exceeded their SMS allowance)',
     'down',
   ),

@@ -167,6 +167,7 @@ const messages = eventsAbout(
     'destination.failing': 'Another destination keeps failing',
     'destination.disabled': 'Another destination is gone and was disabled',
     'installation.mass_outage': 'Many monitors fail at once, and their alerts are held',
+    'installation.mass_outage_over': 'All of them recovered while their alerts were held',
     'installation.monitoring_outage': 'Many monitors cannot be evaluated',
     'installation.monitoring_resumed': 'They are evaluated again',
     'installation.probe_rejected': 'Mail servers reject a probe',

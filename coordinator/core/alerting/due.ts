@@ -4,8 +4,9 @@ import type { NotificationKind } from '../notifications/alert.ts'
 import { supportsAlert } from '../notifications/carries.ts'
 import { isSystem } from '../notifications/channels.ts'
 import { awaitsEndOfDelay } from './delay.ts'
+import { isOutlasted } from './flapping.ts'
 import { maintenanceHold } from './holds.ts'
-import type { Destination, Entry, RunInput } from './inputs.ts'
+import type { Destination, Entry, RunInput, Subject } from './inputs.ts'
 import { alertKindOf, believesDown, countsAsSent, has, mayHaveArrived, retryMs } from './notified.ts'
 import type { Line, RunOutput } from './run-output.ts'
 import type { Escalated } from './steps.ts'
@@ -39,7 +40,8 @@ export function owedNotifications(
   }
   const kind = alertKindOf(subject)
   const askedMs = progress.asked?.[to.address] ?? 0
-  const isSentSinceAsked = (entry: Entry) => countsAsSent(entry) && entry.written_ms >= askedMs
+  const isSentSinceAsked = (entry: Entry) =>
+    countsAsSent(entry) && entry.written_ms >= askedMs && !isOutlasted(subject, entry, input.now_ms)
   if (phase === 'escalating' && method && !has(entries, kind, isSentSinceAsked))
     owe(kind, 'down', 0, { step: method.step, round: method.round })
   if (incident === null) return owed
@@ -49,10 +51,21 @@ export function owedNotifications(
   if (isAcknowledgementDue(input, escalated, to, entries)) owe('acknowledged', 'acknowledged')
   const remindMs = reminderMs(input, escalated, to, entries)
   if (remindMs !== null) owe('reminder', 'reminder', remindMs)
-  if (end !== null && believesDown(entries)) owe('resolved', 'resolved')
+  if (end !== null && believesDown(entries)) {
+    const ending = needsWholeStory(subject, to, entries) ? 'past' : 'resolved'
+    owe(ending, ending)
+  }
   if (!isSystem(to.channel) && awaitsEndOfDelay(subject, entries)) owe('resolved', 'resolved')
   return owed
 }
+
+/** UP means little to a person who may never have got the alert. A program gets every event anyway. */
+const needsWholeStory = ({ incident, end }: Subject, to: Addressee, entries: readonly Entry[]): boolean =>
+  incident?.status === 'down' &&
+  end?.by === 'resolved' &&
+  !isSystem(to.channel) &&
+  entries.some(({ kind, in_doubt }) => in_doubt && (kind === 'down' || kind === 'reminder')) &&
+  !entries.some(({ kind, state }) => state === 'sent' && (kind === 'down' || kind === 'reminder'))
 
 /** Returns the notifications that are due now, and schedules a run for the others. */
 export function takeDue(out: RunOutput, owed: readonly Owed[]): Line[] {

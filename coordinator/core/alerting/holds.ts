@@ -4,6 +4,7 @@ import { type CustomerNotification, customerNotification } from '../evaluation/u
 import { sawFailure } from '../evaluation/votes.ts'
 import { lastEnded, type MaintenanceWindow, maintenanceAt } from '../monitors/maintenance.ts'
 import type { IncidentSubject, RunInput, ShownMaintenance, Subject } from './inputs.ts'
+import { holdsCustomer } from './mass-outage-hold.ts'
 
 export type Hold =
   | { kind: 'maintenance'; until_ms: number; shown: ShownMaintenance }
@@ -39,11 +40,15 @@ export function maintenanceHold(subject: Subject, nowMs: number): Hold | null {
 }
 
 /** It delays only first alerts, and no warnings. */
-export function massOutageHold({ incident }: Subject, { mass_outage }: RunInput): Hold | null {
-  if (mass_outage === null || incident === null) return null
-  const { until_ms, ...counts } = mass_outage
-  return { kind: 'mass_outage', until_ms, counts }
+export function massOutageHold({ incident, customer }: Subject, { mass_outage }: RunInput): Hold | null {
+  if (mass_outage === null || incident === null || !holdsCustomer(mass_outage, customer.id)) return null
+  const { until_ms, failing, watched } = mass_outage
+  return { kind: 'mass_outage', until_ms, counts: { failing, watched } }
 }
+
+/** The outage was open when the mass-outage hold delayed its alert, and has ended since. */
+export const hasEndedInHold = ({ progress, end, opened_ms }: Subject): boolean =>
+  progress.logged_hold?.kind === 'mass_outage' && end !== null && end.at_ms > opened_ms
 
 /** Which notification the owner gets about an unconfirmed incident, and when. */
 export function unconfirmedNotification(

@@ -64,7 +64,7 @@ export type Progress = {
   /** The incident status for which the operator's alert and the mass-outage hold have been handled. */
   screened?: 'down' | 'unconfirmed'
   /** Set if the outage ended before anybody could be alerted. */
-  past?: 'waiting' | 'due' | 'dropped'
+  past?: 'waiting' | 'due' | 'due_to_webhooks' | 'dropped'
   /** The incident of the same mail system whose escalation this one follows. */
   joined?: string | undefined
   series?: Series
@@ -143,7 +143,10 @@ export type RunInput = {
   subjects: Subject[]
   contacts: ReadonlyMap<string, Contact>
   schedules: ReadonlyMap<string, OnCallSchedule>
-  mass_outage: { until_ms: number; failing: number; watched: number } | null
+  /** The hold that applies now. With `customer_id`, it is for that customer only. */
+  mass_outage: { until_ms: number; failing: number; watched: number; customer_id?: string | undefined } | null
+  /** The whole of the last mass outage ended within its hold. */
+  has_mass_outage_passed?: boolean
   /** For unconfirmed incidents. The operator counts as reachable until `reachable_until_ms`. */
   operator: { wait_ms: number; reachable_until_ms: number; unevaluated_systems: number }
 }

@@ -1,13 +1,21 @@
 /**
  * When many unrelated mail systems seem to fail at once, the problem is probably ours. The operator is
  * alerted, and customer alerts are held for three minutes. They are then sent, whatever the operator has
- * done.
+ * done. If it is a mass outage only because of one customer's servers, only that customer's alerts are held.
  */
 
-/** `since_ms`: when the mass outage began. `seen_ms`: when it was last seen. Both are null without one. */
-export type MassOutageHold = { since_ms: number | null; seen_ms: number | null }
+export type MassOutageHold = {
+  /** When the mass outage began, and when it was last seen. Both are null without one. */
+  since_ms: number | null
+  seen_ms: number | null
+  /** The only customer whose alerts are held. Absent: everybody's. */
+  customer_id?: string | undefined
+}
 /** `failing`: how many mail domains have an open outage that was first reported within the window. */
 export type OutageCounts = { failing: number; watched: number }
+
+/** The customer with the most failing systems, and how many fail if all of those count as one. */
+export type LargestCustomer = { customer_id: string; failing_as_one: number }
 
 /** Failing domains on one server count as one system, in both `failing` and `watched`. */
 export function outageCountsOf(
@@ -27,26 +35,45 @@ const apartMs = 30 * 60_000
 const failingMin = 5
 const failingShare = 0.1
 
+const isMassOutage = ({ failing, watched }: OutageCounts): boolean =>
+  failing >= failingMin && failing >= watched * failingShare
+
 /**
  * Called when an outage opens, with counts that include it. Its alert waits until `holdUntilMs`. If `begins`
  * is true, the operator must be alerted.
  */
 export function reviewMassOutageHold(
   hold: MassOutageHold,
-  { failing, watched }: OutageCounts,
+  counts: OutageCounts,
   nowMs: number,
+  largest?: LargestCustomer,
 ): { hold: MassOutageHold; holdUntilMs: number | null; begins: boolean } {
-  const isMass = failing >= failingMin && failing >= watched * failingShare
-  const isOver = hold.since_ms === null || hold.seen_ms === null || nowMs > hold.seen_ms + apartMs
+  const isMass = isMassOutage(counts)
+  const isOfOne = largest !== undefined && !isMassOutage({ ...counts, failing: largest.failing_as_one })
+  const customer_id = isOfOne ? largest.customer_id : undefined
+  const spreads = isMass && hold.customer_id !== undefined && hold.customer_id !== customer_id
+  const isOver =
+    hold.since_ms === null ||
+    hold.seen_ms === null ||
+    nowMs > hold.seen_ms + apartMs ||
+    // One customer's bad half hour must not use up the hold of all others.
+    (spreads && nowMs >= hold.since_ms + holdMs)
   if (isOver && !isMass) return { hold: { since_ms: null, seen_ms: null }, holdUntilMs: null, begins: false }
   const sinceMs = isOver ? nowMs : (hold.since_ms ?? nowMs)
   const untilMs = sinceMs + holdMs
   return {
-    hold: { since_ms: sinceMs, seen_ms: isMass ? nowMs : hold.seen_ms },
+    hold: {
+      since_ms: sinceMs,
+      seen_ms: isMass ? nowMs : hold.seen_ms,
+      customer_id: isOver || (spreads && !isOfOne) ? customer_id : hold.customer_id,
+    },
     holdUntilMs: nowMs < untilMs ? untilMs : null,
     begins: isOver,
   }
 }
+
+export const holdsCustomer = (hold: Pick<MassOutageHold, 'customer_id'>, customerId: string): boolean =>
+  (hold.customer_id ?? customerId) === customerId
 
 /** In a mass outage, counting for each of thousands of incidents would only delay their alerts. */
 const recountMsMax = 10_000
@@ -58,10 +85,14 @@ const recountMsPerOutage = 0.2
 export const recountTimeMs = (outages: number, nowMs: number): number | null =>
   outages < manyOutages ? null : nowMs + Math.min(Math.round(outages * recountMsPerOutage), recountMsMax)
 
-/** A `recount_ms` that is too far ahead is from before the clock was set back. */
+/**
+ * Another customer's outage is always counted, because it may widen the hold. A `recount_ms` that is too far
+ * ahead is from before the clock was set back.
+ */
 export const isCountCurrent = (
-  { seen_ms, recount_ms }: MassOutageHold & { recount_ms: number | null },
+  { recount_ms, ...hold }: MassOutageHold & { recount_ms: number | null },
   nowMs: number,
+  customerIds: readonly string[] = [],
 ): boolean =>
-  nowMs < (seen_ms ?? 0) + recountMsMax ||
+  (nowMs < (hold.seen_ms ?? 0) + recountMsMax && customerIds.every((id) => holdsCustomer(hold, id))) ||
   (recount_ms !== null && nowMs < recount_ms && recount_ms <= nowMs + recountMsMax)

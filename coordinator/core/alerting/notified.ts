@@ -27,7 +27,8 @@ export const has = (
 /** The destination may believe that the incident is still open. */
 export const believesDown = (entries: readonly Entry[]): boolean =>
   (has(entries, 'down', mayHaveArrived) || has(entries, 'reminder', mayHaveArrived)) &&
-  !has(entries, 'resolved')
+  !has(entries, 'resolved') &&
+  !has(entries, 'past')
 
 /**
  * The earliest time to queue a message of this kind again after one has failed, or 0 if none has. The pause

@@ -3,6 +3,7 @@
 import { maintenanceOver } from '../monitors/maintenance.ts'
 import { isSystem } from '../notifications/channels.ts'
 import type { Context } from './context.ts'
+import { hasEndedInHold } from './holds.ts'
 import type { Entry, IncidentSubject, Method, Subject } from './inputs.ts'
 import { followUpMsMax, has } from './notified.ts'
 import { enterPhase } from './phase.ts'
@@ -10,18 +11,12 @@ import { namesOf } from './recipients.ts'
 import type { Escalated } from './steps.ts'
 
 /** The outage was over before its escalation could start, although it outlasted the first step's delay. */
-export function isPast({
-  incident,
-  end,
-  opened_ms,
-  is_new,
-  policy,
-  progress,
-  acknowledged,
-}: Subject): boolean {
+export function isPast(subject: Subject): boolean {
+  const { incident, end, opened_ms, is_new, policy, progress, acknowledged } = subject
   if (progress.past !== undefined) return true
   if (incident?.status !== 'down' || end?.by !== 'resolved') return false
-  if (progress.last !== undefined || progress.logged_hold !== undefined || acknowledged !== null) return false
+  if (progress.last !== undefined || acknowledged !== null) return false
+  if (progress.logged_hold !== undefined) return hasEndedInHold(subject)
   if (is_new)
     return end.at_ms === opened_ms || end.at_ms >= opened_ms + (policy?.steps[0]?.after_s ?? 0) * 1000
   // The first step fell due while no coordinator was running.
@@ -35,19 +30,26 @@ export const wasInMaintenance = ({ windows, since_ms, end }: Subject) =>
 export function reportPast(context: Context, subject: IncidentSubject): Escalated {
   const { out, recipients } = context
   const { progress, policy, log } = subject
-  const methods = recipients.first(policy)
-  if (progress.past === undefined || progress.past === 'waiting') decideReport(context, subject, methods)
+  if (progress.past === undefined || progress.past === 'waiting') decideReport(context, subject)
+  const methods = readersOf(context, subject)
   const untilMs = (progress.from_ms ?? subject.opened_ms) + followUpMsMax
-  const isDue = progress.past === 'due' && policy !== null && out.nowMs < untilMs
+  const isDue = methods !== null && policy !== null && out.nowMs < untilMs
   if (isDue && !has(log, 'past'))
     out.scheduleRun(subject, Math.min(untilMs, recipients.nextHandoverMs(policy)))
   const phase = progress.past === 'waiting' ? 'held' : 'ended'
   return { subject, phase, due: byAddress(isDue ? methods : []), contacts: [] }
 }
 
+/** Null if the report is not due. */
+function readersOf({ recipients }: Context, { policy, progress }: Subject): Method[] | null {
+  if (progress.past === 'due') return recipients.first(policy)
+  if (progress.past !== 'due_to_webhooks') return null
+  return recipients.first(policy).filter(({ channel }) => channel === 'webhook')
+}
+
 /** The report is dropped if maintenance covered the outage, and otherwise waits until nothing holds it. */
-function decideReport(context: Context, subject: IncidentSubject, methods: readonly Method[]): void {
-  const { out } = context
+function decideReport(context: Context, subject: IncidentSubject): void {
+  const { out, input } = context
   const { progress } = subject
   progress.next = undefined
   const maintenance = wasInMaintenance(subject)
@@ -58,9 +60,12 @@ function decideReport(context: Context, subject: IncidentSubject, methods: reado
   }
   progress.past = 'waiting'
   if (enterPhase(context, subject).name === 'held') return
-  progress.past = 'due'
+  // A mass outage that passes so soon was most likely the monitoring's own, and is not worth waking anybody.
+  progress.past = input.has_mass_outage_passed && hasEndedInHold(subject) ? 'due_to_webhooks' : 'due'
   progress.from_ms = out.nowMs
-  out.log(subject, methods.length === 0 ? 'nobody_to_page' : 'paged', { kind: 'past', to: namesOf(methods) })
+  const to = namesOf(readersOf(context, subject) ?? [])
+  if (to.length > 0 || progress.past === 'due')
+    out.log(subject, to.length === 0 ? 'nobody_to_page' : 'paged', { kind: 'past', to })
 }
 
 const byAddress = (methods: readonly Method[]): Escalated['due'] =>
@@ -82,10 +87,13 @@ export function reportUndelivered({ out, recipients }: Context, escalated: Escal
     return { ...escalated, due: byAddress(methods) }
   }
   const reached = new Set(arrived.map(({ address }) => address))
+  const surelyReached = new Set(
+    arrived.flatMap(({ address, state }) => (state === 'sent' || state === 'sending' ? address : [])),
+  )
   const missed = contacts.flatMap(({ methods }) => {
     // A call may go unanswered, and a program does not speak for its owner.
     const hasRead = methods.some(
-      ({ address, channel }) => reached.has(address) && channel !== 'voice' && !isSystem(channel),
+      ({ address, channel }) => surelyReached.has(address) && channel !== 'voice' && !isSystem(channel),
     )
     // Somebody else has been told, so whoever came on duty afterwards needs no report.
     if (!methods.some(({ address }) => Object.hasOwn(progress.asked ?? {}, address))) return []

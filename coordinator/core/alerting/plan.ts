@@ -142,7 +142,7 @@ function updateProgress(
     isAlert(entry) && entry.state === 'sent' ? (entry.sent_ms ?? []) : [],
   )
   progress.alerted_ms = sentMs.length === 0 ? undefined : (progress.alerted_ms ?? Math.min(...sentMs))
-  for (const deadlineMs of deadlinesOf(member)) out.scheduleRun(subject, deadlineMs)
+  for (const deadlineMs of deadlinesOf(member, out.nowMs)) out.scheduleRun(subject, deadlineMs)
   const unreached = unreachedOf(member, out.nowMs)
   // A customer's own failed notifications are in the log already.
   if (input.is_team && unreached && !progress.unreached && member.due.size > 0)

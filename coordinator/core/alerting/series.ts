@@ -3,7 +3,7 @@
  * has acknowledged it, an outage hands its escalation and its delivered alerts on to the next.
  */
 import { isSystem } from '../notifications/channels.ts'
-import { steadyAfterMs } from './flapping.ts'
+import { isUnstable, steadyAfterMs } from './flapping.ts'
 import type { Entry, Series, Subject } from './inputs.ts'
 import { believesDown, has, mayHaveArrived } from './notified.ts'
 import type { RunOutput } from './run-output.ts'
@@ -77,5 +77,5 @@ function carryAlerts(
   if (alerts.length === 0) return
   subject.log = [...subject.log, ...alerts]
   for (const { message_id } of alerts) out.carried.push({ subject, message_id })
-  out.log(subject, 'page_suppressed_by_flapping')
+  if (isUnstable(subject, out.nowMs)) out.log(subject, 'page_suppressed_by_flapping')
 }

@@ -2,6 +2,7 @@
 import { hourMs } from '../../../common/durations.ts'
 import type { Context, Situation } from './context.ts'
 import { type StepCursor, takenSteps } from './escalation.ts'
+import { flapUntilMs } from './flapping.ts'
 import type { Contact, Method, Policy, Subject } from './inputs.ts'
 import { nextStep } from './next-step.ts'
 import { enterPhase, type Phase } from './phase.ts'
@@ -51,6 +52,7 @@ function advance(context: Context, subject: Subject, policy: Policy, leaders: Ma
     next = nextStep(context, subject, policy)
   }
   progress.next = next ?? undefined
+  out.scheduleRun(subject, flapUntilMs(subject))
   if (next !== null) out.scheduleRun(subject, next.due_ms)
   else if (!wasExhausted) out.log(subject, 'policy_exhausted')
   if (!leaders.has(policy.id) && isJoinable(subject, out.nowMs)) leaders.set(policy.id, subject)

@@ -2,6 +2,7 @@
 import { hourMs, minuteMs } from '../../../common/durations.ts'
 import type { UnreachedAlert } from '../notifications/alert.ts'
 import { channelNames } from '../notifications/channels.ts'
+import { isOutlasted } from './flapping.ts'
 import type { Contact, Entry, Method, Subject, Unreached } from './inputs.ts'
 import type { Escalated } from './steps.ts'
 import { updateEveryMs } from './updates.ts'
@@ -12,10 +13,10 @@ const reasonLengthMax = 300
 const namedMax = 5
 
 /** When a queued alert would become late, for each destination that has not been reached. */
-export function deadlinesOf(escalated: Escalated): number[] {
-  const { subject, contacts } = escalated
+export function deadlinesOf(escalated: Escalated, nowMs: number): number[] {
   if (!needsDelivery(escalated)) return []
-  return contacts
+  const subject = withCurrentLog(escalated.subject, nowMs)
+  return escalated.contacts
     .flatMap(({ methods }) => methods)
     .filter(({ address, is_disabled }) => !is_disabled && !alertsTo(subject, address).some(isSent))
     .map(({ address }) => lateFromMs(subject, address))
@@ -23,6 +24,11 @@ export function deadlinesOf(escalated: Escalated): number[] {
 
 const needsDelivery = ({ phase, subject }: Escalated): boolean =>
   phase === 'escalating' && subject.incident !== null
+
+const withCurrentLog = (subject: Subject, nowMs: number): Subject => ({
+  ...subject,
+  log: subject.log.filter((entry) => !isOutlasted(subject, entry, nowMs)),
+})
 
 const isSent = ({ kind, state }: Entry): boolean => kind === 'down' && state === 'sent'
 
@@ -38,8 +44,9 @@ function lateFromMs(subject: Subject, address: string): number {
 
 /** A contact counts as reached if any of its methods was. */
 export function unreachedOf(escalated: Escalated, nowMs: number): Unreached | undefined {
-  const { subject, contacts } = escalated
   if (!needsDelivery(escalated)) return undefined
+  const { contacts } = escalated
+  const subject = withCurrentLog(escalated.subject, nowMs)
   const sentTo = new Set(subject.log.filter(isSent).map(({ address }) => address))
   const errorOf = ({ address, channel, is_disabled }: Method): string | null => {
     if (sentTo.has(address)) return null

@@ -9,7 +9,7 @@ import { nameWithin } from '../monitors/mail-system.ts'
 import type { Alert, IncidentAlert, NotificationFacts, SummaryAlert } from '../notifications/alert.ts'
 import { listOf } from '../notifications/summary.ts'
 import { currentDelay } from './delay.ts'
-import { steadyAfterMs } from './flapping.ts'
+import { isUnstable, steadyAfterMs } from './flapping.ts'
 import type { IncidentSubject, RunInput, Subject } from './inputs.ts'
 import type { Line } from './run-output.ts'
 
@@ -56,7 +56,7 @@ function incidentAlert(subject: IncidentSubject, kind: Line['kind'], nowMs: numb
     const failing_regions = regionsOf(incident.votes.filter(sawFailure))
     return { type: 'maybe_down', ...facts, cause: causeText(withoutDoubt(incident.cause)), failing_regions }
   }
-  if (!incident.flapping) return { type: 'down', ...facts }
+  if (!isUnstable(subject, nowMs)) return { type: 'down', ...facts, flapping: false }
   return { type: 'down', ...facts, up_from_ms: nowMs + steadyAfterMs }
 }
 
@@ -124,7 +124,7 @@ export function alertAbout(input: RunInput, { subject, kind }: Line, contents?: 
           code: alone.code,
         }),
     since_ms: all.reduce((ms, { since_ms }) => Math.min(ms, since_ms), subject.since_ms),
-    ...(named.every(({ incident }) => incident?.flapping) && { flapping: true }),
+    ...(named.every((one) => isUnstable(one, input.now_ms)) && { flapping: true }),
     ...(delay && { delay }),
     ...('acknowledged_ms' in alone && { by: alone.by }),
   }

@@ -154,6 +154,7 @@ export type StandaloneAlert = WarningAlert | FaultAlert | KeywordAlert | Unreach
 /** For the operator, about many monitors. `code` is that of the incident that triggered it. */
 type InstallationAlert = { code: string } & (
   | { type: 'fleet'; failing: number; watched: number; until_ms: number }
+  | { type: 'fleet_over'; failing: number; since_ms: number }
   | { type: 'blind'; unjudged: number }
   | { type: 'blind_over'; since_ms: number; over_ms: number; unjudged: number }
 )
@@ -187,6 +188,7 @@ export type NotificationKind =
   | 'unconfirmed'
   | 'unconfirmed_resolved'
   | 'fleet'
+  | 'fleet_over'
   | 'blind'
   | 'blind_resolved'
   | 'test'

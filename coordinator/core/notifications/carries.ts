@@ -9,6 +9,7 @@ export const notWorthACall: readonly Alert['type'][] = [
   'confirmed_ok',
   'closed',
   'past',
+  'fleet_over',
   'blind_over',
   'sms_exceeded',
   'probe_rejected',

@@ -103,6 +103,17 @@ function draftOf(alert: Alert): Draft {
           code: alert.code,
         },
       ]
+    case 'fleet_over':
+      return [
+        'recovery',
+        `MASS OUTAGE OVER: ${alert.failing} mail domains were failing`,
+        {
+          status: 'All recovered while alerts were held. Of the held outages, only webhooks are notified.',
+          ...since(alert),
+          advice: checkProbes,
+          code: alert.code,
+        },
+      ]
     case 'blind':
       return [
         'alert',
@@ -264,7 +275,11 @@ function incidentDraft(alert: IncidentAlert): Draft {
       return [
         'warning',
         'WAS DOWN',
-        { status: 'The outage was over before you could be alerted.', ...trouble, ...lasted(alert.ended_ms) },
+        {
+          status: 'The outage is over, and you may have got no alert about it.',
+          ...trouble,
+          ...lasted(alert.ended_ms),
+        },
       ]
   }
 }

@@ -12,6 +12,7 @@ import { monthlyTestSmsText, testSmsText } from './test-sms.ts'
 import {
   closedText,
   downText,
+  massOutageOverText,
   massOutageText,
   maybeDownText,
   monitoringOutageOverText,
@@ -64,6 +65,8 @@ export function composeSms(given: Alert, linkRoom = 0): SmsText {
       return pastText(alert)
     case 'fleet':
       return massOutageText(alert, alert.until_ms, alert.code, linkRoom)
+    case 'fleet_over':
+      return massOutageOverText(alert)
     case 'blind':
       return monitoringOutageText(alert.unjudged, alert.code, linkRoom)
     case 'blind_over':

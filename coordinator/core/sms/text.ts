@@ -119,6 +119,18 @@ export function massOutageText(
   )
 }
 
+/** To the operator: the whole mass outage ended while alerts were held. */
+export function massOutageOverText(
+  outage: Zoned & { failing: number; since_ms: number; code: string },
+): SmsText {
+  return compose([
+    `FLEET OVER ${outage.failing} mail domains failed`,
+    timed(` at ${shortTime(outage.since_ms, outage.time_zone)}`),
+    ' and recovered during the hold. Held alerts go only to webhooks',
+    codeOf(outage),
+  ])
+}
+
 /** To the operator: many monitors cannot be evaluated. */
 export function monitoringOutageText(unevaluated: number, code: string, linkRoom = 0): SmsText {
   const what = `BLIND ${unevaluated} or more monitors have unknown status: too few healthy probes`

@@ -11,6 +11,7 @@ import {
 import {
   lockMassOutageHold,
   readMassOutageHold,
+  recordWhetherPassed,
   saveMassOutageHold,
   saveRecountTime,
 } from '../../store/alerting/mass-outage-hold.ts'
@@ -18,34 +19,68 @@ import type { Transaction } from '../context.ts'
 import { notifyOperator } from '../notifications/write-notifications.ts'
 
 /**
- * Returns the active hold, if any. `fresh` is an outage that has not been counted yet. If it starts a hold,
- * the operator is alerted.
+ * Returns the active hold, if any. `fresh` are outages that have not been counted yet, oldest first. If they
+ * start a hold, the operator is alerted.
  */
 export async function massOutageHold(
   tx: Transaction,
-  fresh: IncidentSubject | undefined,
+  fresh: readonly IncidentSubject[],
   nowMs: number,
 ): Promise<RunInput['mass_outage']> {
   const known = await readMassOutageHold(tx.sql)
-  if (fresh === undefined || isCountCurrent(known, nowMs)) {
+  const newest = fresh.at(-1)
+  const customerIds = fresh.map(({ customer }) => customer.id)
+  if (newest === undefined || isCountCurrent(known, nowMs, customerIds)) {
     const until_ms = (known.since_ms ?? 0) + holdMs
-    return until_ms > nowMs ? { until_ms, ...known.fleet } : null
+    return until_ms > nowMs ? { until_ms, ...known.fleet, customer_id: known.customer_id } : null
   }
-  const { hold, fleet, outages } = await lockMassOutageHold(tx.sql, massOutageWindowMs)
+  const { hold, fleet, outages, largest } = await lockMassOutageHold(tx.sql, massOutageWindowMs)
   const recountMs = recountTimeMs(outages, nowMs)
   if (recountMs !== null) await saveRecountTime(tx.sql, recountMs)
-  const { hold: next, holdUntilMs: until_ms, begins } = reviewMassOutageHold(hold, fleet, nowMs)
-  if (next.since_ms !== hold.since_ms || next.seen_ms !== hold.seen_ms)
+  const { hold: next, holdUntilMs: until_ms, begins } = reviewMassOutageHold(hold, fleet, nowMs, largest)
+  if (
+    next.since_ms !== hold.since_ms ||
+    next.seen_ms !== hold.seen_ms ||
+    next.customer_id !== hold.customer_id
+  )
     await saveMassOutageHold(tx.sql, next, fleet)
   if (until_ms === null) return null
   if (begins) {
-    const { code } = fresh.incident
+    const { code } = newest.incident
     tx.logger.error({ ...fleet, until: isoTime(until_ms) }, 'many domains failing at once: alerts held')
-    const incident = { customer_id: fresh.customer.id, id: fresh.id, code }
-    await notifyOperator(tx, incident, nowMs, {
+    await notifyOperator(tx, incidentOf(newest), nowMs, {
       kind: 'fleet',
       alert: { type: 'fleet', ...fleet, until_ms, code },
     })
   }
-  return { until_ms, ...fleet }
+  return { until_ms, ...fleet, customer_id: next.customer_id }
 }
+
+/**
+ * Whether the whole mass outage ended within its hold. If so, the first to ask notifies the operator, who
+ * hears of it in place of the customers. `ended` is an outage that ended during the hold.
+ */
+export async function hasMassOutagePassed(
+  tx: Transaction,
+  ended: IncidentSubject,
+  nowMs: number,
+): Promise<boolean> {
+  const { since_ms, has_passed, fleet } = await readMassOutageHold(tx.sql)
+  if (since_ms === null || nowMs < since_ms + holdMs) return false
+  if (has_passed !== null) return has_passed
+  const span = { start_ms: since_ms - massOutageWindowMs, end_ms: since_ms + holdMs }
+  const hasPassed = await recordWhetherPassed(tx.sql, span)
+  if (hasPassed === null) return (await readMassOutageHold(tx.sql)).has_passed === true
+  if (hasPassed)
+    await notifyOperator(tx, incidentOf(ended), nowMs, {
+      kind: 'fleet_over',
+      alert: { type: 'fleet_over', failing: fleet.failing, since_ms, code: ended.incident.code },
+    })
+  return hasPassed
+}
+
+const incidentOf = ({ customer, id, incident }: IncidentSubject) => ({
+  customer_id: customer.id,
+  id,
+  code: incident.code,
+})

@@ -2,7 +2,7 @@
 
 import { teamId } from '../../core/access/team.ts'
 import { byAge } from '../../core/alerting/groups.ts'
-import { maintenanceHold } from '../../core/alerting/holds.ts'
+import { hasEndedInHold, maintenanceHold } from '../../core/alerting/holds.ts'
 import type { IncidentSubject, RunInput, Subject } from '../../core/alerting/inputs.ts'
 import { isPast, wasInMaintenance } from '../../core/alerting/past.ts'
 import { isRelayCap } from '../../core/incidents/cause.ts'
@@ -10,7 +10,7 @@ import { saveHeld } from '../../store/alerting/escalations.ts'
 import { countUnevaluatedSystems, readOperatorNotification } from '../../store/incidents/unconfirmed.ts'
 import type { Transaction } from '../context.ts'
 import { notifyUnevaluated } from '../incidents/monitoring-outage.ts'
-import { massOutageHold } from './mass-outage-hold.ts'
+import { hasMassOutagePassed, massOutageHold } from './mass-outage-hold.ts'
 
 /** Long enough for each gateway in turn to respond or time out. */
 const sendingMsMax = 45_000
@@ -25,7 +25,7 @@ export async function applySafeguards(
   subjects: readonly Subject[],
   wasHeld: ReadonlyMap<string, boolean | null>,
   nowMs: number,
-): Promise<Pick<RunInput, 'mass_outage' | 'operator'>> {
+): Promise<Pick<RunInput, 'mass_outage' | 'has_mass_outage_passed' | 'operator'>> {
   const { sql, settings } = tx
   const holds = subjects.map((subject) => ({
     subject,
@@ -54,9 +54,12 @@ export async function applySafeguards(
   const mass_outage =
     waiting.length === 0 && !fresh.has('down')
       ? null
-      : await massOutageHold(tx, fresh.get('down')?.at(-1), nowMs)
+      : await massOutageHold(tx, fresh.get('down') ?? [], nowMs)
+  const ended = waiting.find((one) => hasEndedInHold(one) && (one.progress.past ?? 'waiting') === 'waiting')
+  const has_mass_outage_passed = ended !== undefined && (await hasMassOutagePassed(tx, ended, nowMs))
   const operator = { wait_ms: tx.operatorWaitMs, reachable_until_ms: 0, unevaluated_systems: 0 }
-  if (!waiting.some(({ incident }) => incident.status === 'unconfirmed')) return { mass_outage, operator }
+  const found = { mass_outage, has_mass_outage_passed, operator }
+  if (!waiting.some(({ incident }) => incident.status === 'unconfirmed')) return found
   const notification = await readOperatorNotification(sql)
   const isOut =
     notification !== null && notification.state !== 'accepted' && notification.state !== 'cancelled'
@@ -64,5 +67,5 @@ export async function applySafeguards(
     operator.reachable_until_ms = isOut ? notification.created_ms + sendingMsMax : Number.POSITIVE_INFINITY
   // If the problem is on our side, customers are not alerted, but our own team still is.
   if (isCustomers) operator.unevaluated_systems = await countUnevaluatedSystems(sql, ownerId)
-  return { mass_outage, operator }
+  return found
 }

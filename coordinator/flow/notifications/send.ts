@@ -76,7 +76,7 @@ function outgoingOf(
   const { id, created_ms, customer_id, incident_id } = notification
   const stored = notification.facts ?? { type: 'text', text: notification.text }
   // These alerts concern many customers, and are merely attached to the incident of one.
-  const isOfMany = ['fleet', 'blind', 'blind_over'].includes(stored.type)
+  const isOfMany = ['fleet', 'fleet_over', 'blind', 'blind_over'].includes(stored.type)
   const alert = inTimeZone(stored, notification.channel, isOfMany ? null : time_zone)
   const owner =
     customer_id === null || customer_id === teamId || customer_name === null || isOfMany

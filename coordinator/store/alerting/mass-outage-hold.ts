@@ -1,12 +1,24 @@
 /** How many mail systems fail at once, of how many, and the hold that follows from it. */
 import {
+  type LargestCustomer,
   type MassOutageHold,
   type OutageCounts,
   outageCountsOf,
 } from '../../core/alerting/mass-outage-hold.ts'
+import type { Span } from '../../core/time/spans.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 import { targetDomain } from '../monitors/monitor-columns.ts'
+
+type StoredHold = Omit<MassOutageHold, 'customer_id'> & { customer_id: string | null }
+
+const holdColumns = (sql: Sql) =>
+  sql`since_at as since_ms, seen_at as seen_ms, held_customer_id as customer_id`
+const holdOf = (hold: StoredHold): MassOutageHold => ({ ...hold, customer_id: hold.customer_id ?? undefined })
+
+/** No maintenance holds `incidents i`. */
+const isUnannounced = (sql: Sql) =>
+  sql`exists (select from escalations e where e.subject_id = i.id and not e.held)`
 
 /**
  * Locks the mass-outage hold until the transaction ends, so that concurrent outages are counted one at a
@@ -16,37 +28,68 @@ import { targetDomain } from '../monitors/monitor-columns.ts'
 export async function lockMassOutageHold(
   sql: Sql,
   windowMs: number,
-): Promise<{ hold: MassOutageHold; fleet: OutageCounts; outages: number }> {
-  const [row] = await sql<(MassOutageHold & { watched: number })[]>`
-    select since_at as since_ms, seen_at as seen_ms, watched from fleet for update`
-  const [count] = await sql<{ outages: number; domains: number; servers: number }[]>`
-    select count(*)::int as outages, count(distinct ${targetDomain(sql)})::int as domains,
-      count(distinct coalesce(i.server, ${targetDomain(sql)}))::int as servers
-    from incidents i
-    join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id
-    where i.down_at > now() - ${windowMs} * interval '1 millisecond'
-      and (i.resolved_at is null or i.resolved_at = i.opened_at)
-      and exists (select from escalations e where e.subject_id = i.id and not e.held)`
-  const { since_ms = null, seen_ms = null, watched = 0 } = row ?? {}
+): Promise<{ hold: MassOutageHold; fleet: OutageCounts; outages: number; largest?: LargestCustomer }> {
+  const { watched, ...hold } = only(
+    await sql<
+      (StoredHold & { watched: number })[]
+    >`select ${holdColumns(sql)}, watched from fleet for update`,
+  )
+  const systems = sql`least(count(distinct domain), count(distinct server))::int`
+  const [count] = await sql<
+    { outages: number; domains: number; servers: number; largest: LargestCustomer | null }[]
+  >`
+    with failing as (
+      select i.customer_id, ${targetDomain(sql)} as domain, coalesce(i.server, ${targetDomain(sql)}) as server
+      from incidents i
+      join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id
+      where i.down_at > now() - ${windowMs} * interval '1 millisecond'
+        and (i.resolved_at is null or i.resolved_at = i.opened_at) and ${isUnannounced(sql)}),
+    largest as (select customer_id from failing group by customer_id order by ${systems} desc, 1 limit 1)
+    select count(*)::int as outages, count(distinct domain)::int as domains,
+      count(distinct server)::int as servers, (
+        select json_build_object('customer_id', l.customer_id, 'failing_as_one', 1 + (
+          select ${systems} from failing where customer_id <> l.customer_id))
+        from largest l) as largest
+    from failing`
   const fleet = outageCountsOf(count ?? { domains: 0, servers: 0 }, watched)
-  return { hold: { since_ms, seen_ms }, fleet, outages: count?.outages ?? 0 }
+  const largest = count?.largest && { largest: count.largest }
+  return { hold: holdOf(hold), fleet, outages: count?.outages ?? 0, ...largest }
 }
 
 /** `fleet` holds the most recently saved counts. */
-export const readMassOutageHold = async (sql: Sql) =>
-  only(
-    await sql<(MassOutageHold & { fleet: OutageCounts; recount_ms: number | null })[]>`
-      select since_at as since_ms, seen_at as seen_ms, recount_at as recount_ms,
+export async function readMassOutageHold(sql: Sql) {
+  type More = { fleet: OutageCounts; recount_ms: number | null; has_passed: boolean | null }
+  const { fleet, recount_ms, has_passed, ...hold } = only(
+    await sql<(StoredHold & More)[]>`
+      select ${holdColumns(sql)}, recount_at as recount_ms, has_passed,
         coalesce(counts, '{"failing": 0, "watched": 0}') as fleet
       from fleet`,
   )
+  return { ...holdOf(hold), fleet, recount_ms, has_passed }
+}
 
 export async function saveMassOutageHold(
   sql: Sql,
-  { since_ms, seen_ms }: MassOutageHold,
+  { since_ms, seen_ms, customer_id }: MassOutageHold,
   fleet: OutageCounts,
 ): Promise<void> {
-  await sql`update fleet set since_at = ${since_ms}, seen_at = ${seen_ms}, counts = ${sql.json(fleet)}`
+  await sql`
+    update fleet set since_at = ${since_ms}, seen_at = ${seen_ms}, held_customer_id = ${customer_id ?? null},
+      counts = ${sql.json(fleet)}, has_passed = case when since_at = ${since_ms} then has_passed end`
+}
+
+/**
+ * Records whether all outages that were confirmed in `span` had ended by its end. Returns null if that has
+ * been recorded meanwhile.
+ */
+export async function recordWhetherPassed(sql: Sql, { start_ms, end_ms }: Span): Promise<boolean | null> {
+  const [row] = await sql<{ has_passed: boolean }[]>`
+    update fleet set has_passed = not exists (
+      select from incidents i
+      where down_at between ${start_ms} and ${end_ms} and (resolved_at is null or resolved_at > ${end_ms})
+        and i.customer_id = coalesce(held_customer_id, i.customer_id) and ${isUnannounced(sql)})
+    where has_passed is null returning has_passed`
+  return row?.has_passed ?? null
 }
 
 export async function saveRecountTime(sql: Sql, atMs: number): Promise<void> {

@@ -100,7 +100,7 @@ export async function readLog(
       from pages p join pages m on m.id = coalesce(p.merged_into, p.id)
       where (p.incident_id = any(${ids}::uuid[]) or p.finding_id = any(${ids}::uuid[]))
         and p.customer_id = ${ownerId}
-        and p.kind not in ('fleet', 'blind', 'blind_resolved', 'sms_exceeded')
+        and p.kind not in ('fleet', 'fleet_over', 'blind', 'blind_resolved', 'sms_exceeded')
       limit ${limit}) log
     order by subject_id, recipient = 'operator', address, kind, state, in_doubt,
       case when state = 'pending' then message_id end, written_ms desc`

@@ -70,6 +70,7 @@ const laterKinds: NotificationKind[] = [
   'reminder',
   'resolved',
   'unconfirmed_resolved',
+  'fleet_over',
   'blind_resolved',
   'warning_cleared',
   'fault_over',

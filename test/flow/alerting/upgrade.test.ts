@@ -134,7 +134,11 @@ test('an SMS that 0.2 had queued or was sending, as a bare text, goes out with i
 
 test.each([
   ['whose tests pass again is resolved, and sends UP', 'all_clear_waits', ['down', 'resolved']],
-  ['that has failed again since alerts', 'fails_again', ['down', 'down']],
+  [
+    'that has failed again since alerts, also once the flap has lasted',
+    'fails_again',
+    ['down', 'down', 'down'],
+  ],
 ])('an acknowledged flapping incident of 0.4 %s', async (_, lastEvent, kinds) => {
   const own = await freshDatabase()
   onTestFinished(own.drop)

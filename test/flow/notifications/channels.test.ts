@@ -91,6 +91,21 @@ test("people read the customer's time zone, programs get UTC, and the only custo
   expect(providers.of('ntfy').map(({ raw }) => providerWords.test(raw))).toEqual([false, false, true])
 })
 
+test('a chat that answered 500 to every alert gets the whole story instead of UP', async () => {
+  const { monitor, context, pages, settled, retryNow } = await story([providers.methods.slack])
+  providers.answer('slack', { status: 500 })
+  await monitor.goDown()
+  await until(pages).toMatchObject([{ kind: 'down', state: 'pending', attempts: 1 }])
+  await monitor.recover()
+  await reviewAlerts(context)
+  await api.admin`delete from destination_states`
+  await retryNow()
+  await settled()
+  const [, recovery, ...more] = providers.of('slack').map(({ raw }) => raw)
+  for (const text of ['WAS DOWN', 'Cause', 'Since', 'Duration']) expect(recovery).toContain(text)
+  expect(more).toEqual([])
+})
+
 test('every channel gets the alert, its acknowledgement via the link, and the recovery', async () => {
   const { monitor, contact, settled } = await story(Object.values(providers.methods))
   const ofCustomer = { external_id: 'C-1', labels: { plan: 'gold' } }

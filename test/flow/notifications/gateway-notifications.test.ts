@@ -111,7 +111,7 @@ describe('a gateway that queues an alert but cannot send it', () => {
     kannel.way = 'takes'
     await monitor.passTime(2)
     await send(kannel)
-    expect(kannel.sent[1]).toMatch(/^UP /)
+    expect(kannel.sent[1]).toMatch(/^WAS DOWN /)
   })
 
   test('followed by an unresponsive gateway: neither gets the alert twice', async () => {
@@ -133,7 +133,7 @@ describe('a gateway that queues an alert but cannot send it', () => {
     expect([next.sent, (await notification())?.state]).toEqual([[], 'cancelled'])
     await monitor.recover()
     await send(next)
-    expect(next.sent).toEqual([expect.stringMatching(/^UP /)])
+    expect(next.sent).toEqual([expect.stringMatching(/^WAS DOWN /)])
   })
 })
 

@@ -300,7 +300,7 @@ test("the link does not stop somebody else's escalation that its message only me
 describe('after the incident', () => {
   test('the link of a flapping monitor says so, and then leads to the next flap', async () => {
     const { monitor, incident, link } = await woken()
-    await api.admin`update incidents set flapping = true where id = ${incident.id}`
+    await api.admin`update incidents set flapping = true, since_at = now() where id = ${incident.id}`
     await monitor.recover()
     expect(await read(link)).toContain('the monitor is flapping')
     await monitor.goDownAgain()
@@ -308,6 +308,14 @@ describe('after the incident', () => {
     expect(await read(link)).toContain('UNSTABLE')
     await press(link, 'answer=have')
     expect(await monitor.incidents()).toMatchObject([{ acknowledged_by: null }, { acknowledged_by: 'Alice' }])
+  })
+
+  test('a flap that has lasted 15 minutes reads as an ordinary outage', async () => {
+    const { monitor, incident, link } = await woken()
+    await api.admin`update incidents set flapping = true where id = ${incident.id}`
+    expect(await read(link)).not.toContain('UNSTABLE')
+    await monitor.recover()
+    expect(await read(link)).toContain('No action is needed')
   })
 
   test('the link shows how it ended, and changes nothing', async () => {

@@ -25,12 +25,13 @@ const operatorMs = updateMs + 2 * minuteMs + 5 * minuteMs + atOnceMs
 const healedMs = hourMs + updateMs
 /** How long a flapping monitor must pass before people get its recovery. */
 const steadyMs = 15 * minuteMs
+const flapMs = 15 * minuteMs
 
 type Said = Arrival & { down: string[]; up: string[]; news: string[]; level: string }
 
 function read(arrival: Arrival): Said {
   const { alert, listed = [] } = arrival
-  const names = ({ text }: { text: string }) => text.match(/\w+_\d/g) ?? []
+  const names = ({ text }: { text: string }): string[] => text.match(/\w+_\d/g) ?? []
   const level = describeAlert(alert, null).level
   if (alert.type === 'summary') {
     const news = names(alert.named)
@@ -40,15 +41,19 @@ function read(arrival: Arrival): Said {
       level,
       news,
       down: alert.of === 'past' ? rest : [...news, ...rest],
-      up: names(alert.up),
+      up: [...names(alert.up), ...(alert.of === 'past' ? news.filter((name) => !rest.includes(name)) : [])],
     }
   }
   const news = 'monitor_name' in alert ? [alert.monitor_name] : []
   if (alert.type === 'resolved') return { ...arrival, level, news: [], down: [], up: news }
+  if (alert.type === 'past') return { ...arrival, level, news, down: [], up: news }
   // The coordinator adds the other monitors of the mail system to the text.
   const others = listed.map((id) => id.replace(/#.*/, ''))
-  return { ...arrival, level, news, down: alert.type === 'past' ? [] : [...news, ...others], up: [] }
+  return { ...arrival, level, news, down: [...news, ...others], up: [] }
 }
+
+/** A longer flap is an ordinary outage. Its first test failed a second before it was detected. */
+const isShort = ({ from, to }: Outage): boolean => to < from - 1000 + flapMs
 
 const clock = (at: number): string => new Date(at).toISOString().slice(11, 19)
 
@@ -134,7 +139,13 @@ export class Model {
   *hasty(): Generator<string> {
     for (const { alert, to, written_ms } of this.#played.arrivals) {
       const outage = this.#history.outages.find(({ id }) => alert.type === 'resolved' && id === alert.code)
-      if (outage && to.channel !== 'webhook' && this.#isFlap(outage) && written_ms < outage.to + steadyMs)
+      if (
+        outage &&
+        to.channel !== 'webhook' &&
+        isShort(outage) &&
+        this.#isFlap(outage) &&
+        written_ms < outage.to + steadyMs
+      )
         yield `${to.address} got the recovery of ${outage.id} at ${clock(written_ms)}`
     }
   }
@@ -261,7 +272,8 @@ export class Model {
 
   /** A webhook must get each incident's own event. */
   #knowsOf(address: string, outage: Outage, owner: string, at: number): boolean {
-    const fromMs = address.includes('webhook') ? outage.from : this.#seriesStart(outage, owner)
+    const isOrdinary = address.includes('webhook') || at > outage.from + flapMs + updateMs
+    const fromMs = isOrdinary ? outage.from : this.#seriesStart(outage, owner)
     const wasAlerted = (this.#said.get(address) ?? []).some(
       (said) => said.at >= fromMs && said.at <= at && said.down.includes(outage.monitor.id),
     )

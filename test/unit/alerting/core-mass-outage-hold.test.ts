@@ -63,6 +63,16 @@ describe('a mass outage', () => {
   })
 })
 
+test("one customer's mass outage leaves the others their own hold", () => {
+  const { hold } = reviewMassOutageHold(none, mass, 0, { customer_id: 'acme', failing_as_one: 4 })
+  expect(hold.customer_id).toBe('acme')
+  const spread = { customer_id: 'acme', failing_as_one: 5 }
+  expect([min, 10 * min].map((at) => reviewMassOutageHold(hold, mass, at, spread))).toEqual([
+    { hold: { since_ms: 0, seen_ms: min }, holdUntilMs: 3 * min, begins: false },
+    { hold: { since_ms: 10 * min, seen_ms: 10 * min }, holdUntilMs: 13 * min, begins: true },
+  ])
+})
+
 test('few outages are counted again at once, and thousands at one server after a pause', () => {
   const nowMs = 1_000_000
   const isCurrent = (outages: number, laterMs: number) =>

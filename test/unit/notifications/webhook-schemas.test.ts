@@ -73,6 +73,7 @@ const facts: Record<Exclude<Alert['type'], 'summary' | 'text'>, object> = {
   unreached,
   unreached_over: unreached,
   fleet: { code, failing: 40, watched: 50, until_ms: later },
+  fleet_over: { code, failing: 40, since_ms },
   blind: { code, unjudged: 40 },
   blind_over: { code, since_ms, over_ms: later, unjudged: 0 },
   sms_exceeded: { code, name: 'Acme', service_level: 'standard', sms: 51, sms_per_day: 50 },
