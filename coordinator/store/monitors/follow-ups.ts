@@ -86,5 +86,6 @@ export async function listRestedLocations(sql: Sql, related: Related, restMs: nu
     where ${isRelated} and m.follow_up and m.pause is null
       and s.decision in ('up', 'slow') and not exists (
         select from jobs j where j.probe_id = a.probe_id and j.monitor_id = m.id and j.cause = 'confirm'
+          and ${ofTarget(sql, sql`j`, sql`m.target_generation`)}
           and j.created_at > now() - ${restMs} * interval '1 ms')`
 }

@@ -79,7 +79,7 @@ export async function replaceMonitor(
   await sql`
     update monitors set ${sql(settings)}
       ${reassign ? sql`, generation = generation + 1, assign_at = now()` : sql``}
-      ${moved ? sql`, target_generation = generation + 1` : sql``}
+      ${moved ? sql`, target_generation = generation + 1, overdue_s = default` : sql``}
     where customer_id = ${customer_id} and id = ${id}`
   if (moved) {
     await leaveTarget(sql, { customer_id, monitor_id: id })

@@ -14,7 +14,7 @@ import type { Narrowed } from '../db/narrowed.ts'
 import type { DueRows, Selection } from '../queues/due-rows.ts'
 import type { Tables } from '../tables.ts'
 import { hasLabels } from './labels.ts'
-import { isOnServer } from './on-server.ts'
+import { isOnServer, mayStillBeOnServer } from './on-server.ts'
 
 export type ServerWindowRow = Omit<Tables['server_windows'], 'labels' | 'selector' | 'review_at'> &
   Narrowed<Tables['server_windows'], { labels: Labels }> & {
@@ -99,16 +99,14 @@ export const readShares = (sql: Sql, id: string) =>
   sql<StoredShare[]>`
     select customer_id, id, version, monitor_ids from maintenance_windows where ${sharesOf(sql, id)}`
 
-/**
- * The monitors that the window should cover now. One that was found on the server stays, because its tests
- * may reach another server, or none, exactly because of the maintenance.
- */
+/** The monitors that the window should cover now. */
 export function selectShares(sql: Sql, { id, labels, server, addresses, now_ms }: ServerWindowRow) {
   const onServer =
     server === null
       ? sql`true`
-      : sql`(m.id in (select unnest(monitor_ids) from maintenance_windows where ${sharesOf(sql, id)})
-        or ${isOnServer(sql, [server, ...addresses], now_ms)})`
+      : sql`(${isOnServer(sql, [server, ...addresses], now_ms)}
+        or m.id in (select unnest(monitor_ids) from maintenance_windows where ${sharesOf(sql, id)})
+          and ${mayStillBeOnServer(sql, [server, ...addresses], now_ms)})`
   return sql<Share[]>`
     select m.customer_id, array_agg(m.id order by m.id) as monitor_ids
     from monitors m join customers c on c.id = m.customer_id

@@ -22,6 +22,7 @@ export async function leaveTarget(sql: Sql, { customer_id, monitor_id }: Named):
   const ofMonitor = sql`customer_id = ${customer_id} and monitor_id = ${monitor_id}`
   await sql`delete from probe_failures where ${ofMonitor}`
   await sql`delete from overdues where ${ofMonitor}`
+  await sql`update loss_states set extra_tests = default where ${ofMonitor}`
   await forgetRoutes(sql, { customer_id, monitor_id })
   await forgetJunk(sql, { customer_id, monitor_id })
   await closeWarnings(sql, { customer_id, monitor_id }, 'target_changed')

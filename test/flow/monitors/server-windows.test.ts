@@ -185,7 +185,7 @@ test('a server is recognized by the latest tests, under any of its names', async
   await seenAt('local', { mx: 'mail.bolt.example', address: '127.0.0.1' })
   await open({ server: 'localhost' })
   await open({ server: here.address })
-  await stays.report('eu', [{ outcome: 'ok', agoS: 10, detail: away }])
+  await stays.report('eu', [{ outcome: 'timeout', agoS: 10, tookS: 5, detail: away }])
   await review()
   expect(await maintained()).toEqual(['here', 'local'])
 })
