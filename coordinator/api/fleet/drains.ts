@@ -29,7 +29,9 @@ export function registerDrains(app: ApiServer, context: RouteContext): void {
     return {
       probe,
       moving: effect.moving,
+      untested: effect.untested,
       staying: effect.staying,
+      failing_elsewhere: effect.failing_elsewhere,
       losing_quorum: { count: effect.losing_quorum, ...page },
     }
   }
@@ -63,9 +65,9 @@ export function registerDrains(app: ApiServer, context: RouteContext): void {
         operationId: 'drainProbe',
         summary: 'Drain a probe for service',
         description:
-          'Its monitors move to other probes where they can, and its absence is not reported until the ' +
-          'drain ends. Monitors still alert. Repeat the request to change the end. For further pages of ' +
-          '`losing_quorum`, use `GET`.',
+          'Each of its monitors moves once a test from another probe has passed. Its absence is not ' +
+          'reported until the drain ends. Monitors still alert. Repeat the request to change the end. For ' +
+          'the outcome of those tests and further pages of `losing_quorum`, use `GET`.',
         body: DrainRequest,
         response: { 200: Drain },
       },

@@ -26,7 +26,17 @@ export const Drain = Type.Object({
     'How many monitors have yet to move to other probes. Stop the probe once this is 0',
     120,
   ),
+  untested: field(
+    Int,
+    'How many of `moving` have yet to pass a test from their next location. If that fails, they stay',
+    118,
+  ),
   staying: field(Int, 'How many monitors it keeps, because no other independent location can take them', 4),
+  failing_elsewhere: field(
+    Int,
+    'How many of `staying` stay because their tests from other probes fail. They are tried again',
+    1,
+  ),
   losing_quorum: Type.Object(
     { count: field(Int, 'How many there are on all pages', 1), ...listOf(MonitorWithoutQuorum).properties },
     {

@@ -1,21 +1,27 @@
 /** Predicts what draining a probe does to a monitor, by the rules that then assign it (succession.ts). */
 import { dayMs } from '../../../common/durations.ts'
+import { isAmong } from './handover.ts'
 import {
   chooseHolders,
   type HeldPhase,
   locationsInService,
   type MonitorToPlace,
   type ProbeCandidate,
+  type TrackRecords,
 } from './succession.ts'
 
 /** After a longer drain, nobody would remember that a probe is missing. */
 export const drainMsMax = 7 * dayMs
 
-export type DrainedMonitor = MonitorToPlace & { quorum: number; current: readonly HeldPhase[] }
+export type DrainedMonitor = MonitorToPlace & { is_watched: boolean; current: readonly HeldPhase[] }
 
 export type DrainOutcome = {
   /** Null if the probe does not test the monitor. */
   place: 'moves' | 'stays' | null
+  /** It moves only if a test from its next location passes. */
+  is_untested: boolean
+  /** It stays because tests from the other probes have failed. */
+  fails_elsewhere: boolean
   /** The independent locations that are left while all drained probes are away. */
   locations: number
   loses_quorum: boolean
@@ -29,12 +35,18 @@ export function drainOutcome(
   monitor: DrainedMonitor,
   probeId: string,
   probes: readonly ProbeCandidate[],
+  records?: TrackRecords,
 ): DrainOutcome {
-  const holders = chooseHolders(monitor, monitor.current, probes)
-  const isAmong = (some: readonly { probe_id: string }[]) => some.some(({ probe_id }) => probe_id === probeId)
-  const locations = locationsInService(holders, probes)
+  const { holders, hoped, trials, isRefused } = chooseHolders(monitor, monitor.current, probes, records)
+  const has = (some: readonly { probe_id: string }[]) => isAmong(some, { probe_id: probeId })
+  // A probe that has failed is tried again and again, but nobody should wait for that.
+  const isHopeful = trials.length > 0 && trials.every(({ failed_ms }) => failed_ms < monitor.now_ms - dayMs)
+  const expected = isHopeful ? hoped : holders
+  const locations = locationsInService(expected, probes)
   return {
-    place: isAmong(holders) ? 'stays' : isAmong(monitor.current) ? 'moves' : null,
+    place: has(expected) ? 'stays' : has(monitor.current) ? 'moves' : null,
+    is_untested: has(holders) && !has(expected),
+    fails_elsewhere: has(expected) && isRefused,
     locations,
     loses_quorum: locations < monitor.quorum,
   }

@@ -4,11 +4,12 @@
  */
 
 import { firstSlotFrom } from '../../../common/timetable.ts'
-import { ableToRun, type KnownAbilities } from '../../../common/wire/abilities.ts'
+import { ableToRun, canRun, type KnownAbilities } from '../../../common/wire/abilities.ts'
 import type { Assignment, TestPlan } from '../../../common/wire/assignment.ts'
 import { knowsPlan } from '../../../common/wire/knows.ts'
 import { type FailureDomain, independentCount } from '../evaluation/failure-domain.ts'
-import { fillPositions, type Holder, isInService, type ProbeState, phaseMs } from './placement.ts'
+import { type Contender, type Handover, handOver, passes, type TrackRecord } from './handover.ts'
+import { isInService, type ProbeState, phaseMs } from './placement.ts'
 
 export type ProbeCandidate = {
   probe_id: string
@@ -33,6 +34,9 @@ export type MonitorToAssign = {
   target_generation: number
   epoch_ms: number
   vantages: number
+  quorum: number
+  /** A test of its present target has passed. */
+  is_watched: boolean
   /** No probe should test the monitor. */
   idle: boolean
   plan: TestPlan
@@ -44,17 +48,27 @@ export type Succession = {
   ended: { id: string; probe_id: string; last_slot: number }[]
   /** A new monitor or target is tested at once, because it stays pending until its first pass. */
   testsAtOnce: boolean
-  /** The monitor has fewer independent locations in service than it asks for. */
+  /** Its locations are not as it asks for, so any change among the probes may improve them. */
   isShort: boolean
+  /** The probes that must show with a test that they can take over, and when to look again (handover.ts). */
+  askedIds: string[]
+  review_ms: number | null
 }
 
 export function succession(
   monitor: MonitorToAssign,
   current: readonly CurrentAssignment[],
   probes: readonly ProbeCandidate[],
+  records?: TrackRecords,
 ): Succession {
   const { generation, epoch_ms, vantages, idle, plan, now_ms } = monitor
-  const wanted = (idle ? [] : chooseHolders(monitor, current, probes)).map(({ probe_id, position }) => ({
+  const {
+    holders = [],
+    asked = [],
+    hasStandIn = false,
+    review_ms = null,
+  } = idle ? {} : chooseHolders(monitor, current, probes, records)
+  const wanted = holders.map(({ probe_id, position }) => ({
     probe_id,
     phase_ms: phaseMs(plan.period_s, position, vantages),
   }))
@@ -84,7 +98,9 @@ export function succession(
       .filter((held) => !wanted.some((placement) => holds(held, placement)))
       .map((held) => ({ id: held.id, probe_id: held.probe_id, last_slot: lastSlot(held) })),
     testsAtOnce: current.every(isOfOldTarget),
-    isShort: !idle && locationsInService(wanted, probes) < vantages,
+    isShort: !idle && (review_ms !== null || hasStandIn || locationsInService(wanted, probes) < vantages),
+    askedIds: asked.map(({ probe_id }) => probe_id),
+    review_ms,
   }
 }
 
@@ -100,28 +116,44 @@ export const locationsInService = (
   )
 
 /** What the choice of a monitor's locations depends on. */
-export type MonitorToPlace = { vantages: number; plan: Pick<TestPlan, 'monitor_id' | 'kind' | 'target'> }
+export type MonitorToPlace = Pick<MonitorToAssign, 'vantages' | 'quorum' | 'now_ms'> & {
+  plan: Pick<TestPlan, 'monitor_id' | 'kind' | 'target' | 'period_s' | 'timeout_s'>
+}
+/** By probe. There are none for a monitor that is pending, which has no location to lose. */
+export type TrackRecords = ReadonlyMap<string, TrackRecord> | undefined
 export type HeldPhase = Pick<CurrentAssignment, 'probe_id' | 'phase_ms' | 'period_s'>
 
+const noRecord: TrackRecord = { passed_ms: 0, failed_ms: 0, asked_ms: 0 }
+
 export function chooseHolders(
-  { plan, vantages }: MonitorToPlace,
+  { plan, vantages, quorum, now_ms }: MonitorToPlace,
   current: readonly HeldPhase[],
   probes: readonly ProbeCandidate[],
-): Holder[] {
+  records?: TrackRecords,
+): Handover {
   const compatible = probes.filter(({ version }) => knowsPlan(version, plan))
-  const candidates = ableToRun(compatible, plan).map(
-    ({ probe_id, healthy, drained = false, version: _, abilities: __, ...domain }) => ({
-      probe_id,
-      healthy,
-      drained,
-      domain,
-    }),
-  )
+  const able = new Set(ableToRun(compatible, plan))
+  const contenders = compatible.flatMap((probe): Contender[] => {
+    const { probe_id, healthy, drained = false, version: _, abilities = null, ...domain } = probe
+    const record = records?.get(probe_id) ?? noRecord
+    // A blocked port is only a guess, and need not apply to a server in the probe's own network.
+    const is_unsuited = !able.has(probe)
+    if (is_unsuited && !(passes(record) && canRun(abilities, plan) === 'unlikely')) return []
+    return [{ probe_id, healthy, drained, domain, is_unsuited, ...record }]
+  })
+  // After the number of locations changes, two holders may round to one position. The first keeps it.
   const holders = current.map(({ probe_id, phase_ms, period_s }) => ({
     probe_id,
     position: Math.round((phase_ms * vantages) / (period_s * 1000)),
   }))
-  // After the number of locations changes, two holders may round to one position. The first keeps it.
-  const distinct = holders.filter((one) => holders.find((other) => other.position === one.position) === one)
-  return fillPositions(plan.monitor_id, vantages, distinct, candidates)
+  const distinct = holders.map((one) =>
+    holders.find((other) => other.position === one.position) === one ? one : { ...one, position: vantages },
+  )
+  const { monitor_id, period_s, timeout_s } = plan
+  const handover = handOver(
+    { monitor_id, vantages, quorum, period_s, timeout_s, now_ms },
+    distinct,
+    contenders,
+  )
+  return records === undefined ? { ...handover, trials: [], asked: [], review_ms: null } : handover
 }

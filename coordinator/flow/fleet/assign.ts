@@ -18,6 +18,7 @@ import {
   withdrawEnded,
 } from '../../store/fleet/assignments.ts'
 import { findBusyProbes } from '../../store/fleet/probe-link.ts'
+import { readTrackRecords } from '../../store/fleet/track-records.ts'
 import { insertJobs, type NewJob } from '../../store/incidents/evaluation.ts'
 import type { DatabaseContext, Transaction } from '../context.ts'
 import type { Queue } from '../queues/queue.ts'
@@ -44,6 +45,11 @@ async function assign(
 ): Promise<void> {
   const { probes, mark } = await readCandidates(sql)
   const status = await readCurrentAssignments(sql, monitors)
+  const recordsOf = await readTrackRecords(
+    sql,
+    monitors.filter(({ idle }) => !idle),
+    ({ plan }) => status.has(plan.monitor_id),
+  )
   const planned = monitors.map((monitor) => {
     const { customer_id, generation, plan } = monitor
     const { monitor_id } = plan
@@ -51,24 +57,39 @@ async function assign(
       customer_id,
       monitor_id,
       generation,
-      ...succession(monitor, status.get(monitor_id) ?? [], probes),
+      ...succession(monitor, status.get(monitor_id) ?? [], probes, recordsOf(monitor)),
     }
   })
   const given = planned.flatMap(({ customer_id, given }) =>
     given.map((assignment) => ({ ...assignment, customer_id, id: uuidv7(runtime) })),
   )
   const ended = planned.flatMap(({ customer_id, ended }) => ended.map((end) => ({ ...end, customer_id })))
-  const jobs = planned.flatMap(({ customer_id, monitor_id, given, testsAtOnce }) =>
-    testsAtOnce
-      ? given.map(({ probe_id }) => ({ id: uuidv7(runtime), customer_id, monitor_id, probe_id }))
-      : [],
+  const jobs = planned.flatMap(({ customer_id, monitor_id, given, testsAtOnce, askedIds }) =>
+    [...(testsAtOnce ? given.map(({ probe_id }) => probe_id) : []), ...askedIds].map((probe_id) => ({
+      id: uuidv7(runtime),
+      customer_id,
+      monitor_id,
+      probe_id,
+    })),
   )
-  await insertJobs(sql, await withoutHopeless(sql, jobs), 'test_now', jobStartMsMax)
+  const hopeful = await withoutHopeless(sql, jobs)
+  await insertJobs(sql, hopeful, 'test_now', jobStartMsMax)
+  const onTrial = [...new Set(planned.flatMap(({ askedIds }) => askedIds))].map((probe_id) => ({ probe_id }))
+  await announceAll(sql, 'probe', onTrial)
   await announceAssignments(sql, [
     ...(await insertAssignments(sql, given)),
     ...(await endAssignments(sql, ended)),
   ])
-  await setAssigned(sql, planned, mark)
+  // A trial test that found its probe busy is requested again once the waiting ones have expired.
+  const asked = new Set(hopeful.map(({ monitor_id }) => monitor_id))
+  const againMs = (monitors[0]?.now_ms ?? 0) + jobStartMsMax
+  const isPutOff = ({ askedIds, monitor_id }: (typeof planned)[number]) =>
+    askedIds.length > 0 && !asked.has(monitor_id)
+  await setAssigned(
+    sql,
+    planned.map((one) => (isPutOff(one) ? { ...one, review_ms: againMs } : one)),
+    mark,
+  )
 
   const changed = planned.filter(({ given, ended }) => given.length + ended.length > 0)
   for (const { monitor_id, generation, given, ended } of changed) {

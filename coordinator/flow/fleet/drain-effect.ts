@@ -4,10 +4,13 @@ import type { Sql } from '../../store/db/connection.ts'
 import type { Paging } from '../../store/db/listing.ts'
 import { readCandidates } from '../../store/fleet/assignments.ts'
 import { type DrainedMonitorRow, readMonitorsOf } from '../../store/fleet/drains.ts'
+import { readTrackRecords } from '../../store/fleet/track-records.ts'
 
 export type DrainEffect = {
   moving: number
+  untested: number
   staying: number
+  failing_elsewhere: number
   losing_quorum: number
   /** The requested page of those that lose their quorum, and one more if there is a next page. */
   losing: (DrainedMonitorRow & { locations: number })[]
@@ -21,10 +24,21 @@ export async function readDrainEffect(
   const probes = withDrained((await readCandidates(sql)).probes, probeId)
   // The monitors of another drained probe may be on their way to this one.
   const drainedIds = probes.flatMap(({ probe_id, drained }) => (drained ? probe_id : []))
-  const effect: DrainEffect = { moving: 0, staying: 0, losing_quorum: 0, losing: [] }
-  for await (const monitors of readMonitorsOf(sql, drainedIds))
+  const effect: DrainEffect = {
+    moving: 0,
+    untested: 0,
+    staying: 0,
+    failing_elsewhere: 0,
+    losing_quorum: 0,
+    losing: [],
+  }
+  for await (const monitors of readMonitorsOf(sql, drainedIds)) {
+    const recordsOf = await readTrackRecords(sql, monitors, () => true)
     for (const monitor of monitors) {
-      const { place, locations, loses_quorum } = drainOutcome(monitor, probeId, probes)
+      const outcome = drainOutcome(monitor, probeId, probes, recordsOf(monitor))
+      const { place, locations, loses_quorum } = outcome
+      if (outcome.is_untested) effect.untested += 1
+      if (outcome.fails_elsewhere) effect.failing_elsewhere += 1
       if (place === 'moves') effect.moving += 1
       if (place === 'stays') effect.staying += 1
       if (!loses_quorum) continue
@@ -32,5 +46,6 @@ export async function readDrainEffect(
       const isOnPage = (before === undefined || monitor.id < before) && effect.losing.length <= limit
       if (isOnPage) effect.losing.push({ ...monitor, locations })
     }
+  }
   return effect
 }

@@ -5,8 +5,9 @@
 import type { ResultBatch } from '../../../common/wire/documents.ts'
 import type { BatchSender, Rejection } from '../../core/ingest/admission.ts'
 import { suggestsWarning } from '../../core/warnings/kinds.ts'
-import { announceAll, announceResults } from '../../store/db/announce.ts'
+import { announce, announceAll, announceResults } from '../../store/db/announce.ts'
 import type { OfMonitor } from '../../store/db/batch.ts'
+import { wakeForTrials } from '../../store/fleet/track-records.ts'
 import type { AdmittedResult } from '../../store/history/compact-form.ts'
 import { deleteMissingMessages } from '../../store/loss/messages.ts'
 import { requestLossReviews } from '../../store/loss/states.ts'
@@ -18,7 +19,7 @@ import { ingestRouteTests } from '../monitors/route-tests.ts'
 
 type Stored = {
   /** `target_domain` is null for a result of an earlier target. */
-  admitted: (AdmittedResult & { target_domain: string | null })[]
+  admitted: (AdmittedResult & { target_domain: string | null; isTrial: boolean })[]
   lates: (OfMonitor & Parameters<typeof deleteMissingMessages>[1][number])[]
   overdues: readonly OfMonitor[]
 }
@@ -37,7 +38,9 @@ export async function afterIngest(
     'live',
     overdues.map(({ customer_id, monitor_id: id }) => ({ kind: 'monitor', customer_id, id })),
   )
-  const ofPresentTarget = admitted.filter(({ target_domain }) => target_domain !== null)
+  const tried = admitted.flatMap(({ isTrial, monitor_id }) => (isTrial ? monitor_id : []))
+  if ((await wakeForTrials(system, tried)) > 0) await announce(system, 'assign')
+  const ofPresentTarget = admitted.filter(({ target_domain, isTrial }) => target_domain !== null && !isTrial)
   await noteJunkReturns(context, probe, ofPresentTarget)
   await noteRelayCaps(context, probe.id, admitted)
   await requestLossReviews(system, [

@@ -36,11 +36,13 @@ import {
 import type { DatabaseContext } from '../context.ts'
 import { afterIngest } from './after-ingest.ts'
 
-/** `isDelayedFailure`: a failure that was reported late (core/evaluation/past-outage.ts). */
 type Admitted = AdmittedResult & {
   target_domain: string | null
   port: ServicePort
+  /** A failure that was reported late (core/evaluation/past-outage.ts). */
   isDelayedFailure: boolean
+  /** The probe is not assigned to the monitor, and was asked whether it could be (core/fleet/handover.ts). */
+  isTrial: boolean
 }
 
 /**
@@ -93,7 +95,7 @@ export async function ingestBatch(
     ])
     const failures = admitted.filter(({ outcome }) => isPossibleFailure(outcome))
     // After the statements above, so that rows are always locked in the same order.
-    await recordFailures(sql, probe.id, failures.map(withMailSystem))
+    await recordFailures(sql, probe.id, failures.filter(({ isTrial }) => !isTrial).map(withMailSystem))
     // Correct for the clock offset, as votes do. If the clock is ahead, the other locations' tests from that
     // time would otherwise be missed.
     const late = failures
@@ -139,7 +141,10 @@ async function admitResults(
     if ('code' in admission) refused.push({ id: result.id, ...admission })
     else {
       const port = result.detail.port ?? admission.port
-      admitted.push({ ...result, ...admission, port, isDelayedFailure: isAboutPast(result, nowMs) })
+      const isTrial =
+        jobs.get(result.job_id ?? '')?.cause === 'test_now' &&
+        !holdingsOf.get(result.monitor_id)?.some(({ last_slot }) => last_slot === null)
+      admitted.push({ ...result, ...admission, port, isTrial, isDelayedFailure: isAboutPast(result, nowMs) })
     }
   }
   return admitted

@@ -20,6 +20,11 @@ export const monitorsToAssign: DueRows = {
   nameOf: monitorName,
 }
 
+/** A test of the present target of `monitors m` has passed. */
+export const isWatched = (sql: Sql) => sql`exists (
+  select from monitor_states s
+  where s.customer_id = m.customer_id and s.monitor_id = m.id and s.decision <> 'pending' offset 0)`
+
 /** Locks the next monitors whose assignments are out of date. */
 export const claimMonitorsToAssign = (
   sql: Sql,
@@ -28,7 +33,8 @@ export const claimMonitorsToAssign = (
 ): Promise<MonitorToAssign[]> =>
   inTurn(
     (isDue) => sql<DueMonitor[]>`
-      select customer_id, generation, target_generation, vantages, assign_at,
+      select customer_id, generation, target_generation, vantages, quorum, assign_at,
+        ${isWatched(sql)} as is_watched,
         deleted_at is not null or pause is not null as idle,
         (extract(epoch from epoch_at) * 1000)::int8 as epoch_ms, clock_timestamp() as now_ms,
         (select json_strip_nulls(to_json(plan))
@@ -41,13 +47,19 @@ export const claimMonitorsToAssign = (
 /** `among` is the fingerprint of the candidate probes. */
 export async function setAssigned(
   sql: Sql,
-  monitors: readonly { monitor_id: string; isShort: boolean }[],
+  monitors: readonly { monitor_id: string; isShort: boolean; review_ms: number | null }[],
   among: string,
 ): Promise<void> {
-  const short = monitors.filter(({ isShort }) => isShort).map(({ monitor_id }) => monitor_id)
+  const rows = monitors.map(({ monitor_id, isShort, review_ms }) => ({
+    monitor_id,
+    is_short: isShort,
+    review_ms,
+  }))
   await sql`
-    update monitors set assign_at = null, short_among = case when id = any(${short}::uuid[]) then ${among} end
-    where id = any(${monitors.map(({ monitor_id }) => monitor_id)}::uuid[])`
+    update monitors m
+    set assign_at = to_timestamp(r.review_ms / 1000), short_among = case when r.is_short then ${among} end
+    from jsonb_to_recordset(${sql.json(rows)}) as r (monitor_id uuid, is_short boolean, review_ms float8)
+    where m.id = any(${rows.map(({ monitor_id }) => monitor_id)}::uuid[]) and m.id = r.monitor_id`
 }
 
 /** Every probe that has enrolled and is not retired; healthy means connected within the last minute. */

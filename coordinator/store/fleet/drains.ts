@@ -2,6 +2,7 @@
 import type { DrainedMonitor } from '../../core/fleet/drain.ts'
 import type { Sql } from '../db/connection.ts'
 import type { Tables } from '../tables.ts'
+import { isWatched } from './assignments.ts'
 import { isDrained } from './probes.ts'
 
 /** Null ends the drain. Changing the end of a drain keeps its start. */
@@ -25,8 +26,9 @@ export async function* readMonitorsOf(sql: Sql, probeIds: string[]): AsyncGenera
   for (let first = 0; first < all.length; first += monitorsAtOnce) {
     const batch = all.slice(first, first + monitorsAtOnce)
     yield await sql<DrainedMonitorRow[]>`
-      select m.id, m.customer_id, m.name, m.vantages, m.quorum,
-        json_build_object('monitor_id', m.id, 'kind', m.kind, 'target', m.target) as plan,
+      select m.id, m.customer_id, m.name, m.vantages, m.quorum, ${isWatched(sql)} as is_watched,
+        now() as now_ms, json_build_object('monitor_id', m.id, 'kind', m.kind, 'target', m.target,
+          'period_s', m.period_s, 'timeout_s', m.timeout_s) as plan,
         (select coalesce(json_agg(json_build_object('probe_id', probe_id, 'phase_ms', phase_ms,
             'period_s', a.plan->'period_s') order by phase_ms, a.id), '[]')
           from assignments a

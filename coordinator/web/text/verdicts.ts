@@ -156,6 +156,7 @@ const notificationKinds: Record<NotificationKind, string> = {
   resolved: 'Resolved',
   past: 'Past outage',
   fleet: 'Mass outage',
+  fleet_over: 'Mass outage over',
   blind: 'Monitoring outage',
   blind_resolved: 'Monitoring restored',
   acknowledged: 'Acknowledgement',

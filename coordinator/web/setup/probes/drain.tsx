@@ -67,13 +67,25 @@ function Effect({ probe, round }: { probe: Probe; round: string }) {
   const path = withQuery(pathOf(probe), { limit: pageSize, cursor })
   return (
     <Loaded of={useLoad(() => api.get<Drain>(path), `${path} ${round}`)} what="the affected monitors">
-      {({ moving, staying, losing_quorum: { count, data, next_cursor } }) => (
+      {({ moving, untested, staying, failing_elsewhere, losing_quorum: { count, data, next_cursor } }) => (
         <>
           <dl class="probe-facts">
             <Count of="To move" count={moving} />
             <Count of="Nowhere else to go" count={staying} />
             <Count of="Without quorum" count={count} />
           </dl>
+          {untested > 0 && (
+            <p class="quiet">
+              Not yet tested from their next location: {several(untested, 'monitor')}. Each moves once that
+              test has passed.
+            </p>
+          )}
+          {failing_elsewhere > 0 && (
+            <p class="tone-warn strong">
+              Tests from the other probes fail for {several(failing_elsewhere, 'monitor')}. Check that
+              firewalls and responders accept those probes.
+            </p>
+          )}
           {count > 0 && (
             <>
               <p class="tone-warn strong">
