@@ -16,8 +16,9 @@ const schema = {
   description:
     'Creates or updates a customer with its contacts, escalation policy and monitors. ' +
     'Everything is found by `external_id`, never by name, so the request is safe to repeat, also ' +
-    'concurrently. Either all changes are made, or none. Omitted fields, whatever the customer added and a ' +
-    'suspension stay as they are. Nothing is deleted. A new customer needs `name` and `service_level`.',
+    'concurrently. Either all changes are made, or none. Omitted fields, whatever the customer added or ' +
+    'moved, and a suspension stay as they are. `notes` names what was restored. Nothing is deleted. A new ' +
+    'customer needs `name` and `service_level`.',
   body: Onboarding,
   response: { 200: Onboarded },
 }
@@ -31,8 +32,8 @@ export function registerOnboarding(app: ApiServer, context: ApiContext): void {
     const { responder_system: system = 'postfix', ...input } = request.body
     const guideOf = await prepareGuides(context)
     return change(context, { request, reply }, async (tx): Promise<Onboarded> => {
-      const { customer, monitors, changes, ...ids } = await onboard(tx, request.identity, input)
-      const notes = new Set(customer.suspended_at === null ? [] : [suspended])
+      const { customer, monitors, changes, notes: found, ...ids } = await onboard(tx, request.identity, input)
+      const notes = new Set(customer.suspended_at === null ? found : [suspended, ...found])
       const tested = monitors.flatMap(({ round_trip }) => round_trip?.address ?? [])
       const neighborsOf = await readNeighbors(tx.sql, customer.id, tested)
       const commandOf = ({ round_trip }: OnboardedRow) => {

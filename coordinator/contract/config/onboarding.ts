@@ -18,7 +18,10 @@ const OnboardingContact = query({
   external_id: keyed('contact, unique within the customer', 'admin'),
   ...partial({
     name,
-    methods: field(methods, 'Replaces those of earlier requests. Methods that were added otherwise stay'),
+    methods: field(
+      methods,
+      'Replaces those of earlier requests. What the customer added or removed stays so',
+    ),
   }).properties,
 })
 
@@ -38,8 +41,8 @@ const OnboardingPolicy = partial({
     minItems: 1,
     maxItems: 20,
     description:
-      'Contacts and schedules that the customer added stay in their step. Without `steps`, new contacts ' +
-      'join the first step',
+      "Only what differs from the last request is applied, so the customer's own changes stay. Without " +
+      '`steps`, new contacts join the first step',
   }),
 })
 
@@ -122,7 +125,10 @@ export const Onboarded = Type.Object({
     { description: 'The monitors of the request, in its order' },
   ),
   changes: field(Applied.properties.changes, 'What was changed. Empty if everything was as described'),
-  notes: Type.Array(Text, { description: 'What a person should know', examples: [[]] }),
+  notes: Type.Array(Text, {
+    description: 'What a person should know, such as what was restored, or that a monitor alerts nobody',
+    examples: [[]],
+  }),
 })
 export type Onboarded = Static<typeof Onboarded>
 

@@ -2,6 +2,7 @@
 
 import { NewCustomer } from '../../contract/access/customers.ts'
 import { NewContact } from '../../contract/alerting/contacts.ts'
+import { NewPolicy } from '../../contract/alerting/escalation-policies.ts'
 import type { Onboarding } from '../../contract/config/onboarding.ts'
 import { missing, nodeOf } from '../../contract/expectation.ts'
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
@@ -10,7 +11,9 @@ import { type Labels, labelLimits } from '../../core/access/labels.ts'
 import type { PolicyStep } from '../../core/alerting/escalation.ts'
 import type { Desired, Entry, Fields, List, Stored } from '../../core/config/entries.ts'
 import { placeholderOf } from '../../core/config/match.ts'
-import { joinFirstStep, mergeLabels, mergeSteps, mergeTarget } from '../../core/config/merge.ts'
+import { mergeLabels, mergeTarget } from '../../core/config/merge.ts'
+import { contactsOf, joinFirstStep, mergeSteps, onboardedPartOf } from '../../core/config/merge-steps.ts'
+import { digestOf } from '../../core/config/onboarding-record.ts'
 import type { Country } from '../../core/sms/phone-numbers.ts'
 import type { ServiceLevel } from '../../store/access/service-levels.ts'
 import type { StoredMethod } from '../../store/config/snapshot.ts'
@@ -18,10 +21,12 @@ import { type CompareContext, readMethods, shownMethods } from '../config/compar
 import { ownSettings } from '../config/own-settings.ts'
 import { errorsAt } from '../config/plan.ts'
 import { type FieldError, RequestError } from '../errors.ts'
+import type { Records } from './records.ts'
 
 /** A customer has one policy for onboarding, so the request need not name it. */
 export const policyExternalId = 'onboarding'
 const policyPath = 'escalation_policy'
+const stepsMax = nodeOf(NewPolicy.properties.steps).maxItems ?? 0
 const methodsMax = nodeOf(NewContact.properties.methods).maxItems ?? 0
 
 /** A contact whose methods the request gives, and those of its stored methods that were added otherwise. */
@@ -35,19 +40,25 @@ export const listsPolicy = ({ contacts = [], escalation_policy }: Request): bool
   escalation_policy !== undefined || contacts.length > 0
 
 /** `stored`: the service levels, the customer if it exists, its onboarded objects and what they refer to. */
-export const translate = (request: Request, stored: readonly Stored[], around: Around): Translation =>
-  new Translator(request, stored, around).run()
+export const translate = (
+  request: Request,
+  stored: readonly Stored[],
+  records: Records,
+  around: Around,
+): Translation => new Translator(request, stored, records, around).run()
 
 class Translator {
   readonly #errors: FieldError[] = []
   readonly #added: AddedMethods[] = []
   readonly #request: Request
   readonly #stored: readonly Stored[]
+  readonly #records: Records
   readonly #customer: Stored | undefined
   readonly #around: CompareContext
   readonly #level: ServiceLevel
 
-  constructor(request: Request, stored: readonly Stored[], around: Around) {
+  constructor(request: Request, stored: readonly Stored[], records: Records, around: Around) {
+    this.#records = records
     this.#request = request
     this.#stored = stored
     this.#customer = stored.find(({ list }) => list === 'customers')
@@ -63,6 +74,7 @@ class Translator {
     const held = this.#customer?.fields
     const fields = { ...held, ...own, labels: this.#labels('', held, labels) }
     const customer = this.#entry('', fields, NewCustomer)
+    this.#records.ask('customers', own.external_id, { fields: Object.keys(own) })
     const lists = {
       contacts: contacts.map((contact, index) => this.#contact(`contacts.${index}`, contact)),
       escalation_policies: this.#policies(),
@@ -104,22 +116,37 @@ class Translator {
   #contact(path: string, given: NonNullable<Request['contacts']>[number]): Entry {
     const held = this.#find('contacts', given.external_id)?.fields
     const heldMethods = (held?.methods ?? []) as StoredMethod[]
-    if (given.methods === undefined)
+    const fields = Object.keys(given)
+    this.#records.ask('contacts', given.external_id, { fields })
+    const parsed = given.methods && this.#readMethods(given, held)
+    if (given.methods === undefined || parsed === undefined)
       return this.#entry(
         path,
         { ...held, ...(held && { methods: shownMethods(heldMethods) }), ...given },
         NewContact,
       )
-    const ids = this.#methodIds(given, held)
-    const added = heldMethods.filter(({ id, is_onboarded }) => !is_onboarded && !ids?.includes(id))
+    const digests = parsed.map(({ kind, address }) => digestOf([kind, address]))
+    this.#records.ask('contacts', given.external_id, { fields, methods: digests })
+    const added = heldMethods.filter(
+      ({ id, is_onboarded }) => !is_onboarded && !parsed.some((one) => one.id === id),
+    )
     this.#added.push({ external_id: given.external_id, method_ids: added.map(({ id }) => id) })
-    const methods = [
-      ...given.methods.map((method, index) => {
-        const { monthly_test } = heldMethods.find(({ id }) => id === ids?.[index])?.options ?? {}
-        return { ...(monthly_test && { monthly_test }), ...method }
-      }),
-      ...(ids === undefined ? [] : shownMethods(added)),
-    ]
+    const { methods: last = [] } = held ? this.#records.of('contacts', given.external_id) : {}
+    const asked = given.methods.map((method, index) => {
+      const stored = heldMethods.find(({ id }) => id === parsed[index]?.id)
+      const { monthly_test } = stored?.options ?? {}
+      const wasRemoved = stored === undefined && last.includes(digests[index] ?? '')
+      return { wasRemoved, method: { ...(monthly_test && { monthly_test }), ...method } }
+    })
+    // A contact must keep some method.
+    const kept = asked.filter(({ wasRemoved }) => !wasRemoved)
+    const wanted = kept.length + added.length > 0 ? kept : asked
+    if (kept.length < asked.length)
+      this.#records.notes.push(
+        `A method of the contact "${held?.name}" had been removed, and was ` +
+          `${wanted === kept ? 'not ' : ''}added again.`,
+      )
+    const methods = [...wanted.map(({ method }) => method), ...shownMethods(added)]
     if (methods.length > methodsMax)
       this.#refuse(
         path,
@@ -130,9 +157,9 @@ class Translator {
   }
 
   /** Undefined if a method is invalid, which planning reports. */
-  #methodIds(given: Fields, held: Fields | undefined): string[] | undefined {
+  #readMethods(given: Fields, held: Fields | undefined) {
     try {
-      return readMethods(given, held, this.#around).methods.map(({ id }) => id)
+      return readMethods(given, held, this.#around).methods
     } catch (error) {
       if (error instanceof RequestError) return undefined
       throw error
@@ -153,18 +180,30 @@ class Translator {
     const { steps: givenSteps, ...given } = escalation_policy ?? {}
     const heldSteps = (held?.steps ?? []) as PolicyStep[]
     const joining = contacts.filter(({ external_id }) => !held || !this.#find('contacts', external_id))
-    const steps =
-      givenSteps === undefined
-        ? joinFirstStep(
-            heldSteps,
-            joining.flatMap(({ external_id }) => this.#contactId(external_id) ?? []),
-          )
-        : mergeSteps(heldSteps, this.#withContactIds(givenSteps), (id) =>
-            this.#stored.some((one) => one.id === id && one.fields.external_id !== null),
-          )
+    const joiningIds = joining.flatMap(({ external_id }) => this.#contactId(external_id) ?? [])
+    const last = held === undefined ? [] : this.#lastSteps(heldSteps)
+    const asked = givenSteps ? this.#withContactIds(givenSteps) : joinFirstStep(last, joiningIds)
+    const steps = givenSteps ? mergeSteps(heldSteps, last, asked) : joinFirstStep(heldSteps, joiningIds)
+    this.#records.ask('escalation_policies', policyExternalId, { fields: Object.keys(given), steps: asked })
+    if (steps.length > stepsMax)
+      this.#refuse(policyPath, 'steps', `must be at most ${stepsMax}, including those added otherwise`)
+    for (const id of givenSteps ? contactsOf(asked).difference(contactsOf(steps)) : []) {
+      const name = this.#stored.find((one) => one.id === id)?.name
+      this.#records.notes.push(
+        `The contact "${name}" had been taken out of the policy, and was not put back.`,
+      )
+    }
     return [
       this.#entry(policyPath, { name: 'Default', external_id: policyExternalId, ...held, ...given, steps }),
     ]
+  }
+
+  #lastSteps(held: readonly PolicyStep[]): PolicyStep[] {
+    const isOnboarded = (id: string) =>
+      this.#stored.some((one) => one.id === id && one.fields.external_id !== null)
+    return (
+      this.#records.of('escalation_policies', policyExternalId).steps ?? onboardedPartOf(held, isOnboarded)
+    )
   }
 
   #withContactIds(steps: readonly { after_s: number; contacts: string[] }[]): PolicyStep[] {
@@ -179,8 +218,14 @@ class Translator {
     }))
   }
 
-  #monitor(path: string, given: NonNullable<Request['monitors']>[number]): Entry {
-    const { id, fields: stored } = this.#find('monitors', given.external_id) ?? {}
+  #monitor(path: string, request: NonNullable<Request['monitors']>[number]): Entry {
+    const { target, ...settings } = request
+    const { id, fields: stored } = this.#find('monitors', request.external_id) ?? {}
+    const wasMoved = target && stored && this.#records.wasMoved(request.external_id, target, stored.target)
+    if (wasMoved)
+      this.#records.notes.push(`The monitor "${stored.name}" has another target now, and was not moved back.`)
+    const given: typeof request = wasMoved ? settings : request
+    this.#records.ask('monitors', given.external_id, { fields: Object.keys(given), target: given.target })
     if (stored && !(stored.locked_fields as string[]).includes('external_id'))
       this.#refuse(
         path,

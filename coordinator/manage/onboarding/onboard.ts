@@ -3,6 +3,7 @@
 import type { Onboarding } from '../../contract/config/onboarding.ts'
 import { teamId } from '../../core/access/team.ts'
 import { type List, nameKey } from '../../core/config/entries.ts'
+import { placeholderOf } from '../../core/config/match.ts'
 import { referencesIn } from '../../core/config/references.ts'
 import { type CustomerRow, findCustomer } from '../../store/access/customers.ts'
 import { findByExternalId } from '../../store/access/external-ids.ts'
@@ -11,8 +12,11 @@ import {
   lockOnboarded,
   markOnboardedMethods,
   monitorsWithoutPolicy,
+  nameUnalerted,
   type OnboardedRow,
   readOnboarded,
+  readRecords,
+  saveRecords,
 } from '../../store/config/onboarding.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
@@ -23,6 +27,7 @@ import type { Change } from '../config/plan.ts'
 import { loadOwned, loadSecrets, loadUnowned } from '../config/stored.ts'
 import { found } from '../errors.ts'
 import { listsPolicy, policyExternalId, translate } from './desired.ts'
+import { Records } from './records.ts'
 
 export type OnboardingOutcome = {
   created: boolean
@@ -31,6 +36,7 @@ export type OnboardingOutcome = {
   escalation_policy_id: string | null
   monitors: OnboardedRow[]
   changes: Change[]
+  notes: string[]
 }
 
 export async function onboard(
@@ -47,7 +53,8 @@ export async function onboard(
   const monitorIds = monitors.map(({ external_id }) => external_id)
   const snapshot = await loadOneCustomer(sql, knownId, monitorIds)
   const around = { context: tx, openSecret: await loadSecrets(tx, snapshot.stored) }
-  const { desired, errors, added } = translate({ ...request, monitors }, snapshot.stored, around)
+  const records = new Records(knownId === undefined ? [] : await readRecords(sql, knownId, monitorIds))
+  const { desired, errors, added } = translate({ ...request, monitors }, snapshot.stored, records, around)
   const { steps } = await applyConfig(tx, actor, desired, snapshot, { errors })
 
   const id = found(
@@ -63,6 +70,22 @@ export async function onboard(
     rowsOf('contacts', added).map((contact) => contact.id),
     added.flatMap(({ method_ids }) => method_ids),
   )
+  records.noteRestored(steps)
+  const { stored } = steps.length === 0 ? snapshot : await loadOneCustomer(sql, id, monitorIds)
+  const newIds = new Map(
+    rowsOf('contacts', request.contacts).map((row, index) => [
+      placeholderOf('contacts', `contacts.${index}`),
+      row.id,
+    ]),
+  )
+  const own = stored.filter((one) => one.id === id || one.owner === id)
+  await saveRecords(
+    sql,
+    id,
+    records.changed(own, (contactId) => newIds.get(contactId) ?? contactId),
+  )
+  const listedIds = rowsOf('monitors', request.monitors).map((row) => row.id)
+  const unalerted = await nameUnalerted(sql, id, listedIds)
   return {
     created: knownId === undefined,
     customer: found(await findCustomer(sql, null, id), 'customer'),
@@ -70,6 +93,10 @@ export async function onboard(
     escalation_policy_id: rowsOf('escalation_policies', [{ external_id: policyExternalId }])[0]?.id ?? null,
     monitors: rowsOf('monitors', request.monitors),
     changes: [...moved, ...steps],
+    notes: [
+      ...records.notes,
+      ...unalerted.map((name) => `The monitor "${name}" has no escalation policy, so it alerts nobody.`),
+    ],
   }
 }
 

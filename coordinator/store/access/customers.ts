@@ -125,6 +125,7 @@ export async function deleteSetup(sql: Sql, id: string): Promise<void> {
     'mail_systems',
     'reporters',
     'destination_states',
+    'onboarding_records',
   ])
     await sql`delete from ${sql(table)} where customer_id = ${id}`
   await sql`update maintenance_windows set valid_until = now() where customer_id = ${id}

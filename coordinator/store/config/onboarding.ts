@@ -1,3 +1,5 @@
+import type { RecordedObject } from '../../core/config/onboarding-record.ts'
+import { teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 
 /** Requests for one customer take turns, even before it exists. */
@@ -55,3 +57,27 @@ export const readOnboarded = (sql: Sql, customerId: string, externalIds: string[
   union all
   select 'escalation_policies', external_id, id, null from escalation_policies
   where customer_id = ${customerId} and external_id is not null`
+
+/** Of the monitors, only those with one of `externalIds`. */
+export const readRecords = (sql: Sql, customerId: string, externalIds: string[]) => sql<RecordedObject[]>`
+  select list, external_id, record from onboarding_records
+  where customer_id = ${customerId} and (list <> 'monitors' or external_id = any(${externalIds}::text[]))`
+
+export async function saveRecords(sql: Sql, customerId: string, records: RecordedObject[]): Promise<void> {
+  if (records.length === 0) return
+  await sql`
+    insert into onboarding_records (customer_id, list, external_id, record)
+    select ${customerId}, * from jsonb_to_recordset(${sql.json(records)})
+      as r (list text, external_id text, record jsonb)
+    on conflict (customer_id, list, external_id) do update set record = excluded.record`
+}
+
+/** The names of those of these monitors that have neither their own policy nor the team's. */
+export async function nameUnalerted(sql: Sql, customerId: string, ids: string[]): Promise<string[]> {
+  const rows = await sql<{ name: string }[]>`
+    select name from monitors m
+    where customer_id = ${customerId} and id = any(${ids}::uuid[]) and escalation_policy_id is null
+      and ${teamPolicyOf(sql)} is null
+    order by name`
+  return rows.map(({ name }) => name)
+}

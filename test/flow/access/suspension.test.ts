@@ -93,7 +93,7 @@ test('nothing starts during a suspension: no new monitor, no resumed one, and no
   while (await resumeNext(api.context));
   const monitors = [{ ...smtp('onboarded'), external_id: 'm' }]
   const { body } = await api.operator('POST', '/v1/customers/onboard', { external_id: 'late', monitors })
-  expect(body.notes).toEqual([expect.stringContaining('suspended')])
+  expect(body.notes).toContainEqual(expect.stringContaining('suspended'))
   expect(await running()).toEqual([])
   await act('unsuspend')
   expect(await running()).toEqual(['created', 'onboarded', 'resumed', 'timed'])
