@@ -71,6 +71,12 @@ const settings = {
       '(the default): by every channel except SMS and voice. `all_channels`: by all. `none`: by none',
     'free_channels',
   ),
+  severe_warnings_by_sms: field(
+    Truth,
+    'With `free_channels`: whether a severe warning, such as lost mail, is sent by SMS if the first step ' +
+      'has no free channel, within the daily allowance. Default: true, unless the request sets `warnings`',
+    true,
+  ),
   escalate_warnings: field(
     Truth,
     'Whether severe warnings run through the steps on every channel, like an outage, until ' +
@@ -78,8 +84,15 @@ const settings = {
     false,
   ),
 }
-const { repeat, repeat_until_acknowledged, remind_after_s, warnings, escalate_warnings, ...required } =
-  settings
+const {
+  repeat,
+  repeat_until_acknowledged,
+  remind_after_s,
+  warnings,
+  severe_warnings_by_sms,
+  escalate_warnings,
+  ...required
+} = settings
 export const NewPolicy = query({
   customer_id: NewOwnerOrTeam,
   ...required,
@@ -87,6 +100,7 @@ export const NewPolicy = query({
   repeat_until_acknowledged: Type.Optional(repeat_until_acknowledged),
   remind_after_s: Type.Optional(remind_after_s),
   warnings: Type.Optional(warnings),
+  severe_warnings_by_sms: Type.Optional(severe_warnings_by_sms),
   escalate_warnings: Type.Optional(escalate_warnings),
   external_id: Type.Optional(OnboardingId),
 })

@@ -16,6 +16,25 @@ export const sendsWarnings = (setting: WarningChannels, channel: ChannelKind): b
 const isSevere = ({ kind, urgency, closed_ms }: Warning): boolean =>
   kindOf(kind).isSevere?.(urgency) === true && closed_ms === null
 
+export type WarningSettings = { warnings: WarningChannels; severe_warnings_by_sms: boolean }
+
+/** Whoever asks for `free_channels` by name has been promised that it sends no SMS. */
+export const severeBySmsDefault = ({ warnings }: { warnings?: unknown }): boolean => warnings === undefined
+
+export const fallsBackToSms = ({ warnings, severe_warnings_by_sms }: WarningSettings): boolean =>
+  warnings === 'free_channels' && severe_warnings_by_sms
+
+/** Whether the warning needs an SMS, because none of the `chosen` channels can carry it. */
+export const needsSms = (
+  policy: WarningSettings,
+  warning: Warning,
+  chosen: readonly { channel: ChannelKind }[],
+  withoutAccount: readonly ChannelKind[],
+): boolean =>
+  fallsBackToSms(policy) &&
+  isSevere(warning) &&
+  chosen.every(({ channel }) => withoutAccount.includes(channel))
+
 export const escalatesBy = (policy: { escalate_warnings: boolean } | null, warning: Warning): boolean =>
   policy?.escalate_warnings === true && isSevere(warning)
 

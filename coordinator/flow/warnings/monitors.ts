@@ -68,7 +68,7 @@ async function review(tx: Transaction, monitor: ReviewedMonitor, known: Warning<
     owner_id: customer_id,
     customer: { id: customer_id, name: monitor.customer_name },
     situation: evidence ?? { now_ms, mail_arrives: false },
-    audienceOf: (warning) => policyAudience(sql, monitor, warning),
+    audienceOf: (warning) => policyAudience(tx, monitor, warning),
   }
   const { changed, waits } = await applyReview(tx, {
     subject,

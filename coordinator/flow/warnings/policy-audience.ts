@@ -1,10 +1,13 @@
 /** A monitor's warnings go to the first step of its policy, once for each server or domain. */
+
+import { channelsWithoutAccount } from '../../channels/live-settings.ts'
 import { Recipients } from '../../core/alerting/recipients.ts'
 import { kindOf } from '../../core/warnings/kinds.ts'
-import { sendsWarnings } from '../../core/warnings/notify.ts'
+import { needsSms, sendsWarnings } from '../../core/warnings/notify.ts'
 import type { Warning } from '../../core/warnings/warning.ts'
 import { openWarningEscalation } from '../../store/alerting/reviews.ts'
 import type { Sql } from '../../store/db/connection.ts'
+import { smsLeftForWarnings } from '../../store/notifications/sms-allowance.ts'
 import type { ReviewedMonitor, ReviewedPolicy } from '../../store/warnings/evidence.ts'
 import { isSentForOtherMonitor } from '../../store/warnings/notifications.ts'
 import {
@@ -15,17 +18,20 @@ import {
 } from '../../store/warnings/same-server.ts'
 import { setNotified } from '../../store/warnings/warnings.ts'
 import { readPeople } from '../alerting/people.ts'
+import type { Transaction } from '../context.ts'
 import type { Audience } from './audience.ts'
 import type { Sent } from './send.ts'
 
-export const policyAudience = (sql: Sql, monitor: ReviewedMonitor, warning: Warning): Audience => ({
+export const policyAudience = (tx: Transaction, monitor: ReviewedMonitor, warning: Warning): Audience => ({
   asked: 'until_sent',
-  toWarn: () => recipientsOf(sql, monitor, warning),
+  toWarn: () => recipientsOf(tx, monitor, warning),
   maintenance: async () => monitor.maintenance,
   // The notification stood for the whole server. Cleared now, it would be sent again for the next monitor.
   async holdsEnd() {
     const shared = asServerWarning(monitor, warning)
-    return shared !== null && warning.close_reason === 'cleared' && (await isOpenForOtherMonitor(sql, shared))
+    return (
+      shared !== null && warning.close_reason === 'cleared' && (await isOpenForOtherMonitor(tx.sql, shared))
+    )
   },
 })
 
@@ -45,21 +51,24 @@ export async function escalate(
   return { is_changed: true }
 }
 
-async function recipientsOf(sql: Sql, monitor: ReviewedMonitor, warning: Warning) {
-  const { policy } = monitor
+async function recipientsOf({ sql, settings }: Transaction, monitor: ReviewedMonitor, warning: Warning) {
+  const { policy, now_ms } = monitor
   if (policy === null) return []
-  const chosen = new Recipients({
-    ...(await readPeople(sql, policy.customer_id, [policy])),
-    now_ms: monitor.now_ms,
-  })
+  const owner_id = policy.customer_id
+  const first = new Recipients({ ...(await readPeople(sql, owner_id, [policy])), now_ms })
     .first(policy)
-    .filter(({ channel }) => sendsWarnings(policy.warnings, channel))
-    .map((recipient) => ({ ...recipient, owner_id: policy.customer_id }))
-  if (chosen.length === 0 || (await isSentElsewhere(sql, monitor, policy, warning))) return []
+    .map((recipient) => ({ ...recipient, owner_id }))
+  const chosen = first.filter(({ channel }) => sendsWarnings(policy.warnings, channel))
+  const phones = needsSms(policy, warning, chosen, channelsWithoutAccount(settings))
+    ? first.filter(({ channel }) => channel === 'sms')
+    : []
+  if (chosen.length + phones.length === 0 || (await isSentElsewhere(sql, monitor, policy, warning))) return []
   const shared = asServerWarning(monitor, warning)
-  if (shared === null) return chosen
-  const warned = await readWarnedAddresses(sql, shared)
-  return chosen.filter(({ address }) => !warned.has(address))
+  const warned = shared === null ? new Set() : await readWarnedAddresses(sql, shared)
+  const isNew = ({ address }: { address: string }) => !warned.has(address)
+  if (!phones.some(isNew)) return phones.length > 0 ? [] : chosen.filter(isNew)
+  // Without any SMS left, the warning stays unsent, and is tried again with its hourly review.
+  return phones.filter(isNew).slice(0, await smsLeftForWarnings(sql, owner_id))
 }
 
 function asServerWarning({ policy }: ReviewedMonitor, { id, kind, facts }: Warning): ServerWarning | null {

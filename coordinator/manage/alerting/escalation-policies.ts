@@ -3,6 +3,7 @@ import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import type { NewPolicy, PolicyChange } from '../../contract/alerting/escalation-policies.ts'
 import type { PolicyStep } from '../../core/alerting/escalation.ts'
+import { severeBySmsDefault } from '../../core/warnings/notify.ts'
 import { usersOfTeamPolicy } from '../../store/access/team.ts'
 import { lockContacts } from '../../store/alerting/contacts.ts'
 import {
@@ -37,6 +38,7 @@ export async function createPolicy(
     repeat_until_acknowledged = false,
     remind_after_s = null,
     warnings = 'free_channels',
+    severe_warnings_by_sms = severeBySmsDefault(input),
     escalate_warnings = false,
   } = input
   const customer_id = customerOf(actor, input.customer_id)
@@ -50,6 +52,7 @@ export async function createPolicy(
     repeat_until_acknowledged,
     remind_after_s,
     warnings,
+    severe_warnings_by_sms,
     escalate_warnings,
     external_id: await takeExternalId(
       tx.sql,

@@ -11,6 +11,7 @@ import type { MonitorSettings } from '../../contract/monitors/monitor-settings.t
 import { type Difference, differences } from '../../core/config/differences.ts'
 import type { Fields, List } from '../../core/config/entries.ts'
 import type { Country } from '../../core/sms/phone-numbers.ts'
+import { severeBySmsDefault } from '../../core/warnings/notify.ts'
 import type { ServiceLevel } from '../../store/access/service-levels.ts'
 import type { StoredMethod } from '../../store/config/snapshot.ts'
 import type { ManageContext } from '../actor.ts'
@@ -59,6 +60,9 @@ export function compare(
 ): Comparison {
   const fields = { ...defaults[list], ...given }
   if (list === 'contacts') return compareContact(fields, before, around)
+  // Its default differs from what earlier policies have, so a file that omits it keeps the stored value.
+  if (list === 'escalation_policies')
+    fields.severe_warnings_by_sms ??= before?.severe_warnings_by_sms ?? severeBySmsDefault(given)
   if (list === 'schedules' && before !== undefined) return compareSchedule(given, before)
   if (list === 'monitors')
     return compareMonitor(fields as NewMonitorRequest, before as MonitorSettings | undefined, around)

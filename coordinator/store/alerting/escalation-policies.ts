@@ -16,6 +16,7 @@ export type EscalationPolicyRow = Pick<
   | 'repeat_until_acknowledged'
   | 'remind_after_s'
   | 'warnings'
+  | 'severe_warnings_by_sms'
   | 'escalate_warnings'
   | 'external_id'
 > &
@@ -49,7 +50,7 @@ const reach = (sql: Sql) => sql`(
 
 const columns = (sql: Sql) =>
   sql`id, customer_id, name, steps, repeat, repeat_until_acknowledged, remind_after_s, warnings,
-    escalate_warnings, external_id, ${reach(sql)} as reach`
+    severe_warnings_by_sms, escalate_warnings, external_id, ${reach(sql)} as reach`
 
 export async function listEscalationPolicies(
   sql: Sql,
@@ -76,10 +77,10 @@ export async function findEscalationPolicy(
 export async function insertEscalationPolicy(sql: Sql, policy: EscalationPolicyRow): Promise<void> {
   await sql`
     insert into escalation_policies (id, customer_id, name, steps, repeat, repeat_until_acknowledged,
-      remind_after_s, warnings, escalate_warnings, external_id)
+      remind_after_s, warnings, severe_warnings_by_sms, escalate_warnings, external_id)
     values (${policy.id}, ${policy.customer_id}, ${policy.name}, ${sql.json(policy.steps)}, ${policy.repeat},
       ${policy.repeat_until_acknowledged}, ${policy.remind_after_s}, ${policy.warnings},
-      ${policy.escalate_warnings}, ${policy.external_id})`
+      ${policy.severe_warnings_by_sms}, ${policy.escalate_warnings}, ${policy.external_id})`
 }
 
 export async function replaceEscalationPolicy(sql: Sql, policy: EscalationPolicyRow): Promise<void> {
@@ -88,6 +89,7 @@ export async function replaceEscalationPolicy(sql: Sql, policy: EscalationPolicy
     set name = ${policy.name}, steps = ${sql.json(policy.steps)}, repeat = ${policy.repeat},
       repeat_until_acknowledged = ${policy.repeat_until_acknowledged},
       remind_after_s = ${policy.remind_after_s}, warnings = ${policy.warnings},
+      severe_warnings_by_sms = ${policy.severe_warnings_by_sms},
       escalate_warnings = ${policy.escalate_warnings}, external_id = ${policy.external_id}
     where customer_id = ${policy.customer_id} and id = ${policy.id}`
 }

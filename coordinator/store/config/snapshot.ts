@@ -63,7 +63,7 @@ export async function readOwned(sql: Sql, owners: string[], ids?: string[]) {
       from schedules where ${isOwned()} order by name, id`,
     escalation_policies: await sql<EscalationPolicyRow[]>`
       select id, customer_id, name, steps, repeat, repeat_until_acknowledged, remind_after_s, warnings,
-        escalate_warnings, external_id
+        severe_warnings_by_sms, escalate_warnings, external_id
       from escalation_policies where ${isOwned()} order by name, id`,
     mail_systems: await sql<Owned[]>`
       select id, customer_id, name from mail_systems where ${isOwned()} order by name, id`,

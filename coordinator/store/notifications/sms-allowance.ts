@@ -1,7 +1,9 @@
-/** Compares a customer's SMS in the last 24 hours with its allowance. Notifications are never held back. */
+/** Compares a customer's SMS in the last 24 hours with its allowance. Alerts are never held back. */
 
+import { teamId } from '../../core/access/team.ts'
 import type { SmsOverage } from '../../core/warnings/evidence.ts'
 import type { Sql } from '../db/connection.ts'
+import { only } from '../db/listing.ts'
 
 const aDayAgo = (sql: Sql) => sql`now() - interval '24 hours'`
 
@@ -43,4 +45,20 @@ export async function smsLeftForTests(sql: Sql, customerId: string): Promise<num
     join service_levels l on l.id = c.service_level_id
     where c.id = ${customerId}`
   return row?.left ?? 0
+}
+
+/** The team has no service level. Its alerts do not count, because one outage could use this up. */
+const teamWarningsPerDay = 50
+
+/** Also counts what is queued, or a burst of warnings would exceed the allowance. */
+export async function smsLeftForWarnings(sql: Sql, ownerId: string): Promise<number> {
+  const isTeam = ownerId === teamId
+  const { count } = only(
+    await sql<{ count: number }[]>`
+      select count(*)::int from pages
+      where customer_id = ${ownerId} and recipient <> 'operator' and channel = 'sms' and merged_into is null
+        and (state in ('pending', 'sending') and ${isTeam ? sql`kind = 'warning'` : sql`true`}
+          or ${isTeam} and kind = 'warning' and accepted_at > ${aDayAgo(sql)})`,
+  )
+  return Math.max(0, (isTeam ? teamWarningsPerDay : await smsLeftForTests(sql, ownerId)) - count)
 }

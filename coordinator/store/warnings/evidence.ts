@@ -6,6 +6,7 @@ import type { AwaitedRootKey, MonitorState } from '../../core/evaluation/evidenc
 import { certificatesSeen } from '../../core/monitors/certificates.ts'
 import type { Maintenance } from '../../core/monitors/maintenance.ts'
 import { isMailArriving, type MonitorEvidence } from '../../core/warnings/evidence.ts'
+import type { WarningSettings } from '../../core/warnings/notify.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import { reportsOfMonitors } from '../aggregate-reports/reviews.ts'
 import type { Sql } from '../db/connection.ts'
@@ -22,7 +23,7 @@ import type { Tables } from '../tables.ts'
 import type { OfMonitor } from './reviews.ts'
 
 export type ReviewedPolicy = EscalationPolicy &
-  Pick<Tables['escalation_policies'], 'escalate_warnings' | 'id' | 'customer_id' | 'warnings'>
+  Pick<Tables['escalation_policies'], 'escalate_warnings' | 'id' | 'customer_id' | keyof WarningSettings>
 
 export type ReviewedMonitor = OfMonitor & {
   name: string
@@ -54,7 +55,8 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
       coalesce(s.state->'blocked', '{}') as blocked, s.state->'awaited_root_key' as awaited_root_key,
       clock_timestamp() as now_ms, (
         select jsonb_build_object('id', id, 'customer_id', customer_id, 'warnings', warnings, 'steps', steps,
-          'repeat', repeat, 'escalate_warnings', escalate_warnings)
+          'repeat', repeat, 'escalate_warnings', escalate_warnings,
+          'severe_warnings_by_sms', severe_warnings_by_sms)
         from escalation_policies p
         where p.customer_id = case when m.escalation_policy_id is null then m.team_id else m.customer_id end
           and p.id = coalesce(m.escalation_policy_id, ${teamPolicyOf(sql)})) as policy,

@@ -24,6 +24,7 @@ const labels: Record<string, string> = {
   repeat: 'Repeats',
   repeat_until_acknowledged: 'Repeat until acknowledged',
   warnings: 'Send warnings',
+  severe_warnings_by_sms: 'Severe warnings by SMS',
   escalate_warnings: 'Escalate severe warnings',
   duration_s: 'Duration',
   starts_at: 'Start',

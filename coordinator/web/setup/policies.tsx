@@ -20,6 +20,7 @@ export const policies: Collection<EscalationPolicy> = {
     repeat: 0,
     repeat_until_acknowledged: true,
     warnings: 'free_channels',
+    severe_warnings_by_sms: true,
     escalate_warnings: false,
   }),
   Fields,
@@ -56,6 +57,10 @@ function Fields({ customerId }: FieldsProps) {
         name="warnings"
         options={optionsFrom(warningChannelNames)}
         hint="Warnings, such as an expiring certificate, go once to the contacts of the first step."
+      />
+      <Field
+        name="severe_warnings_by_sms"
+        hint="Yes: a severe warning, such as lost mail, goes by SMS if the first step has no free channel."
       />
       <Field
         name="escalate_warnings"
