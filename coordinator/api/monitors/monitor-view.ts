@@ -4,22 +4,15 @@ import { sendsMail } from '../../../common/monitor-types/kinds.ts'
 import { isRelayable } from '../../../common/wire/abilities.ts'
 import { settingsOf } from '../../contract/monitors/monitor-settings.ts'
 import type { Monitor, Verdict } from '../../contract/monitors/monitors.ts'
-import { domainOfTarget } from '../../core/evaluation/contradiction.ts'
-import { latestVerdict, verdictOf } from '../../core/evaluation/verdict.ts'
 import { allowsLegacyTls, legacyTlsWarning, quotaWarnings } from '../../core/monitors/setting-warnings.ts'
 import { mailboxExcess, mailboxUseOf } from '../../core/quotas/monitor-quota.ts'
 import { relayExcess } from '../../core/quotas/relay-cap.ts'
 import { volumeOf } from '../../core/quotas/volume.ts'
 import { evaluationDelayS } from '../../core/time-to-alert/detection-bound.ts'
-import {
-  type Installation,
-  isSelfCheckWaived,
-  type TimedLocation,
-  timeToAlert,
-} from '../../core/time-to-alert/time-to-alert.ts'
+import type { Installation } from '../../core/time-to-alert/time-to-alert.ts'
 import { isMailArriving } from '../../core/warnings/evidence.ts'
+import { type EvaluatedLocation, statedTimeToAlert } from '../../flow/monitors/time-to-alert.ts'
 import { showTarget } from '../../manage/monitors/login.ts'
-import type { LatestTest } from '../../store/monitors/latest-tests.ts'
 import type { MonitorRow } from '../../store/monitors/monitor-rows.ts'
 import { etagOf } from '../etag.ts'
 import { isoOrNull } from '../views.ts'
@@ -47,28 +40,11 @@ export function showMonitor(
   }: MonitorRow,
   installation: Installation,
 ): Monitor {
-  const known = {
-    self_check_waived: isSelfCheckWaived(row, installation),
-    port_confirmed: decision === 'down',
-  }
-  const locations = latest.map(({ test, ...location }) => {
-    const network_confirmed = known.self_check_waived && location.detail?.network_ok === true
-    const withVerdict = test && {
-      ...test,
-      ...verdictOf(test, location, now_ms, { ...known, network_confirmed, ...test }),
-    }
-    return { ...location, test, ...latestVerdict(withVerdict, row, now_ms) }
-  })
-  // Nobody is alerted before the first reply has arrived.
-  const watched = {
-    ...row,
-    domain: domainOfTarget(row.target),
-    pending: decision === 'pending',
-    paused: pause !== null,
-    overdue_s: latest.every(({ follows_up }) => follows_up) ? row.overdue_s : null,
-  }
   const situation = { now_ms, mail_arrives: isMailArriving(decision) }
-  const alertTime = timeToAlert(watched, locations.map(timedLocation), steps, installation)
+  const { locations, alertTime } = statedTimeToAlert(
+    { ...row, latest, now_ms, decision, pause, steps },
+    installation,
+  )
   const mx = [...routes.map(({ mx }) => mx), ...latest.flatMap(({ detail }) => detail?.mx ?? [])]
   const use = mailboxUseOf(row, { mx, routes: routes.length })
   const isRelayed = sendsMail(row.kind) && isRelayable(row.target) && pause === null
@@ -113,8 +89,6 @@ export function showMonitor(
   }
 }
 
-type EvaluatedLocation = LatestTest & ReturnType<typeof latestVerdict>
-
 function showVerdict({
   test,
   probe_id,
@@ -137,20 +111,4 @@ function showVerdict({
     relay: detail?.relay ?? null,
     overdue_since: isoOrNull(overdue_ms),
   }
-}
-
-/**
- * Tests are scheduled by the probe's clock, so its offset is added, rounded to seconds. `detectionBudgetS`
- * covers the remainder. A location that is not yet known to be healthy abstains, because it could not report
- * an outage.
- */
-function timedLocation({
-  phase_ms,
-  clock_offset_ms,
-  verdict,
-  reason,
-  ...location
-}: EvaluatedLocation): TimedLocation {
-  const start_ms = phase_ms + Math.round((clock_offset_ms ?? 0) / 1000) * 1000
-  return { ...location, start_ms, verdict: reason === 'awaiting_proof' ? 'abstain' : verdict }
 }

@@ -1,0 +1,64 @@
+/** The maximum time to alert that a monitor states now, and the verdicts on which that rests. */
+import { domainOfTarget } from '../../core/evaluation/contradiction.ts'
+import { latestVerdict, verdictOf } from '../../core/evaluation/verdict.ts'
+import type { Timing } from '../../core/time-to-alert/detection-bound.ts'
+import {
+  type Installation,
+  isSelfCheckWaived,
+  type TimedLocation,
+  type TimeToAlert,
+  timeToAlert,
+} from '../../core/time-to-alert/time-to-alert.ts'
+import type { LatestTest } from '../../store/monitors/latest-tests.ts'
+import type { MonitorRow } from '../../store/monitors/monitor-rows.ts'
+
+export type EvaluatedLocation = LatestTest & ReturnType<typeof latestVerdict>
+
+type Shown = Pick<MonitorRow, 'target' | 'overdue_s' | 'latest' | 'now_ms' | 'decision' | 'pause' | 'steps'>
+
+export function statedTimeToAlert(
+  monitor: Timing & Shown,
+  installation: Installation,
+): { locations: EvaluatedLocation[]; alertTime: TimeToAlert } {
+  const { latest, now_ms, decision } = monitor
+  const known = {
+    self_check_waived: isSelfCheckWaived(monitor, installation),
+    port_confirmed: decision === 'down',
+  }
+  const locations = latest.map(({ test, ...location }) => {
+    const network_confirmed = known.self_check_waived && location.detail?.network_ok === true
+    const withVerdict = test && {
+      ...test,
+      ...verdictOf(test, location, now_ms, { ...known, network_confirmed, ...test }),
+    }
+    return { ...location, test, ...latestVerdict(withVerdict, monitor, now_ms) }
+  })
+  // Nobody is alerted before the first reply has arrived.
+  const watched = {
+    ...monitor,
+    domain: domainOfTarget(monitor.target),
+    pending: decision === 'pending',
+    paused: monitor.pause !== null,
+    overdue_s: latest.every(({ follows_up }) => follows_up) ? monitor.overdue_s : null,
+  }
+  return {
+    locations,
+    alertTime: timeToAlert(watched, locations.map(timedLocation), monitor.steps, installation),
+  }
+}
+
+/**
+ * Tests are scheduled by the probe's clock, so its offset is added, rounded to seconds. `detectionBudgetS`
+ * covers the remainder. A location that is not yet known to be healthy abstains, because it could not report
+ * an outage.
+ */
+function timedLocation({
+  phase_ms,
+  clock_offset_ms,
+  verdict,
+  reason,
+  ...location
+}: EvaluatedLocation): TimedLocation {
+  const start_ms = phase_ms + Math.round((clock_offset_ms ?? 0) / 1000) * 1000
+  return { ...location, start_ms, verdict: reason === 'awaiting_proof' ? 'abstain' : verdict }
+}
