@@ -218,6 +218,7 @@ async function startOnce(
       ...sharing,
       alertWork: pools.forAlerts,
       retentionDays: config.retentionDays,
+      silenceMarginMs: config.silenceMarginMs,
     })
     // The pools stop first, so that nothing waits for a long task.
     stops.push(workers.stop, pools.stop)

@@ -60,6 +60,8 @@ export type CoordinatorConfig = SecretKeySettings & {
   allowTargets: string[] | null
   operatorPhone: string | null
   operatorWaitMs: number
+  /** How much longer than its time to alert a monitor may fail in silence, before the operator is warned. */
+  silenceMarginMs: number
   /** Requested every minute while alerts can be sent. A secret, as it lets anyone fake the heartbeat. */
   heartbeatUrl: URL | null
   /** How long results are kept. Null: the installation's default. */
@@ -120,6 +122,7 @@ export function readCoordinatorConfig(environment: Environment): CoordinatorConf
     allowTargets,
     operatorPhone: settings.parsed('MAILSCOUT_OPERATOR_PHONE', null, parsePhone),
     operatorWaitMs: settings.integer('MAILSCOUT_OPERATOR_WAIT_S', 600, { min: 0, max: 3600 }) * 1000,
+    silenceMarginMs: settings.integer('MAILSCOUT_SILENCE_MARGIN_S', 900, { min: 30, max: 3600 }) * 1000,
     heartbeatUrl: settings.parsed('MAILSCOUT_HEARTBEAT_URL', null, parseHeartbeatUrl),
     retentionDays: settings.parsed<number | null>('MAILSCOUT_RETENTION_DAYS', null, parseRetention),
     backups: readBackupSettings(settings, dataDir),

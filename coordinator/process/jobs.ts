@@ -1,22 +1,22 @@
 /** The background work that runs at an interval. */
 import { hourMs, minuteMs, secondMs } from '../../common/durations.ts'
+import { checkIntervalMs } from '../core/safety-net/silence.ts'
 import { reportUnreached } from '../flow/alerting/unreached.ts'
-import type { DatabaseContext } from '../flow/context.ts'
 import { reviewListedProbes } from '../flow/domains/listed-probes.ts'
 import { reviewAssignments } from '../flow/fleet/assign.ts'
 import { reviewFleet } from '../flow/fleet/fleet.ts'
 import { rotateWeeks } from '../flow/history/history.ts'
-import type { SetupFacts } from '../flow/monitors/installation.ts'
 import { queueMonthlyTests } from '../flow/notifications/monthly-tests.ts'
 import { followClock } from '../flow/operations/clock-step.ts'
 import type { Job } from '../flow/queues/jobs.ts'
 import type { Queue } from '../flow/queues/queue.ts'
+import { type SafetyNetContext, safetyNet } from '../flow/safety-net/check.ts'
 import { reviewInstallation } from '../flow/warnings/installation.ts'
 import { openEscalations } from '../store/alerting/reviews.ts'
 import { tidyUp } from '../store/db/housekeeping.ts'
 import { expediteChecksForIncidents } from '../store/domains/schedule.ts'
 
-export type JobContext = DatabaseContext & { setup: SetupFacts; retentionDays: number | null }
+export type JobContext = SafetyNetContext & { retentionDays: number | null }
 
 export function declareJobs(context: JobContext, queues: readonly Queue[]): Job[] {
   const { database, logger, retentionDays } = context
@@ -29,6 +29,11 @@ export function declareJobs(context: JobContext, queues: readonly Queue[]): Job[
     review('checking the domains of incidents', () => expediteChecksForIncidents(database.system)),
     review('involving the team', () => openEscalations(database.system)),
     review('reporting alerts that reach nobody', () => reportUnreached(context)),
+    {
+      name: 'looking for silent monitors',
+      everyMs: checkIntervalMs(context.silenceMarginMs),
+      run: safetyNet(context),
+    },
     review('reporting faults of the installation', () => reviewInstallation(context)),
     {
       name: 'queuing monthly tests',

@@ -139,6 +139,13 @@ test('the dashboard imports only the core and the contract', () => {
   expect(foreign.map(show)).toEqual([])
 })
 
+test('the safety net imports nothing from evaluation or alerting', () => {
+  const shared = imports.filter(
+    ({ file, target }) => file.includes('/safety-net/') && /\/(evaluation|alerting)\//.test(target),
+  )
+  expect(shared.map(show)).toEqual([])
+})
+
 test('nothing that the dashboard bundles needs a Node module', () => {
   const bundled = new Set(sources.filter((file) => file.startsWith('coordinator/web/')))
   const loadedBy = (file: string) => (importsOf.get(file) ?? []).filter(({ isType }) => !isType)

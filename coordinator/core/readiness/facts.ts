@@ -33,6 +33,8 @@ export type ReadinessFacts = InstallationEvidence & {
   failing_destinations: readonly FailingDestination[]
   /** Those policies that alert only by e-mail. */
   email_only: Some<Named & { customer: string }>
+  /** Those by which a severe warning reaches nobody. `is_chosen`: all are set to send no warnings. */
+  unwarned: Some<Named & { customer: string }> & { is_chosen: boolean }
   operator_tests: readonly (OperatorSmsTest & { id: string; state: string })[]
   stuck: StuckNotifications | null
   unusable_blocklists: readonly string[]

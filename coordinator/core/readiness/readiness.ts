@@ -28,12 +28,15 @@ import { reportMailbox } from './report-mailbox.ts'
 import { returnDomains } from './return-domains.ts'
 import { newRootKey } from './root-key.ts'
 import { monitors, passwords, publicAddress, settingNames } from './setup.ts'
+import { severeWarnings } from './severe-warnings.ts'
+import { unreportedOutages } from './silent-monitors.ts'
 import { contacts, operatorPhone, silentPolicies, smsGateways, smsPerDay } from './sms.ts'
 import { unreachedAlerts } from './unreached.ts'
 
 export type Readiness = { status: Status; items: ReadinessItem[] }
 
 const items: readonly ((facts: ReadinessFacts) => ReadinessItem | null)[] = [
+  unreportedOutages,
   unreachedAlerts,
   backgroundWork,
   evaluationLag,
@@ -60,6 +63,7 @@ const items: readonly ((facts: ReadinessFacts) => ReadinessItem | null)[] = [
   onCallGaps,
   contacts,
   destinations,
+  severeWarnings,
   inboxes,
   rejectedProbes,
   listedProbes,

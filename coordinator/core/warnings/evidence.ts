@@ -101,6 +101,16 @@ export type SmsOverage = {
   code: string | null
 }
 
+/** How many of those that one check of the safety net has found are still silent, and the first of them. */
+export type SilentMonitors = {
+  found_ms: number
+  count: number
+  monitor_id: string
+  monitor_name: string
+  customer_name: string
+  text: string
+}
+
 /** These take little time to read, whatever the number of monitors. Readiness shows them too. */
 export type InstallationEvidence = {
   now_ms: number
@@ -120,5 +130,6 @@ export type InstallationEvidence = {
   /** Null: the database is not the embedded one. */
   disk: DiskUse | null
   failing_work: readonly FailingWork[]
+  silent_monitors: readonly SilentMonitors[]
   sms_overages: readonly SmsOverage[]
 }

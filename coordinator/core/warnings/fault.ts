@@ -21,10 +21,12 @@ const timing: Timing = {
 
 export const fault = <Evidence extends { now_ms: number }>({
   find,
+  opensAfterMs = timing.opensAfterMs,
   ...words
 }: {
   title: string
   advice: string
+  opensAfterMs?: number
   find(evidence: Evidence): Sighting[]
 }): OwnKind<FaultFacts, Evidence> => ({
   ...words,
@@ -35,6 +37,6 @@ export const fault = <Evidence extends { now_ms: number }>({
   isOver: (facts, evidence) => !find(evidence).some(({ key = '' }) => key === facts.key),
   describe: ({ text }) => text,
   nameOf: ({ name }) => name,
-  timing,
+  timing: { ...timing, opensAfterMs },
   recipients: 'operator',
 })

@@ -9,6 +9,7 @@ import { diskFilling } from './kinds/installation/disk.ts'
 import { referenceSilent } from './kinds/installation/reference.ts'
 import { replicaUnused } from './kinds/installation/replica.ts'
 import { reportMailboxFailing } from './kinds/installation/report-mailbox.ts'
+import { silentMonitors } from './kinds/installation/silence.ts'
 import { smsExceeded } from './kinds/installation/sms-exceeded.ts'
 import { certificateExpires } from './kinds/monitor/certificate-expires.ts'
 import { deliverabilityKinds } from './kinds/monitor/deliverability.ts'
@@ -77,6 +78,7 @@ const bySubject = {
     replica: replicaUnused,
     report_mailbox: reportMailboxFailing,
     background_work: workFailing,
+    silence: silentMonitors,
     sms_exceeded: smsExceeded,
   },
 } satisfies { [S in SubjectType]: Record<string, KindAbout<S>> }

@@ -11,6 +11,7 @@ import type { ReadinessFacts } from '../../core/readiness/facts.ts'
 import { findGaps } from '../../core/readiness/on-call.ts'
 import { evaluateReadiness, type Readiness } from '../../core/readiness/readiness.ts'
 import { probesOutside } from '../../core/readiness/return-domains.ts'
+import { findUnwarned } from '../../core/readiness/severe-warnings.ts'
 import { phoneError } from '../../core/sms/phone-numbers.ts'
 import type { ReadSecretKeys } from '../../keys/secret-keys.ts'
 import { hasOneCustomer } from '../../store/access/customers.ts'
@@ -190,7 +191,14 @@ async function readDestinationFacts(
   }
 }
 
-type PhoneFacts = 'silent_steps' | 'untested' | 'in_use' | 'broken_methods' | 'email_only' | 'on_call_gaps'
+type PhoneFacts =
+  | 'silent_steps'
+  | 'untested'
+  | 'in_use'
+  | 'broken_methods'
+  | 'email_only'
+  | 'unwarned'
+  | 'on_call_gaps'
 
 async function readPhoneFacts(sql: Sql, settings: LiveSettings): Promise<Pick<ReadinessFacts, PhoneFacts>> {
   const [policies, phones, reached, others] = await Promise.all([
@@ -212,6 +220,12 @@ async function readPhoneFacts(sql: Sql, settings: LiveSettings): Promise<Pick<Re
     methods.reachable,
     schedules,
   )
+  const unwarned = findUnwarned(policies, phones, others, channelsWithoutAccount(settings), schedules)
+  const namePolicies = (ids: readonly string[]) =>
+    nameSilentSteps(
+      sql,
+      ids.map((policy_id) => ({ policy_id, step: 1 })),
+    )
   const { count, first } = await nameUntestedPhones(sql, untested)
   return {
     silent_steps: await nameSilentSteps(sql, silent),
@@ -219,9 +233,10 @@ async function readPhoneFacts(sql: Sql, settings: LiveSettings): Promise<Pick<Re
     on_call_gaps: schedules.size === 0 ? [] : findGaps(policies, schedules, await databaseNowMs(sql)),
     in_use: methods.in_use,
     broken_methods: methods.broken,
-    email_only: await nameSilentSteps(
-      sql,
-      methods.email_only.map((policy_id) => ({ policy_id, step: 1 })),
-    ),
+    email_only: await namePolicies(methods.email_only),
+    unwarned: {
+      ...(await namePolicies(unwarned.map(({ id }) => id))),
+      is_chosen: unwarned.every(({ warnings }) => warnings === 'none'),
+    },
   }
 }

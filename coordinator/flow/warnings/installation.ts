@@ -13,6 +13,7 @@ import { readDiskUse } from '../../store/embedded/disk-use.ts'
 import { readProbeFacts } from '../../store/fleet/probe-facts.ts'
 import { listSmsOverages } from '../../store/notifications/sms-allowance.ts'
 import { forgetExpiredFailures, listFailingWork } from '../../store/queues/failures.ts'
+import { listSilentMonitors } from '../../store/safety-net/silent-monitors.ts'
 import {
   announceWarnings,
   installationWarningsToReview,
@@ -41,6 +42,7 @@ export async function readInstallationEvidence({
     backups: setup.backups ?? null,
     disk: setup.embedded === undefined ? null : await readDiskUse(system, setup.embedded),
     failing_work: await listFailingWork(system),
+    silent_monitors: await listSilentMonitors(system),
     sms_overages: await listSmsOverages(system),
   }
 }

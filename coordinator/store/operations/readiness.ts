@@ -8,7 +8,7 @@ import type { ContactPhone, SilentStep } from '../../core/readiness/alerted-phon
 import type { OtherMethod } from '../../core/readiness/destinations.ts'
 import type { ReadinessFacts, UntestedPhone } from '../../core/readiness/facts.ts'
 import type { Named, Some } from '../../core/readiness/item.ts'
-import type { UsedPolicy } from '../../core/readiness/targets.ts'
+import type { WarningPolicy } from '../../core/readiness/severe-warnings.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
@@ -72,9 +72,16 @@ export async function readNewest(sql: Sql): Promise<ReadinessFacts['newest']> {
  * The policies that monitors use, newest first. The caller joins them with the phone numbers, because there
  * may be as many policies as monitors, and a SQL join over their steps takes several times as long.
  */
-export async function listUsedPolicies(sql: Sql): Promise<(UsedPolicy & { name: string })[]> {
-  return await sql<(UsedPolicy & { name: string })[]>`
-    select id, name, steps from escalation_policies p
+export async function listUsedPolicies(sql: Sql): Promise<(WarningPolicy & { name: string })[]> {
+  const sendsMail = sql`m.deleted_at is null and m.kind in ('roundtrip', 'mailbox')`
+  return await sql<(WarningPolicy & { name: string })[]>`
+    select id, name, steps, warnings, severe_warnings_by_sms, escalate_warnings,
+      case when p.customer_id <> ${teamId}
+        then (select true from monitors m where m.escalation_policy_id = p.id and ${sendsMail} limit 1)
+        else p.id in (
+          select ${teamPolicyOf(sql)} from monitors m where m.escalation_policy_id is null and ${sendsMail})
+      end is true as gets_warnings
+    from escalation_policies p
     where (select true from monitors where escalation_policy_id = p.id and deleted_at is null limit 1)
       or p.customer_id = ${teamId} and (exists (select from service_levels where team_policy_id = p.id)
         or exists (select from monitors where team_policy_id = p.id))

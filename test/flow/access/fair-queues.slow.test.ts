@@ -149,6 +149,7 @@ test("running workers alert the operator while customers' SMS occupy all eight s
   const workers = await startWorkers({
     ...queueContextOf(sendingThrough(context, gateways)),
     retentionDays: null,
+    silenceMarginMs: 900_000,
   })
   onTestFinished(async () => {
     hanging.resolve({})

@@ -3,6 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { ResultDetail, TestResult } from '../../../common/wire/results.ts'
 import { teamId } from '../../../coordinator/core/access/team.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { testSettings } from '../../support/coordinator/settings.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
@@ -26,7 +27,7 @@ async function call(method: string, path: string, body?: object): Promise<Json> 
 /** One host without a reference server. The first message was sent `agoS` ago. */
 async function watch(options: Parameters<typeof WatchedMonitor.create>[1] = {}, agoS = 20_000) {
   const monitor = await WatchedMonitor.create(api, { regions: ['eu'], ...options })
-  monitor.context.settings = { ...monitor.context.settings, references: [] }
+  monitor.context.settings = testSettings({ references: [] })
   await api.admin`update escalation_policies set warnings = 'all_channels' where id = ${monitor.policyId}`
   await api.admin`update monitors set created_at = now() - interval '1 day' where id = ${monitor.id}`
   await api.admin`
@@ -86,6 +87,59 @@ test.each([
     loss_rate: lost / pattern.length,
     lost_by_mx: [{ mx: server.mx, lost_messages: lost }],
   })
+})
+
+/** A monitor whose policy is made by API, for a contact with only a phone. */
+async function watchByPolicy(settings: object = {}) {
+  const watched = await watch()
+  const { customerId: customer_id, contactId, id } = watched.monitor
+  const steps = [{ after_s: 0, contact_ids: [contactId] }]
+  const policy = await call('POST', 'escalation-policies', { customer_id, name: 'New', steps, ...settings })
+  await api.admin`update monitors set escalation_policy_id = ${policy.id} where id = ${id}`
+  await api.admin`update probes set health = null`
+  const isPointedOut = async () =>
+    (await call('GET', 'readiness')).items
+      .find((item: Json) => item.id === 'severe_warnings')
+      ?.concerns.first.some((one: Json) => one.id === policy.id) ?? false
+  return { ...watched, policy, isPointedOut }
+}
+
+test.each([
+  [{}, ['warning sms']],
+  [{ warnings: 'free_channels' }, []],
+  [{ warnings: 'free_channels', severe_warnings_by_sms: true }, ['warning sms']],
+  [{ severe_warnings_by_sms: false }, []],
+  [{ warnings: 'none', severe_warnings_by_sms: true }, []],
+])('with only a phone and the new policy %j, lost mail is sent as %j', async (settings, sent) => {
+  const { monitor, send, isPointedOut } = await watchByPolicy(settings)
+  await send(everySecond)
+  expect(await sentBy(monitor.customerId)).toEqual(sent)
+  expect(await isPointedOut()).toBe(sent.length === 0)
+})
+
+test.each([
+  ['ntfy', 'warning ntfy'],
+  ['email', 'warning sms'],
+])('beside %s, which needs an account for e-mail only, it is sent as %s', async (kind, sent) => {
+  const { monitor, send } = await watchByPolicy()
+  await api.admin`
+    insert into contact_methods (customer_id, id, contact_id, kind, address)
+    values (${monitor.customerId}, gen_random_uuid(), ${monitor.contactId}, ${kind}, 'ann@acme.example')`
+  await send(everySecond)
+  expect((await sentBy(monitor.customerId)).at(-1)).toBe(sent)
+})
+
+test('a severe warning waits while the daily allowance of SMS is used up', async () => {
+  const { monitor, send, settle } = await watchByPolicy()
+  const allow = (count: number) => api.admin`
+    update service_levels set sms_per_day = ${count}
+    where id = (select service_level_id from customers where id = ${monitor.customerId})`
+  await allow(0)
+  await send(everySecond)
+  expect(await sentBy(monitor.customerId)).toEqual([])
+  await allow(1)
+  await settle()
+  expect(await sentBy(monitor.customerId)).toEqual(['warning sms'])
 })
 
 test('late replies take back the warning and the rate', async () => {

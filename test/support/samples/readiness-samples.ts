@@ -25,6 +25,7 @@ export const bareFacts: ReadinessFacts = {
   in_use: { sms: true, others: false },
   broken_methods: { count: 0, first: [] },
   email_only: { count: 0, first: [] },
+  unwarned: { count: 0, first: [], is_chosen: true },
   root_key: 'ohZhHIXk1zH-bTPtwbNQorzHXuCckhArfJtNlxfGBuc',
   return_domains: [],
   unanswered: { count: 0, first: [] },
@@ -47,6 +48,7 @@ export const bareFacts: ReadinessFacts = {
   newest: { customer_id: null, contact_id: null, policy_id: null },
   silent_steps: { count: 0, first: [] },
   untested: { count: 0, first: [] },
+  silent_monitors: [],
   sms_overages: [],
   relay_loads: [],
 }

@@ -1,0 +1,19 @@
+/** The safety net has found monitors that fail, or have no results, and nobody has been told. */
+import { several } from '../../../text/numbers.ts'
+import type { InstallationEvidence } from '../../evidence.ts'
+import { fault } from '../../fault.ts'
+
+export const silentMonitors = fault<InstallationEvidence>({
+  title: 'Outage not reported',
+  advice:
+    'Look at the monitor now, and tell its owner. Unless its messages cannot be delivered, this is a ' +
+    "bug in Mailscout: please report it with the incident's log.",
+  // The safety net has done the waiting.
+  opensAfterMs: 0,
+  find: ({ silent_monitors }) =>
+    silent_monitors.map(({ found_ms, count, text, customer_name, monitor_name }) => ({
+      key: String(found_ms),
+      name: `${customer_name}: ${monitor_name}${count > 1 ? ` and ${several(count - 1, 'other')}` : ''}`,
+      text,
+    })),
+})
