@@ -17,14 +17,15 @@ export async function clockedDatabase(
   before: (admin: SqlPool) => PromiseLike<unknown> = async () => {},
 ): Promise<ClockedDatabase> {
   const empty = given ?? (await emptyDatabase(inject('databaseTemplate')))
-  // Functions of a schema that is searched before pg_catalog hide the built-in ones.
+  // Functions of a schema that is searched before pg_catalog hide the built-in ones. Unlike SQL
+  // functions, those in PL/pgSQL are not planned again for every statement.
   await empty.admin.unsafe(`
     create schema clock;
     create table clock.time as select pg_catalog.now() as at;
-    create function clock.now() returns timestamptz language sql stable
-      as 'select at from clock.time';
-    create function clock.clock_timestamp() returns timestamptz language sql stable
-      as 'select at from clock.time';
+    create function clock.now() returns timestamptz language plpgsql stable
+      as 'begin return (select at from clock.time); end';
+    create function clock.clock_timestamp() returns timestamptz language plpgsql stable
+      as 'begin return (select at from clock.time); end';
     grant usage on schema clock to public;
     grant select on clock.time to public;
     do $$ declare one record; begin

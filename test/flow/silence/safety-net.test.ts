@@ -1,0 +1,214 @@
+/** The safety net tells the operator of outages that a bug keeps silent, and accepts silence that was chosen. */
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { isoTime, minuteMs } from '../../../common/durations.ts'
+import { type Host, startHost, startMs } from '../../support/clocked/host.ts'
+import { Story } from '../../support/clocked/story.ts'
+import type { Json } from '../../support/coordinator/api.ts'
+
+let host: Host
+beforeAll(async () => {
+  host = await startHost()
+})
+afterAll(() => host?.stop())
+
+/** The story is at minute 5 afterwards, and the next tests run at minute 10. */
+async function begin(count = 1, more: object = {}) {
+  const story = await Story.begin(host, ['eu', 'us'])
+  const monitors = Array.from({ length: count }, (_, index) => ({
+    name: `IMAP ${index}`,
+    target: { host: 'mail.example' },
+    vantages: 2,
+  }))
+  const onboarded = await story.onboard('Acme', monitors, more)
+  await story.pass(5, 5)
+  const server = story.serverOf('mail.example')
+  server.failure = { outcome: 'refused', detail: { server_words: '* BYE disk full' } }
+  const path = `monitors/${onboarded.monitors[0].id}`
+  return {
+    story,
+    server,
+    path,
+    ids: { customer_id: onboarded.customer.id, policy: onboarded.escalation_policy_id },
+    statedMinutes: (await story.ask('GET', path)).detection_bound_s / 60,
+    /** The safety net's messages. */
+    pass: async (minutes: number) =>
+      (await story.pass(minutes, 5)).filter((line) => /MAILSCOUT FAULT/.test(line) && line.includes('IMAP')),
+  }
+}
+type Begun = Awaited<ReturnType<typeof begin>>
+
+test.each([
+  ['judge', 'status up, first_return'],
+  ['escalate', 'status down, opened'],
+])('with the queue %s disabled, the operator hears of the outage', async (queue, reason) => {
+  const { story, server, statedMinutes, pass } = await begin()
+  story.work.disabled.add(queue)
+  server.isUp = false
+  expect(statedMinutes).toBeGreaterThan(5)
+  expect(statedMinutes).toBeLessThan(10)
+  expect(await pass(25)).toEqual([])
+  expect(await pass(60)).toEqual([
+    `35 operator: MAILSCOUT FAULT Acme: IMAP 0: No alert after 25 min of failures (refused: * BYE disk full). Last decision: ${reason}.`,
+  ])
+  const { items } = await story.ask('GET', 'readiness')
+  expect(items.find(({ id }: Json) => id === 'silent_monitors')).toMatchObject({ status: 'failing' })
+  story.work.disabled.clear()
+  expect(await story.pass(20, 5)).toEqual([
+    expect.stringContaining('Acme: DOWN IMAP 0'),
+    expect.stringContaining('operator: MAILSCOUT FAULT OVER Acme: IMAP 0'),
+  ])
+})
+
+test('a monitor that stays pending after its first pass is watched too', async () => {
+  const story = await Story.begin(host, ['eu'])
+  story.work.disabled.add('judge')
+  await story.onboard('Acme', [{ name: 'IMAP', target: { host: 'mail.example' }, vantages: 1 }])
+  await story.pass(5, 5)
+  story.serverOf('mail.example').isUp = false
+  expect(await story.pass(60, 5)).toEqual([])
+  expect(await story.pass(5, 5)).toEqual([expect.stringContaining('status pending')])
+})
+
+test('a monitor that shows as up without results is reported', async () => {
+  const { story, pass } = await begin()
+  story.work.disabled.add('judge')
+  for (const probe of story.probes) probe.isOnline = false
+  expect(await pass(40)).toEqual([expect.stringContaining('Shown as up, but no result for 30 min')])
+})
+
+test('many monitors make one message, a later one gets its own, and a restart changes nothing', async () => {
+  const { story, server, pass } = await begin(12)
+  await story.onboard('Bolt', [{ name: 'IMAP late', target: { host: 'late.example' }, vantages: 2 }])
+  await pass(5)
+  story.work.disabled.add('escalate')
+  server.isUp = false
+  expect(await pass(40)).toEqual([expect.stringMatching(/Acme: IMAP \d+ and 11 others/)])
+  story.isRunning = false
+  await pass(5)
+  story.isRunning = true
+  story.serverOf('late.example').isUp = false
+  expect(await pass(40)).toEqual([expect.stringContaining('FAULT Bolt: IMAP late')])
+})
+
+const acknowledge = async ({ story }: Begun, verb = 'acknowledge') =>
+  story.ask('POST', `incidents/${(await story.ask('GET', 'incidents')).data[0].id}/${verb}`, {})
+const setDelay = async ({ story, ids }: Begun, after_s: number) => {
+  const path = `escalation-policies/${ids.policy}`
+  await story.ask('PATCH', path, { steps: [{ ...(await story.ask('GET', path)).steps[0], after_s }] })
+}
+const nothing = async () => {}
+
+/** Each begins at minute 20 and ends at minute 60. */
+const chosen: Record<string, [(begun: Begun) => Promise<unknown>, (begun: Begun) => Promise<unknown>]> = {
+  'a pause': [
+    ({ story, path }) => story.ask('POST', `${path}/pause`, {}),
+    ({ story, path }) => story.ask('POST', `${path}/resume`, {}),
+  ],
+  'an acknowledgement, up to a manual resolution': [acknowledge, (begun) => acknowledge(begun, 'resolve')],
+  "a first step's delay": [(begun) => setDelay(begun, 7200), (begun) => setDelay(begun, 0)],
+  'no policy': [
+    ({ story, path }) => story.ask('PATCH', path, { escalation_policy_id: null }),
+    ({ story, path, ids }) => story.ask('PATCH', path, { escalation_policy_id: ids.policy }),
+  ],
+  'a window': [
+    ({ story, ids: { customer_id } }) => {
+      const [starts_at, ends_at] = [20, 60].map((minute) => isoTime(startMs + minute * minuteMs))
+      return story.ask('POST', 'maintenance-windows', { customer_id, name: 'Work', starts_at, ends_at })
+    },
+    nothing,
+  ],
+  "the server's window": [
+    ({ story, server }) => story.ask('POST', 'server-windows', { server: server.address, duration_s: '40m' }),
+    nothing,
+  ],
+  'downtime of the coordinators': [
+    async ({ story }) => Object.assign(story, { isRunning: false }),
+    async ({ story }) => Object.assign(story, { isRunning: true }),
+  ],
+}
+
+test.each(Object.entries(chosen))('%s is fine, and the time counts from its end', async (_, [start, end]) => {
+  const begun = await begin()
+  const { story, server, pass } = begun
+  story.work.disabled.add('escalate')
+  server.isUp = false
+  await pass(15)
+  await start(begun)
+  expect(await pass(40)).toEqual([])
+  await end(begun)
+  expect(await pass(20)).toEqual([])
+  expect(await pass(15)).toHaveLength(1)
+})
+
+test('a window for the old server is no excuse', async () => {
+  const { story, server, pass } = await begin()
+  await story.ask('POST', 'server-windows', { server: server.address, duration_s: '24h' })
+  story.work.disabled.add('server windows')
+  const next = story.serverOf('next.example')
+  story.dns.set('mail.example', next)
+  await pass(5)
+  next.isUp = false
+  expect(await pass(40)).toEqual([expect.stringContaining('page_suppressed_by_maintenance')])
+})
+
+test('a malformed window is no excuse, and does not stop the net', async () => {
+  const { story, server, ids, pass } = await begin()
+  story.work.disabled.add('escalate')
+  await story.admin`
+    insert into maintenance_windows (customer_id, id, name, schedule)
+    values (${ids.customer_id}, gen_random_uuid(), 'Odd', '{"kind": "weekly"}')`
+  server.isUp = false
+  expect(await pass(70)).toHaveLength(1)
+})
+
+test('greylisting gets its 18 minutes', async () => {
+  const { story, server, pass } = await begin()
+  story.work.disabled.add('judge')
+  const detail = { stage: 'rcpt', server_words: '450 4.7.1 Greylisted' }
+  Object.assign(server, { isUp: false, failure: { outcome: 'deferred', detail } })
+  expect(await pass(40)).toEqual([])
+  expect(await pass(30)).toHaveLength(1)
+})
+
+test('one pass during a reported outage needs no further message', async () => {
+  const { story, server, pass } = await begin()
+  server.isUp = false
+  await pass(15)
+  Object.assign(server, { isUp: true, allows: ['eu'] })
+  await pass(5)
+  server.isUp = false
+  expect(await story.pass(70, 5)).toEqual([])
+})
+
+test('an alert that no gateway has taken is no message', async () => {
+  const { story, server } = await begin()
+  story.gateway = 'away'
+  server.isUp = false
+  await story.pass(70, 5)
+  expect((await story.ask('GET', 'findings?about=everything')).data).toContainEqual(
+    expect.objectContaining({ kind: 'silence' }),
+  )
+})
+
+test.each<[string, number, (begun: Begun) => unknown]>([
+  ['UNCONFIRMED', 1, ({ server }) => Object.assign(server, { failure: { outcome: 'not_run', detail: {} } })],
+  ['BLIND', 6, ({ server }) => Object.assign(server, { failure: { outcome: 'not_run', detail: {} } })],
+  ['NOT REACHED', 1, ({ story }) => story.admin`delete from contact_methods`],
+  [
+    'RELAY CAP',
+    1,
+    ({ server }) => {
+      const detail = { reason_code: 'relay_cap', relay_per_hour: 10 }
+      Object.assign(server, { failure: { outcome: 'not_run', detail } })
+    },
+  ],
+])('%s counts as a message', async (keyword, count, arrange) => {
+  const begun = await begin(count)
+  await arrange(begun)
+  begun.server.isUp = false
+  const told = (await begun.story.pass(55, 5)).join('\n')
+  expect(told).toContain(`operator: ${keyword}`)
+  // Or NOT WATCHED would tell the customer after an hour.
+  begun.story.work.disabled.add('escalate')
+  expect([told.includes('MAILSCOUT FAULT'), await begun.pass(30)]).toEqual([false, []])
+})

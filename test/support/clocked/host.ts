@@ -1,0 +1,67 @@
+/** A coordinator's API and database with a test clock, which one story after another can use. */
+import { type Runtime, systemRuntime } from '../../../common/runtime.ts'
+import type { Gateway, Sms } from '../../../coordinator/channels/sms/gateways/gateway.ts'
+import { addComingWeeks } from '../../../coordinator/store/history/result-weeks.ts'
+import { Random } from '../../sim/random.ts'
+import { startTestApi } from '../coordinator/api.ts'
+import { testSettings } from '../coordinator/settings.ts'
+import { clockedDatabase } from '../database/clock.ts'
+
+/** A Monday. The database makes no partitions for a future week. */
+export const startMs = Date.UTC(2024, 0, 8)
+export const operatorPhone = '+61491570000'
+
+export type Host = Awaited<ReturnType<typeof startHost>>
+
+export async function startHost() {
+  // Planning takes longer than running, in tables this small.
+  const own = await clockedDatabase(undefined, (admin) =>
+    admin.unsafe(`do $$ begin
+      execute format('alter database %I set plan_cache_mode = force_generic_plan', current_database());
+    end $$`),
+  )
+  const now = { wallMs: startMs, monotonicMs: 0, random: new Random(0n), onSms(_: Sms) {} }
+  const runtime: Runtime = {
+    ...systemRuntime,
+    wallMs: () => now.wallMs,
+    monotonicMs: () => now.monotonicMs,
+    randomBytes: (length) => Uint8Array.from({ length }, () => now.random.whole(0, 255)),
+  }
+  const gateway: Gateway = {
+    name: 'sms',
+    kind: 'http',
+    async send(sms) {
+      now.onSms(sms)
+      return {}
+    },
+  }
+  await own.setClock(startMs)
+  await addComingWeeks(own.admin)
+  await own.admin`update clock_mark set seen_at = now()`
+  const settings = testSettings({ gateways: [gateway], operatorPhone })
+  const api = await startTestApi({ runtime, settings }, own)
+  await own.admin.unsafe(
+    `create schema at_first; ${forEachTable('create table at_first.%1$I as table %1$I')}`,
+  )
+  return {
+    api,
+    now,
+    stop: api.stop,
+    /** Restores the empty installation. That keeps the plans of its statements, unlike a new database. */
+    async reset(seed: number, onSms: (sms: Sms) => void): Promise<void> {
+      Object.assign(now, { wallMs: startMs, random: new Random(BigInt(seed)).stream('ids'), onSms })
+      now.monotonicMs += 60_000
+      await own.admin.unsafe(`
+        set local session_replication_role = replica;
+        ${forEachTable('delete from %1$I')};
+        ${forEachTable('insert into %1$I table at_first.%1$I', 'pg_relation_size(format($$at_first.%I$$, relname)) > 0')}`)
+    },
+  }
+}
+
+const forEachTable = (statement: string, where = 'true'): string => `
+  do $loop$ declare name text; begin
+    for name in select relname from pg_class
+      where case when relnamespace = 'public'::regnamespace and relkind = 'r' then ${where} end
+    loop execute format('${statement}', name); end loop;
+  end $loop$`
