@@ -14,6 +14,7 @@ import { freePort } from '../../demo/free-port.ts'
 import { adminSession } from '../support/database/address.ts'
 import { withPreparedDatabase } from '../support/database/prepared.ts'
 import { temporaryDirectory } from '../support/probe/probe-parts.ts'
+import { isSilenceLine, shortSilenceMargin } from '../support/safety-net.ts'
 
 const key = 'the-key-of-the-operator-of-this-measurement'
 
@@ -22,6 +23,7 @@ export type Usage = { pid: number; rss: number; heap: number }
 /** `main` is a program that listens on PORT and then prints `ready`. */
 export async function startMeasured(main: string, ready: string, settings: Record<string, string> = {}) {
   const printed: string[] = []
+  const silences: string[] = []
   const directory = temporaryDirectory()
   chmodSync(directory.path, 0o755)
   const port = Number(settings.PORT ?? (await freePort()))
@@ -40,9 +42,11 @@ export async function startMeasured(main: string, ready: string, settings: Recor
       HOST: '127.0.0.1',
       PORT: String(port),
       USAGE_PORT: String(usagePort),
+      ...shortSilenceMargin,
       ...settings,
     },
     show: (line) => printed.push(line),
+    onLog: (line) => isSilenceLine(line) && silences.push(line),
     logFile: join(directory.path, 'log'),
   })
   await child.ready(ready)
@@ -53,7 +57,10 @@ export async function startMeasured(main: string, ready: string, settings: Recor
     dataDir: directory.path,
     usage: async () => (await (await fetch(`http://127.0.0.1:${usagePort}`)).json()) as Usage,
     stallMs: async () => Number(await (await fetch(`http://127.0.0.1:${usagePort}/stall`)).text()),
-    stop: () => child.stop().then(directory.remove),
+    async stop() {
+      await child.stop().then(directory.remove)
+      if (silences.length > 0) throw new Error(silences.join('\n'))
+    },
   }
 }
 
@@ -80,7 +87,7 @@ export async function cpuPercent({ cpuMs }: Coordinator, seconds: number): Promi
   return Math.round((cpuMs() - before) / seconds) / 10
 }
 
-function cpuMsWithChildren(root: number): number {
+export function cpuMsWithChildren(root: number): number {
   const processes = readdirSync('/proc').flatMap((pid) => {
     try {
       // proc(5): field 4 is the parent; fields 14 to 17 are the ticks of the process and its exited children.

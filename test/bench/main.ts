@@ -22,6 +22,7 @@ import { benchProbeCpu } from './probe-cpu.ts'
 import { print, type Row } from './report.ts'
 import { benchReport } from './report-time.ts'
 import { benchResponderCpu } from './responder-cpu.ts'
+import { benchSafetyNet } from './safety-net.ts'
 import { benchServeIdle } from './serve-idle.ts'
 import { benchServeMemory } from './serve-memory.ts'
 import { serviceBenches } from './services.ts'
@@ -52,6 +53,7 @@ const benches: Record<string, Bench> = {
   'provider-outage': benchProviderOutage,
   'huge-outage': benchHugeOutage,
   'long-outage': benchLongOutage,
+  'safety-net': benchSafetyNet,
   'status-page': benchStatusPage,
   'worst-customer': benchWorstCustomer,
   'dev-loop': benchDevLoop,

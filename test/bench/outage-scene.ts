@@ -52,6 +52,8 @@ export async function withScene<T>(
   const coordinator = await startCoordinator({
     MAILSCOUT_SMS_GATEWAYS: JSON.stringify([{ kind: 'http', url }]),
     MAILSCOUT_REFERENCES: 'echo@reference.example',
+    // The largest outage takes minutes to confirm and alert.
+    MAILSCOUT_SILENCE_MARGIN_S: '360',
   })
   const { admin, port, pid } = coordinator
   const probes: SimulatedProbe[] = []

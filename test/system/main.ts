@@ -6,12 +6,13 @@
  * A CASE is the name of a file in `cases` or `nightly`. A failed run, or one with --keep, leaves its logs and
  * mailboxes behind and prints where they are.
  */
-import { globSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { run } from 'node:test'
 import { spec } from 'node:test/reporters'
 import { parseArgs } from 'node:util'
 import { refusesSkips } from '../support/ci-reporter.ts'
+import { isSilenceLine } from '../support/safety-net.ts'
 import { packagesOfCases } from './lab/case-packages.ts'
 import { setLab } from './lab/current.ts'
 import { install } from './lab/install.ts'
@@ -50,7 +51,13 @@ tests.on('test:summary', ({ counts, success }) => {
 const report = tests.compose(spec)
 report.pipe(process.stdout)
 // The reporter prints why tests failed after their summary.
-report.on('end', () => end(verdict[0], `${verdict[1]}, ${elapsedSeconds()} s`))
+report.on('end', () => {
+  const silences = globSync(join(directoryOf(runId), 'log/**/*coordinator*.log'))
+    .flatMap((file) => readFileSync(file, 'utf8').split('\n'))
+    .filter(isSilenceLine)
+  if (silences.length > 0) end(1, silences.join('\n'))
+  end(verdict[0], `${verdict[1]}, ${elapsedSeconds()} s`)
+})
 
 async function startLab(): Promise<void> {
   removeRun(runId)

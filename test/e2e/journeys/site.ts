@@ -69,10 +69,13 @@ export async function startSite(more?: (publicUrl: string) => Promise<Record<str
     },
     async stop() {
       await Promise.all(children.map((child) => child.stop()))
-      await coordinator.stop()
-      await ntfy?.stop()
-      receiver.stop()
-      dns.close()
+      try {
+        await coordinator.stop()
+      } finally {
+        await ntfy?.stop()
+        receiver.stop()
+        dns.close()
+      }
     },
   }
 }

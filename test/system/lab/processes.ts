@@ -6,6 +6,7 @@ import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { closeSync, mkdirSync, openSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { patienceMs } from '../../support/patience.ts'
+import { shortSilenceMargin } from '../../support/safety-net.ts'
 import { until } from './until.ts'
 
 /** The network namespace of a host; commands run in it also see its /etc (resolv.conf, postfix, passwd). */
@@ -30,6 +31,7 @@ const cleanEnvironment = {
   LANG: 'C.UTF-8',
   HOME: '/root',
   NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE,
+  ...shortSilenceMargin,
 }
 
 export class Program {

@@ -1,0 +1,82 @@
+/**
+ * `safety-net`: the CPU time of one check of 100,000 monitors, in the coordinator and the database, as a share
+ * of its five minutes. Once all are healthy, and once a tenth are in an outage that has been reported.
+ */
+import { minuteMs } from '../../common/durations.ts'
+import { silentLogger as logger } from '../../common/log.ts'
+import { systemRuntime as runtime } from '../../common/runtime.ts'
+import { ensureServiceLevels } from '../../coordinator/api/access/presets.ts'
+import { checkIntervalMs } from '../../coordinator/core/safety-net/silence.ts'
+import { safetyNet } from '../../coordinator/flow/safety-net/check.ts'
+import type { Sql } from '../../coordinator/store/db/connection.ts'
+import { testSettings } from '../support/coordinator/settings.ts'
+import { addLargeInstallation } from '../support/samples/large-installation.ts'
+import { cpuMsWithChildren } from './coordinator.ts'
+import { againstGoal, median, type Row } from './report.ts'
+import { withScratchDatabase } from './scratch-database.ts'
+import { sized } from './size.ts'
+
+const size = {
+  ...sized({ monitors: 100_000, customers: 4000 }, { monitors: 40, customers: 4 }),
+  resultsPerLocation: 3,
+  pastIncidents: 0,
+}
+const silenceMarginMs = 15 * minuteMs
+const runs = 3
+
+export const benchSafetyNet = (): Promise<Row[]> =>
+  withScratchDatabase(undefined, async (database, admin) => {
+    await ensureServiceLevels({ database, runtime })
+    await addLargeInstallation(admin, size)
+    // A coordinator that has just started would excuse every silence.
+    await admin`insert into coordinators values (gen_random_uuid(), now() - interval '1 day', 'infinity')`
+    const check = safetyNet({
+      database,
+      logger,
+      runtime,
+      silenceMarginMs,
+      coordinatorId: crypto.randomUUID(),
+      settings: testSettings(),
+      operatorWaitMs: 0,
+      publicUrl: null,
+      setup: { publicUrl: '', returnDomains: [], isDemo: false, unread: [] },
+    })
+    const measure = async (row: string): Promise<Row> => {
+      await admin`vacuum analyze`
+      const percents = []
+      for (let run = 0; run < runs; run++) {
+        await admin`update fleet set silence_checked_at = null`
+        const beforeMs = cpuMsWithChildren(process.pid)
+        await check()
+        percents.push((100 * (cpuMsWithChildren(process.pid) - beforeMs)) / checkIntervalMs(silenceMarginMs))
+      }
+      return { ...againstGoal(row, median(percents), 2, '% of a core', 'for 100,000 monitors'), runs }
+    }
+    const healthy = await measure('safety-net')
+    await failEveryTenth(admin)
+    return [healthy, await measure('safety-net-outage')]
+  })
+
+/** Their last two tests at each location have failed, and their incidents are acknowledged. */
+async function failEveryTenth(sql: Sql): Promise<void> {
+  await sql`
+    create temporary table failing as
+    select customer_id, monitor_id, row_number() over () as n from monitor_states
+    where decision = 'up' and right(left(monitor_id::text, 13), 1) = any('{0, 8}')`
+  await sql`
+    with moved as (
+      insert into full_results select r.* from results r join failing using (customer_id, monitor_id)
+      where started_at > now() - interval '45 minutes' on conflict do nothing returning id)
+    delete from compact_results where id in (select id from moved)`
+  await sql`
+    update full_results r set outcome = 'refused', returned_at = null, rtt_ms = null from failing f
+    where r.monitor_id = f.monitor_id and started_at > now() - interval '45 minutes'`
+  await sql`
+    with opened as (
+      insert into incidents (customer_id, id, monitor_id, code, kind, since_at, opened_at, cause, vantages)
+      select customer_id, monitor_id, monitor_id, 'F' || n, 'down', now() - interval '45 minutes', now(),
+        '{"outcome":"refused","place":null,"text":"rejected"}', '[]'
+      from failing returning customer_id, id)
+    insert into escalations (customer_id, subject_id, owner_id, monitor_id, acknowledged_at)
+    select customer_id, id, customer_id, id, now() from opened`
+}
