@@ -38,7 +38,8 @@ function fakeGateway(name = 'first') {
 function machine(gateways: Gateway[]) {
   const runtime = new FakeRuntime()
   const folder = mkdtempSync(join(tmpdir(), 'mailscout-watchdog-'))
-  onTestFinished(() => rmSync(folder, { recursive: true }))
+  // The outage file may still be being written.
+  onTestFinished(() => rmSync(folder, { recursive: true, maxRetries: 5 }))
   const options = {
     runtime,
     settings: testSettings({ gateways, operatorPhone: '+61400000001' }),
