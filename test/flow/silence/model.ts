@@ -147,14 +147,14 @@ export class Model {
     )
   }
 
-  /** Somebody's last word is that it is down, or somebody was told since its last pass. */
+  /** Somebody's last word is that it is down or unconfirmed, or somebody was told since its last pass. */
   #isKnown(monitor: Monitor, passMinute: number): boolean {
     const byReader = Map.groupBy(this.#wordsAbout(monitor), ({ to }) => to)
     const blind = this.#story.delivered.findLast(({ text }) => text.includes('BLIND'))
     if (blind !== undefined && (!blind.text.includes('OVER') || blind.minute >= passMinute)) return true
     return [...byReader.values()].some((words) => {
       const { word, minute = 0 } = words.at(-1) ?? {}
-      return isDown(word) || ((isAlert(word) || word === 'UNCONFIRMED') && minute >= passMinute)
+      return isDown(word) || word === 'UNCONFIRMED' || (isAlert(word) && minute >= passMinute)
     })
   }
 

@@ -180,6 +180,15 @@ test('one pass during a reported outage needs no further message', async () => {
   expect(await story.pass(70, 5)).toEqual([])
 })
 
+test('an outage that begins under an old UNCONFIRMED is reported after an hour', async () => {
+  const { story, server, pass } = await begin()
+  Object.assign(story.probes[1] ?? {}, { isOnline: false })
+  expect((await story.pass(90, 5)).join()).toMatch(/operator: UNCONFIRMED.*Acme: NOT WATCHED/)
+  server.isUp = false
+  expect(await pass(60)).toEqual([])
+  expect(await pass(10)).toEqual([expect.stringContaining('status unconfirmed')])
+})
+
 test('an alert that no gateway has taken is no message', async () => {
   const { story, server } = await begin()
   story.gateway = 'away'

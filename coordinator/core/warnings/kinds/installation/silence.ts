@@ -6,8 +6,8 @@ import { fault } from '../../fault.ts'
 export const silentMonitors = fault<InstallationEvidence>({
   title: 'Outage not reported',
   advice:
-    'Look at the monitor now, and tell its owner. Unless its messages cannot be delivered, this is a ' +
-    "bug in Mailscout: please report it with the incident's log.",
+    'Look at the monitor now, and tell its owner. Unless its messages cannot be delivered or it was ' +
+    "unconfirmed already, this is a bug in Mailscout: please report it with the incident's log.",
   // The safety net has done the waiting.
   opensAfterMs: 0,
   find: ({ silent_monitors }) =>
