@@ -1,6 +1,6 @@
 /**
  * `safety-net`: the CPU time of one check of 100,000 monitors, in the coordinator and the database, as a share
- * of its five minutes. Once all are healthy, and once a tenth are in an outage that has been reported.
+ * of its five minutes. Once all are healthy, and once an eighth are in an outage that has been reported.
  */
 import { minuteMs } from '../../common/durations.ts'
 import { silentLogger as logger } from '../../common/log.ts'
@@ -53,12 +53,12 @@ export const benchSafetyNet = (): Promise<Row[]> =>
       return { ...againstGoal(row, median(percents), 2, '% of a core', 'for 100,000 monitors'), runs }
     }
     const healthy = await measure('safety-net')
-    await failEveryTenth(admin)
+    await failEveryEighth(admin)
     return [healthy, await measure('safety-net-outage')]
   })
 
 /** Their last two tests at each location have failed, and their incidents are acknowledged. */
-async function failEveryTenth(sql: Sql): Promise<void> {
+async function failEveryEighth(sql: Sql): Promise<void> {
   await sql`
     create temporary table failing as
     select customer_id, monitor_id, row_number() over () as n from monitor_states
