@@ -22,9 +22,11 @@ export const isFlapping = (earlier: readonly EarlierOutage[], nowMs: number): bo
   earlier.some(({ flapping, ended_ms }) => flapping && nowMs < ended_ms + steadyAfterMs)
 
 /** When a flap becomes an ordinary outage. Infinity if it is no flap, or has ended before. */
-export function flapUntilMs({ incident, since_ms, end }: Subject): number {
+export function flapUntilMs({ incident, since_ms, opened_ms, end }: Subject): number {
   const untilMs = since_ms + flapMsMax
-  return incident?.flapping && untilMs <= (end?.at_ms ?? untilMs) ? untilMs : Number.POSITIVE_INFINITY
+  // One that was over before its results arrived has kept nobody waiting, however long ago it began.
+  const hasEnded = end !== null && (end.at_ms < untilMs || end.at_ms === opened_ms)
+  return incident?.flapping && !hasEnded ? untilMs : Number.POSITIVE_INFINITY
 }
 
 export const isUnstable = (subject: Subject, nowMs: number): boolean =>

@@ -71,7 +71,7 @@ test('assignments', async () => {
   await copyMonitor(own.admin, large.id, 1100)
   await own.admin`update monitors set assign_at = ${dueAt()} where ${ofBoth()}`
   const step = stepsOf(context, { ...assignmentQueue(), share: 100 })
-  expect(await stepsUntilServed(step, 'monitors where assign_at is not null')).toBe(2)
+  expect(await stepsUntilServed(step, 'monitors where assign_at <= now()')).toBe(2)
   while (await step());
   expect(await own.admin`select from monitors where assign_at <= now()`).toHaveLength(0)
 })

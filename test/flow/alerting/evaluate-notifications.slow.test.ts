@@ -437,9 +437,9 @@ describe('the end of an incident', () => {
     ],
     ['rejects it: it is reported afterwards', 'GATEWAY_REFUSED', [expect.stringMatching(/ WAS DOWN /)]],
     [
-      'does not answer: those who may have got the alert get the recovery',
+      'does not answer: those who may have missed the alert get the whole story',
       'GATEWAY_OUTCOME_UNKNOWN',
-      [expect.stringMatching(/ UP /)],
+      [expect.stringMatching(/ WAS DOWN /)],
     ],
   ] as const)('while the first alert is being sent, and the gateway %s', async (_, error, told) => {
     const { monitor, sending } = await down()
