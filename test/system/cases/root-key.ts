@@ -104,9 +104,9 @@ describe('a leaked root key', () => {
     await world.trustOnly(newKey, 'reference')
     await world.trustOnly(newKey, early)
     const updatedMs = Date.now()
-    // Enough for each to lose a test and its re-test, which would be an outage if they counted.
+    // Enough for each, whatever its phase, to lose a test and its re-test: an outage, if they counted.
     const ignored = () => early.journal().filter(({ reason }) => reason === 'not_genuine').length
-    await early.until('messages under the old key', withinMs, () => ignored() >= 10)
+    await early.until('messages under the old key', withinMs, () => ignored() >= 16)
     for (const [region, probe] of world.remotes) {
       const token = new RegExp(`${region}\\s+MAILSCOUT_ENROLMENT_TOKEN=(\\S+)`).exec(printed)?.[1] ?? ''
       await probe.stop()
