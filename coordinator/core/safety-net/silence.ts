@@ -28,6 +28,8 @@ export type Suspect = {
   heard_ms: number
   /** Somebody has been notified since its last pass or has acknowledged it, or it has no policy. */
   is_accounted_for: boolean
+  /** Its incident was reported as unconfirmed before its last pass, and is still open. */
+  was_unconfirmed: boolean
   /** When a person last changed who is alerted or how soon, resumed it, or resolved its incident. */
   edited_ms: number
   /** The names and addresses of the servers that it may depend on. Null if its last pass names none. */
@@ -43,6 +45,8 @@ export type Silence = {
   /** The time that its limit counts from, and what is added to its time to alert. */
   from_ms: number
   extra_ms: number
+  /** Its time to alert may be stated again now, but did not apply throughout. */
+  was_unconfirmed: boolean
 }
 
 /** As documented in docs/internals/evaluation-rules.md. */
@@ -59,7 +63,7 @@ export function silencesOf(
   runningMs: number,
   nowMs: number,
 ): Silence[] {
-  const { failures, heard_ms, period_s, timeout_s } = suspect
+  const { failures, heard_ms, period_s, timeout_s, was_unconfirmed } = suspect
   const silences: Silence[] = []
   const add = (kind: Silence['kind'], since_ms: number, extra_ms: number) => {
     const from_ms = Math.max(
@@ -68,7 +72,7 @@ export function silencesOf(
       runningMs,
       chosenUntilMs(suspect, windows, since_ms, nowMs),
     )
-    if (from_ms <= nowMs) silences.push({ kind, since_ms, from_ms, extra_ms })
+    if (from_ms <= nowMs) silences.push({ kind, since_ms, from_ms, extra_ms, was_unconfirmed })
   }
   if (failures !== null && !suspect.is_accounted_for)
     add('failing', failures.first.at_ms, Math.max(waitMsOf(failures.first), waitMsOf(failures.newest)))
@@ -82,13 +86,14 @@ export function silencesOf(
 export type StatedTime = { now_s: number | null; contract_s: number }
 
 export function deadlineMs(
-  { kind, from_ms, extra_ms }: Silence,
+  { kind, from_ms, extra_ms, was_unconfirmed }: Silence,
   stated: StatedTime,
   marginMs: number,
 ): number {
   if (kind === 'no_results') return from_ms + extra_ms + marginMs
   const limitMs = (stated.now_s ?? stated.contract_s) * 1000 + marginMs
-  return from_ms + extra_ms + (stated.now_s === null ? Math.max(limitMs, withoutStatedTimeMs) : limitMs)
+  const isStated = stated.now_s !== null && !was_unconfirmed
+  return from_ms + extra_ms + (isStated ? limitMs : Math.max(limitMs, withoutStatedTimeMs))
 }
 
 export const checkIntervalMs = (marginMs: number): number => Math.min(5 * minuteMs, marginMs / 3)

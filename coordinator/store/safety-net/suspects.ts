@@ -66,6 +66,7 @@ export function readSuspects(sql: Sql, monitors: readonly MonitorKey[], nowMs: n
       case when first.at is null then true else
         m.escalation_policy_id is null and ${teamPolicyOf(sql)} is null or ${isKnown(sql)} end
         as is_accounted_for,
+      ${wasUnconfirmed(sql)} as was_unconfirmed,
       greatest(restart.at, ${lastEdit(sql)}) as edited_ms, ${serversOf(sql)} as servers
     from unnest(${monitors.map(({ customer_id }) => customer_id)}::uuid[],
       ${monitors.map(({ id }) => id)}::uuid[]) as w (customer_id, id)
@@ -157,6 +158,12 @@ const isReported = (sql: Sql): Part => sql`exists (
       select from pages n
       where n.incident_id = i.id and n.kind in ('down', 'reminder') and ${isDelivered(sql)}
         and n.accepted_at >= i.opened_at offset 0))
+  offset 0)`
+
+const wasUnconfirmed = (sql: Sql): Part => sql`exists (
+  select from incidents i join pages n on n.incident_id = i.id
+  where ${ofMonitor(sql, 'i')} and i.resolved_at is null and i.kind = 'unconfirmed'
+    and n.kind = 'unconfirmed' and ${isDelivered(sql)}
   offset 0)`
 
 /** The operator's newest delivered message of these kinds, as `n`. */

@@ -7,6 +7,8 @@ import { type Host, startHost } from '../../support/clocked/host.ts'
 import { History } from './history.ts'
 
 const firstSeed = Number(process.env.SILENCE_FIRST_SEED ?? 1)
+/** A location returns in the middle of an outage that began under an old UNCONFIRMED. */
+const onceFailed = process.env.SILENCE_SEEDS === undefined ? [1253] : []
 const seeds = Array.from({ length: Number(process.env.SILENCE_SEEDS ?? 8) }, (_, index) => firstSeed + index)
 
 let host: Host
@@ -15,7 +17,7 @@ beforeAll(async () => {
 })
 afterAll(() => host?.stop())
 
-test.each(seeds)('no outage goes unreported in history %i', async (seed) => {
+test.each([...seeds, ...onceFailed])('no outage goes unreported in history %i', async (seed) => {
   const { model, diary, story } = await History.play(host, seed)
   const messages = story.delivered.map(({ minute, to, text }) => `${minute} ${to}: ${text}`)
   expect(Object.fromEntries(model.faults), [...diary, ...messages, ''].join('\n')).toEqual({})
