@@ -14,7 +14,7 @@ export const confirmationMutants: Mutant[] = [
   {
     name: 'outage-begins-with-its-first-failing-test',
     file: 'coordinator/core/evaluation/incident-opening.ts',
-    find: 'last_good_ms: lastGoodMs(evidence, since_ms)',
+    find: 'last_good_ms: lastGoodMs(moment, since_ms)',
     replace: 'last_good_ms: since_ms',
     why: 'An outage began at some time after the last good test was sent.',
     caughtBy: {

@@ -3,10 +3,10 @@ import { isoTime } from '../../../common/durations.ts'
 import type { Incident } from '../../contract/incidents/incidents.ts'
 import { everyTestFailed } from '../../core/evaluation/every-test-failed.ts'
 import type { VoteView } from '../../core/evaluation/evidence.ts'
-import { outageBounds } from '../../core/history/availability.ts'
+import { outageBounds, outageFields, outageOf } from '../../core/history/outage.ts'
 import { publicCause } from '../../core/incidents/cause.ts'
 import { showDiagnosis } from '../../core/incidents/shown-diagnosis.ts'
-import type { ReadIncident } from '../../store/incidents/incidents.ts'
+import { outageTimesOf, type ReadIncident } from '../../store/incidents/incidents.ts'
 import { isoOrNull } from '../views.ts'
 
 const verdictOfVote = { pass: 'pass', fail: 'fail', abstain: 'abstain', missing: 'no_data' } as const
@@ -18,23 +18,12 @@ const showLocation = ({ probe_id, region, vote, outcome }: VoteView) => ({
   outcome,
 })
 
-function showOutage({
-  kind,
-  last_good_at,
-  since_at,
-  last_fail_at,
-  first_pass_at,
-  resolved_at,
-}: ReadIncident) {
-  if (kind !== 'down') return null
-  const bounds = outageBounds({
-    last_good_ms: last_good_at,
-    since_ms: since_at,
-    last_fail_ms: last_fail_at,
-    first_pass_ms: first_pass_at,
-    resolved_ms: resolved_at,
-  })
+function showOutage(row: ReadIncident) {
+  if (row.kind !== 'down') return null
+  const times = outageTimesOf(row)
+  const bounds = outageBounds(times)
   return {
+    ...outageFields(outageOf(times)),
     earliest_start_at: isoOrNull(bounds.earliest_start_ms),
     latest_start_at: isoTime(bounds.latest_start_ms),
     earliest_end_at: isoOrNull(bounds.earliest_end_ms),
@@ -52,7 +41,7 @@ const showTeam = ({ has_team, team_alerted_at, team_acknowledged_at, team_acknow
     : null
 
 /** Omits the columns from which `outage` and `team` are derived. */
-function plainMembers({ last_good_at, last_fail_at, first_pass_at, ...row }: ReadIncident) {
+function plainMembers({ last_good_at, last_fail_at, first_pass_at, shown_from_failure, ...row }: ReadIncident) {
   const { has_team, team_alerted_at, team_acknowledged_at, team_acknowledged_by, ...plain } = row
   return plain
 }

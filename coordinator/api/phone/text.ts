@@ -2,6 +2,9 @@
  * The text of the alert page, ordered by what the recipient needs first: what is wrong, who is handling it,
  * and what they can do.
  */
+import { type Outage, outageOf } from '../../core/history/outage.ts'
+import { outageDuration } from '../../core/text/uptime.ts'
+import { outageTimesOf } from '../../store/incidents/incidents.ts'
 import { formatDuration, hourMs, minuteMs } from '../../../common/durations.ts'
 import { flapMsMax } from '../../core/alerting/flapping.ts'
 import { showDiagnosis } from '../../core/incidents/shown-diagnosis.ts'
@@ -78,10 +81,18 @@ function markOf({ link, incident, now_ms }: Story): string {
   return isFlap(incident, now_ms) ? 'UNSTABLE' : 'DOWN'
 }
 
+/** An unconfirmed incident has no outage, and lasts from its first failed test until it ends. */
+const outageIn = ({ incident }: Story): Outage =>
+  incident.kind === 'down'
+    ? outageOf(outageTimesOf(incident))
+    : { start_ms: incident.since_at, end_ms: incident.resolved_at, is_upper_bound: false }
+
 function factsOf(story: Story): string[] {
-  const { link, incident, now_ms } = story
+  const { link, now_ms } = story
   if (link.kind === 'fleet') return fleetFacts(story)
-  const since = `Since ${time(incident.since_at, story)}, for ${howLong(now_ms - incident.since_at)}.`
+  const { start_ms, is_upper_bound } = outageIn(story)
+  const start = time(start_ms, story) + (is_upper_bound ? ' at the earliest' : '')
+  const since = `Since ${start}, for ${howLong(now_ms - start_ms)}.`
   if (link.kind === 'blind')
     return [
       since,
@@ -173,10 +184,12 @@ function detailsOf(story: Story, isOfMany: boolean): Screen['details'] {
 }
 
 function ending(story: Story, endedMs: number): Pick<Screen, 'tone' | 'mark' | 'facts' | 'settled'> {
-  const { kind, first_pass_at, since_at } = story.incident
+  const { kind } = story.incident
+  const outage = outageIn(story)
+  const end_ms = outage.end_ms ?? endedMs
   const how = story.events.findLast(({ type }) => type in endings)?.type ?? 'resolved'
   const isBack = how === 'resolved'
-  const whenMs = isBack && kind === 'down' ? (first_pass_at ?? endedMs) : endedMs
+  const whenMs = isBack ? end_ms : endedMs
   const prefix =
     isBack && kind === 'unconfirmed' ? 'Enough probes are reporting again. Confirmed up since' : endings[how]
   const back = kind === 'unconfirmed' ? 'CONFIRMED OK' : 'UP'
@@ -189,7 +202,7 @@ function ending(story: Story, endedMs: number): Pick<Screen, 'tone' | 'mark' | '
         : 'This incident is over. No action is needed.',
     facts: [
       `${prefix} ${time(whenMs, story)}.`,
-      `It began at ${time(since_at, story)} and lasted ${howLong(whenMs - since_at)}.`,
+      `It lasted ${outageDuration({ ...outage, end_ms })}, from ${time(outage.start_ms, story)}.`,
     ],
   }
 }

@@ -111,8 +111,9 @@ ${legend(monitors)}
 ${maintenanceList(page)}
 ${history(page)}
 </main>
-<footer><p>Times are in ${zoneText(time_zone)}. Downtime counts from the last successful check before an
-outage to the first one after it. Planned maintenance and time without checks are left out.</p>
+<footer><p>Times are in ${zoneText(time_zone)}. An outage is shown at its longest: from the last successful
+check before it until the service worked again. Downtime leaves out planned maintenance and time without
+checks.</p>
 <p><a href="${fileNames.feed}">Atom feed</a> <a href="${fileNames.json}">JSON</a>
 <a href="${fileNames.badge}">Badge</a></p></footer>`
   return documentOf(`${title}: status`, feed, body)

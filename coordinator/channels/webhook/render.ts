@@ -1,4 +1,5 @@
 /** The webhook body. It is a public interface, described in docs/reference/webhooks.md. */
+import { outageFields } from '../../core/history/outage.ts'
 import { isoTime } from '../../../common/durations.ts'
 import type { Identifiers } from '../../core/access/identifiers.ts'
 import type { Alert, IncidentAlert } from '../../core/notifications/alert.ts'
@@ -99,6 +100,7 @@ function incidentOf(alert: IncidentAlert) {
     cause: alert.cause,
     diagnosis: alert.diagnosis ?? null,
     since: isoTime(alert.since_ms),
+    outage: alert.outage ? outageFields(alert.outage) : null,
     failing_locations: alert.failing_regions,
     passing_locations: alert.passing_regions,
     acknowledged_by: 'acknowledged_ms' in alert ? alert.by : null,

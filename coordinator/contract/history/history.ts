@@ -50,7 +50,7 @@ export const Availability = Type.Object({
   down_min_s: field(Num, 'The minimum downtime: from the first failed test of each outage to the last', 1834),
   down_max_s: field(
     Num,
-    'The maximum downtime: from the last passed test before each outage to the first one after it',
+    'The maximum downtime: from the last passed test before each outage until mail moved again',
     3332,
   ),
   ...MailLoss.properties,

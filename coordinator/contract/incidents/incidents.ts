@@ -11,6 +11,7 @@ import {
   Id,
   IncidentId,
   MonitorId,
+  Num,
   oneOf,
   orNull,
   ProbeId,
@@ -36,11 +37,24 @@ export const IncidentLocation = Type.Object({
   ),
 })
 
+/** The figures that alerts, the dashboard, status pages and reports show. */
+export const outageFigures = {
+  started_at: field(
+    Time,
+    'The start that is shown everywhere: the last passed test, or else the first failed one',
+    at('15:13:48.655'),
+  ),
+  ended_at: field(orNull(Time), 'When mail moved again; null while the outage lasts', at('16:09:20.310')),
+  duration_s: field(orNull(Num), 'The time between the two; null while the outage lasts', 3331.655),
+  is_upper_bound: field(Truth, 'Whether passed tests show that it cannot have been longer', true),
+}
+
 export const Outage = Type.Object(
   {
+    ...outageFigures,
     earliest_start_at: field(
       orNull(Time),
-      'When the last passed test before the outage started; null if there was none',
+      'When the last passed test before the outage started; null if there was none, or if tests had a gap since',
       at('15:13:48.655'),
     ),
     latest_start_at: field(Time, 'When the first failed test started', at('15:33:48.123')),
@@ -51,7 +65,7 @@ export const Outage = Type.Object(
     ),
     latest_end_at: field(
       orNull(Time),
-      'When the server first accepted a message or passed a check again; null while the outage lasts',
+      'When mail first moved, or a check passed, again; null while the outage lasts',
       at('16:09:20.310'),
     ),
   },

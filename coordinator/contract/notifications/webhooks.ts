@@ -1,4 +1,5 @@
 /** The bodies of webhook requests, as `channels/webhook/render.ts` writes them. */
+import { outageFigures } from '../incidents/incidents.ts'
 import { type TSchema, Type } from 'typebox'
 import { urgencies } from '../../core/monitors/certificates.ts'
 import { faultKinds } from '../../core/warnings/kinds.ts'
@@ -57,7 +58,11 @@ const WebhookIncident = Type.Object(
     ),
     cause: field(Text, 'The cause, for people', 'connection refused by mx.acme.example'),
     diagnosis: field(orNull(Diagnosis), 'Where mail is stuck; null if there is no diagnosis'),
-    since: field(Time, 'When the outage began'),
+    since: field(Time, 'When the first failed test started'),
+    outage: field(
+      orNull(Type.Object(outageFigures)),
+      'Its start, end and duration, as people are shown them; null if it is not confirmed',
+    ),
     failing_locations: field(Regions, 'The regions from which tests fail', ['eu', 'us']),
     passing_locations: field(Regions, 'The regions from which tests pass', []),
     acknowledged_by: field(orNull(Text), 'Who acknowledged it, in an acknowledgement or a reminder', null),

@@ -1,3 +1,4 @@
+import type { Outage } from '../history/outage.ts'
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { MonitorStatus, VoteView } from '../evaluation/evidence.ts'
 import type { Cause } from '../incidents/cause.ts'
@@ -97,6 +98,8 @@ export type Incident = {
   votes: VoteView[]
   monitor_kind: Kind
   flapping: boolean
+  /** Absent while it is unconfirmed. */
+  outage?: Outage
   down_ms: number | null
   /** While unconfirmed: since when a quorum of locations has been failing. */
   corroborated_ms: number | null

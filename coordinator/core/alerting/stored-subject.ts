@@ -1,5 +1,6 @@
 /** Turns what is stored about an incident or warning into the facts that the alerting engine works with. */
 
+import { type OutageTimes, outageOf } from '../history/outage.ts'
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { MonitorStatus, VoteView } from '../evaluation/evidence.ts'
 import type { Cause } from '../incidents/cause.ts'
@@ -14,13 +15,12 @@ export type StoredAcknowledgement = {
   acknowledged_contact_id: string | null
 }
 
-export type StoredIncident = {
+export type StoredIncident = OutageTimes & {
   status: Incident['status']
   code: string
   cause: Cause
   votes: VoteView[]
   flapping: boolean
-  since_ms: number
   opened_ms: number
   down_ms: number | null
   corroborated_ms: number | null
@@ -28,13 +28,11 @@ export type StoredIncident = {
   put_off_ms: number | null
   /** Whom the incident shows as having acknowledged it. */
   shown_by: string | null
-  first_pass_ms: number | null
-  resolved_ms: number | null
   /** It ended without a recovery. */
   closed: boolean
   /** The log event that ended it. Null while it is open. */
   ending: Ending | null
-  ending_detail: { ended_at?: string; votes?: VoteView[]; delay?: Delay | null } | null
+  ending_detail: { votes?: VoteView[]; delay?: Delay | null } | null
   monitor_kind: Kind
   is_paused: boolean
   monitor_status: MonitorStatus | null
@@ -74,6 +72,7 @@ export function incidentFactsOf(stored: StoredIncident): IncidentFacts {
       votes: stored.votes,
       monitor_kind: stored.monitor_kind,
       flapping: stored.flapping,
+      ...(status === 'down' && { outage: outageOf(stored) }),
       down_ms: stored.down_ms,
       corroborated_ms,
       put_off: put_off_ms === null ? null : { at_ms: put_off_ms, by: stored.shown_by ?? 'the operator' },
@@ -90,11 +89,11 @@ function endOf({
   ending_detail,
 }: StoredIncident): Subject['end'] {
   if (resolved_ms === null) return null
-  const { ended_at, votes = [], delay = null } = ending_detail ?? {}
+  const { votes = [], delay = null } = ending_detail ?? {}
   const passedMs = closed ? null : first_pass_ms
   return {
     at_ms: resolved_ms,
-    recovered_ms: ended_at ? Date.parse(ended_at) : (passedMs ?? resolved_ms),
+    recovered_ms: passedMs ?? resolved_ms,
     by: ending ?? 'resolved',
     votes,
     delay,

@@ -19,7 +19,7 @@ export function factsOf(
   { incident, monitor_name, since_ms }: IncidentSubject,
   votes = incident.votes,
 ): NotificationFacts {
-  const { code, cause, flapping } = incident
+  const { code, cause, flapping, outage } = incident
   const diagnosis = showDiagnosis(cause)
   return {
     monitor_name,
@@ -27,6 +27,7 @@ export function factsOf(
     cause: cause.text,
     ...(diagnosis && { diagnosis, brief_cause: briefCauseText(causeFactsOf(cause)) }),
     since_ms,
+    ...(outage && { outage }),
     flapping,
     is_service: incident.monitor_kind !== 'roundtrip',
     failing_regions: regionsOf(votes.filter(({ vote }) => vote === 'fail')),
@@ -104,6 +105,7 @@ export function alertAbout(input: RunInput, { subject, kind }: Line, contents?: 
     )
   const delays = over.flatMap((one) => currentDelay(one) ?? [])
   const delay = delays.find(({ state }) => state === 'ongoing') ?? delays[0]
+  const first = all.reduce((a, b) => (startOf(b) < startOf(a) ? b : a), subject)
   const isUnconfirmed = named.every(({ incident }) => incident?.status === 'unconfirmed')
   return {
     type: 'summary',
@@ -123,12 +125,15 @@ export function alertAbout(input: RunInput, { subject, kind }: Line, contents?: 
           advice: alone.diagnosis?.advice,
           code: alone.code,
         }),
-    since_ms: all.reduce((ms, { since_ms }) => Math.min(ms, since_ms), subject.since_ms),
+    since_ms: first.since_ms,
+    ...(first.incident?.outage && { outage: first.incident.outage }),
     ...(named.every((one) => isUnstable(one, input.now_ms)) && { flapping: true }),
     ...(delay && { delay }),
     ...('acknowledged_ms' in alone && { by: alone.by }),
   }
 }
+
+const startOf = ({ incident, since_ms }: Subject): number => incident?.outage?.start_ms ?? since_ms
 
 const oncePerMonitor = (subjects: readonly Subject[]): Subject[] => [
   ...new Map(subjects.map((subject) => [subject.monitor_id, subject])).values(),

@@ -69,7 +69,7 @@ export function evaluateConfirmation(
   const waiting = { deadlineMs, holdEndsMs, incidentOpen: incident !== null }
   const asking = requestMissingVotes(round, votes, waiting, rules, nowMs)
   const hedging = hedge(asking.confirmation.asked, moment)
-  const opening = unconfirmed ? [openEffect('unconfirmed', round, evidence, votes, witnessed)] : []
+  const opening = unconfirmed ? [openEffect('unconfirmed', round, moment, votes, witnessed)] : []
   const next = {
     ...state,
     suspicion: { ...asking.confirmation, asked: hedging.asked },
@@ -156,8 +156,8 @@ function declareDown(
 ): Evaluation {
   const effect: Effect =
     state.incident === null
-      ? openEffect('down', round, evidence, votes, false)
-      : { kind: 'confirm_incident', ...outageAsKnown(round, evidence, votes) }
+      ? openEffect('down', round, moment, votes, false)
+      : { kind: 'confirm_incident', ...outageAsKnown(round, moment, votes) }
   const incident = newIncident('down', round.since_ms, nowMs)
   const down = { ...state, suspicion: null, hedge: null, incident }
   return {

@@ -1,34 +1,37 @@
 /** Builds the effects that open an incident and that report whether it is corroborated. */
-import type { Confirmation, Effect, Evidence, OpenIncident } from './evidence.ts'
-import { isPass } from './verdict.ts'
+import type { Confirmation, Effect, Moment, OpenIncident } from './evidence.ts'
+import { isPass, staleAfterMs, type TestFact } from './verdict.ts'
 import { type CastVote, viewOf } from './votes.ts'
 
-/** The start of the last passing test before `beforeMs`. */
-export function lastGoodMs(evidence: Evidence, beforeMs: number): number | null {
-  const good = evidence.locations.flatMap(
-    ({ tests }) => tests.find((test) => isPass(test.outcome) && test.started_ms < beforeMs)?.started_ms ?? [],
-  )
+/**
+ * The start of the last passing test that was over by `beforeMs`. One that ended later may have waited out the
+ * outage. Null if tests had a gap, as after a pause: nobody knows when in it the outage began.
+ */
+export function lastGoodMs({ rules, evidence }: Moment, beforeMs: number): number | null {
+  const isGood = ({ outcome, started_ms, finished_ms }: TestFact) =>
+    isPass(outcome) && finished_ms <= beforeMs && started_ms >= beforeMs - staleAfterMs(rules)
+  const good = evidence.locations.flatMap(({ tests }) => tests.find(isGood)?.started_ms ?? [])
   return good.length === 0 ? null : Math.max(...good)
 }
 
 export function openEffect(
   kind: OpenIncident['kind'],
   confirmation: Confirmation,
-  evidence: Evidence,
+  moment: Moment,
   votes: CastVote[],
   witnessed: boolean,
 ): Effect {
   return {
     kind: 'open_incident',
     incident_kind: kind,
-    ...outageAsKnown(confirmation, evidence, votes),
+    ...outageAsKnown(confirmation, moment, votes),
     witnessed,
   }
 }
 
-export const outageAsKnown = ({ since_ms }: Confirmation, evidence: Evidence, votes: CastVote[]) => ({
+export const outageAsKnown = ({ since_ms }: Confirmation, moment: Moment, votes: CastVote[]) => ({
   since_ms,
-  last_good_ms: lastGoodMs(evidence, since_ms),
+  last_good_ms: lastGoodMs(moment, since_ms),
   votes: votes.map(viewOf),
 })
 

@@ -172,7 +172,7 @@ function pastIncident(
   const sentBefore = withTests(({ started_ms }) => started_ms < nextSinceMs, evidence)
   const first_pass_ms = firstPassMs(decided_ms, { ...moment, evidence: sentBefore })
   const ended_ms = Math.min(nowMs, first_pass_ms ?? nowMs)
-  const last_good_ms = lastGoodMs(evidence, since_ms)
+  const last_good_ms = lastGoodMs(moment, since_ms)
   const last_fail_ms = lastFailMs(since_ms, ended_ms, evidence)
   return {
     kind: 'past_incident',

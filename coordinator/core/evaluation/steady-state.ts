@@ -159,7 +159,7 @@ function evaluateMissingResults(
   }
   // The previous status was based on results, so the gap cannot have begun before it.
   const since_ms = Math.max(missingSinceMs(planned, rules, nowMs), state.decision_since_ms)
-  const known = { since_ms, last_good_ms: lastGoodMs(evidence, since_ms), witnessed, votes }
+  const known = { since_ms, last_good_ms: lastGoodMs(moment, since_ms), witnessed, votes }
   return {
     state: { ...unconfirmed, incident: { ...newIncident('unconfirmed', since_ms, nowMs), witnessed } },
     effects: [...asking, { kind: 'open_incident', incident_kind: 'unconfirmed', ...known }],

@@ -1,47 +1,15 @@
 /**
- * Computes uptime as a range, because tests are only samples. An outage began between the last passing and
- * the first failing test, and ended between the last failing test and the next accepted message. Maintenance
- * and time of unknown status (pending, unconfirmed or untested) are excluded and reported separately.
+ * Computes uptime as a range, because an outage's start and end are ranges (outage.ts). Maintenance and time
+ * of unknown status (pending, unconfirmed or untested) are excluded and reported separately.
  */
 import { lengthMs, merged, type Span, within, without } from '../time/spans.ts'
+import { longestSpan, type OutageBounds, type OutageTimes, outageBounds, shortestSpan } from './outage.ts'
 
-/**
- * The times of an incident, in UTC ms by the database's clock: the starts of tests, and when a message was
- * first accepted again.
- */
-export type Incident = {
+export type Incident = OutageTimes & {
   kind: 'down' | 'unconfirmed'
-  last_good_ms: number | null
-  since_ms: number
   opened_ms: number
-  last_fail_ms: number | null
-  first_pass_ms: number | null
-  resolved_ms: number | null
   /** For an unconfirmed incident (core/evaluation/every-test-failed.ts). */
   every_test_failed: boolean
-}
-
-/** Bounds on the start and end of an outage. Null if unknown, or if it has not ended. */
-export type OutageBounds = {
-  earliest_start_ms: number | null
-  latest_start_ms: number
-  earliest_end_ms: number | null
-  latest_end_ms: number | null
-}
-
-export function outageBounds(
-  incident: Omit<Incident, 'kind' | 'opened_ms' | 'every_test_failed'>,
-): OutageBounds {
-  const { last_good_ms, since_ms, last_fail_ms, first_pass_ms, resolved_ms } = incident
-  const ended = resolved_ms !== null
-  return {
-    // A pass that started after the first failing test does not bound the start.
-    earliest_start_ms: last_good_ms !== null && last_good_ms < since_ms ? last_good_ms : null,
-    latest_start_ms: since_ms,
-    earliest_end_ms: ended ? Math.max(last_fail_ms ?? since_ms, since_ms) : null,
-    // If the incident was resolved manually before a test passed, that time counts.
-    latest_end_ms: ended ? Math.max(first_pass_ms ?? resolved_ms, last_fail_ms ?? since_ms, since_ms) : null,
-  }
 }
 
 export type Availability = {
@@ -90,7 +58,7 @@ export function availability(
   const outages = incidents.filter((incident) => incident.kind === 'down').map(outageBounds)
   // Unconfirmed time that later turned out to be an outage counts as downtime.
   const undecidedIn = (some: readonly Incident[]) =>
-    without(merged(some.flatMap(unconfirmedSpans)), merged(outages.map(certainSpan)))
+    without(merged(some.flatMap(unconfirmedSpans)), merged(outages.map(shortestSpan)))
   const undecided = undecidedIn(incidents)
   const failing = undecidedIn(
     incidents.filter(({ kind, every_test_failed }) => kind === 'unconfirmed' && every_test_failed),
@@ -100,8 +68,8 @@ export function availability(
   const downFor = (spanOf: (bounds: OutageBounds) => Span) =>
     lengthMs(observed) - lengthMs(without(observed, merged(outages.map(spanOf))))
   const observedMs = lengthMs(observed)
-  const downMinMs = downFor(certainSpan)
-  const downMaxMs = downFor(possibleSpan)
+  const downMinMs = downFor(shortestSpan)
+  const downMaxMs = downFor(longestSpan)
   return {
     min: observedMs === 0 ? null : 1 - downMaxMs / observedMs,
     max: observedMs === 0 ? null : 1 - downMinMs / observedMs,
@@ -114,28 +82,18 @@ export function availability(
     unconfirmed_failing_ms: lengthMs(outsideMaintenance) - lengthMs(without(outsideMaintenance, failing)),
     down_min_ms: downMinMs,
     down_max_ms: downMaxMs,
-    outages: outages.filter((bounds) => overlaps(observed, possibleSpan(bounds))).length,
+    outages: outages.filter((bounds) => overlaps(observed, longestSpan(bounds))).length,
   }
 }
 
 /** Time between two failing tests of one outage counts as down, even if no test ran. */
 export const unobservedSpans = (untested: readonly Span[], outages: readonly OutageBounds[]): Span[] =>
-  without(untested, merged(outages.map(certainSpan)))
-
-const certainSpan = (bounds: OutageBounds): Span => ({
-  start_ms: bounds.latest_start_ms,
-  end_ms: bounds.earliest_end_ms ?? Number.POSITIVE_INFINITY,
-})
-
-const possibleSpan = (bounds: OutageBounds): Span => ({
-  start_ms: bounds.earliest_start_ms ?? bounds.latest_start_ms,
-  end_ms: bounds.latest_end_ms ?? Number.POSITIVE_INFINITY,
-})
+  without(untested, merged(outages.map(shortestSpan)))
 
 /** All the time that the incident may have covered. */
 export const possibleSpansOf = (incident: Incident): Span[] => [
   ...unconfirmedSpans(incident),
-  ...(incident.kind === 'down' ? [possibleSpan(outageBounds(incident))] : []),
+  ...(incident.kind === 'down' ? [longestSpan(outageBounds(incident))] : []),
 ]
 
 /** A single failing test has no certain duration, but is an outage if it falls in the observed time. */

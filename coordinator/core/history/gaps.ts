@@ -5,10 +5,10 @@ import {
   type Availability,
   availability,
   type Incident,
-  outageBounds,
   unconfirmedSpans,
   unobservedSpans,
 } from './availability.ts'
+import { outageBounds, outageOf } from './outage.ts'
 
 /** If several apply, the first is reported. */
 export const gapReasons = [
@@ -85,9 +85,9 @@ export function gapsOf(
     start_ms: period.start_ms,
     end_ms: end_ms ?? period.end_ms,
   })
-  const outages = past.incidents.filter(({ kind }) => kind === 'down').map(outageBounds)
-  const unobserved = unobservedSpans(past.untested, outages)
-  const down = outages.map((outage) => ({ ...until(outage.latest_end_ms), start_ms: outage.latest_start_ms }))
+  const outages = past.incidents.filter(({ kind }) => kind === 'down')
+  const unobserved = unobservedSpans(past.untested, outages.map(outageBounds))
+  const down = outages.map(outageOf).map(({ start_ms, end_ms }) => ({ ...until(end_ms), start_ms }))
   // Waiting for the next test and its result is not a gap.
   const waitMs = (monitor.period_s + monitor.timeout_s) * 1000
   const emptySteps = without([until(past.exact_since_ms)], merged(tested))

@@ -1,4 +1,4 @@
-import { outageBounds } from '../history/availability.ts'
+import { longestSpan, outageBounds } from '../history/outage.ts'
 import { type Past, type PastIncident, uptimeIn } from '../history/gaps.ts'
 import type { Span } from '../time/spans.ts'
 
@@ -9,17 +9,14 @@ export type Listed = Span & { incident: PastIncident }
 export function incidentsIn(period: Span, past: Past): Listed[] {
   return past.incidents
     .filter(({ kind, every_test_failed }) => kind === 'down' || every_test_failed)
-    .map((incident) => ({ ...longestSpan(incident), incident }))
+    .map((incident) => ({ ...spanOf(incident), incident }))
     .filter(({ start_ms, end_ms }) => start_ms < period.end_ms && end_ms > period.start_ms)
 }
 
-function longestSpan(incident: PastIncident): Span {
-  const open = Number.POSITIVE_INFINITY
-  if (incident.kind === 'unconfirmed')
-    return { start_ms: incident.since_ms, end_ms: incident.resolved_ms ?? open }
-  const { earliest_start_ms, latest_start_ms, latest_end_ms } = outageBounds(incident)
-  return { start_ms: earliest_start_ms ?? latest_start_ms, end_ms: latest_end_ms ?? open }
-}
+const spanOf = (incident: PastIncident): Span =>
+  incident.kind === 'down'
+    ? longestSpan(outageBounds(incident))
+    : { start_ms: incident.since_ms, end_ms: incident.resolved_ms ?? Number.POSITIVE_INFINITY }
 
 /** The incident's downtime within the period, without maintenance and other excluded time. */
 export const downtimeMsOf = (incident: PastIncident, period: Span, past: Past): number =>

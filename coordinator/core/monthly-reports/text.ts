@@ -1,8 +1,7 @@
 /** Report text that the page, the e-mail and the dashboard share. */
-import { formatDuration } from '../../../common/durations.ts'
 import { dateText } from '../text/dates.ts'
 import { several } from '../text/numbers.ts'
-import { percent } from '../text/uptime.ts'
+import { outageLength, percent } from '../text/uptime.ts'
 import { type Days, monthOf } from './period.ts'
 
 const monthName = (ms: number) =>
@@ -18,8 +17,7 @@ export function periodText(days: Days): string {
 /** For file names: `2026-11`, or `2026-11-03_2026-11-09`. */
 export const periodName = (days: Days): string => monthOf(days) ?? `${days.first_day}_${days.last_day}`
 
-/** Rounds up to whole seconds, so that a short downtime is never shown as zero. */
-export const lengthText = (lengthS: number): string => formatDuration(Math.ceil(lengthS) * 1000)
+export const lengthText = (lengthS: number): string => outageLength(Math.round(lengthS * 1000))
 
 export const uptimeText = (uptime: number | null): string => (uptime === null ? 'No data' : percent(uptime))
 

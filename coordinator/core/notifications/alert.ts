@@ -1,5 +1,6 @@
 /** The contents of notifications as typed facts. The outbox stores them, and each channel renders them. */
 
+import type { Outage } from '../history/outage.ts'
 import type { CauseFacts } from '../incidents/cause-facts.ts'
 import type { Delay } from '../incidents/delay.ts'
 import type { ShownDiagnosis } from '../incidents/shown-diagnosis.ts'
@@ -34,7 +35,10 @@ export type NotificationFacts = OfCustomer &
     brief_cause?: string | undefined
     /** Absent in rows of versions up to 0.4. */
     diagnosis?: ShownDiagnosis
+    /** The start of the first failed test. */
     since_ms: number
+    /** Absent if the incident is unconfirmed, and in rows of versions up to 0.5. */
+    outage?: Outage
     failing_regions: string[]
     passing_regions: string[]
     /** The monitor has only one location, so texts do not name it. */
@@ -108,7 +112,9 @@ export type SummaryAlert = OfCustomer & {
   reason_facts?: CauseFacts
   advice?: string | undefined
   code: string
+  /** These two are of the incident that began first. */
   since_ms: number
+  outage?: Outage
   by?: string
   /** All of `named` are flapping. */
   flapping?: true

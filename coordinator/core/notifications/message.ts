@@ -1,5 +1,7 @@
 /** Renders an alert as plain text, for the channels that have more room than an SMS. */
 
+import { endedOutage, startOf, type Timed } from './outage-times.ts'
+import { outageDuration } from '../text/uptime.ts'
 import { formatDuration } from '../../../common/durations.ts'
 import { delayText } from '../incidents/delay.ts'
 import { whereText } from '../incidents/where-text.ts'
@@ -166,9 +168,10 @@ function draftOf(alert: Alert): Draft {
   }
 }
 
-const since = ({ since_ms, time_zone }: { since_ms: number } & Zoned): Values => ({
-  since: shortTime(since_ms, time_zone),
-})
+function since(alert: Timed & Zoned): Values {
+  const time = shortTime(startOf(alert), alert.time_zone)
+  return { since: alert.outage?.is_upper_bound ? `${time} at the earliest, when a test last passed` : time }
+}
 
 /** Says what the code is for, if the message asks for an acknowledgement. */
 const codeOf = ({ type, code }: { type: string; code: string }): Values => ({
@@ -211,7 +214,7 @@ function incidentDraft(alert: IncidentAlert): Draft {
   }
   const trouble = { ...seen, ...since(alert) }
   const explained: Values = { cause: alert.cause, ...diagnosisValues(alert), ...trouble }
-  const lasted = (untilMs: number): Values => ({ duration: formatDuration(untilMs - alert.since_ms) })
+  const lasted = (untilMs: number): Values => ({ duration: outageDuration(endedOutage(alert, untilMs)) })
   switch (alert.type) {
     case 'down': {
       const next =
@@ -277,7 +280,8 @@ function incidentDraft(alert: IncidentAlert): Draft {
         'WAS DOWN',
         {
           status: 'The outage is over, and you may have got no alert about it.',
-          ...trouble,
+          ...seen,
+          since: shortTime(startOf(alert), alert.time_zone),
           ...lasted(alert.ended_ms),
         },
       ]

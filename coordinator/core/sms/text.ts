@@ -5,6 +5,8 @@
  * Causes and lists come last, because the repeat marker takes its room from the end.
  */
 
+import { endedOutage, startOf, type Timed } from '../notifications/outage-times.ts'
+import { outageDuration, outageLength } from '../text/uptime.ts'
 import { formatDuration } from '../../../common/durations.ts'
 import { delayText } from '../incidents/delay.ts'
 import { closings, type NotificationFacts, type Zoned } from '../notifications/alert.ts'
@@ -23,9 +25,12 @@ import {
 } from './fit-text.ts'
 import { allOrNothing, areOthersUp, othersNow, partOf, stillOthers, systemName } from './system-text.ts'
 
-/** ` since 03:12 UTC 24 Nov` */
-const since = ({ since_ms, time_zone }: { since_ms: number } & Zoned): Piece =>
-  timed(` since ${shortTime(since_ms, time_zone)}`, ` ${shortTime(since_ms, time_zone)}`)
+/** ` since 03:12 UTC 24 Nov`, or `, last OK 03:07 UTC 24 Nov` if the outage may have begun then. */
+function since(facts: Timed & Zoned): Piece {
+  const time = shortTime(startOf(facts), facts.time_zone)
+  if (facts.outage?.is_upper_bound) return timed(`, last OK ${time}`, ` after ${time}`)
+  return timed(` since ${time}`, ` ${time}`)
+}
 
 /** `linkRoom`: how much to leave free for a link, here and below. */
 export function downText(facts: NotificationFacts, linkRoom = 0): SmsText {
@@ -69,7 +74,7 @@ export function resolvedText(facts: NotificationFacts & { resolved_ms: number })
   const { system, passing_regions, delay } = facts
   const late = delay === undefined ? '' : `. ${delayText(delay)}`
   if (delay?.state === 'ongoing') return compose(['SLOW ', nameOf(facts), since(facts), late, codeOf(facts)])
-  const when = [timed(` since ${shortTime(facts.resolved_ms, facts.time_zone)}`), `, after ${lasted(facts)}`]
+  const when = [timed(` since ${shortTime(facts.resolved_ms, facts.time_zone)}`), after(facts)]
   const back = locations(
     facts,
     facts.is_service ? '. OK from: ' : '. Mail OK from: ',
@@ -88,14 +93,13 @@ export function stillOpenText(facts: NotificationFacts & { by: string }): SmsTex
 
 /** The outage was over before the recipient could be alerted. */
 export function pastText(facts: NotificationFacts & { ended_ms: number }): SmsText {
-  const { since_ms, ended_ms, time_zone } = facts
-  const length = ` for ${formatDuration(ended_ms - since_ms)}`
+  const [length, brief] = lasted(facts, facts.ended_ms)
   const who = locations(facts, '. Seen by: ', regions(facts.failing_regions))
   return compose([
     'WAS DOWN ',
     nameOf(facts),
-    timed(` ${shortTime(since_ms, time_zone)}`),
-    fixed(`${length}, reported late: `, `${length}: `),
+    timed(` ${shortTime(startOf(facts), facts.time_zone)}`),
+    fixed(` for ${length}, reported late: `, ` for ${brief}: `),
     causeOf(facts),
     who,
     codeOf(facts),
@@ -162,7 +166,7 @@ export function closedText(
   by: keyof typeof closings,
 ): SmsText {
   const when = timed(` at ${shortTime(facts.resolved_ms, facts.time_zone)}`)
-  return compose(['CLOSED ', nameOf(facts), when, `, after ${lasted(facts)}: `, closings[by], codeOf(facts)])
+  return compose(['CLOSED ', nameOf(facts), when, after(facts), ': ', closings[by], codeOf(facts)])
 }
 
 /** To the operator: it is unknown whether the customer's mail works. */
@@ -216,7 +220,16 @@ export function unconfirmedResolvedText(facts: NotificationFacts & { resolved_ms
   ])
 }
 
-const lasted = (facts: NotificationFacts & { resolved_ms: number }): string =>
-  formatDuration(facts.resolved_ms - facts.since_ms)
+/** In full, and in fewer letters. */
+function lasted(facts: NotificationFacts, endMs: number): [string, string] {
+  const outage = endedOutage(facts, endMs)
+  const length = outageLength(outage.end_ms - outage.start_ms)
+  return [outageDuration(outage), outage.is_upper_bound ? `max ${length}` : length]
+}
+
+function after(facts: NotificationFacts & { resolved_ms: number }): Piece {
+  const [length, brief] = lasted(facts, facts.resolved_ms)
+  return fixed(`, after ${length}`, `, after ${brief}`)
+}
 
 const regions = (names: string[]): string => (names.length === 0 ? 'none' : names.join(', '))

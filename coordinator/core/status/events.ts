@@ -1,6 +1,6 @@
 /** The incidents, notices and planned maintenance of a status page, under the monitors' public names. */
 import { dayMs, isoTime } from '../../../common/durations.ts'
-import { outageBounds } from '../history/availability.ts'
+import { groupOverlapping, outageOf } from '../history/outage.ts'
 import type { Past } from '../history/gaps.ts'
 import { type MaintenanceWindow, nextOccurrence } from '../monitors/maintenance.ts'
 import { type Span, without } from '../time/spans.ts'
@@ -54,27 +54,21 @@ function asNotice(updates: readonly Update[]): Event {
 /** A failing server takes several monitors down with it, so overlapping incidents are shown as one. */
 function detected(monitors: readonly Named[], updates: readonly Update[], nowMs: number): Event[] {
   const written = Map.groupBy(updates, ({ incident_id }) => incident_id)
-  const parts = monitors.flatMap(({ name, past }) =>
+  const byMonitor = monitors.map(({ name, past }) =>
     past.incidents.flatMap((incident) => {
-      const start_ms = incident.since_ms
-      const end_ms = outageBounds(incident).latest_end_ms ?? Number.POSITIVE_INFINITY
-      const soFar = { start_ms, end_ms: Math.max(Math.min(end_ms, nowMs), start_ms + 1) }
-      const isOutage = incident.kind === 'down' && without([soFar], past.maintenance).length > 0
+      const { kind, since_ms } = incident
+      const outage = outageOf(incident)
+      const start_ms = kind === 'down' ? outage.start_ms : since_ms
+      const end_ms = outage.end_ms ?? Number.POSITIVE_INFINITY
+      // From the first failed test, because the last passed one usually lies before the maintenance.
+      const soFar = { start_ms: since_ms, end_ms: Math.max(Math.min(end_ms, nowMs), since_ms + 1) }
+      const isOutage = kind === 'down' && without([soFar], past.maintenance).length > 0
       const own = written.get(incident.id) ?? []
       // An incident that was planned or never confirmed is shown only if it has an update.
       return isOutage || own.length > 0 ? [{ start_ms, end_ms, name, isOutage, updates: own }] : []
     }),
   )
-  const groups: (Span & { parts: typeof parts })[] = []
-  for (const part of parts.toSorted((a, b) => a.start_ms - b.start_ms)) {
-    const last = groups.at(-1)
-    if (last === undefined || part.start_ms > last.end_ms) groups.push({ ...part, parts: [part] })
-    else {
-      last.end_ms = Math.max(last.end_ms, part.end_ms)
-      last.parts.push(part)
-    }
-  }
-  return groups.map(({ start_ms, end_ms, parts: own }) => {
+  return groupOverlapping(byMonitor).map((own) => {
     const names = monitors.map(({ name }) => name).filter((name) => own.some((part) => part.name === name))
     const isOutage = own.some((part) => part.isOutage)
     const subject = names.length === 1 ? names[0] : `${names.length} services`
@@ -82,8 +76,8 @@ function detected(monitors: readonly Named[], updates: readonly Update[], nowMs:
       kind: isOutage ? 'outage' : 'notice',
       title: `${isOutage ? 'Outage' : 'Notice'}: ${subject}`,
       monitors: names,
-      start_ms,
-      end_ms,
+      start_ms: Math.min(...own.map(({ start_ms }) => start_ms)),
+      end_ms: Math.max(...own.map(({ end_ms }) => end_ms)),
       updates: own.flatMap((part) => part.updates),
     }
   })

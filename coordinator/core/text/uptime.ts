@@ -1,4 +1,4 @@
-import { formatDuration, minuteMs, secondMs } from '../../../common/durations.ts'
+import { dayMs, formatDuration, hourMs, minuteMs, secondMs } from '../../../common/durations.ts'
 
 /** Hundredths of a percent, rounded down so that a short outage is never shown as `100 %`. */
 export const hundredthsOf = (share: number): number => Math.floor(share * 10_000 + 1e-9)
@@ -21,8 +21,12 @@ const rangeMax = 0.05
 /** Whether the lower end of this range may be shown as the uptime. */
 export const isTelling = (min: number, max: number): boolean => max - min <= rangeMax
 
-/** Rounded up, so that an outage never looks shorter than it was. */
+/** Rounded up to the last unit that is shown, so that an outage never looks shorter than it was. */
 export function outageLength(lengthMs: number): string {
-  const unitMs = lengthMs < 10 * minuteMs ? secondMs : minuteMs
+  const unitMs = lengthMs <= hourMs ? secondMs : lengthMs <= dayMs ? minuteMs : hourMs
   return formatDuration(Math.max(1, Math.ceil(lengthMs / unitMs)) * unitMs)
 }
+
+/** `at most 11 min 3 s` */
+export const outageDuration = (outage: { start_ms: number; end_ms: number; is_upper_bound: boolean }): string =>
+  `${outage.is_upper_bound ? 'at most ' : ''}${outageLength(outage.end_ms - outage.start_ms)}`

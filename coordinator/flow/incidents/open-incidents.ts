@@ -3,6 +3,8 @@
  * requests a run of the alerting engine.
  */
 
+import { recordOutageEnds } from './outage-ends.ts'
+import { staleAfterMs } from '../../core/evaluation/verdict.ts'
 import { isoTime } from '../../../common/durations.ts'
 import { type Runtime, uuidv7 } from '../../../common/runtime.ts'
 import { isFlapping } from '../../core/alerting/flapping.ts'
@@ -74,12 +76,8 @@ export async function openIncidents(
     const detail = { kind, code, cause: publicCause(cause), votes, ...(flapping && { flapping }) }
     return { incident, at_ms: incident.opened_at, type: 'opened', detail }
   })
-  const over = explained.flatMap(({ monitor: { customer_id, now_ms }, effect, id }): IncidentEvent[] => {
-    if (effect.kind !== 'past_incident') return []
-    const detail = { over_before_heard: true, ended_at: isoTime(effect.ended_ms) }
-    return [{ incident: { customer_id, id }, at_ms: now_ms, type: 'resolved', detail }]
-  })
   await insertIncidents(sql, incidents)
+  const over = await endPastOutages(tx, explained)
   await Promise.all([
     logIncidentEvents(tx, [...opened, ...over]),
     openEscalations(
@@ -91,6 +89,28 @@ export async function openIncidents(
   return explained
 }
 
+/** Returns the events that say so. */
+async function endPastOutages(
+  { sql }: Transaction,
+  opened: readonly (Opening & { id: string })[],
+): Promise<IncidentEvent[]> {
+  const all = opened.flatMap(({ monitor: { customer_id, now_ms }, effect, id }) =>
+    effect.kind === 'past_incident' ? { ...effect, customer_id, id, now_ms } : [],
+  )
+  const ends = await recordOutageEnds(
+    sql,
+    all.flatMap(({ customer_id, id, last_fail_ms, first_pass_ms }) =>
+      first_pass_ms === null ? [] : { customer_id, id, passing: [], past: { last_fail_ms, first_pass_ms } },
+    ),
+  )
+  return all.map(({ customer_id, id, now_ms, ended_ms }) => ({
+    incident: { customer_id, id },
+    at_ms: now_ms,
+    type: 'resolved',
+    detail: { over_before_heard: true, ended_at: isoTime(ends.get(id)?.first_pass_ms ?? ended_ms) },
+  }))
+}
+
 export async function confirmIncidents(
   tx: Transaction,
   changes: readonly Change<'confirm_incident'>[],
@@ -99,11 +119,12 @@ export async function confirmIncidents(
   if (first === undefined) return
   const confirmed = await withEvidence(tx, changes)
   await Promise.all(
-    confirmed.map(({ incident, effect, flapping, cause }) =>
+    confirmed.map(({ incident, monitor, effect, flapping, cause }) =>
       confirmIncident(tx.sql, {
         ...incident,
         since_at: effect.since_ms,
         last_good_at: effect.last_good_ms,
+        good_from_ms: effect.since_ms - staleAfterMs(monitor.rules),
         flapping,
         cause,
         vantages: effect.votes,

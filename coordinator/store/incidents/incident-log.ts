@@ -61,7 +61,7 @@ export async function findTakenCodes(sql: Sql, codes: readonly string[]): Promis
 
 /**
  * Turns an unconfirmed incident into a confirmed outage. If `last_good_at` is null, the existing value is
- * kept, unless it is later than the new `since_at`.
+ * kept if it lies between `good_from_ms` and the new `since_at`.
  */
 export async function confirmIncident(
   sql: Sql,
@@ -70,6 +70,7 @@ export async function confirmIncident(
     id: string
     since_at: number
     last_good_at: number | null
+    good_from_ms: number
     flapping: boolean
     cause: Cause
     vantages: VoteView[]
@@ -81,7 +82,8 @@ export async function confirmIncident(
       server_name = ${server_name},
       since_at = ${incident.since_at},
       last_good_at = coalesce(${incident.last_good_at},
-        case when last_good_at < ${incident.since_at} then last_good_at end),
+        case when last_good_at >= ${incident.good_from_ms} and last_good_at < ${incident.since_at}
+          then last_good_at end),
       flapping = flapping or ${incident.flapping},
       cause = ${sql.json(incident.cause)}, vantages = ${sql.json(incident.vantages)}
     where customer_id = ${incident.customer_id} and id = ${incident.id}`

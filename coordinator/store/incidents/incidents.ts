@@ -1,5 +1,6 @@
 /** Reads incidents for display. Opening and ending them is in incident-log.ts. */
 
+import type { OutageTimes } from '../../core/history/outage.ts'
 import { teamId } from '../../core/access/team.ts'
 import type { VoteView } from '../../core/evaluation/evidence.ts'
 import type { Cause } from '../../core/incidents/cause.ts'
@@ -20,6 +21,7 @@ export type ReadIncident = Pick<
   | 'last_good_at'
   | 'last_fail_at'
   | 'first_pass_at'
+  | 'shown_from_failure'
   | 'opened_at'
   | 'flapping'
   | 'acknowledged_at'
@@ -43,6 +45,15 @@ export type ReadIncident = Pick<
 export type IncidentEventRow = Pick<Tables['incident_events'], 'id' | 'at' | 'type'> &
   Narrowed<Tables['incident_events'], { detail: Record<string, unknown> }>
 
+export const outageTimesOf = (incident: ReadIncident): OutageTimes => ({
+  last_good_ms: incident.last_good_at,
+  since_ms: incident.since_at,
+  last_fail_ms: incident.last_fail_at,
+  first_pass_ms: incident.first_pass_at,
+  resolved_ms: incident.resolved_at,
+  shown_from_failure: incident.shown_from_failure,
+})
+
 /** The cause of `incidents i` as this reader may see it (core/incidents/explain.ts). */
 export const causeOf = (sql: Sql, isOperator: boolean): Part =>
   isOperator ? sql`coalesce(i.cause->'for_operator', i.cause)` : sql`i.cause - 'for_operator'`
@@ -51,7 +62,7 @@ const columns = (sql: Sql, isOperator: boolean) => sql`
   i.id, i.customer_id, i.monitor_id, m.name as monitor_name, i.code, i.kind, i.since_at, i.last_good_at,
   i.last_fail_at, i.first_pass_at, i.opened_at, i.flapping, i.acknowledged_at, i.acknowledged_by,
   i.resolved_at, ${causeOf(sql, isOperator)} as cause, i.vantages, m.kind as monitor_kind, i.server,
-  i.server_name,
+  i.server_name, i.shown_from_failure,
   (select name from customers where id = i.customer_id) as customer_name, (
     select progress->>'joined' from escalations
     where subject_id = i.id and owner_id = i.customer_id) as joined_incident_id,

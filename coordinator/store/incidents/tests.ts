@@ -156,11 +156,15 @@ const newestThatRan = (sql: Sql, count: number | Part, where: Part): Part =>
  * offset shows when a test is reported before it ended, or started before its job was created. That is
  * corrected too, because a confirmation dated in the future would exclude the votes of all other locations.
  */
-function testColumns(sql: Sql): Part {
+export function testCorrection(sql: Sql): Part {
   const jobGiven = sql`case when r.job_id is not null then (
     select j.created_at from jobs j where j.customer_id = w.customer_id and j.id = r.job_id) end`
-  const correction = sql`greatest(
+  return sql`greatest(
     least(${clockCorrection(sql, 'r')}, r.ingested_at - r.finished_at), ${jobGiven} - r.started_at)`
+}
+
+function testColumns(sql: Sql): Part {
+  const correction = testCorrection(sql)
   return sql`r.id, r.cause, r.attempt, r.first_test_id, r.started_at + ${correction} as started_ms,
     r.finished_at + ${correction} as finished_ms, r.outcome, r.boot_id, r.started_uptime_ms,
     r.finished_uptime_ms, ${failedStage(sql)} as stage, detail->>'mx' as mx, (detail->>'port')::int as port,

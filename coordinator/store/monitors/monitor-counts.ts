@@ -29,7 +29,9 @@ export async function countMonitors(sql: Sql, whose: Whose): Promise<MonitorCoun
         select s.decision, ${statusOf(sql, asDecided(sql), maintained)} as standing,
           coalesce(i.flapping, false) as flapping,
           coalesce((m.pause->>'since_ms')::float8,
-            extract(epoch from coalesce(i.since_at, s.decision_since)) * 1000) as since_ms
+            -- An outage's start, as in core/history/outage.ts.
+            extract(epoch from coalesce(least(case when i.kind = 'down' then i.last_good_at end, i.since_at),
+              s.decision_since)) * 1000) as since_ms
         from monitor_states s
         join monitors m on m.customer_id = s.customer_id and m.id = s.monitor_id
         left join incidents i on i.customer_id = s.customer_id and i.id = s.incident_id

@@ -1,5 +1,6 @@
 /** Results as the columns of a chart. Pure: no DOM, no uPlot. */
 
+import { timesOfIncident } from '../text/incidents.ts'
 import { minuteMs } from '../../../common/durations.ts'
 import { several } from '../../core/text/numbers.ts'
 import type { History, Incident, Monitor, Outcome, Probe, Result } from '../api/resources.ts'
@@ -157,10 +158,11 @@ export type Span = { fromS: number; toS: number; open: boolean }
 /** The parts of incidents that lie in the window, to be shaded. */
 export function incidentSpans(incidents: readonly Incident[], fromMs: number, nowMs: number): Span[] {
   return incidents
-    .map((incident) => ({
-      fromS: Math.max(fromMs, timeOf(incident.since_at)) / 1000,
-      toS: (incident.resolved_at === null ? nowMs : timeOf(incident.resolved_at)) / 1000,
-      open: incident.resolved_at === null,
+    .map(timesOfIncident)
+    .map(({ start_ms, end_ms }) => ({
+      fromS: Math.max(fromMs, start_ms) / 1000,
+      toS: (end_ms ?? nowMs) / 1000,
+      open: end_ms === null,
     }))
     .filter(({ fromS, toS }) => toS > fromS && toS * 1000 > fromMs)
 }

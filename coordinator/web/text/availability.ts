@@ -1,5 +1,5 @@
 /** Uptime as one figure, and in detail as a range, because an outage begins and ends between two tests. */
-import { formatDuration, hourMs, minuteMs } from '../../../common/durations.ts'
+import { formatDuration, hourMs, minuteMs, secondMs } from '../../../common/durations.ts'
 import { isTelling, percent } from '../../core/text/uptime.ts'
 import type { Availability, Outage } from '../api/resources.ts'
 import { howLong, moment, timeOf } from './time.ts'
@@ -77,14 +77,16 @@ function leftOutText({
   return excluded.length === 0 ? null : `excluding ${excluded.join(' and ')}`
 }
 
-/** `Started between 03:00:10 UTC and 03:02:10 UTC, ended between 03:40:10 UTC and 03:42:10 UTC`. */
+/** The ranges behind an outage's figures. */
 export function outageText(outage: Outage, nowMs: number): string {
   const between = (earliest: string | null, latest: string) =>
     earliest === null
       ? `by ${moment(latest, nowMs, true)}`
       : `between ${moment(earliest, nowMs, true)} and ${moment(latest, nowMs, true)}`
   const began = `Started ${between(outage.earliest_start_at, outage.latest_start_at)}`
-  return outage.latest_end_at === null
-    ? began
-    : `${began}, ended ${between(outage.earliest_end_at, outage.latest_end_at)}`
+  const { latest_start_at, earliest_end_at, latest_end_at } = outage
+  if (earliest_end_at === null || latest_end_at === null) return began
+  const ended = `${began}, ended ${between(earliest_end_at, latest_end_at)}`
+  const shortestMs = timeOf(earliest_end_at) - timeOf(latest_start_at)
+  return shortestMs < secondMs ? ended : `${ended}, and lasted at least ${formatDuration(shortestMs)}`
 }

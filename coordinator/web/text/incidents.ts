@@ -1,21 +1,31 @@
 /** Text for incidents: their duration and screen reader announcements. */
-import { outageLength } from '../../core/text/uptime.ts'
+import type { Outage } from '../../core/history/outage.ts'
+import { outageDuration } from '../../core/text/uptime.ts'
 import { asSentence } from '../api/problem.ts'
 import type { Incident } from '../api/resources.ts'
 import { howLong, moment, timeOf } from './time.ts'
 import { evaluatedStatusMark } from './verdicts.ts'
 
-/** `Down since 03:12 UTC (14 min)` or, once it is over, `Down from 03:12 UTC to 03:40 UTC (28 min)`. */
+/** Its outage or, if it is unconfirmed, its own times. */
+export function timesOfIncident({ outage, since_at, resolved_at }: Incident): Outage {
+  const endedAt = outage === null ? resolved_at : outage.ended_at
+  return {
+    start_ms: timeOf(outage?.started_at ?? since_at),
+    end_ms: endedAt === null ? null : timeOf(endedAt),
+    is_upper_bound: outage?.is_upper_bound ?? false,
+  }
+}
+
+/** `Down since 03:12 UTC at the earliest (14 min)`, or `Down from 03:12 UTC to 03:40 UTC (at most 28 min)`. */
 export function incidentSpan(incident: Incident, nowMs: number): string {
-  const sinceMs = timeOf(incident.since_at)
+  const { start_ms, end_ms, is_upper_bound } = timesOfIncident(incident)
+  const start = moment(start_ms, nowMs)
   const kind =
     incident.flapping && incident.kind === 'down' ? 'Down again' : evaluatedStatusMark(incident.kind).word
-  if (incident.resolved_at === null)
-    return `${kind} since ${moment(sinceMs, nowMs)} (${howLong(nowMs - sinceMs)})`
-  // The outage may have ended long before its results reached the coordinator.
-  const endMs = timeOf(incident.outage?.latest_end_at ?? incident.resolved_at)
-  const length = outageLength(endMs - sinceMs)
-  return `${kind} from ${moment(sinceMs, nowMs)} to ${moment(endMs, nowMs)} (${length})`
+  if (end_ms === null)
+    return `${kind} since ${start}${is_upper_bound ? ' at the earliest' : ''} (${howLong(nowMs - start_ms)})`
+  const length = outageDuration({ start_ms, end_ms, is_upper_bound })
+  return `${kind} from ${start} to ${moment(end_ms, nowMs)} (${length})`
 }
 
 /**

@@ -1,7 +1,7 @@
 /** What the store knows about the tests behind an incident. */
 
 import { describe, expect, test } from 'vitest'
-import { recordOutageEnds } from '../../../coordinator/store/history/outages.ts'
+import { recordOutageEnds } from '../../../coordinator/flow/incidents/outage-ends.ts'
 import { readTestEvidence } from '../../../coordinator/store/history/results.ts'
 import { insertIncidents } from '../../../coordinator/store/incidents/incident-log.ts'
 import { cause, storedMonitor } from '../../support/samples/stored-monitor.ts'
@@ -17,8 +17,22 @@ describe('an outage that is over', () => {
     return { last_fail_at, first_pass_at }
   }
 
-  test('ended between its last failing test and the first message accepted after it', async () => {
+  async function openRefused(): Promise<string> {
     const id = await open()
+    await stage.sql`update incidents set cause = cause || '{"outcome": "refused"}' where id = ${id}`
+    return id
+  }
+
+  test('lasted until a message that sat in the queue came back', async () => {
+    const id = await open()
+    const failing = await stage.tell('timeout', 55)
+    await stage.monitor.report('eu', [{ outcome: 'slow', agoS: 50, tookS: 40, cause: 'open' }])
+    const expected = { last_fail_at: failing.started_ms, first_pass_at: stage.monitor.startMs - 10_000 }
+    expect(await ended(id, [failing.probe_id])).toEqual(expected)
+  })
+
+  test('ended between its last failing test and the first message accepted after it', async () => {
+    const id = await openRefused()
     await stage.tell('timeout', 90)
     await stage.tell('ok', 45)
     const failing = await stage.tell('refused', 30)
@@ -30,7 +44,7 @@ describe('an outage that is over', () => {
   })
 
   test('may have lasted until an initially deferred message was accepted', async () => {
-    const id = await open()
+    const id = await openRefused()
     const failing = await stage.tell('refused', 50)
     const passing = await stage.tell('ok', 40, 30)
     const expected = { last_fail_at: failing.started_ms, first_pass_at: passing.started_ms + 30_000 }

@@ -3,7 +3,8 @@
  * are minutes of one day.
  */
 import { describe, expect, test } from 'vitest'
-import { availability, type Incident, outageBounds } from '../../../coordinator/core/history/availability.ts'
+import { availability, type Incident } from '../../../coordinator/core/history/availability.ts'
+import { outageBounds } from '../../../coordinator/core/history/outage.ts'
 
 const minute = 60_000
 const min = (minutes: number | null): number | null => (minutes === null ? null : minutes * minute)

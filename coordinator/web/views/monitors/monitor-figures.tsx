@@ -19,7 +19,7 @@ export function MonitorFigures({ monitor }: { monitor: Monitor }) {
   const now = useNow()
   const summary = useSummaries([monitor]).get(monitor.id)
   const incident = useSession().state.incidents.get(monitor.incident_id ?? '')
-  const since = pause?.since ?? incident?.since_at ?? monitor.decision_since
+  const since = pause?.since ?? incident?.outage?.started_at ?? incident?.since_at ?? monitor.decision_since
   const lastTest = summary?.recent_tests.at(-1)
   return (
     <section class="panel stack" aria-label="Key figures">

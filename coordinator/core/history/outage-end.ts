@@ -1,0 +1,76 @@
+/** When an outage ended: after its last failed test began, and by the time that mail moved again. */
+import { secondMs } from '../../../common/durations.ts'
+import { overdueSMin } from '../../../common/follow-up.ts'
+import { isFailure, type Outcome } from '../../../common/wire/results.ts'
+import { isPass } from '../evaluation/verdict.ts'
+
+export type TimedTest = {
+  probe_id: string
+  outcome: Outcome
+  started_ms: number
+  /** When the customer's server took the message. Null if it did not, or if a relay did. */
+  accepted_ms: number | null
+  /** When the test passed, or when its late reply came. */
+  arrived_ms: number | null
+  /** It failed while reading a mailbox or submitting mail. */
+  is_access_failure: boolean
+}
+
+export type OutageEnd = { last_fail_ms: number; first_pass_ms: number | null }
+
+type Pass = TimedTest & { arrived_ms: number }
+
+/** `tests`: those around the outage's end and the last passes before it, from the locations that recovered. */
+export function outageEndOf(
+  { since_ms, slow_s }: { since_ms: number; slow_s: number },
+  tests: readonly TimedTest[],
+): OutageEnd {
+  const failures = failuresSince(since_ms, tests)
+  const [last] = failures
+  const last_fail_ms = last?.started_ms ?? since_ms
+  const passes = tests.filter((test): test is Pass => isPass(test.outcome) && test.arrived_ms !== null)
+  // A location that passed while the others failed cannot show when they stopped failing.
+  const wasSpared = ({ probe_id }: Pass): boolean => {
+    const failedMs = failures.find((test) => test.probe_id === probe_id)?.started_ms ?? since_ms
+    return passes.some(
+      (pass) => pass.probe_id === probe_id && pass.started_ms > failedMs && pass.arrived_ms < last_fail_ms,
+    )
+  }
+  const wasHeld = last !== undefined && last.arrived_ms !== null
+  const movedMs = (pass: Pass): number => {
+    if (pass.accepted_ms !== null && (last === undefined || failedInSession(last))) return pass.accepted_ms
+    if (wasHeld) return pass.arrived_ms
+    const usualMs = Math.max(
+      medianWaitMs(passes.filter(({ arrived_ms }) => arrived_ms <= since_ms)),
+      medianWaitMs(passes.filter(({ started_ms }) => started_ms >= pass.arrived_ms)),
+    )
+    // Where mail always takes long, that time is no part of the outage.
+    const isSlowAnyway = usualMs >= Math.min(slow_s, overdueSMin) * secondMs
+    return pass.arrived_ms - (isSlowAnyway ? Math.min(usualMs, waitMs(pass)) : 0)
+  }
+  const timesMs = [
+    ...passes.filter((pass) => pass.started_ms > last_fail_ms && !wasSpared(pass)).map(movedMs),
+    ...(wasHeld ? failures.flatMap(({ arrived_ms }) => arrived_ms ?? []) : []),
+  ].filter((atMs) => atMs > last_fail_ms)
+  return { last_fail_ms, first_pass_ms: timesMs.length === 0 ? null : Math.min(...timesMs) }
+}
+
+/** Newest first. Rejections of the probes count only if they are all that the outage consisted of. */
+function failuresSince(sinceMs: number, tests: readonly TimedTest[]): TimedTest[] {
+  const during = tests
+    .filter(({ started_ms }) => started_ms >= sinceMs)
+    .toSorted((a, b) => b.started_ms - a.started_ms)
+  const failed = during.filter(({ outcome }) => isFailure(outcome))
+  return failed.length > 0 ? failed : during.filter(({ outcome }) => outcome === 'blocked')
+}
+
+/** The server did not take the message, so the outage is over once it takes one. */
+const failedInSession = ({ outcome, is_access_failure }: TimedTest): boolean =>
+  !['timeout', 'bounced', 'echo'].includes(outcome) && !is_access_failure
+
+const waitMs = ({ started_ms, accepted_ms, arrived_ms }: Pass): number =>
+  arrived_ms - (accepted_ms ?? started_ms)
+
+/** The lower one of an even number, so that one slow test out of two is not taken for usual. */
+const medianWaitMs = (passes: readonly Pass[]): number =>
+  passes.map(waitMs).toSorted((a, b) => a - b)[Math.floor((passes.length - 1) / 2)] ?? 0

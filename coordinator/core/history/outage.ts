@@ -1,0 +1,103 @@
+/**
+ * An outage's start, end and duration, for everything that states them. Tests are only samples, so each is a
+ * range. People are shown the longest that it can have been.
+ */
+import { isoTime } from '../../../common/durations.ts'
+import type { Span } from '../time/spans.ts'
+
+/** In UTC ms, by the database's clock. */
+export type OutageTimes = {
+  /** The starts of the last passed test before it, and of its first and last failed tests. */
+  last_good_ms: number | null
+  since_ms: number
+  last_fail_ms: number | null
+  /** When mail moved again (outage-end.ts). */
+  first_pass_ms: number | null
+  resolved_ms: number | null
+  /** It ended under version 0.5 or earlier, which showed it from its first failed test, except in uptime. */
+  shown_from_failure?: boolean
+}
+
+/** Null if unknown, or if it has not ended. */
+export type OutageBounds = {
+  earliest_start_ms: number | null
+  latest_start_ms: number
+  earliest_end_ms: number | null
+  latest_end_ms: number | null
+}
+
+export function outageBounds(times: OutageTimes): OutageBounds {
+  const { last_good_ms, since_ms, last_fail_ms, first_pass_ms, resolved_ms } = times
+  const ended = resolved_ms !== null
+  return {
+    // A pass that started after the first failing test does not bound the start.
+    earliest_start_ms: last_good_ms !== null && last_good_ms < since_ms ? last_good_ms : null,
+    latest_start_ms: since_ms,
+    earliest_end_ms: ended ? Math.max(last_fail_ms ?? since_ms, since_ms) : null,
+    // If the incident was resolved manually before a test passed, that time counts.
+    latest_end_ms: ended ? Math.max(first_pass_ms ?? resolved_ms, last_fail_ms ?? since_ms, since_ms) : null,
+  }
+}
+
+/** The end of both spans is infinite while the outage lasts. */
+export const shortestSpan = (bounds: OutageBounds): Span => ({
+  start_ms: bounds.latest_start_ms,
+  end_ms: bounds.earliest_end_ms ?? Number.POSITIVE_INFINITY,
+})
+
+export const longestSpan = (bounds: OutageBounds): Span => ({
+  start_ms: bounds.earliest_start_ms ?? bounds.latest_start_ms,
+  end_ms: bounds.latest_end_ms ?? Number.POSITIVE_INFINITY,
+})
+
+/** Notifications store it, so its fields may not be renamed. */
+export type Outage = {
+  start_ms: number
+  /** Null while it lasts. */
+  end_ms: number | null
+  /** Passed tests bound it, so it cannot have been longer. */
+  is_upper_bound: boolean
+}
+
+export function outageOf(times: OutageTimes): Outage {
+  const bounds = outageBounds(times.shown_from_failure ? { ...times, last_good_ms: null } : times)
+  const isEndSeen = times.resolved_ms === null || times.first_pass_ms !== null
+  return {
+    start_ms: longestSpan(bounds).start_ms,
+    end_ms: bounds.latest_end_ms,
+    is_upper_bound: bounds.earliest_start_ms !== null && isEndSeen,
+  }
+}
+
+/** As the API and webhooks show it. */
+export const outageFields = ({ start_ms, end_ms, is_upper_bound }: Outage) => ({
+  started_at: isoTime(start_ms),
+  ended_at: end_ms === null ? null : isoTime(end_ms),
+  duration_s: end_ms === null ? null : (end_ms - start_ms) / 1000,
+  is_upper_bound,
+})
+
+/**
+ * One fault takes several monitors down, so outages that overlap count as one. Returns the groups in order.
+ * Two outages of one monitor may both touch the test that passed between them, which does not join them.
+ */
+export function groupOverlapping<T extends Span>(byMonitor: readonly (readonly T[])[]): T[][] {
+  const apart = byMonitor.flatMap((outages) =>
+    outages
+      .toSorted((a, b) => a.start_ms - b.start_ms)
+      .map((outage, at, sorted) => {
+        const afterMs = (sorted[at - 1]?.end_ms ?? Number.NEGATIVE_INFINITY) + 1
+        return { outage, from_ms: Math.max(outage.start_ms, afterMs) }
+      }),
+  )
+  const groups: { end_ms: number; outages: T[] }[] = []
+  for (const { outage, from_ms } of apart.toSorted((a, b) => a.from_ms - b.from_ms)) {
+    const last = groups.at(-1)
+    if (last === undefined || from_ms > last.end_ms) groups.push({ end_ms: outage.end_ms, outages: [outage] })
+    else {
+      last.end_ms = Math.max(last.end_ms, outage.end_ms)
+      last.outages.push(outage)
+    }
+  }
+  return groups.map(({ outages }) => outages)
+}
