@@ -10,7 +10,7 @@ import { acknowledgedAfterMs, downtimeMsOf, incidentsIn } from '../core/monthly-
 import { monthlyReportLimits } from '../core/monthly-reports/limits.ts'
 import { countDays, type Days, pastOf, spanOf } from '../core/monthly-reports/period.ts'
 import { sourcesFor } from '../core/monthly-reports/sources.ts'
-import { uptimeOfAll } from '../core/monthly-reports/uptime.ts'
+import { mergedOutages, uptimeOfAll } from '../core/monthly-reports/uptime.ts'
 import { type Span, within } from '../core/time/spans.ts'
 import { isMailArriving } from '../core/warnings/evidence.ts'
 import { textOf } from '../core/warnings/warning.ts'
@@ -98,6 +98,7 @@ export async function buildMonthlyReport(
     for (let batch = batches.pop(); batch !== undefined; batch = batches.pop()) await addBatch(batch)
   }
   await Promise.all([lane(), lane()]).finally(() => batches.splice(0))
+  const uptimes = all.map(({ uptime }) => uptime)
   return {
     ...customerFieldsOf(customer),
     ...days,
@@ -105,19 +106,27 @@ export async function buildMonthlyReport(
     to: isoTime(period.end_ms),
     complete: spanOf(days, time_zone).end_ms <= now_ms,
     created_at: isoTime(now_ms),
-    ...uptimeOfAll(
-      all.map(({ uptime }) => uptime),
-      target,
-    ),
+    ...uptimeOfAll(uptimes, target),
+    ...mergedOutages(uptimes),
     lost_messages: [...rows.values()].reduce((sum, row) => sum + row.lost_messages, 0),
     delivery: delivery.series(),
     response: response.series(),
+    mail_systems: mailSystemsOf(all),
     monitors: monitors.flatMap(({ id }) => rows.get(id) ?? []),
     ...incidentsOf(all, now_ms),
     maintenance: await read((sql) => readMaintenance(sql, id, period)),
     ...(await read((sql) => readReportedDomains(sql, id, days))),
     findings: await read((sql) => readWarnings(sql, id)),
   }
+}
+
+function mailSystemsOf(all: readonly Measured[]): MonthlyReport['mail_systems'] {
+  const systems = [...Map.groupBy(all, ({ monitor }) => monitor.mail_system_id)].flatMap(([id, its]) => {
+    const name = its[0]?.monitor.mail_system_name ?? null
+    if (id === null || name === null) return []
+    return { id, name, monitors: its.length, ...mergedOutages(its.map(({ uptime }) => uptime)) }
+  })
+  return systems.sort((a, b) => a.name.localeCompare(b.name))
 }
 
 function incidentsOf(

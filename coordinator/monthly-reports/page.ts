@@ -42,6 +42,7 @@ ${style}
 ${name && html`<span dir="auto">${name}</span>`}</p>
 </header>
 ${summary(report)}
+${mailSystems(report)}
 ${monitors(report)}
 ${durations('Delivery time', report.delivery, 'How long a test message took to arrive or return.')}
 ${durations('Server response time', report.response, 'How long a check of SMTP, IMAP or POP3 took.')}
@@ -52,8 +53,8 @@ ${reportedDomains(report)}
 ${warnings(report)}
 <footer>
 <p>Uptime is the share of the observed time in which a monitor was up. An outage starts and ends between two
-tests: it is counted from the last passed test to the next one, and uptime is rounded down.
-${report.monitors.length > 1 ? 'Outages and downtime are added up over all monitors.' : null}</p>
+tests: it is counted at its longest, from the last passed test until mail moved again. Uptime is rounded down.
+${report.monitors.length > 1 ? 'Outages of several monitors that overlap count as one.' : null}</p>
 <p>Times are in ${time_zone}. Created on ${timeText(created_at, time_zone)}.</p>
 </footer>
 </main>
@@ -64,7 +65,7 @@ ${report.monitors.length > 1 ? 'Outages and downtime are added up over all monit
 const figure = (term: string, value: string) => html`<div><dt>${term}</dt><dd>${value}</dd></div>`
 
 function summary(report: MonthlyReport): Html {
-  const { uptime, target_met, outages, down_s, delivery, response, monitors } = report
+  const { uptime, target_met, merged_outages, merged_down_s, delivery, response, monitors } = report
   const target = targetText(report)
   const doubt = doubtText(report)
   const loss = lossText(report)
@@ -77,8 +78,8 @@ function summary(report: MonthlyReport): Html {
 <p class="uptime">${uptimeText(uptime)}</p>
 ${target && html`<p class="target ${tone}">${target}</p>`}</div>
 <dl>
-${figure('Outages', amount(outages))}
-${figure('Downtime', down_s === 0 ? 'None' : lengthText(down_s))}
+${figure('Outages', amount(merged_outages))}
+${figure('Downtime', merged_down_s === 0 ? 'None' : lengthText(merged_down_s))}
 ${figure(`Median ${what} time`, measured(p50_ms))}
 </dl>
 ${missed > 0 && monitors.length > 1 ? html`<p class="note">${ofAll} missed the target.</p>` : null}
@@ -107,6 +108,17 @@ const section = (title: string, ...parts: (Html | null)[]) =>
 const remark = (text: string) => html`<p class="quiet">${text}</p>`
 const withNote = (text: string, note: string) => html`<bdi>${text}</bdi><small dir="auto">${note}</small>`
 const lengthOrDash = (lengthS: number | null) => (lengthS ? lengthText(lengthS) : '–')
+
+/** Left out if it would only repeat the summary. */
+function mailSystems({ mail_systems, monitors }: MonthlyReport): Html | null {
+  if (mail_systems.every((system) => system.monitors === monitors.length)) return null
+  const rows = mail_systems.map(({ name, monitors: count, merged_outages, merged_down_s }) => [
+    withNote(name, several(count, 'monitor')),
+    amount(merged_outages),
+    lengthOrDash(merged_down_s),
+  ])
+  return section('Mail systems', table(['Mail system', '>Outages', '>Downtime'], rows))
+}
 
 function monitors(report: MonthlyReport): Html {
   const rows = report.monitors.map(({ name, kind, deleted, uptime, target_met, ...one }) => [

@@ -9,6 +9,7 @@ import {
   CustomerId,
   Day,
   field,
+  Id,
   IncidentId,
   Int,
   MonitorId,
@@ -84,6 +85,18 @@ const uptime = {
   unconfirmed_s,
   unconfirmed_failing_s,
 }
+
+const mergedOutages = {
+  merged_outages: field(Int, 'The number of outages, where those of several monitors that overlap are one', 1),
+  merged_down_s: field(Num, 'The time in which at least one monitor may have been down', 3332),
+}
+
+const MailSystem = Type.Object({
+  id: field(Id, 'The id of the mail system', '01a2091d-8c3a-779e-830c-71c2cdcc6929'),
+  name: field(Text, 'Its name', 'Acme'),
+  monitors: field(Int, 'How many of its monitors existed in the period', 3),
+  ...mergedOutages,
+})
 
 const times = {
   tests: field(Int, 'The number of tests started', 6480),
@@ -164,9 +177,13 @@ export const MonthlyReport = Type.Object({
   complete: field(Truth, 'False if the last day has not ended yet', true),
   created_at: field(Time, 'When this report was computed', '2026-12-01T06:00:00.000Z'),
   ...uptime,
+  outages: field(Int, "The sum of the monitors' outages", 2),
+  down_s: field(Num, "The sum of the monitors' downtime", 6100),
+  ...mergedOutages,
   lost_messages: MailLoss.properties.lost_messages,
   delivery: series('The durations of round trips and mailbox checks'),
   response: series('The durations of SMTP, IMAP and POP3 checks'),
+  mail_systems: Type.Array(MailSystem, { description: 'Those that have a monitor in `monitors`, by name' }),
   monitors: Type.Array(Monitor, { description: 'The monitors that existed in the period, by name' }),
   incidents: Type.Array(Incident, { description: `Oldest first; of more than ${incidents}, the longest` }),
   incidents_total: field(Int, 'How many incidents there were', 1),
@@ -185,7 +202,9 @@ export const CustomerUsage = Type.Object({
   deleted: field(Truth, 'Whether the customer has been deleted since', false),
   ...period,
   ...verdict,
-  outages: field(orNull(Int), 'The number of outages; null, like `uptime`, beyond the limits of a report', 1),
+  outages: field(orNull(Int), "The sum of its monitors' outages; null, like `uptime`, beyond a report's limits", 2),
+  merged_outages: field(orNull(Int), 'The same, where outages that overlap are one', 1),
+  merged_down_s: field(orNull(Num), 'The time in which at least one monitor may have been down', 3332),
   monitors: field(Int, 'The monitors that existed at some time in the period', 3),
   monitors_at_end: field(Int, 'The monitors that existed at its end', 3),
   sms: field(Int, "The SMS that a gateway accepted for the customer's contacts", 2),
@@ -203,6 +222,7 @@ export type CustomerUsage = Static<typeof CustomerUsage>
 
 nameSchemas({
   Report: MonthlyReport,
+  ReportMailSystem: MailSystem,
   ReportMonitor: Monitor,
   ReportIncident: Incident,
   ReportMaintenance: Maintenance,

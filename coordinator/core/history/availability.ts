@@ -31,6 +31,8 @@ export type Availability = {
   down_min_ms: number
   down_max_ms: number
   outages: number
+  /** Each of them at its longest, with the parts of it that count in `down_max_ms`. */
+  counted: (Span & { down: Span[] })[]
 }
 
 export type Period = Span
@@ -70,6 +72,7 @@ export function availability(
   const observedMs = lengthMs(observed)
   const downMinMs = downFor(shortestSpan)
   const downMaxMs = downFor(longestSpan)
+  const counted = outages.map(longestSpan).filter((span) => overlaps(observed, span))
   return {
     min: observedMs === 0 ? null : 1 - downMaxMs / observedMs,
     max: observedMs === 0 ? null : 1 - downMinMs / observedMs,
@@ -82,7 +85,8 @@ export function availability(
     unconfirmed_failing_ms: lengthMs(outsideMaintenance) - lengthMs(without(outsideMaintenance, failing)),
     down_min_ms: downMinMs,
     down_max_ms: downMaxMs,
-    outages: outages.filter((bounds) => overlaps(observed, longestSpan(bounds))).length,
+    outages: counted.length,
+    counted: counted.map((span) => ({ ...span, down: within(observed, span) })),
   }
 }
 

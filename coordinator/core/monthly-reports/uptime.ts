@@ -1,10 +1,12 @@
 /** The uptime of several monitors as one figure, and whether it meets a target. */
+import { groupOverlapping } from '../history/outage.ts'
+import { lengthMs, merged } from '../time/spans.ts'
 import type { Availability } from '../history/availability.ts'
 import { hundredthsOf } from '../text/uptime.ts'
 
 /** Monitors are weighted by observed time, and each outage counts with its longest possible duration. */
 export function uptimeOfAll(parts: readonly Availability[], targetPercent: number | null) {
-  const sum = (of: Exclude<keyof Availability, 'min' | 'max'>) =>
+  const sum = (of: Exclude<keyof Availability, 'min' | 'max' | 'counted'>) =>
     parts.reduce((total, part) => total + part[of], 0)
   const uptime = sum('observed_ms') === 0 ? null : 1 - sum('down_max_ms') / sum('observed_ms')
   return {
@@ -23,5 +25,14 @@ export function uptimeOfAll(parts: readonly Availability[], targetPercent: numbe
     unobserved_s: sum('unobserved_ms') / 1000,
     unconfirmed_s: sum('unconfirmed_ms') / 1000,
     unconfirmed_failing_s: sum('unconfirmed_failing_ms') / 1000,
+  }
+}
+
+/** What the users of these monitors' mail had: overlapping outages count once, and so does their time. */
+export function mergedOutages(parts: readonly Availability[]) {
+  const byMonitor = parts.map(({ counted }) => counted)
+  return {
+    merged_outages: groupOverlapping(byMonitor).length,
+    merged_down_s: lengthMs(merged(byMonitor.flat().flatMap(({ down }) => down))) / 1000,
   }
 }

@@ -38,7 +38,11 @@ export const listReportCustomers = (sql: Sql, paging: Paging, sinceMs: number) =
   order by c.id desc limit ${paging.limit + 1}`
 
 export type ReportMonitor = MonitorKey &
-  Pick<Tables['monitors'], 'name' | 'kind'> & { created_ms: number; deleted_ms: number | null }
+  Pick<Tables['monitors'], 'name' | 'kind' | 'mail_system_id'> & {
+    mail_system_name: string | null
+    created_ms: number
+    deleted_ms: number | null
+  }
 
 /** For a row `m` of `monitors`. */
 export const existedIn = (sql: Sql, { start_ms, end_ms }: Span) =>
@@ -46,6 +50,9 @@ export const existedIn = (sql: Sql, { start_ms, end_ms }: Span) =>
 
 export const monitorsDuring = (sql: Sql, customerIds: string[], period: Span, limit: number) =>
   sql<ReportMonitor[]>`
-    select customer_id, id, name, kind, created_at as created_ms, deleted_at as deleted_ms from monitors m
+    select customer_id, id, name, kind, created_at as created_ms, deleted_at as deleted_ms, mail_system_id,
+      (select name from mail_systems where customer_id = m.customer_id and id = m.mail_system_id)
+        as mail_system_name
+    from monitors m
     where customer_id = any(${customerIds}::uuid[]) and ${existedIn(sql, period)}
     order by lower(name), id limit ${limit}`

@@ -101,7 +101,7 @@ function OneCustomer({ id, asked }: { id: string; asked: Params }) {
 }
 
 function Figures({ report }: { report: MonthlyReport }) {
-  const { uptime, outages, down_s, monitors } = report
+  const { uptime, merged_outages, merged_down_s, monitors } = report
   if (monitors.length === 0) return <Empty title="There were no monitors in this period." />
   const doubt = doubtText(report)
   const loss = lossText(report)
@@ -109,8 +109,8 @@ function Figures({ report }: { report: MonthlyReport }) {
     <>
       <dl class="report-figures num">
         <Figure term="Uptime" value={uptimeText(uptime)} />
-        <Figure term="Outages" value={amount(outages)} />
-        <Figure term="Downtime" value={down_s === 0 ? 'None' : lengthText(down_s)} />
+        <Figure term="Outages" value={amount(merged_outages)} />
+        <Figure term="Downtime, at most" value={merged_down_s === 0 ? 'None' : lengthText(merged_down_s)} />
         <Figure term="Monitors" value={amount(monitors.length)} />
       </dl>
       <Target of={report} />
@@ -162,7 +162,7 @@ function AllCustomers({ asked }: { asked: Params }) {
         {uptimeText(one.uptime)}
         {one.target_met === false && <Target of={one} />}
       </td>
-      {[one.outages, one.monitors, one.sms + one.test_sms, one.team_sms, one.calls].map((count, n) => (
+      {[one.merged_outages, one.monitors, one.sms + one.test_sms, one.team_sms, one.calls].map((count, n) => (
         <td key={n} data-label={countNames[n]}>
           {count === null ? '–' : amount(count)}
         </td>
