@@ -55,6 +55,7 @@ export const errorCodes = {
   HEADER_UNSAFE: false,
   ADDRESS_INVALID: false,
   TARGET_FORBIDDEN: false,
+  NO_OWN_ROUTE: true,
   SUBMISSION_FAILED: true,
   // Sending mail: the SMTP session, and finding the server
   SMTP_CONNECTION_FAILED: true,

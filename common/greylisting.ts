@@ -1,5 +1,8 @@
-/** RFC 3463: the server's own storage, configuration or network. postscreen uses 4.3.2 to greylist. */
-const serverError = /^452\b|\b4\.(3\.[015]|4\.\d|2\.2)\b/
+/**
+ * RFC 3463: the server's own storage, configuration or network. postscreen uses 4.3.2 to greylist. Exim has
+ * no status codes, and says the last two when it cannot go on.
+ */
+const serverError = /^452\b|\b4\.(3\.[015]|4\.\d|2\.2)\b|Unexpected failure|Local configuration error/
 
 export const namesGreylisting = (response: string): boolean => /gr[ae]y.?list/i.test(response)
 

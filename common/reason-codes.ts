@@ -6,6 +6,8 @@ export type ReasonCode =
   | 'connection_refused'
   | 'connection_reset'
   | 'no_route'
+  /** The probe's own host has no route to any of the server's addresses. */
+  | 'no_own_route'
   | 'timed_out'
   /** The time ran out after the server had begun its greeting. */
   | 'greeting_unfinished'

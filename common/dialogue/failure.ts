@@ -123,6 +123,8 @@ export type Attempt = {
   outcome: string
   connected: boolean
   reasonCode?: ReasonCode | undefined
+  /** For a backup MX: the preferred one, and how it had failed. Without `failure`, it has no address. */
+  preferred?: { host: string; failure?: DialogueFailure }
   /** Of all attempts, this is the one that the `DialogueFailure` describes. */
   isReported?: true
 }

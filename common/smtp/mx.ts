@@ -11,7 +11,13 @@ export const smtpPort = 25
 
 export type AddressFamily = 4 | 6
 export type MailAddress = { address: string; family: AddressFamily }
-export type MailHost = { host: string; priority: number; addresses: MailAddress[] }
+export type MailHost = {
+  host: string
+  priority: number
+  addresses: MailAddress[]
+  /** A host that is preferred to all that were found, but has no address. */
+  unresolved?: string
+}
 
 /** The subset of a `node:dns/promises` resolver that we need, so that tests can supply their own. */
 export type MailResolver = {
@@ -75,6 +81,10 @@ export async function resolveMailHosts(
       addresses: foundIn(answers[at]),
     })),
   )
+  const [best] = found
+  const [preferred] = chosen
+  if (best && preferred && preferred.priority < best.priority)
+    return found.map((host) => ({ ...host, unresolved: preferred.exchange }))
   if (found.length > 0) return found
   // The failure is permanent only if none of the names exists. A host whose lookup failed may still accept
   // the message.

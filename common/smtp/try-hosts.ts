@@ -16,12 +16,15 @@ export type HostsOptions = {
   deadlineMs: number
   /** Checks each address right before it is used. Absent if the operator configured the host. */
   admit?: ((address: string, port: number) => TargetVerdict) | undefined
+  /** Asked after a failed connection: whether this machine, not the server, lacks the way to the address. */
+  lacksRoute?: LacksRoute | undefined
   /** Remembers across messages which servers fail at TLS. Used only if TLS is opportunistic. */
   brokenTls?: BrokenTls | undefined
   /** Called for each connection to port 25 that succeeded or timed out. */
   notePort25?: NotePort25 | undefined
 }
 
+export type LacksRoute = (address: string, failure: DialogueFailure) => Promise<boolean>
 export type NotePort25 = (address: string, what: 'answered' | 'timed_out') => void
 
 /** One address to try. `tls` is `never` when falling back to plain text after broken TLS. */
@@ -47,7 +50,7 @@ const shareMsMin = 1000
  * Returns the result of the first successful attempt. Stops early at a response that other servers would only
  * repeat.
  * @throws DialogueFailure, the most informative of all attempts; MailscoutError TARGET_FORBIDDEN if no
- * address is allowed.
+ * address is allowed, or NO_OWN_ROUTE if this machine can reach none.
  */
 export async function tryHosts<T>(
   hosts: readonly MailHost[],
@@ -63,6 +66,8 @@ export async function tryHosts<T>(
   const attempts: Attempt[] = []
   const reached = new Set<Reached>()
   let mostRelevant: { error: DialogueFailure; attempt: Attempt } | undefined
+  const failures = new Map<string, DialogueFailure>()
+  const unroutable: string[] = []
   for (let route = routes.shift(); route !== undefined; route = routes.shift()) {
     const { host, address, tls } = route
     const verdict = options.admit?.(address, port)
@@ -72,17 +77,24 @@ export async function tryHosts<T>(
     }
     const leftMs = endMs - runtime.monotonicMs()
     if (leftMs <= 0 && mostRelevant !== undefined) break
+    const tried = { host, address, port, ...asBackup(host, hosts, failures) }
     try {
       const result = await attempt({ host, address, tls, ...timesFor(tls, leftMs, routes.length) })
-      attempts.push({ host, address, port, outcome: 'accepted', connected: true })
+      attempts.push({ ...tried, outcome: 'accepted', connected: true })
       notePort25?.(address, 'answered')
       return { ...result, host, address, port, attempts }
     } catch (error) {
       if (!(error instanceof DialogueFailure)) throw error
       const { stage, message, reasonCode } = error
       const connected = stage !== 'connect'
-      const failed: Attempt = { host, address, port, outcome: `${stage}: ${message}`, connected, reasonCode }
+      if (!connected && (await options.lacksRoute?.(address, error))) {
+        attempts.push({ ...tried, outcome: 'this machine has no route to it', connected })
+        unroutable.push(address)
+        continue
+      }
+      const failed: Attempt = { ...tried, outcome: `${stage}: ${message}`, connected, reasonCode }
       attempts.push(failed)
+      if (!failures.has(host)) failures.set(host, error)
       if (connected) notePort25?.(address, 'answered')
       else if (timedOut(error)) notePort25?.(address, 'timed_out')
       for (const reach of error.reached) reached.add(reach)
@@ -104,11 +116,30 @@ export async function tryHosts<T>(
     mostRelevant.attempt.isReported = true
     throw mostRelevant.error.withAttempts(attempts, [...reached])
   }
+  throw whyNoneWasTried(attempts, unroutable)
+}
+
+function whyNoneWasTried(attempts: readonly Attempt[], unroutable: readonly string[]): MailscoutError {
+  if (unroutable.length > 0)
+    return new MailscoutError('NO_OWN_ROUTE', `The probe's host has no route to ${unroutable.join(', ')}.`)
   const reasons = attempts.map(({ outcome }) => outcome).join('; ')
-  throw new MailscoutError(
+  return new MailscoutError(
     'TARGET_FORBIDDEN',
     `None of the mail server's addresses is an allowed target: ${reasons}.`,
   )
+}
+
+/** Hosts of the same priority share the load, so none of them is a backup. */
+function asBackup(
+  name: string,
+  hosts: readonly MailHost[],
+  failures: ReadonlyMap<string, DialogueFailure>,
+): Pick<Attempt, 'preferred'> {
+  const { priority = 0, unresolved } = hosts.find(({ host }) => host === name) ?? {}
+  if (unresolved !== undefined) return { preferred: { host: unresolved } }
+  const host = hosts.find((other) => other.priority < priority && failures.has(other.host))?.host ?? ''
+  const failure = failures.get(host)
+  return failure === undefined ? {} : { preferred: { host, failure } }
 }
 
 /**

@@ -38,6 +38,8 @@ export const capabilities = [
   'greetings',
   // `mx_answer` in a result's detail.
   'mx_answer',
+  // `preferred_mx`, `mx_accepts`, `dsn_host` and `dsn_recipient` in a result's detail.
+  'more_evidence',
 ] as const
 export type Capability = (typeof capabilities)[number]
 export type Capabilities = readonly Capability[]

@@ -74,7 +74,7 @@ export const ownNetworkStage = 'own_network'
 
 const RelayPerHour = Type.Integer({ minimum: 1, maximum: 1_000_000 })
 
-/** Why the MX would not take the recipient of a relayed message. `blocked`: it defers, perhaps only us. */
+/** Why an MX would not take a message or its recipient. `blocked`: it refuses, perhaps only us. */
 export const MxAnswer = strict({
   outcome: literals('dns', 'unreachable', 'refused', 'deferred', 'blocked'),
   mx: Type.Optional(Type.String({ maxLength: 255 })),
@@ -137,6 +137,14 @@ export const ResultDetail = strict({
   network_ok: Type.Optional(Type.Boolean()),
   /** Evidence for the diagnosis, which never affects the outcome. Capability `mx_answer`. */
   mx_answer: Type.Optional(MxAnswer),
+  /** Instead of `mx_answer`, if the MX accepts the recipient. From here on: capability `more_evidence`. */
+  mx_accepts: Type.Optional(Type.Boolean()),
+  /** If a failed test went to a backup MX: why the preferred one did not take it. */
+  preferred_mx: Type.Optional(MxAnswer),
+  /** The server whose response a bounce quotes. */
+  dsn_host: Type.Optional(Type.String({ maxLength: 255 })),
+  /** Set if the bounce was for another address than the tested one, such as a member of an alias. */
+  dsn_recipient: Type.Optional(Type.String({ maxLength: 320 })),
 })
 export type ResultDetail = Static<typeof ResultDetail>
 

@@ -53,9 +53,9 @@ export const Refusal = strict({
 })
 export type Refusal = Static<typeof Refusal>
 
-/** The latest complaint in the mail log about a part that all mail depends on. */
+/** The latest complaint in the mail log about a part that all mail depends on. `fatal`: one cannot start. */
 export const ServerProblem = strict({
-  part: literals('milter', 'policy_service', 'table', 'disk', 'transport'),
+  part: literals('milter', 'policy_service', 'table', 'disk', 'transport', 'fatal'),
   text: Response,
   age_s: Count,
 })

@@ -7,7 +7,7 @@ import type { Runtime } from '../../common/runtime.ts'
 import type { TargetVerdict } from '../../common/smtp/address-policy.ts'
 import { type MailResolver, resolveHost } from '../../common/smtp/mx.ts'
 import { atHosts } from '../../common/smtp/submit.ts'
-import type { NotePort25, Tried } from '../../common/smtp/try-hosts.ts'
+import type { LacksRoute, NotePort25, Tried } from '../../common/smtp/try-hosts.ts'
 import type { TargetOf } from '../../common/wire/assignment.ts'
 import type { Measures } from './limits.ts'
 
@@ -19,6 +19,7 @@ export type CheckOptions = {
   resolver: MailResolver
   /** Called for each address just before connecting to it. */
   admit: (address: string, port: number) => TargetVerdict
+  lacksRoute?: LacksRoute
   /** The probe's own address, from which test messages are sent. */
   sender: string
   deadlineMs: number

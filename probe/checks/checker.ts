@@ -12,6 +12,7 @@ import { isOfKind, type TargetOf, type TestPlan } from '../../common/wire/assign
 import type { LimitExcess } from '../../common/wire/results.ts'
 import type { Identity } from '../link/identity.ts'
 import { bounded, failureOf, reachOf, serverAt } from '../runner/failed-attempt.ts'
+import { lacksRoute } from '../runner/own-network.ts'
 import type { Failure, Instant, Sent } from '../runner/round-trip-state.ts'
 import type { Checked, CheckOptions } from './check.ts'
 import { runCheck } from './kinds.ts'
@@ -71,6 +72,7 @@ export function createChecker(options: CheckerOptions): Checker {
       notePort25,
       sender: identity.returnAddress,
       admit: (address, port) => checkTarget(address, port, policy),
+      lacksRoute,
       deadlineMs: endMs - begunAt.monotonicMs,
       ...(asksDelay ? { onLoginDelay: (seconds: number) => logins.noteDelay(plan, seconds) } : {}),
     })

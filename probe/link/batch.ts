@@ -74,6 +74,7 @@ const detailOfCapability: Partial<Record<Capability, readonly (keyof ResultDetai
   service_routes: ['key_type'],
   control_lookup: ['network_ok'],
   mx_answer: ['mx_answer'],
+  more_evidence: ['preferred_mx', 'mx_accepts', 'dsn_host', 'dsn_recipient'],
   reason_codes: ['reason_code', 'relay_per_hour'],
 }
 

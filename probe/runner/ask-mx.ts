@@ -2,6 +2,7 @@
  * A relay does not say how far a message got. So when one is overdue, the probe asks the MX directly whether
  * it takes the recipient, without sending a message.
  */
+
 import { namesGreylisting } from '../../common/greylisting.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { type AddressPolicy, checkTarget } from '../../common/smtp/address-policy.ts'
@@ -9,9 +10,10 @@ import { type MailResolver, smtpPort } from '../../common/smtp/mx.ts'
 import type { Abilities, MxAnswer } from '../../common/wire/results.ts'
 import { checkService, type ServiceResult } from '../checks/service.ts'
 import type { Port25 } from '../port-25.ts'
+import { lacksRoute } from './own-network.ts'
 
-/** Undefined if the MX accepts the recipient, or if its answer says nothing about the relay's message. */
-export type AskMx = (address: string, signal: AbortSignal) => Promise<MxAnswer | undefined>
+/** Undefined if the MX's answer says nothing about the relay's message. */
+export type AskMx = (address: string, signal: AbortSignal) => Promise<MxAnswer | 'accepts' | undefined>
 
 type Options = {
   runtime: Runtime
@@ -37,11 +39,13 @@ export const createAskMx =
         deadlineMs,
         login: undefined,
         admit: (candidate, port) => checkTarget(candidate, port, policy),
+        lacksRoute,
         // A dead MX must not make the port count as blocked, which would take monitors off this probe.
         notePort25: (at, what) => what === 'answered' && port25.note(at, what),
       },
     )
-    return signal.aborted ? undefined : answerOf(result, port25.state())
+    if (signal.aborted) return undefined
+    return result.outcome === 'ok' ? 'accepts' : answerOf(result, port25.state())
   }
 
 export function answerOf(

@@ -2,7 +2,7 @@
 
 import { isIP } from 'node:net'
 import type { TlsDetails } from '../../common/dialogue/certificate.ts'
-import { DialogueFailure, formatResponse, responseIn } from '../../common/dialogue/failure.ts'
+import { type Attempt, DialogueFailure, formatResponse, responseIn } from '../../common/dialogue/failure.ts'
 import { loginAdvice } from '../../common/dialogue/login-advice.ts'
 import { errorMessage, isMailscoutError } from '../../common/errors.ts'
 import { responseCharsMax } from '../../common/limits.ts'
@@ -72,6 +72,10 @@ function failureBeforeDialogue(error: unknown): Failure {
   }
   if (isMailscoutError(error, 'OAUTH_REJECTED'))
     return { stages: [], detail: { ...failure.detail, stage: 'oauth' }, outcome: 'not_run', permanent: true }
+  if (isMailscoutError(error, 'NO_OWN_ROUTE')) {
+    const detail = { ...failure.detail, reason_code: 'no_own_route' } as const
+    return { ...failure, detail, outcome: 'not_run', permanent: true }
+  }
   // A forbidden target, or an internal error. Neither says anything about the mail system.
   return { ...failure, outcome: 'not_run', permanent: true }
 }
@@ -91,6 +95,27 @@ export function detailOf(error: DialogueFailure): ResultDetail {
     stage: error.stage,
     ...(error.reply === undefined ? {} : { server_words: bounded(formatResponse(error.reply)) }),
     ...(at === undefined ? {} : serverAt({ ...at, tls: error.tls })),
+    ...preferredMxOf(at),
+  }
+}
+
+/** Empty unless the attempt was made at a backup MX. */
+export function preferredMxOf(attempt: Attempt | undefined): Pick<ResultDetail, 'preferred_mx'> {
+  if (attempt?.preferred === undefined) return {}
+  const { host, failure } = attempt.preferred
+  const mx = bounded(host, 255)
+  if (failure === undefined) return { preferred_mx: { outcome: 'dns', mx } }
+  const { outcome } = evaluationOf(failure)
+  const isResponse = outcome === 'refused' || outcome === 'deferred' || outcome === 'blocked'
+  const reason_code = reasonCodeOf(failure)
+  return {
+    preferred_mx: {
+      outcome: isResponse ? outcome : 'unreachable',
+      mx,
+      stage: failure.stage,
+      ...(reason_code && { reason_code }),
+      ...(failure.reply && { server_words: bounded(formatResponse(failure.reply)) }),
+    },
   }
 }
 

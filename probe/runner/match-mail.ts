@@ -3,6 +3,7 @@
  * the ENVID of a bounce, identifies a test. A message is `recorded` only once its effect is in the journal or
  * the spool.
  */
+
 import { lateMailMsMax, responseCharsMax, timeMsMax } from '../../common/limits.ts'
 import type { Logger } from '../../common/log.ts'
 import { type InboundMail, readReturnedMail } from '../../common/mail/inbound-mail.ts'
@@ -14,11 +15,12 @@ import type { Spool } from '../link/spool.ts'
 import type { Store } from '../store.ts'
 import type { Journal, PastTest } from './journal.ts'
 import type { LateCopies } from './late-copies.ts'
+import { isOwnRecipient } from './own-recipient.ts'
 import { isAboutUs } from './refusal.ts'
 import { rttMs } from './round-trip.ts'
 import type { ReceivedReply, RoundTrip, TestEvent } from './round-trip-state.ts'
 import type { RunningTests } from './running-tests.ts'
-import type { MonitorOrder, RunningTest } from './test-order.ts'
+import { isMailOrder, type MonitorOrder, type RunningTest, targetOf } from './test-order.ts'
 import { lateReturnOf } from './test-result.ts'
 
 /** How a message was classified, for the counters. */
@@ -39,7 +41,8 @@ export type MailOutcome = (typeof mailOutcomes)[number]
 type Arrived = Pick<ReturnedMail, 'receivedAtWallMs' | 'receivedAtMonotonicMs' | 'via' | 'filedAsJunk'>
 
 export type Arrival =
-  | { tid: string; event: TestEvent }
+  /** `recipient`: the one that a bounce names. */
+  | { tid: string; event: TestEvent; recipient?: string }
   | { tid: string | undefined; outcome: 'auto_reply' | 'foreign' }
 
 /** Classifies a message and extracts its test id. Pure. */
@@ -59,7 +62,8 @@ export function readArrival(mail: ReturnedMail, trusted: { rootX: string; probeX
       const detail = bounceDetail(inbound)
       if (inbound.kind === 'delayed') return { tid: inbound.tid, event: { kind: 'delayed', detail } }
       const blocked = isAboutUs(detail.dsn_status, detail.dsn_words ?? '')
-      return { tid: inbound.tid, event: { kind: 'bounce', blocked, detail } }
+      const recipient = inbound.finalRecipient?.slice(0, 320)
+      return { tid: inbound.tid, event: { kind: 'bounce', blocked, detail }, ...(recipient && { recipient }) }
     }
     case 'auto_reply':
       return { tid: inbound.tid, outcome: 'auto_reply' }
@@ -93,12 +97,15 @@ export function createMatcher(options: MatcherOptions): OnMail {
       // An out-of-office reply to one of our tests has no effect, but we should delete it.
       return arrival.tid === undefined ? 'not_ours' : 'recorded'
     }
-    const { tid, event } = arrival
+    const { tid, event, recipient } = arrival
     const test = tests.underWay(tid)
     if (test !== undefined) {
       const { order, state } = test
       const isReply = order.kind === 'test' && isFromCustomer(state, event)
-      tests.take(tid, isReply ? withHops(event, mail, { order, state }) : event)
+      tests.take(
+        tid,
+        isReply ? withHops(event, mail, { order, state }) : withRecipient(event, recipient, test),
+      )
       onOutcome(event.kind as MailOutcome)
       if (isReply) options.onReply?.(order, mail)
       return 'recorded'
@@ -114,6 +121,19 @@ export function createMatcher(options: MatcherOptions): OnMail {
     onOutcome(isAwaited ? noteLate(options, past, event.back) : 'duplicate')
     return 'recorded'
   }
+}
+
+/** Only another recipient than the tested one is added. */
+function withRecipient(
+  event: TestEvent,
+  recipient: string | undefined,
+  { order, state }: RunningTest,
+): TestEvent {
+  if (event.kind !== 'bounce' || recipient === undefined || !isMailOrder(order)) return event
+  const tested = { address: targetOf(order).address, inMailbox: state.course.inMailbox === true }
+  return isOwnRecipient({ recipient, response: event.detail.dsn_words }, tested)
+    ? event
+    : { ...event, detail: { ...event.detail, dsn_recipient: recipient } }
 }
 
 type ReplyEvent = Extract<TestEvent, { back: ReceivedReply }>
@@ -210,5 +230,6 @@ function bounceDetail(report: Extract<InboundMail, { kind: 'bounce' | 'delayed' 
       ),
     ...(status === undefined ? {} : { dsn_status: status.slice(0, 20) }),
     ...(diagnostic === undefined ? {} : { dsn_words: diagnostic.slice(0, responseCharsMax) }),
+    ...(remoteMta === undefined ? {} : { dsn_host: remoteMta.slice(0, 255) }),
   }
 }

@@ -3,6 +3,7 @@ import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
 import { isIPv6 } from 'node:net'
 import { smtpPort } from '../../common/smtp/mx.ts'
+import type { LacksRoute } from '../../common/smtp/try-hosts.ts'
 
 export const hasKernelRouteTo = async (address: string): Promise<boolean> =>
   (await sourceFor(address)) !== undefined
@@ -13,6 +14,10 @@ export const hasKernelRouteTo = async (address: string): Promise<boolean> =>
  */
 export const mayLackIpv6 = async (address: string): Promise<boolean> =>
   isPublicIpv6(address) && !isPublicIpv6((await sourceFor(address)) ?? '')
+
+/** A refusal shows that packets get through, whatever the routing table suggests. */
+export const lacksRoute: LacksRoute = async (address, { reasonCode }) =>
+  reasonCode !== 'connection_refused' && (!(await hasKernelRouteTo(address)) || (await mayLackIpv6(address)))
 
 const isPublicIpv6 = (address: string): boolean => /^[23][\da-f]{3}:/i.test(address)
 

@@ -48,8 +48,9 @@ export function confirmedEnding(state: RoundTrip, ending: Ending): Ending | unde
   if (needsSelfCheck && (newestReturnedMs === null || newestReturnedMs < selfCheckSinceMs(state, ending)))
     return undefined
   if (relay === undefined || detail.direction === 'outgoing') return ending
-  const mx_answer = outcome === 'timeout' ? state.mxAnswer : undefined
-  return { ...ending, detail: { ...detail, relay, ...(mx_answer && { mx_answer }) } }
+  const answer = outcome === 'timeout' ? state.mxAnswer : undefined
+  const ofMx = answer === 'accepts' ? { mx_accepts: true } : answer && { mx_answer: answer }
+  return { ...ending, detail: { ...detail, relay, ...ofMx } }
 }
 
 export const unconfirmed = (state: RoundTrip, ending: Ending): Ending =>

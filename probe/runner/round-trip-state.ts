@@ -55,6 +55,8 @@ export type SendingOutcome = { kind: 'sent'; sent: Sent } | { kind: 'failed'; fa
 /** A message that came back. `at` is when it arrived, or when the IMAP server announced it. */
 export type ReceivedReply = { at: Instant; stampAtMs: number | null; detail: ResultDetail }
 
+export type Bounce = { blocked: boolean; detail: ResultDetail }
+
 export type Ending = {
   outcome: Outcome
   finishedAt: Instant
@@ -78,6 +80,8 @@ export type RoundTrip = {
   readonly echo: ReceivedReply | null
   /** The detail of a delay DSN. It is reported as evidence, but does not decide the outcome. */
   readonly notice: ResultDetail | null
+  /** A bounce for another recipient. It explains the failure if the message does not arrive. */
+  readonly otherBounce?: Bounce
   readonly told: { readonly slow: boolean; readonly control: boolean }
   /** Set if the probe restarted during the test. After a reboot, neither clock is continuous. */
   readonly resumed?: 'same_boot' | 'new_boot'
@@ -86,7 +90,7 @@ export type RoundTrip = {
   /** Relayed tests only: the outcome of the self-checks sent since the test started. */
   readonly controls?: { readonly lost: boolean; readonly newestReturnedMs: number | null }
   /** Relayed tests only: what the MX said when the message was overdue. */
-  readonly mxAnswer?: MxAnswer
+  readonly mxAnswer?: MxAnswer | 'accepts'
   /** `startedMs` is monotonic. `ended`: the follow-up has its own result, or could not be sent. */
   readonly followUp?: { readonly startedMs: number; readonly ended?: true }
   /** A failure that is waiting for a self-check through the relay, or else for a control look-up. */
@@ -105,14 +109,14 @@ export type TestEvent =
   /** The mailbox cannot be read, so delivery is unknown, or the outgoing submission failed. */
   | { kind: 'unread'; failure: Failure }
   | { kind: 'echo'; back: ReceivedReply }
-  | { kind: 'bounce'; blocked: boolean; detail: ResultDetail }
+  | ({ kind: 'bounce' } & Bounce)
   | { kind: 'delayed'; detail: ResultDetail }
   /** A self-check through the relay has ended. `startedMs` is monotonic. */
   | { kind: 'control_ended'; startedMs: number; returned: boolean }
   /** `worked`: control look-ups show no fault of the probe's network since the test started. */
   | { kind: 'network_checked'; worked: boolean }
   | { kind: 'follow_up_ended' }
-  | { kind: 'mx_answered'; answer: MxAnswer }
+  | { kind: 'mx_answered'; answer: MxAnswer | 'accepts' }
   | { kind: 'timer' }
   /** The process has restarted. */
   | { kind: 'resume'; sameBoot: boolean }
@@ -126,7 +130,7 @@ export type TestEffect =
   | { kind: 'look'; budgetMs: number }
   | { kind: 'report_overdue' }
   | { kind: 'follow_up' }
-  /** Ask the MX whether it takes the recipient, and answer with `mx_answered` if it does not. */
+  /** Ask the MX whether it takes the recipient, and answer with `mx_answered` if that is clear. */
   | { kind: 'ask_mx' }
   /** Ensure that a self-check starts at or after `sinceMs` (monotonic). */
   | { kind: 'self_check'; sinceMs: number }
@@ -145,6 +149,7 @@ export type TestReason =
   | 'one_direction_done'
   | 'failure_held'
   | 'delay_noted'
+  | 'bounce_noted'
   | 'resumed'
   | 'ended'
   | 'nothing_to_do'

@@ -23,6 +23,7 @@ import {
   withMarginMs,
 } from './round-trip-marks.ts'
 import type {
+  Bounce,
   Failure,
   Instant,
   ReceivedReply,
@@ -103,11 +104,7 @@ export function step(state: RoundTrip, event: TestEvent, now: Instant): Transiti
       if (state.course.acceptEcho) return returned(state, event.back, now)
       return proceed({ ...state, echo: state.echo ?? event.back }, 'echo_held', now)
     case 'bounce':
-      return end(
-        state,
-        { outcome: event.blocked ? 'blocked' : 'bounced', hard: !event.blocked, detail: event.detail },
-        now,
-      )
+      return bounced(state, event, now)
     case 'delayed':
       return proceed({ ...state, notice: event.detail }, 'delay_noted', now)
     case 'follow_up_ended':
@@ -147,7 +144,8 @@ export const rttMs = (state: RoundTrip, back: ReceivedReply): number =>
 function arrivedInTime(state: RoundTrip, event: TestEvent): boolean {
   if (event.kind === 'returned' || event.kind === 'echo') return event.back.at.monotonicMs < deadlineOf(state)
   if (event.kind === 'checked') return event.sent.at.monotonicMs < deadlineOf(state)
-  return event.kind === 'bounce' || (event.kind === 'unread' && !wasAcceptedTooLate(state))
+  if (event.kind === 'bounce') return event.detail.dsn_recipient === undefined
+  return event.kind === 'unread' && !wasAcceptedTooLate(state)
 }
 
 function accepted(state: RoundTrip, sent: Sent, now: Instant): Transition {
@@ -191,6 +189,20 @@ function returned(state: RoundTrip, back: ReceivedReply, now: Instant): Transiti
   return state.phase === 'sending'
     ? proceed(next, 'returned_while_sending', now)
     : endReturned(next, back, now)
+}
+
+/** A copy for another recipient may bounce while the message arrives, so that bounce ends nothing. */
+function bounced(state: RoundTrip, { blocked, detail }: Bounce, now: Instant): Transition {
+  if (state.back !== null) return proceed(state, 'nothing_to_do', now)
+  if (detail.dsn_recipient !== undefined)
+    return proceed({ ...state, otherBounce: state.otherBounce ?? { blocked, detail } }, 'bounce_noted', now)
+  const { preferred_mx, mx } = state.sent?.detail ?? {}
+  const backup = preferred_mx && mx !== undefined ? { preferred_mx, mx } : {}
+  return end(
+    state,
+    { outcome: blocked ? 'blocked' : 'bounced', hard: !blocked, detail: { ...detail, ...backup } },
+    now,
+  )
 }
 
 function arrived(state: RoundTrip, now: Instant): Transition {
@@ -288,11 +300,10 @@ function endAtDeadline(state: RoundTrip, now: Instant): Transition {
   if (state.phase === 'out' && !wasAcceptedTooLate(state)) {
     const missed = state.course.inMailbox ? 'not found in the mailbox' : 'no reply arrived'
     const reason = `The test message was accepted, but ${missed} in time.`
-    return end(
-      state,
-      { outcome: 'timeout', hard: false, detail: { reason, ...state.sent?.detail, ...state.notice } },
-      now,
-    )
+    // With both directions, the incoming message may have arrived, and then the bounce explains nothing.
+    const bounce = state.found === undefined ? state.otherBounce : undefined
+    const detail = { reason, ...state.sent?.detail, ...(bounce?.detail ?? state.notice) }
+    return end(state, { outcome: bounce?.blocked ? 'blocked' : 'timeout', hard: false, detail }, now)
   }
   const attempt = state.course.kind === 'check' ? 'session' : 'first delivery attempt'
   const stillSending: ResultDetail = {
@@ -310,5 +321,7 @@ function endAtDeadline(state: RoundTrip, now: Instant): Transition {
 
 function endReturned(state: RoundTrip, back: ReceivedReply, now: Instant): Transition {
   const outcome = rttMs(state, back) >= state.course.slowMs ? 'slow' : 'ok'
-  return end(state, { outcome, hard: false, detail: { ...state.sent?.detail, ...back.detail } }, now)
+  // It only explains a failure, and would keep a pass from being stored compactly.
+  const { preferred_mx: _, ...sent } = state.sent?.detail ?? {}
+  return end(state, { outcome, hard: false, detail: { ...sent, ...back.detail } }, now)
 }

@@ -17,7 +17,8 @@ import type { NotePort25 } from '../../common/smtp/try-hosts.ts'
 import type { TargetOf } from '../../common/wire/assignment.ts'
 import type { Relay } from '../relay/relay.ts'
 import type { Sign } from '../sending/dkim-signer.ts'
-import { bounded, detailOf, failureOf, reachOf, serverAt } from './failed-attempt.ts'
+import { bounded, detailOf, failureOf, preferredMxOf, reachOf, serverAt } from './failed-attempt.ts'
+import { lacksRoute } from './own-network.ts'
 import type { Instant, SendingOutcome, Sent } from './round-trip-state.ts'
 import { type Sender, testMessage } from './test-message.ts'
 import { isRelayed, type MailOrder, targetOf } from './test-order.ts'
@@ -84,6 +85,7 @@ async function deliver(
     brokenTls,
     notePort25,
     admit: (candidate: string, candidatePort: number) => checkTarget(candidate, candidatePort, policy),
+    lacksRoute,
     heloName: domainOf(identity.returnAddress),
     // The envelope sender is real and never changes, because greylisting keys on it.
     envelope: { from: identity.returnAddress, to: address },
@@ -117,7 +119,11 @@ function sentOf(delivered: Delivered, begunAt: Instant): Sent {
     at: { wallMs: delivered.sentAtWallMs, monotonicMs: delivered.endOfDataMonotonicMs },
     // Time spent on DNS lookups and on addresses that did not answer.
     stages: [{ name: 'route', ms: routeMs }, ...delivered.stages],
-    detail: { server_words: bounded(formatResponse(delivered.reply)), ...serverAt(delivered) },
+    detail: {
+      server_words: bounded(formatResponse(delivered.reply)),
+      ...serverAt(delivered),
+      ...preferredMxOf(delivered.attempts.at(-1)),
+    },
     reached: reachOf(delivered),
   }
 }

@@ -6,6 +6,7 @@
  * Nothing is sent until the login has succeeded. Sessions run in sequence, so a test has one connection at a
  * time and leaves none open.
  */
+
 import { credentialsOf } from '../../../common/dialogue/credentials.ts'
 import { responseIn } from '../../../common/dialogue/failure.ts'
 import { type Instant, instantNow } from '../../../common/runtime.ts'
@@ -13,6 +14,7 @@ import { checkTarget } from '../../../common/smtp/address-policy.ts'
 import type { Mailbox, PlanOf, TestPlan } from '../../../common/wire/assignment.ts'
 import type { Identity } from '../../link/identity.ts'
 import { failureOf } from '../../runner/failed-attempt.ts'
+import { lacksRoute } from '../../runner/own-network.ts'
 import type { Failure, SendingOutcome, TestEvent } from '../../runner/round-trip-state.ts'
 import type { Mailer } from '../../runner/send-mail.ts'
 import type { MailboxOrder } from '../../runner/test-order.ts'
@@ -151,6 +153,7 @@ async function openReader(
     signal,
     sender: identity.returnAddress,
     admit: (address, port) => checkTarget(address, port, policy),
+    lacksRoute,
     login: credentialsOf(auth, await passwordOf(auth.secret, passwordMsMax)),
     before,
     claim(raw) {

@@ -9,6 +9,7 @@ import { submitMail } from '../../../common/smtp/submit.ts'
 import type { Submission } from '../../../common/wire/assignment.ts'
 import type { ResultDetail } from '../../../common/wire/results.ts'
 import { bounded, failureOf, serverAt } from '../../runner/failed-attempt.ts'
+import { lacksRoute } from '../../runner/own-network.ts'
 import type { Failure, Instant } from '../../runner/round-trip-state.ts'
 import { type Sender, testMessage } from '../../runner/test-message.ts'
 import type { MailboxOrder } from '../../runner/test-order.ts'
@@ -56,6 +57,7 @@ export function createOutgoing({
           legacy_tls,
           signal: how.signal,
           admit: (address, at) => checkTarget(address, at, policy),
+          lacksRoute,
           tls: tlsModes[tls],
           verify: verify_tls,
           auth: credentialsOf(auth, await passwordOf(auth.secret, passwordMsMax)),

@@ -64,6 +64,23 @@ describe('an attempt to send', () => {
     expect(server.received[2]).toMatch(/^RCPT TO:<scout@customer\.example>/)
   })
 
+  it.each([
+    ['refuses', 5, ['127.0.0.2'], { outcome: 'unreachable', reason_code: 'connection_refused' }],
+    ['has no address', 5, [], { outcome: 'dns' }],
+    ['refuses, but is no better', 10, ['127.0.0.2'], undefined],
+  ])('names another MX that %s', async (_, priority, addresses, failure) => {
+    await using server = await scriptServer(acceptingScript())
+    const resolver: MailResolver = {
+      ...zone,
+      resolveMx: async (domain) => [{ exchange: 'mx0.example', priority }, ...(await zone.resolveMx(domain))],
+      resolve4: async (host) => (host === 'mx0.example' ? addresses : [loopback]),
+    }
+    const outcome = await send({ address, port: server.port }, { resolver })
+    const detail = outcome.kind === 'sent' ? outcome.sent.detail : {}
+    expect(detail.mx).toBe('mx.customer.example')
+    expect(detail.preferred_mx).toEqual(failure && expect.objectContaining({ ...failure, mx: 'mx0.example' }))
+  })
+
   it('sends the message as it was signed', async () => {
     await using server = await scriptServer(acceptingScript())
     const sign: Sign = async (message) => Buffer.from(`DKIM-Signature: v=1\r\n${message}`)
