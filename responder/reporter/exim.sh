@@ -12,5 +12,9 @@ collect_exim() {
     false
   fi
   section listed $?
-  read_log "$(say "$exim_log" | sed "s/%D/$(date +%Y%m%d)/; s/%M/$(date +%Y%m)/")"
+  main_log=$(say "$exim_log" | sed "s/%D/$(date +%Y%m%d)/; s/%M/$(date +%Y%m)/")
+  read_log "$main_log"
+  section panic
+  panic_log=$(say "$main_log" | sed -n 's|main\([^/]*\)$|panic\1|p')
+  [ ! -f "$panic_log" ] || tail -n 100 "$panic_log"
 }

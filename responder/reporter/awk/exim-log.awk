@@ -19,6 +19,20 @@ function read_exim_line(line,   text, queue_id, message) {
     note_error(substr(text, 4), queue_id == tried_id ? tried_host : "")
 }
 
+# The panic log has what Exim cannot recover from. Only known errors in the configuration are quoted in full.
+function read_exim_panic(line,   at, size) {
+  if (!match(line, /^[-0-9]+ [0-9:.]+ ([-+][0-9]+ )?([[][0-9]+[]] )?/)) return
+  size = RLENGTH; at = time_of(line); line = substr(line, size + 1)
+  sub(/^[A-Za-z0-9]+-[A-Za-z0-9]+-[A-Za-z0-9]+ /, "", line)
+  size = match(line, exim_setup_errors) ? RLENGTH : 0
+  note_problem("fatal", "fatal error in Exim" (size ? ": " substr(line, 1, size) : ""), substr(line, size + 1), at)
+}
+
+BEGIN {
+  exim_setup_errors = "^Exim configuration (error( in line [0-9]+)?|file [^ ]+ has the wrong owner)" \
+    "|^failed to open /etc/[A-Za-z0-9/._-]+ for linear search"
+}
+
 # A routing error is repeated without its router.
 function note_error(text, name) {
   last_error[route_of(text)] = last_error[" " domain_of(before(text, " "))] = text

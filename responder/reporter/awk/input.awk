@@ -8,6 +8,7 @@ part == "log" {
   next
 }
 part == "queue" { if (mail_system == "exim") read_exim_queue(); else read_postfix_queue($0); next }
+part == "panic" { read_exim_panic(substr($0, 1, 4000)); next }
 part == "responder" { read_responder_line($0); next }
 part == "settings" { read_setting($0); next }
 part == "postfix" { read_postfix_setting($1, substr($0, index($0, "=") + 2)); next }

@@ -54,4 +54,5 @@ BEGIN {
   allow("mail transport unavailable|unknown mail transport error|deferred transport|address resolver failure")
   allow("alias database unavailable|user lookup error|table lookup problem|lookup error|is unavailable")
   allow("database is locked|failed to expand|condition check lookup defer|unreasonable packet length")
+  allow("address already in use|cannot allocate memory|too many open files|watchdog timeout|invalid argument")
 }

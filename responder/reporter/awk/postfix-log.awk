@@ -10,8 +10,9 @@ function read_postfix_line(line,   at, tag, text, queue_id, message) {
   # Most lines are about the mail of others, and end here.
   else if (text ~ /^(to|from|client)=/ || queue_id !~ /^[A-Za-z0-9]+$/) return
   if (!(at = time_of(line)) || (message && precedes(message, at))) return
-  if (queue_id == "warning" || queue_id == "fatal" || queue_id == "error") return read_warning(text, at)
   sub(/[[][0-9]+[]]$/, "", tag); sub(/.*\//, "", tag)
+  if (queue_id == "fatal") read_fatal(tag, text, at)
+  if (queue_id == "warning" || queue_id == "fatal" || queue_id == "error") return read_warning(text, at)
   if (text ~ /^message-id=/) read_arrival(queue_id, text, at)
   else if (text ~ /^((milter|proxy)-)?(reject|discard|hold): /) read_action(queue_id, message, tag, text, at)
   else if (text ~ /^filter: .* triggers FILTER /) add_filter(between(text, " triggers FILTER ", ";"))
@@ -94,6 +95,25 @@ function read_action(queue_id, message, daemon, text, at,   action, envelope, se
   if (state == "held" && in_return_domain(sender))
     early_hold[queue_id] = hold_rule[tolower(recipient)] = own_text(action ": " text)
   note_refusal(action, text, text ~ /^4/, sender, recipient, at)
+}
+
+# Commands such as sendmail and postmap also log fatal errors, which are those of whoever ran them.
+function read_fatal(daemon, text, at,   size) {
+  if (daemon !~ postfix_daemons) return
+  if (match(text, postfix_setup_errors)) size = RLENGTH
+  note_problem("fatal", "fatal error in " daemon (size ? ": " substr(text, 1, size) : ""), substr(text, size + 1), at)
+}
+
+BEGIN {
+  postfix_daemons = "^(master|smtpd|postscreen|pickup|cleanup|trivial-rewrite|qmgr|local|virtual|lmtp|pipe|" \
+    "smtp|proxymap|tlsmgr)$"
+  # Errors that are about the configuration, and so about no message.
+  postfix_setup_errors = "^(main[.]cf )?configuration error: [a-z_]+ is (smaller|less|limited)( than| but)? [a-z_]+" \
+    "|^open (database |dictionary: )?/[A-Za-z0-9/._-]+|^unsupported dictionary type: [a-z]+" \
+    "|^bad (numerical|boolean|string length|time)[ 0-9<>]*(configuration)?: [a-z_]+" \
+    "|^no SASL authentication mechanisms|^in parameter [a-z_ ]+, specify at least one" \
+    "|^(get_service_attr: )?(unknown (username|group)|missing user= [a-z -]+|user= command-line [a-z -]+)" \
+    "|^(unexpected command-line argument|bind [0-9a-f.:]+ port [0-9]+|parameter [a-z_]+)"
 }
 
 function read_warning(text, at,   kind) {

@@ -7,8 +7,9 @@ function read_responder_line(line,   action, test, at, reason) {
   reason = action == "answered" ? "" : json_value(line, action == "ignored" ? "reason" : "error")
   sub(/ /, "_", action)
   if (test !~ test_id) {
-    # It knows no id if the signature is wrong, as after a change of the root key. The time tells the test.
-    if (action == "not_sent" || reason == "not_genuine") test = "at " number(at); else return
+    # It knows no id before it has verified the message, so the time tells the test.
+    if (action == "answered" || (reason == "own_answer" && ("at " number(at)) in responder_action)) return
+    test = "at " number(at)
   }
   # A copy that is ignored later does not undo the reply.
   if ((test in responder_action) && responder_action[test] == "answered" && action == "ignored") return

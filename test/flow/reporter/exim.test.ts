@@ -90,3 +90,14 @@ test('the spool gives the figures, and our messages that are older than the log'
   ])
   expect(storiesOf(report)).toEqual([`2 incoming held | ${id(2)} | null | null | Message is frozen`])
 })
+
+test.each([
+  ['Exim configuration error in line 1 of /etc/exim4/config:', ': Exim configuration error in line 1 ...'],
+  [`${id(1)} failed to expand "zelda's rule" for zelda@far.example`, ' failed to expand ...'],
+])('the panic log: %s', async (line, text) => {
+  const reporter = new FakeReporter('exim')
+  reporter.write('var/log/exim4/paniclog', stamped([line]))
+  expect((await reporter.report()).problems).toMatchObject([
+    { part: 'fatal', text: `fatal error in Exim${text}` },
+  ])
+})

@@ -135,6 +135,35 @@ test('a rule that redirects a message is named instead of the delivery', async (
   expect(storiesOf(await reporter.report())).toEqual(['1 incoming redirected | A1 | null | null | null'])
 })
 
+test('a message that the responder ignores before it knows the test is found by its time', async () => {
+  const reporter = withLog(
+    arrival('A1', 1),
+    attempt('pipe', 'A1', responder, 'mailscout', 'sent (delivered via mailscout service)'),
+  )
+  reporter.write('state/responder.log', entry(61, { msg: 'ignored', reason: 'null_sender' }))
+  expect(storiesOf(await reporter.report())).toContain('1 responder ignored | null_sender')
+})
+
+test.each([
+  [
+    'local',
+    'main.cf configuration error: mailbox_size_limit is smaller than message_size_limit',
+    [
+      'fatal error in local: main.cf configuration error: mailbox_size_limit is smaller than message_size_limit',
+    ],
+  ],
+  [
+    'smtpd',
+    'open database /etc/postfix/access.db: No such file or directory',
+    ['fatal error in smtpd: open database /etc/postfix/access.db ... No such file or directory'],
+  ],
+  ['local', 'cannot deliver to jane_doe <jane@other.example>', ['fatal error in local ...']],
+  ['sendmail', 'jane(1000): No recipient addresses found in message header', []],
+])('the fatal error of %s: %s', async (daemon, error, texts) => {
+  const { problems } = await withLog(logged(daemon, `fatal: ${error}`)).report()
+  expect(problems).toMatchObject(texts.map((text) => ({ part: 'fatal', text })))
+})
+
 test('refusals concern only our mail, and problems only the last ten minutes', async () => {
   const rcpt = (action: string, text: string, rest: string) =>
     logged('smtpd', `NOQUEUE: ${action}: RCPT from eu[192.0.2.9]: ${text}; ${rest}`)
