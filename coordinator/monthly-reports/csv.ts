@@ -18,8 +18,8 @@ const columns = {
   ),
   customers: names(
     'customer_name first_day last_day time_zone service_level monitors monitors_at_end sms test_sms ' +
-      'team_sms calls uptime_percent uptime_target_percent target_met outages deleted mail_state customer_id ' +
-      'merged_outages merged_down_s',
+      'team_sms calls uptime_percent uptime_target_percent target_met outages deleted mail_state ' +
+      'customer_id merged_outages merged_down_s',
   ),
 }
 

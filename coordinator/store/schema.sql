@@ -653,6 +653,7 @@ create table incidents (
   server text,
   server_name text,
   diagnose_at timestamptz not null default now(),
+  shown_from_failure boolean not null default false,
   primary key (customer_id, id),
   foreign key (customer_id, monitor_id) references monitors(customer_id, id)
 );
@@ -815,6 +816,7 @@ create table monitor_states (
   late_since timestamptz,
   returned_late boolean not null default false,
   blocked uuid[] not null default '{}',
+  failures jsonb not null default '[]',
   primary key (customer_id, monitor_id),
   foreign key (customer_id, monitor_id) references monitors(customer_id, id)
 );

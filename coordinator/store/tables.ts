@@ -429,6 +429,7 @@ export type Tables = {
     server: string | null
     server_name: string | null
     diagnose_at: number
+    shown_from_failure: boolean
   }
   jobs: {
     customer_id: string
@@ -514,6 +515,7 @@ export type Tables = {
     late_since: number | null
     returned_late: boolean
     blocked: string[]
+    failures: unknown
   }
   monitors: {
     customer_id: string

@@ -124,10 +124,23 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     )
     await path().toContain('MX Passed, Queue Fails here, Mailbox Not reached')
     await see('Still works: IMAP, SMTP.')
-    await see('-e 4F1A2B7C /var/log/mail.log')
+    await see('-e 4F1A2B7C -e fatal: /var/log/mail.log')
     expect(await checkPage(page)).toEqual([])
     await press('Test now')
     await see('Test started.')
+  })
+
+  it('leads from an unknown test address to the responder, until a test has passed', async () => {
+    await scene.fail(own.roundTrip, failures.unknown)
+    await open(`monitors/${own.roundTrip.id}`)
+    await path().toContain('Relay Passed, DNS Passed, MX Fails here, Queue Not reached')
+    await see('The test address has vanished. Other mail may work.')
+    await api.admin`update monitor_states set incident_id = null`
+    await scene.setStatus(own.roundTrip, 'pending')
+    await see('The test address does not exist yet.')
+    expect(await checkPage(page)).toEqual([])
+    await page.locator('.path-response').getByRole('link', { name: 'Install the responder' }).click()
+    await page.getByRole('heading', { name: 'Install the responder' }).waitFor()
   })
 
   it('links to the manual, whose pages link to each other', async () => {

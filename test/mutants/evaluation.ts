@@ -25,8 +25,8 @@ export const confirmationMutants: Mutant[] = [
   {
     name: 'good-test-of-after-the-first-failing-one',
     file: 'coordinator/core/evaluation/incident-opening.ts',
-    find: 'isPass(test.outcome) && test.started_ms < beforeMs',
-    replace: 'isPass(test.outcome) && test.started_ms < beforeMs * 2',
+    find: 'finished_ms <= beforeMs',
+    replace: 'finished_ms <= beforeMs * 2',
     why: 'A good test that was sent after the first failing one says nothing about the beginning.',
     caughtBy: {
       file: 'test/sim/outage-start.test.ts',

@@ -41,7 +41,13 @@ const showTeam = ({ has_team, team_alerted_at, team_acknowledged_at, team_acknow
     : null
 
 /** Omits the columns from which `outage` and `team` are derived. */
-function plainMembers({ last_good_at, last_fail_at, first_pass_at, shown_from_failure, ...row }: ReadIncident) {
+function plainMembers({
+  last_good_at,
+  last_fail_at,
+  first_pass_at,
+  shown_from_failure,
+  ...row
+}: ReadIncident) {
   const { has_team, team_alerted_at, team_acknowledged_at, team_acknowledged_by, ...plain } = row
   return plain
 }

@@ -181,11 +181,8 @@ function asciiOf(word: string): string {
 function showCounts(counts: readonly MonitorCount[]): Static<typeof Counts> {
   const sum = (of: readonly MonitorCount[], what: 'monitors' | 'flapping' = 'monitors') =>
     of.reduce((total, count) => total + count[what], 0)
-  const firstOf = (of: readonly MonitorCount[]): number | null =>
-    of.reduce<number | null>(
-      (first, { since_ms }) => (since_ms === null ? first : Math.min(first ?? since_ms, since_ms)),
-      null,
-    )
+  const firstOf = (timesMs: readonly (number | null)[]): string | null =>
+    isoOrNull(timesMs.reduce((first, ms) => (ms === null ? first : Math.min(first ?? ms, ms)), null))
   const decided = decisions.map((decision) => [
     decision,
     sum(counts.filter((count) => count.decision === decision)),
@@ -198,7 +195,8 @@ function showCounts(counts: readonly MonitorCount[]): Static<typeof Counts> {
       const shown = {
         standing,
         monitors: sum(alike),
-        since: isoOrNull(firstOf(alike)),
+        since: firstOf(alike.map(({ since_ms }) => since_ms)),
+        ...(standing === 'down' && { outage_started_at: firstOf(alike.map(({ outage_ms }) => outage_ms)) }),
         flapping: sum(alike, 'flapping'),
       }
       return alike.length === 0 ? [] : [shown]

@@ -2,16 +2,17 @@
  * The text of the alert page, ordered by what the recipient needs first: what is wrong, who is handling it,
  * and what they can do.
  */
-import { type Outage, outageOf } from '../../core/history/outage.ts'
-import { outageDuration } from '../../core/text/uptime.ts'
-import { outageTimesOf } from '../../store/incidents/incidents.ts'
+
 import { formatDuration, hourMs, minuteMs } from '../../../common/durations.ts'
 import { flapMsMax } from '../../core/alerting/flapping.ts'
+import { type Outage, outageOf } from '../../core/history/outage.ts'
 import { showDiagnosis } from '../../core/incidents/shown-diagnosis.ts'
 import { whereText } from '../../core/incidents/where-text.ts'
 import { clockTime, shortTime } from '../../core/notifications/short-time.ts'
 import { cutEnd } from '../../core/sms/room.ts'
+import { outageDuration } from '../../core/text/uptime.ts'
 import type { NextCall } from '../../flow/alerting/next-call.ts'
+import { outageTimesOf } from '../../store/incidents/incidents.ts'
 import type { Story } from './story.ts'
 
 export type Screen = {

@@ -1,7 +1,8 @@
 /** The webhook body. It is a public interface, described in docs/reference/webhooks.md. */
-import { outageFields } from '../../core/history/outage.ts'
+
 import { isoTime } from '../../../common/durations.ts'
 import type { Identifiers } from '../../core/access/identifiers.ts'
+import { outageFields } from '../../core/history/outage.ts'
 import type { Alert, IncidentAlert } from '../../core/notifications/alert.ts'
 import { detailLines } from '../../core/notifications/message.ts'
 import type { OutgoingMessage } from '../channel.ts'

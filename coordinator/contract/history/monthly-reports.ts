@@ -87,7 +87,11 @@ const uptime = {
 }
 
 const mergedOutages = {
-  merged_outages: field(Int, 'The number of outages, where those of several monitors that overlap are one', 1),
+  merged_outages: field(
+    Int,
+    'The number of outages, where those of several monitors that overlap are one',
+    1,
+  ),
   merged_down_s: field(Num, 'The time in which at least one monitor may have been down', 3332),
 }
 
@@ -202,7 +206,11 @@ export const CustomerUsage = Type.Object({
   deleted: field(Truth, 'Whether the customer has been deleted since', false),
   ...period,
   ...verdict,
-  outages: field(orNull(Int), "The sum of its monitors' outages; null, like `uptime`, beyond a report's limits", 2),
+  outages: field(
+    orNull(Int),
+    "The sum of its monitors' outages; null, like `uptime`, beyond a report's limits",
+    2,
+  ),
   merged_outages: field(orNull(Int), 'The same, where outages that overlap are one', 1),
   merged_down_s: field(orNull(Num), 'The time in which at least one monitor may have been down', 3332),
   monitors: field(Int, 'The monitors that existed at some time in the period', 3),

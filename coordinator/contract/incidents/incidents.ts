@@ -54,7 +54,7 @@ export const Outage = Type.Object(
     ...outageFigures,
     earliest_start_at: field(
       orNull(Time),
-      'When the last passed test before the outage started; null if there was none, or if tests had a gap since',
+      'When the last passed test before it started; null if there was none, or a gap in tests followed',
       at('15:13:48.655'),
     ),
     latest_start_at: field(Time, 'When the first failed test started', at('15:33:48.123')),
@@ -137,13 +137,15 @@ export const Incident = Type.Object({
       text: field(Text, 'The cause as text, as in the SMS', 'no connection to mx.acme.example'),
     },
     {
-      description: 'The cause of the incident. It is updated with the diagnosis, and if a reply arrives late',
+      description: 'The present cause, or the last one. Earlier causes are in the events of the incident',
     },
   ),
   diagnosis: Type.Union([Diagnosis, Type.Null()], {
     description: 'Where the mail is stuck, and why; null if no test shows a failure, or before version 0.5',
   }),
-  vantages: Type.Array(IncidentLocation, { description: 'The result from each location' }),
+  vantages: Type.Array(IncidentLocation, {
+    description: 'The result from each location that `cause` is based on',
+  }),
   every_test_failed: field(
     Truth,
     'For an `unconfirmed` incident: whether no test passed, although too few probes were healthy to ' +
@@ -185,6 +187,7 @@ export type IncidentEventType =
   | 'opened'
   | 'confirmed'
   | 'diagnosed'
+  | 'cause_changed'
   | 'returned_late'
   | 'witnessed'
   | 'passes_again'

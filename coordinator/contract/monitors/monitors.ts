@@ -251,6 +251,13 @@ const StatusCount = Type.Object({
     'The earliest time at which one of them entered this status; null for `up`',
     at('15:54:21.114'),
   ),
+  outage_started_at: Type.Optional(
+    field(
+      orNull(Time),
+      'For `down`: the earliest `outage.started_at` of their incidents',
+      at('15:13:48.655'),
+    ),
+  ),
   flapping: field(Int, 'How many of them are flapping', 0),
 })
 

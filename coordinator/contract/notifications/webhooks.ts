@@ -1,9 +1,10 @@
 /** The bodies of webhook requests, as `channels/webhook/render.ts` writes them. */
-import { outageFigures } from '../incidents/incidents.ts'
+
 import { type TSchema, Type } from 'typebox'
 import { urgencies } from '../../core/monitors/certificates.ts'
 import { faultKinds } from '../../core/warnings/kinds.ts'
 import { Diagnosis } from '../incidents/diagnosis.ts'
+import { outageFigures } from '../incidents/incidents.ts'
 import { shownIdentifiers } from '../labels.ts'
 import { nameSchemas } from '../names.ts'
 import { ReporterId } from '../reporters/reporters.ts'

@@ -1,6 +1,6 @@
-import type { Outage } from '../history/outage.ts'
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { MonitorStatus, VoteView } from '../evaluation/evidence.ts'
+import type { Outage } from '../history/outage.ts'
 import type { Cause } from '../incidents/cause.ts'
 import type { Delay } from '../incidents/delay.ts'
 import type { Maintenance, MaintenanceWindow } from '../monitors/maintenance.ts'

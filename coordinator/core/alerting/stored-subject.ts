@@ -1,8 +1,8 @@
 /** Turns what is stored about an incident or warning into the facts that the alerting engine works with. */
 
-import { type OutageTimes, outageOf } from '../history/outage.ts'
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { MonitorStatus, VoteView } from '../evaluation/evidence.ts'
+import { type OutageTimes, outageOf } from '../history/outage.ts'
 import type { Cause } from '../incidents/cause.ts'
 import type { Delay } from '../incidents/delay.ts'
 import { maintenanceGraceMs } from '../monitors/maintenance.ts'

@@ -35,7 +35,7 @@ export function evaluateConfirmation(
   confirmation: Confirmation,
   moment: Moment,
 ): Evaluation {
-  const { rules, evidence, nowMs } = moment
+  const { rules, nowMs } = moment
   const substituted = assignSubstitutes(confirmation, moment)
   const resultOf = (round: Confirmation) => evaluateRound(round, substituted.moment)
   const first = resultOf(substituted.confirmation)
@@ -149,11 +149,8 @@ function interimStatus(
   return ['suspected', votes.filter(({ test }) => test !== null).length > 1 ? 'votes_missing' : 'test_failed']
 }
 
-function declareDown(
-  state: MonitorState,
-  { round, votes }: RoundResult,
-  { evidence, nowMs }: Moment,
-): Evaluation {
+function declareDown(state: MonitorState, { round, votes }: RoundResult, moment: Moment): Evaluation {
+  const { nowMs } = moment
   const effect: Effect =
     state.incident === null
       ? openEffect('down', round, moment, votes, false)

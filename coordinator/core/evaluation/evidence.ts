@@ -201,6 +201,8 @@ export type Effect =
       last_fail_ms: number
       first_pass_ms: number | null
       ended_ms: number
+      /** When the first of the passes since `first_pass_ms` was over. */
+      back_ms?: number
       votes: VoteView[]
     }
   | { kind: 'resolve_incident'; votes: VoteView[] }

@@ -4,8 +4,8 @@ import { isPass, staleAfterMs, type TestFact } from './verdict.ts'
 import { type CastVote, viewOf } from './votes.ts'
 
 /**
- * The start of the last passing test that was over by `beforeMs`. One that ended later may have waited out the
- * outage. Null if tests had a gap, as after a pause: nobody knows when in it the outage began.
+ * The start of the last passing test that was over by `beforeMs`. One that ended later may have waited out
+ * the outage. Null if tests had a gap, as after a pause: nobody knows when in it the outage began.
  */
 export function lastGoodMs({ rules, evidence }: Moment, beforeMs: number): number | null {
   const isGood = ({ outcome, started_ms, finished_ms }: TestFact) =>

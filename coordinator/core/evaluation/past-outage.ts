@@ -181,9 +181,19 @@ function pastIncident(
     last_fail_ms,
     first_pass_ms,
     ended_ms,
+    ...(first_pass_ms !== null && { back_ms: backMs(first_pass_ms, sentBefore) }),
     votes: votes.map(viewOf),
   }
 }
+
+const backMs = (firstPassMs: number, { locations }: Evidence): number =>
+  Math.min(
+    ...locations.flatMap(({ tests }) =>
+      tests.flatMap((test) =>
+        isPass(test.outcome) && test.started_ms >= firstPassMs ? test.finished_ms : [],
+      ),
+    ),
+  )
 
 /**
  * The start of the first pass after which no quorum failed until the incident would have ended, or null. A

@@ -140,8 +140,9 @@ function evaluateMissingResults(
   state: MonitorState,
   independentCount: number,
   asking: Effect[],
-  { rules, evidence, nowMs }: Moment,
+  moment: Moment,
 ): Evaluation {
+  const { rules, evidence, nowMs } = moment
   const planned = plannedOf(evidence)
   const tooFew = independentCount < rules.quorum
   // Show the operator the locations that abstain or, if there are too few locations, all of them.

@@ -66,11 +66,12 @@ export function untestedSpans(
   covered: readonly Span[],
   monitor: { timeout_s: number; now_ms: number },
 ): Span[] {
-  const lastMs = covered.at(-1)?.end_ms ?? Number.NEGATIVE_INFINITY
-  const isAwaited = monitor.now_ms - lastMs < resultWaitMs(monitor)
-  return without(
-    [{ ...period, end_ms: Math.min(period.end_ms, isAwaited ? lastMs : period.end_ms) }],
-    covered,
+  const everything = { start_ms: Number.NEGATIVE_INFINITY, end_ms: Number.POSITIVE_INFINITY }
+  // A test that is still waiting for its timeout has no result yet, even if a later one has.
+  const isAwaited = ({ start_ms }: Span) => monitor.now_ms - start_ms < resultWaitMs(monitor)
+  return within(
+    without([everything], covered).filter((gap) => !isAwaited(gap)),
+    period,
   )
 }
 

@@ -20,9 +20,16 @@ export type OutageEnd = { last_fail_ms: number; first_pass_ms: number | null }
 
 type Pass = TimedTest & { arrived_ms: number }
 
-/** `tests`: those around the outage's end and the last passes before it, from the locations that recovered. */
+export type OutageFacts = {
+  since_ms: number
+  slow_s: number
+  /** Of the incident's cause. Unlike the last failure, that cannot be a probe's own. */
+  cause_outcome: string
+}
+
+/** `tests`: those around the outage's end and the last passes before it, from its locations. */
 export function outageEndOf(
-  { since_ms, slow_s }: { since_ms: number; slow_s: number },
+  { since_ms, slow_s, cause_outcome }: OutageFacts,
   tests: readonly TimedTest[],
 ): OutageEnd {
   const failures = failuresSince(since_ms, tests)
@@ -36,37 +43,47 @@ export function outageEndOf(
       (pass) => pass.probe_id === probe_id && pass.started_ms > failedMs && pass.arrived_ms < last_fail_ms,
     )
   }
+  const later = passes.filter((pass) => pass.started_ms > last_fail_ms && !wasSpared(pass))
+  // If the server took no mail, the outage is over once it takes some.
+  const wasTurnedAway =
+    !afterAcceptance.includes(cause_outcome) && (last === undefined || failedInSession(last))
   const wasHeld = last !== undefined && last.arrived_ms !== null
   const movedMs = (pass: Pass): number => {
-    if (pass.accepted_ms !== null && (last === undefined || failedInSession(last))) return pass.accepted_ms
+    if (wasTurnedAway && pass.accepted_ms !== null) return pass.accepted_ms
     if (wasHeld) return pass.arrived_ms
-    const usualMs = Math.max(
+    // Where mail takes long without an outage too, that time is no part of it.
+    const withoutOutageMs = Math.max(
       medianWaitMs(passes.filter(({ arrived_ms }) => arrived_ms <= since_ms)),
       medianWaitMs(passes.filter(({ started_ms }) => started_ms >= pass.arrived_ms)),
     )
-    // Where mail always takes long, that time is no part of the outage.
-    const isSlowAnyway = usualMs >= Math.min(slow_s, overdueSMin) * secondMs
-    return pass.arrived_ms - (isSlowAnyway ? Math.min(usualMs, waitMs(pass)) : 0)
+    const usualMs = Math.min(withoutOutageMs, ...later.map(waitMs))
+    return pass.arrived_ms - (usualMs >= Math.min(slow_s, overdueSMin) * secondMs ? usualMs : 0)
   }
   const timesMs = [
-    ...passes.filter((pass) => pass.started_ms > last_fail_ms && !wasSpared(pass)).map(movedMs),
+    ...later.map(movedMs),
     ...(wasHeld ? failures.flatMap(({ arrived_ms }) => arrived_ms ?? []) : []),
   ].filter((atMs) => atMs > last_fail_ms)
   return { last_fail_ms, first_pass_ms: timesMs.length === 0 ? null : Math.min(...timesMs) }
 }
 
-/** Newest first. Rejections of the probes count only if they are all that the outage consisted of. */
+/**
+ * Newest first. A location that goes on failing has a problem of its own. Rejections of the probes count only
+ * if they are all that the outage consisted of.
+ */
 function failuresSince(sinceMs: number, tests: readonly TimedTest[]): TimedTest[] {
-  const during = tests
+  const all = tests
     .filter(({ started_ms }) => started_ms >= sinceMs)
     .toSorted((a, b) => b.started_ms - a.started_ms)
+  const recovered = new Set(all.flatMap(({ probe_id, outcome }) => (isPass(outcome) ? probe_id : [])))
+  const during = recovered.size === 0 ? all : all.filter(({ probe_id }) => recovered.has(probe_id))
   const failed = during.filter(({ outcome }) => isFailure(outcome))
   return failed.length > 0 ? failed : during.filter(({ outcome }) => outcome === 'blocked')
 }
 
-/** The server did not take the message, so the outage is over once it takes one. */
-const failedInSession = ({ outcome, is_access_failure }: TimedTest): boolean =>
-  !['timeout', 'bounced', 'echo'].includes(outcome) && !is_access_failure
+const afterAcceptance: readonly string[] = ['timeout', 'bounced', 'echo']
+
+const failedInSession = ({ outcome, accepted_ms, is_access_failure }: TimedTest): boolean =>
+  accepted_ms === null && !is_access_failure && !afterAcceptance.includes(outcome)
 
 const waitMs = ({ started_ms, accepted_ms, arrived_ms }: Pass): number =>
   arrived_ms - (accepted_ms ?? started_ms)

@@ -1,20 +1,25 @@
 /** What to try next, and the command that finds the test message in the mail log. */
+
 import { shellWord } from '../../../common/host/shell.ts'
 import type { CauseFacts } from './cause-facts.ts'
 import type { Diagnosis } from './diagnose.ts'
-import type { OfReporter } from './reporter-explanation.ts'
+import type { OfReporter, Problem } from './reporter-explanation.ts'
 import type { PathStep } from './steps.ts'
+import { lacksAddress } from './unknown-address.ts'
 
 export function adviceOf({ suspects, address }: Diagnosis, facts: CauseFacts): string {
   const { finding } = facts
   const [step] = suspects
   if (step === undefined) return 'The problem may be on the side of the probes. Check their health first.'
   if (finding?.source === 'reporter') return reporterAdvice(finding, step)
+  if (facts.preferred !== undefined)
+    return `Start with the preferred MX, ${facts.preferred.host}. Then flush the queue on ${facts.host}.`
   if (finding?.source === 'monitor')
     return finding.failure
       ? `Start with the ${finding.name} check, which shows a likely cause.`
       : "Other mail arrives, so start with the responder and the server's outgoing queue."
-  if (suspects.length === 1) return adviceByCode[facts.code] ?? adviceByStep[step]
+  if (suspects.length === 1)
+    return adviceByCode[finding?.source === 'mx' ? finding.answer.code : facts.code] ?? adviceByStep[step]
   if (address !== undefined && step === 'relay')
     return "Search the server's mail log for the test address. If it is not there, check the relay's log."
   return "Search the server's mail log for the test message, and look at the queue."
@@ -22,10 +27,14 @@ export function adviceOf({ suspects, address }: Diagnosis, facts: CauseFacts): s
 
 const findRule = "Find the reason for this response in the server's log."
 
+const restoreAddress =
+  'Create the test address again, or install the responder again. Check other addresses too.'
+
 const adviceByCode: Partial<Record<CauseFacts['code'], string>> = {
   no_connection: 'Check that the service is running, and that no firewall blocks it.',
   no_tls: "Check the server's certificate and TLS settings.",
   no_login: "Check the account's password, and the server's authentication service.",
+  unknown_address: restoreAddress,
   refused: findRule,
   deferred: findRule,
   refuses_all: findRule,
@@ -49,7 +58,13 @@ function reporterAdvice(finding: OfReporter, step: PathStep): string {
   const { code, problem, host, next, system } = finding
   const flush = `then flush the queue with ${system === 'exim' ? 'exim -qff' : 'postqueue -f'}.`
   if (problem?.part === 'spool_full' || problem?.part === 'disk') return `Free up disk space on ${host}.`
+  if (problem?.part === 'fatal')
+    return `Fix the error that the mail server on ${host} logs${step === 'mx' ? '.' : `, ${flush}`}`
   if (problem !== undefined) return `Start or repair the ${partNames[problem.part]} on ${host}.`
+  if (code === 'responder_failed')
+    return `Check that ${host} takes the responder's mail. mailscout-responder doctor tests that.`
+  if (code === 'responder_ignored') return ignoredAdvice(finding.response ?? '')
+  if (lacksAddress(finding)) return restoreAddress
   if (code === 'stopped') return `Start the mail server on ${host}.`
   if (code === 'held')
     return system === 'exim'
@@ -73,6 +88,14 @@ function reporterAdvice(finding: OfReporter, step: PathStep): string {
   return `Check the next server, and that no firewall blocks the way from ${host}, ${flush}`
 }
 
+function ignoredAdvice(reason: string): string {
+  if (reason === 'over_budget') return "Raise the responder's replies_per_hour, or test less often."
+  const isAltered = ['no_token', 'null_sender', 'auto_replied', 'report', 'too_many_hops'].includes(reason)
+  return isAltered
+    ? 'Find the filter or forwarding rule that changes the test message on its way to the responder.'
+    : adviceByStep.responder
+}
+
 const noConnection = /connect|unreachable|no route/i
 const dnsFailure = /name service error|host lookup|domain name not found/i
 
@@ -86,16 +109,28 @@ const partNames = {
 /** How Postfix and Exim name the message when they accept it. */
 const queueIdInResponse = /^250\b.*\b(?:queued as |id=)([\w-]{5,40})/
 
+const panicLogOf = (mainLog: string): string => mainLog.replace(/main(?=[^/]*$)/, 'panic')
+
+/** The lines about a failing part name no message. Its text starts with words that are in the log. */
+function termOf(problem: Problem | undefined): string | undefined {
+  if (problem === undefined || problem.part === 'spool_full') return undefined
+  const [start = ''] = problem.text.replace(/^too deep /, '').split(/ \.\.\.|: /)
+  return start.startsWith('fatal') ? undefined : start
+}
+
 /** Null if no message was sent. A message that was refused before DATA is logged only with its recipient. */
 export function logCommandOf({ test_id, address, suspects }: Diagnosis, facts: CauseFacts): string | null {
   if (address === undefined || test_id === null || suspects.length === 0) return null
   if (suspects.every((step) => ['dns', 'imap', 'pop3'].includes(step))) return null
   const reporter = facts.finding?.source === 'reporter' ? facts.finding : undefined
   const queueId = reporter?.queue_id ?? queueIdInResponse.exec(facts.response ?? '')?.[1]
-  const terms = [test_id, queueId, queueId === undefined || suspects.includes('mx') ? address : undefined]
+  const recipient = queueId === undefined || suspects.includes('mx') ? address : undefined
+  const terms = [test_id, queueId, recipient, termOf(reporter?.problem), reporter && 'fatal:']
   const grep = ['grep -hF', ...terms.flatMap((term) => (term ? `-e ${shellWord(term)}` : []))].join(' ')
   const inJournal = `sudo journalctl --since yesterday | ${grep}`
   if (reporter?.log === 'journal') return inJournal
+  if (reporter?.log && reporter.system === 'exim' && reporter.problem?.part === 'fatal')
+    return `sudo ${grep} ${shellWord(reporter.log)}; sudo tail ${shellWord(panicLogOf(reporter.log))}`
   if (reporter?.log) return `sudo ${grep} ${shellWord(reporter.log)}`
   return `sudo ${grep} -s /var/log/mail.log /var/log/maillog /var/log/exim4/mainlog | grep . || ${inJournal}`
 }

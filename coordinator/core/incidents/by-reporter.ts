@@ -86,7 +86,8 @@ function seenOf({ incoming, responder, outgoing }: ReportedTest, question: Quest
         code: 'responder_failed',
         is_outgoing: true,
         response,
-        suspects: ['responder'],
+        // It has received and verified the message, but the mail server does not take its reply.
+        suspects: ['reply'],
         is_fault: true,
       }
     case 'ignored':
@@ -147,7 +148,10 @@ function sightingOfServer(reporter: ReporterEvidence, question: Question): Sight
   if (!state.is_running) return found({ code: 'stopped', suspects: ['mx'] })
   // The log may name only the problem, and a full disk stops the log too.
   const unlogged = found({ code: 'refused', response: question.deferral ?? null, suspects: ['mx'] })
-  return unlogged.finding.problem && (question.deferral || isSpoolFull(state)) ? unlogged : undefined
+  const { problem } = unlogged.finding
+  return problem && (question.deferral || isSpoolFull(state) || problem.part === 'fatal')
+    ? unlogged
+    : undefined
 }
 
 /** The probe's clock may be a little ahead. */
@@ -180,9 +184,11 @@ function sighting(
 const symptoms: Record<ServerProblem['part'], RegExp> = {
   milter: /4\.7\.1 Service unavailable/i,
   policy_service: /4\.3\.5 .*Server configuration problem/i,
-  table: /4\.3\.0 |4\.6\.0 |lookup failure|resolver failure/i,
+  table: /4\.3\.[05] |4\.6\.0 |lookup failure|resolver failure/i,
   disk: /4\.3\.[01] |\b452 |space/i,
   transport: /transport unavailable/i,
+  fatal:
+    /mail transport|resolver failure|lost connection|(service|unexpected) failure|local problem|4\.3\.0 /i,
 }
 
 function problemBehind(seen: Seen, reporter: ReporterEvidence, question: Question): Problem | undefined {
@@ -194,6 +200,7 @@ function problemBehind(seen: Seen, reporter: ReporterEvidence, question: Questio
     seen.response ? symptoms[part].test(seen.response) : seen.is_outgoing || part !== 'milter'
   const [latest] = state.problems
     .filter((problem) => explains(problem) && isDuring(question, reported_ms, problem.age_s))
-    .toSorted((a, b) => a.age_s - b.age_s)
+    // The queue manager's complaint about a transport is only the symptom of its fatal error.
+    .toSorted((a, b) => Number(b.part === 'fatal') - Number(a.part === 'fatal') || a.age_s - b.age_s)
   return latest && { part: latest.part, text: latest.text }
 }

@@ -1,12 +1,13 @@
 /** Where a failed test may have stopped, by its own result alone. */
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import { type FailureStage, responderName, rowOf } from './failure-table.ts'
-import { isDelivery, type PathStep, readingStep, stepsOf, type Tested } from './steps.ts'
+import { isCertain, stepOfAnswer } from './mx-answer.ts'
+import { between, isDelivery, type PathStep, readingStep, stepsOf, type Tested } from './steps.ts'
 
 export type Failure = {
   outcome: Outcome
   place: FailureStage | null
-  detail: Pick<ResultDetail, 'direction' | 'port' | 'relay' | 'dsn_words' | 'dsn_status'>
+  detail: ResultDetail
 }
 
 export type Direction = 'incoming' | 'outgoing' | 'both'
@@ -24,7 +25,22 @@ export function positionByTest(monitor: Tested, failure: Failure): Position {
   // A mailbox test names a port only if it could not read the mailbox.
   if (monitor.kind === 'mailbox' && detail.port !== undefined)
     return positionAt(monitor, failure, [readingStep(monitor)])
-  return positionAt(monitor, failure, deliverySuspects(failure))
+  const position = positionAt(monitor, failure, deliverySuspects(failure))
+  if (detail.preferred_mx === undefined) return position
+  // A backup usually waits for the preferred MX, but some domains have one that is meant to refuse.
+  const first = stepOfAnswer(detail.preferred_mx)
+  const suspects: PathStep[] = [first, ...position.suspects.filter((step) => step !== first)]
+  return { ...position, suspects, passed: positionAt(monitor, failure, [first]).passed }
+}
+
+/** `position`, narrowed by what the MX said when the probe asked it about a relayed message. */
+export function withAnswerOfMx(monitor: Tested, failure: Failure, position: Position): Position {
+  const { mx_answer, mx_accepts } = failure.detail
+  if (!position.suspects.includes('mx') || (mx_answer === undefined && !mx_accepts)) return position
+  if (mx_answer !== undefined && isCertain(mx_answer))
+    return positionAt(monitor, failure, [stepOfAnswer(mx_answer)])
+  // The MX was found. The relay may still have kept or dropped the message.
+  return { ...position, suspects: position.suspects.filter((step) => step !== 'dns'), passed: ['dns'] }
 }
 
 /** The position of a message that stopped at one of `candidates`, and passed what lies before them. */
@@ -46,11 +62,23 @@ function directionOf(suspects: readonly PathStep[]): Direction | null {
 /** RFC 3463: an unknown recipient, or the state of its mailbox. */
 const mailboxStatus = /^[45]\.(1\.1|2\.[012])$/
 
-/** The steps of the failure's row, unless a bounce names one. */
+/** The steps of the failure's row, unless a bounce shows more. */
 function deliverySuspects({ outcome, place, detail }: Failure): readonly PathStep[] {
   const { cause, steps = [], relayedSteps = steps } = rowOf(place, { outcome, detail }) ?? {}
-  if (cause === 'responder_failed') return responderName.test(detail.dsn_words ?? '') ? ['responder'] : steps
-  if (detail.relay !== undefined) return relayedSteps
-  const isFromBounce = cause === 'bounced' || cause === 'bounced_after_delay' || cause === 'delayed'
-  return isFromBounce && mailboxStatus.test(detail.dsn_status ?? '') ? ['mailbox'] : steps
+  const { relay, dsn_words = '', dsn_status = '', dsn_host } = detail
+  if (cause === 'responder_failed') return responderName.test(dsn_words) ? ['responder'] : steps
+  const isFromBounce = bounceCauses.includes(cause) && outcome !== 'refused'
+  if (!isFromBounce) return relay === undefined ? steps : relayedSteps
+  const isAboutMailbox = cause === 'unknown_address' || mailboxStatus.test(dsn_status)
+  if (relay === undefined) return isAboutMailbox ? ['mailbox'] : steps
+  // The relay quotes the MX. A bounce from behind the MX has no reply code, or that of the delivery agent.
+  const isSmtpReply = /^[45]\d\d\b/.test(dsn_words)
+  if (cause === 'unknown_address' && isSmtpReply && !deliveryAgentReply.test(dsn_words)) return ['mx']
+  if (isAboutMailbox) return ['mailbox']
+  return isSmtpReply && dsn_host !== undefined ? between('mx', 'responder') : relayedSteps
 }
+
+const bounceCauses: readonly unknown[] = ['unknown_address', 'bounced', 'bounced_after_delay', 'delayed']
+
+/** Dovecot and Cyrus. */
+const deliveryAgentReply = /User doesn't exist|Mailbox unknown\. /

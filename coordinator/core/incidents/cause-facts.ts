@@ -9,6 +9,7 @@ export type CauseCode =
   // Kinds of `not_run`.
   | 'no_token'
   | 'own_network'
+  | 'no_own_route'
   | 'relay_cap'
   | 'relay_failed'
   // No test shows a failure.
@@ -36,6 +37,10 @@ export type CauseFacts = {
   response?: string | undefined
   /** `response` is from a bounce, and so not from `host`. */
   is_bounce?: boolean | undefined
+  /** The other recipient whose copy bounced. */
+  recipient?: string | undefined
+  /** Set if `host` is a backup MX: how the preferred one failed. */
+  preferred?: CauseFacts | undefined
   /** The probe's own words, which are passed on as they are. */
   reason?: string | undefined
   certificate_problem?: string | undefined

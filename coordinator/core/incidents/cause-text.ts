@@ -1,9 +1,11 @@
 /** Writes the sentence for a cause. Nothing reads facts back out of it. */
+
 import { withLoginAdvice } from '../../../common/dialogue/login-advice.ts'
 import { formatDuration } from '../../../common/durations.ts'
 import type { ReasonCode } from '../../../common/reason-codes.ts'
 import type { CauseCode, CauseFacts, Doubt } from './cause-facts.ts'
 import { briefReporterText, hasReporterText, reporterText } from './reporter-text.ts'
+import { vanishedText } from './unknown-address.ts'
 
 /** `knownHost`: a server that the surrounding text has already named. */
 export function causeText(facts: CauseFacts, knownHost?: string): string {
@@ -16,8 +18,14 @@ export const briefCauseText = ({ finding }: CauseFacts): string | undefined =>
   finding?.source === 'reporter' && hasReporterText(finding) ? briefReporterText(finding) : undefined
 
 function explained(facts: CauseFacts, knownHost?: string): string {
-  const { code, direction, finding } = facts
-  if (finding?.source === 'reporter' && hasReporterText(finding)) return reporterText(finding)
+  const { code, direction, finding, preferred, host } = facts
+  if (finding?.source === 'reporter' && hasReporterText(finding))
+    return reporterText(finding) + (preferred ? `; ${preferred.host} failed, so backup ${host} was used` : '')
+  if (preferred !== undefined) {
+    const first =
+      preferred.code === 'no_route' ? `${preferred.host} has no address in DNS` : explained(preferred)
+    return `${first}; backup ${host}: ${explained({ ...facts, preferred: undefined, host: undefined })}`
+  }
   if (finding?.source === 'mx')
     return finding.is_certain
       ? `${explained(finding.answer, knownHost)}; test mail ${notBack(facts)}`
@@ -52,6 +60,7 @@ const sentences: Record<CauseCode, (facts: CauseFacts, knownHost?: string) => st
   verbatim: ({ reason = '' }) => reason,
   no_token: ({ reason }) => reason ?? 'no OAuth access token',
   own_network: () => 'our probe has no working DNS or uplink',
+  no_own_route: () => "our probe has no route to the server's IP version",
   relay_cap: ({ relay_per_hour }) => `tests skipped at the relay cap of ${relay_per_hour} messages an hour`,
   relay_failed: ({ relay }) => `our relay failed (${relay})`,
   not_run: () => 'our probe could not run the test',
@@ -68,6 +77,7 @@ const sentences: Record<CauseCode, (facts: CauseFacts, knownHost?: string) => st
       : `certificate ${facts.certificate_problem}${by(facts)}`,
   no_login: (facts) => `login failed${responseBy(facts)}`,
   over_limit: ({ reason }) => reason ?? 'mailbox over limit',
+  unknown_address: (facts) => vanishedText(responseBy(facts)),
   refused: (facts) =>
     `${facts.stage === 'auth' ? 'no usable login method' : `${what(facts)} rejected`}${responseBy(facts)}`,
   deferred: (facts) =>
@@ -76,6 +86,7 @@ const sentences: Record<CauseCode, (facts: CauseFacts, knownHost?: string) => st
   responder_failed: (facts) => `responder failed${response(facts)}`,
   bounced_after_delay: (facts) => `${what(facts)} bounced${response(facts)}`,
   bounced: (facts) => `${what(facts)} bounced${response(facts)}`,
+  copy_bounced: (facts) => `copy for ${facts.recipient} bounced${response(facts)}; mail ${notBack(facts)}`,
   delayed: (facts) => `${what(facts)} delayed${response(facts)}`,
   unanswered: (facts) => `no response to DATA, mail ${notBack(facts)}${by(facts)}`,
   relayed: (facts) =>

@@ -1,4 +1,5 @@
 /** Chooses the evidence that explains an incident, and reduces it to the facts of a cause. */
+
 import { type Outcome, ownNetworkStage, type ResultDetail } from '../../../common/wire/results.ts'
 import type { VoteView } from '../evaluation/evidence.ts'
 import { releasedCauseFacts } from '../text/released-wording.ts'
@@ -12,6 +13,7 @@ import {
   refusesAll,
   type TestEvidence,
 } from './failure-table.ts'
+import { factsOfAnswer } from './mx-answer.ts'
 
 export type Cause = {
   outcome: Outcome | 'no_data'
@@ -134,6 +136,8 @@ function factsOf(
     host: detail.mx,
     response: response ?? undefined,
     is_bounce: detail.dsn_words !== undefined,
+    recipient: detail.dsn_recipient,
+    preferred: detail.preferred_mx && factsOfAnswer(detail.preferred_mx),
     reason: code === 'no_token' || code === 'over_limit' ? detail.reason : undefined,
     certificate_problem: detail.certificate?.problem,
     relay: detail.relay,
@@ -147,6 +151,6 @@ function factsOf(
 function whyNotRun({ stage, reason_code }: ResultDetail): CauseCode {
   if (stage === 'oauth') return 'no_token'
   if (stage === ownNetworkStage) return 'own_network'
-  if (reason_code === 'relay_cap') return 'relay_cap'
+  if (reason_code === 'relay_cap' || reason_code === 'no_own_route') return reason_code
   return stage?.startsWith('relay_') ? 'relay_failed' : 'not_run'
 }

@@ -6,11 +6,12 @@
  * Only what was seen of the test's messages rules a step out. A diagnosis explains an incident, and has no
  * part in opening or ending it.
  */
-import { fitsGreylisting } from '../../../common/greylisting.ts'
-import type { MxAnswer, ResultDetail } from '../../../common/wire/results.ts'
+
+import type { ResultDetail } from '../../../common/wire/results.ts'
 import { type ReporterEvidence, sightingOf } from './by-reporter.ts'
-import { type Failure, type Position, positionAt, positionByTest } from './by-test.ts'
+import { type Failure, type Position, positionAt, positionByTest, withAnswerOfMx } from './by-test.ts'
 import type { CauseFacts, Explanation, OfMonitor } from './cause-facts.ts'
+import { factsOfAnswer, isCertain, stepOfAnswer } from './mx-answer.ts'
 import type { PathStep, Tested } from './steps.ts'
 
 /** Another monitor of the mail system that is down, or that has passed a test during this outage. */
@@ -25,6 +26,8 @@ export type Surroundings = {
   monitor: Tested
   reporters: readonly ReporterEvidence[]
   others: readonly OtherMonitor[]
+  /** The host that took the last message that passed. Needed only if the failed one went to a backup. */
+  last_passed_mx?: string | undefined
   /** When the first of the failed tests started. */
   since_ms: number
   now_ms: number
@@ -68,36 +71,20 @@ export function diagnose(test: FailedTest, around: Surroundings): Diagnosis & { 
     }
   }
 
-  const answer = test.detail.mx_answer
-  if (answer !== undefined && suspects.includes('mx')) {
-    const { outcome, stage = '', server_words = '' } = answer
-    const mayBeGreylisting = outcome === 'deferred' && fitsGreylisting(server_words, stage)
-    const is_certain = outcome !== 'blocked' && !mayBeGreylisting
-    const finding: Explanation = { source: 'mx', answer: factsOfAnswer(answer), is_certain }
-    if (!is_certain) return { ...own, finding }
-    const step = outcome === 'dns' ? 'dns' : 'mx'
-    return { ...own, direction: 'incoming', suspects: [step], finding }
-  }
+  const { mx_answer, preferred_mx } = test.detail
+  const narrowed = { ...own, ...withAnswerOfMx(monitor, test, own) }
+  if (mx_answer !== undefined && suspects.includes('mx'))
+    return {
+      ...narrowed,
+      finding: { source: 'mx', answer: factsOfAnswer(mx_answer), is_certain: isCertain(mx_answer) },
+    }
+  // Mail arrived while the preferred MX took it, so it is no decoy.
+  if (preferred_mx !== undefined && preferred_mx.mx === around.last_passed_mx && isCertain(preferred_mx))
+    return { ...own, ...positionAt(monitor, test, [stepOfAnswer(preferred_mx)]) }
 
-  const hint = suspects.length > 1 ? hintOf(around, suspects) : undefined
-  return hint === undefined ? own : { ...own, finding: hint }
+  const hint = narrowed.suspects.length > 1 ? hintOf(around, narrowed.suspects) : undefined
+  return hint === undefined ? narrowed : { ...narrowed, finding: hint }
 }
-
-const codeOfAnswer = {
-  dns: 'no_route',
-  unreachable: 'no_connection',
-  refused: 'refused',
-  deferred: 'deferred',
-  blocked: 'deferred',
-} as const
-
-const factsOfAnswer = (answer: MxAnswer): CauseFacts => ({
-  code: codeOfAnswer[answer.outcome],
-  stage: answer.stage,
-  reason_code: answer.reason_code,
-  host: answer.mx,
-  response: answer.server_words,
-})
 
 /** Other monitors use other messages, recipients and perhaps servers, so they rule nothing out. */
 function hintOf({ monitor, others }: Surroundings, suspects: readonly PathStep[]): OfMonitor | undefined {

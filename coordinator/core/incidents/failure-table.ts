@@ -9,10 +9,12 @@
  * The first matching row applies, and each claims no more than its evidence shows.
  * docs/internals/evaluation-rules.md has the same table, and a test keeps the two equal.
  */
+
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import { isPass } from '../evaluation/verdict.ts'
 import type { Legs } from '../history/legs.ts'
 import { between, type PathStep } from './steps.ts'
+import { isUnknownAddress } from './unknown-address.ts'
 
 export const failureStages = [
   'name_resolution',
@@ -50,12 +52,14 @@ export type FailureCause =
   | 'no_tls'
   | 'no_login'
   | 'over_limit'
+  | 'unknown_address'
   | 'refused'
   | 'deferred'
   | 'unstamped'
   | 'responder_failed'
   | 'bounced_after_delay'
   | 'bounced'
+  | 'copy_bounced'
   | 'delayed'
   | 'unanswered'
   | 'relayed'
@@ -154,6 +158,14 @@ export const failureTable: readonly FailureRow[] = [
     ...atMx,
     means: 'the mailbox has reached a failure threshold of the monitor',
   },
+  {
+    outcome: 'refused',
+    when: ({ detail }) => isAboutTestAddress(detail) && isUnknownAddress(detail.server_words),
+    cause: 'unknown_address',
+    stage: 'refused',
+    ...atMx,
+    means: 'the server responds that the address does not exist',
+  },
   { outcome: 'refused', cause: 'refused', stage: 'refused', ...atMx, means: 'the server responds with 5xx' },
   {
     outcome: 'deferred',
@@ -171,6 +183,13 @@ export const failureTable: readonly FailureRow[] = [
       'the message came back without a timestamp: it was delivered and forwarded, but no responder replied',
   },
   {
+    when: ({ detail }) => detail.dsn_recipient !== undefined,
+    cause: 'copy_bounced',
+    stage: 'accepted_then_lost',
+    ...unseen,
+    means: 'nothing came back, and a copy for another recipient bounced, as for a member of an alias',
+  },
+  {
     when: ({ detail }) => isCommandError(detail.dsn_words),
     cause: 'responder_failed',
     stage: 'responder_silent',
@@ -185,6 +204,14 @@ export const failureTable: readonly FailureRow[] = [
     stage: 'deferred',
     ...downstream,
     means: 'a bounce with status 4.x: a downstream server has given up retrying',
+  },
+  {
+    outcome: 'bounced',
+    when: ({ detail }) => isUnknownAddress(detail.dsn_words, detail.dsn_status),
+    cause: 'unknown_address',
+    stage: 'refused',
+    steps: ['mailbox'],
+    means: 'a bounce says that the address does not exist',
   },
   {
     outcome: 'bounced',
@@ -266,6 +293,10 @@ const commandErrorPatterns: readonly RegExp[] = [
 
 /** Removes the code from `NO [AUTHENTICATIONFAILED] Authentication failed.`, which would fill half an SMS. */
 const codedStatus = /^(NO|BAD|BYE|-ERR) \[[^\]]*\] (?=\S)/i
+
+/** A submission is addressed to the probe, and a login names no recipient. */
+const isAboutTestAddress = ({ stage = 'rcpt', direction }: ResultDetail): boolean =>
+  ['rcpt', 'data', 'accept'].includes(stage) && direction !== 'outgoing'
 
 const isCommandError = (text: string | undefined): boolean =>
   text !== undefined && commandErrorPatterns.some((pattern) => pattern.test(text))

@@ -1,16 +1,19 @@
 /** Words what a reporter has seen. */
+
 import { several } from '../text/numbers.ts'
 import type { OfReporter, Problem } from './reporter-explanation.ts'
+import { lacksAddress, vanishedText } from './unknown-address.ts'
 
 export function reporterText(finding: OfReporter): string {
   const why = reasonOf(finding)
+  if (lacksAddress(finding)) return vanishedText(`: ${why} (${finding.host})`)
   return why ? `${events[finding.code](finding)}: ${why}` : events[finding.code](finding)
 }
 
 /** The reason comes early and the host last, because an SMS cuts the end. */
 export function briefReporterText(finding: OfReporter): string {
   const event = briefEvents[finding.code]?.(finding)
-  if (event === undefined) return reporterText(finding)
+  if (event === undefined || lacksAddress(finding)) return reporterText(finding)
   const why = reasonOf(finding)
   return `${mail(finding)} ${event}${why ? `: ${why}` : ''} (${finding.host})`
 }
@@ -66,7 +69,7 @@ const briefEvents: Partial<Record<OfReporter['code'], (facts: OfReporter) => str
   bounced: bounces,
   sent: ({ next, is_outgoing, for_mailbox }) =>
     (next === 'mailbox' || next === 'command') && !is_outgoing && !for_mailbox
-      ? `goes to a ${next}, not the responder`
+      ? `goes to a ${next}, ${next === 'command' ? 'no reply' : 'not the responder'}`
       : undefined,
   responder_ignored: () => 'ignored by the responder',
 }
@@ -78,7 +81,11 @@ function sent(facts: OfReporter): string {
   if (next === 'server' || next === null)
     return `${mail(facts)} left ${host}${next_name ? ` for ${next_name}` : ''}, but did not arrive`
   if (is_outgoing) return `outgoing mail is delivered on ${host} itself instead of being sent`
-  const end = facts.for_mailbox ? 'not to the monitored folder' : 'the responder did not get it'
+  const end = facts.for_mailbox
+    ? 'not to the monitored folder'
+    : next === 'command'
+      ? 'the responder did not reply'
+      : 'the responder did not get it'
   return `incoming mail is delivered to a ${next} on ${host}, but ${end}`
 }
 
@@ -106,6 +113,12 @@ const ignoreReasons: Record<string, string> = {
   not_genuine: 'the message is not signed by its root key',
   other_recipient: 'the recipient is not one of its test addresses',
   return_domain_not_pinned: "the probe's domain is not one of its return domains",
+  no_token: 'the message has lost its token on the way',
+  null_sender: 'the message has lost its sender on the way',
+  auto_replied: 'the message is marked as an automatic reply',
+  report: 'the message is wrapped in a delivery report',
+  too_many_hops: 'the message has passed too many servers, as in a mail loop',
+  own_answer: 'it takes the message for its own reply',
   over_budget: 'it has reached its limit of replies for this hour',
 }
 

@@ -1,5 +1,5 @@
-import { longestSpan, outageBounds } from '../history/outage.ts'
 import { type Past, type PastIncident, uptimeIn } from '../history/gaps.ts'
+import { longestSpan, outageBounds } from '../history/outage.ts'
 import type { Span } from '../time/spans.ts'
 
 /** `end_ms` is infinite while it is open. */

@@ -1,8 +1,9 @@
 /** The uptime of several monitors as one figure, and whether it meets a target. */
-import { groupOverlapping } from '../history/outage.ts'
-import { lengthMs, merged } from '../time/spans.ts'
+
 import type { Availability } from '../history/availability.ts'
+import { groupOverlapping } from '../history/outage.ts'
 import { hundredthsOf } from '../text/uptime.ts'
+import { lengthMs, merged } from '../time/spans.ts'
 
 /** Monitors are weighted by observed time, and each outage counts with its longest possible duration. */
 export function uptimeOfAll(parts: readonly Availability[], targetPercent: number | null) {

@@ -1,12 +1,11 @@
 /** Renders an alert as plain text, for the channels that have more room than an SMS. */
 
-import { endedOutage, startOf, type Timed } from './outage-times.ts'
-import { outageDuration } from '../text/uptime.ts'
 import { formatDuration } from '../../../common/durations.ts'
 import { delayText } from '../incidents/delay.ts'
 import { whereText } from '../incidents/where-text.ts'
 import { cutEnd, tidy } from '../sms/room.ts'
 import { causeOfProblem } from '../sms/self-alert-text.ts'
+import { outageDuration } from '../text/uptime.ts'
 import { hasKeyword, wordingOf } from '../warnings/alerts.ts'
 import { ownKindOf } from '../warnings/kinds.ts'
 import {
@@ -18,6 +17,7 @@ import {
   type Zoned,
 } from './alert.ts'
 import { type DetailName, detailLabels } from './detail-labels.ts'
+import { endedOutage, startOf, type Timed } from './outage-times.ts'
 import { shortTime } from './short-time.ts'
 import { headlineOf, unreachedSubject } from './summary.ts'
 

@@ -5,12 +5,12 @@
  * Causes and lists come last, because the repeat marker takes its room from the end.
  */
 
-import { endedOutage, startOf, type Timed } from '../notifications/outage-times.ts'
-import { outageDuration, outageLength } from '../text/uptime.ts'
 import { formatDuration } from '../../../common/durations.ts'
 import { delayText } from '../incidents/delay.ts'
 import { closings, type NotificationFacts, type Zoned } from '../notifications/alert.ts'
+import { endedOutage, startOf, type Timed } from '../notifications/outage-times.ts'
 import { hourAndMinute, shortTime } from '../notifications/short-time.ts'
+import { outageDuration, outageLength } from '../text/uptime.ts'
 import {
   causeOf,
   codeOf,

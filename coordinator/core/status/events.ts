@@ -1,7 +1,7 @@
 /** The incidents, notices and planned maintenance of a status page, under the monitors' public names. */
 import { dayMs, isoTime } from '../../../common/durations.ts'
-import { groupOverlapping, outageOf } from '../history/outage.ts'
 import type { Past } from '../history/gaps.ts'
+import { groupOverlapping, outageOf } from '../history/outage.ts'
 import { type MaintenanceWindow, nextOccurrence } from '../monitors/maintenance.ts'
 import { type Span, without } from '../time/spans.ts'
 import { localWarningsOf, type Update } from './updates.ts'

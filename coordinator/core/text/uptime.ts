@@ -28,5 +28,8 @@ export function outageLength(lengthMs: number): string {
 }
 
 /** `at most 11 min 3 s` */
-export const outageDuration = (outage: { start_ms: number; end_ms: number; is_upper_bound: boolean }): string =>
-  `${outage.is_upper_bound ? 'at most ' : ''}${outageLength(outage.end_ms - outage.start_ms)}`
+export const outageDuration = (outage: {
+  start_ms: number
+  end_ms: number
+  is_upper_bound: boolean
+}): string => `${outage.is_upper_bound ? 'at most ' : ''}${outageLength(outage.end_ms - outage.start_ms)}`

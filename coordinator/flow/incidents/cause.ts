@@ -10,6 +10,7 @@ import type { ClaimedMonitor } from '../../store/incidents/evaluation.ts'
 import { readIncidents } from '../../store/incidents/incident-log.ts'
 import { readMembers } from '../../store/incidents/mail-systems.ts'
 import { readReporters } from '../../store/incidents/reported-tests.ts'
+import { readLastPasses } from '../../store/incidents/servers.ts'
 import type { Transaction } from '../context.ts'
 
 type Voted = { monitor: ClaimedMonitor; votes: readonly VoteView[] }
@@ -31,8 +32,12 @@ export async function findCauses<T extends Voted & { before?: Cause | undefined 
     return { voted, failures, customer_id, monitor_id, since_ms }
   })
   const sending = failed.filter(({ voted, failures }) => voted.monitor.port === null && failures.length > 0)
-  const [reportersOf, membersOf] = await Promise.all([
+  const viaBackup = sending.filter(({ voted }) =>
+    [...voted.tests.values()].some(({ detail }) => detail.preferred_mx),
+  )
+  const [reportersOf, lastPassOf, membersOf] = await Promise.all([
     readReporters(tx.sql, sending),
+    readLastPasses(tx.sql, viaBackup),
     readMembers(
       tx.sql,
       sending.flatMap(({ voted }) => voted.monitor.mail_system_id ?? []),
@@ -55,6 +60,7 @@ export async function findCauses<T extends Voted & { before?: Cause | undefined 
         ...reporter,
         is_customers: (owner ?? ownCustomerId) === customer_id,
       })),
+      last_passed_mx: lastPassOf(outage)[0]?.mx,
       others: otherMonitors({ name: system_name ?? '', members }, { monitor_id, since_ms, now_ms }),
     }
     const failedTest = { id: vote.test_id, outcome: test.outcome, place: failure.stage, detail: test.detail }
@@ -81,18 +87,18 @@ export async function reviseCauses<T extends Partial<Voted> & { monitor: Claimed
   )
 }
 
-const keysOf = (customer_id: string, votes: readonly VoteView[]) =>
+export const testKeysOf = (customer_id: string, votes: readonly VoteView[]) =>
   votes.flatMap(({ test_id: id }) => (id === null ? [] : { customer_id, id }))
 
 /** Delivery and return times are computed only if a reply arrived late, because nothing else needs them. */
 async function withTests<T extends Voted>({ sql }: Transaction, all: readonly T[]) {
   const testOf = await readTestEvidence(
     sql,
-    all.flatMap(({ monitor, votes }) => keysOf(monitor.customer_id, votes)),
+    all.flatMap(({ monitor, votes }) => testKeysOf(monitor.customer_id, votes)),
   )
   const complete = async (voted: T): Promise<T & { tests: Tests }> => {
     const { customer_id, monitor_id, now_ms } = voted.monitor
-    const found = keysOf(customer_id, voted.votes).flatMap(({ id }) => testOf(customer_id, id) ?? [])
+    const found = testKeysOf(customer_id, voted.votes).flatMap(({ id }) => testOf(customer_id, id) ?? [])
     const stamped = found.some(({ late }) => late !== null)
       ? await listStampedTests(sql, { customer_id, id: monitor_id }, now_ms - windowMs)
       : null
@@ -112,18 +118,18 @@ export async function findDelays(
   all: readonly Ended[],
 ): Promise<(ended: Ended) => Delay | null> {
   const overdueOf = ({ customer_id, opening }: Ended) =>
-    keysOf(
+    testKeysOf(
       customer_id,
       opening.filter(({ outcome }) => outcome === 'timeout'),
     )
   const passesOf = ({ customer_id, votes }: Ended) =>
-    keysOf(
+    testKeysOf(
       customer_id,
       votes.filter(({ vote }) => vote === 'pass'),
     )
   const delayed = all.filter((ended) => overdueOf(ended).length > 0)
   const testOf = await readTestEvidence(sql, [...delayed.flatMap(overdueOf), ...delayed.flatMap(passesOf)])
-  const testsOf = (keys: ReturnType<typeof keysOf>) =>
+  const testsOf = (keys: ReturnType<typeof testKeysOf>) =>
     keys.flatMap(({ customer_id, id }) => testOf(customer_id, id) ?? [])
   return (ended) =>
     delayed.includes(ended) ? delayOf(testsOf(overdueOf(ended)), testsOf(passesOf(ended))) : null

@@ -15,6 +15,7 @@ import { loadEvidence, type WithEvidence } from '../../store/incidents/evidence.
 import type { Transaction } from '../context.ts'
 import { learnOverdue, testEarly } from '../monitors/follow-ups.ts'
 import { applyEffects } from './effects.ts'
+import { followCauses } from './follow-causes.ts'
 import { noteLateReturns } from './late-returns.ts'
 
 type Evaluated = WithEvidence & ReturnType<typeof evaluate>
@@ -29,6 +30,13 @@ export async function evaluateMonitors(tx: Transaction, claimed: readonly OfMoni
     return { monitor, evidence, ...evaluate(monitor.state, monitor.rules, evidence, monitor.now_ms) }
   })
   const incidentOf = await applyEffects(tx, all)
+  const failures = await followCauses(
+    tx,
+    all.flatMap(({ monitor, state, votes }) => {
+      const id = state.incident?.kind === 'down' ? incidentOf(monitor) : null
+      return id === null ? [] : { customer_id: monitor.customer_id, id, monitor, votes }
+    }),
+  )
   await noteLateReturns(
     tx,
     all.flatMap(({ monitor }) => {
@@ -39,7 +47,10 @@ export async function evaluateMonitors(tx: Transaction, claimed: readonly OfMoni
   )
   await saveEvaluations(
     sql,
-    all.map((one) => toSave(one, incidentOf(one.monitor))),
+    all.map((one) => ({
+      ...toSave(one, incidentOf(one.monitor)),
+      failures: failures.get(one.monitor) ?? [],
+    })),
   )
   await learnOverdue(
     sql,
@@ -63,7 +74,7 @@ function toSave(evaluated: Evaluated, incidentId: string | null): SavedEvaluatio
     state,
     incidentId,
     quiet: downUntilMs !== null || isSteadilyUp(state),
-    awaitingSelfCheck: downUntilMs === null ? awaiting_proof : [],
+    awaitingSelfCheck: awaiting_proof,
     evaluateAtMs: downUntilMs ?? wake_ms,
   }
 }

@@ -9,7 +9,6 @@ import type { Ending } from '../../core/notifications/alert.ts'
 import { reviewSubjects } from '../../store/alerting/reviews.ts'
 import { announce, announceAll } from '../../store/db/announce.ts'
 import type { Key } from '../../store/db/batch.ts'
-import { recordOutageEnds } from './outage-ends.ts'
 import { type ClaimedMonitor, lockMonitor, saveEvaluations } from '../../store/incidents/evaluation.ts'
 import { closeIncidents } from '../../store/incidents/incident-log.ts'
 import { joinedLocations } from '../../store/incidents/mail-systems.ts'
@@ -19,6 +18,7 @@ import { requestTests } from '../monitors/request-tests.ts'
 import { findDelays } from './cause.ts'
 import { type IncidentEvent, logIncidentEvents } from './incident-log.ts'
 import { endMonitoringOutage } from './monitoring-outage.ts'
+import { recordOutageEnds } from './outage-ends.ts'
 
 export const announceIncidents = ({ sql }: Transaction, incidents: readonly Key[]): Promise<void> =>
   announceAll(

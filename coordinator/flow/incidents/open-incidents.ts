@@ -3,12 +3,11 @@
  * requests a run of the alerting engine.
  */
 
-import { recordOutageEnds } from './outage-ends.ts'
-import { staleAfterMs } from '../../core/evaluation/verdict.ts'
 import { isoTime } from '../../../common/durations.ts'
 import { type Runtime, uuidv7 } from '../../../common/runtime.ts'
 import { isFlapping } from '../../core/alerting/flapping.ts'
 import type { Effect } from '../../core/evaluation/evidence.ts'
+import { staleAfterMs } from '../../core/evaluation/verdict.ts'
 import { publicCause } from '../../core/incidents/cause.ts'
 import { openEscalations } from '../../store/alerting/reviews.ts'
 import { readEarlierOutages } from '../../store/incidents/earlier-outages.ts'
@@ -25,6 +24,7 @@ import { findCauses, reviseCauses } from './cause.ts'
 import { announceIncidents, noteChanges } from './incident.ts'
 import { type IncidentEvent, logIncidentEvents } from './incident-log.ts'
 import { endMonitoringOutage } from './monitoring-outage.ts'
+import { recordOutageEnds } from './outage-ends.ts'
 
 type Todo<Kind> = { monitor: ClaimedMonitor; effect: Extract<Effect, { kind: Kind }> }
 type Opening = Todo<'open_incident' | 'past_incident'>
@@ -99,8 +99,8 @@ async function endPastOutages(
   )
   const ends = await recordOutageEnds(
     sql,
-    all.flatMap(({ customer_id, id, last_fail_ms, first_pass_ms }) =>
-      first_pass_ms === null ? [] : { customer_id, id, passing: [], past: { last_fail_ms, first_pass_ms } },
+    all.flatMap(({ customer_id, id, back_ms }) =>
+      back_ms === undefined ? [] : { customer_id, id, passing: [], back_ms },
     ),
   )
   return all.map(({ customer_id, id, now_ms, ended_ms }) => ({

@@ -13,8 +13,8 @@ export async function recordOutageEnds(
     const [first] = rows
     if (first === undefined) return []
     const tests = rows.filter((row) => row.started_ms !== null)
-    const end = outageEndOf(first, tests)
-    return { ...outage, ...(end.first_pass_ms === null && outage.past ? outage.past : end) }
+    const { last_fail_ms, first_pass_ms } = outageEndOf(first, tests)
+    return { ...outage, last_fail_ms, first_pass_ms: first_pass_ms ?? outage.back_ms ?? null }
   })
   await saveOutageEnds(sql, ends)
   return new Map(ends.map((end) => [end.id, end]))

@@ -2,9 +2,11 @@
  * Compares the diagnoses of open incidents with what reporters and other monitors have seen since. This runs
  * apart from the evaluation, so that no report can hold up an alert.
  */
+
 import { isDeepStrictEqual } from 'node:util'
 import { publicCause } from '../../core/incidents/cause.ts'
 import { causeFor, isNews } from '../../core/incidents/explain.ts'
+import { isOtherFault } from '../../core/incidents/failure-change.ts'
 import { evaluationDelayS } from '../../core/time-to-alert/detection-bound.ts'
 import { reviewSubjects } from '../../store/alerting/reviews.ts'
 import { announce } from '../../store/db/announce.ts'
@@ -23,6 +25,7 @@ import { setIncidentCause } from '../../store/incidents/incident-log.ts'
 import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
 import type { Queue } from '../queues/queue.ts'
 import { findCauses } from './cause.ts'
+import { logCauseChanges } from './follow-causes.ts'
 import { logIncidentEvent } from './incident-log.ts'
 
 /** An interrupted review is made up for by the next one. */
@@ -56,6 +59,7 @@ async function reviewDiagnosis(
   const isNewsFor = (isOperator: boolean) => isNews(causeFor(before, isOperator), causeFor(cause, isOperator))
   if (isNewsFor(false))
     await logIncidentEvent(tx, incident, monitor.now_ms, 'diagnosed', { cause: publicCause(cause) })
+  else if (isOtherFault(before, cause)) await logCauseChanges(tx, [{ customer_id, id, monitor, cause }])
   if (isNewsFor(false) || isNewsFor(true)) await reviewSubjects(tx.sql, [id])
   await announce(tx.sql, 'live', { kind: 'incident', customer_id, id })
 }

@@ -13,7 +13,9 @@ import { repeatsFailure } from '../../core/evaluation/long-outage.ts'
 import { isDelayedResult } from '../../core/evaluation/past-outage.ts'
 import { isPass, isPossibleFailure } from '../../core/evaluation/verdict.ts'
 import { estimateOffsetMs } from '../../core/fleet/probe-clock.ts'
+import { locationFailureKey } from '../../core/incidents/failure-change.ts'
 import { admit, type BatchSender, type Rejection, type ServicePort } from '../../core/ingest/admission.ts'
+import { withReasonCode } from '../../core/text/released-wording.ts'
 import { announce } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
@@ -110,6 +112,10 @@ export async function ingestBatch(
       told,
       troubled,
       changed: admitted.filter((result) => !repeatsFailure(result)),
+      failures: failures.map(({ monitor_id, outcome, detail }) => ({
+        monitor_id,
+        key: locationFailureKey(probe.id, { outcome, detail: withReasonCode(outcome, detail) }),
+      })),
       returned: notes.returned,
       late,
       proved,

@@ -7,7 +7,10 @@ export type OfMonitor = { customer_id: string; monitor_id: string }
 export type Key = { customer_id: string; id: string }
 
 /** Only for ids, numbers and words that need no quotes. Times are passed as `float8` milliseconds. */
-export type Column<Row> = [type: 'uuid' | 'int' | 'float8' | 'text', read: (row: Row) => string | number | null]
+export type Column<Row> = [
+  type: 'uuid' | 'int' | 'float8' | 'text',
+  read: (row: Row) => string | number | null,
+]
 
 /**
  * A table `w` with these columns and each row's `place`, counted from 1. Join other tables laterally: in a

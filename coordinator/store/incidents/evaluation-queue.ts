@@ -1,4 +1,5 @@
 /** Which monitors are due for evaluation, and in which order they get their turn. */
+import { storable } from '../../../common/storable.ts'
 import { arrayOf } from '../db/arrays.ts'
 import { monitorTable, type OfMonitor } from '../db/batch.ts'
 import type { Sql } from '../db/connection.ts'
@@ -23,6 +24,8 @@ export type NewRecords = {
   troubled: readonly OfMonitor[]
   /** Monitors with a new result that is not just another failure (core/evaluation/long-outage.ts). */
   changed: readonly OfMonitor[]
+  /** How the others fail. That is news unless the last evaluation has seen it. */
+  failures: readonly { monitor_id: string; key: string }[]
   returned: readonly OfMonitor[]
   /** Failures that were reported late (core/evaluation/past-outage.ts), with clock-corrected start times. */
   late: readonly { monitor_id: string; started_at: number }[]
@@ -41,18 +44,25 @@ export type NewRecords = {
  */
 export async function markForEvaluation(
   sql: Sql,
-  { probeId, told, troubled, changed, returned, late, proved }: NewRecords,
+  { probeId, told, troubled, changed, failures, returned, late, proved }: NewRecords,
 ): Promise<number> {
   const concerned = [...told, ...troubled, ...returned]
   const customerIds = [...new Set(concerned.map((monitor) => monitor.customer_id))]
   const withNews = new Set([...changed, ...returned, ...late].map(({ monitor_id }) => monitor_id))
-  const stillFailing = troubled.filter(({ monitor_id }) => !withNews.has(monitor_id))
+  const failuresOf = Map.groupBy(failures, ({ monitor_id }) => monitor_id)
+  const stillFailing = Object.fromEntries(
+    troubled
+      .filter(({ monitor_id }) => !withNews.has(monitor_id))
+      .map(({ monitor_id: id }) => [id, failuresOf.get(id)?.map(({ key }) => key) ?? []]),
+  )
   const idsOf = (monitors: readonly { monitor_id: string }[]) =>
     sql`${arrayOf([...monitors], ({ monitor_id }) => monitor_id)}::uuid[]`
+  const failing = sql`${sql.json(storable(stillFailing) as never)}::jsonb`
   const toMark = () => sql`
     select customer_id, monitor_id from monitor_states
     where customer_id = any(${customerIds}::uuid[]) and monitor_id = any(${idsOf(concerned)})
-      and (not quiet or case when decision = 'down' then monitor_id <> all(${idsOf(stillFailing)})
+      and (not quiet or case when decision = 'down'
+        then (failures @> (${failing} -> monitor_id::text)) is not true
         else monitor_id = any(${idsOf(troubled)}) end)
     union
     select customer_id, monitor_id from monitor_states

@@ -83,23 +83,28 @@ export type SavedEvaluation = {
   incidentId: string | null
   /** A result that only repeats the status needs no evaluation. */
   quiet: boolean
+  /** While it is down: how each location fails (core/incidents/failure-change.ts). */
+  failures?: string[]
   awaitingSelfCheck: string[]
   evaluateAtMs: number | null
 }
 
 /** Saves the states for the next evaluation, and the columns that other code queries. */
 export async function saveEvaluations(sql: Sql, all: readonly SavedEvaluation[]): Promise<void> {
-  const rows = all.map(({ monitor, state, incidentId, quiet, awaitingSelfCheck, evaluateAtMs }) => ({
-    customer_id: monitor.customer_id,
-    monitor_id: monitor.monitor_id,
-    state,
-    incident_id: incidentId,
-    quiet,
-    awaiting_proof: awaitingSelfCheck,
-    blocked: Object.keys(state.blocked),
-    evaluate_ms: evaluateAtMs,
-    late_since_ms: state.late === null ? null : monitor.late_since_ms,
-  }))
+  const rows = all.map(
+    ({ monitor, state, incidentId, quiet, failures, awaitingSelfCheck, evaluateAtMs }) => ({
+      customer_id: monitor.customer_id,
+      monitor_id: monitor.monitor_id,
+      state,
+      incident_id: incidentId,
+      quiet,
+      failures: failures ?? [],
+      awaiting_proof: awaitingSelfCheck,
+      blocked: Object.keys(state.blocked),
+      evaluate_ms: evaluateAtMs,
+      late_since_ms: state.late === null ? null : monitor.late_since_ms,
+    }),
+  )
   const monitorsWhere = (test: (before: MonitorState, now: MonitorState) => boolean) =>
     all.flatMap(({ monitor, state }) => (test(monitor.state, state) ? monitor : []))
   await sql`
@@ -108,11 +113,11 @@ export async function saveEvaluations(sql: Sql, all: readonly SavedEvaluation[])
       decision_since = to_timestamp((e.state->>'decision_since_ms')::float8 / 1000),
       incident_id = e.incident_id, quiet = e.quiet, awaiting_proof = e.awaiting_proof, blocked = e.blocked,
       judge_at = to_timestamp(e.evaluate_ms / 1000), judged_at = now(), returned_late = false,
-      late_since = to_timestamp(e.late_since_ms / 1000),
+      late_since = to_timestamp(e.late_since_ms / 1000), failures = e.failures,
       watched_since = coalesce(watched_since, case when (e.state->>'watched')::boolean then now() end)
     from jsonb_to_recordset(${sql.json(rows)}) as e (customer_id uuid, monitor_id uuid, state jsonb,
       incident_id uuid, quiet boolean, awaiting_proof uuid[], blocked uuid[], evaluate_ms float8,
-      late_since_ms float8)
+      late_since_ms float8, failures jsonb)
     where s.customer_id = e.customer_id and s.monitor_id = e.monitor_id`
   await endPending(
     sql,

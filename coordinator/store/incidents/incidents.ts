@@ -1,8 +1,8 @@
 /** Reads incidents for display. Opening and ending them is in incident-log.ts. */
 
-import type { OutageTimes } from '../../core/history/outage.ts'
 import { teamId } from '../../core/access/team.ts'
 import type { VoteView } from '../../core/evaluation/evidence.ts'
+import type { OutageTimes } from '../../core/history/outage.ts'
 import type { Cause } from '../../core/incidents/cause.ts'
 import { searchWords } from '../../core/monitors/search-words.ts'
 import type { Part, Sql } from '../db/connection.ts'

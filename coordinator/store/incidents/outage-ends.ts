@@ -1,5 +1,5 @@
 /** The tests that show when an outage ended. */
-import type { OutageEnd, TimedTest } from '../../core/history/outage-end.ts'
+import type { OutageEnd, OutageFacts, TimedTest } from '../../core/history/outage-end.ts'
 import { type Key, rowsFor, tableOf } from '../db/batch.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { newestResults, resultsOf } from '../history/result-rows.ts'
@@ -9,8 +9,8 @@ import { testCorrection } from './tests.ts'
 export type EndedOutage = Key & {
   /** The locations that have recovered. If there are none, those that opened the incident are read. */
   passing: readonly string[]
-  /** For an outage that was reported afterwards: as the evaluation saw it. Another one may have followed. */
-  past?: { last_fail_ms: number; first_pass_ms: number }
+  /** For an outage that was reported afterwards: when a test had passed. Later failures are another one's. */
+  back_ms?: number
 }
 
 /** Of each location: so many failures, passes before the last failure, and passes after it. */
@@ -22,8 +22,7 @@ export function readEndTests(sql: Sql, ended: readonly EndedOutage[]) {
     customer_id: ['uuid', ({ customer_id }) => customer_id],
     id: ['uuid', ({ id }) => id],
     passing: ['text', ({ passing }) => passing.join('_')],
-    last_fail_ms: ['float8', ({ past }) => past?.last_fail_ms ?? null],
-    first_pass_ms: ['float8', ({ past }) => past?.first_pass_ms ?? null],
+    back_ms: ['float8', ({ back_ms }) => back_ms ?? null],
   })
   const at = { customer_id: sql`w.customer_id`, monitor_id: sql`o.monitor_id`, probe_id: sql`v.probe_id` }
   const correction = testCorrection(sql)
@@ -34,14 +33,13 @@ export function readEndTests(sql: Sql, ended: readonly EndedOutage[]) {
   const isPast = sql`r.ingested_at <= clock_timestamp()`
   const failed = sql`r.outcome not in ('ok', 'slow', 'not_run') and ${isPast}
     and r.started_at >= o.since_at - ${margin} and ${start} >= o.since_at - interval '1 ms'
-    and (${start} > to_timestamp((w.last_fail_ms + 1) / 1000)) is not true`
+    and (${start} > to_timestamp(w.back_ms / 1000)) is not true`
   const passed = sql`${isPassed(sql, 'r')} and ${isPast}`
   const lastFail = sql`(select coalesce(max(started_ms) filter (where outcome <> 'blocked'), max(started_ms),
     o.since_at) from failures)`
   const before = sql`${passed} and ${start} <= ${lastFail}
     and r.started_at between o.since_at - ${testsRead + 1} * o.period and ${lastFail} + ${margin}`
-  const after = sql`${passed} and r.started_at >= ${lastFail} - ${margin} and ${start} > ${lastFail}
-    and (${start} > to_timestamp(w.first_pass_ms / 1000) + o.timeout) is not true`
+  const after = sql`${passed} and r.started_at >= ${lastFail} - ${margin} and ${start} > ${lastFail}`
   const timed = (results: Part, arrival: Part = sql`r.returned_at`) => sql`
     select v.probe_id, r.outcome, ${start} as started_ms, ${arrival} + ${correction} as arrived_ms,
       case when not r.detail ? 'relay' then r.sent_at + ${correction} end as accepted_ms,
@@ -49,14 +47,14 @@ export function readEndTests(sql: Sql, ended: readonly EndedOutage[]) {
     from unnest(o.probe_ids) as v (probe_id) cross join lateral ${results} r`
   const lateArrival = sql`(select r.started_at + rtt_ms * interval '1 ms' from late_returns
     where customer_id = w.customer_id and test_id = r.id)`
-  type Row = { place: number; since_ms: number; slow_s: number } & (TimedTest | { started_ms: null })
+  type Row = { place: number } & OutageFacts & (TimedTest | { started_ms: null })
   return rowsFor(
     ended,
     () => sql<Row[]>`
-      select w.place, o.since_at as since_ms, o.slow_s, tests.* from ${asked}
+      select w.place, o.since_at as since_ms, o.slow_s, o.cause_outcome, tests.* from ${asked}
       cross join lateral (
         select i.monitor_id, i.since_at, m.slow_s, m.period_s * interval '1 s' as period,
-          m.timeout_s * interval '1 s' as timeout,
+          i.cause->>'outcome' as cause_outcome,
           case when w.passing <> '' then string_to_array(w.passing, '_')::uuid[]
             else array(select distinct (vote->>'probe_id')::uuid from jsonb_array_elements(i.vantages) vote)
             end as probe_ids

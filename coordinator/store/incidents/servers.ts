@@ -1,9 +1,10 @@
 /** The server that an incident's failed tests connected to. */
 import type { VoteView } from '../../core/evaluation/evidence.ts'
 import { type Contacted, type Server, serverOf } from '../../core/monitors/servers.ts'
-import { keyTable, rowsFor } from '../db/batch.ts'
+import { keyTable, monitorOfRow, monitorTable, type OfMonitor, rowsFor } from '../db/batch.ts'
 import type { Sql } from '../db/connection.ts'
-import { resultById } from '../history/result-rows.ts'
+import { resultById, resultsOfMonitor } from '../history/result-rows.ts'
+import { isPassed } from '../history/results.ts'
 
 /** The MX records of the domain of `monitors m`, as last checked. */
 export const domainMxOf = (sql: Sql) => sql`(
@@ -37,4 +38,18 @@ export async function readServers(
         select * from monitors where customer_id = r.customer_id and id = r.monitor_id offset 0) m`,
   )
   return (incident) => serverOf((failedOf.get(incident) ?? []).flatMap(contactedBy).map(({ test }) => test))
+}
+
+/** The host that took each monitor's last passed test of the past week, if a probe contacted it itself. */
+export function readLastPasses<T extends OfMonitor>(sql: Sql, monitors: readonly T[]) {
+  const passed = sql`${isPassed(sql, 'r')} and r.started_at > now() - interval '7 days'`
+  const newest = { order: sql`started_at desc`, count: 1 }
+  return rowsFor(
+    monitors,
+    () => sql<{ place: number; mx: string }[]>`
+      select w.place, pass.mx from ${monitorTable(sql, monitors)}
+      cross join lateral (
+        select detail->>'mx' as mx from ${resultsOfMonitor(sql, monitorOfRow(sql), passed, newest)} r
+        where detail ? 'mx' and not detail ? 'relay' order by started_at desc limit 1) pass`,
+  )
 }

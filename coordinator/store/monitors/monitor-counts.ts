@@ -11,6 +11,8 @@ export type MonitorCount = {
   monitors: number
   /** The earliest time at which one of them entered this status. Null for those that are up. */
   since_ms: number | null
+  /** The earliest start of their outages, as core/history/outage.ts states it. */
+  outage_ms: number | null
   /** How many of them are flapping. */
   flapping: number
 }
@@ -29,16 +31,16 @@ export async function countMonitors(sql: Sql, whose: Whose): Promise<MonitorCoun
         select s.decision, ${statusOf(sql, asDecided(sql), maintained)} as standing,
           coalesce(i.flapping, false) as flapping,
           coalesce((m.pause->>'since_ms')::float8,
-            -- An outage's start, as in core/history/outage.ts.
-            extract(epoch from coalesce(least(case when i.kind = 'down' then i.last_good_at end, i.since_at),
-              s.decision_since)) * 1000) as since_ms
+            extract(epoch from coalesce(i.since_at, s.decision_since)) * 1000) as since_ms,
+          case when i.kind = 'down' then extract(epoch from least(i.last_good_at, i.since_at)) * 1000 end
+            as outage_ms
         from monitor_states s
         join monitors m on m.customer_id = s.customer_id and m.id = s.monitor_id
         left join incidents i on i.customer_id = s.customer_id and i.id = s.incident_id
         where ${isNotUp(sql)} and ${present}),
       counted as (
         select decision, standing, count(*) as monitors, floor(min(since_ms)) as since_ms,
-          count(*) filter (where flapping) as flapping
+          floor(min(outage_ms)) as outage_ms, count(*) filter (where flapping) as flapping
         from other
         group by decision, standing)
       select ${monitorsOf(sql, whose)} as all,
@@ -53,6 +55,7 @@ export async function countMonitors(sql: Sql, whose: Whose): Promise<MonitorCoun
     standing,
     monitors,
     since_ms: null,
+    outage_ms: null,
     flapping: 0,
   })
   return [...others, up('maintenance', upMaintained), up('up', all - sum(others) - upMaintained)].filter(

@@ -1,10 +1,10 @@
 /** Results as the columns of a chart. Pure: no DOM, no uPlot. */
 
-import { timesOfIncident } from '../text/incidents.ts'
 import { minuteMs } from '../../../common/durations.ts'
 import { several } from '../../core/text/numbers.ts'
 import type { History, Incident, Monitor, Outcome, Probe, Result } from '../api/resources.ts'
 import { resultTimeMs } from '../state/reduce.ts'
+import { timesOfIncident } from '../text/incidents.ts'
 import { timeOf } from '../text/time.ts'
 import { outcomeMark } from '../text/verdicts.ts'
 import type { YScale } from './ticks.ts'

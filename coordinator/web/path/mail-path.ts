@@ -27,6 +27,7 @@ export type Failure = Pick<Position, 'suspects' | 'passed'> & {
   text: string
   response: string | null
   is_incident?: true
+  needs_responder?: boolean
 }
 export type ShownStep = { name: PathStep; state: StepState; monitor?: Monitor; failure?: Failure }
 

@@ -1,5 +1,5 @@
 /** The mail's path through a domain, live, with the broken step marked and the server's response under it. */
-import { positionByTest } from '../../core/incidents/by-test.ts'
+import { positionByTest, withAnswerOfMx } from '../../core/incidents/by-test.ts'
 import { isDelivery, type PathStep } from '../../core/incidents/steps.ts'
 import { stepList, stepNames } from '../../core/incidents/where-text.ts'
 import { asSentence } from '../api/problem.ts'
@@ -13,7 +13,7 @@ import { useLoad } from '../state/hooks.ts'
 import { useFetchResults, useGroup, useMonitor } from '../state/monitors.ts'
 import type { Group } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
-import { explanation } from '../text/results.ts'
+import { explanation, hasUnknownAddress, unknownAddressText } from '../text/results.ts'
 import { type Mark, outcomeMark } from '../text/verdicts.ts'
 import { type Failure, isPassing, mailPath, type ShownStep, type StepState } from './mail-path.ts'
 
@@ -108,10 +108,16 @@ function Lane({ label, steps, class: extra }: { label: string; steps: readonly S
 function Response({ steps }: { steps: readonly ShownStep[] }) {
   const [step] = steps
   if (step?.failure === undefined) return null
-  const { text, response } = step.failure
+  const { text, response, needs_responder } = step.failure
   return (
     <p class={`path-response tone-${marks[step.state].tone}`}>
       <strong>{stepList(steps.map(({ name }) => name))}:</strong> {text}
+      {needs_responder && step.monitor && (
+        <>
+          {' '}
+          <a href={`${monitorHref(step.monitor.id)}/install`}>Install the responder</a> to create it.
+        </>
+      )}
       {response !== null && <samp>{response}</samp>}
     </p>
   )
@@ -158,7 +164,10 @@ function useFailures(monitors: readonly Monitor[]): (monitor: Monitor) => Failur
         is_incident: true,
       }
     if (failed === undefined) return undefined
-    const text = outcomeMark(failed.outcome, monitor.kind).meaning
-    return { ...positionByTest(monitor, failed), text, response: explanation(failed) }
+    const position = withAnswerOfMx(monitor, failed, positionByTest(monitor, failed))
+    const isUnknown = hasUnknownAddress(failed)
+    const text = isUnknown ? unknownAddressText(monitor) : outcomeMark(failed.outcome, monitor.kind).meaning
+    const needs_responder = isUnknown && monitor.kind === 'roundtrip' && monitor.decision === 'pending'
+    return { ...position, text, response: explanation(failed), needs_responder }
   }
 }

@@ -30,6 +30,7 @@ export function Figures({ state: { queue, spool } }: { state: ServerState }) {
 }
 
 const partNames: Record<ServerState['problems'][number]['part'], string> = {
+  fatal: 'Mail system',
   milter: 'Milter',
   policy_service: 'Policy service',
   table: 'Lookup table',

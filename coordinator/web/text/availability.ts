@@ -86,6 +86,9 @@ export function outageText(outage: Outage, nowMs: number): string {
   const began = `Started ${between(outage.earliest_start_at, outage.latest_start_at)}`
   const { latest_start_at, earliest_end_at, latest_end_at } = outage
   if (earliest_end_at === null || latest_end_at === null) return began
+  // Its start is bounded, so it is the end that no passed test shows.
+  if (!outage.is_upper_bound && outage.started_at === outage.earliest_start_at)
+    return `${began}, and was closed before a test passed again`
   const ended = `${began}, ended ${between(earliest_end_at, latest_end_at)}`
   const shortestMs = timeOf(earliest_end_at) - timeOf(latest_start_at)
   return shortestMs < secondMs ? ended : `${ended}, and lasted at least ${formatDuration(shortestMs)}`

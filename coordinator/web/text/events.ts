@@ -25,6 +25,7 @@ const titles: Record<IncidentEventType, (detail: Detail) => KindText> = {
   },
   confirmed: () => 'Outage confirmed',
   diagnosed: () => 'Cause found',
+  cause_changed: ({ is_last }) => `The failure changed${is_last ? '; further changes are not listed' : ''}`,
   witnessed: () => 'Enough locations are failing, but their self-checks have not passed',
   passes_again: () => 'Tests no longer fail from enough locations',
   returned_late: (detail) =>
@@ -104,6 +105,7 @@ const texts: Partial<Record<IncidentEventType, (detail: Detail) => string | null
   page_accepted: (detail) => toWhom(detail),
   page_failed: (detail) => [toWhom(detail), nonEmptyText(detail.error)].filter(Boolean).join(': ') || null,
   diagnosed: causeText,
+  cause_changed: causeText,
   page_cancelled: (detail) => toWhom(detail),
   page_delivered: (detail) => toWhom(detail),
   page_undelivered: receiptText,

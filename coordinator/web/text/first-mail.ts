@@ -2,7 +2,7 @@
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import { asSentence } from '../api/problem.ts'
 import type { Monitor, Result, TestUnderWay } from '../api/resources.ts'
-import { explanation } from './results.ts'
+import { explanation, hasUnknownAddress, unknownAddressText } from './results.ts'
 import { seconds } from './time.ts'
 import { outcomeMark } from './verdicts.ts'
 
@@ -32,7 +32,11 @@ export function whyStillWaiting(
 
 function failure(test: Pick<Result, 'outcome' | 'detail'>, kind: Kind): string {
   const more = explanation(test)
-  return `${outcomeMark(test.outcome, kind).meaning}${more === null ? '' : ` ${asSentence(more)}`}`
+  const remedy = kind === 'roundtrip' ? ' Install the responder to create it.' : ''
+  const what = hasUnknownAddress(test)
+    ? unknownAddressText({ kind, decision: 'pending' }) + remedy
+    : outcomeMark(test.outcome, kind).meaning
+  return `${what}${more === null ? '' : ` ${asSentence(more)}`}`
 }
 
 function soFar({ so_far, detail }: TestUnderWay, kind: Kind): string {

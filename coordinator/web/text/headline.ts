@@ -60,9 +60,12 @@ const states: Record<DisplayStatus, string> = {
 }
 
 /** The headline gives a start time only for statuses that cause an alert. */
-function sinceText({ standing: status, monitors, since }: Alarming, nowMs: number): string {
+function sinceText(
+  { standing: status, monitors, since, outage_started_at }: Alarming,
+  nowMs: number,
+): string {
   if (status !== 'down' && status !== 'unconfirmed') return ''
-  const firstMs = timeOf(since)
+  const firstMs = timeOf(outage_started_at ?? since)
   if (Number.isNaN(firstMs)) return ''
   const unbroken = (text: string) => text.replaceAll(' ', '\u00a0')
   const start = unbroken(moment(firstMs, nowMs))

@@ -16,7 +16,7 @@ export function timesOfIncident({ outage, since_at, resolved_at }: Incident): Ou
   }
 }
 
-/** `Down since 03:12 UTC at the earliest (14 min)`, or `Down from 03:12 UTC to 03:40 UTC (at most 28 min)`. */
+/** `Down since 03:12 UTC at the earliest (4 min)`, `Down from 03:12 UTC to 03:40 UTC (at most 28 min)` */
 export function incidentSpan(incident: Incident, nowMs: number): string {
   const { start_ms, end_ms, is_upper_bound } = timesOfIncident(incident)
   const start = moment(start_ms, nowMs)

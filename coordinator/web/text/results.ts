@@ -1,3 +1,5 @@
+import { classify } from '../../core/incidents/failure-table.ts'
+import { factsOfAnswer } from '../../core/incidents/mx-answer.ts'
 import type { Monitor, Result } from '../api/resources.ts'
 import { howLong, timeOf } from './time.ts'
 import { type Mark, outcomeMark } from './verdicts.ts'
@@ -40,11 +42,33 @@ export function explanation(result: Explained): string | null {
   if (detail.relay !== undefined && outcome === 'not_run') return detail.reason ?? null
   // The server's response is only its greeting. The reason names the exceeded limit.
   if (outcome === 'over_limit' && detail.reason) return detail.reason
-  const response = relayText(detail) ?? detail.server_words ?? detail.dsn_words ?? detail.reason ?? null
-  const where = detail.mx ?? detail.address ?? null
+  const response =
+    copyText(detail) ?? relayText(detail) ?? detail.server_words ?? detail.dsn_words ?? detail.reason ?? null
+  const where = detail.dsn_recipient === undefined ? (detail.mx ?? detail.address ?? null) : null
   const text = response === null || where === null ? response : `${response.replace(/\.$/, '')} (${where})`
-  const parts = [text, loginText(result), lateText(result)].filter((part) => part !== null)
+  const parts = [text, otherMxText(detail), loginText(result), lateText(result)].filter(
+    (part) => part !== null,
+  )
   return parts.length === 0 ? null : (directionText[detail.direction ?? ''] ?? '') + parts.join('. ')
+}
+
+const copyText = ({ dsn_recipient, dsn_words = 'no reason given' }: Explained['detail']) =>
+  dsn_recipient === undefined ? undefined : `A copy for ${dsn_recipient} bounced: ${dsn_words}`
+
+function otherMxText({ preferred_mx, mx_answer }: Explained['detail']): string | null {
+  if (preferred_mx !== undefined) return `The preferred MX, ${preferred_mx.mx}, did not take the message`
+  return mx_answer?.server_words === undefined ? null : `The MX responds: ${mx_answer.server_words}`
+}
+
+export const hasUnknownAddress = ({ outcome, detail }: Explained): boolean =>
+  classify({ outcome, detail, late: null })?.cause === 'unknown_address' ||
+  (detail.mx_answer !== undefined && factsOfAnswer(detail.mx_answer).code === 'unknown_address')
+
+export function unknownAddressText({ kind, decision }: Pick<Monitor, 'kind' | 'decision'>): string {
+  if (decision !== 'pending') return 'The test address has vanished. Other mail may work.'
+  return kind === 'roundtrip'
+    ? 'The test address does not exist yet.'
+    : 'The server does not know this address.'
 }
 
 /** Replaces the relay's own "accepted" response, which does not explain a failure. */

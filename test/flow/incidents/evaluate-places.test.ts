@@ -29,7 +29,7 @@ const cases: [(typeof failureStages)[number], Seen, string][] = [
   [
     'refused',
     { outcome: 'refused', detail: { server_words: '550 5.1.1 no such user', mx } },
-    'incoming mail rejected: 550 5.1.1 no such user (mx.example)',
+    'test address vanished: 550 5.1.1 no such user (mx.example); other mail may work',
   ],
   [
     'deferred',
@@ -116,7 +116,9 @@ test.each(cases)('%s', async (place, seen, text) => {
   await tell(monitor, 'us', seen, { agoS: 900, ...(await monitor.job('us')) })
   await tell(monitor, 'eu', seen, { agoS: 900, cause: 'retest', attempt: 2 })
   await monitor.evaluate()
-  const sms = expect.stringMatching(/^DOWN Acme since \d\d:\d\d UTC .*\. Seen by: eu, us\. Ack Code \w{4}$/)
+  const sms = expect.stringMatching(
+    /^DOWN Acme, last OK \d\d:\d\d UTC .*\. Seen by: eu, us\. Ack Code \w{4}$/,
+  )
   const told = await toldOf(monitor)
   expect(told).toEqual({ kind: 'down', outcome: seen.outcome, place, text, sms })
   expect(told.sms).toContain(`: ${text}. Seen by`)

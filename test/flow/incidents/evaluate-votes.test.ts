@@ -48,18 +48,24 @@ describe('from results to an incident', () => {
     expect((await monitor.state()).decision).toBe('down')
   })
 
-  test('missing results that turn out to be an outage are dated from the last passing test', async () => {
+  test.each([
+    ['from the last passing test', 2900, true],
+    ['from the first failing test, if tests had a gap before it', 3900, false],
+  ])('missing results that turn out to be an outage are dated %s', async (_, agoS, isKept) => {
     const monitor = await WatchedMonitor.create(own, { regions: ['eu', 'us'], settings: { period_s: 1200 } })
     await monitor.sql`update assignments set assigned_at = now() - interval '1 day'
       where monitor_id = ${monitor.id}`
-    await monitor.report('eu', [{ outcome: 'ok', agoS: 4000, cause: 'open' }])
-    await monitor.report('us', [{ outcome: 'ok', agoS: 3900, cause: 'open' }])
+    await monitor.report('eu', [{ outcome: 'ok', agoS: agoS + 100, cause: 'open' }])
+    await monitor.report('us', [{ outcome: 'ok', agoS, cause: 'open' }])
     await monitor.sql`update monitor_states set judge_at = now() where monitor_id = ${monitor.id}`
     await monitor.evaluate()
     expect(await monitor.incidents()).toMatchObject([{ kind: 'unconfirmed' }])
     await monitor.goDown()
     const [incident] = await monitor.incidents()
-    expect(incident).toMatchObject({ kind: 'down', last_good_at: monitor.startMs - 3_900_000 })
+    expect(incident).toMatchObject({
+      kind: 'down',
+      last_good_at: isKept ? monitor.startMs - agoS * 1000 : null,
+    })
   })
 
   test('the log shows the status change with the votes behind it', async () => {
@@ -159,6 +165,7 @@ describe('marking for evaluation', () => {
         told,
         troubled: told,
         changed: told,
+        failures: [],
         returned: [],
         late: [],
         proved: false,

@@ -44,7 +44,14 @@ describe('an incident', () => {
     const id = await open('unconfirmed')
     const nowMs = await stage.nowMs()
     const times = { since_at: nowMs - 5000, last_good_at: nowMs - 9000 }
-    await confirmIncident(stage.sql, { ...named(id), ...times, flapping: true, cause, vantages: [] })
+    await confirmIncident(stage.sql, {
+      ...named(id),
+      ...times,
+      good_from_ms: 0,
+      flapping: true,
+      cause,
+      vantages: [],
+    })
     expect(await read(id)).toMatchObject({ kind: 'down', flapping: true, ...times })
   })
 
@@ -74,7 +81,14 @@ describe('an incident', () => {
         ...said,
       },
     ])
-    const confirmed = { customer_id: customerId(), id, since_at: nowMs - 1000, last_good_at: null, ...said }
+    const confirmed = {
+      customer_id: customerId(),
+      id,
+      since_at: nowMs - 1000,
+      last_good_at: null,
+      good_from_ms: nowMs - 600_000,
+      ...said,
+    }
     await confirmIncident(stage.sql, confirmed)
     const last_good_at = kept ? nowMs - agoMs : null
     expect(await stage.monitor.incidents()).toMatchObject([

@@ -319,6 +319,10 @@ describe('availability', () => {
       latest_start_at: isoTime(at(101)),
       earliest_end_at: isoTime(at(103)),
       latest_end_at: isoTime(at(104)),
+      started_at: isoTime(at(100)),
+      ended_at: isoTime(at(104)),
+      duration_s: 4 * 3600,
+      is_upper_bound: true,
     })
   })
 })

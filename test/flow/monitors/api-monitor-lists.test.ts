@@ -51,13 +51,19 @@ describe('the counts', () => {
       monitors: 5,
       decisions: { pending: 0, up: 3, slow: 0, suspected: 0, partial: 0, down: 2, unconfirmed: 0 },
       standings: [
-        { standing: 'down', monitors: 1, since: expect.any(String), flapping: 0 },
+        {
+          standing: 'down',
+          monitors: 1,
+          since: expect.any(String),
+          outage_started_at: expect.any(String),
+          flapping: 0,
+        },
         { standing: 'maintenance', monitors: 2, since: expect.any(String), flapping: 0 },
         { standing: 'up', monitors: 2, since: null, flapping: 0 },
       ],
     })
-    const since = (await acme.ask('GET', '/v1/incidents?open=true')).body.data.at(-1).since_at
-    expect(body.standings[0].since).toBe(since)
+    const { since_at, outage } = (await acme.ask('GET', '/v1/incidents?open=true')).body.data.at(-1)
+    expect(body.standings[0]).toMatchObject({ since: since_at, outage_started_at: outage.started_at })
     expect((await api.operator('GET', '/v1/monitors/counts')).body.monitors).toBe(6)
     expect((await api.operator('GET', `/v1/monitors/counts?customer_id=${acme.id}`)).body).toEqual(body)
   })

@@ -322,7 +322,7 @@ describe('after the incident', () => {
     const { monitor, link } = await woken()
     await monitor.recover()
     expect(await read(link)).toMatch(
-      /UP Mail of Example This incident is over\. No action is needed\. Working again since .* and lasted /,
+      /UP Mail of Example This incident is over\. No action is needed\. Working again since .* It lasted /,
     )
     const before = await monitor.events()
     expect((await press(link, 'answer=have')).statusCode).toBe(303)

@@ -28,6 +28,12 @@ export const failures = {
     text: 'mail accepted, not back in 10 min',
     detail: {},
   },
+  unknown: {
+    outcome: 'bounced',
+    place: 'refused',
+    text: 'test address vanished',
+    detail: { relay: 'smtp.relay.example', dsn_status: '5.1.1', dsn_words: '550 5.1.1 User unknown' },
+  },
   expired: {
     outcome: 'tls',
     place: 'tls',

@@ -113,7 +113,7 @@ export function storedMonitor() {
     async tell(outcome: Outcome, agoS: number, sentAfterS = 1) {
       const told = monitor.result({ outcome, agoS, tookS: sentAfterS, cause: 'open' })
       const sent_ms = told.started_at + sentAfterS * 1000
-      await monitor.report('eu', [{ ...told, sent_at: sent_ms }])
+      await monitor.report('eu', [{ ...told, sent_at: outcome === 'refused' ? null : sent_ms }])
       return { id: told.id, probe_id: monitor.probe('eu').id, started_ms: told.started_at, sent_ms }
     },
 

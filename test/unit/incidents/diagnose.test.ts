@@ -30,6 +30,7 @@ type Given = {
   is_customers?: boolean
   reported_ms?: number
   others?: CauseEvidence['others']
+  last_passed_mx?: string
 }
 
 function causeOf(given: Given, before?: Cause): Cause {
@@ -44,7 +45,14 @@ function causeOf(given: Given, before?: Cause): Cause {
     is_customers,
     reported_ms,
   }
-  const evidence = { monitor, reporters: seen || state ? [reporter] : [], others, since_ms, now_ms }
+  const evidence = {
+    monitor,
+    reporters: seen || state ? [reporter] : [],
+    others,
+    since_ms,
+    now_ms,
+    last_passed_mx: given.last_passed_mx,
+  }
   return explainCause(plain, { id: 't1', outcome, place: plain.place, detail }, evidence, before)
 }
 
@@ -200,7 +208,7 @@ describe('with a reporter', () => {
       passed: ['relay', 'dns', 'mx'],
       response: filterDown.response,
       advice: 'Start or repair the content filter, then flush the queue with postqueue -f.',
-      log_command: 'sudo grep -hF -e t1 -e 4F1A2 /var/log/mail.log',
+      log_command: 'sudo grep -hF -e t1 -e 4F1A2 -e fatal: /var/log/mail.log',
     })
   })
 
@@ -221,6 +229,94 @@ describe('with a reporter', () => {
       ': incoming mail stuck in queue: 127.0.0.1:10024 refuses connections',
     )
   })
+})
+
+describe('a fatal error of the mail server', () => {
+  const text =
+    'fatal error in local: main.cf configuration error: mailbox_size_limit is smaller than message_size_limit'
+  const problems: ServerReport['problems'] = [
+    { part: 'transport', text: 'connect to transport private/local', age_s: 5 },
+    { part: 'fatal', text, age_s: 40 },
+  ]
+
+  test.each([trace('queued', null), trace('deferred', null, 'mail transport unavailable')])(
+    'explains mail that is $state, and the command shows it',
+    (incoming) =>
+      expect(showDiagnosis(causeOf({ seen: { incoming }, state: { problems } }))).toMatchObject({
+        reason: expect.stringContaining(text),
+        advice: expect.stringMatching(/^Fix the error/),
+        log_command: expect.stringContaining(' -e fatal:'),
+      }),
+  )
+
+  test('is not blamed for a response that has another reason', () =>
+    expect(causeOf({ seen: { incoming: filterDown }, state: { problems } }).text).not.toContain('fatal'))
+})
+
+describe("the responder's log", () => {
+  const reasons =
+    'own_answer auto_replied report null_sender too_many_hops no_token not_genuine other_recipient'
+  test.each([...reasons.split(' '), 'return_domain_not_pinned', 'over_budget'])('ignored: %s', (reason) => {
+    const summary = summaryOf(causeOf({ seen: { responder: { action: 'ignored', reason } } }))
+    expect(summary).toMatch(/^incoming responder: .* ignores it: \w+ \S+ /)
+  })
+
+  test('a reply that the server does not take is outgoing mail', () => {
+    const responder = { action: 'not_sent', reason: 'sendmail ended with status 77' } as const
+    const cause = causeOf({ seen: { incoming: trace('deferred', 'command'), responder } })
+    expect(cause.diagnosis).toMatchObject({ direction: 'outgoing', suspects: ['reply'] })
+    expect(cause.diagnosis?.passed).toContain('responder')
+  })
+})
+
+describe('a message that a backup MX took', () => {
+  const preferred_mx = { outcome: 'unreachable', mx: 'mx0', reason_code: 'connection_refused' } as const
+  const detail = { ...accepted, preferred_mx }
+  const text =
+    'connection refused by mx0; backup mx1: mail accepted, not back in 3 min: 250 2.0.0 Ok: queued as 4F1A2'
+
+  test('names both, and blames the preferred one if mail passed through that', () =>
+    expect(summaryOf(causeOf({ detail, last_passed_mx: 'mx0' }))).toBe(`incoming mx: ${text}`))
+
+  test('rules nothing out where the preferred one always refuses', () =>
+    expect(summaryOf(causeOf({ detail, last_passed_mx: 'mx1' }))).toBe(
+      `null mx,queue,mailbox,responder,reply: ${text}`,
+    ))
+
+  test('names a preferred one that has no address', () => {
+    const given = { detail: { ...accepted, preferred_mx: { outcome: 'dns', mx: 'mx0' } } } as const
+    expect(summaryOf(causeOf({ ...given, last_passed_mx: 'mx0' }))).toMatch(
+      /^incoming dns: mx0 has no address in DNS; backup mx1: /,
+    )
+  })
+
+  test('names both beside what a reporter has seen', () =>
+    expect(causeOf({ detail, seen: { incoming: filterDown } }).text).toMatch(
+      /; mx0 failed, so backup mx1 was used$/,
+    ))
+})
+
+describe('a bounce through a relay', () => {
+  const bounce = (dsn_status: string, dsn_words: string, more = {}) =>
+    causeOf({ outcome: 'bounced', detail: { ...relayed, dsn_status, dsn_words, ...more } })
+
+  test('for an unknown address is the answer of the MX', () => {
+    const cause = bounce('5.1.1', '550 5.1.1 User unknown')
+    expect(summaryOf(cause)).toBe(
+      'incoming mx: test address vanished: 550 5.1.1 User unknown; other mail may work',
+    )
+    expect(cause.diagnosis?.passed).toEqual(['relay', 'dns'])
+  })
+
+  test.each([
+    ['5.1.1', 'unknown user: "scout"', {}, 'mailbox'],
+    ['5.1.1', "550 5.1.1 <scout@acme.example> User doesn't exist", {}, 'mailbox'],
+    ['5.2.2', '552 5.2.2 Mailbox full', {}, 'mailbox'],
+    ['5.6.0', '554 5.6.0 Content rejected', { dsn_host: 'mx1' }, 'mx,queue,mailbox,responder'],
+    ['5.4.7', '554 5.4.7 Message expired', {}, 'relay,dns,mx,queue,mailbox,responder'],
+  ])('%s %s', (status, words, more, suspects) =>
+    expect(bounce(status, words, more).diagnosis?.suspects.join()).toBe(suspects),
+  )
 })
 
 describe('a later report', () => {
@@ -244,20 +340,20 @@ describe('without a reporter', () => {
   const answer = { outcome: 'deferred', stage: 'rcpt', mx: 'mx1' } as const
   const everywhere = 'null relay,dns,mx,queue,mailbox,responder,reply'
 
-  test("the MX's answer names the MX, and shows nothing as passed", () => {
+  test("the MX's answer names the MX, and clears the steps before it", () => {
     const cause = causeOf({
       detail: { ...relayed, mx_answer: { ...answer, server_words: '451 4.3.0 Lookup' } },
     })
     expect(summaryOf(cause)).toBe(
       'incoming mx: incoming mail deferred: 451 4.3.0 Lookup (mx1); test mail not back in 3 min',
     )
-    expect(cause.diagnosis?.passed).toEqual([])
+    expect(cause.diagnosis?.passed).toEqual(['relay', 'dns'])
   })
 
-  test('an answer that may be greylisting rules nothing out', () =>
+  test('an answer that may be greylisting rules out only DNS', () =>
     expect(
       summaryOf(causeOf({ detail: { ...relayed, mx_answer: { ...answer, server_words: '451 Later' } } })),
-    ).toBe(`${everywhere}: mail not back in 3 min; the MX responds: 451 Later (mx1)`))
+    ).toBe(`${everywhere.replace('dns,', '')}: mail not back in 3 min; the MX responds: 451 Later (mx1)`))
 
   test('other monitors give a hint, and rule nothing out', () => {
     const facts = { code: 'no_connection', reason_code: 'connection_refused', host: 'mx1' } as const

@@ -154,11 +154,32 @@ const cases: [string, FailureCause, FailureStage | null, Partial<TestEvidence>, 
     'login failed: 535 5.7.8 no',
   ],
   [
-    'no such user',
+    'no relaying',
     'refused',
+    'refused',
+    { outcome: 'refused', detail: { server_words: '554 5.7.1 Relay access denied', mx: 'mx.example' } },
+    'incoming mail rejected: 554 5.7.1 Relay access denied (mx.example)',
+  ],
+  [
+    'no such user',
+    'unknown_address',
     'refused',
     { outcome: 'refused', detail: { server_words: '550 5.1.1 no such user', mx: 'mx.example' } },
-    'incoming mail rejected: 550 5.1.1 no such user (mx.example)',
+    'test address vanished: 550 5.1.1 no such user (mx.example); other mail may work',
+  ],
+  [
+    'no such user behind the MX',
+    'unknown_address',
+    'refused',
+    { outcome: 'bounced', detail: { dsn_status: '5.1.1', dsn_words: 'unknown user: "scout"' } },
+    'test address vanished: unknown user: "scout"; other mail may work',
+  ],
+  [
+    'a bounce for another member of an alias',
+    'copy_bounced',
+    'accepted_then_lost',
+    { outcome: 'timeout', detail: { dsn_words: '550 gone', dsn_recipient: 'b@x.example' } },
+    'copy for b@x.example bounced: 550 gone; mail not back in 10 min',
   ],
   [
     'a full disk',
@@ -529,15 +550,15 @@ describe('the cause in an SMS', () => {
       return downText({ ...facts, cause: describeCause([voteOf(test)], new Map([['t1', test]]), 600).text })
         .text
     }
-    expect(smsOf('550 5.1.1 no such user')).toBe(
-      'DOWN Acme since 00:00 UTC 1 Jan: incoming mail rejected: 550 5.1.1 no such user (mx.example). Seen by: eu. Ack Code K7QX',
+    expect(smsOf('554 5.7.1 Relay denied')).toBe(
+      'DOWN Acme since 00:00 UTC 1 Jan: incoming mail rejected: 554 5.7.1 Relay denied (mx.example). Seen by: eu. Ack Code K7QX',
     )
     expect(
       smsOf(
         `550 5.1.1 The email account that you tried to reach does not exist. ${'Please check it. '.repeat(9)}`,
       ),
     ).toBe(
-      'DOWN Acme 00:00 UTC 1 Jan: incoming mail rejected: 550 5.1.1 The email account that you tried to reach does not exist. Please check it. Pl.. (eu). Ack Code K7QX',
+      'DOWN Acme 00:00 UTC 1 Jan: test address vanished: 550 5.1.1 The email account that you tried to reach does not exist. Please check it. Ple.. (eu). Ack Code K7QX',
     )
   })
 })

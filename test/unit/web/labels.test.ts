@@ -12,7 +12,7 @@ test("time zones have today's names", () =>
   ]))
 
 test("an outage's length is rounded up", () =>
-  expect([311_200, 601_000].map(outageLength)).toEqual(['5 min 12 s', '11 min']))
+  expect([311_200, 3_601_000].map(outageLength)).toEqual(['5 min 12 s', '1 h 1 min']))
 
 test('only failures from before the first pass are set aside', () => {
   const watched = { watched_since: at(100) }

@@ -243,9 +243,16 @@ describe('availability', () => {
       latest_start_at: at(60),
       earliest_end_at: at(20),
       latest_end_at: at(10),
+      started_at: at(120),
+      ended_at: at(10),
+      duration_s: 110,
+      is_upper_bound: true,
     }
     expect(plain(outageText(outage, nightMs))).toBe(
-      'Started between 03:24:14 UTC and 03:25:14 UTC, ended between 03:25:54 UTC and 03:26:04 UTC',
+      'Started between 03:24:14 UTC and 03:25:14 UTC, ended between 03:25:54 UTC and 03:26:04 UTC, and lasted at least 40 s',
+    )
+    expect(outageText({ ...outage, is_upper_bound: false }, nightMs)).toMatch(
+      /closed before a test passed again$/,
     )
     const open = { ...outage, earliest_start_at: null, earliest_end_at: null, latest_end_at: null }
     expect(plain(outageText(open, nightMs))).toBe('Started by 03:25:14 UTC')

@@ -202,9 +202,18 @@ describe('the text of an incident', () => {
     )
   })
   it('ends a span when mail recovered, not when that was reported', () => {
-    const bounds = { earliest_start_at: null, latest_start_at: at(854), earliest_end_at: at(314) }
-    const over = sampleIncident({ resolved_at: at(14), outage: { ...bounds, latest_end_at: at(254) } })
-    expect(plain(incidentSpan(over, nightMs))).toBe('Down from 03:12 UTC to 03:22 UTC (10 min)')
+    const outage = {
+      earliest_start_at: at(854),
+      latest_start_at: at(600),
+      earliest_end_at: at(314),
+      latest_end_at: at(254),
+      started_at: at(854),
+      ended_at: at(254),
+      duration_s: 600,
+      is_upper_bound: true,
+    }
+    const over = sampleIncident({ resolved_at: at(14), outage })
+    expect(plain(incidentSpan(over, nightMs))).toBe('Down from 03:12 UTC to 03:22 UTC (at most 10 min)')
   })
   it('describes a flapping monitor as down again', () => {
     expect(plain(incidentSpan(sampleIncident({ flapping: true }), nightMs))).toBe(
