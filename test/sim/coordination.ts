@@ -1,9 +1,11 @@
 /** The interface between the simulated world and its coordinator. */
+
 import type { TestPlan } from '../../common/wire/assignment.ts'
 import type { Effect, MonitorRules, VoteView } from '../../coordinator/core/evaluation/evidence.ts'
 import type { GivenJob } from '../../coordinator/core/ingest/admission.ts'
 import type { Events } from './events.ts'
 import type { SpoolRecord } from './journal.ts'
+import type { StatedEnd } from './notifications.ts'
 import type { SimProbe } from './probe.ts'
 
 export type SimJob = GivenJob & {
@@ -31,7 +33,7 @@ export type Surroundings = {
   /** Whether the probe's own side worked at that moment. */
   sideWorks: (probeId: string, atMs: number) => boolean
   evaluationMs: () => number
-  onEffect: (effect: Exclude<Effect, { kind: 'ask' }>, votes: VoteView[]) => void
+  onEffect: (effect: Exclude<Effect, { kind: 'ask' }>, votes: VoteView[], end?: StatedEnd) => void
   onJob: (job: SimJob) => void
   onAssignments: (probe: SimProbe) => void
   note: (line: () => string) => void

@@ -4,10 +4,15 @@
  */
 
 import { evaluate, initialMonitorState, isSteadilyUp } from '../../coordinator/core/evaluation/evaluate.ts'
-import type { MonitorState } from '../../coordinator/core/evaluation/evidence.ts'
+import type { Effect, MonitorState, VoteView } from '../../coordinator/core/evaluation/evidence.ts'
+import { isPass } from '../../coordinator/core/evaluation/verdict.ts'
+import { outageEndOf } from '../../coordinator/core/history/outage-end.ts'
+import { leadingFailures } from '../../coordinator/core/incidents/cause.ts'
+import { hasChanged } from '../../coordinator/core/incidents/failure-change.ts'
 import type { SimBatch, SimJob, Surroundings } from './coordination.ts'
 import { Jobs } from './jobs.ts'
 import { Losses } from './losses.ts'
+import type { StatedEnd } from './notifications.ts'
 import type { SimProbe } from './probe.ts'
 import { Results } from './results.ts'
 import { Seats } from './seats.ts'
@@ -25,6 +30,8 @@ const wellState = (nowMs: number): MonitorState => ({
   reason: 'all_well',
 })
 
+const outcomeOfCause = (votes: readonly VoteView[]): string => leadingFailures(votes)[0]?.outcome ?? ''
+
 export class SimCoordinator {
   readonly seats: Seats
   isUp = true
@@ -37,6 +44,7 @@ export class SimCoordinator {
   #evaluateAtMs: number | null = null
   #evaluateEvent = 0
   #awaitingSelfCheck = new Set<string>()
+  #causeOutcome = ''
 
   constructor(around: Surroundings, holders: readonly SimProbe[]) {
     this.#around = around
@@ -127,10 +135,40 @@ export class SimCoordinator {
     for (const effect of effects) {
       this.losses.noteEffect(effect)
       if (effect.kind === 'ask') this.#ask(effect.probe_id, effect.cause)
-      else onEffect(effect, votes)
+      else onEffect(effect, votes, this.#endOf(effect, before))
     }
+    this.#followCause(effects, votes)
     this.#evaluateAtMs = null
     if (wake_ms !== null) this.#planEvaluation(wake_ms)
+  }
+
+  /** As coordinator/flow/incidents/outage-ends.ts records it. */
+  #endOf(effect: Effect, { incident }: MonitorState): StatedEnd | undefined {
+    const { slow_s } = this.#around.rules
+    if (effect.kind === 'resolve_incident' && incident?.kind === 'down') {
+      const witnesses = effect.votes.flatMap(({ vote, probe_id }) => (vote === 'pass' ? probe_id : []))
+      const facts = { since_ms: incident.since_ms, slow_s, cause_outcome: this.#causeOutcome }
+      return { ...outageEndOf(facts, this.#results.timedTests(witnesses)), witnesses }
+    }
+    if (effect.kind !== 'past_incident') return undefined
+    const { since_ms, last_fail_ms, first_pass_ms, back_ms, votes } = effect
+    const witnesses = votes.map(({ probe_id }) => probe_id)
+    if (back_ms === undefined) return { last_fail_ms, first_pass_ms, witnesses }
+    const tests = this.#results
+      .timedTests(witnesses)
+      .filter(({ outcome, started_ms }) => isPass(outcome) || started_ms <= back_ms)
+    const end = outageEndOf({ since_ms, slow_s, cause_outcome: outcomeOfCause(votes) }, tests)
+    return { ...end, first_pass_ms: end.first_pass_ms ?? back_ms, witnesses }
+  }
+
+  /** As coordinator/flow/incidents/follow-causes.ts does, by outcomes alone. */
+  #followCause(effects: readonly Effect[], votes: readonly VoteView[]): void {
+    for (const effect of effects)
+      if (effect.kind === 'open_incident' || effect.kind === 'confirm_incident')
+        this.#causeOutcome = outcomeOfCause(effect.votes)
+    const failing = votes.flatMap(({ vote, outcome }) => (vote === 'fail' ? (outcome ?? []) : []))
+    if (hasChanged(this.#causeOutcome, failing, this.#around.rules.quorum))
+      this.#causeOutcome = outcomeOfCause(votes)
   }
 
   #planEvaluation(atMs: number): void {

@@ -7,7 +7,7 @@ import type { TestFact } from '../../coordinator/core/evaluation/verdict.ts'
 import { needsSelfCheck, type OwnTest } from '../../coordinator/core/fleet/probe-health.ts'
 
 /** `toldMs`: the start by the probe's own clock. `own`: the test as only its probe knows it. */
-export type ToldTest = { fact: TestFact; toldMs: number; own: OwnTest }
+export type ToldTest = { fact: TestFact; toldMs: number; own: OwnTest; acceptedMs?: number | null }
 
 export type HealthEvidence = Pick<TestFact, 'doubted' | 'proved' | 'proved_since'>
 

@@ -1,5 +1,10 @@
 /** The notifications that were sent, in the form that the oracle reads. */
+
 import type { Effect, VoteView } from '../../coordinator/core/evaluation/evidence.ts'
+import type { OutageEnd } from '../../coordinator/core/history/outage-end.ts'
+
+/** `witnesses`: the locations whose tests it was read from. */
+export type StatedEnd = OutageEnd & { witnesses: readonly string[] }
 
 export type Notification = {
   atMs: number
@@ -9,6 +14,7 @@ export type Notification = {
   lastGoodMs: number | null
   votes: VoteView[]
   resolvedMs: number | null
+  end?: StatedEnd
   /** When a past outage was over. */
   endedMs?: number
   /** For an unconfirmed incident, when a quorum of independent locations had failed, or null. */

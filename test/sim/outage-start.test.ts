@@ -189,9 +189,9 @@ describe('the oracle for outage starts', () => {
       wrong: 'the last good test began 30000 ms after',
     },
     {
-      what: 'counts one whose mail was back in time as the outage ended',
+      what: 'names one whose mail was back in time as the outage ended',
       history: { ...lateGood, troubles: [short] },
-      counts: { survived: 1 },
+      wrong: 'the last good test began 30000 ms after',
     },
     {
       what: 'counts a mail that was on its way as the outage began',

@@ -19,8 +19,6 @@ export type StartCounts = {
   checked: number
   /** The first failing test was sent just before the outage, and its message was still in transit. */
   in_flight: number
-  /** The last passing test was sent during an outage so short that its reply still arrived in time. */
-  survived: number
   /** The first failing test was lost for another reason, and was being confirmed when the outage began. */
   preceded: Record<Precedent, number>
   /** No earlier passing test is known, so the range has no beginning. */
@@ -47,7 +45,6 @@ export type StartHistory = {
 export const emptyStartCounts = (): StartCounts => ({
   checked: 0,
   in_flight: 0,
-  survived: 0,
   preceded: { region: 0, brownout: 0, chance: 0, greylist: 0, blocked: 0, own_side: 0 },
   without_good: 0,
   wider: { good: 0, failing: 0 },
@@ -55,7 +52,7 @@ export const emptyStartCounts = (): StartCounts => ({
 })
 
 export function addStartCounts(into: StartCounts, counts: StartCounts): void {
-  for (const name of ['checked', 'in_flight', 'survived', 'without_good', 'unknown_clock'] as const)
+  for (const name of ['checked', 'in_flight', 'without_good', 'unknown_clock'] as const)
     into[name] += counts[name]
   for (const why of precedents) into.preceded[why] += counts.preceded[why]
   into.wider.good += counts.wider.good
@@ -157,12 +154,7 @@ function orderFaults(
     return []
   }
   if (good === undefined || good.beganMs <= outage.fromMs) return []
-  if (outage.toMs > good.beganMs + timeoutMs)
-    return [
-      `the last good test began ${Math.round(good.beganMs - outage.fromMs)} ms after the outage, which outlasted it`,
-    ]
-  counts.survived += 1
-  return []
+  return [`the last good test began ${Math.round(good.beganMs - outage.fromMs)} ms after the outage`]
 }
 
 const precedentOf = (loss: Loss | undefined): Precedent =>
@@ -205,7 +197,7 @@ function clockFaults({ setting }: StartHistory, test: KnownTest, counts: StartCo
 }
 
 /** Without NTP, a clock is assumed correct within a batch's transit time plus its one-second resolution. */
-const unknownClockMs = 6_000
+export const unknownClockMs = 6_000
 
 /** The NTP error, plus the drift until the next reading, plus rounding. Null if NTP does not answer. */
 const clockErrorMs = ({ clock: { driftPpm, readingErrorMs } }: ProbeSetting): number | null =>

@@ -4,7 +4,7 @@
  */
 
 import { domainOf } from '../../common/mail/headers.ts'
-import type { Outcome, TestResult } from '../../common/wire/results.ts'
+import type { LateReturn, Outcome, TestResult } from '../../common/wire/results.ts'
 import { domainOfTarget } from '../../coordinator/core/evaluation/contradiction.ts'
 import type { Evidence, LocationEvidence, MonitorState } from '../../coordinator/core/evaluation/evidence.ts'
 import { testsNeededSinceMs } from '../../coordinator/core/evaluation/long-outage.ts'
@@ -20,6 +20,7 @@ import {
   type SelfCheck,
   sameMomentMs,
 } from '../../coordinator/core/fleet/probe-health.ts'
+import type { TimedTest } from '../../coordinator/core/history/outage-end.ts'
 import type { TestEvidence } from '../../coordinator/core/incidents/failure-table.ts'
 import { admit } from '../../coordinator/core/ingest/admission.ts'
 import type { LateReturnRow } from '../../coordinator/store/incidents/late-returns.ts'
@@ -152,7 +153,7 @@ export class Results {
           overdue.push({ test_id, started_at, at, ingestedMs: nowMs })
         news.troubled = true
       }
-      if (record.kind === 'late' && this.#addLateReturn(probe, record.body.test_id)) news.told = true
+      if (record.kind === 'late' && this.#addLateReturn(probe, record.body)) news.told = true
       if (record.kind === 'control' && this.#addControl(probe, record.body)) news.proved = true
     }
     return news
@@ -214,6 +215,21 @@ export class Results {
         probe_id,
         started_ms,
         outcome,
+      })),
+    )
+
+  /** As coordinator/store/incidents/outage-ends.ts reads them. */
+  timedTests = (probeIds: readonly string[]): TimedTest[] =>
+    probeIds.flatMap((probe_id) =>
+      this.#knownOf(probe_id).tests.all.map(({ fact, acceptedMs = null }) => ({
+        probe_id,
+        outcome: fact.outcome,
+        started_ms: fact.started_ms,
+        accepted_ms: acceptedMs,
+        arrived_ms: isPass(fact.outcome)
+          ? fact.finished_ms
+          : (this.#lateReturns.get(fact.id)?.returned_at ?? null),
+        is_access_failure: false,
       })),
     )
 
@@ -301,7 +317,8 @@ export class Results {
       ...unproved,
       ...(result.detail.short_timeout_s && { followed_up: true as const }),
     }
-    known.tests.add({ fact, toldMs: result.started_at, own })
+    const acceptedMs = result.sent_at === null ? null : result.sent_at + rightMs
+    known.tests.add({ fact, toldMs: result.started_at, own, acceptedMs })
     known.healthChanged ||= needsSelfCheck(own)
     if (isPossibleFailure(outcome) && isDelayedResult(finished_ms, this.#around.events.nowMs))
       this.#lateSinceMs = Math.min(this.#lateSinceMs ?? Number.POSITIVE_INFINITY, started_ms)
@@ -323,12 +340,11 @@ export class Results {
   }
 
   /** Records a late reply to a test that was reported earlier. Returns true if it is new. */
-  #addLateReturn({ id: probe_id, region }: SimProbe, test_id: string): boolean {
+  #addLateReturn({ id: probe_id, region }: SimProbe, { test_id, rtt_ms }: LateReturn): boolean {
     const test = this.#knownOf(probe_id).tests.all.find(({ fact }) => fact.id === test_id)?.fact
     const detail = this.#details.get(test_id)
     if (test === undefined || detail === undefined || this.#lateReturns.has(test_id)) return false
-    const returned_at = this.#around.events.nowMs
-    const rtt_ms = returned_at - test.started_ms
+    const returned_at = test.started_ms + rtt_ms
     this.#lateReturns.set(test_id, { test_id, probe_id, region, returned_at, rtt_ms, stamp_at: null })
     this.#details.set(test_id, { ...detail, late: { rtt_ms, legs: null } })
     this.#returnedLate = true

@@ -1,8 +1,16 @@
 /** One run per seed: years of one monitor, with its faults simulated in turn and checked by the oracle. */
+
 import { dayMs, hourMs } from '../../common/durations.ts'
 import { drawSetting, drawTroubles, type Weather } from './draw.ts'
 import type { Notification } from './notifications.ts'
 import { type Account, evaluateHistory, type OutageAccount } from './oracle.ts'
+import {
+  addEndCounts,
+  type EndCounts,
+  type EndViolation,
+  emptyEndCounts,
+  evaluateEnds,
+} from './outage-end.ts'
 import {
   addStartCounts,
   emptyStartCounts,
@@ -38,6 +46,7 @@ export type Violation =
   | ClockViolation
   | StampViolation
   | StartViolation
+  | EndViolation
   | PastViolation
   | { kind: 'stuck' | 'false_loss_warning'; atMs: number; what: string }
 
@@ -52,8 +61,9 @@ export type RunReport = {
   lossWarnings: number
   /** The remote clock estimator, in separate simulations from the same seed. */
   clock: ClockReport
-  /** The outage starts that incidents stated. */
+  /** The outage starts and ends that incidents stated. */
   starts: StartCounts
+  ends: EndCounts
   /** Outages that ended before the coordinator received their results. */
   past: PastCounts
   /** Probe crashes between recording an action and performing it. */
@@ -88,6 +98,7 @@ function beginReport(
     lossWarnings: 0,
     clock,
     starts: emptyStartCounts(),
+    ends: emptyEndCounts(),
     past: emptyPastCounts(),
     probeCrashes: emptyCrashCounts(),
     violations: [...clock.violations],
@@ -109,23 +120,20 @@ export const stampFaultsIn = (
   troubles: readonly Trouble[],
 ): StampViolation[] => stampFaults({ setting, troubles, deliveries: mail.responder.deliveries, returned })
 
-/** Checks that the incidents of a problem period state their outages' starts correctly. */
-function accountForStarts(
+/** Checks that the incidents of a problem period state their outages' starts and ends correctly. */
+function accountForRanges(
   report: RunReport,
   world: World,
   troubles: readonly Trouble[],
   pages: readonly Notification[],
 ): void {
   const { setting, tests, mail } = world
-  const { counts, violations } = evaluateStarts({
-    setting,
-    troubles,
-    pages,
-    tests: tests.all,
-    losses: mail.losses,
-  })
-  addStartCounts(report.starts, counts)
-  report.violations.push(...violations)
+  const history = { setting, troubles, pages, tests: tests.all, losses: mail.losses }
+  const starts = evaluateStarts(history)
+  const ends = evaluateEnds(history)
+  addStartCounts(report.starts, starts.counts)
+  addEndCounts(report.ends, ends.counts)
+  report.violations.push(...starts.violations, ...ends.violations)
 }
 
 /** Checks that the past outages of a finished problem period were reported. */
@@ -183,7 +191,7 @@ export function simulate({ seed, years, weather, log }: RunOptions): RunReport {
       watches: world.watches,
       failedMails: world.failedMails,
     })
-    accountForStarts(report, world, troubles, world.pages)
+    accountForRanges(report, world, troubles, world.pages)
     accountForPast(report, world, troubles, account.outages)
     report.violations.push(...stampFaultsIn(world, troubles))
     report.violations.push(...falseLossWarnings(world, troubles))

@@ -1,6 +1,8 @@
 /** The totals of many runs, as one object for the final report. */
+
 import { crashPoints } from './life.ts'
 import type { OutageAccount } from './oracle.ts'
+import { addEndCounts, type EndCounts, emptyEndCounts } from './outage-end.ts'
 import { addStartCounts, emptyStartCounts, type StartCounts } from './outage-start.ts'
 import { addPastCounts, emptyPastCounts, type PastCounts } from './past-duty.ts'
 import { type CrashCounts, emptyCrashCounts } from './probe-crashes.ts'
@@ -43,11 +45,12 @@ export type Totals = {
   clock_bounds_step_under_way: number
   /** Also excused: the clock drifts by more than the bound allows for. */
   clock_bounds_beyond_drift: number
-  /** The start ranges that incidents stated, and those in which no outage began. */
+  /** The ranges that incidents stated, and those that are wrong at either end, or too wide. */
   intervals_checked: number
   intervals_wrong: number
   /** The cases without a guarantee, and ranges that are wider than necessary. */
   intervals: StartCounts
+  interval_ends: EndCounts
   /** Past outages that had to be reported, and those that were missed. */
   past_outages_due: number
   past_outages_missed: number
@@ -87,6 +90,7 @@ export const emptyTotals = (first: bigint, commit: string): Totals => ({
   intervals_checked: 0,
   intervals_wrong: 0,
   intervals: emptyStartCounts(),
+  interval_ends: emptyEndCounts(),
   past_outages_due: 0,
   past_outages_missed: 0,
   past_outages: emptyPastCounts(),
@@ -111,6 +115,7 @@ export function addRun(totals: Totals, report: RunReport): void {
   totals.clock_bounds_beyond_drift += report.clock.beyondDrift
   totals.intervals_checked += report.starts.checked
   addStartCounts(totals.intervals, report.starts)
+  addEndCounts(totals.interval_ends, report.ends)
   totals.past_outages_due += report.past.due
   addPastCounts(totals.past_outages, report.past)
   for (const point of crashPoints) totals.probe_crashes[point] += report.probeCrashes[point]
@@ -137,7 +142,7 @@ function addViolation(totals: Totals, { kind }: Violation): void {
   else if (kind === 'late') totals.late += 1
   else if (kind === 'duplicate_page') totals.duplicate_pages += 1
   else if (kind === 'clock_bound') totals.clock_bounds_wrong += 1
-  else if (kind === 'wrong_start') totals.intervals_wrong += 1
+  else if (kind === 'wrong_start' || kind === 'wrong_end') totals.intervals_wrong += 1
   else if (kind === 'past_missed') totals.past_outages_missed += 1
   else if (kind === 'coincidence') totals.coincidences += 1
   else if (kind === 'in_brownout') totals.brownout_pages += 1

@@ -14,7 +14,7 @@ import { KnownTests } from './known-tests.ts'
 import type { CrashPoint } from './life.ts'
 import { Links } from './links.ts'
 import { MailWorld } from './mail.ts'
-import { carryOut, type EvaluatedEffect, type Notification } from './notifications.ts'
+import { carryOut, type EvaluatedEffect, type Notification, type StatedEnd } from './notifications.ts'
 import { SimProbe } from './probe.ts'
 import { ProbeCrashes } from './probe-crashes.ts'
 import { ProbePromises } from './probe-promises.ts'
@@ -117,7 +117,7 @@ export class World {
         connectedMs: this.#links.connectedMs,
         sideWorks: (id, atMs) => !this.#has('uplink', id, { atMs }) && !this.#has('inbox', id, { atMs }),
         evaluationMs: () => this.#lasting(setting.pace.judging),
-        onEffect: (effect, votes) => this.#carryOut(effect, votes),
+        onEffect: (effect, votes, end) => this.#carryOut(effect, votes, end),
         onJob: (job) => this.#links.send(job.probeId, () => this.#startJob(job)),
         onAssignments: (probe) =>
           this.#links.send(probe.id, () =>
@@ -274,8 +274,11 @@ export class World {
       probe.startJob({ id: job.id, cause: job.cause, plan: planOf(this.setting) }, fate === 'too_late')
   }
 
-  #carryOut(effect: EvaluatedEffect, votes: VoteView[]): void {
+  #carryOut(effect: EvaluatedEffect, votes: VoteView[], end: StatedEnd | undefined): void {
+    const open = this.pages.findLast(({ resolvedMs }) => resolvedMs === null)
     const said = carryOut(this, effect, votes, this.events.nowMs)
+    const ended = effect.kind === 'past_incident' ? this.pages.at(-1) : open
+    if (ended !== undefined && end !== undefined) ended.end = end
     this.#note(() => said)
   }
 
