@@ -259,7 +259,7 @@ async function assertOneIncident(watched: Watched, { outcome, begin, end }: Outa
   assert.equal((await watched.monitor()).decision, 'down')
   assert.match(
     alarm.text,
-    new RegExp(`^DOWN ${watched.user} (since )?\\d\\d:\\d\\d UTC .*Code ${open.code}$`),
+    new RegExp(`^DOWN ${watched.user}(, last OK| after) \\d\\d:\\d\\d UTC .*Code ${open.code}$`),
   )
   assert.ok(alarm.text.length <= 160, alarm.text)
   await end()

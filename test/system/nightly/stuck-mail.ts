@@ -175,7 +175,7 @@ describe('stuck mail', { concurrency: true, timeout: 20 * minuteMs }, () => {
       assert.ok(reported)
       const { direction, step } = reported.diagnosis
       assert.deepEqual({ direction, step }, { direction: fault.direction, step: fault.step })
-      assert.match(reported.cause, new RegExp(`^${fault.direction} mail`))
+      assert.match(reported.cause, fault.opening ?? new RegExp(`^${fault.direction} mail`))
       if (fault.reason !== undefined) assert.match(reported.cause, fault.reason)
       for (const { diagnosis } of others) {
         const seen = JSON.stringify(diagnosis)
