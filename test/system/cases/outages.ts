@@ -105,7 +105,8 @@ describe('failures', () => {
       const forward = watched.on.forwardOf(user)
       await assertOneIncident(watched, {
         outcome: 'bounced',
-        begin: () => watched.on.setForward(user, 'nobody-of-that-name@customer.test'),
+        // A bounce for another address would end the test only at its timeout.
+        begin: () => watched.on.setForward(user, '"|exit 77"'),
         end: () => watched.on.setForward(user, forward),
       })
     })
