@@ -4,9 +4,9 @@
  */
 
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
-import { formatDuration } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
+import { outageLength } from '../../../coordinator/core/text/uptime.ts'
 import { inTransaction } from '../../../coordinator/flow/context.ts'
 import { endIncidentByHand } from '../../../coordinator/flow/incidents/incident.ts'
 import { notificationQueue } from '../../../coordinator/flow/notifications/dispatcher.ts'
@@ -464,7 +464,7 @@ describe('the end of an incident', () => {
     const [incident] = await monitor.incidents()
     const lastedMs = Number(incident?.first_pass_at) - Number(incident?.since_at)
     const recovery = (await monitor.pages()).find(({ kind }) => kind === 'resolved')
-    expect(recovery?.text).toContain(`, after ${formatDuration(lastedMs)}. `)
+    expect(recovery?.text).toContain(`, after ${outageLength(lastedMs)}. `)
   })
 
   test('is not reported to anyone who has since been alerted to a new outage', async () => {

@@ -88,7 +88,7 @@ describe('a past outage, reported one result at a time while another region stay
       )
       const notifications = await monitor.pages()
       expect(notifications).toMatchObject([
-        { kind: 'past', text: expect.stringMatching(/^WAS DOWN .* for 5 h, reported late/) },
+        { kind: 'past', text: expect.stringMatching(/^WAS DOWN .* for 5 h 1 min, reported late/) },
       ])
       expect(await count(monitor, 'opened')).toBe(1)
       expect((await monitor.state()).state).toMatchObject({ decision: 'up', late: null })
@@ -218,6 +218,6 @@ describe('the incident of an outage that ended before it was reported', () => {
     expect(await kinds(monitor)).toEqual(['past'])
     expect(minuteOf(monitor, past?.since_at)).toBeCloseTo(0)
     expect(minuteOf(monitor, past?.last_fail_at)).toBeCloseTo(113)
-    expect(minuteOf(monitor, past?.first_pass_at)).toBeCloseTo(126)
+    expect(minuteOf(monitor, past?.first_pass_at)).toBeCloseTo(126 + 4 / 60)
   })
 })

@@ -80,7 +80,8 @@ async function recover(monitor: WatchedMonitor): Promise<void> {
 /** `DOWN Acme mail: SMTP`, `UP Acme mail`, … in the order in which they were sent. */
 const told = () =>
   sent.map((text) => {
-    const [, begin = text, cause = ''] = /^(.*?) since .{5} UTC \d+ \w+(?:: (\w+):)?/.exec(text) ?? []
+    const [, begin = text, cause = ''] =
+      /^(.*?)(?: since|, last OK) .{5} UTC \d+ \w+(?:: (\w+):)?/.exec(text) ?? []
     return cause === '' ? begin : `${begin}: ${cause}`
   })
 
@@ -224,7 +225,7 @@ describe('a monitor that an SMS reports as healthy', () => {
     expect(sent.at(-1)).toMatch(/^STILL DOWN Acme mail.*SMTP.*IMAP/)
     await failLater(imap)
     await work(imap, 300)
-    expect(sent.slice(3)).toEqual([expect.stringMatching(/^(DOWN|UNSTABLE) Acme mail .*: IMAP: /)])
+    expect(sent.slice(3)).toEqual([expect.stringMatching(/^(DOWN|UNSTABLE) Acme mail,? .*: IMAP: /)])
   })
 
   test('is never one whose last pass was just as the server went down', async () => {

@@ -123,7 +123,7 @@ describe('failures', () => {
       await watched.awaitSms(1, detection_bound_s * 1000)
       lab.sms.behave('accept', watched.phones[0])
       const texts = (await watched.awaitSms(2, 60_000)).map(({ text }) => text)
-      assert.match(texts[0] ?? '', /^DOWN doubtful /)
+      assert.match(texts[0] ?? '', /^DOWN doubtful\b/)
       assert.equal(texts[1]?.slice(0, 140), `(repeat) ${texts[0]}`.slice(0, 140))
       lab.customer.accept(user)
       assert.match((await watched.awaitSms(3, recoveryWithinMs))[2]?.text ?? '', /^UP doubtful /)
@@ -140,7 +140,7 @@ describe('failures', () => {
       const attempts = () => lab.sms.requests(watched.phones[0]).length
       await watched.until('two attempts', detection_bound_s * 1000, () => attempts() >= 2)
       lab.sms.behave('accept', watched.phones[0])
-      assert.match((await watched.awaitSms(1, 60_000))[0]?.text ?? '', /^DOWN delayed /)
+      assert.match((await watched.awaitSms(1, 60_000))[0]?.text ?? '', /^DOWN delayed\b/)
       lab.customer.accept(user)
       assert.match((await watched.awaitSms(2, recoveryWithinMs))[1]?.text ?? '', /^UP delayed /)
       await never('a third SMS', () => watched.sms().length > 2, calmMs)

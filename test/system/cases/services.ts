@@ -137,7 +137,7 @@ describe('services', () => {
         const [alarm] = await watched.awaitSms(1, detection_bound_s * 1000)
         const { cause } = await watched.awaitIncident(5000)
         assert.equal(cause.outcome, outcome)
-        assert.match(alarm?.text ?? '', new RegExp(`^DOWN ${name} `))
+        assert.match(alarm?.text ?? '', new RegExp(`^DOWN ${name},? `))
         assert.match(alarm?.text ?? '', words)
       })
     }
@@ -206,7 +206,7 @@ describe('services', () => {
 
     sites.setPassword('unsteady', changedPassword)
     const [alert] = await watched.awaitSms(1, (await watched.monitor()).detection_bound_s * 1000)
-    assert.match(alert?.text ?? '', /^DOWN imap-unsteady .*login failed/)
+    assert.match(alert?.text ?? '', /^DOWN imap-unsteady,? .*login failed/)
     sites.setPassword('unsteady', password)
     await testNow()
     const [, recovery] = await watched.awaitSms(2, recoveryWithinMs)
