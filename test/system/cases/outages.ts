@@ -106,7 +106,7 @@ describe('failures', () => {
       await assertOneIncident(watched, {
         outcome: 'bounced',
         // A bounce for another address would end the test only at its timeout.
-        begin: () => watched.on.setForward(user, '"|exit 77"'),
+        begin: () => watched.on.setForward(user, '"|exit 69"'),
         end: () => watched.on.setForward(user, forward),
       })
     })

@@ -30,7 +30,7 @@ const siteOutages: [Trouble, string, RegExp][] = [
   ['stopped', 'unreachable', /connection refused by stopped\.services\.test/],
   ['hanging', 'unreachable', /timed out at banner \(hanging\.services\.test\)/],
   ['expired', 'tls', /(certificate|no TLS).* \(expired\.services\.test\)/],
-  ['misnamed', 'tls', /(certificate|no TLS).* \(misnamed\.services\.test\)/],
+  ['misnamed', 'tls', /certificate is for mail\.services\.test, not for misnamed\.services\.test/],
   ['plain', 'tls', /no TLS.* \(plain\.services\.test\)/],
 ]
 
