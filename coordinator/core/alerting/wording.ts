@@ -7,6 +7,7 @@ import { briefCauseText, causeText } from '../incidents/cause-text.ts'
 import { showDiagnosis } from '../incidents/shown-diagnosis.ts'
 import { nameWithin } from '../monitors/mail-system.ts'
 import type { Alert, IncidentAlert, NotificationFacts, SummaryAlert } from '../notifications/alert.ts'
+import { startOf, type Timed } from '../notifications/outage-times.ts'
 import { listOf } from '../notifications/summary.ts'
 import { currentDelay } from './delay.ts'
 import { isUnstable, steadyAfterMs } from './flapping.ts'
@@ -105,7 +106,7 @@ export function alertAbout(input: RunInput, { subject, kind }: Line, contents?: 
     )
   const delays = over.flatMap((one) => currentDelay(one) ?? [])
   const delay = delays.find(({ state }) => state === 'ongoing') ?? delays[0]
-  const first = all.reduce((a, b) => (startOf(b) < startOf(a) ? b : a), subject)
+  const first = all.map(timesOf).reduce((a, b) => (startOf(b) < startOf(a) ? b : a), timesOf(subject))
   const isUnconfirmed = named.every(({ incident }) => incident?.status === 'unconfirmed')
   return {
     type: 'summary',
@@ -125,15 +126,17 @@ export function alertAbout(input: RunInput, { subject, kind }: Line, contents?: 
           advice: alone.diagnosis?.advice,
           code: alone.code,
         }),
-    since_ms: first.since_ms,
-    ...(first.incident?.outage && { outage: first.incident.outage }),
+    ...first,
     ...(named.every((one) => isUnstable(one, input.now_ms)) && { flapping: true }),
     ...(delay && { delay }),
     ...('acknowledged_ms' in alone && { by: alone.by }),
   }
 }
 
-const startOf = ({ incident, since_ms }: Subject): number => incident?.outage?.start_ms ?? since_ms
+const timesOf = ({ incident, since_ms }: Subject): Timed => ({
+  since_ms,
+  ...(incident?.outage && { outage: incident.outage }),
+})
 
 const oncePerMonitor = (subjects: readonly Subject[]): Subject[] => [
   ...new Map(subjects.map((subject) => [subject.monitor_id, subject])).values(),
