@@ -10,6 +10,8 @@ import { addCramMd5 } from './cram.ts'
 
 export type ImapAccount = TlsChoices & {
   host: string
+  /** Where to connect, if the host has been looked up already. */
+  address?: string
   port: number
   /** TLS from the first byte; otherwise STARTTLS if it is offered. Certificates are always verified. */
   secure: boolean
@@ -30,9 +32,10 @@ export function createImapClient(account: ImapAccount, use: Use): ImapFlow {
 
 /** Sets all of the library's size limits, because its defaults let a server send a gigabyte. */
 export function clientOptions(account: ImapAccount, { accessToken, messageBytesMax }: Use): ImapFlowOptions {
-  const { host, port, secure, user, password } = account
+  const { host, address, port, secure, user, password } = account
   return {
-    host,
+    host: address ?? host,
+    ...(address !== undefined && address !== host && { servername: host }),
     port,
     secure,
     ...(account.requiresTls && !secure && { doSTARTTLS: true }),

@@ -5,9 +5,11 @@
  * A round trip counts only with a verified token and a timestamp in a message that is not a bounce. Subject,
  * References and Message-ID prove nothing.
  */
+
 import { durationMsMax } from '../limits.ts'
 import { answersTo, isReply, readAutomaticResponse } from './automatic-response.ts'
 import type { DsnRecipient } from './dsn.ts'
+import { isForwardedCopy } from './forwarded-copy.ts'
 import { findTokens, readMessage, texts } from './message.ts'
 import { findStamp } from './stamp.ts'
 import { type TokenClaims, type VerifiedToken, verifyToken } from './token.ts'
@@ -32,15 +34,21 @@ export type InboundMail =
   | { kind: 'auto_reply'; tid?: string }
   | { kind: 'foreign' }
 
-/** Never throws. `probeX` is this probe's public key, and tokens of other probes are ignored. */
+/**
+ * Never throws. `probeX` is this probe's public key, and tokens of other probes are ignored. `awaitsForward`:
+ * whether this test passes by its echo alone, which then may have any form that a forward gives it.
+ */
 export function readReturnedMail(
   raw: Uint8Array | string,
   trusted: { rootKeysX: readonly string[]; probeX: string },
+  awaitsForward: (tid: string) => boolean = () => false,
 ): InboundMail {
   const message = readMessage(raw)
   const bodyTexts = texts(message)
   const token = ownToken(findTokens(message, bodyTexts), trusted)
   const stamp = token === undefined ? undefined : findStamp(message, bodyTexts, token.tid)
+  const needsCopy = token !== undefined && stamp === undefined && awaitsForward(token.tid)
+  if (needsCopy && isForwardedCopy(message, token)) return { kind: 'echo', token }
   const report = readAutomaticResponse(message, { token, hasStamp: stamp !== undefined })
   if (report !== undefined) return report
   if (token === undefined) return { kind: isReply(message) ? 'auto_reply' : 'foreign' }
@@ -53,7 +61,7 @@ export function readReturnedMail(
     return { kind: 'returned', token, stampMs: atMs, ...first, ...wait, clockSuspect, responderVersion }
   }
   // An out-of-office reply that quotes our message is not an echo.
-  return isReply(message) || answersTo(message, token.mid)
+  return needsCopy || isReply(message) || answersTo(message, token.mid)
     ? { kind: 'auto_reply', tid: token.tid }
     : { kind: 'echo', token }
 }
@@ -69,7 +77,10 @@ export function ownToken(
   return undefined
 }
 
-function verifiedOrUndefined(candidate: string, rootKeysX: readonly string[]): VerifiedToken | undefined {
+export function verifiedOrUndefined(
+  candidate: string,
+  rootKeysX: readonly string[],
+): VerifiedToken | undefined {
   try {
     return verifyToken(candidate, rootKeysX)
   } catch {

@@ -17,8 +17,8 @@ export type TestMail = {
   tid: string
   subject?: string
   monitorName?: string
-  /** No reply is expected: we look for the message in its mailbox, and delete it there. */
-  inMailbox?: boolean
+  /** What becomes of the message, which its text explains. Default: `responder`. */
+  destination?: keyof typeof explanations
 }
 
 /** The whole message with CRLF line endings, not dot-stuffed. Throws ADDRESS_INVALID or HEADER_UNSAFE. */
@@ -45,7 +45,7 @@ export function buildTestMail(mail: TestMail): string {
 function bodyLines(mail: TestMail): string[] {
   const monitor = mail.monitorName === undefined ? [] : [`Monitor: ${plainText(mail.monitorName, 60)}`]
   return [
-    ...(mail.inMailbox ? forMailbox : forResponder),
+    ...explanations[mail.destination ?? 'responder'],
     '',
     ...monitor,
     `Test: ${mail.tid}`,
@@ -71,3 +71,13 @@ const forMailbox: readonly string[] = [
   '',
   'You do not need to read, answer or keep it.',
 ]
+
+const forForward: readonly string[] = [
+  'This is a test message. It checks that this address receives mail and that',
+  'your mail server can send it. A forwarding rule passes it on to Mailscout,',
+  'which identifies it by the signed text below.',
+  '',
+  'You do not need to read, answer or keep it.',
+]
+
+const explanations = { responder: forResponder, mailbox: forMailbox, forward: forForward }

@@ -1,3 +1,4 @@
+import { forward } from './forward.ts'
 import { imap } from './imap.ts'
 import { mailbox } from './mailbox.ts'
 import type { MonitorType, TlsMode } from './monitor-type.ts'
@@ -5,7 +6,7 @@ import { pop3 } from './pop3.ts'
 import { roundtrip } from './roundtrip.ts'
 import { smtp } from './smtp.ts'
 
-const definitions = { roundtrip, mailbox, smtp, imap, pop3 }
+const definitions = { roundtrip, forward, mailbox, smtp, imap, pop3 }
 
 export type Definitions = typeof definitions
 export type Kind = keyof Definitions
@@ -17,6 +18,7 @@ export const kinds = Object.keys(definitions) as Kind[]
 
 export const sendsMail = (kind: Kind): kind is MailKind => monitorTypes[kind].sendsMail
 export const isService = (kind: Kind): kind is ServiceKind => !sendsMail(kind)
+export const mailKinds = kinds.filter(sendsMail)
 export const serviceKinds = kinds.filter(isService)
 
 export const tlsModesOf = (kind: Kind) => Object.keys(monitorTypes[kind].ports) as TlsMode[]

@@ -190,3 +190,18 @@ export const Reference = strict({
   port: Type.Optional(Port),
 })
 export type Reference = Static<typeof Reference>
+
+/** The operator's IMAP mailbox in which forwarded test messages arrive. It always needs TLS. */
+export const ForwardMailbox = strict({
+  address: MailAddress,
+  host: HostName,
+  port: Port,
+  tls: literals('implicit', 'starttls'),
+  ca: Type.Optional(tlsFields.ca),
+  folder: Type.String({ minLength: 1, maxLength: 1000 }),
+  user: Type.String({ minLength: 1, maxLength: 1000 }),
+  /** The id of its password or, with `uses_oauth`, of its access tokens. */
+  secret: Uuid,
+  uses_oauth: Type.Boolean(),
+})
+export type ForwardMailbox = Static<typeof ForwardMailbox>

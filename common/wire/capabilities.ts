@@ -40,6 +40,8 @@ export const capabilities = [
   'mx_answer',
   // `preferred_mx`, `mx_accepts`, `dsn_host` and `dsn_recipient` in a result's detail.
   'more_evidence',
+  // `forward_mailbox` in a manifest, and `forward_mailbox_problem` in a health report.
+  'forwards',
 ] as const
 export type Capability = (typeof capabilities)[number]
 export type Capabilities = readonly Capability[]

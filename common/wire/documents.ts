@@ -3,7 +3,7 @@
 import { type Static, Type } from 'typebox'
 import { assignmentsPerChunkMax, referencesMax, resultsPerBatchMax, secretsPerFrameMax } from '../limits.ts'
 import { TokenAnswer, TokenRequest } from './access-token.ts'
-import { Assignment, Job, Reference } from './assignment.ts'
+import { Assignment, ForwardMailbox, Job, Reference } from './assignment.ts'
 import { DomainCheckRequest, DomainCheckResults, MessageSample } from './deliverability.ts'
 import { DiscoveryRequest, DiscoveryResult } from './discovery.ts'
 import { BootId, Health, LateReturn, Overdue, RouteTest, SelfCheck, TestResult } from './results.ts'
@@ -19,6 +19,8 @@ export const Manifest = strict({
   valid_until: TimeMs,
   page_hashes: Type.Array(Thumbprint, { maxItems: 10_000 }),
   references: Type.Array(Reference, { maxItems: referencesMax }),
+  /** Capability `forwards`. */
+  forward_mailbox: Type.Optional(ForwardMailbox),
 })
 export type Manifest = Static<typeof Manifest>
 

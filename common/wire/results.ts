@@ -72,6 +72,9 @@ export type Certificate = Static<typeof Certificate>
 /** The `stage` of a test that counts as not run because the probe's control look-up failed. */
 export const ownNetworkStage = 'own_network'
 
+/** The `stage` of a test that counts as not run because the forward mailbox refused it or may be at fault. */
+export const forwardMailboxStage = 'forward_mailbox'
+
 const RelayPerHour = Type.Integer({ minimum: 1, maximum: 1_000_000 })
 
 /** Why an MX would not take a message or its recipient. `blocked`: it refuses, perhaps only us. */
@@ -295,5 +298,7 @@ export const Health = strict({
   sending: Type.Optional(Sending),
   /** How many messages an hour it relays for one customer. Capability `relay_cap`. */
   relay_per_hour: Type.Optional(RelayPerHour),
+  /** Null if it works. Omitted while the probe does not use the forward mailbox. Capability `forwards`. */
+  forward_mailbox_problem: Type.Optional(nullable(Type.String({ maxLength: 300 }))),
 })
 export type Health = Static<typeof Health>

@@ -12,6 +12,9 @@ export class ImapCursor {
   #lastUid = 0
   readonly #failures = new Map<number, number>()
   readonly #toPurge = new Set<number>()
+  /** The rest of the present sweep, and what earlier sweeps have found not to be ours. */
+  #revisits = new Set<number>()
+  #foreign = new Set<number>()
 
   /**
    * Call whenever the mailbox is selected. Returns true if UIDVALIDITY has changed. The UIDs then refer to
@@ -24,6 +27,8 @@ export class ImapCursor {
       this.#lastUid = 0
       this.#failures.clear()
       this.#toPurge.clear()
+      this.#revisits.clear()
+      this.#foreign.clear()
     }
     return changed
   }
@@ -33,11 +38,28 @@ export class ImapCursor {
     return this.#lastUid
   }
 
-  /** The UIDs to fetch: earlier failures first, then the new ones among `found`, in order. */
+  /** The UIDs to fetch: earlier failures first, then the new ones among `found` in order, then a sweep's. */
   pick(found: readonly number[]): number[] {
     // `n:*` includes the last message even if its UID is below n (RFC 9051 §9, seq-range).
     const fresh = [...new Set(found)].filter((uid) => uid > this.#lastUid).sort((a, b) => a - b)
-    return [...this.#failures.keys(), ...fresh].slice(0, batchMax)
+    for (const uid of fresh) this.#revisits.delete(uid)
+    return [...this.#failures.keys(), ...fresh, ...this.#revisits.values().take(batchMax)].slice(0, batchMax)
+  }
+
+  /** Reads these messages again, whatever their age. */
+  sweep(found: readonly number[]): void {
+    const uids = new Set(found)
+    this.#foreign = this.#foreign.intersection(uids)
+    this.#revisits = uids.difference(this.#foreign).difference(this.#toPurge)
+  }
+
+  get isSweeping(): boolean {
+    return this.#revisits.size > 0
+  }
+
+  notOurs(uid: number): void {
+    if (this.#revisits.has(uid)) this.#foreign.add(uid)
+    this.passed(uid)
   }
 
   recorded(uid: number): void {
@@ -45,10 +67,10 @@ export class ImapCursor {
     if (this.#toPurge.size < purgeMax) this.#toPurge.add(uid)
   }
 
-  /** Skips a message permanently, because it is not ours or no longer exists. */
+  /** Only a sweep reads this message again. */
   passed(uid: number): void {
     this.#failures.delete(uid)
-    this.#lastUid = Math.max(this.#lastUid, uid)
+    if (!this.#revisits.delete(uid)) this.#lastUid = Math.max(this.#lastUid, uid)
   }
 
   /** Returns true if the message will not be retried. */

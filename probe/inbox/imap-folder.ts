@@ -8,7 +8,7 @@ import type { Logger } from '../../common/log.ts'
 import { type Instant, instantNow, type Runtime } from '../../common/runtime.ts'
 import { ImapCursor } from './imap-cursor.ts'
 import { deleteMessages } from './imap-delete.ts'
-import { type OnMail, rawBytesMax } from './inbox.ts'
+import { type OnSharedMail, rawBytesMax } from './inbox.ts'
 
 /** Late messages are tracked for a day, and SINCE compares only whole days in the server's time zone. */
 const lookBackMs = 48 * 3_600_000
@@ -29,7 +29,7 @@ export type ImapFolderOptions = {
   name: string
   /** Replies found here did arrive, but were filed as spam. */
   isJunk: boolean
-  onMail: OnMail
+  onMail: OnSharedMail
   runtime: Runtime
   logger: Logger
   counters: typeof folderCounters
@@ -39,6 +39,7 @@ export class ImapFolder {
   readonly name: string
   readonly #options: ImapFolderOptions
   readonly #cursor = new ImapCursor()
+  #isSweepDue = false
 
   constructor(options: ImapFolderOptions) {
     this.name = options.name
@@ -58,6 +59,7 @@ export class ImapFolder {
     }
     const found = await this.#search(client)
     const instant = announced ?? instantNow(runtime)
+    if (this.#isSweepDue) await this.#startSweep(client)
     const picked = this.#cursor.pick(found)
     for (let first = 0; first < picked.length; first += mailsAtOnce) {
       const uids = picked.slice(first, first + mailsAtOnce)
@@ -66,7 +68,18 @@ export class ImapFolder {
       for (const uid of uids) await this.#take(uid, mails.get(uid), instant)
     }
     const hasLeftFolder = await this.#purge(client)
-    return !hasLeftFolder && found.every((uid) => uid <= this.#cursor.lastUid)
+    return !hasLeftFolder && !this.#cursor.isSweeping && found.every((uid) => uid <= this.#cursor.lastUid)
+  }
+
+  /** The next rounds also read the test messages that are still there, such as those of retired probes. */
+  requestSweep(): void {
+    this.#isSweepDue = true
+  }
+
+  async #startSweep(client: ImapFlow): Promise<void> {
+    this.#isSweepDue = false
+    const found = await client.search({ subject: 'Mailscout', deleted: false }, { uid: true })
+    if (Array.isArray(found)) this.#cursor.sweep(found)
   }
 
   /** Whether a message that could not be recorded is waiting for a retry. */
@@ -92,7 +105,8 @@ export class ImapFolder {
   /** `mail` is undefined if the message no longer exists. */
   async #take(uid: number, mail: FetchMessageObject | undefined, instant: Instant): Promise<void> {
     const { onMail, counters, logger, isJunk } = this.#options
-    if (mail?.source === undefined) return this.#cursor.passed(uid)
+    // If another client has just deleted it, Dovecot gives NIL.
+    if (!mail?.source) return this.#cursor.passed(uid)
     counters.received += 1
     const internalDateMs = new Date(mail.internalDate ?? Number.NaN).getTime()
     try {
@@ -104,9 +118,10 @@ export class ImapFolder {
         ...(isJunk ? { filedAsJunk: true } : {}),
         ...(Number.isFinite(internalDateMs) ? { internalDateMs } : {}),
       })
+      if (outcome === 'later') return this.#cursor.passed(uid)
       counters[outcome] += 1
       if (outcome === 'recorded') this.#cursor.recorded(uid)
-      else this.#cursor.passed(uid)
+      else this.#cursor.notOurs(uid)
     } catch (error) {
       counters.failed += 1
       const givenUp = this.#cursor.failed(uid)

@@ -37,6 +37,11 @@ export class JunkFolder {
     else if (name !== this.#folder?.name) this.#folder = folderAt(name)
   }
 
+  requestSweep(): void {
+    this.#folder?.requestSweep()
+    this.#read = undefined
+  }
+
   /**
    * Reads the spam folder if it has new mail. Returns true if it left the main folder, which must then be
    * read again because its new mail was not announced in the meantime.

@@ -13,14 +13,18 @@ import type { InboxSource } from '../../common/wire/results.ts'
 import { backoffMs, createClient, supports } from './imap-client.ts'
 import { folderCounters, ImapFolder } from './imap-folder.ts'
 import { JunkFolder, type JunkFolderOptions } from './imap-junk.ts'
-import { type Inbox, type InboxState, inboxStateAfter, type OnMail } from './inbox.ts'
+import { type Inbox, type InboxState, inboxStateAfter, type OnSharedMail } from './inbox.ts'
 import { isRefusal } from './oauth.ts'
 
 export type ImapInboxOptions = ImapAccount &
   Pick<JunkFolderOptions, 'mailbox' | 'junk'> & {
     /** Log in with these instead of the password. */
     accessTokens?: AccessTokens
-    onMail: OnMail
+    /** Completes the account before each connection. */
+    prepare?: () => Promise<Pick<ImapAccount, 'address' | 'password'>>
+    /** Other probes read it too, so what they have left behind is looked at again now and then. */
+    isShared?: boolean
+    onMail: OnSharedMail
     runtime: Runtime
     logger: Logger
     pollMs?: number
@@ -121,7 +125,9 @@ class ImapInbox implements Inbox {
   async #session(): Promise<'renewed' | undefined> {
     const { host, mailbox, logger, accessTokens } = this.#options
     const token = await accessTokens?.current()
-    const client = createClient(this.#options, token?.text)
+    const prepared = await this.#options.prepare?.()
+    if (this.#stopping.signal.aborted) return undefined
+    const client = createClient({ ...this.#options, ...prepared }, token?.text)
     this.#client = client
     this.#announced = undefined
     this.#polling = false
@@ -161,12 +167,14 @@ class ImapInbox implements Inbox {
     const canIdle = supports(client, 'IDLE')
     let openedAtMs = runtime.monotonicMs()
     let junkVisited = false
+    this.#requestSweep()
     for (let round = 0; client.usable && !this.#stopping.signal.aborted; round += 1) {
       if (token !== undefined && (await this.#hasRenewed(token))) return 'renewed'
       if (runtime.monotonicMs() - openedAtMs >= reopenMs) {
         await this.#within(roundMsMax, client, client.mailboxOpen(mailbox))
         await this.#within(roundMsMax, client, this.#junk.find(client))
         openedAtMs = runtime.monotonicMs()
+        this.#requestSweep()
       }
       this.#polling = round > 0 && canIdle && !junkVisited && this.#announced === undefined
       const announced = this.#announced
@@ -200,6 +208,12 @@ class ImapInbox implements Inbox {
       )
       return false
     }
+  }
+
+  #requestSweep(): void {
+    if (!this.#options.isShared) return
+    this.#folder.requestSweep()
+    this.#junk.requestSweep()
   }
 
   #folderAt(name: string, isJunk: boolean): ImapFolder {

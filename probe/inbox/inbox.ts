@@ -33,6 +33,9 @@ export type ReturnedMail = {
  */
 export type OnMail = (mail: ReturnedMail) => Promise<'recorded' | 'not_ours'>
 
+/** In a mailbox that probes share. `later`: it is another probe's, and is passed again in the next sweep. */
+export type OnSharedMail = (mail: ReturnedMail) => Promise<Awaited<ReturnType<OnMail>> | 'later'>
+
 export type InboxState = {
   ok: boolean
   /** Null if no mail can arrive. */

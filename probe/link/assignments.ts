@@ -11,7 +11,7 @@ import { isMailscoutError, MailscoutError } from '../../common/errors.ts'
 import { clockToleranceMs } from '../../common/limits.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import type { Assignment, Reference } from '../../common/wire/assignment.ts'
+import type { Assignment, ForwardMailbox, Reference } from '../../common/wire/assignment.ts'
 import type { Manifest } from '../../common/wire/documents.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { sha256 } from '../../common/wire/keys.ts'
@@ -24,6 +24,7 @@ import type { Identity } from './identity.ts'
 export type CurrentAssignments = {
   readonly assignments: readonly Assignment[]
   readonly references: readonly Reference[]
+  readonly forwardMailbox?: ForwardMailbox | undefined
   /** Unix time in ms, or 0 if the probe has never had assignments. */
   readonly validUntilMs: number
 }
@@ -193,6 +194,7 @@ export class AssignmentBook implements AssignmentSet {
     this.#active = {
       assignments: next.manifest.page_hashes.flatMap((hash) => this.#chunks.get(hash) ?? []),
       references: next.manifest.references,
+      forwardMailbox: next.manifest.forward_mailbox,
       validUntilMs: next.manifest.valid_until,
     }
     this.#watchExpiry()

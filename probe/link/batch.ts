@@ -90,13 +90,15 @@ export function withDetailFor<T extends { detail: ResultDetail }>(shared: Capabi
 
 export const healthFor = (
   { capabilities }: Receiver,
-  { abilities, sending, relay_per_hour, inbox_source, ...health }: Health,
+  { abilities, sending, relay_per_hour, inbox_source, forward_mailbox_problem, ...health }: Health,
 ): Health => ({
   ...health,
   ...(abilities !== undefined && capabilities.includes('abilities') && { abilities }),
   ...(sending !== undefined && capabilities.includes('deliverability') && { sending }),
   ...(relay_per_hour !== undefined && capabilities.includes('relay_cap') && { relay_per_hour }),
   ...(inbox_source !== undefined && capabilities.includes('inbox_source') && { inbox_source }),
+  ...(forward_mailbox_problem !== undefined &&
+    capabilities.includes('forwards') && { forward_mailbox_problem }),
 })
 
 const asOf01 = ({ results, controls, routes, ...body }: SortedRecords['body']): SortedRecords['body'] => ({

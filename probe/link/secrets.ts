@@ -106,8 +106,10 @@ export class Secrets {
   }
 
   #passwordsOf(plan: Job['plan']): string[] {
-    if (!usesOAuth(plan)) return secretsOf(plan)
-    for (const secret of secretsOf(plan)) this.#ofOAuth.add(secret)
+    const mailbox = plan.kind === 'forward' ? this.#options.assignments.current().forwardMailbox : undefined
+    const secrets = mailbox === undefined ? secretsOf(plan) : [mailbox.secret]
+    if (!usesOAuth(plan) && !mailbox?.uses_oauth) return secrets
+    for (const secret of secrets) this.#ofOAuth.add(secret)
     return []
   }
 

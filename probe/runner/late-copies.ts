@@ -11,6 +11,7 @@ const testsMax = 10_000
 
 export class LateCopies {
   readonly #missing = new Map<string, Set<Destination>>()
+  readonly #forwarded = new Set<string>()
 
   ended(testId: string, { course, ending, found, echo }: RoundTrip): void {
     if (ending?.outcome !== 'timeout') return
@@ -18,8 +19,15 @@ export class LateCopies {
     if (course.inMailbox && found === undefined) missing.add('mailbox')
     if ((course.inMailbox ? course.bothWays : course.acceptEcho) && echo === null) missing.add('inbox')
     if (missing.size > 0) this.#missing.set(testId, missing)
+    if (course.forwarded) this.#forwarded.add(testId)
     const [oldest] = this.#missing.keys()
-    if (oldest !== undefined && this.#missing.size > testsMax) this.#missing.delete(oldest)
+    if (oldest === undefined || this.#missing.size <= testsMax) return
+    this.#missing.delete(oldest)
+    this.#forwarded.delete(oldest)
+  }
+
+  awaitsForward(testId: string): boolean {
+    return this.#forwarded.has(testId)
   }
 
   /** True if the test now has all that it waited for. */

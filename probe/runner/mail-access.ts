@@ -2,8 +2,8 @@
 
 import { noProxies } from '../../common/http/proxies.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import { checkTarget, createAddressPolicy } from '../../common/smtp/address-policy.ts'
-import { createResolver, smtpPort } from '../../common/smtp/mx.ts'
+import { type AddressPolicy, checkTarget, createAddressPolicy } from '../../common/smtp/address-policy.ts'
+import { createResolver, type MailResolver, smtpPort } from '../../common/smtp/mx.ts'
 import type { CheckerOptions } from '../checks/checker.ts'
 import { checkService } from '../checks/service.ts'
 import type { ProbeConfig } from '../config.ts'
@@ -29,6 +29,8 @@ export type MailAccessOptions = {
 }
 
 export type MailAccess = {
+  resolver: MailResolver
+  policy: AddressPolicy
   runner: Runner
   findRoutes: RouteCheck
   askMx: AskMx
@@ -64,6 +66,8 @@ export function mailAccess(options: MailAccessOptions): MailAccess {
     },
   })
   return {
+    resolver,
+    policy,
     runner: createRunner({
       runtime,
       identity,

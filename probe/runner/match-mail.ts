@@ -8,8 +8,9 @@ import { lateMailMsMax, responseCharsMax, timeMsMax } from '../../common/limits.
 import type { Logger } from '../../common/log.ts'
 import { type InboundMail, readReturnedMail } from '../../common/mail/inbound-mail.ts'
 import { instantNow, type Runtime } from '../../common/runtime.ts'
-import type { ResultDetail } from '../../common/wire/results.ts'
+import { forwardMailboxStage, type ResultDetail } from '../../common/wire/results.ts'
 import { hopsOf } from '../deliverability/hops.ts'
+import { blameFor } from '../forwards/mailbox-bounce.ts'
 import type { OnMail, ReturnedMail } from '../inbox/inbox.ts'
 import type { Spool } from '../link/spool.ts'
 import type { Store } from '../store.ts'
@@ -46,24 +47,32 @@ export type Arrival =
   | { tid: string | undefined; outcome: 'auto_reply' | 'foreign' }
 
 /** Classifies a message and extracts its test id. Pure. */
-export function readArrival(mail: ReturnedMail, trusted: { rootX: string; probeX: string }): Arrival {
-  const inbound = readReturnedMail(mail.raw, { rootKeysX: [trusted.rootX], probeX: trusted.probeX })
+export function readArrival(
+  mail: ReturnedMail,
+  trusted: { rootX: string; probeX: string },
+  awaitsForward = (_tid: string) => false,
+): Arrival {
+  const keys = { rootKeysX: [trusted.rootX], probeX: trusted.probeX }
+  const inbound = readReturnedMail(mail.raw, keys, awaitsForward)
   switch (inbound.kind) {
     case 'returned':
       return { tid: inbound.token.tid, event: { kind: 'returned', back: timestampedReply(mail, inbound) } }
-    case 'echo':
-      return {
-        tid: inbound.token.tid,
-        event: { kind: 'echo', back: { ...arrivalOf(mail), stampAtMs: null } },
-      }
+    case 'echo': {
+      const { tid } = inbound.token
+      // A forward fails SPF and may break DKIM, so its filing says nothing about the customer's own mail.
+      const { filedAsJunk: _, ...unfiled } = mail
+      const back = { ...arrivalOf(awaitsForward(tid) ? unfiled : mail), stampAtMs: null }
+      return { tid, event: { kind: 'echo', back } }
+    }
     case 'bounce':
     case 'delayed': {
       if (inbound.tid === undefined) return { tid: undefined, outcome: 'foreign' }
       const detail = bounceDetail(inbound)
-      if (inbound.kind === 'delayed') return { tid: inbound.tid, event: { kind: 'delayed', detail } }
-      const blocked = isAboutUs(detail.dsn_status, detail.dsn_words ?? '')
       const recipient = inbound.finalRecipient?.slice(0, 320)
-      return { tid: inbound.tid, event: { kind: 'bounce', blocked, detail }, ...(recipient && { recipient }) }
+      const about = { tid: inbound.tid, ...(recipient && { recipient }) }
+      if (inbound.kind === 'delayed') return { ...about, event: { kind: 'delayed', detail } }
+      const blocked = isAboutUs(detail.dsn_status, detail.dsn_words ?? '')
+      return { ...about, event: { kind: 'bounce', blocked, detail } }
     }
     case 'auto_reply':
       return { tid: inbound.tid, outcome: 'auto_reply' }
@@ -80,6 +89,8 @@ export type MatcherOptions = {
   tests: Pick<RunningTests, 'underWay' | 'take'>
   lateCopies: LateCopies
   trusted: { rootX: string; probeX: string }
+  /** Where forwards go: the forward mailbox, if there is one, and for `accept_echo` the return address. */
+  ownAddresses?: () => { forward: string | undefined; return: string }
   onOutcome: (outcome: MailOutcome) => void
   onRecord: () => void
   /** Called once a message from the customer's server has been recorded for this test. Must not throw. */
@@ -90,8 +101,10 @@ export type MatcherOptions = {
 /** Creates the inbox's message handler, which rejects if recording fails so that the inbox retries. */
 export function createMatcher(options: MatcherOptions): OnMail {
   const { journal, tests, trusted, onOutcome, logger } = options
+  const awaitsForward = (tid: string): boolean =>
+    tests.underWay(tid)?.state.course.forwarded ?? options.lateCopies.awaitsForward(tid)
   return async (mail) => {
-    const arrival = readArrival(mail, trusted)
+    const arrival = readArrival(mail, trusted, awaitsForward)
     if ('outcome' in arrival) {
       onOutcome(arrival.outcome)
       // An out-of-office reply to one of our tests has no effect, but we should delete it.
@@ -104,7 +117,9 @@ export function createMatcher(options: MatcherOptions): OnMail {
       const isReply = order.kind === 'test' && isFromCustomer(state, event)
       tests.take(
         tid,
-        isReply ? withHops(event, mail, { order, state }) : withRecipient(event, recipient, test),
+        isReply
+          ? withHops(event, mail, { order, state })
+          : (ofForward(event, recipient, state, options) ?? withRecipient(event, recipient, test)),
       )
       onOutcome(event.kind as MailOutcome)
       if (isReply) options.onReply?.(order, mail)
@@ -121,6 +136,22 @@ export function createMatcher(options: MatcherOptions): OnMail {
     onOutcome(isAwaited ? noteLate(options, past, event.back) : 'duplicate')
     return 'recorded'
   }
+}
+
+/** Undefined unless the event is a report about the copy that was forwarded to us. */
+function ofForward(
+  event: TestEvent,
+  recipient: string | undefined,
+  { course }: RoundTrip,
+  { ownAddresses }: MatcherOptions,
+): TestEvent | undefined {
+  if ((event.kind !== 'bounce' && event.kind !== 'delayed') || !course.acceptEcho) return undefined
+  const own = ownAddresses?.()
+  if (!course.forwarded) return recipient?.toLowerCase() === own?.return.toLowerCase() ? event : undefined
+  const blamed = own?.forward && blameFor({ recipient, detail: event.detail }, own.forward)
+  if (!blamed) return undefined
+  const detail = blamed === 'mailbox' ? { ...event.detail, stage: forwardMailboxStage } : event.detail
+  return event.kind === 'bounce' ? { ...event, blocked: false, detail } : { ...event, detail }
 }
 
 /** Only another recipient than the tested one is added. */

@@ -10,7 +10,9 @@
  * The wordings come from the documentation of providers and mail servers: Gmail, Microsoft, Yahoo, Apple,
  * GMX, Orange, Comcast, Proofpoint, Mimecast, Postfix, Exim, Sendmail and others.
  */
+
 import { responseCharsMax } from '../../common/limits.ts'
+import { isBlockedForward } from '../../common/mail/blocked-forward.ts'
 import { findStatus } from '../../common/mail/bounce-text.ts'
 import { anyOf, wordsInOrder } from '../../common/patterns.ts'
 
@@ -246,6 +248,7 @@ function withoutNames(text: string): string {
 
 /** `status`: the enhanced status code, if any. `pattern`: the server's full response. */
 export function isAboutUs(status: string | undefined, pattern: string): boolean {
+  if (isBlockedForward(pattern, status)) return false
   const text = withoutNames(pattern)
   // Prefer the code in the text, because a bounce may give a vaguer one: 5.0.0 with `550 5.7.26 …`.
   const exact = findStatus(text) ?? status ?? ''

@@ -1,7 +1,14 @@
 /** The last steps of round-trip.ts. A failure that may be the probe's own is held before it is reported. */
+
 import { isFailure } from '../../common/wire/results.ts'
 import { shortDeadlineOf } from '../schedule/follow-up.ts'
 import { withDirection } from './directions.ts'
+import {
+  blamedOnMailbox,
+  dependsOnMailbox,
+  mailboxHoldEndOf,
+  wasRefusedByMailbox,
+} from './forward-failure.ts'
 import { needsLookup, withoutWorkingNetwork, withWorkingNetwork } from './network-failure.ts'
 import {
   confirmedEnding,
@@ -29,6 +36,29 @@ export function end(state: RoundTrip, how: Omit<Ending, 'finishedAt'>, now: Inst
   const short_timeout_s = Math.round((now.monotonicMs - state.startedAt.monotonicMs) / 1000)
   const isShort = isFailure(how.outcome) && now.monotonicMs >= shortDeadlineOf(state)
   const ending = isShort ? { ...blamed, detail: { ...blamed.detail, short_timeout_s } } : blamed
+  if (!dependsOnMailbox(state, ending)) return reportOrAwaitRelay(state, ending)
+  const sinceMs = selfCheckSinceMs(state, ending)
+  return {
+    state: { ...state, phase: 'held', retryAtMs: null, held: ending, awaitsMailbox: true },
+    effects: [{ kind: 'check_mailbox', sinceMs }],
+    reason: 'failure_held',
+  }
+}
+
+function whileAwaitingMailbox(before: RoundTrip, held: Ending, event: TestEvent, now: Instant): Transition {
+  const ending = { ...held, finishedAt: now }
+  if (event.kind === 'mailbox_checked' && event.worked && !wasRefusedByMailbox(held))
+    return reportOrAwaitRelay({ ...before, awaitsMailbox: false }, ending)
+  const resumed = event.kind === 'resume' && ({ resumed: event.sameBoot ? 'same_boot' : 'new_boot' } as const)
+  // A forward that arrives together with the control message was most likely stuck in the same place.
+  const hasArrived = event.kind === 'echo' && before.back === null
+  if (resumed || hasArrived || event.kind === 'mailbox_checked' || now.monotonicMs >= mailboxHoldEndOf(held))
+    return report({ ...before, ...resumed, back: null }, blamedOnMailbox(ending))
+  const state = event.kind === 'control_ended' ? withSelfCheck(before, event) : before
+  return { state, effects: [], reason: 'nothing_to_do' }
+}
+
+function reportOrAwaitRelay(state: RoundTrip, ending: Ending): Transition {
   const confirmed = confirmedEnding(state, ending)
   if (confirmed !== undefined) return reportOrLookUp(state, confirmed)
   return {
@@ -60,6 +90,7 @@ function whileLookingUp(state: RoundTrip, held: Ending, event: TestEvent, now: I
 }
 
 export function whileHeld(before: RoundTrip, held: Ending, event: TestEvent, now: Instant): Transition {
+  if (before.awaitsMailbox) return whileAwaitingMailbox(before, held, event, now)
   if (before.awaitsLookup) return whileLookingUp(before, held, event, now)
   const ending = { ...held, finishedAt: now }
   if (event.kind === 'resume') {

@@ -17,6 +17,8 @@ export type RoundTripRules = {
   inMailbox?: true
   /** A second message goes from the customer to the probe, where it arrives as an echo (directions.ts). */
   bothWays?: true
+  /** The echo arrives in the forward mailbox, so a failure may be that mailbox's (forward-failure.ts). */
+  forwarded?: true
   /** The message goes through a relay, so a failure may be the relay's (relayed-failure.ts). */
   relayed?: true
   /** If the message is overdue, a second one is sent (probe/schedule/follow-up.ts). */
@@ -93,9 +95,10 @@ export type RoundTrip = {
   readonly mxAnswer?: MxAnswer | 'accepts'
   /** `startedMs` is monotonic. `ended`: the follow-up has its own result, or could not be sent. */
   readonly followUp?: { readonly startedMs: number; readonly ended?: true }
-  /** A failure that is waiting for a self-check through the relay, or else for a control look-up. */
+  /** A failure that is waiting for a self-check through the relay, or else for what the next two name. */
   readonly held?: Ending
   readonly awaitsLookup?: true
+  readonly awaitsMailbox?: boolean
   readonly ending: Ending | null
 }
 
@@ -115,6 +118,7 @@ export type TestEvent =
   | { kind: 'control_ended'; startedMs: number; returned: boolean }
   /** `worked`: control look-ups show no fault of the probe's network since the test started. */
   | { kind: 'network_checked'; worked: boolean }
+  | { kind: 'mailbox_checked'; worked: boolean }
   | { kind: 'follow_up_ended' }
   | { kind: 'mx_answered'; answer: MxAnswer | 'accepts' }
   | { kind: 'timer' }
@@ -136,6 +140,8 @@ export type TestEffect =
   | { kind: 'self_check'; sinceMs: number }
   /** Make a control look-up. If it `isAwaited`, answer with `network_checked`. */
   | { kind: 'check_network'; isAwaited: boolean }
+  /** Answer with `mailbox_checked`, by a control message that started at or after `sinceMs`. */
+  | { kind: 'check_mailbox'; sinceMs: number }
   | { kind: 'report_result'; ending: Ending }
 
 export type TestReason =

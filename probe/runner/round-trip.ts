@@ -10,6 +10,7 @@
 import type { ResultDetail } from '../../common/wire/results.ts'
 import { followUpMarkOf, shortDeadlineOf } from '../schedule/follow-up.ts'
 import { bothArrived } from './directions.ts'
+import { mailboxHoldEndOf } from './forward-failure.ts'
 import { needsLookup } from './network-failure.ts'
 import { holdEndOf, withSelfCheck } from './relayed-failure.ts'
 import { retryOffsetsMs } from './retry.ts'
@@ -109,6 +110,7 @@ export function step(state: RoundTrip, event: TestEvent, now: Instant): Transiti
       return proceed({ ...state, notice: event.detail }, 'delay_noted', now)
     case 'follow_up_ended':
     case 'network_checked':
+    case 'mailbox_checked':
     case 'timer':
       return timer(state, now)
     case 'refuse':
@@ -119,7 +121,7 @@ export function step(state: RoundTrip, event: TestEvent, now: Instant): Transiti
 /** When `step` next needs a timer event (monotonic), or null once the test has ended. */
 export function nextWakeAt(state: RoundTrip): number | null {
   if (state.phase === 'over') return null
-  if (state.held !== undefined) return holdEndOf(state.held)
+  if (state.held !== undefined) return (state.awaitsMailbox ? mailboxHoldEndOf : holdEndOf)(state.held)
   const deadline = deadlineOf(state)
   if (state.back !== null) return Math.min(deadline, state.back.at.monotonicMs + answerWaitMs)
   const marks = [
@@ -298,7 +300,8 @@ function endAtDeadline(state: RoundTrip, now: Instant): Transition {
     )
   }
   if (state.phase === 'out' && !wasAcceptedTooLate(state)) {
-    const missed = state.course.inMailbox ? 'not found in the mailbox' : 'no reply arrived'
+    const { inMailbox, forwarded } = state.course
+    const missed = inMailbox ? 'not found in the mailbox' : forwarded ? 'not forwarded' : 'no reply arrived'
     const reason = `The test message was accepted, but ${missed} in time.`
     // With both directions, the incoming message may have arrived, and then the bounce explains nothing.
     const bounce = state.found === undefined ? state.otherBounce : undefined

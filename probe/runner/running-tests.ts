@@ -20,6 +20,7 @@ import { begin, nextWakeAt, step } from './round-trip.ts'
 import type {
   Instant,
   Refusal,
+  RoundTrip,
   RoundTripRules,
   TestEffect,
   TestEvent,
@@ -27,6 +28,7 @@ import type {
 } from './round-trip-state.ts'
 import type { Runner } from './runner.ts'
 import {
+  isMailboxControl,
   isMailboxOrder,
   isMailOrder,
   type MonitorOrder,
@@ -52,6 +54,8 @@ export type RunningTestsOptions = {
   onControlWanted: (sinceMs: number, testTimeoutMs: number, test: RunningTest) => void
   /** `areWanted`: whether a test that starts now relies on them. */
   controlLookups?: { areWanted(): boolean; workedSince(sinceMs: number): Promise<boolean> }
+  /** `workedFor` never rejects. */
+  forwardMailbox?: { isInTrouble(): boolean; workedFor(test: RoundTrip, sinceMs: number): Promise<boolean> }
   askMx?: AskMx
   /** Starts the follow-up of this test, if possible, and returns its id. */
   followUp: (first: MonitorOrder) => string
@@ -255,7 +259,7 @@ export class RunningTests {
       }
       if (next.state.phase !== 'over') return journal.save(order.id, next.state)
       const ended = { order, state: next.state }
-      spool.put(recordOf(ended, clock(), runtime.bootId))
+      if (!isMailboxControl(order)) spool.put(recordOf(ended, clock(), runtime.bootId))
       journal.end(order.id, next.state.back !== null, this.#now().wallMs)
       onEnd(ended, afterCommit)
     }, through)
@@ -268,6 +272,7 @@ export class RunningTests {
       if (effect.kind === 'ask_mx') this.#askMx(test)
       if (effect.kind === 'follow_up') this.#followUp(test)
       if (effect.kind === 'check_network') void this.#checkNetwork(test, effect.isAwaited)
+      if (effect.kind === 'check_mailbox') void this.#checkMailbox(test, effect.sinceMs)
       if (effect.kind === 'self_check')
         this.#options.onControlWanted(effect.sinceMs, test.state.course.timeoutMs, test)
     }
@@ -284,6 +289,11 @@ export class RunningTests {
     if (isAwaited) this.dispatch(order.id, { kind: 'network_checked', worked: worked === true })
   }
 
+  async #checkMailbox({ order, state }: RunningTest, sinceMs: number): Promise<void> {
+    const worked = await this.#options.forwardMailbox?.workedFor(state, sinceMs)
+    this.dispatch(order.id, { kind: 'mailbox_checked', worked: worked === true })
+  }
+
   /** The test does not wait for the answer. */
   #askMx({ order }: RunningTest): void {
     if (!isMailOrder(order)) return
@@ -292,7 +302,9 @@ export class RunningTests {
     })
   }
 
-  #followUp({ order }: RunningTest): void {
+  #followUp({ order, state }: RunningTest): void {
+    // It could not count, and would double the load on a mailbox that is throttled.
+    if (state.course.forwarded && this.#options.forwardMailbox?.isInTrouble()) return
     if (order.kind !== 'test' || !this.followUps.take(order.plan.monitor_id)) return
     if (!this.#tests.has(this.#options.followUp(order))) this.dispatch(order.id, { kind: 'follow_up_ended' })
   }

@@ -2,7 +2,14 @@ import { buildTestMail } from '../../common/mail/test-mail.ts'
 import { mintToken, recipientHash, testMessageId } from '../../common/mail/token.ts'
 import type { Identity } from '../link/identity.ts'
 import type { Instant } from './round-trip-state.ts'
-import { isMailboxOrder, type MailOrder, targetOf, tokenWindow } from './test-order.ts'
+import {
+  isForwardOrder,
+  isMailboxControl,
+  isMailboxOrder,
+  type MailOrder,
+  targetOf,
+  tokenWindow,
+} from './test-order.ts'
 
 export type Sender = Pick<Identity, 'probeId' | 'keyPair' | 'returnAddress' | 'certificate'>
 
@@ -35,6 +42,7 @@ export function testMessage(
       ...tokenWindow(order, startedAt),
     },
   })
-  const inMailbox = isMailboxOrder(order) || to === returnAddress
-  return buildTestMail({ token, from, to, messageId, dateMs: startedAt.wallMs, tid: order.id, inMailbox })
+  const inMailbox = isMailboxOrder(order) || isMailboxControl(order) || to === returnAddress
+  const destination = inMailbox ? 'mailbox' : isForwardOrder(order) ? 'forward' : 'responder'
+  return buildTestMail({ token, from, to, messageId, dateMs: startedAt.wallMs, tid: order.id, destination })
 }

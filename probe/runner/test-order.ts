@@ -49,6 +49,8 @@ export type SelfCheckOrder = {
   reference: Reference
   timeoutMs: number
   relay?: string
+  /** It says nothing about the probe's health, and is not reported (probe/forwards). */
+  isToForwardMailbox?: true
 }
 
 /** Tests one route to the target, without fallback. It never counts towards the quorum and has no re-test. */
@@ -72,9 +74,18 @@ export const isMailboxOrder = (order: TestOrder): order is MailboxOrder =>
 export type MailOrder =
   | SelfCheckOrder
   | MailboxOrder
-  | ((MonitorOrder | RouteOrder) & { plan: PlanOf<'roundtrip'> })
+  | ((MonitorOrder | RouteOrder) & { plan: PlanOf<'roundtrip' | 'forward'> })
 export const isMailOrder = (order: TestOrder): order is MailOrder =>
-  order.kind === 'control' || isOfKind(order.plan, 'roundtrip') || isMailboxOrder(order)
+  order.kind === 'control' ||
+  isOfKind(order.plan, 'roundtrip') ||
+  isForwardOrder(order) ||
+  isMailboxOrder(order)
+
+export const isForwardOrder = (order: TestOrder): boolean =>
+  order.kind === 'test' && order.plan.kind === 'forward'
+
+export const isMailboxControl = (order: TestOrder): boolean =>
+  order.kind === 'control' && order.isToForwardMailbox === true
 
 /** The key for fair sharing of the probe: the customer or, if that is unknown, the monitor. */
 export const shareKeyOf = ({ customerId, plan }: MonitorOrder | RouteOrder): string =>
@@ -167,7 +178,7 @@ export function targetOf(order: MailOrder): TargetOf<'roundtrip'> {
 export function roundTripRulesOf(order: TestOrder): RoundTripRules {
   if (order.kind === 'control') {
     // A relayed self-check goes to our own address, which has no responder.
-    const acceptEcho = order.relay !== undefined
+    const acceptEcho = order.relay !== undefined || isMailboxControl(order)
     return { timeoutMs: order.timeoutMs, slowMs: order.timeoutMs, acceptEcho, kind: 'control' }
   }
   const { timeout_s, slow_s, accept_echo } = order.plan
@@ -185,6 +196,7 @@ export function roundTripRulesOf(order: TestOrder): RoundTripRules {
     ...(followUp && { followUp }),
     acceptEcho: accept_echo,
     kind,
+    ...(isForwardOrder(order) ? { acceptEcho: true, forwarded: true } : {}),
     ...(isMailboxOrder(order) ? { inMailbox: true } : {}),
     ...('submission' in order.plan.target ? { bothWays: true } : {}),
     ...(isRelayed(order) ? { relayed: true } : {}),

@@ -27,7 +27,7 @@ export async function testRoutes(
   job: Job,
 ): Promise<void> {
   const { plan } = job
-  if (isOfKind(plan, 'mailbox')) return
+  if (isOfKind(plan, 'mailbox') || isOfKind(plan, 'forward')) return
   // A service's only route may still have several addresses or certificates.
   const routesMin = isService(plan.kind) ? 1 : 2
   try {

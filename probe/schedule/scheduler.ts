@@ -224,9 +224,13 @@ export class Scheduler {
     else this.#refused += 1
   }
 
-  /** Makes room for this test. Returns the reason if it cannot. */
+  /** Makes room for this test. Returns the reason if it cannot run. */
   #makeRoom(order: MonitorOrder): Refusal | undefined {
-    const { tests, testsMax } = this.#options
+    const { tests, testsMax, assignments } = this.#options
+    // A job can overtake the manifest that names a new mailbox.
+    const needsMailbox = order.plan.kind === 'forward' && order.cause !== 'job'
+    if (needsMailbox && assignments.current().forwardMailbox === undefined)
+      return { reason: 'There is no forward mailbox yet.' }
     if (tests.testsOf(order.plan.monitor_id) >= testsOfMonitorMax)
       return { reason: `This probe is already running ${testsOfMonitorMax} tests of this monitor.` }
     if (tests.makeRoom(order, testsMax)) return undefined

@@ -14,6 +14,8 @@ import { type Abilities, type Health, isFailure } from '../../common/wire/result
 import { type Clock, createClock } from '../clock.ts'
 import type { ProbeConfig } from '../config.ts'
 import { ControlLookups, type LookUp } from '../control-lookups.ts'
+import { Forwards } from '../forwards/forwards.ts'
+import { openForwardMailbox } from '../forwards/open-mailbox.ts'
 import type { OnMail } from '../inbox/inbox.ts'
 import type { AssignmentSet } from '../link/assignments.ts'
 import type { Spool } from '../link/spool.ts'
@@ -27,7 +29,13 @@ import { createMatcher, type MailOutcome, type MatcherOptions, noteFoundLate } f
 import { createRouting } from '../runner/routing.ts'
 import type { Runner } from '../runner/runner.ts'
 import { RunningTests } from '../runner/running-tests.ts'
-import { followUpOrder, isRelayed, jobOrder, type RunningTest } from '../runner/test-order.ts'
+import {
+  followUpOrder,
+  isMailboxControl,
+  isRelayed,
+  jobOrder,
+  type RunningTest,
+} from '../runner/test-order.ts'
 import type { AfterCommit } from '../store.ts'
 import { Sequences } from './retest-sequences.ts'
 import { testRoutes } from './route-tests.ts'
@@ -66,6 +74,7 @@ export class Tester {
   readonly #sequences: Sequences
   readonly #selfChecks = new SelfCheckRounds()
   readonly #lookups: ControlLookups
+  readonly #forwards: Forwards
   readonly #lateCopies = new LateCopies()
   readonly #clock: Clock
   readonly #tests: RunningTests
@@ -92,6 +101,15 @@ export class Tester {
     const timeServers = config.ntpServers ?? machineTimeServers(logger)
     this.#clock = createClock({ runtime, servers: timeServers, logger })
     this.#lookups = new ControlLookups({ runtime, lookUp, logger })
+    const trusted = { rootX: identity.rootX, probeX: identity.keyPair.x }
+    this.#forwards = new Forwards({
+      runtime,
+      assignments,
+      open: (mailbox) =>
+        openForwardMailbox(mailbox, { ...options, ...this.#access, trusted, onMail: this.receive }),
+      begin: (order) => this.#tests.begin(routing.control(order)),
+      logger,
+    })
     this.#tests = new RunningTests({
       runtime,
       store,
@@ -104,7 +122,9 @@ export class Tester {
       onControlWanted: (sinceMs, testTimeoutMs, test) => {
         if (routing.grantsControl(test, assignments.current().references, runtime.monotonicMs()))
           this.#selfChecks.request(sinceMs, testTimeoutMs)
+        if (test.state.course.forwarded && test.state.phase === 'out') this.#forwards.requestControl(sinceMs)
       },
+      forwardMailbox: this.#forwards,
       controlLookups: {
         areWanted: () => assignments.current().references.length === 0,
         workedSince: (sinceMs) => this.#lookups.workedSince(sinceMs),
@@ -149,7 +169,8 @@ export class Tester {
       journal,
       spool,
       tests,
-      trusted: { rootX: identity.rootX, probeX: identity.keyPair.x },
+      trusted,
+      ownAddresses: () => ({ forward: this.#forwards.address, return: identity.returnAddress }),
       onOutcome: (outcome) => {
         this.#mails[outcome] = (this.#mails[outcome] ?? 0) + 1
       },
@@ -166,6 +187,7 @@ export class Tester {
     this.#sequences.load(runtime.bootId, instantNow(runtime))
     this.#tests.resume()
     this.#started.resolve()
+    this.#forwards.start()
     this.#scheduler.start()
     this.#clock.start()
   }
@@ -177,7 +199,7 @@ export class Tester {
     this.#lookups.stop()
     this.#progress?.stop()
     this.#access.port25.stop()
-    await this.#tests.stop(stopMsMax)
+    await Promise.all([this.#forwards.stop(), this.#tests.stop(stopMsMax)])
   }
 
   /** Runs a job at once. One that arrives too late is reported as not run. */
@@ -190,6 +212,7 @@ export class Tester {
       if (!isLate) this.#testRoutes(job)
       return
     }
+    if (job.plan.kind === 'forward') this.#forwards.jobTaken()
     const order = jobOrder(uuidv7(runtime), job)
     this.#scheduler.begin(order, refusal)
     if (job.cause === 'test_now') this.#progress?.follow(job.id, order.id, job.customer_id)
@@ -207,7 +230,10 @@ export class Tester {
     return () => this.#listeners.delete(callback)
   }
 
-  health(): Pick<Health, 'tests_running' | 'clock_offset_ms' | 'clock_error_ms' | 'relay_per_hour'> {
+  health(): Pick<
+    Health,
+    'tests_running' | 'clock_offset_ms' | 'clock_error_ms' | 'relay_per_hour' | 'forward_mailbox_problem'
+  > {
     const reading = this.#clock.reading()
     const { relay } = this.#options.config
     return {
@@ -215,6 +241,7 @@ export class Tester {
       clock_offset_ms: reading?.offsetMs ?? null,
       clock_error_ms: reading?.errorMs ?? null,
       ...(relay && { relay_per_hour: relay.perHour }),
+      ...this.#forwards.health(),
     }
   }
 
@@ -238,6 +265,11 @@ export class Tester {
   /** Handles the end of a test, which may lead to a re-test or another self-check. */
   #ended({ order, state }: RunningTest, afterCommit: AfterCommit): void {
     const { ending, startedAt } = state
+    if (isMailboxControl(order)) {
+      afterCommit(() => this.#forwards.controlEnded(order.id, state))
+      return
+    }
+    if (state.course.forwarded && state.back !== null) afterCommit(() => this.#forwards.forwardArrived())
     if (order.kind === 'control') afterCommit(() => this.#selfChecks.ended(order.id, state.back !== null))
     if (isRelayed(order)) afterCommit(() => this.#relayedEnded({ order, state }))
     if (ending === null || order.kind === 'control') return

@@ -3,8 +3,9 @@
  * slot once, in order of start time, regardless of test outcomes. One heap holds the next slot of every
  * assignment, so ten thousand of them need only one timer.
  */
+import { isService } from '../../common/monitor-types/kinds.ts'
 import { firstSlotFrom, slotStartMs } from '../../common/timetable.ts'
-import { type Assignment, isOfKind } from '../../common/wire/assignment.ts'
+import type { Assignment } from '../../common/wire/assignment.ts'
 import { Heap } from './heap.ts'
 
 /**
@@ -33,7 +34,7 @@ export type DueSlot = { assignment: Assignment; slot: number; slotAtMs: number; 
 /** How long after its scheduled time a slot starts. Service checks are not batched, as they'd seem slow. */
 export function startDelayMs(assignment: Assignment, slot: number): number {
   const { plan } = assignment
-  if (!isOfKind(plan, 'roundtrip') && !isOfKind(plan, 'mailbox')) return 0
+  if (isService(plan.kind)) return 0
   const stepMs = Math.min(batchMs, plan.period_s * 1000 * delayShare)
   return (stepMs - (slotStartMs(rateOf(assignment), slot) % stepMs)) % stepMs
 }

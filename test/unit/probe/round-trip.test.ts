@@ -103,6 +103,8 @@ function said(effect: Transition['effects'][number]): string {
       return 'overdue'
     case 'check_network':
       return 'check network'
+    case 'check_mailbox':
+      return 'check mailbox'
     case 'follow_up':
       return 'follow-up'
     case 'self_check':

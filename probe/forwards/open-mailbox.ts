@@ -1,0 +1,74 @@
+/** The connection to the forward mailbox, with the login that the coordinator provides. */
+import { minuteMs, secondMs } from '../../common/durations.ts'
+import { MailscoutError } from '../../common/errors.ts'
+import type { Logger } from '../../common/log.ts'
+import type { AccessTokens } from '../../common/oauth.ts'
+import type { Runtime } from '../../common/runtime.ts'
+import { type AddressPolicy, checkTarget } from '../../common/smtp/address-policy.ts'
+import { type MailResolver, resolveHost } from '../../common/smtp/mx.ts'
+import type { ForwardMailbox } from '../../common/wire/assignment.ts'
+import { createImapInbox } from '../inbox/imap.ts'
+import type { Inbox, OnMail } from '../inbox/inbox.ts'
+import { claimOf } from './claim.ts'
+
+export type MailboxAccess = {
+  runtime: Runtime
+  resolver: MailResolver
+  policy: AddressPolicy
+  trusted: { rootX: string; probeX: string }
+  passwordOf: (secret: string, waitMs: number) => Promise<string>
+  /** Gets only this probe's messages. */
+  onMail: OnMail
+  logger: Logger
+}
+
+/** Short, because a probe that is stopping waits for it. */
+const secretWaitMs = 2 * secondMs
+/** A server ends the session when its access token expires. The token is renewed in the background. */
+const sessionMs = 15 * minuteMs
+
+export function openForwardMailbox(mailbox: ForwardMailbox, access: MailboxAccess): Inbox {
+  const { host, port, tls, ca, folder, user, secret, uses_oauth } = mailbox
+  const { runtime, logger, passwordOf } = access
+  const accessTokens: AccessTokens = {
+    current: async () => ({
+      text: await passwordOf(secret, secretWaitMs),
+      renewAtMs: runtime.monotonicMs() + sessionMs,
+    }),
+    forget: () => {},
+  }
+  let connections = 0
+  return createImapInbox({
+    host,
+    port,
+    secure: tls === 'implicit',
+    requiresTls: true,
+    ...(ca !== undefined && { ca }),
+    user,
+    mailbox: folder,
+    ...(uses_oauth && { accessTokens }),
+    prepare: async () => ({
+      address: await addressOf(mailbox, access, connections++),
+      ...(!uses_oauth && { password: await passwordOf(secret, secretWaitMs) }),
+    }),
+    isShared: true,
+    onMail: async (mail) => {
+      const claim = claimOf(mail, access.trusted)
+      if (claim === 'own') return await access.onMail(mail)
+      return claim === 'left_over' ? 'recorded' : claim === 'awaited' ? 'later' : 'not_ours'
+    },
+    runtime,
+    logger: logger.child({ inbox: 'forward mailbox' }),
+  })
+}
+
+/** Each connection uses the host's next address, as the one before may be unreachable. */
+async function addressOf({ host, port }: ForwardMailbox, { resolver, policy }: MailboxAccess, turn: number) {
+  const { addresses } = await resolveHost(host, resolver)
+  const verdicts = addresses.map(({ address }) => ({ address, ...checkTarget(address, port, policy) }))
+  const allowed = verdicts.filter((verdict) => verdict.allowed)
+  const chosen = allowed[turn % allowed.length]
+  if (chosen !== undefined) return chosen.address
+  const reasons = verdicts.flatMap((verdict) => (verdict.allowed ? [] : verdict.reason))
+  throw new MailscoutError('TARGET_FORBIDDEN', `${host} is not allowed: ${reasons.join('; ')}`)
+}

@@ -1,0 +1,32 @@
+/**
+ * Decides whether a forward's failure may be that of the forward mailbox. Its control messages then decide
+ * (probe/forwards/control-messages.ts). Pure.
+ */
+import { forwardMailboxStage } from '../../common/wire/results.ts'
+import { controlGapMs, controlTimeoutMs } from '../forwards/control-messages.ts'
+import type { Ending, RoundTrip } from './round-trip-state.ts'
+
+/** A failure at the customer's MX happens before the message could have been forwarded. */
+export const dependsOnMailbox = ({ course }: RoundTrip, { outcome, detail }: Ending): boolean =>
+  course.forwarded === true &&
+  (['timeout', 'bounced', 'slow'].includes(outcome) ||
+    (outcome === 'blocked' && detail.dsn_words !== undefined))
+
+/** A bounce or a delay notification says so (match-mail.ts). */
+export const wasRefusedByMailbox = ({ detail }: Ending): boolean => detail.stage === forwardMailboxStage
+
+export const mailboxHoldEndOf = (held: Ending): number =>
+  held.finishedAt.monotonicMs + controlGapMs + controlTimeoutMs + 1000
+
+export function blamedOnMailbox(ending: Ending): Ending {
+  const { short_timeout_s: _, server_words: __, ...detail } = ending.detail
+  const reason = wasRefusedByMailbox(ending)
+    ? 'The message was forwarded, but the forward mailbox did not take it.'
+    : 'The message did not come back in time, but the forward mailbox is not known to have worked.'
+  return {
+    ...ending,
+    outcome: 'not_run',
+    hard: false,
+    detail: { ...detail, stage: forwardMailboxStage, reason },
+  }
+}
