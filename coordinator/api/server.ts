@@ -60,6 +60,7 @@ import { startLive } from './incidents/live.ts'
 import { liveReaders } from './incidents/live-readers.ts'
 import { registerStream } from './incidents/stream.ts'
 import { registerDiscoveries } from './monitors/discoveries.ts'
+import { registerForwards } from './monitors/forwards.ts'
 import { registerJobProgress } from './monitors/job-progress.ts'
 import { registerMaintenanceWindows } from './monitors/maintenance-windows.ts'
 import { registerMonitorPreview } from './monitors/monitor-preview.ts'
@@ -81,6 +82,7 @@ import { registerReporters } from './reporters/reporters.ts'
 import { registerServerReports } from './reporters/server-reports.ts'
 import { addSecurityHeaders } from './security-headers.ts'
 import { registerBranding, serveLogo } from './settings/branding.ts'
+import { registerForwardMailbox } from './settings/forward-mailbox.ts'
 import { registerMailAccount } from './settings/mail-account.ts'
 import { registerSettings } from './settings/settings.ts'
 import { serveStatusPages } from './status/serve.ts'
@@ -215,6 +217,8 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerSettings(app, context)
   registerMailAccount(app, context)
   registerReportMailbox(app, context)
+  registerForwardMailbox(app, context)
+  registerForwards(app, context)
   registerStream(app, context)
   registerHeavyResources(app, context)
 }

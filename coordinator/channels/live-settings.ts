@@ -1,7 +1,8 @@
 /** Settings that can change while a coordinator runs. Read a field when it is needed, and keep no copy. */
 
 import type { BlocklistSetting } from '../../common/deliverability/blocklists.ts'
-import type { Reference } from '../../common/wire/assignment.ts'
+import type { AccessTokens } from '../../common/oauth.ts'
+import type { ForwardMailbox, Reference } from '../../common/wire/assignment.ts'
 import type { ChannelKind } from '../core/notifications/channels.ts'
 import type { Destination, Outlets } from './channel.ts'
 
@@ -19,6 +20,9 @@ export type LiveSettings = Outlets & {
   /** Recipients of alerts about Mailscout itself. If there are none, these alerts are only logged. */
   readonly operator: readonly OperatorDestination[]
   readonly references: readonly Reference[]
+  readonly forwardMailbox: ForwardMailbox | null
+  /** Its password, or the source of its access tokens. */
+  readonly forwardLogin: string | AccessTokens | undefined
   readonly blocklists: readonly BlocklistSetting[]
   /** Null if not set. */
   readonly publicUrl: string | null

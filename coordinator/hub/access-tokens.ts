@@ -1,4 +1,8 @@
 /** Sends a probe the access token for a login in its assignments or jobs, encrypted to the probe's key. */
+
+import { minuteMs } from '../../common/durations.ts'
+import { errorMessage } from '../../common/errors.ts'
+import type { AccessTokens } from '../../common/oauth.ts'
 import type { TokenAnswer } from '../../common/wire/access-token.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { open, seal } from '../../common/wire/seal.ts'
@@ -6,6 +10,7 @@ import { agreedKey, createBoxKeyPair, encrypt } from '../../common/wire/secret-b
 import type { Issued } from '../flow/monitors/access-tokens.ts'
 import { oauthSecretForProbe } from '../store/monitors/secrets.ts'
 import type { LinkContext, Session } from './context.ts'
+import { forwardLoginFor } from './forward-login.ts'
 import { signedBy } from './handshake.ts'
 
 export async function sendToken(
@@ -34,13 +39,25 @@ export async function sendToken(
     const token = await seal('token', body, { ...signer, issuedAtMs: runtime.wallMs() })
     socket.sendFrame({ v: wireVersion, type: 'token', token })
   }
-  if (stored === undefined)
+  const { login } = (await forwardLoginFor(context, probe.id, [secret])) ?? {}
+  const issuing = typeof login === 'object' ? tokenOfMailbox(context, login) : stored && tokens.of(stored)
+  if (issuing === undefined)
     return await answer({ reason: 'the login has been replaced or deleted', rejected: false, renewAtMs: 0 })
   // Not awaited: the probe's results must not wait behind a slow provider.
-  void tokens
-    .of(stored)
+  void issuing
     .then(answer)
     .catch((error: unknown) =>
       logger.error({ err: error, probe: probe.id }, 'sending an access token failed'),
     )
+}
+
+/** The coordinator renews its own tokens shortly before they expire. Never rejects. */
+async function tokenOfMailbox({ runtime }: LinkContext, tokens: AccessTokens): Promise<Issued> {
+  try {
+    const { text, renewAtMs } = await tokens.current()
+    return { token: text, renewAtMs, endsAtMs: renewAtMs + minuteMs }
+  } catch (error) {
+    const renewAtMs = runtime.monotonicMs() + minuteMs
+    return { reason: errorMessage(error).slice(0, 400), rejected: false, renewAtMs }
+  }
 }

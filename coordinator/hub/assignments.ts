@@ -29,7 +29,10 @@ async function makeManifest(
   const buckets = await currentBuckets(context, session, changed ?? 'all')
   const references = [...settings.references]
   const page_hashes = hashesOn(buckets)
-  const hash = sha256(JSON.stringify([page_hashes, references]))
+  const forward_mailbox = session.capabilities.includes('forwards') ? settings.forwardMailbox : null
+  const hash = sha256(
+    JSON.stringify([page_hashes, references, ...(forward_mailbox ? [forward_mailbox] : [])]),
+  )
   const version = await versionManifest(database.system, session.probe.id, hash)
   session.buckets = buckets
   if (changed !== undefined && version === session.manifestVersion) return
@@ -37,7 +40,13 @@ async function makeManifest(
   const nowMs = runtime.wallMs()
   const manifest = await seal(
     'manifest',
-    { version, valid_until: nowMs + manifestValidMs, page_hashes, references },
+    {
+      version,
+      valid_until: nowMs + manifestValidMs,
+      page_hashes,
+      references,
+      ...(forward_mailbox && { forward_mailbox }),
+    },
     {
       key: keys.signing,
       issuer: keys.installation,

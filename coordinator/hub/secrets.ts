@@ -1,4 +1,5 @@
 /** Sends a probe the passwords for its assignments and jobs, encrypted to a key that only the probe has. */
+
 import { isMailscoutError, type MailscoutError } from '../../common/errors.ts'
 import type { Secrets } from '../../common/wire/documents.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
@@ -6,6 +7,7 @@ import { open, seal } from '../../common/wire/seal.ts'
 import { agreedKey, createBoxKeyPair, encrypt } from '../../common/wire/secret-box.ts'
 import { type EncryptedSecret, secretsForProbe } from '../store/monitors/secrets.ts'
 import type { HubContext, Session } from './context.ts'
+import { forwardLoginFor } from './forward-login.ts'
 import { signedBy } from './handshake.ts'
 
 export async function sendSecrets(
@@ -20,6 +22,8 @@ export async function sendSecrets(
   const key = agreedKey(ours, request.x)
   const stored = await secretsForProbe(database.system, probe.id, request.secrets)
   const passwords = readPasswords(context, probe.id, stored)
+  const ofForwards = await forwardLoginFor(context, probe.id, request.secrets)
+  if (typeof ofForwards?.login === 'string') passwords.set(ofForwards.secret, ofForwards.login)
   const boxes = [...passwords].map(([secret, password]) => ({
     secret,
     box: encrypt(key, password, [probe.id, secret], runtime).toString('base64url'),

@@ -66,7 +66,7 @@ export async function wakeSessions(
     (payload) => void onProbeChanged(payload).catch(fail),
     onListening,
   )
-  // The reference servers are part of every manifest.
+  // The reference servers and the forward mailbox are part of every manifest.
   const unsubscribe = context.settings.subscribe(() => {
     for (const session of sessions.values()) {
       stale.set(session, stale.get(session) ?? [])

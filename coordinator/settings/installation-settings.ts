@@ -1,10 +1,11 @@
 /** The effective settings. The environment takes precedence over what is stored. */
+
 import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import type { AccessTokens } from '../../common/oauth.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { createAddressPolicy } from '../../common/smtp/address-policy.ts'
-import type { Reference } from '../../common/wire/assignment.ts'
+import type { ForwardMailbox, Reference } from '../../common/wire/assignment.ts'
 import type { AccountSecret, SmtpAccount } from '../channels/email/account.ts'
 import type { Network } from '../channels/http/network.ts'
 import type { Heartbeat, LiveSettings, OperatorDestination } from '../channels/live-settings.ts'
@@ -15,9 +16,17 @@ import type { Sql } from '../store/db/connection.ts'
 import { readSettingRows, type SettingRow, saveSetting } from '../store/settings/settings.ts'
 import { accountTokens, type Rotations } from './account-tokens.ts'
 import { readCache, textOfRows, writeCache } from './cache-file.ts'
+import { forwardAccountOf, forwardMailboxOf } from './forward-mailbox.ts'
+import type { ImapMailbox } from './imap-mailbox.ts'
 import type { MailAccount } from './mail-account.ts'
-import type { ReportMailbox } from './report-mailbox.ts'
-import { alertAccountOf, noSettings, openSettings, type StoredSettings, sealSetting } from './stored.ts'
+import {
+  accountNames,
+  alertAccountOf,
+  noSettings,
+  openSettings,
+  type StoredSettings,
+  sealSetting,
+} from './stored.ts'
 
 /** Null: the variable is not set. */
 export type FromEnvironment = {
@@ -51,6 +60,7 @@ export class InstallationSettings implements LiveSettings {
   readonly #listeners = new Set<() => void>()
   #stored: StoredSettings
   #gateways: readonly Gateway[]
+  #forwardMailbox: ForwardMailbox | null = null
   /** The serialized rows that are applied, and those in the cache file. */
   #applied = textOfRows([])
   #cached: string
@@ -96,8 +106,17 @@ export class InstallationSettings implements LiveSettings {
     return this.#stored.mail_account
   }
 
-  get reportMailbox(): ReportMailbox | null {
+  get reportMailbox(): ImapMailbox | null {
     return this.#stored.report_mailbox
+  }
+
+  get forwardMailbox(): ForwardMailbox | null {
+    return this.#forwardMailbox
+  }
+
+  get forwardLogin(): string | AccessTokens | undefined {
+    const account = forwardAccountOf(this.#stored)
+    return account?.password ?? this.tokensOf(account)
   }
 
   /** The built-in probe reads MAILSCOUT_ALLOW_TARGETS like any other probe, so both lists apply. */
@@ -168,8 +187,7 @@ export class InstallationSettings implements LiveSettings {
 
   readonly #rotations: Rotations = {
     latestOf: (entered) => {
-      const { smtp_refresh_token, mail_account_refresh_token, report_mailbox_refresh_token } = this.#stored
-      const saved = [smtp_refresh_token, mail_account_refresh_token, report_mailbox_refresh_token]
+      const saved = accountNames.map((name) => this.#stored[`${name}_refresh_token`])
       return this.#unsaved.get(entered) ?? saved.find((one) => one?.entered === entered)?.latest ?? entered
     },
     rotate: (entered, latest) => {
@@ -184,6 +202,7 @@ export class InstallationSettings implements LiveSettings {
       smtp_refresh_token: this.environment.smtp ?? this.#stored.smtp,
       mail_account_refresh_token: this.#stored.mail_account,
       report_mailbox_refresh_token: this.#stored.report_mailbox,
+      forward_mailbox_refresh_token: this.#stored.forward_mailbox,
     })
     for (const [entered, latest] of this.#unsaved) {
       const users = accounts.filter(([, account]) => account?.oauth?.refresh_token === entered)
@@ -207,8 +226,10 @@ export class InstallationSettings implements LiveSettings {
       )
       const next: StoredSettings = { ...noSettings, ...Object.fromEntries(kept), ...opened }
       if (Object.keys(opened).length === rows.length) this.#applied = text
-      if (JSON.stringify(next) === JSON.stringify(before)) return
+      const forwardMailbox = forwardMailboxOf(next, rows)
+      if (JSON.stringify([next, forwardMailbox]) === JSON.stringify([before, this.#forwardMailbox])) return
       this.#stored = next
+      this.#forwardMailbox = forwardMailbox
     } catch (error) {
       this.#options.logger.error({ reason: errorMessage(error) }, 'the stored settings cannot be decrypted')
       return

@@ -9,8 +9,8 @@ import type { ShownDestination } from '../channels/stored-destination.ts'
 import type { VoiceAccount } from '../channels/voice/account.ts'
 import type { SecretKeys } from '../keys/secret-keys.ts'
 import type { SettingRow } from '../store/settings/settings.ts'
+import type { ImapMailbox } from './imap-mailbox.ts'
 import type { MailAccount } from './mail-account.ts'
-import type { ReportMailbox } from './report-mailbox.ts'
 
 export type StoredDestination = ShownDestination & { id: string; destination: Destination }
 
@@ -33,11 +33,13 @@ export type StoredSettings = {
   monitored_networks: string[] | null
   destination_networks: string[]
   mail_account: MailAccount | null
-  report_mailbox: ReportMailbox | null
+  report_mailbox: ImapMailbox | null
+  forward_mailbox: ImapMailbox | null
   heartbeat_url: string | null
   smtp_refresh_token: RotatedToken | null
   mail_account_refresh_token: RotatedToken | null
   report_mailbox_refresh_token: RotatedToken | null
+  forward_mailbox_refresh_token: RotatedToken | null
 }
 
 export const noSettings: StoredSettings = {
@@ -54,11 +56,16 @@ export const noSettings: StoredSettings = {
   destination_networks: [],
   mail_account: null,
   report_mailbox: null,
+  forward_mailbox: null,
   heartbeat_url: null,
   smtp_refresh_token: null,
   mail_account_refresh_token: null,
   report_mailbox_refresh_token: null,
+  forward_mailbox_refresh_token: null,
 }
+
+/** Each may have a rotated refresh token. */
+export const accountNames = ['smtp', 'mail_account', 'report_mailbox', 'forward_mailbox'] as const
 
 /** The account that alert e-mails are sent through. */
 export function alertAccountOf(stored: StoredSettings): SmtpAccount | null {

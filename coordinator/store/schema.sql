@@ -269,6 +269,7 @@ create table customers (
   suspended_at timestamptz,
   suspension_notice text,
   report_tag text not null default "right"(replace(gen_random_uuid()::text, '-', ''), 15),
+  forward_tag text not null default "right"(replace(gen_random_uuid()::text, '-', ''), 15),
   check ((deleted_at is null) = (service_level_id is not null))
 );
 create index customers_by_name on customers (name collate "C", id);
@@ -837,7 +838,7 @@ create table monitors (
   customer_id uuid not null references customers(id),
   id uuid not null,
   name text not null,
-  kind text not null check (kind in ('roundtrip', 'smtp', 'imap', 'pop3', 'mailbox')),
+  kind text not null check (kind in ('roundtrip', 'smtp', 'imap', 'pop3', 'mailbox', 'forward')),
   target jsonb not null,
   period_s int not null,
   timeout_s int not null,
@@ -886,6 +887,7 @@ create index monitors_by_quorum on monitors (quorum) where deleted_at is null;
 create index monitors_by_team_policy on monitors (team_policy_id) where team_policy_id is not null;
 create unique index monitors_external_id on monitors (customer_id, external_id)
   where external_id is not null and deleted_at is null;
+create index monitors_forwards on monitors (id) where kind = 'forward' and deleted_at is null;
 create index monitors_paused on monitors (customer_id) where pause is not null;
 create index monitors_short on monitors (short_among) where short_among is not null;
 create index monitors_to_assign on monitors (assign_at) where assign_at is not null;

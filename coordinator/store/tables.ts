@@ -180,6 +180,7 @@ export type Tables = {
     suspended_at: number | null
     suspension_notice: string | null
     report_tag: string
+    forward_tag: string
   }
   destination_states: {
     customer_id: string | null
@@ -521,7 +522,7 @@ export type Tables = {
     customer_id: string
     id: string
     name: string
-    kind: 'roundtrip' | 'smtp' | 'imap' | 'pop3' | 'mailbox'
+    kind: 'roundtrip' | 'smtp' | 'imap' | 'pop3' | 'mailbox' | 'forward'
     target: unknown
     period_s: number
     timeout_s: number

@@ -73,7 +73,7 @@ export const nightly: readonly Run[] = [
   { part: 'sim', args: ['--seeds', '20', ...years, '--away', '--quick'], minutes: 10 },
   { part: 'kills', args: ['--kills', '20', '--monitors', '20'], minutes: 15 },
   { part: 'cluster', args: ['--failures', '1'], minutes: 15 },
-  ...casesIn('nightly').map((name): Run => ({ part: 'system', args: [name], minutes: 40 })),
+  ...casesIn('nightly').map((name): Run => ({ part: 'system', args: [name], minutes: 50 })),
   { part: 'deb', args: [], minutes: 45 },
   { part: 'mutants', args: [], minutes: 120 },
   { part: 'compose', args: [], minutes: 45 },

@@ -9,9 +9,8 @@ import {
 } from '../../contract/aggregate-reports/mailbox.ts'
 import { ListQuery, listOf, query } from '../../contract/schemas.ts'
 import { showMailAccount } from '../../manage/access/account-login.ts'
-import { readReportMailbox, saveReportMailbox } from '../../manage/aggregate-reports/mailbox.ts'
-import { fieldError } from '../../manage/errors.ts'
-import type { ReportMailbox as Mailbox } from '../../settings/report-mailbox.ts'
+import { saveReportMailbox } from '../../manage/aggregate-reports/mailbox.ts'
+import { readImapMailbox, testLogin } from '../../manage/settings/imap-mailbox.ts'
 import { expediteReading, listSkipped, readMailboxState } from '../../store/aggregate-reports/mailbox.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
@@ -19,7 +18,6 @@ import { pageOf, pagingOf } from '../cursor.ts'
 import { isoOrNull } from '../views.ts'
 
 const path = '/settings/report-mailbox'
-const testMsMax = 60_000
 
 export function registerReportMailbox(app: ApiServer, context: ApiContext): void {
   const { database, settings } = context
@@ -41,7 +39,7 @@ export function registerReportMailbox(app: ApiServer, context: ApiContext): void
     body: ReportMailbox,
   }
   app.put(path, { config, schema: set }, async (request, reply) => {
-    const mailbox = readReportMailbox(request.body, settings.reportMailbox)
+    const mailbox = readImapMailbox(request.body, settings.reportMailbox)
     await testLogin(context, mailbox)
     await change(context, { request, reply }, (tx) => saveReportMailbox(tx, request.identity, mailbox))
     await settings.load(database.system)
@@ -85,14 +83,6 @@ export function registerReportMailbox(app: ApiServer, context: ApiContext): void
       received_at: isoTime(received_ms),
       retry_at: isoOrNull(retry_ms),
     }))
-  })
-}
-
-async function testLogin({ settings, runtime }: ApiContext, mailbox: Mailbox): Promise<void> {
-  const { withFolder, MailboxError } = await import('../../flow/aggregate-reports/mailbox/folder.ts')
-  const access = { tokens: settings.tokensOf(mailbox), runtime, signal: AbortSignal.timeout(testMsMax) }
-  await withFolder(mailbox, access, async () => {}).catch((error: unknown) => {
-    throw error instanceof MailboxError ? fieldError('imap.host', `failed the test: ${error.message}`) : error
   })
 }
 

@@ -1,8 +1,10 @@
 /** The records that a domain must publish to get reports, checked against live DNS. */
+
 import { createDnsClient } from '../../../common/dns/client.ts'
+import { addressWithTag } from '../../../common/mail/plus-address.ts'
 import { ReportRecords } from '../../contract/aggregate-reports/domains.ts'
 import { ById } from '../../contract/schemas.ts'
-import { addressWithTag, ownersOf } from '../../core/aggregate-reports/owners.ts'
+import { ownersOf } from '../../core/aggregate-reports/owners.ts'
 import { recordsFor } from '../../core/aggregate-reports/records.ts'
 import { found } from '../../manage/errors.ts'
 import { readDirectory, reportTagOf } from '../../store/aggregate-reports/domains.ts'

@@ -1,11 +1,13 @@
 import { Onboarded, Onboarding } from '../../contract/config/onboarding.ts'
 import type { ResponderSystem } from '../../contract/monitors/responder.ts'
+import { forwardAddressOf } from '../../core/forwards/guide.ts'
 import { onboard } from '../../manage/onboarding/onboard.ts'
 import type { OnboardedRow } from '../../store/config/onboarding.ts'
 import { readNeighbors } from '../../store/monitors/monitors.ts'
 import { showCustomer } from '../access/customers.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
+import { noForwardMailbox } from '../monitors/forwards.ts'
 import { noReturnDomains, prepareGuides } from '../monitors/responder.ts'
 import { showChange } from './config.ts'
 
@@ -42,7 +44,14 @@ export function registerOnboarding(app: ApiServer, context: ApiContext): void {
         if (!guide?.one_line) notes.add(guide ? needsSteps(system) : `${noReturnDomains(request.identity)}.`)
         return guide?.one_line?.command ?? null
       }
-      const shown = monitors.map((monitor) => ({ ...monitor, responder_command: commandOf(monitor) }))
+      const mailbox = context.settings.forwardMailbox?.address
+      if (mailbox === undefined && monitors.some(({ forward_tag }) => forward_tag !== null))
+        notes.add(`${noForwardMailbox(request.identity)}.`)
+      const shown = monitors.map((monitor) => ({
+        ...monitor,
+        responder_command: commandOf(monitor),
+        forward_address: forwardAddressOf(mailbox, monitor.forward_tag),
+      }))
       return {
         ...ids,
         customer: showCustomer(customer),

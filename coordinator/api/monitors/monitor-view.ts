@@ -4,7 +4,13 @@ import { sendsMail } from '../../../common/monitor-types/kinds.ts'
 import { isRelayable } from '../../../common/wire/abilities.ts'
 import { settingsOf } from '../../contract/monitors/monitor-settings.ts'
 import type { Monitor, Verdict } from '../../contract/monitors/monitors.ts'
-import { allowsLegacyTls, legacyTlsWarning, quotaWarnings } from '../../core/monitors/setting-warnings.ts'
+import { forwardAddressOf } from '../../core/forwards/guide.ts'
+import {
+  allowsLegacyTls,
+  legacyTlsWarning,
+  missingForwards,
+  quotaWarnings,
+} from '../../core/monitors/setting-warnings.ts'
 import { mailboxExcess, mailboxUseOf } from '../../core/quotas/monitor-quota.ts'
 import { relayExcess } from '../../core/quotas/relay-cap.ts'
 import { volumeOf } from '../../core/quotas/volume.ts'
@@ -36,6 +42,7 @@ export function showMonitor(
     pause,
     resume_at,
     effective_team_policy_id,
+    forward_tag,
     ...row
   }: MonitorRow,
   installation: Installation,
@@ -57,6 +64,7 @@ export function showMonitor(
     etag: etagOf([settingsOf(row), row.external_id, row.labels, row.team_policy_id]),
     alerts_team: effective_team_policy_id !== null,
     target: showTarget(row.target),
+    forward_address: forwardAddressOf(installation.forward_mailbox, forward_tag),
     maintenance:
       maintenance === null
         ? null
@@ -79,6 +87,7 @@ export function showMonitor(
       ...quotaWarnings('mailbox_quota', [mailboxExcess(use)]),
       ...quotaWarnings('relay_cap', [relayExcess(relays, row.period_s, { isCounted: true })]),
       ...(allowsLegacyTls(row.target) ? [legacyTlsWarning] : []),
+      ...missingForwards(latest),
     ],
     routes: routes.map((route) => showRoute(route, now_ms)),
     certificates: showCertificates({ target: row.target, latest, routes }),
@@ -99,6 +108,7 @@ function showVerdict({
   reason,
   detail,
   overdue_ms,
+  return_address,
 }: EvaluatedLocation): Static<typeof Verdict> {
   return {
     probe_id,
@@ -108,6 +118,7 @@ function showVerdict({
     at: isoOrNull(test?.finished_ms ?? null),
     reason,
     rtt_ms,
+    return_address,
     relay: detail?.relay ?? null,
     overdue_since: isoOrNull(overdue_ms),
   }

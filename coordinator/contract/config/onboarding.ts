@@ -1,9 +1,11 @@
 /** One request for a customer with its contacts, escalation policy and monitors, keyed by `external_id`. */
+
 import { type Static, Type } from 'typebox'
 import { Customer, CustomerChange } from '../access/customers.ts'
 import { NewContact } from '../alerting/contacts.ts'
 import { PolicyChange } from '../alerting/escalation-policies.ts'
 import { ExternalId, LabelChanges } from '../labels.ts'
+import { ForwardAddress } from '../monitors/forwards.ts'
 import { monitorSettings } from '../monitors/monitor-settings.ts'
 import { System } from '../monitors/responder.ts'
 import { nameSchemas } from '../names.ts'
@@ -121,6 +123,7 @@ export const Onboarded = Type.Object({
           'why. `GET /v1/monitors/{id}/responder` has the whole guide',
         'curl -fsSLO https://mailscout.example/responder/install.sh && sh install.sh …',
       ),
+      forward_address: ForwardAddress,
     }),
     { description: 'The monitors of the request, in its order' },
   ),

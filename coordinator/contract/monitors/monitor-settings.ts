@@ -74,7 +74,7 @@ const settings = {
     default: false,
     schema: field(
       Type.Boolean(),
-      'For round trips and mailbox checks: when a reply is overdue by the history of the monitor, send ' +
+      'For monitors that send a message: when a reply is overdue by the history of the monitor, send ' +
         'follow-up tests, and fail before `timeout_s` if those go unanswered too',
       false,
     ),
@@ -83,7 +83,8 @@ const settings = {
     default: false,
     schema: field(
       Type.Boolean(),
-      'Also accept a test message that comes back without a responder timestamp, as from a plain forward',
+      'Also accept a test message that comes back without a responder timestamp. That needs a forward ' +
+        'to the return address of every location, so prefer the type `forward`',
       false,
     ),
   },
@@ -109,7 +110,7 @@ const settings = {
 /** A preset is shorthand for several settings, not a setting itself (manage/monitors/presets.ts). */
 export const Preset = field(
   oneOf('quick', 'classic'),
-  'Fills in `follow_up` and `period_s` of a round trip or mailbox check, unless they are given too. ' +
+  'Fills in `follow_up` and `period_s` of a monitor that sends a message, unless they are given too. ' +
     '`quick`: follow-up tests, at the shortest interval down to 5 minutes that the service level and all ' +
     'sending limits allow; with three or more locations, 20 minutes. `classic`: none, and 20 minutes',
   'quick',

@@ -80,8 +80,9 @@ export const SettingWarning = Type.Object({
   code: field(
     oneOf(...settingWarningCodes),
     "`mailbox_quota`: the customer's mailbox exceeds a limit of its provider. `probe_quota`: a probe's " +
-      "relay or return mailbox does. `relay_cap`: the customer's monitors need more messages an hour " +
-      'than a probe relays for one customer. `legacy_tls`: outdated TLS is accepted. More may be added',
+      "relay or return mailbox, or the forward mailbox, does. `relay_cap`: the customer's monitors need " +
+      'more messages an hour than a probe relays for one customer. `legacy_tls`: outdated TLS is ' +
+      'accepted. `missing_forwards`: with `accept_echo`, some locations get nothing back. More may be added',
     'mailbox_quota',
   ),
   text: field(

@@ -28,6 +28,7 @@ import {
   Text,
   Time,
 } from '../schemas.ts'
+import { ForwardAddress } from './forwards.ts'
 import { monitorSettings, Preset } from './monitor-settings.ts'
 import { Certificate, MessagesPerDay, MonitorWarning, Route, SettingWarning } from './monitor-warnings.ts'
 
@@ -47,6 +48,11 @@ export const Verdict = Type.Object({
   at: field(orNull(Time), 'When its last test ended; null if it has run none', at('15:13:52.865')),
   reason: field(Text, 'The reason: `returned`, `failed`, `probe_unproven`, … More may be added', 'returned'),
   rtt_ms: field(orNull(Num), 'Its round-trip or response time in ms; null if it did not complete', 4210.7),
+  return_address: field(
+    orNull(Text),
+    'With `accept_echo`: where a forward must go for this location; otherwise null',
+    null,
+  ),
   relay: field(orNull(Text), 'The relay that its last test was sent through, which hides greylisting', null),
   overdue_since: field(orNull(Time), 'When a test started whose reply is overdue and still awaited', null),
 })
@@ -102,6 +108,7 @@ export const Monitor = Type.Object({
     'What the overview groups it by: the name of its mail system, or else the domain of its target',
     'acme.example',
   ),
+  forward_address: ForwardAddress,
   overdue_s: field(
     orNull(Int),
     'With `follow_up`: when a reply is overdue, in seconds, as learned from earlier replies. Otherwise null',

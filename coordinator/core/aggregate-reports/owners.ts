@@ -10,9 +10,6 @@ export const unassigned = teamId
 /** Matches the tag of a customer's own address, which the database generates. */
 const tagPattern = /\+([0-9a-f]{15})@/gi
 
-export const addressWithTag = (mailbox: string, tag: string): string =>
-  mailbox.replace(/(\+[^@]*)?@/, `+${tag}@`)
-
 export const tagsIn = (text: string): string[] =>
   [...text.matchAll(tagPattern)].map(([, tag = '']) => tag.toLowerCase())
 

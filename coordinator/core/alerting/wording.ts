@@ -30,7 +30,7 @@ export function factsOf(
     since_ms,
     ...(outage && { outage }),
     flapping,
-    is_service: incident.monitor_kind !== 'roundtrip',
+    is_service: incident.monitor_kind !== 'roundtrip' && incident.monitor_kind !== 'forward',
     failing_regions: regionsOf(votes.filter(({ vote }) => vote === 'fail')),
     passing_regions: regionsOf(votes.filter(({ vote }) => vote === 'pass')),
     ...(regionsOf([...incident.votes, ...votes]).length === 1 && { has_one_location: true }),

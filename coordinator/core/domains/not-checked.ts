@@ -10,7 +10,7 @@ type Why = { reason: string; fix: string | null }
 
 const noMessage: Why = {
   reason: 'No message from this domain has been checked yet.',
-  fix: 'That needs a round trip that passes, or a mailbox check with an outgoing server.',
+  fix: 'That needs a responder that replies, or a mailbox check with an outgoing server.',
 }
 
 function whyOf(check: CheckName, tallies: readonly Tally[], hasRun: boolean): Why {

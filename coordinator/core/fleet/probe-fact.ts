@@ -18,6 +18,8 @@ export type ProbeFact = {
   needs_new_token: boolean
   inbox_ok: boolean
   inbox_detail: string
+  /** Null if the forward mailbox works for it, and absent if it does not use that. */
+  forward_mailbox_problem?: string | null | undefined
   /** How many mail systems reject it as a sender and, if any do, how many monitors it tests. */
   rejected_by: number
   monitors_held: number

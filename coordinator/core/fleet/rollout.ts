@@ -17,6 +17,7 @@ export type RolloutLocation = FailureDomain & {
 }
 
 export type RolloutMonitor = Pick<TestPlan, 'kind' | 'target'> & {
+  accept_echo?: boolean
   quorum: number
   vantages_max: number
   locations: readonly RolloutLocation[]
@@ -44,7 +45,9 @@ export function nextStep(monitor: RolloutMonitor): RolloutStep {
     ({ version, abilities }) => knowsPlan(version, monitor) && canRun(abilities, monitor) === 'yes',
   )
   const unanswered = able.filter((location) => location.unanswered)
-  const missing_domains = [...new Set(unanswered.map(({ return_domain }) => return_domain))].sort()
+  // A forward lacks addresses instead, which the monitor itself names.
+  const unknown = monitor.accept_echo ? [] : unanswered
+  const missing_domains = [...new Set(unknown.map(({ return_domain }) => return_domain))].sort()
   const couldGrow = monitor.quorum < rolloutQuorum && monitor.vantages_max >= rolloutQuorum && isQuorum(able)
   if (!couldGrow) return { missing_domains, waiting_for: unanswered, vantages: null }
   const isReady = unanswered.length === 0 && isQuorum(able.filter(({ passed }) => passed))

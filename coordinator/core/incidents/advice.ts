@@ -7,10 +7,16 @@ import type { OfReporter, Problem } from './reporter-explanation.ts'
 import type { PathStep } from './steps.ts'
 import { lacksAddress } from './unknown-address.ts'
 
-export function adviceOf({ suspects, address }: Diagnosis, facts: CauseFacts): string {
+export function adviceOf({ suspects, address, is_forward }: Diagnosis, facts: CauseFacts): string {
   const { finding } = facts
   const [step] = suspects
   if (step === undefined) return 'The problem may be on the side of the probes. Check their health first.'
+  const isUnknown =
+    finding?.source === 'reporter'
+      ? lacksAddress(finding)
+      : (finding?.source === 'mx' ? finding.answer : facts).code === 'unknown_address'
+  if (is_forward && isUnknown)
+    return 'Create the test address and its forward again. Check other addresses too.'
   if (finding?.source === 'reporter') return reporterAdvice(finding, step)
   if (facts.preferred !== undefined)
     return `Start with the preferred MX, ${facts.preferred.host}. Then flush the queue on ${facts.host}.`
@@ -20,6 +26,11 @@ export function adviceOf({ suspects, address }: Diagnosis, facts: CauseFacts): s
       : "Other mail arrives, so start with the responder and the server's outgoing queue."
   if (suspects.length === 1)
     return adviceByCode[finding?.source === 'mx' ? finding.answer.code : facts.code] ?? adviceByStep[step]
+  if (is_forward && (facts.code === 'nothing' || facts.code === 'relayed'))
+    return (
+      'Check that the forwarding rule still exists and that no spam filter keeps the message from it. Then ' +
+      'look at the queue. Microsoft 365 may block a forward without a bounce.'
+    )
   if (address !== undefined && step === 'relay')
     return "Search the server's mail log for the test address. If it is not there, check the relay's log."
   return "Search the server's mail log for the test message, and look at the queue."
@@ -38,6 +49,9 @@ const adviceByCode: Partial<Record<CauseFacts['code'], string>> = {
   refused: findRule,
   deferred: findRule,
   refuses_all: findRule,
+  forward_blocked:
+    'In Microsoft Defender, add an outbound anti-spam policy for the test mailbox, with "Automatic ' +
+    'forwarding rules" set to On. Remote domains and mail flow rules can block forwards too.',
   over_limit: 'Empty the mailbox, or raise the limit.',
 }
 
@@ -49,6 +63,7 @@ const adviceByStep: Record<PathStep, string> = {
   mailbox: 'Check that the mailbox exists and has room, and that the delivery agent is running.',
   responder: 'Run mailscout-responder doctor on the server, or install the responder again.',
   reply: "Look at the server's outgoing queue.",
+  forward: "Check the forwarding rule, and look at the server's outgoing queue.",
   imap: "Check the IMAP server's log.",
   pop3: "Check the POP3 server's log.",
   submission: "Check the submission service and the server's outgoing queue.",
@@ -78,7 +93,7 @@ function reporterAdvice(finding: OfReporter, step: PathStep): string {
       ? `Start or repair the content filter, ${flush}`
       : "Check the content filter's log and quarantine."
   if (code === 'sent' && next === 'server') return 'Follow the message in the log of the next server.'
-  if (code === 'sent' && step === 'mailbox')
+  if (code === 'sent' && (step === 'mailbox' || (step === 'forward' && !finding.is_outgoing)))
     return "Check the address's aliases, filter rules and spam folder."
   if (step === 'mailbox' || step === 'responder') return adviceByStep[step]
   if (code === 'bounced') return 'Fix what the response names. Mail that has bounced is not sent again.'

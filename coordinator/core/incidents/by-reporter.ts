@@ -19,7 +19,7 @@ export type Question = {
   /** By the test's own result. A reporter can only narrow them down. */
   suspects: readonly PathStep[]
   /** Where the monitor's message should end up. */
-  destination: 'mailbox' | 'responder'
+  destination: 'mailbox' | 'responder' | 'forward'
   address: string | undefined
   /** The server's response, if it deferred the probe itself. */
   deferral: string | undefined
@@ -43,8 +43,9 @@ export type Sighting = {
 const freshMs = 3 * minuteMs
 
 export function sightingOf(reporters: readonly ReporterEvidence[], question: Question): Sighting | undefined {
+  const candidates = [...question.suspects, ...(question.suspects.includes('forward') ? ['mailbox'] : [])]
   const possible = (sightings: Sighting[]) =>
-    sightings.filter(({ suspects }) => suspects.some((step) => question.suspects.includes(step)))
+    sightings.filter(({ suspects }) => suspects.some((step) => candidates.includes(step)))
   const ofTests = possible(reporters.flatMap((reporter) => sightingsOfTests(reporter, question)))
   const ofServers = possible(reporters.flatMap((reporter) => sightingOfServer(reporter, question) ?? []))
   return (
@@ -76,6 +77,7 @@ function seenOf({ incoming, responder, outgoing }: ReportedTest, question: Quest
     if (isOutgoingOnly) return outgoing && seenOutgoing(outgoing, 'submission')
     return incoming && { ...seenIncoming(incoming, 'mailbox'), for_mailbox: true }
   }
+  if (question.destination === 'forward') return incoming && seenForwarded(incoming)
   if (outgoing !== undefined) return seenOutgoing(outgoing, 'reply')
   const response = responder?.reason ?? null
   switch (responder?.action) {
@@ -114,6 +116,14 @@ function seenIncoming(trace: Trace, last: Question['destination']): Seen {
   const { state: code, ...facts } = trace
   const suspects = incomingSuspects(trace, last)
   return { code, ...facts, is_outgoing: false, suspects, is_fault: isFault(trace) }
+}
+
+/** The message keeps its id, so the log cannot tell a forward from the hand-over to an inner server. */
+function seenForwarded(trace: Trace): Seen {
+  const seen: Seen = { ...seenIncoming(trace, 'forward'), for_mailbox: true }
+  return trace.next === 'server' && trace.state !== 'held'
+    ? { ...seen, suspects: ['queue', 'forward'] }
+    : seen
 }
 
 function incomingSuspects({ state, next, response }: Trace, last: Question['destination']): PathStep[] {

@@ -45,8 +45,14 @@ export function withAnswerOfMx(monitor: Tested, failure: Failure, position: Posi
 
 /** The position of a message that stopped at one of `candidates`, and passed what lies before them. */
 export function positionAt(monitor: Tested, { detail }: Failure, candidates: readonly PathStep[]): Position {
-  const own = stepsOf(monitor, detail.relay !== undefined)
-  const known = candidates.filter((step) => own.includes(step))
+  const tested = stepsOf(monitor, detail.relay !== undefined)
+  const isForward = monitor.kind === 'forward'
+  // A forward's failure can show what its pass cannot: that there is a mailbox, and that it is at fault.
+  const own = isForward && candidates.join() === 'mailbox' ? tested.with(-1, 'mailbox') : tested
+  const named = isForward
+    ? candidates.map((step) => (step === 'responder' || step === 'reply' ? 'forward' : step))
+    : candidates
+  const known = [...new Set(named)].filter((step) => own.includes(step))
   const suspects = known.length > 0 ? known : own.slice(-1)
   const [first] = suspects
   const passed = first !== undefined && isDelivery(first) ? own.slice(0, own.indexOf(first)) : []
@@ -54,9 +60,11 @@ export function positionAt(monitor: Tested, { detail }: Failure, candidates: rea
   return { direction: detail.direction ?? directionOf(suspects), suspects, passed }
 }
 
+const outgoingSteps: readonly PathStep[] = ['reply', 'forward', 'submission']
+
 function directionOf(suspects: readonly PathStep[]): Direction | null {
-  if (suspects.every((step) => step === 'reply' || step === 'submission')) return 'outgoing'
-  return suspects.every((step) => isDelivery(step) && step !== 'reply') ? 'incoming' : null
+  if (suspects.every((step) => outgoingSteps.includes(step))) return 'outgoing'
+  return suspects.every((step) => isDelivery(step) && !outgoingSteps.includes(step)) ? 'incoming' : null
 }
 
 /** RFC 3463: an unknown recipient, or the state of its mailbox. */

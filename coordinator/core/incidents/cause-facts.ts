@@ -12,6 +12,7 @@ export type CauseCode =
   | 'no_own_route'
   | 'relay_cap'
   | 'relay_failed'
+  | 'forward_mailbox_failed'
   // No test shows a failure.
   | 'no_results'
   | 'too_few_passing'
@@ -20,7 +21,12 @@ export type CauseCode =
   | 'verbatim'
 
 /** Why the vote behind a cause does not count. */
-export type Doubt = 'not_verified' | 'may_be_faulty' | 'may_be_greylisted' | 'unknown_to_responder'
+export type Doubt =
+  | 'not_verified'
+  | 'may_be_faulty'
+  | 'may_be_greylisted'
+  | 'unknown_to_responder'
+  | 'not_in_forward'
 
 /** Stored with incidents and notifications, so codes and fields may be added but never renamed. */
 export type CauseFacts = {

@@ -47,6 +47,7 @@ const doubts: Record<Doubt, string> = {
   may_be_faulty: 'probe may be faulty',
   may_be_greylisted: 'probe may be greylisted',
   unknown_to_responder: 'responder may not know probe',
+  not_in_forward: 'forward may lack the return address of this probe',
 }
 
 const directions = { incoming: 'incoming', outgoing: 'outgoing', both: 'both directions' }
@@ -63,6 +64,8 @@ const sentences: Record<CauseCode, (facts: CauseFacts, knownHost?: string) => st
   no_own_route: () => "our probe has no route to the server's IP version",
   relay_cap: ({ relay_per_hour }) => `tests skipped at the relay cap of ${relay_per_hour} messages an hour`,
   relay_failed: ({ relay }) => `our relay failed (${relay})`,
+  forward_mailbox_failed: (facts) =>
+    `our forward mailbox ${facts.is_bounce ? `refused the mail${response(facts)}` : 'may be at fault'}`,
   not_run: () => 'our probe could not run the test',
   blocked: (facts) => `our probe is blocked${responseBy(facts)}`,
   refuses_all: (facts) => `all our locations are rejected${responseBy(facts)}`,
@@ -87,6 +90,8 @@ const sentences: Record<CauseCode, (facts: CauseFacts, knownHost?: string) => st
   bounced_after_delay: (facts) => `${what(facts)} bounced${response(facts)}`,
   bounced: (facts) => `${what(facts)} bounced${response(facts)}`,
   copy_bounced: (facts) => `copy for ${facts.recipient} bounced${response(facts)}; mail ${notBack(facts)}`,
+  forward_blocked: () =>
+    'forward blocked by your own policy: allow automatic forwarding in the outbound spam policy',
   delayed: (facts) => `${what(facts)} delayed${response(facts)}`,
   unanswered: (facts) => `no response to DATA, mail ${notBack(facts)}${by(facts)}`,
   relayed: (facts) =>

@@ -1,6 +1,11 @@
 /** Chooses the evidence that explains an incident, and reduces it to the facts of a cause. */
 
-import { type Outcome, ownNetworkStage, type ResultDetail } from '../../../common/wire/results.ts'
+import {
+  forwardMailboxStage,
+  type Outcome,
+  ownNetworkStage,
+  type ResultDetail,
+} from '../../../common/wire/results.ts'
 import type { VoteView } from '../evaluation/evidence.ts'
 import { releasedCauseFacts } from '../text/released-wording.ts'
 import type { CauseCode, CauseFacts, Doubt } from './cause-facts.ts'
@@ -91,7 +96,8 @@ export function describeCause(
   const facts = factsOf(failure, test, timeoutS)
   if (vote.vote !== 'abstain' && vote.reason !== 'awaiting_proof')
     return worded(outcome, failure.stage, facts)
-  const doubt = failure.stage === 'our_side' ? undefined : doubts[vote.reason]
+  const isLeftOut = vote.reason === 'responder_not_updated' && test.accepts_echo
+  const doubt = failure.stage === 'our_side' ? undefined : isLeftOut ? 'not_in_forward' : doubts[vote.reason]
   return worded(outcome, 'our_side', { ...facts, doubt })
 }
 
@@ -150,6 +156,7 @@ function factsOf(
 
 function whyNotRun({ stage, reason_code }: ResultDetail): CauseCode {
   if (stage === 'oauth') return 'no_token'
+  if (stage === forwardMailboxStage) return 'forward_mailbox_failed'
   if (stage === ownNetworkStage) return 'own_network'
   if (reason_code === 'relay_cap' || reason_code === 'no_own_route') return reason_code
   return stage?.startsWith('relay_') ? 'relay_failed' : 'not_run'

@@ -40,6 +40,7 @@ export type Diagnosis = Position & {
   test_id: string | null
   /** Its recipient. Absent for a service check. */
   address?: string | undefined
+  is_forward?: true
   /** The finding is a recorded fault, not just the end of a trail. */
   is_fault?: boolean
   /** Set if it became more specific after the incident had opened. */
@@ -49,10 +50,11 @@ export type Diagnosis = Position & {
 export function diagnose(test: FailedTest, around: Surroundings): Diagnosis & { finding?: Explanation } {
   const { monitor, since_ms, now_ms } = around
   const address = monitor.kind === 'smtp' ? undefined : monitor.target.address
-  const own = { ...positionByTest(monitor, test), test_id: test.id, address }
+  const about = { address, ...(monitor.kind === 'forward' && ({ is_forward: true } as const)) }
+  const own = { ...positionByTest(monitor, test), test_id: test.id, ...about }
   const { suspects } = own
 
-  const destination = monitor.kind === 'roundtrip' ? 'responder' : 'mailbox'
+  const destination = monitor.kind === 'roundtrip' ? 'responder' : about.is_forward ? 'forward' : 'mailbox'
   const deferral = test.outcome === 'deferred' ? test.detail.server_words : undefined
   const question = { suspects, destination, address, deferral, since_ms, now_ms } as const
   const sighting = sightingOf(around.reporters, question)
@@ -65,7 +67,7 @@ export function diagnose(test: FailedTest, around: Surroundings): Diagnosis & { 
       // A refusal has no test id, so it does not show how far this message got.
       passed: test_id === null ? own.passed : position.passed,
       test_id: test_id ?? test.id,
-      address,
+      ...about,
       is_fault,
       finding,
     }

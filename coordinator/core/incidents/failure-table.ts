@@ -10,6 +10,7 @@
  * docs/internals/evaluation-rules.md has the same table, and a test keeps the two equal.
  */
 
+import { isBlockedForward } from '../../../common/mail/blocked-forward.ts'
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import { isPass } from '../evaluation/verdict.ts'
 import type { Legs } from '../history/legs.ts'
@@ -31,8 +32,10 @@ export const failureStages = [
 export type FailureStage = (typeof failureStages)[number]
 
 export type TestEvidence = {
-  /** `IMAP` and the like for a service check, `mailbox` for a mailbox check, and absent for a round trip. */
+  /** `IMAP` and the like for a service check, `mailbox` for a mailbox check, and otherwise absent. */
   service?: string | null
+  /** Its monitor is a round trip with `accept_echo`. */
+  accepts_echo?: boolean
   outcome: Outcome
   detail: ResultDetail
   /** Set if it passed. */
@@ -60,6 +63,7 @@ export type FailureCause =
   | 'bounced_after_delay'
   | 'bounced'
   | 'copy_bounced'
+  | 'forward_blocked'
   | 'delayed'
   | 'unanswered'
   | 'relayed'
@@ -188,6 +192,13 @@ export const failureTable: readonly FailureRow[] = [
     stage: 'accepted_then_lost',
     ...unseen,
     means: 'nothing came back, and a copy for another recipient bounced, as for a member of an alias',
+  },
+  {
+    when: ({ detail }) => isBlockedForward(detail.dsn_words, detail.dsn_status),
+    cause: 'forward_blocked',
+    stage: 'refused',
+    steps: ['reply'],
+    means: "a bounce says that the customer's own policy allows no forwards to the outside",
   },
   {
     when: ({ detail }) => isCommandError(detail.dsn_words),

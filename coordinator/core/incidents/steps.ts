@@ -1,8 +1,20 @@
 /** The steps of the mail's path, and which of them a monitor tests. */
 import { ipAddressPattern } from '../evaluation/contradiction.ts'
 
-/** In the order in which a message takes them. `queue` includes the server's content filters. */
-export const deliverySteps = ['relay', 'dns', 'mx', 'queue', 'mailbox', 'responder', 'reply'] as const
+/**
+ * In the order in which a message takes them. `queue` includes the server's content filters. `forward` is a
+ * forwarding rule with the way back, and takes the place of the two steps before it.
+ */
+export const deliverySteps = [
+  'relay',
+  'dns',
+  'mx',
+  'queue',
+  'mailbox',
+  'responder',
+  'reply',
+  'forward',
+] as const
 export const accessSteps = ['imap', 'pop3', 'submission'] as const
 export const steps = [...deliverySteps, ...accessSteps] as const
 export type PathStep = (typeof steps)[number]
@@ -36,10 +48,14 @@ export const readingStep = ({ target }: Tested): PathStep =>
 export function stepsOf(monitor: Tested, isRelayed = false): PathStep[] {
   const { host, port = 0, auth, tls, submission } = monitor.target
   const toServer: PathStep[] = ipAddressPattern.test(host ?? '') ? ['mx'] : ['dns', 'mx']
-  const toMailbox: PathStep[] = [...(isRelayed ? (['relay'] as const) : []), ...toServer, 'queue', 'mailbox']
+  const toQueue: PathStep[] = [...(isRelayed ? (['relay'] as const) : []), ...toServer, 'queue']
+  const toMailbox: PathStep[] = [...toQueue, 'mailbox']
   switch (monitor.kind) {
     case 'roundtrip':
       return [...toMailbox, 'responder', 'reply']
+    // An alias forwards without a mailbox, so a pass shows nothing about one.
+    case 'forward':
+      return [...toQueue, 'forward']
     case 'mailbox':
       return [...toMailbox, readingStep(monitor), ...(submission ? (['submission'] as const) : [])]
     case 'smtp':

@@ -9,6 +9,7 @@ export const stepNames: Record<PathStep, string> = {
   mailbox: 'Mailbox',
   responder: 'Responder',
   reply: 'Reply',
+  forward: 'Forward',
   imap: 'IMAP',
   pop3: 'POP3',
   submission: 'Submission',

@@ -80,7 +80,11 @@ export function systemFacts(
   }
 }
 
-const kindNames: Partial<Record<string, string>> = { roundtrip: 'round trip', mailbox: 'mailbox' }
+const kindNames: Partial<Record<string, string>> = {
+  roundtrip: 'round trip',
+  forward: 'forward',
+  mailbox: 'mailbox',
+}
 export const kindName = (kind: string): string => kindNames[kind] ?? kind.toUpperCase()
 
 type Status = keyof SystemFacts['others']

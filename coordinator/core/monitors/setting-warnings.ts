@@ -1,7 +1,13 @@
 /** Warnings about settings that are allowed but have drawbacks. */
 import type { Excess } from '../quotas/monitor-quota.ts'
 
-export const settingWarningCodes = ['mailbox_quota', 'probe_quota', 'relay_cap', 'legacy_tls'] as const
+export const settingWarningCodes = [
+  'mailbox_quota',
+  'probe_quota',
+  'relay_cap',
+  'legacy_tls',
+  'missing_forwards',
+] as const
 export type SettingWarning = {
   code: (typeof settingWarningCodes)[number]
   text: string
@@ -26,4 +32,18 @@ export const legacyTlsWarning: SettingWarning = {
     'refuse them, so this monitor can pass while users cannot connect. Turn it off once the server ' +
     'is updated.',
   period_s: null,
+}
+
+/** `return_address`: set with `accept_echo`. `maybe_ignored`: it timed out, and has never passed. */
+type Location = { return_address: string | null; test: { maybe_ignored: boolean } | null }
+
+export function missingForwards(locations: readonly Location[]): SettingWarning[] {
+  const missing = locations.flatMap(
+    ({ return_address, test }) => (test?.maybe_ignored && return_address) || [],
+  )
+  if (missing.length === 0) return []
+  const text =
+    `Nothing has come back to ${missing.join(', ')}. Add that to the forward, or use a monitor of the type ` +
+    'Forward, which needs only one address.'
+  return [{ code: 'missing_forwards', text, period_s: null }]
 }

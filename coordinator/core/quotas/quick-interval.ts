@@ -1,4 +1,5 @@
 /** The interval of the preset Quick: the shortest at which everything that shares a limit stays within it. */
+import type { ForwardLoad } from './forward-quota.ts'
 import type { MailboxUse } from './monitor-quota.ts'
 import { type LoadedProbe, probeLimits } from './probe-quota.ts'
 import { accountKey, type Quota, quotasOf } from './providers.ts'
@@ -18,6 +19,7 @@ export type ExistingLoad = {
   others: readonly Pick<Candidate, 'customer_id' | 'use'>[]
   probes: readonly LoadedProbe[]
   relay_loads: readonly RelayLoad[]
+  forward_load?: ForwardLoad | null
   /** Round trips that will get the preset after these, and how many of them are the same customer's. */
   later: { all: number; of_customer: number }
 }
@@ -52,7 +54,7 @@ const sum = <T>(items: readonly T[], of: (item: T) => number): number =>
   items.reduce((total, item) => total + of(item), 0)
 
 function limitsOf(own: Candidate, candidates: readonly Candidate[], existing: ExistingLoad): Limit[] {
-  const { probes, relay_loads, later } = existing
+  const { probes, relay_loads, forward_load, later } = existing
   const key = accountKey(own.use.address)
   const shares = ({ customer_id, use }: ExistingLoad['others'][number]) =>
     customer_id === own.customer_id && accountKey(use.address) === key
@@ -90,5 +92,13 @@ function limitsOf(own: Candidate, candidates: readonly Candidate[], existing: Ex
         later: later.of_customer,
       }),
     )
-  return [...ofMailbox, ...ofProbes, ...ofRelays]
+  const ofForwards = (forward_load ? [forward_load] : []).map(
+    ({ quota, per_day }): Limit => ({
+      quota,
+      fixed: per_day,
+      perRound: ({ use }) => (use.kind === 'forward' ? use.vantages : 0),
+      later: 0,
+    }),
+  )
+  return [...ofMailbox, ...ofProbes, ...ofRelays, ...ofForwards]
 }

@@ -1,4 +1,5 @@
 /** How many unscheduled tests a monitor may send, even if all that share its limits do so at once. */
+import type { ForwardLoad } from './forward-quota.ts'
 import type { MailboxUse } from './monitor-quota.ts'
 import { type LoadedProbe, probeLimits } from './probe-quota.ts'
 import { quotasOf } from './providers.ts'
@@ -13,6 +14,8 @@ export type SharedLoad = {
   account_uses: readonly MailboxUse[]
   probes: readonly LoadedProbe[]
   relay_loads: readonly RelayLoad[]
+  /** Set if the monitor is a forward. */
+  forward_load?: ForwardLoad | null
 }
 
 /** The rest is left for follow-ups and confirmations, on which alerts depend. */
@@ -29,12 +32,13 @@ export function spareTests(use: MailboxUse, shared: SharedLoad): SpareTests {
       shared.account_uses.reduce((sum, one) => sum + volumeOf(one)[direction], 0),
     ),
   )
-  const ofProbes = shared.probes
-    .flatMap(probeLimits)
-    .map(({ quota, per_day }) => shareOf(quota.per_day, per_day))
+  const ofAccounts = [
+    ...shared.probes.flatMap(probeLimits),
+    ...(shared.forward_load ? [shared.forward_load] : []),
+  ].map(({ quota, per_day }) => shareOf(quota.per_day, per_day))
   const ofRelays = shared.relay_loads.map((load) => shareOf(capOf(load).per_day, load.per_day) / 24)
   return {
-    per_day: Math.floor(Math.min(...ofMailbox, ...ofProbes)),
+    per_day: Math.floor(Math.min(...ofMailbox, ...ofAccounts)),
     per_hour: Math.floor(Math.min(...ofRelays)),
   }
 }

@@ -22,7 +22,10 @@ const quotaShare = 0.9
 
 /** As seen from the customer's mailbox. Both parts are fractions, so that they can be added up. */
 export function trafficOf({ kind, period_s, vantages, is_two_way, routes }: Traffic, direction: Direction) {
-  const counts = kind === 'roundtrip' || (kind === 'mailbox' && (direction === 'received' || is_two_way))
+  const counts =
+    kind === 'roundtrip' ||
+    kind === 'forward' ||
+    (kind === 'mailbox' && (direction === 'received' || is_two_way))
   return {
     scheduled: counts ? (dayS * vantages) / period_s : 0,
     hourly: kind === 'roundtrip' ? 24 * routes : 0,

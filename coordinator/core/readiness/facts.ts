@@ -1,5 +1,6 @@
 import type { UnreachedIncident } from '../alerting/unreached.ts'
 import type { ChannelKind } from '../notifications/channels.ts'
+import type { ForwardLoad } from '../quotas/forward-quota.ts'
 import type { MailboxUse } from '../quotas/monitor-quota.ts'
 import type { LoadedProbe } from '../quotas/probe-quota.ts'
 import type { RelayLoad } from '../quotas/relay-cap.ts'
@@ -50,6 +51,8 @@ export type ReadinessFacts = InstallationEvidence & {
   /** Monitors that have waited for their first passed test for more than a day. */
   long_pending: Some<Named & { customer: string }>
   /** The monitors of accounts that may be over a limit of their provider. */
+  lacks_forward_mailbox?: boolean
+  forward_load?: ForwardLoad | null
   busy_mailboxes: readonly (Named & MailboxUse)[]
   loaded_probes: readonly (Named & LoadedProbe)[]
   /** Why stored passwords cannot be read; null: all can. */

@@ -1,4 +1,5 @@
 /** Mailboxes, relays and return mailboxes in which test messages exceed the provider's limit. */
+import { forwardExcess } from '../quotas/forward-quota.ts'
 import { type MailboxUse, mailboxExcess } from '../quotas/monitor-quota.ts'
 import { probeExcesses } from '../quotas/probe-quota.ts'
 import { accountKey } from '../quotas/providers.ts'
@@ -10,11 +11,20 @@ const id = 'provider_limits'
 const title = 'Provider limits'
 const shown = 5
 
-export function providerLimits({ busy_mailboxes, loaded_probes }: ReadinessFacts): ReadinessItem {
+export function providerLimits({
+  busy_mailboxes,
+  loaded_probes,
+  forward_load,
+}: ReadinessFacts): ReadinessItem {
+  const ofForwards = [forwardExcess(forward_load ?? null) ?? []].flat().map((excess) => ({
+    ...excess,
+    kind: null,
+    of: { id: '', name: 'the forward mailbox' },
+  }))
   const ofProbes = loaded_probes.flatMap((probe) =>
     probeExcesses(probe).map((excess) => ({ ...excess, kind: 'probe' as const, of: probe })),
   )
-  const over = [...ofProbes, ...mailboxesOver(busy_mailboxes)].toSorted(
+  const over = [...ofForwards, ...ofProbes, ...mailboxesOver(busy_mailboxes)].toSorted(
     (a, b) => Number(a.quota.is_uncertain ?? false) - Number(b.quota.is_uncertain ?? false),
   )
   if (over.length === 0) return item(id, title, 'ok', 'No known limit of Google or Microsoft is exceeded.')
@@ -27,7 +37,10 @@ export function providerLimits({ busy_mailboxes, loaded_probes }: ReadinessFacts
     consequence:
       "Past its limit, a monitored mailbox looks like an outage, and a probe's account stops its tests.",
     steps: first.map(({ kind, of, text }) => step(kind === 'monitor' ? `${of.name}: ${text}` : text)),
-    concerns: { count: over.length, first: first.map(({ kind, of: { id, name } }) => ({ kind, id, name })) },
+    concerns: {
+      count: over.length - ofForwards.length,
+      first: first.flatMap(({ kind, of: { id, name } }) => (kind ? { kind, id, name } : [])),
+    },
   }
   return over.every(({ quota }) => quota.is_uncertain)
     ? suggestion(id, title, `More messages than a new account is allowed: ${names}.`, more)

@@ -12,6 +12,7 @@ import { diskSpace } from './disk.ts'
 import { excusingDrains } from './drained-probes.ts'
 import { evaluationLag } from './evaluation-lag.ts'
 import type { ReadinessFacts } from './facts.ts'
+import { forwardMailbox } from './forward-mailbox.ts'
 import { heartbeat } from './heartbeat.ts'
 import type { ReadinessItem, Status } from './item.ts'
 import { listedProbes } from './listed-probes.ts'
@@ -58,6 +59,7 @@ const items: readonly ((facts: ReadinessFacts) => ReadinessItem | null)[] = [
   passwords,
   dailyBackups,
   readReplica,
+  forwardMailbox,
   reportMailbox,
   silentPolicies,
   onCallGaps,

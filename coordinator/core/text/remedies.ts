@@ -24,6 +24,10 @@ const remedies = {
     operator: 'enroll one, or list the domains in MAILSCOUT_RETURN_DOMAINS',
     customer: 'ask your provider',
   },
+  add_forward_mailbox: {
+    operator: 'set one up under Settings > Forward mailbox, or with PUT /v1/settings/forward-mailbox',
+    customer: 'ask your provider',
+  },
   use_sign_in_link: {
     operator: 'Sign in with a link from "mailscout sign-in" first',
     customer: 'Ask your administrator or your provider for an invitation',

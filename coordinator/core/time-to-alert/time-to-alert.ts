@@ -25,6 +25,8 @@ export type Installation = {
   has_other_channels: boolean
   /** The addresses of the reference servers. */
   references: readonly string[]
+  /** The address of the forward mailbox. */
+  forward_mailbox?: string | undefined
   watched_domains: number
   /** How long the monitor that has been due longest has waited for its evaluation. */
   evaluation_lag_s: number

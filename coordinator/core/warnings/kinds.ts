@@ -1,4 +1,5 @@
 /** All kinds of warning, by subject. A new kind is a file in `kinds` and a line here. */
+
 import type { EvidenceBySubject, SubjectType, TestOutcome } from './evidence.ts'
 import { type Kind, type OwnKind, type Timing, usualTiming } from './kind.ts'
 import { destinationDisabled } from './kinds/destination/disabled.ts'
@@ -6,6 +7,7 @@ import { destinationFailing } from './kinds/destination/failing.ts'
 import { workFailing } from './kinds/installation/background-work.ts'
 import { backupFailing } from './kinds/installation/backup.ts'
 import { diskFilling } from './kinds/installation/disk.ts'
+import { forwardMailboxFailing } from './kinds/installation/forward-mailbox.ts'
 import { referenceSilent } from './kinds/installation/reference.ts'
 import { replicaUnused } from './kinds/installation/replica.ts'
 import { reportMailboxFailing } from './kinds/installation/report-mailbox.ts'
@@ -77,6 +79,7 @@ const bySubject = {
     disk: diskFilling,
     replica: replicaUnused,
     report_mailbox: reportMailboxFailing,
+    forward_mailbox: forwardMailboxFailing,
     background_work: workFailing,
     silence: silentMonitors,
     sms_exceeded: smsExceeded,

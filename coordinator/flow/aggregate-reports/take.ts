@@ -20,10 +20,10 @@ import { preferIndexes } from '../../store/db/batch.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { TaskContext } from '../heavy-work.ts'
+import { unsigned, type Verified, verifySigner } from '../mailboxes/signer.ts'
 import { sumUpDays } from './days.ts'
 import { type Found, findReports } from './read/files.ts'
 import type { Message } from './read/mail.ts'
-import { unsigned, type Verified, verifySigner } from './read/signer.ts'
 
 export type Arrival = { name: string; bytes: Buffer; received_ms: number }
 

@@ -9,7 +9,7 @@ import { listUsableProbes, readSpareTests } from '../../store/loss/extra-tests.t
 import type { Transaction } from '../context.ts'
 
 export async function runExtraTests(
-  { sql, runtime }: Transaction,
+  { sql, runtime, settings }: Transaction,
   monitor: ClaimedMonitor,
   before: ExtraTests,
   { extra_tests, messages }: LossReview,
@@ -21,7 +21,11 @@ export async function runExtraTests(
   const hosts = [...new Set(messages.flatMap(({ mx, server_name }) => mx ?? server_name ?? []))]
   const planned =
     extra_tests === 'start'
-      ? startExtraTests(before, await readSpareTests(sql, monitor, probeIds, hosts), now_ms)
+      ? startExtraTests(
+          before,
+          await readSpareTests(sql, monitor, probeIds, hosts, settings.forwardMailbox),
+          now_ms,
+        )
       : before
   const { probe_id, ...next } = nextExtraTest(planned, rules, probeIds, now_ms)
   if (probe_id !== null) {

@@ -70,6 +70,7 @@ export function createInstallation(
       without_account: channelsWithoutAccount(settings),
       has_other_channels: hasOthers,
       references: settings.references.map(({ address }) => address),
+      forward_mailbox: settings.forwardMailbox?.address,
       watched_domains,
       evaluation_lag_s,
       has_customer_keys,

@@ -5,7 +5,9 @@ import { domainOf, isMailAddress } from '../../../common/mail/headers.ts'
 import type { Runtime } from '../../../common/runtime.ts'
 import { createResolver, resolveMailHosts } from '../../../common/smtp/mx.ts'
 import { isRelayable } from '../../../common/wire/abilities.ts'
+import type { LiveSettings } from '../../channels/live-settings.ts'
 import { quotaWarnings, type SettingWarning } from '../../core/monitors/setting-warnings.ts'
+import { forwardExcess } from '../../core/quotas/forward-quota.ts'
 import { type MailboxUse, mailboxExcess, mailboxUseOf } from '../../core/quotas/monitor-quota.ts'
 import { probeExcesses } from '../../core/quotas/probe-quota.ts'
 import { accountKey, lowestHiddenQuota, quotasOf } from '../../core/quotas/providers.ts'
@@ -14,10 +16,11 @@ import { type Traffic, type Volume, volumeOf } from '../../core/quotas/volume.ts
 import type { Database } from '../../store/db/database.ts'
 import { listLoadedProbes } from '../../store/fleet/probes.ts'
 import { listRelayLoads } from '../../store/fleet/relay-caps.ts'
+import { readForwardLoad } from '../../store/monitors/forwards.ts'
 import { listAccountUses } from '../../store/monitors/volumes.ts'
 import type { SetupFacts } from './installation.ts'
 
-type Context = { database: Database; runtime: Runtime; setup: SetupFacts }
+type Context = { database: Database; runtime: Runtime; setup: SetupFacts; settings: LiveSettings }
 /** `id`: null for a new monitor. */
 type Draft = Parameters<typeof mailboxUseOf>[0] & { customer_id: string; id: string | null }
 
@@ -49,11 +52,13 @@ export async function previewWarnings(
   const probes = seesProbes ? await listLoadedProbes(database.system, except) : []
   const ofProbes = probes.flatMap((probe) => probeExcesses(probe, added)).slice(0, probesNamedMax)
   const loads = added.relay ? await listRelayLoads(database.system, [customer_id], except) : []
+  const forwardMailbox = seesProbes && kind === 'forward' ? context.settings.forwardMailbox : null
+  const ofForwards = forwardExcess(await readForwardLoad(database.system, forwardMailbox, except), draft)
   return {
     messages_per_day: volumeOf(use),
     warnings: [
       ...quotaWarnings('mailbox_quota', [mailboxExcess(use, others)]),
-      ...quotaWarnings('probe_quota', ofProbes),
+      ...quotaWarnings('probe_quota', [...ofProbes, ofForwards]),
       ...quotaWarnings('relay_cap', [relayExcess(loads, period_s, { isCounted: false })]),
     ],
   }

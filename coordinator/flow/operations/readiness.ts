@@ -24,6 +24,7 @@ import { sampleBlocklistTallies } from '../../store/domains/domains.ts'
 import { listLoadedProbes } from '../../store/fleet/probes.ts'
 import { listRelayLoads } from '../../store/fleet/relay-caps.ts'
 import { readEvaluationLagS } from '../../store/incidents/evaluation-queue.ts'
+import { countForwards, readForwardLoad } from '../../store/monitors/forwards.ts'
 import { listBusyMailboxes } from '../../store/monitors/volumes.ts'
 import { listFailingMethods } from '../../store/notifications/destination-failures.ts'
 import { problemsOfOperator } from '../../store/notifications/destinations.ts'
@@ -161,6 +162,8 @@ async function readFacts({
     outdated_responders: await nameOutdatedResponders(sql),
     return_domains: setup.returnDomains,
     busy_mailboxes,
+    lacks_forward_mailbox: settings.forwardMailbox === null && (await countForwards(sql)) > 0,
+    forward_load: await readForwardLoad(sql, settings.forwardMailbox),
     loaded_probes,
     relay_loads: await listRelayLoads(sql, null),
     unusable_blocklists: zones.length === 0 ? [] : unusableLists(zones, await sampleBlocklistTallies(sql)),

@@ -52,7 +52,7 @@ export function timingErrors(monitor: Timing): FieldError[] {
   if (monitor.vantages === 1 && monitor.mode !== 'seed')
     error('mode', 'must be seed (Retry first) with a single location: only a re-test can confirm a failure')
   if (monitor.follow_up && !sendsMail(monitor.kind))
-    error('follow_up', 'is only for round trips and mailbox checks')
+    error('follow_up', 'is only for round trips, forwards and mailbox checks')
   return errors
 }
 

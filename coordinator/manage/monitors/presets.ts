@@ -20,6 +20,7 @@ import { withRoutes } from '../../flow/monitors/preview-warnings.ts'
 import type { ServiceLevel } from '../../store/access/service-levels.ts'
 import { listLoadedProbes } from '../../store/fleet/probes.ts'
 import { listRelayLoads } from '../../store/fleet/relay-caps.ts'
+import { readForwardLoad } from '../../store/monitors/forwards.ts'
 import { listAccountUses } from '../../store/monitors/volumes.ts'
 import type { Tx } from '../actor.ts'
 
@@ -121,6 +122,7 @@ async function fittingPeriodsS(
     others: stored.filter(({ id }) => !ids.includes(id)),
     // A probe's accounts are shared with customers whose rows this transaction may not see.
     probes: await listLoadedProbes(tx.database.system, ids),
+    forward_load: await readForwardLoad(tx.database.system, tx.settings.forwardMailbox, ids),
     relay_loads: await listRelayLoads(
       tx.sql,
       [...new Set(drafts.map(({ customer_id }) => customer_id))],

@@ -1,7 +1,7 @@
 /** The database's part in replacing the root key. */
 import { MailscoutError } from '../../../common/errors.ts'
 import { builtInProbeId } from '../../core/operations/built-in.ts'
-import { awaitResponders } from '../../flow/monitors/new-root-key.ts'
+import { awaitResponders } from '../../flow/monitors/restart.ts'
 import { setStatementTimeout } from '../../store/db/connection.ts'
 import {
   decertifyProbes,

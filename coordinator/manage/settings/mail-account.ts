@@ -9,6 +9,7 @@ import { readAccountSecret } from '../access/account-login.ts'
 import type { Actor, Tx } from '../actor.ts'
 import { fieldError } from '../errors.ts'
 import { readCa } from '../monitors/pem.ts'
+import { keepForwardAddress } from './forward-mailbox.ts'
 import { saveAccount } from './settings.ts'
 
 type TypedAccount = Static<typeof Typed>
@@ -55,6 +56,7 @@ function completeServer(
 
 /** Null removes it. */
 export async function saveMailAccount(tx: Tx, actor: Actor, account: MailAccount | null): Promise<void> {
+  await keepForwardAddress(tx, actor, account)
   await saveAccount(tx, actor, 'mail_account', account)
   if (account === null)
     await saveSetting(tx.sql, sealSetting(tx.secretKeys(), 'smtp_uses_mail_account', false))

@@ -24,6 +24,7 @@ import type { FromEnvironment } from '../../settings/installation-settings.ts'
 import { maskedUrl, withMasks, withoutMasks } from '../../settings/masks.ts'
 import { readPublicUrl } from '../../settings/public-url.ts'
 import {
+  accountNames,
   alertAccountOf,
   noSettings,
   openSettings,
@@ -91,7 +92,7 @@ export async function changeSettings(
 }
 
 /** For an account that is set by a route of its own. Null removes it. */
-export async function saveAccount<Name extends 'mail_account' | 'report_mailbox'>(
+export async function saveAccount<Name extends 'mail_account' | 'report_mailbox' | 'forward_mailbox'>(
   tx: Tx,
   actor: Actor,
   name: Name,
@@ -107,7 +108,7 @@ export async function saveAccount<Name extends 'mail_account' | 'report_mailbox'
 
 /** Drops what belonged to a previous account: its rotated refresh token, and the failures with it. */
 async function afterAccountChanges({ sql, secretKeys }: Tx, before: StoredSettings, after: StoredSettings) {
-  for (const name of ['smtp', 'mail_account', 'report_mailbox'] as const)
+  for (const name of accountNames)
     if (before[name]?.oauth?.refresh_token !== after[name]?.oauth?.refresh_token)
       await saveSetting(sql, sealSetting(secretKeys(), `${name}_refresh_token`, null))
   const forgetFailures = async (channel: ChannelKind) =>

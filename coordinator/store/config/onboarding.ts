@@ -1,6 +1,7 @@
 import type { RecordedObject } from '../../core/config/onboarding-record.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
+import { forwardTag } from '../monitors/monitor-columns.ts'
 
 /** Requests for one customer take turns, even before it exists. */
 export async function lockExternalId(sql: Sql, externalId: string): Promise<void> {
@@ -43,19 +44,21 @@ export type OnboardedRow = {
   external_id: string
   id: string
   round_trip: { address: string; period_s: number } | null
+  forward_tag: string | null
 }
 
 /** Of the monitors, only those with one of `externalIds`. */
 export const readOnboarded = (sql: Sql, customerId: string, externalIds: string[]) => sql<OnboardedRow[]>`
   select 'monitors' as list, external_id, id, case when kind = 'roundtrip'
-    then jsonb_build_object('address', target->>'address', 'period_s', period_s) end as round_trip
-  from monitors
+    then jsonb_build_object('address', target->>'address', 'period_s', period_s) end as round_trip,
+    ${forwardTag(sql)} as forward_tag
+  from monitors m
   where customer_id = ${customerId} and external_id = any(${externalIds}::text[]) and deleted_at is null
   union all
-  select 'contacts', external_id, id, null from contacts
+  select 'contacts', external_id, id, null, null from contacts
   where customer_id = ${customerId} and external_id is not null
   union all
-  select 'escalation_policies', external_id, id, null from escalation_policies
+  select 'escalation_policies', external_id, id, null, null from escalation_policies
   where customer_id = ${customerId} and external_id is not null`
 
 /** Of the monitors, only those with one of `externalIds`. */

@@ -1,6 +1,7 @@
 import type { Location } from '../../core/domains/tally.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { isConnected } from '../fleet/probes.ts'
+import { mailKindList } from '../monitors/mail-kinds.ts'
 
 export type CheckingProbe = Location & { is_connected: boolean }
 
@@ -40,5 +41,5 @@ export const probesOfDomain = (sql: Sql): Part => sql`case when d.probe_id is nu
     sql,
     sql`select id from probes any_probe where exists (
       select from assignments a
-      where a.probe_id = any_probe.id and ${isActive(sql)} and a.plan->>'kind' in ('roundtrip', 'mailbox'))`,
+      where a.probe_id = any_probe.id and ${isActive(sql)} and a.plan->>'kind' in ${mailKindList(sql)})`,
   )} end`

@@ -50,6 +50,7 @@ export async function readProbeFacts(sql: Sql, hasBlocklists: boolean): Promise<
     abilities: health?.abilities ?? null,
     inbox_ok: health?.inbox_ok ?? true,
     inbox_detail: health?.inbox_detail ?? '',
+    forward_mailbox_problem: health?.forward_mailbox_problem,
     selfChecks: selfChecks.map((selfCheck) => ({
       ...selfCheck,
       domain: domainOf(selfCheck.reference),

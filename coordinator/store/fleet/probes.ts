@@ -7,6 +7,7 @@ import { inboxSourceOf, releasedMailboxDetail } from '../../core/text/released-w
 import type { Part, Sql } from '../db/connection.ts'
 import { olderThan, only, type Paging } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
+import { mailKindList } from '../monitors/mail-kinds.ts'
 import type { Tables } from '../tables.ts'
 
 export type ProbeRow = Pick<
@@ -71,7 +72,7 @@ const loadOf = (sql: Sql, exceptMonitorIds: readonly string[] = [], withUnassign
           and deleted_at is null and pause is null and not exists (
           select from assignments a where a.customer_id = m.customer_id and a.monitor_id = m.id
             and withdrawn_at is null and last_slot is null)) planned
-      where plan->>'kind' in ('roundtrip', 'mailbox')
+      where plan->>'kind' in ${mailKindList(sql)}
         and monitor_id <> all(${exceptMonitorIds}::uuid[])) tests)
   end`
 

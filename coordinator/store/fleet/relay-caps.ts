@@ -1,7 +1,9 @@
 /** What customers send through the relays of probes, and when they last reached the hourly cap. */
+
 import { relayPerHourDefault } from '../../../common/wire/relay-cap.ts'
 import type { RelayLoad } from '../../core/quotas/relay-cap.ts'
 import type { Sql } from '../db/connection.ts'
+import { mailKindList } from '../monitors/mail-kinds.ts'
 import { relayOf } from './probes.ts'
 
 /** Null `customerIds`: all customers. An unassigned monitor may go to any probe, so it counts for each. */
@@ -15,7 +17,7 @@ export const listRelayLoads = (
       jsonb_build_object('id', c.id, 'name', c.name) as customer,
       coalesce((p.health->>'relay_per_hour')::int, ${relayPerHourDefault}) as per_hour, (
         select coalesce(sum(86400::float8 / m.period_s), 0) from monitors m
-        where m.customer_id = c.id and m.kind in ('roundtrip', 'mailbox') and m.deleted_at is null
+        where m.customer_id = c.id and m.kind in ${mailKindList(sql)} and m.deleted_at is null
           and m.pause is null and m.id <> all(${exceptMonitorIds}::uuid[])
           and m.target->>'host' is null and coalesce(m.target->>'port', '25') = '25'
           and (select coalesce(bool_or(a.probe_id = p.id), true) from assignments a

@@ -8,6 +8,7 @@ import { type Key, keyTable } from '../db/batch.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
+import { mailKindList } from '../monitors/mail-kinds.ts'
 import type { Tables } from '../tables.ts'
 import { latestOfMonitor, resultById } from './result-rows.ts'
 
@@ -111,8 +112,10 @@ export async function readTestEvidence(
   >`
     select r.customer_id, r.id, r.started_at as started_ms, r.outcome, r.detail, r.rtt_ms,
       (select rtt_ms from late_returns where customer_id = r.customer_id and test_id = r.id) as late_rtt_ms,
-      (select case when kind = 'mailbox' then kind when kind <> 'roundtrip' then upper(kind) end
-        from monitors where customer_id = r.customer_id and id = r.monitor_id) as service
+      (select case when kind = 'mailbox' then kind when kind not in ${mailKindList(sql)} then upper(kind) end
+        from monitors where customer_id = r.customer_id and id = r.monitor_id) as service,
+      (select accept_echo from monitors where customer_id = r.customer_id and id = r.monitor_id)
+        as accepts_echo
     from ${keyTable(sql, tests)}
     cross join lateral ${resultById(sql, sql`w.customer_id`, sql`w.id`)} r`
   // Probes choose the ids, so two customers may have the same.

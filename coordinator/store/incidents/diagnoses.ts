@@ -1,7 +1,9 @@
 /** The open incidents that are due for another diagnosis. */
+
 import type { VoteView } from '../../core/evaluation/evidence.ts'
 import type { Cause } from '../../core/incidents/cause.ts'
 import type { Part, Sql } from '../db/connection.ts'
+import { mailKindList } from '../monitors/mail-kinds.ts'
 import type { DueRows, Selection } from '../queues/due-rows.ts'
 import { monitorName } from '../queues/names.ts'
 import { reportedOf } from './reported-tests.ts'
@@ -33,14 +35,14 @@ export const takeDueDiagnoses = (sql: Sql, { isDue }: Selection): Promise<DueInc
       select customer_id, id from incidents where ${isDue}
       order by diagnose_at limit ${incidentsAtOnce} for update skip locked)
     update incidents i set diagnose_at = case
-      when m.kind not in ('roundtrip', 'mailbox') then 'infinity'
+      when m.kind not in ${mailKindList(sql)} then 'infinity'
       when i.cause @> '{"diagnosis": {"is_fault": true}}' then now() + interval '5 min'
       else now() + least(greatest((now() - i.opened_at) / 10, interval '20 s'), interval '5 min') end
     from due, monitors m
     where i.customer_id = due.customer_id and i.id = due.id
       and m.customer_id = i.customer_id and m.id = i.monitor_id
     returning i.customer_id, i.id, i.monitor_id,
-      m.kind in ('roundtrip', 'mailbox') and (${hasReporter(sql)} or ${hasLaterOutage(sql)}) as has_evidence`
+      m.kind in ${mailKindList(sql)} and (${hasReporter(sql)} or ${hasLaterOutage(sql)}) as has_evidence`
 
 const hasReporter = (sql: Sql): Part => sql`exists (select from reporters) and exists (
   select from ${reportedOf(sql, { customer_id: sql`m.customer_id`, monitor_id: sql`m.id` })})`

@@ -25,7 +25,8 @@ export function lastPassOf(sql: Sql, probe: string): Part {
  * For `monitors m` and `probes p`. A responder is known to accept a return domain once it has replied to that
  * domain or a parent domain. Until then it is assumed to accept the domains in its setup instructions: the
  * `named` ones, and those of the probes that existed when the monitor was created. That assumption ends when
- * it replies to other probes after this probe's message got no reply.
+ * it replies to other probes after this probe's message got no reply. With `accept_echo`, a forward names
+ * single addresses, so only a probe's own pass shows that it is among them.
  */
 export function isUnanswered(sql: Sql, named: readonly string[]): Part {
   const isAbove = isWithin(sql, domainOf(sql, 'p'), domainOf(sql, 'q'))
@@ -41,6 +42,7 @@ export function isUnanswered(sql: Sql, named: readonly string[]): Part {
   const firstLost = sql`(select started_at from ${oldest} r)`
   return sql`case
     when m.kind <> 'roundtrip' then false
+    when m.accept_echo then ${lastPassOf(sql, 'p')} is null
     when exists (select from probes q where ${isAbove} and ${lastPassOf(sql, 'q')} is not null) then false
     when not ${wasListed} then true
     when ${firstLost} is null then false

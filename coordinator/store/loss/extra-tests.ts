@@ -1,10 +1,12 @@
 /** Which locations can run a monitor's extra tests, and the sending limits that they share with others. */
+import type { ForwardMailbox } from '../../../common/wire/assignment.ts'
 import { accountKey, quotasOf } from '../../core/quotas/providers.ts'
 import { type SpareTests, spareTests } from '../../core/quotas/spare-tests.ts'
 import type { Sql } from '../db/connection.ts'
 import { isConnected, listLoadedProbes } from '../fleet/probes.ts'
 import { listRelayLoads } from '../fleet/relay-caps.ts'
 import type { ClaimedMonitor } from '../incidents/evaluation.ts'
+import { readForwardLoad } from '../monitors/forwards.ts'
 import { findMailboxUse, listAccountUses } from '../monitors/volumes.ts'
 import type { Tables } from '../tables.ts'
 import type { OfMonitor } from '../warnings/reviews.ts'
@@ -26,6 +28,7 @@ export async function readSpareTests(
   { customer_id, monitor_id }: OfMonitor,
   probeIds: readonly string[],
   hosts: readonly string[],
+  forwardMailbox: ForwardMailbox | null,
 ): Promise<SpareTests> {
   const stored = await findMailboxUse(sql, customer_id, monitor_id)
   if (stored === undefined) return { per_day: 0, per_hour: 0 }
@@ -37,6 +40,7 @@ export async function readSpareTests(
   ])
   return spareTests(use, {
     account_uses,
+    forward_load: await readForwardLoad(sql, use.kind === 'forward' ? forwardMailbox : null),
     probes: probes.filter(({ id }) => probeIds.includes(id)),
     relay_loads: relayLoads.filter(({ probe }) => probeIds.includes(probe.id)),
   })

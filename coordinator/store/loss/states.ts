@@ -1,8 +1,10 @@
 /** What is known about each monitor's losses, and when they must be reviewed. */
+
 import type { ExtraTests } from '../../core/loss/extra-tests.ts'
 import type { Loss, LossState } from '../../core/loss/review.ts'
 import type { Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
+import { mailKindList } from '../monitors/mail-kinds.ts'
 import type { DueRows, Selection } from '../queues/due-rows.ts'
 import { monitorName } from '../queues/names.ts'
 import type { Tables } from '../tables.ts'
@@ -25,7 +27,7 @@ export async function requestLossReviews(sql: Sql, monitors: readonly OfMonitor[
     select m.customer_id, m.id, now()
     from monitors m join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
     where m.id = any(${monitors.map(({ monitor_id }) => monitor_id)}::uuid[])
-      and m.kind in ('roundtrip', 'mailbox') and s.incident_id is null
+      and m.kind in ${mailKindList(sql)} and s.incident_id is null
     order by m.id
     on conflict (monitor_id) do update set due_at = least(l.due_at, now())`
 }

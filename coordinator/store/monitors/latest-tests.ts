@@ -1,4 +1,5 @@
 /** The newest test from each location of a monitor. */
+
 import type { ResultDetail } from '../../../common/wire/results.ts'
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import { domainOfTarget, mailSystemOf } from '../../core/evaluation/contradiction.ts'
@@ -14,6 +15,7 @@ import { isLost, relayOf } from '../fleet/probes.ts'
 import { locationOf, newestResults } from '../history/result-rows.ts'
 import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
 import type { Tables } from '../tables.ts'
+import { mailKindList } from './mail-kinds.ts'
 import { activeLocations, ofTarget, servicePort } from './monitor-columns.ts'
 import type { MonitorKey } from './pauses.ts'
 
@@ -21,6 +23,8 @@ import type { MonitorKey } from './pauses.ts'
 export type LatestTest = Pick<Tables['assignments'], 'probe_id' | 'phase_ms'> &
   Pick<Tables['probes'], 'region' | 'contradicted' | 'monitors_held'> & {
     probe_name: string
+    /** Null unless the monitor has `accept_echo`. */
+    return_address: string | null
     domain: FailureDomain
     /** The known offset of the probe's wall clock, by which it starts scheduled tests. */
     clock_offset_ms: Tables['probes']['clock_offset_ms']
@@ -58,13 +62,14 @@ export async function readLatestTests(
   const read = (some: readonly MonitorKey[], earlier: Part) => sql<LatestTestColumns[]>`
     select a.monitor_id, a.probe_id, a.phase_ms, p.name as probe_name, p.region, p.asn,
       ${relayOf(sql)} as relay, coalesce('follow_ups' = any(p.capabilities), false) as follows_up,
+      case when m.kind = 'roundtrip' and m.accept_echo then p.return_address end as return_address,
       split_part(p.return_address, '@', 2) as return_domain, p.retired_at is not null
       or ${isLost(sql)} as lost, p.clock_offset_ms, p.return_address_since as address_since_ms,
       p.contradicted, p.monitors_held, r.id, r.cause, r.attempt, r.first_test_id, r.started_at as started_ms,
       r.finished_at as finished_ms, r.outcome, r.rtt_ms, r.boot_id, r.started_uptime_ms, r.finished_uptime_ms,
       r.detail, ${failedStage(sql)} as stage, r.detail->>'mx' as mx, p.counts_by_customer,
       coalesce((r.detail->>'port')::int, ${servicePort(sql, sql`m.kind`, sql`m.target`)}) as port,
-      case when m.kind in ('roundtrip', 'mailbox') then (
+      case when m.kind in ${mailKindList(sql)} then (
         select min(o.started_at) from overdues o
         where o.customer_id = m.customer_id and o.monitor_id = m.id and o.probe_id = p.id
           and o.at > now() - m.timeout_s * interval '1 second'
@@ -100,6 +105,7 @@ export function latestTestOf(
     monitor_id: _,
     probe_id,
     probe_name,
+    return_address,
     region,
     asn,
     return_domain,
@@ -126,6 +132,7 @@ export function latestTestOf(
   const location = {
     probe_id,
     probe_name,
+    return_address,
     region,
     domain: { region, asn, return_domain, ...(relay ? { relay } : {}) },
     phase_ms,

@@ -1,6 +1,8 @@
 /** SQL fragments for a monitor's settings, target and locations. */
+
 import { planSettings, settingNames } from '../../contract/monitors/monitor-settings.ts'
 import type { Part, Sql } from '../db/connection.ts'
+import { mailKindList } from './mail-kinds.ts'
 
 /** The settings of `monitors m`. */
 export const settingColumns = (sql: Sql) => sql(settingNames.map((name) => `m.${name}`))
@@ -21,6 +23,9 @@ export const domainOf = (sql: Sql, target: Part): Part => sql`lower(coalesce(
 export const targetDomain = (sql: Sql): Part => domainOf(sql, sql`m.target`)
 export const systemName = (sql: Sql): Part =>
   sql`(select y.name from mail_systems y where y.customer_id = m.customer_id and y.id = m.mail_system_id)`
+/** Null unless `monitors m` is a forward. */
+export const forwardTag = (sql: Sql): Part =>
+  sql`case when m.kind = 'forward' then (select forward_tag from customers where id = m.customer_id) end`
 export const groupName = (sql: Sql): Part =>
   sql`case when m.mail_system_id is null then ${targetDomain(sql)} else ${systemName(sql)} end`
 /**
@@ -28,7 +33,7 @@ export const groupName = (sql: Sql): Part =>
  * the port itself if the mailbox access decided the outcome.
  */
 export const servicePort = (sql: Sql, kind: Part, target: Part): Part =>
-  sql`case when ${kind} not in ('roundtrip', 'mailbox') then (${target}->>'port')::int end`
+  sql`case when ${kind} not in ${mailKindList(sql)} then (${target}->>'port')::int end`
 
 /**
  * True if the result or job is for the target that has applied since `targetGeneration`. Old rows without a

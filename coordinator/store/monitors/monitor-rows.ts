@@ -19,7 +19,14 @@ import { observedWarnings } from '../warnings/rows.ts'
 import { hasResult, type LatestTest, latestTestOf, readLatestTests } from './latest-tests.ts'
 import { routesOfMonitors } from './mail-routes.ts'
 import { readMaintained, readMaintenanceOf } from './maintenance.ts'
-import { groupName, identifierColumns, overdueColumn, settingColumns, systemName } from './monitor-columns.ts'
+import {
+  forwardTag,
+  groupName,
+  identifierColumns,
+  overdueColumn,
+  settingColumns,
+  systemName,
+} from './monitor-columns.ts'
 import {
   findWorstFirst,
   type MonitorFilter,
@@ -43,6 +50,8 @@ export type MonitorRow = MonitorSettings &
   Narrowed<Tables['monitors'], { pause: Pause | null }> & {
     customer_name: string
     customer_labels: Labels
+    /** Its customer's. Null unless it is a forward. */
+    forward_tag: string | null
     mail_system_name: string | null
     group: string
     /** `team_policy_id`, or else that of the customer's service level. */
@@ -118,6 +127,7 @@ export type BareMonitor = Omit<
 const bareMonitors = (sql: Sql) => sql`
   select m.id, m.customer_id, (select name from customers where id = m.customer_id) as customer_name,
     (select labels from customers where id = m.customer_id) as customer_labels,
+    ${forwardTag(sql)} as forward_tag,
     ${systemName(sql)} as mail_system_name, ${groupName(sql)} as "group",
     ${settingColumns(sql)}, ${identifierColumns(sql)}, ${overdueColumn(sql)},
     generation, m.created_at, s.decision, s.decision_since, s.watched_since, s.incident_id,

@@ -26,10 +26,12 @@ export async function insertMonitors(sql: Sql, monitors: StoredMonitor[]): Promi
   const state = initialMonitorState(nowMs)
   // Settings that are left out get the defaults of their columns.
   const columns = sql`${sql(Object.keys(monitors[0] ?? {}))}`
+  // Forwards that are added together would otherwise reach their one mailbox in the same second, for good.
+  const offset = sql`case when kind = 'forward' then floor(random() * 86400000) else 0 end * interval '1 ms'`
   await sql`
     with added as (
       insert into monitors (epoch_at, ${columns})
-      select ${nowMs}::timestamptz, ${columns}
+      select ${nowMs}::timestamptz - ${offset}, ${columns}
       from jsonb_populate_recordset(null::monitors, ${sql.json(monitors)})
       returning customer_id, id)
     insert into monitor_states (customer_id, monitor_id, state, decision, decision_reason, decision_since)
@@ -37,7 +39,7 @@ export async function insertMonitors(sql: Sql, monitors: StoredMonitor[]): Promi
     from added`
   await insertRouteChecks(
     sql,
-    monitors.filter(({ kind }) => kind !== 'mailbox'),
+    monitors.filter(({ kind }) => kind !== 'mailbox' && kind !== 'forward'),
     nowMs,
   )
   await linkDomains(sql, monitors)

@@ -1,10 +1,12 @@
 /** The inputs for counting the messages that monitors generate (core/quotas). */
+
 import { routeGoneMs } from '../../core/monitors/mail-routes.ts'
 import { type MailboxUse, mailboxUseOf, type TargetNames } from '../../core/quotas/monitor-quota.ts'
 import { lowestHiddenQuota, providerDomains } from '../../core/quotas/providers.ts'
 import type { Traffic } from '../../core/quotas/volume.ts'
 import type { Named } from '../../core/readiness/item.ts'
 import type { Part, Sql } from '../db/connection.ts'
+import { mailKindList } from './mail-kinds.ts'
 
 /** `accountKey` of core/quotas/providers.ts, for `monitors m`. */
 const accountKey = (sql: Sql): Part => sql`
@@ -14,7 +16,7 @@ const accountKey = (sql: Sql): Part => sql`
     else lower(regexp_replace(m.target->>'address', '[+][^@]*@', '@')) end`
 
 const isSending = (sql: Sql): Part =>
-  sql`m.kind in ('roundtrip', 'mailbox') and m.deleted_at is null and m.pause is null`
+  sql`m.kind in ${mailKindList(sql)} and m.deleted_at is null and m.pause is null`
 
 async function readUses(sql: Sql, condition: Part): Promise<(Named & MailboxUse)[]> {
   type Row = Named & Pick<Traffic, 'kind' | 'period_s' | 'vantages'> & { target: TargetNames; mx: string[] }

@@ -12,6 +12,7 @@ import type { WarningPolicy } from '../../core/readiness/severe-warnings.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
+import { mailKindList } from '../monitors/mail-kinds.ts'
 import { monitorsOf } from '../monitors/monitor-counts.ts'
 import { disabledReason } from '../notifications/destinations.ts'
 
@@ -27,7 +28,7 @@ export async function readMonitorFacts(sql: Sql): Promise<ReadinessFacts['monito
   const { count, quorum_max, sending } = only(
     await sql<{ count: number; quorum_max: number; sending: number }[]>`
       select ${monitorsOf(sql, null)} as count, coalesce(max(quorum), 0)::int as quorum_max,
-        (count(*) filter (where kind in ('roundtrip', 'mailbox')))::int as sending
+        (count(*) filter (where kind in ${mailKindList(sql)}))::int as sending
       from monitors
       where deleted_at is null`,
   )
@@ -73,7 +74,7 @@ export async function readNewest(sql: Sql): Promise<ReadinessFacts['newest']> {
  * may be as many policies as monitors, and a SQL join over their steps takes several times as long.
  */
 export async function listUsedPolicies(sql: Sql): Promise<(WarningPolicy & { name: string })[]> {
-  const sendsMail = sql`m.deleted_at is null and m.kind in ('roundtrip', 'mailbox')`
+  const sendsMail = sql`m.deleted_at is null and m.kind in ${mailKindList(sql)}`
   return await sql<(WarningPolicy & { name: string })[]>`
     select id, name, steps, warnings, severe_warnings_by_sms, escalate_warnings,
       case when p.customer_id <> ${teamId}

@@ -55,6 +55,26 @@ test('lost messages of two new locations count only once the working one fails t
   expect(await monitor.incidents()).toMatchObject([{ kind: 'down', since_at: monitor.startMs - 700_000 }])
 })
 
+test('with accept_echo, addresses that the forward lacks are named and cannot outvote the one that it has', async () => {
+  for (const region of ['us', 'ap']) {
+    const { id } = await monitor.addProbe(region)
+    await api.admin`update probes set return_address = ${`rt@${region}.eu.probe.example`} where id = ${id}`
+  }
+  const change = { vantages: 3, quorum: 2, mode: 'fast', accept_echo: true }
+  await api.operator('PATCH', `/v1/monitors/${monitor.id}`, change)
+  await assign()
+  await take('tests')
+  for (const region of ['us', 'ap'])
+    await monitor.report(region, [{ ...lost(1400), ...(await monitor.job(region)) }])
+  await monitor.evaluate()
+  const { decision, verdicts, warnings } = await shown()
+  expect([decision, verdicts[1].return_address]).toEqual(['up', 'rt@eu.probe.example'])
+  expect(warnings).toMatchObject([
+    { text: expect.stringContaining('back to rt@ap.eu.probe.example, rt@us.eu.probe.example. Add') },
+  ])
+  expect(await steps()).toMatchObject([{ missing_domains: [], waiting_for: [{}, {}] }])
+})
+
 describe('the responder is known to reply to', () => {
   const isKnown = async (region: string, named: string[] = []) => {
     const key = { monitor_id: monitor.id, probe_id: monitor.probe(region).id }

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { createKeyPair } from '../../../common/wire/keys.ts'
 import { inTransaction } from '../../../coordinator/flow/context.ts'
-import { awaitResponders } from '../../../coordinator/flow/monitors/new-root-key.ts'
+import { awaitResponders } from '../../../coordinator/flow/monitors/restart.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { assignNext } from '../../support/coordinator/queues.ts'
 import { type ResultSpec, WatchedMonitor } from '../../support/samples/watched-monitor.ts'

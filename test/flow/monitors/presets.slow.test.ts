@@ -62,7 +62,7 @@ test('a service check has no follow-up tests, and a preset leaves it alone', asy
     period_s: 60,
   })
   expect((await acme.ask('POST', '/v1/monitors', { ...imap, follow_up: true })).body.errors).toEqual([
-    { field: 'follow_up', message: 'is only for round trips and mailbox checks' },
+    { field: 'follow_up', message: 'is only for round trips, forwards and mailbox checks' },
   ])
 })
 

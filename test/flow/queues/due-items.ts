@@ -1,6 +1,6 @@
 /** How to put an item into each queue, for the test that makes one fail in all of them. */
 import { noOutcome } from '../../../coordinator/core/imports/rows.ts'
-import { accountOf, type ReportMailbox } from '../../../coordinator/settings/report-mailbox.ts'
+import { accountOf, type ImapMailbox } from '../../../coordinator/settings/imap-mailbox.ts'
 import type { SqlPool } from '../../../coordinator/store/db/connection.ts'
 import { newId, type WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
@@ -14,7 +14,7 @@ type Added = {
 /** Each monitor has a customer of its own, and both are called `name`. */
 type AddItem = (sql: SqlPool, monitor: WatchedMonitor, name: string) => Promise<Added>
 
-export const mailbox: ReportMailbox = {
+export const mailbox: ImapMailbox = {
   address: 'dmarc@example.org',
   user: 'dmarc',
   password: 'secret',

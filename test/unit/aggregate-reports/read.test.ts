@@ -6,7 +6,7 @@ import { expect, test } from 'vitest'
 import { aggregateLimits } from '../../../coordinator/core/aggregate-reports/limits.ts'
 import { dayOf } from '../../../coordinator/core/aggregate-reports/report.ts'
 import { findReports } from '../../../coordinator/flow/aggregate-reports/read/files.ts'
-import { verifySigner } from '../../../coordinator/flow/aggregate-reports/read/signer.ts'
+import { verifySigner } from '../../../coordinator/flow/mailboxes/signer.ts'
 import {
   dmarcXml,
   keyZone,

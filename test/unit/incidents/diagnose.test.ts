@@ -69,6 +69,34 @@ const trace = (state: Trace['state'], next: Trace['next'], response: string | nu
   next_name: next === 'server' ? 'smart.example' : null,
 })
 const filterDown = trace('deferred', 'filter', 'connect to 127.0.0.1[127.0.0.1]:10024: Connection refused')
+
+describe('a forward', () => {
+  const monitor: Tested = { kind: 'forward', target: { address } }
+  const bounced = (dsn_status: string, dsn_words: string): Given => ({
+    monitor,
+    outcome: 'bounced',
+    detail: { dsn_status, dsn_words },
+  })
+
+  test.each<[Given, string, RegExp]>([
+    [{ monitor }, 'null queue,forward: mail accepted, not back', /forwarding rule still exists/],
+    [
+      bounced('5.7.520', '550 5.7.520 Access denied'),
+      'outgoing forward: forward blocked by your own policy',
+      /Microsoft Defender/,
+    ],
+    [bounced('5.2.2', '552 5.2.2 Mailbox full'), 'incoming mailbox: incoming mail bounced', /has room/],
+    [bounced('5.1.1', 'unknown user'), 'incoming mailbox: test address vanished', /and its forward again/],
+    [{ monitor, seen: { incoming: trace('sent', 'mailbox') } }, 'outgoing forward: ', /filter rules/],
+    [{ monitor, seen: { incoming: filterDown } }, 'incoming queue: ', /content filter/],
+  ])('%#: %j', (given, summary, advice) => {
+    const cause = causeOf(given)
+    expect(summaryOf(cause)).toContain(summary)
+    expect(JSON.stringify(showDiagnosis(cause))).toMatch(advice)
+    expect(JSON.stringify(showDiagnosis(cause))).not.toMatch(/responder|reply/i)
+  })
+})
+
 const answered = {
   incoming: trace('sent', 'command'),
   responder: { action: 'answered', reason: null },

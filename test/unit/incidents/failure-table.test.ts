@@ -175,6 +175,13 @@ const cases: [string, FailureCause, FailureStage | null, Partial<TestEvidence>, 
     'test address vanished: unknown user: "scout"; other mail may work',
   ],
   [
+    'a forward that Microsoft blocks',
+    'forward_blocked',
+    'refused',
+    { outcome: 'bounced', detail: { dsn_status: '5.7.520', dsn_words: '550 5.7.520 Access denied' } },
+    'forward blocked by your own policy: allow automatic forwarding in the outbound spam policy',
+  ],
+  [
     'a bounce for another member of an alias',
     'copy_bounced',
     'accepted_then_lost',
@@ -515,8 +522,9 @@ describe('the cause in an SMS', () => {
     ['UNCONFIRMED', 6, unconfirmedText, { vote: 'abstain', reason: 'probe_unproven' }],
   ]
   const spoken = cases.flatMap(([name, , , given]) => {
-    const words = classify(testOf(given))?.response ?? null
-    return words === null ? [] : [{ name, given, words }]
+    const { response: words = null, cause } = classify(testOf(given)) ?? {}
+    // The SMS of a blocked forward has the remedy instead.
+    return words === null || cause === 'forward_blocked' ? [] : [{ name, given, words }]
   })
 
   it.each(texts)(

@@ -5,8 +5,8 @@ import { isMailscoutError } from '../../../../common/errors.ts'
 import { uuidv7 } from '../../../../common/runtime.ts'
 import { aggregateLimits, inMebibytes } from '../../../core/aggregate-reports/limits.ts'
 import type { Skip } from '../../../core/aggregate-reports/report.ts'
+import { accountOf, type ImapMailbox } from '../../../settings/imap-mailbox.ts'
 import type { InstallationSettings } from '../../../settings/installation-settings.ts'
-import { accountOf, type ReportMailbox } from '../../../settings/report-mailbox.ts'
 import {
   type Cursor,
   claimMailbox,
@@ -21,8 +21,8 @@ import {
 } from '../../../store/aggregate-reports/mailbox.ts'
 import type { DatabaseContext } from '../../context.ts'
 import type { HeavyWork } from '../../heavy-work.ts'
+import type { Folder, Listed } from '../../mailboxes/folder.ts'
 import type { Queue } from '../../queues/queue.ts'
-import type { Folder, Listed } from './folder.ts'
 import { type Batch, type Fetched, takeMessagesTask } from './take-messages.ts'
 
 type Context = DatabaseContext & { settings: InstallationSettings; heavyWork: HeavyWork; signal: AbortSignal }
@@ -36,7 +36,7 @@ const skips = {
   unavailable: { code: 'unavailable', reason: 'cannot be fetched from the mail server' },
 } satisfies Record<string, Skip>
 
-type Reading = { mailbox: ReportMailbox; reader: string; cursor: Cursor }
+type Reading = { mailbox: ImapMailbox; reader: string; cursor: Cursor }
 
 export const mailboxQueue = (context: Context): Queue<Reading> => ({
   rows: mailboxToRead,
@@ -56,7 +56,7 @@ export const mailboxQueue = (context: Context): Queue<Reading> => ({
 async function readMailbox(context: Context, { mailbox, reader, cursor }: Reading): Promise<void> {
   const { database, runtime, settings, logger, signal } = context
   // Loaded here, because most installations never need the IMAP client.
-  const { withFolder, MailboxError } = await import('./folder.ts')
+  const { withFolder, MailboxError } = await import('../../mailboxes/folder.ts')
   let ending: Ending = 'interrupted'
   try {
     const access = { tokens: settings.tokensOf(mailbox), runtime, signal }

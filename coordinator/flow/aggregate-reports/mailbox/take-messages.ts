@@ -5,8 +5,8 @@ import type { Skip } from '../../../core/aggregate-reports/report.ts'
 import { holdMailbox, saveProgress, saveSkipped } from '../../../store/aggregate-reports/mailbox.ts'
 import { withRetry } from '../../../store/db/retry.ts'
 import type { TaskContext } from '../../heavy-work.ts'
+import type { Listed } from '../../mailboxes/folder.ts'
 import type { Taken } from '../take.ts'
-import type { Listed } from './folder.ts'
 
 export type Fetched = Listed & ({ bytes: Uint8Array; skip?: never } | { bytes?: never; skip: Skip })
 

@@ -1,11 +1,11 @@
-/** Authenticates the message of a report by DKIM. SPF would need the connection, which a mailbox hides. */
+/** Authenticates a message from a mailbox by DKIM. SPF would need the connection, which a mailbox hides. */
 import { dkimVerify } from 'mailauth/lib/dkim/verify.js'
-import type { DnsClient } from '../../../../common/dns/client.ts'
-import { mailauthResolver } from '../../../../common/dns/mailauth-resolver.ts'
-import { failed } from '../../../../common/dns/records.ts'
-import { domainOf, isMailAddress } from '../../../../common/mail/headers.ts'
-import { organizationOf } from '../../../core/aggregate-reports/organization.ts'
-import type { Signed } from '../../../core/aggregate-reports/report.ts'
+import type { DnsClient } from '../../../common/dns/client.ts'
+import { mailauthResolver } from '../../../common/dns/mailauth-resolver.ts'
+import { failed } from '../../../common/dns/records.ts'
+import { domainOf, isMailAddress } from '../../../common/mail/headers.ts'
+import { organizationOf } from '../../core/aggregate-reports/organization.ts'
+import type { Signed } from '../../core/aggregate-reports/report.ts'
 
 /** `is_undecided`: DNS gave no answer for a key that might have verified. */
 export type Verified = Signed & { is_undecided: boolean }

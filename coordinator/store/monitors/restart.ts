@@ -1,38 +1,39 @@
-/** Makes all round trips pending at once. There may be 100,000, so no statement is per monitor. */
+/** Makes all monitors of one type pending at once. There may be 100,000, so no statement is per monitor. */
+import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { MonitorState } from '../../core/evaluation/evidence.ts'
 import type { Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
 import type { Tables } from '../tables.ts'
 
-export type RoundTripState = Pick<Tables['monitor_states'], 'customer_id' | 'monitor_id' | 'incident_id'> &
+export type RestartedState = Pick<Tables['monitor_states'], 'customer_id' | 'monitor_id' | 'incident_id'> &
   Narrowed<Tables['monitor_states'], { state: MonitorState }>
 
 /**
  * Starts a new generation of assignments. As after a change of the target, tests of earlier ones stay in the
  * history but no longer count, however late they are reported. Returns the states, locked.
  */
-export async function restartRoundTrips(sql: Sql): Promise<RoundTripState[]> {
-  const roundTrips = sql`(select id from monitors where kind = 'roundtrip' and deleted_at is null)`
+export async function restartMonitors(sql: Sql, kind: Kind): Promise<RestartedState[]> {
+  const monitors = sql`(select id from monitors where kind = ${kind} and deleted_at is null)`
   await sql`
     update monitors set generation = generation + 1, target_generation = generation + 1, assign_at = now()
-    where id in ${roundTrips}`
-  await sql`delete from probe_failures where monitor_id in ${roundTrips}`
-  await sql`delete from overdues where monitor_id in ${roundTrips}`
+    where id in ${monitors}`
+  await sql`delete from probe_failures where monitor_id in ${monitors}`
+  await sql`delete from overdues where monitor_id in ${monitors}`
   // With NOT EXISTS, a table that was empty would be scanned once for each row that is added to it.
   await sql`
     insert into pending_spans (customer_id, monitor_id, start_at)
     select customer_id, monitor_id, now() from monitor_states
-    where monitor_id in ${roundTrips} and watched_since is not null
+    where monitor_id in ${monitors} and watched_since is not null
     except select customer_id, monitor_id, now() from pending_spans where end_at is null`
-  return await sql<RoundTripState[]>`
+  return await sql<RestartedState[]>`
     select customer_id, monitor_id, incident_id, state from monitor_states
-    where monitor_id in ${roundTrips} for update`
+    where monitor_id in ${monitors} for update`
 }
 
 /** Saves states without an incident, and requests a review of the monitors' warnings. */
 export async function savePendingStates(
   sql: Sql,
-  monitors: Omit<RoundTripState, 'incident_id'>[],
+  monitors: Omit<RestartedState, 'incident_id'>[],
 ): Promise<void> {
   await sql`
     with saved as (

@@ -1,11 +1,11 @@
 /** The report mailbox's folder over IMAP. It is opened read-only, so no message is deleted or marked. */
 import type { ImapFlow } from 'imapflow'
-import { isUnknownAuthority } from '../../../../common/dialogue/certificate.ts'
-import { createImapClient, imapMessage, within } from '../../../../common/imapflow/client.ts'
-import type { AccessTokens } from '../../../../common/oauth.ts'
-import type { Runtime } from '../../../../common/runtime.ts'
-import { aggregateLimits } from '../../../core/aggregate-reports/limits.ts'
-import type { ReportMailbox } from '../../../settings/report-mailbox.ts'
+import { isUnknownAuthority } from '../../../common/dialogue/certificate.ts'
+import { createImapClient, imapMessage, within } from '../../../common/imapflow/client.ts'
+import type { AccessTokens } from '../../../common/oauth.ts'
+import type { Runtime } from '../../../common/runtime.ts'
+import { aggregateLimits } from '../../core/aggregate-reports/limits.ts'
+import type { ImapMailbox } from '../../settings/imap-mailbox.ts'
 
 /** `place` counts from 1. */
 export type Listed = { uid: number; place: number; size: number; received_ms: number }
@@ -23,7 +23,7 @@ const uidsAtOnce = 1000
 type Access = { tokens: AccessTokens | undefined; runtime: Runtime; signal: AbortSignal }
 
 export async function withFolder<T>(
-  { imap, user, password, ca, folder }: ReportMailbox,
+  { imap, user, password, ca, folder }: ImapMailbox,
   { tokens, runtime, signal }: Access,
   work: (folder: Folder) => Promise<T>,
 ): Promise<T> {
@@ -89,6 +89,13 @@ export class Folder {
       width = listed.length === 0 ? Math.min(2 * width, 64 * uidsAtOnce) : uidsAtOnce
       first = last + 1
     }
+  }
+
+  /** The UIDs of the messages whose From contains `from`. Servers compare `since` by whole days. */
+  async search(query: { from: string; since: Date }): Promise<number[]> {
+    const found = await this.#ask(this.#client.search(query, { uid: true }))
+    if (!Array.isArray(found)) throw new MailboxError('the server refused to search the folder')
+    return found
   }
 
   async list(uids: string): Promise<Listed[]> {

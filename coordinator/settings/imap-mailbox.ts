@@ -1,8 +1,8 @@
-/** The IMAP mailbox to which receivers send DMARC and TLS reports. */
+/** A mailbox of the operator's: for DMARC and TLS reports, or for forwarded test messages. */
 import type { AccountSecret } from '../channels/email/account.ts'
 import type { MailServer } from './mail-account.ts'
 
-export type ReportMailbox = AccountSecret & {
+export type ImapMailbox = AccountSecret & {
   address: string
   user: string
   imap: MailServer
@@ -12,5 +12,5 @@ export type ReportMailbox = AccountSecret & {
 }
 
 /** Reading continues where it was for as long as this stays the same. */
-export const accountOf = ({ user, imap, folder }: ReportMailbox): string =>
+export const accountOf = ({ user, imap, folder }: ImapMailbox): string =>
   JSON.stringify([imap.host, user, folder])

@@ -1,0 +1,37 @@
+import { type Static, Type } from 'typebox'
+import { ReportMailbox } from '../aggregate-reports/mailbox.ts'
+import { nameSchemas } from '../names.ts'
+import { field, Int, orNull, query, Text, Truth } from '../schemas.ts'
+import { line, mailbox } from './setting-fields.ts'
+
+export const ForwardMailboxRestart = query({
+  restart_monitors: Type.Optional(
+    field(
+      Truth,
+      'Needed if the address changes while monitors use it. They become pending until their forwards have ' +
+        'the new address',
+      false,
+    ),
+  ),
+})
+
+export const ForwardMailbox = query({
+  ...ReportMailbox.properties,
+  address: mailbox('Its address. Mail for `name+anything@` must arrive there too', 'forwards@example.net'),
+  user: Type.Optional(line('The user name. Default: the address', 'forwards@example.net')),
+  ...ForwardMailboxRestart.properties,
+})
+
+export const ForwardMailboxStatus = Type.Object({
+  mailbox: Type.Union([ForwardMailbox, Type.Null()], { description: 'Its settings; null if none are set' }),
+  address: field(
+    orNull(Text),
+    "The address in use: that of `mailbox`, or else of the built-in probe's account if that can serve",
+    'forwards@example.net',
+  ),
+  monitors: field(Int, 'How many monitors need it', 12),
+  problem: field(orNull(Text), 'What the probes report; null if none has a problem with it', null),
+})
+export type ForwardMailboxStatus = Static<typeof ForwardMailboxStatus>
+
+nameSchemas({ ForwardMailbox, ForwardMailboxStatus })

@@ -1,0 +1,39 @@
+import { expect, test } from 'vitest'
+import { forwardExcess, forwardQuotasOf } from '../../../coordinator/core/quotas/forward-quota.ts'
+import { mailboxUseOf } from '../../../coordinator/core/quotas/monitor-quota.ts'
+import { quickPeriodsS } from '../../../coordinator/core/quotas/quick-interval.ts'
+import { spareTests } from '../../../coordinator/core/quotas/spare-tests.ts'
+
+const [quota = expect.unreachable()] = forwardQuotasOf({
+  address: 'forwards@operator.example',
+  host: 'imap.gmail.com',
+})
+const loadOf = (per_round: number, periodS: number) => ({
+  quota,
+  per_round,
+  per_day: (per_round * 86_400) / periodS,
+})
+const use = mailboxUseOf(
+  { kind: 'forward', period_s: 1200, vantages: 1, target: { address: 'scout@acme.example' } },
+  { mx: [], routes: 0 },
+)
+
+test('400 forwards from three locations are the most that Google takes', () => {
+  expect(forwardExcess(loadOf(1200, 1200))).toBeUndefined()
+  expect(forwardExcess(loadOf(3000, 1200))?.text).toBe(
+    'Google lets an account receive 60 messages a minute, but the forward mailbox has to receive 216,000 a day. ' +
+      'An interval of 56 min or longer for each forward fits.',
+  )
+  expect(forwardQuotasOf({ address: 'forwards@operator.example', host: 'imap.operator.example' })).toEqual([])
+})
+
+test('Quick and the extra tests for lost mail stay within what is left', () => {
+  const forward_load = loadOf(1078, 1200)
+  const existing = { others: [], probes: [], relay_loads: [], later: { all: 0, of_customer: 0 } }
+  const candidates = [{ customer_id: 'c', use, is_relayed: false }]
+  expect([
+    quickPeriodsS(candidates, existing),
+    quickPeriodsS(candidates, { ...existing, forward_load }),
+  ]).toEqual([[300], [600]])
+  expect(spareTests(use, { ...existing, account_uses: [], forward_load }).per_day).toBe(4)
+})
