@@ -27,6 +27,7 @@ export const reporterHref = (id: string): string => `#/reporters/${encodeURIComp
 export const groupHref = ({ customer_id, group }: { customer_id: string; group: string }): string =>
   `#/groups/${customer_id}/${encodeURIComponent(group)}`
 export const settingsHref = (section = ''): string => `#/settings${section && `/${section}`}`
+export const forwardMailboxPath = 'forward-mailbox'
 export const reportMailboxPath = 'report-mailbox'
 export const reportMailboxHref = settingsHref(reportMailboxPath)
 export const overviewHref = '#/'

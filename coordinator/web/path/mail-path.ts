@@ -34,7 +34,9 @@ export type ShownStep = { name: PathStep; state: StepState; monitor?: Monitor; f
 export const isPassing = (monitor: Monitor): boolean => ['up', 'slow'].includes(statusOf(monitor))
 
 /** These are left out unless a monitor tests them. */
-const optionalSteps: readonly PathStep[] = ['relay', 'pop3']
+const optionalSteps: readonly PathStep[] = ['relay', 'forward', 'pop3']
+/** A forward takes their place. */
+const stepsOfReply: readonly PathStep[] = ['mailbox', 'responder', 'reply']
 
 /** `failureOf` is asked for each monitor that runs and does not pass. */
 export function mailPath(
@@ -44,16 +46,21 @@ export function mailPath(
   const ranked = monitors
     .flatMap((monitor) => stepsSeenBy(monitor, failureOf))
     .toSorted((a, b) => states.indexOf(a.state) - states.indexOf(b.state))
+  const hasForward = monitors.some(({ kind }) => kind === 'forward')
+  const optional = [...optionalSteps, ...(hasForward ? stepsOfReply : [])]
   return steps
     .map((name): ShownStep => ranked.find((step) => step.name === name) ?? { name, state: 'untested' })
-    .filter(({ name, state }) => !optionalSteps.includes(name) || state !== 'untested')
+    .filter(({ name, state }) => !optional.includes(name) || state !== 'untested')
 }
 
 function stepsSeenBy(monitor: Monitor, failureOf: (monitor: Monitor) => Failure | undefined): ShownStep[] {
   const failure = monitor.pause || isPassing(monitor) ? undefined : failureOf(monitor)
   const { suspects = [], passed = [] } = failure ?? {}
   const isRelayed = monitor.verdicts.some(({ relay }) => relay !== null) || suspects.includes('relay')
-  const names = stepsOf(monitor, isRelayed)
+  const tested = stepsOf(monitor, isRelayed)
+  const names = steps.filter(
+    (name) => tested.includes(name) || (name === 'mailbox' && suspects.includes(name)),
+  )
   const all = (state: StepState) => names.map((name) => ({ name, state, monitor }))
   if (monitor.pause) return all('paused')
   const [first] = suspects

@@ -38,6 +38,7 @@ const icons: Record<PathStep, IconName> = {
   mailbox: 'inbox',
   responder: 'pulse',
   reply: 'reply',
+  forward: 'reply',
   imap: 'mail',
   pop3: 'mail',
   submission: 'send',
@@ -167,7 +168,8 @@ function useFailures(monitors: readonly Monitor[]): (monitor: Monitor) => Failur
     const position = withAnswerOfMx(monitor, failed, positionByTest(monitor, failed))
     const isUnknown = hasUnknownAddress(failed)
     const text = isUnknown ? unknownAddressText(monitor) : outcomeMark(failed.outcome, monitor.kind).meaning
-    const needs_responder = isUnknown && monitor.kind === 'roundtrip' && monitor.decision === 'pending'
+    const needs_responder =
+      isUnknown && monitor.kind === 'roundtrip' && !monitor.accept_echo && monitor.decision === 'pending'
     return { ...position, text, response: explanation(failed), needs_responder }
   }
 }

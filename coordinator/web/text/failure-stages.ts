@@ -33,7 +33,8 @@ const places: Record<Place, { word: string; meaning: KindText }> = {
   },
   accepted_then_lost: {
     word: 'accepted, but no reply',
-    meaning: 'Either the message was lost after the server accepted it, or the responder is not replying.',
+    meaning:
+      'Either the message was lost after the server accepted it, or its responder or forward does not work.',
   },
   responder_silent: {
     word: 'responder not replying',

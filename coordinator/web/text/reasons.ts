@@ -37,7 +37,7 @@ const verdictReasons: Record<VerdictReason | 'retest_awaited', KindText> = {
   awaiting_proof: 'waiting for the probe’s self-check',
   probe_unproven: 'the probe did not pass its self-check',
   never_passed_greylisting: 'greylisted on first contact, which does not count',
-  responder_not_updated: 'no reply, but the responder may not know this location yet',
+  responder_not_updated: 'no reply, but the responder or forward may not know this location yet',
   fails_widely: 'the probe fails for many domains that are up from other locations',
   sender_blocked: 'the server blocks this probe’s address',
   not_run: 'the test could not run',

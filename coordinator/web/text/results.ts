@@ -66,7 +66,7 @@ export const hasUnknownAddress = ({ outcome, detail }: Explained): boolean =>
 
 export function unknownAddressText({ kind, decision }: Pick<Monitor, 'kind' | 'decision'>): string {
   if (decision !== 'pending') return 'The test address has vanished. Other mail may work.'
-  return kind === 'roundtrip'
+  return kind === 'roundtrip' || kind === 'forward'
     ? 'The test address does not exist yet.'
     : 'The server does not know this address.'
 }

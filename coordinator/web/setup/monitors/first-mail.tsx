@@ -8,6 +8,7 @@ import { useFetchMonitor } from '../../state/monitors.ts'
 import { useSession } from '../../state/session.tsx'
 import { whyStillWaiting } from '../../text/first-mail.ts'
 import { timeToAlertSentence } from '../../text/time-to-alert.ts'
+import { ForwardPanel, needsForward } from '../../views/monitors/forward-panel.tsx'
 import { TestNow } from '../../views/monitors/monitor-actions.tsx'
 import { Guide } from '../../views/monitors/responder-guide.tsx'
 import { Progress, Step } from '../steps.tsx'
@@ -26,8 +27,9 @@ export function FirstMail({ monitor }: { monitor: Monitor }) {
           </a>
         </div>
       </Progress>
+      {!done && needsForward(monitor) && <ForwardPanel monitor={monitor} title="Set up the forward" />}
       {/* The instructions include the probes' domains, so locations must be assigned first. */}
-      {!done && kind === 'roundtrip' && verdicts.length > 0 && (
+      {!done && kind === 'roundtrip' && !needsForward(monitor) && verdicts.length > 0 && (
         <Panel title="Install the responder">
           <Guide monitor={monitor} />
         </Panel>
@@ -40,8 +42,10 @@ export function Remedies({ monitor }: { monitor: Monitor }) {
   const { me, route } = useSession()
   return (
     <>
-      {/* The installation steps of a round trip request its tests. */}
-      {monitor.kind !== 'roundtrip' && monitor.verdicts.length > 0 && <TestNow monitor={monitor} />}
+      {/* The set-up steps of a round trip or forward request its tests. */}
+      {monitor.kind !== 'roundtrip' && monitor.kind !== 'forward' && monitor.verdicts.length > 0 && (
+        <TestNow monitor={monitor} />
+      )}
       {monitor.verdicts.length < monitor.quorum && me.scope === 'operator' && (
         <a class="button" href="#/probes/new">
           Add probe

@@ -39,6 +39,7 @@ export function MonitorSettings({ monitor }: { monitor: Monitor }) {
           ' Its open incident is closed, and everyone who was alerted is notified.'}{' '}
         Past incidents are kept.
         {kind === 'roundtrip' && ' The responder stays on the mail server until you remove it.'}
+        {kind === 'forward' && ' The forwarding rule stays until you remove it.'}
       </p>
     </Confirm>
   )

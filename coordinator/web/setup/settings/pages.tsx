@@ -1,8 +1,10 @@
 /** The installation's settings: a list with one line each, which leads to their pages. */
+
 import type { ReportMailboxStatus } from '../../../contract/aggregate-reports/mailbox.ts'
+import type { ForwardMailboxStatus } from '../../../contract/settings/forward-mailbox.ts'
 import { mailboxRequest } from '../../aggregate-reports/reading.tsx'
 import type { Branding, Settings } from '../../api/resources.ts'
-import { reportMailboxPath } from '../../links.ts'
+import { forwardMailboxPath, reportMailboxPath } from '../../links.ts'
 import { Page } from '../../parts/page.tsx'
 import { Loaded } from '../../parts/panel.tsx'
 import { useLoad } from '../../state/hooks.ts'
@@ -11,6 +13,7 @@ import { About } from './about.tsx'
 import { blocklists } from './blocklists.tsx'
 import { BrandingPage, brandingPath, brandingRow } from './branding.tsx'
 import { destinations } from './destinations.tsx'
+import { ForwardMailboxPage, forwardMailboxRequest, forwardMailboxRow } from './forward-mailbox.tsx'
 import { heartbeat } from './heartbeat.tsx'
 import { MailAccountPage, mailAccountPath, mailAccountRow } from './mail-account.tsx'
 import { destinationNetworks, monitoredNetworks } from './networks.tsx'
@@ -47,15 +50,17 @@ export function SettingsPages() {
         api.get<Branding>('/branding'),
         loadOnlyCustomer(session),
         api.get<ReportMailboxStatus>(mailboxRequest),
+        api.get<ForwardMailboxStatus>(forwardMailboxRequest),
       ]),
     '',
   )
   if (loading.state === 'ready') {
-    const [settings, branding, customer, reports] = loading.value
+    const [settings, branding, customer, reports, forwards] = loading.value
     const section = sections.find(({ path }) => path === route.id)
     if (section !== undefined) return <SectionPage section={section} settings={settings} reload={reload} />
     if (route.id === brandingPath) return <BrandingPage branding={branding} />
     if (route.id === reportMailboxPath) return <ReportMailboxPage status={reports} />
+    if (route.id === forwardMailboxPath) return <ForwardMailboxPage status={forwards} />
     if (route.id === timeZonePath && customer) return <TimeZonePage customer={customer} />
     if (route.id === mailAccountPath && settings.built_in_probe)
       return <MailAccountPage settings={settings} />
@@ -63,11 +68,12 @@ export function SettingsPages() {
   return (
     <Page title="Settings" about="Changes apply at once, without a restart.">
       <Loaded of={[loading, reload]} what="the settings">
-        {([settings, branding, customer, reports]) => (
+        {([settings, branding, customer, reports, forwards]) => (
           <List
             rows={[
               ...(customer ? [timeZoneRow(customer)] : []),
               ...rowsOf(settings),
+              forwardMailboxRow(forwards),
               reportMailboxRow(reports),
               brandingRow(branding),
             ]}

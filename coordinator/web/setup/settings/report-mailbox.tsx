@@ -1,14 +1,12 @@
 /** The mailbox for DMARC and TLS reports: its line in the settings, and its page. */
 import type { ReportMailboxStatus } from '../../../contract/aggregate-reports/mailbox.ts'
 import { mailboxRequest } from '../../aggregate-reports/reading.tsx'
-import { Field, Group } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
-import { TextArea } from '../../forms/text-area.tsx'
 import { reportDomainHref, reportMailboxPath, settingsHref } from '../../links.ts'
 import { Confirm } from '../../parts/dialog.tsx'
 import { Page } from '../../parts/page.tsx'
 import { useSession } from '../../state/session.tsx'
-import { LoginMethod } from '../monitors/login-fields.tsx'
+import { ImapMailboxFields, initialMailbox } from './imap-mailbox-fields.tsx'
 import type { Row } from './row.tsx'
 import { Cancel } from './section-page.tsx'
 
@@ -43,28 +41,13 @@ export function ReportMailboxPage({ status: { mailbox } }: { status: ReportMailb
       <div class="panel stack">
         <Form<ReportMailboxStatus>
           request={`PUT ${mailboxRequest}`}
-          // Leave the user name empty if it equals the address, so that it changes with the address.
-          initial={
-            mailbox ? { ...mailbox, user: mailbox.user === mailbox.address ? null : mailbox.user } : {}
-          }
+          initial={initialMailbox(mailbox)}
           send={(values) => api.sendSlow('PUT', mailboxRequest, values)}
           submit="Test and save"
           onDone={() => location.assign(reportDomainHref(''))}
           beside={<Cancel />}
         >
-          <Field name="address" label="E-mail address" hint={addressHint + (hasOneCustomer ? '' : tagHint)} />
-          <Field name="imap.host" label="IMAP server" hint="" />
-          <LoginMethod prefix="" password={{ hint: 'Many providers require an app password' }} />
-          <details class="disclose field-wide">
-            <summary>Port, encryption, user name, folder and CA</summary>
-            <Group title="Optional">
-              <Field name="imap.port" label="IMAP port" hint="Default: 993" />
-              <Field name="imap.tls" label="IMAP encryption" none="Default (by port)" hint="" />
-              <Field name="user" label="User name" hint="Default: the address" />
-              <Field name="folder" hint="Default: INBOX" />
-              <TextArea name="ca" hint="The certificate of a private CA, or a self-signed one (PEM)" />
-            </Group>
-          </details>
+          <ImapMailboxFields addressHint={addressHint + (hasOneCustomer ? '' : tagHint)} />
         </Form>
       </div>
     </Page>

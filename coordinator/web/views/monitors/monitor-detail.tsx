@@ -24,6 +24,7 @@ import { EscalationPanel } from '../incidents/escalation.tsx'
 import { IncidentCard } from '../incidents/incident-card.tsx'
 import { IncidentRow } from '../incidents/incident-row.tsx'
 import { MonitorWarnings } from '../open-warnings.tsx'
+import { ForwardPanel, needsForward } from './forward-panel.tsx'
 import { LegsPanel } from './legs.tsx'
 import { RoutesPanel } from './mail-routes.tsx'
 import { MaintenanceBadge, MaintenancePanel } from './maintenance.tsx'
@@ -72,6 +73,9 @@ function SummaryTab({ monitor }: { monitor: Monitor }) {
     <>
       {open !== undefined && <IncidentCard incident={open} hasPath />}
       {open === undefined && <OverdueNotice monitors={[monitor]} />}
+      {monitor.kind === 'forward' && monitor.decision === 'pending' && !monitor.pause && (
+        <ForwardPanel monitor={monitor} title="Set up the forward" />
+      )}
       <PauseNotice monitor={monitor} />
       <NoAlertsNotice monitor={monitor} />
       <SettingWarnings warnings={monitor.warnings} />
@@ -120,6 +124,7 @@ function AlertsTab({ monitor }: { monitor: Monitor }) {
 function SetupTab({ monitor }: { monitor: Monitor }) {
   return (
     <>
+      {needsForward(monitor) && <ForwardPanel monitor={monitor} />}
       <Configuration monitor={monitor} />
       {monitor.kind === 'roundtrip' && <ResponderPanel monitor={monitor} />}
     </>

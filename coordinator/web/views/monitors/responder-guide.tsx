@@ -16,6 +16,7 @@ import { useSession } from '../../state/session.tsx'
 import { useSetupTests } from '../../state/setup-tests.ts'
 import { BounceMailbox } from './bounce-mailbox.tsx'
 import { DownloadAddress } from './download-address.tsx'
+import { GuideSteps } from './guide-steps.tsx'
 import { SystemSelect, useSystem, usesAgent } from './responder-systems.tsx'
 
 export function Guide({ monitor }: { monitor: Monitor }) {
@@ -114,7 +115,7 @@ function Instructions({ guide, onCopy, children }: InstructionsProps) {
   if (one_line === null)
     return (
       <>
-        <Steps guide={guide} onCopy={onCopy} />
+        <GuideSteps steps={guide.steps} onCopy={onCopy} />
         {install === null ? (
           <Files guide={guide} />
         ) : (
@@ -146,7 +147,7 @@ function Instructions({ guide, onCopy, children }: InstructionsProps) {
         <CopyBlock text={one_line.debian_command} label="set up the package" onCopy={onCopy} />
       </Folded>
       <Folded title="What the command does">
-        <Steps guide={guide} onCopy={onCopy} />
+        <GuideSteps steps={guide.steps} onCopy={onCopy} />
         <Files guide={guide} />
       </Folded>
     </>
@@ -162,19 +163,3 @@ const Folded = ({ title, children }: { title: string; children: ComponentChildre
 
 const Files = ({ guide }: { guide: ResponderGuide }) =>
   guide.files.map((file) => <CopyBlock key={file.path} text={file.content} label={file.path} />)
-
-function Steps({ guide, onCopy }: Omit<InstructionsProps, 'children'>) {
-  return (
-    <ol class="steps">
-      {guide.steps.map((step) => {
-        const [text, ...lines] = step.split('\n')
-        return (
-          <li key={step}>
-            {text}
-            {lines.length > 0 && <CopyBlock text={lines.join('\n')} label="command" onCopy={onCopy} />}
-          </li>
-        )
-      })}
-    </ol>
-  )
-}

@@ -1,0 +1,91 @@
+/** The mailbox for forwarded test messages: its line in the settings, its page and its form. */
+import type { ComponentChildren } from 'preact'
+import type { ForwardMailboxStatus } from '../../../contract/settings/forward-mailbox.ts'
+import { Field } from '../../forms/fields.tsx'
+import { Form } from '../../forms/form.tsx'
+import { forwardMailboxPath, settingsHref } from '../../links.ts'
+import { Confirm } from '../../parts/dialog.tsx'
+import { Page } from '../../parts/page.tsx'
+import { useSession } from '../../state/session.tsx'
+import { ImapMailboxFields, initialMailbox } from './imap-mailbox-fields.tsx'
+import type { Row } from './row.tsx'
+import { Cancel } from './section-page.tsx'
+
+export const forwardMailboxRequest = '/settings/forward-mailbox'
+
+const title = 'Forward mailbox'
+const about =
+  'Monitored domains forward their test messages to this mailbox. The probes get its login and delete the ' +
+  'tests, so use an account that holds nothing else.'
+
+export const forwardMailboxRow = ({ mailbox, address, monitors, problem }: ForwardMailboxStatus): Row => ({
+  path: forwardMailboxPath,
+  title,
+  value: mailbox === null && address !== null ? 'The account for test messages' : (address ?? ''),
+  problem: problem ?? (address === null && monitors > 0 ? 'A monitor needs it' : undefined),
+  isForProviders: monitors === 0,
+})
+
+export function ForwardMailboxPage({ status }: { status: ForwardMailboxStatus }) {
+  const { api } = useSession()
+  const { mailbox, address, monitors, problem } = status
+  const leave = () => location.assign(settingsHref())
+  const remove = async () => {
+    await api.send('DELETE', `${forwardMailboxRequest}?restart_monitors=true`)
+    leave()
+  }
+  const tools = mailbox && (
+    <Confirm button="Remove" title="Remove the forward mailbox?" act={remove}>
+      <p>
+        {monitors === 0
+          ? 'No monitor uses it.'
+          : `Monitors that use it (${monitors}) alert nobody until their forwards have a new address.`}
+      </p>
+    </Confirm>
+  )
+  return (
+    <Page title={title} about={about} tools={tools}>
+      <div class="panel stack">
+        {problem !== null && <p class="notice tone-bad">{problem}</p>}
+        {mailbox === null && address !== null && (
+          <p>
+            Forwards go to the account for test messages, {address}. You need another only if that takes no
+            mail for its plus addresses, or if other probes must not get its login.
+          </p>
+        )}
+        <ForwardMailboxForm mailbox={mailbox} onDone={leave} beside={<Cancel />}>
+          {address !== null && monitors > 0 && (
+            <Field
+              name="restart_monitors"
+              label="Allow a new address"
+              hint={`Monitors that use it (${monitors}) then alert nobody until their forwards are changed`}
+            />
+          )}
+        </ForwardMailboxForm>
+      </div>
+    </Page>
+  )
+}
+
+type FormProps = Pick<ForwardMailboxStatus, 'mailbox'> & {
+  onDone: () => void
+  beside?: ComponentChildren
+  children?: ComponentChildren
+}
+
+export function ForwardMailboxForm({ mailbox, onDone, beside, children }: FormProps) {
+  const { api } = useSession()
+  return (
+    <Form<ForwardMailboxStatus>
+      request={`PUT ${forwardMailboxRequest}`}
+      initial={initialMailbox(mailbox)}
+      send={(values) => api.sendSlow('PUT', forwardMailboxRequest, values)}
+      submit="Test and save"
+      onDone={onDone}
+      beside={beside}
+    >
+      <ImapMailboxFields addressHint="Mail for name+anything@ must arrive there too" />
+      {children}
+    </Form>
+  )
+}
