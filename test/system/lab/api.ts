@@ -24,6 +24,7 @@ export type Monitor = {
   notices: { kind: string; text: string }[]
   routes: { mx: string; family: string; standing: string; tested_at: string }[]
   detection_bound_s: number
+  forward_address: string | null
 }
 
 export type Result = {
@@ -91,6 +92,10 @@ export class Api {
 
   async post<T>(path: string, body: unknown): Promise<T> {
     return await this.#must<T>('POST', path, body)
+  }
+
+  async put<T>(path: string, body: unknown): Promise<T> {
+    return await this.#must<T>('PUT', path, body)
   }
 
   async patch<T>(path: string, body: unknown): Promise<T> {

@@ -24,6 +24,7 @@ const casePackages: Readonly<Record<string, readonly Wanted[]>> = {
     ['redis-server', '/usr/bin/redis-server'],
   ],
   'event-sink': winePackages,
+  forwards: [['dovecot-sieve', '/usr/bin/sievec']],
   imail: winePackages,
   package: [systemd, ['caddy', '/usr/bin/caddy'], ['jq', '/usr/bin/jq']],
   reporter: [systemd],

@@ -7,6 +7,9 @@ import type { Site } from './site.ts'
 
 const userId = 901
 
+/** Includes the libraries that none of the lab's packages installs. */
+export const eximPackages = ['exim4-daemon-light', 'libgnutls-dane0', 'libidn12', 'libunbound8']
+
 export class Exim {
   readonly #program: Program
   readonly #site: Site
@@ -16,6 +19,7 @@ export class Exim {
     site.addUser('Debian-exim', userId)
     site.makeFolder('var/spool/exim4', userId)
     site.write('etc/exim4/exim4.conf', configuration(site))
+    site.write('etc/exim4/aliases', '')
     site.writeCertificate('etc/exim4/exim.pem', userId)
     this.#program = programs.prepare({
       name: `exim-${site.host.name}`,
@@ -62,6 +66,9 @@ remote:
   domains = ! +local_domains
   transport = remote
   no_more
+aliases:
+  driver = redirect
+  data = \${lookup{$local_part}lsearch{/etc/exim4/aliases}}
 local:
   driver = accept
   check_local_user

@@ -20,7 +20,7 @@ import { type MonitorOptions, responderState, Watched } from './watched.ts'
 
 export const regions = ['eu', 'us', 'ap'] as const
 export type Region = (typeof regions)[number]
-export const returnAddress = (region: Region): string => `rt@${region}.probe.test`
+export const returnAddress = (region: Region | 'spare'): string => `rt@${region}.probe.test`
 
 /** The operator is alerted when a monitor cannot be evaluated. No case may cause an SMS to this phone. */
 export const operatorPhone = '+61400000999'
@@ -182,6 +182,12 @@ export class Mailscout {
     return await this.#monitor(user, { on, address }, settings, options.escalation)
   }
 
+  /** Creates a monitor of the type `forward`, with its own phone. */
+  async watchForward(name: string, address: string): Promise<Watched> {
+    const where = { on: this.parts.lab.customer, address }
+    return await this.#monitor(name, where, { kind: 'forward', target: { address }, ...timing })
+  }
+
   /** Creates a monitor of a service, with its own phone. */
   async watchService(
     name: string,
@@ -282,7 +288,7 @@ function startCoordinator(lab: Lab, operatorKey: string): Program {
 }
 
 /** Creates the probe, starts it with its enrolment token, and waits until it has enrolled. */
-async function startProbe(lab: Lab, api: Api, region: Region): Promise<Program> {
+export async function startProbe(lab: Lab, api: Api, region: Region | 'spare'): Promise<Program> {
   const { enrolment_token } = await api.post<{ enrolment_token: string }>('/v1/probes', {
     name: `lab-${region}`,
     region,

@@ -8,7 +8,7 @@ import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { Runner } from './courier.ts'
 import { Cyrus } from './cyrus.ts'
-import { Exim } from './exim.ts'
+import { Exim, eximPackages } from './exim.ts'
 import type { Lab } from './lab.ts'
 import { OpenSmtpd } from './open-smtpd.ts'
 import { Site } from './site.ts'
@@ -16,7 +16,7 @@ import { unpack } from './unpack.ts'
 
 /** Includes the libraries that none of the lab's packages installs. */
 const packages = [
-  ...['exim4-daemon-light', 'libgnutls-dane0', 'libidn12', 'libunbound8'],
+  ...eximPackages,
   ...['opensmtpd', 'libevent-2.1-7'],
   ...['cyrus-common', 'cyrus-imapd', 'cyrus-pop3d', 'libical3', 'libpcre3', 'libsqlite3-0', 'libxapian30'],
   ...['sasl2-bin', 'libsasl2-modules'],

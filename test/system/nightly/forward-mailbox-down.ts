@@ -1,0 +1,3 @@
+import { testFailingMailbox } from '../lab/failing-mailbox.ts'
+
+testFailingMailbox('stopped', 'discarding')
