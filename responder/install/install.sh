@@ -91,7 +91,7 @@ install_lists() {
 
 # Everything that can be checked first is, and what leads mail to the responder comes last.
 install_all() {
-  for file in homes keeping; do : >"$work/$file"; done
+  for file in homes keeping trial; do : >"$work/$file"; done
   size=$(setting addresses | count)
   if [ "$way" = lists ]; then
     "extend_${system}_lists"
@@ -111,6 +111,7 @@ install_all() {
     lists)
       install_lists
       check_lists
+      try_route
       ;;
     sieve) install_sieve ;;
     *) install_for_users ;;
@@ -123,6 +124,7 @@ run_install() {
   fi
   [ -n "$from$given_program" ] || [ -x "$command" ] || fail 'specify the program with --from or --program'
   : >"$work/unanswered"
+  check_stack
   choose_way
   [ "$way $service" != 'none yes' ] || fail '--service needs an address or a local part to apply to'
   if [ -n "$from$given_program" ]; then

@@ -54,6 +54,10 @@ alias_user=mailscout
 
 #INCLUDE sieve.sh
 
+#INCLUDE stacks.sh
+
+#INCLUDE trial.sh
+
 #INCLUDE wait.sh
 
 #INCLUDE reporter.sh
@@ -67,7 +71,7 @@ alias_user=mailscout
 #INCLUDE uninstall.sh
 
 work=$(mktemp -d)
-trap 'undo_changes; rm -rf "$work"' EXIT
+trap 'name_selinux >&2; undo_changes; rm -rf "$work"' EXIT
 trap 'exit 1' HUP INT TERM PIPE
 
 read_options "$@"

@@ -28,6 +28,7 @@ A later run needs only the options that change something.
   --reporter URL       report on the queue and our test messages every minute; needs Postfix or Exim
   --no-reporter        remove the reporter
   --wait SECONDS       wait for a test of each given address, and report the result
+  --force              install although a panel or mail stack would undo it
   --dry-run            show what would be done without changing anything
   --uninstall          remove the given addresses, or everything if none is given or left
   --keep-data          with --uninstall: keep the settings and logs
@@ -36,6 +37,7 @@ END
 
 root_keys='' return_domains='' from='' given_program='' sha256='' system='' node='' wait_s=0
 reporter='' envelope_from='' copies='' service='' replace_keys=no dry_run=no uninstall=no keep_data=no
+force=no
 
 # Also writes what was asked for to $work/addresses and $work/local-parts, sorted and in lower case.
 read_options() {
@@ -51,6 +53,7 @@ read_options() {
       --no-service) service=no ;;
       --no-reporter) reporter=no ;;
       --replace-root-keys) replace_keys=yes ;;
+      --force) force=yes ;;
       --dry-run) dry_run=yes ;;
       --uninstall) uninstall=yes ;;
       --keep-data) keep_data=yes ;;

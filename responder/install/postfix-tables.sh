@@ -27,11 +27,19 @@ END
   route_table | put "$postfix_lists/route" 644
 }
 
-# Every process of Postfix would read all of a plain file.
+# Every process of Postfix would read all of a plain file. The index is compared by content, because there may
+# be a newer one of a type that Postfix no longer uses.
 index_addresses() {
   index=$(postconf -h default_database_type):$postfix_lists/addresses
-  [ -n "$(find "$postfix_lists" -name 'addresses.*' -newer "$postfix_lists/addresses" 2>/dev/null)" ] ||
-    do_it "run postmap $index" postmap "$index"
+  postmap -s "$index" >"$work/indexed" 2>/dev/null &&
+    tr '\t' ' ' <"$work/indexed" | sort | cmp -s - "$postfix_lists/addresses" ||
+    do_it "run postmap $index" make_index "$index"
+}
+
+# The types hash and btree share a file name, but neither can open the other's file.
+make_index() {
+  postmap -s "$1" >/dev/null 2>&1 || rm -f "$postfix_lists/addresses.db"
+  postmap "$1"
 }
 
 verdict_table() {

@@ -1,7 +1,7 @@
 # ---- the resident service, which saves starting Node.js for each message ---------------------------------
 
 socket=/run/mailscout-responder/lmtp
-service_from=1000
+service_from=1000 is_service_new=no
 
 has_systemd() { [ -d "$prefix/run/systemd/system" ]; }
 
@@ -45,9 +45,9 @@ END
 install_service() {
   [ "$service" = yes ] || return 0
   undo_by systemctl daemon-reload
-  is_new=$([ -f "$service_unit" ] || say yes)
+  [ -f "$service_unit" ] || is_service_new=yes
   service_text "$1" | put "$service_unit" 644
-  [ -z "$is_new" ] || undo_by systemctl disable --now "$service_name"
+  [ "$is_service_new" = no ] || undo_by systemctl disable --now "$service_name"
   [ "$dry_run" = no ] || return 0
   systemctl daemon-reload
   systemctl enable --quiet --now "$service_name"

@@ -25,7 +25,7 @@ await_tests() {
   say "waiting up to $wait_s s for a test message to $(targets)"
   refusal='' reason=''
   while :; do
-    logged >"$work/log"
+    logged | grep -Fvx -f "$work/trial" >"$work/log" || true
     untested >"$work/untested"
     [ -s "$work/untested" ] || break
     # It may be for another address, so it is no reason to give up.

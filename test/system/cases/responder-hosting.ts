@@ -62,6 +62,8 @@ ${answered('scout@many9999.test')}
 ${leftTo('kept@plain.test', 'new')}
 with another table: FAULT  Postfix has other lookup table
 after a run without options: 0 faults
+after a change of the table type: status 0
+${answered('scout@many9999.test')}
 uninstalled: status 0, 0 traces
 `
 
@@ -108,4 +110,17 @@ describe('the responder on a hosting server', { concurrency: 2 }, () => {
       })
       assert.equal(await box.run(script, { words: [variant], shared: ['hosting.sh'] }), expected)
     })
+})
+
+test('the installer reports a service only once Postfix has reached it', async () => {
+  const box = new Box(useLab(), 'hosting-service')
+  await box.page('postfix', 'scout@acme.test')
+  box.write({ key: root.x, 'genuine-scout@acme.test': genuineMail('scout@acme.test') })
+  assert.equal(
+    await box.run('hosting-service.sh', { words: [], shared: ['hosting.sh'], systemd: true }),
+    `denied: status 1, 0 changes, Permission denied
+allowed: status 0, checked: postfix delivered a trial message to the responder
+${answered('scout@acme.test')}
+`,
+  )
 })

@@ -130,6 +130,12 @@ tell "with another table: $(mailscout-responder domains | cut -c 1-37 | head -n 
 setup
 tell "after a run without options: $(mailscout-responder domains | grep -c ^FAULT || true) faults"
 
+postconf -e default_database_type=btree
+setup
+tell "after a change of the table type: status $status"
+reload
+try scout@many9999.test
+
 setup --uninstall
 tell "uninstalled: status $status," \
   "$(cat /etc/postfix/ma*.cf /home/*/.forward | grep -v ^maillog_file | grep -c mailscout) traces"
