@@ -56,6 +56,7 @@ export function createResolver(
 
 /**
  * The mail hosts of `domain`, best first, each with its addresses. Never empty.
+ * @param needsMx The domain's own address does not count as a mail host.
  * @throws MailscoutError MAIL_NOT_ACCEPTED (null MX), MAIL_HOST_NOT_FOUND (permanent) or DNS_UNAVAILABLE
  * (temporary).
  */
@@ -63,11 +64,14 @@ export async function resolveMailHosts(
   domain: string,
   resolver: MailResolver,
   random: Pick<Runtime, 'randomBytes'>,
+  { needsMx = false } = {},
 ): Promise<MailHost[]> {
   const literal = addressLiteral(domain)
   if (literal !== undefined) return [{ host: literal, priority: 0, addresses: [withFamily(literal)] }]
   const name = checkDomain(domain)
   const exchanges = await mailExchanges(name, resolver)
+  if (needsMx && exchanges.length === 0)
+    throw new MailscoutError('MAIL_HOST_NOT_FOUND', `${name} has no MX record.`, { field: 'domain' })
   // Without an MX, the domain's own address receives its mail (RFC 5321 §5.1, "implicit MX").
   const chosen =
     exchanges.length === 0

@@ -82,7 +82,7 @@ export async function atHosts<T>(
 }
 
 /** The value of `pending`, unless the deadline comes first. */
-function within<T>(
+export function within<T>(
   {
     runtime,
     deadlineMs,

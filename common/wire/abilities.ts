@@ -41,6 +41,7 @@ export function canRun(abilities: KnownAbilities | null, { kind, target }: Plan)
   if (abilities === null) return needsVersion03(target) ? 'no' : 'yes'
   if (sendsMail(kind) && !abilities.return_mail) return 'no'
   if (sendsMail(kind) && abilities.relay !== null && isRelayable(target)) return 'yes'
+  if ('dns_only' in target && target.dns_only) return 'yes'
   return abilities.port_25 === 'blocked' && (target.port ?? 25) === 25 ? 'unlikely' : 'yes'
 }
 

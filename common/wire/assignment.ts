@@ -71,6 +71,12 @@ const targetFields = {
   /** Where to connect. Default: the MX of the address's domain. */
   host: HostName,
   port: Port,
+  /** Instead of a host or an address: the domain whose MX records are followed. Since 0.6. */
+  domain: HostName,
+  /** The domain's servers are looked up, but not contacted. */
+  dns_only: Type.Boolean(),
+  /** The domain may lack MX records, so that its own address gets its mail. */
+  implicit_mx: Type.Boolean(),
   ...tlsFields,
   auth: Login,
   folder: Folder,

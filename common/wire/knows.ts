@@ -25,9 +25,13 @@ export const knowsSecrets = (version: string | undefined): boolean => isFrom(ver
 /** Whether a probe of this version accepts `capabilities` in the challenge. Later additions use those. */
 export const knowsCapabilities = (version: string | undefined): boolean => isFrom(version, [0, 3])
 
+/** Whether a probe of this version knows `domain` in the target of an SMTP check. */
+export const knowsDomainChecks = (version: string | undefined): boolean => isFrom(version, [0, 6])
+
 /** Whether a probe of this version can carry out the plan. */
 export function knowsPlan(version: string | undefined, plan: Pick<TestPlan, 'kind' | 'target'>): boolean {
   if (!isFrom(version, monitorTypes[plan.kind].since)) return false
+  if ('domain' in plan.target) return knowsDomainChecks(version)
   if (needsVersion03(plan.target)) return knowsCapabilities(version)
   return isFrom(version, [0, 2]) || !(isOfKind(plan, 'roundtrip') && isAddressLiteral(plan.target.address))
 }

@@ -861,8 +861,6 @@ create table monitors (
   short_among text,
   pause jsonb,
   resume_at timestamptz,
-  search_text text generated always as (lower((((((name || ' ') || coalesce(target ->> 'address', '')) ||
-    ' ') || coalesce(target ->> 'host', '')) || ' ') || id::text)) stored,
   team_id uuid not null default '00000000-0000-7000-8000-000000000005',
   team_policy_id uuid,
   was_watched_since timestamptz,
@@ -871,6 +869,8 @@ create table monitors (
   external_id text,
   labels jsonb not null default '{}',
   locked_fields text[] not null default '{}',
+  search_text text generated always as (lower((((((name || ' ') || coalesce(target ->> 'address', target ->>
+    'domain', '')) || ' ') || coalesce(target ->> 'host', '')) || ' ') || id::text)) stored,
   primary key (customer_id, id),
   foreign key (customer_id, escalation_policy_id) references escalation_policies(customer_id, id),
   foreign key (customer_id, mail_system_id) references mail_systems(customer_id, id),

@@ -545,7 +545,6 @@ export type Tables = {
     short_among: string | null
     pause: unknown
     resume_at: number | null
-    search_text: string | null
     team_id: string
     team_policy_id: string | null
     was_watched_since: number | null
@@ -554,6 +553,7 @@ export type Tables = {
     external_id: string | null
     labels: unknown
     locked_fields: string[]
+    search_text: string | null
   }
   onboarding_records: {
     customer_id: string

@@ -7,6 +7,7 @@ import { isService, type ServiceKind } from '../../common/monitor-types/kinds.ts
 import { instantNow, type Runtime, randomFraction, sleep } from '../../common/runtime.ts'
 import { type AddressPolicy, checkTarget } from '../../common/smtp/address-policy.ts'
 import type { MailResolver } from '../../common/smtp/mx.ts'
+import { within } from '../../common/smtp/submit.ts'
 import type { NotePort25 } from '../../common/smtp/try-hosts.ts'
 import { isOfKind, type TargetOf, type TestPlan } from '../../common/wire/assignment.ts'
 import type { LimitExcess } from '../../common/wire/results.ts'
@@ -19,6 +20,7 @@ import { runCheck } from './kinds.ts'
 import { exceededLimits, type Limits } from './limits.ts'
 import { Logins } from './logins.ts'
 import { MailboxTurns } from './mailbox-turns.ts'
+import { hostsOf } from './smtp/hosts.ts'
 
 export type CheckerOptions = {
   runtime: Runtime
@@ -94,6 +96,14 @@ export function createChecker(options: CheckerOptions): Checker {
     }
   }
 
+  const lookUp = async (target: TargetOf<'smtp'>, deadlineMs: number, signal: AbortSignal) => {
+    const startedAt = instantNow(runtime)
+    const [best] = await within({ runtime, deadlineMs, signal }, hostsOf(target, options))
+    const detail = { mx: bounded(best?.host ?? '', 255) }
+    const sent: Sent = { startedAt, at: instantNow(runtime), stages: [], detail, reached: ['lookup'] }
+    return { kind: 'checked', sent } as const
+  }
+
   return {
     logins,
     turns,
@@ -102,6 +112,7 @@ export function createChecker(options: CheckerOptions): Checker {
       const endMs = runtime.monotonicMs() + budgetMs
       const auth = 'auth' in plan.target ? plan.target.auth : undefined
       try {
+        if (isOfKind(plan, 'smtp') && plan.target.dns_only) return await lookUp(plan.target, budgetMs, signal)
         // Waiting out a short LOGIN-DELAY gives a more useful result than skipping the login.
         const delayMs = auth === undefined ? 0 : logins.delayLeftMs(plan)
         if (delayMs > 0 && delayMs < budgetMs / 2) await sleep(runtime, delayMs + 1, signal)

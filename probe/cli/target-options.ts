@@ -3,6 +3,7 @@
 import { isRecipient } from '../../common/mail/headers.ts'
 import { monitorTypes, type ServiceKind, tlsModesOf } from '../../common/monitor-types/kinds.ts'
 import type { TlsMode } from '../../common/monitor-types/monitor-type.ts'
+import { domainFields } from '../../common/monitor-types/smtp.ts'
 import { mailboxError, readMailbox } from '../../common/typed.ts'
 import { type Limits, limitNames } from '../checks/limits.ts'
 import { UsageError } from './usage.ts'
@@ -20,7 +21,7 @@ export type TargetOptions = Limits & {
 /** The server and the user come from the URL itself, not from its query. */
 const optionsOf = (kind: ServiceKind): string[] =>
   monitorTypes[kind].fields
-    .filter((name) => !['host', 'port', 'auth'].includes(name))
+    .filter((name) => !['host', 'port', 'auth', ...domainFields].includes(name))
     .flatMap((name) => (limitNames.some((one) => one === name) ? [`${name}.warn`, `${name}.fail`] : name))
 
 /** `path`: the URL's path, which is another way to name the folder. */

@@ -4,20 +4,17 @@
  */
 
 import { routesMax } from '../../common/limits.ts'
-import { domainOf } from '../../common/mail/headers.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import { type MailHost, type MailResolver, resolveHost, resolveMailHosts } from '../../common/smtp/mx.ts'
+import type { MailHost, MailResolver } from '../../common/smtp/mx.ts'
 import type { MailRoute } from '../../common/wire/results.ts'
+import { type Destination, hostsOf } from '../checks/smtp/hosts.ts'
 import { hasKernelRouteTo } from './own-network.ts'
 
 /** `refusal`: why this probe cannot test the route. It says nothing about the route itself. */
 export type FoundRoute = { route: MailRoute; refusal: string | undefined }
 
 /** Rejects if the target cannot be resolved. Regular tests report that failure. */
-export type RouteCheck = (
-  target: { address?: string; host?: string },
-  routesMin?: number,
-) => Promise<FoundRoute[]>
+export type RouteCheck = (target: Destination, routesMin?: number) => Promise<FoundRoute[]>
 
 export type RouteCheckOptions = {
   runtime: Pick<Runtime, 'randomBytes'>
@@ -32,12 +29,8 @@ export function createRouteCheck({
   resolver,
   hasWayTo = hasKernelRouteTo,
 }: RouteCheckOptions): RouteCheck {
-  return async ({ address = '', host }, routesMin = 2) => {
-    const hosts =
-      host === undefined
-        ? await resolveMailHosts(domainOf(address), resolver, runtime)
-        : [await resolveHost(host, resolver)]
-    const routes = routesOver(hosts)
+  return async (target, routesMin = 2) => {
+    const routes = routesOver(await hostsOf(target, { resolver, runtime }))
     if (routes.length < routesMin) return []
     return await Promise.all(
       routes.slice(0, routesMax).map(async ({ route, addresses }) => {

@@ -28,6 +28,7 @@ export async function testRoutes(
 ): Promise<void> {
   const { plan } = job
   if (isOfKind(plan, 'mailbox') || isOfKind(plan, 'forward')) return
+  if (isOfKind(plan, 'smtp') && plan.target.dns_only) return
   // A service's only route may still have several addresses or certificates.
   const routesMin = isService(plan.kind) ? 1 : 2
   try {

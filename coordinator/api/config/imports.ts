@@ -6,12 +6,15 @@ import { query } from '../../contract/schemas.ts'
 import { nouns } from '../../core/config/entries.ts'
 import { withoutRepeats } from '../../core/imports/duplicates.ts'
 import { columnTitle, examplesOf, findLayout, layoutProblem } from '../../core/imports/layout.ts'
+import { obstaclesOf } from '../../core/imports/obstacles.ts'
+import { recommendedFor } from '../../core/imports/row-monitors.ts'
 import { importBytesMax, importState } from '../../core/imports/rows.ts'
 import type { Sheet } from '../../core/imports/sheet.ts'
 import { readTable } from '../../core/imports/table.ts'
 import { releasedCreation } from '../../core/text/released-wording.ts'
 import { fieldError } from '../../manage/errors.ts'
 import { createImport, readImport, removeImport, startImport } from '../../manage/imports/imports.ts'
+import { readFleetAbilities } from '../../store/monitors/discoveries.ts'
 import { change } from '../change.ts'
 import type { ApiServer, RouteContext } from '../context.ts'
 import { resourceRoutes } from '../resource.ts'
@@ -33,7 +36,7 @@ export function registerImports(app: ApiServer, context: RouteContext): void {
     name: 'import',
     Shown: Import,
     ofOperator: true,
-    view: () => showImport,
+    view: () => importView(context),
   })
   routes.show(
     { summary: 'Show an import with its preview or result', needs: 'operator', heavy: true },
@@ -114,10 +117,11 @@ function registerUpload(app: ApiServer, context: RouteContext): void {
         preset,
         ignored_columns: table.ignored_columns,
         ignored_sheets: namesOf(sheets.filter((sheet) => sheet !== layout.sheet)),
-        rows: readRows(table),
+        rows: readRows(table, request.query.delivery_test),
       }
+      const show = await importView(context)
       return change(context, { request, reply: reply.code(202) }, async (tx) =>
-        showImport(await createImport(tx, request.identity, upload)),
+        show(await createImport(tx, request.identity, upload)),
       )
     },
   )
@@ -134,23 +138,44 @@ async function sheetsOf({ csv, csv_base64, file_base64 }: Static<typeof NewImpor
   return isWorkbook(bytes) ? await readWorkbook(bytes) : [readCsv(csv ?? decodeTable(bytes))]
 }
 
-function showImport({ rows, ...record }: Awaited<ReturnType<typeof readImport>>): Import {
-  const { id, service_level, preset, ignored_columns, ignored_sheets, is_started, created_at } = record
+type Stored = Awaited<ReturnType<typeof readImport>>
+
+async function importView({ database, settings }: RouteContext): Promise<(stored: Stored) => Import> {
+  const fleet = await readFleetAbilities(database.system)
+  return (stored) => {
+    const { id, service_level, preset, ignored_columns, ignored_sheets, is_started, created_at } = stored
+    const rows = withoutRepeats(stored.rows)
+    return {
+      id,
+      state: importState(is_started, rows),
+      service_level,
+      preset,
+      ignored_columns,
+      ignored_sheets,
+      obstacles: obstaclesOf(
+        rows.map(({ outcome }) => outcome),
+        { fleet, hasForwardMailbox: settings.forwardMailbox !== null },
+      ),
+      rows: rows.map(showRow),
+      created_at: isoTime(created_at),
+    }
+  }
+}
+
+function showRow({ outcome, domain, ...row }: Stored['rows'][number]): Import['rows'][number] {
+  const { created, existing, left_out, error, warnings = [], mail_system = null } = outcome
+  const details =
+    outcome.details?.map(({ list, label, settings }) => ({ type: nouns[list], label, settings })) ??
+    created.map(releasedCreation)
   return {
-    id,
-    state: importState(is_started, rows),
-    service_level,
-    preset,
-    ignored_columns,
-    ignored_sheets,
-    rows: withoutRepeats(rows).map(({ outcome: { details, warnings = [], ...outcome }, ...row }) => ({
-      ...row,
-      ...outcome,
-      warnings,
-      details:
-        details?.map(({ list, label, settings }) => ({ type: nouns[list], label, settings })) ??
-        outcome.created.map(releasedCreation),
-    })),
-    created_at: isoTime(created_at),
+    ...row,
+    created,
+    existing,
+    left_out,
+    error,
+    warnings,
+    mail_system,
+    recommended_test: domain === null ? null : recommendedFor(row),
+    details: details.map((one) => ({ ...one, name: one.label.slice(one.type.length + 1) })),
   }
 }

@@ -12,7 +12,14 @@ import { nameKey } from '../../core/config/entries.ts'
 import type { Cells, Column } from '../../core/imports/columns.ts'
 import { markDuplicates } from '../../core/imports/duplicates.ts'
 import { namedAfter, type ServerCheck, shortened } from '../../core/imports/monitor-names.ts'
-import { customerSettings, noOutcome, type RowMonitor, type RowRequest } from '../../core/imports/rows.ts'
+import { deliveryMonitor, recordsMonitor } from '../../core/imports/row-monitors.ts'
+import {
+  customerSettings,
+  type DeliveryChoice,
+  noOutcome,
+  type RowMonitor,
+  type RowRequest,
+} from '../../core/imports/rows.ts'
 import type { Table } from '../../core/imports/table.ts'
 import { countries } from '../../core/sms/phone-numbers.ts'
 import { inUnicode } from '../../core/text/international-domains.ts'
@@ -40,7 +47,7 @@ function valid<T>({ value, errors }: Checked<T>, columns: Record<string, string>
   throw new RowError(sentences.join(' '))
 }
 
-export function readRows({ rows, optional }: Table): ImportRow[] {
+export function readRows({ rows, optional }: Table, delivery_test: DeliveryChoice = 'none'): ImportRow[] {
   const customers = new Map<string, RowRequest['customer']>()
   const read = rows.map(({ number, cells, error, isHidden }): ImportRow => {
     const shown = (text = '') => text.slice(0, 200).toWellFormed()
@@ -56,6 +63,7 @@ export function readRows({ rows, optional }: Table): ImportRow[] {
         ...readOptionalContact(cells, optional),
         customer: readCustomer(cells, customers),
       }
+      if (delivery_test !== 'none' && request.domain !== undefined) request.delivery_test = delivery_test
       if (isHidden) request.warnings = [...(request.warnings ?? []), 'The row is hidden in the workbook.']
       return { ...row, state: request.discover ? 'queued' : 'checking', request, outcome: noOutcome }
     } catch (error) {
@@ -139,6 +147,8 @@ function readContact(cells: Cells, optional: readonly Column[]): Pick<RowRequest
   return { contact: valid(checkContact({ name: contact ?? methods[0]?.address, methods }), columns) }
 }
 
+const deliveryKinds = ['roundtrip', 'forward'] as const
+
 function readTypes(cell = ''): string[] {
   const text = cell
     .toLowerCase()
@@ -147,13 +157,15 @@ function readTypes(cell = ''): string[] {
   const types = [...new Set(text.split(/[\s,;/+&|]+/).filter((word) => word !== '' && word !== 'and'))]
   if (types.includes('mailbox'))
     throw new RowError('A mailbox check needs a password, which an import does not take: add it afterwards.')
-  const unknown = types.find((type) => type !== 'roundtrip' && !serviceKinds.some((one) => one === type))
+  const unknown = types.find((type) => ![...serviceKinds, ...deliveryKinds].some((one) => one === type))
   if (unknown === undefined) return types
   const shown = unknown.slice(0, 40).toWellFormed()
-  throw new RowError(`"${shown}" is not a monitor type: use ${serviceKinds.join(', ')} or roundtrip.`)
+  throw new RowError(
+    `"${shown}" is not a monitor type: use ${serviceKinds.join(', ')}, forward or roundtrip.`,
+  )
 }
 
-function readMonitors(cells: Cells): Pick<RowRequest, 'monitors' | 'discover'> {
+function readMonitors(cells: Cells): Pick<RowRequest, 'domain' | 'monitors' | 'discover'> {
   const types = readTypes(cells.types)
   const services = serviceKinds.filter((type) => types.includes(type))
   const subjectIn = (column: 'domain' | 'address') =>
@@ -161,29 +173,36 @@ function readMonitors(cells: Cells): Pick<RowRequest, 'monitors' | 'discover'> {
   // If the row has a domain, a column named Address often holds the street address.
   const address = cells.address?.includes('@') || !cells.domain ? subjectIn('address') : undefined
   const subject = subjectIn('domain') ?? address
-  const monitors = types.includes('roundtrip') ? [roundTrip(address ?? subject)] : []
-  if (types.length > 0 && services.length === 0) {
-    if (cells.host ?? cells.port) throw new RowError('A round trip is sent to the MX: remove host and port.')
-    return { monitors }
-  }
   const domain = subject?.slice(subject.lastIndexOf('@') + 1)
+  const monitors = deliveryKinds.flatMap((kind) =>
+    types.includes(kind) ? deliveryTest(kind, address ?? subject) : [],
+  )
+  if (domain !== undefined && types.length > 0 && services.length === 0) {
+    if (cells.host ?? cells.port)
+      throw new RowError('A test message is sent to the MX: remove host and port.')
+    return { domain, monitors }
+  }
   if (cells.host !== undefined) {
     const checks = serviceChecks(cells, services)
-    const named = domain ? namedAfter(domain, checks, true) : checks.map((check) => check.monitor)
-    return { monitors: [...monitors, ...named] }
+    if (domain === undefined) return { monitors: checks.map((check) => check.monitor) }
+    const records = checks.some(({ monitor }) => monitor.kind === 'smtp') ? [recordsMonitor(domain)] : []
+    return { domain, monitors: [...monitors, ...namedAfter(domain, checks, true), ...records] }
   }
   if (cells.port !== undefined) throw new RowError('The port needs a host.')
   if (domain === undefined) throw new RowError('The row has no domain, address or host.')
-  return { monitors, discover: { domain, types: services } }
+  return { domain, monitors, discover: { domain, types: services } }
 }
 
 const monitor = (name: string, kind: string, target: object): RowMonitor =>
   valid(checkMonitor({ name: shortened(name), kind, target }))
 
-function roundTrip(address: string | undefined): RowMonitor {
-  if (!address?.includes('@'))
-    throw new RowError('A round trip needs the address that its responder answers, like scout@acme.example.')
-  return monitor(`Round trip ${inUnicode(address.split('@')[1] ?? '')}`, 'roundtrip', { address })
+function deliveryTest(kind: (typeof deliveryKinds)[number], address: string | undefined): RowMonitor {
+  if (address?.includes('@')) return valid(checkMonitor(deliveryMonitor(kind, address)))
+  throw new RowError(
+    kind === 'forward'
+      ? 'A forward needs the address that is forwarded, like scout@acme.example.'
+      : 'A round trip needs the address that its responder answers, like scout@acme.example.',
+  )
 }
 
 function serviceChecks(cells: Cells, asked: readonly string[]): ServerCheck[] {

@@ -5,11 +5,13 @@ import { sleep, uuidv7 } from '../../../common/runtime.ts'
 import { Discovery, NewDiscovery } from '../../contract/monitors/discoveries.ts'
 import { ById } from '../../contract/schemas.ts'
 import { admitDiscovery } from '../../core/discovery/admission.ts'
-import { deliveryTestOf, type FleetProbe, propose } from '../../core/discovery/propose.ts'
+import type { FleetProbe } from '../../core/discovery/fleet.ts'
+import { deliveryTestOf, propose } from '../../core/discovery/propose.ts'
 import { softwareOf } from '../../core/discovery/software.ts'
+import { recommendedTest, stackOf } from '../../core/discovery/stacks.ts'
 import { restartTolerance } from '../../core/monitors/restart-tolerance.ts'
 import { builtInProbeId } from '../../core/operations/built-in.ts'
-import { type Reader, remedyFor } from '../../core/text/remedies.ts'
+import { remedyFor } from '../../core/text/remedies.ts'
 import { requireCustomer } from '../../manage/access/known-customer.ts'
 import { type Actor, audit, customerOf, type Tx } from '../../manage/actor.ts'
 import { fieldError, found } from '../../manage/errors.ts'
@@ -46,7 +48,9 @@ export function registerDiscoveries(app: ApiServer, context: ApiContext): void {
     async (request, reply) => {
       await awaitBuiltInProbe(context, request.body.probe_id)
       return change(context, { request, reply: reply.code(202), whose: null }, async (tx) =>
-        showDiscovery(await startDiscovery(tx, request.identity, request.body), [], request.identity),
+        showDiscovery(await startDiscovery(tx, request.identity, request.body), [], {
+          reader: request.identity,
+        }),
       )
     },
   )
@@ -69,7 +73,8 @@ export function registerDiscoveries(app: ApiServer, context: ApiContext): void {
         'discovery',
       )
       const fleet = row.report === null ? [] : await readFleetAbilities(context.database.system)
-      return showDiscovery(row, fleet, identity)
+      const hasForwardMailbox = context.settings.forwardMailbox !== null
+      return showDiscovery(row, fleet, { reader: identity, hasForwardMailbox })
     },
   )
 }
@@ -113,14 +118,19 @@ async function startDiscovery(tx: Tx, actor: Actor, input: Static<typeof NewDisc
   return row
 }
 
-function showDiscovery(row: DiscoveryRow, fleet: readonly FleetProbe[], reader: Reader): Discovery {
+function showDiscovery(
+  row: DiscoveryRow,
+  fleet: readonly FleetProbe[],
+  options: Parameters<typeof propose>[2],
+): Discovery {
   const { id, customer_id, probe_id, subject, report } = row
   const failure =
     report?.refusal ?? (report || row.is_running ? null : 'The probe did not answer. Try again.')
   const { proposals, advice } =
     report && failure === null
-      ? propose({ subject, probe_id, report }, fleet, reader)
+      ? propose({ subject, probe_id, report }, fleet, options)
       : { proposals: [], advice: [] }
+  const stack = stackOf(report?.services ?? [])
   const owner = customer_id === null ? {} : { customer_id }
   return {
     id,
@@ -131,6 +141,8 @@ function showDiscovery(row: DiscoveryRow, fleet: readonly FleetProbe[], reader: 
     failure,
     provider: report?.provider ?? null,
     software: softwareOf(report?.services ?? []),
+    stack,
+    recommended_test: stack && report?.mx_problem === undefined ? recommendedTest(stack) : null,
     delivery_test: report && deliveryTestOf(report, proposals),
     private_addresses: report?.private_addresses ?? [],
     proposals: proposals.map(({ name_parts: _, ...proposal }) => ({

@@ -1,6 +1,8 @@
 import { type Static, Type } from 'typebox'
+import { stacks } from '../../core/discovery/stacks.ts'
 import { columnNames } from '../../core/imports/columns.ts'
-import { importStates, rowStates } from '../../core/imports/rows.ts'
+import { obstacleCodes } from '../../core/imports/obstacles.ts'
+import { deliveryChoices, importStates, rowStates } from '../../core/imports/rows.ts'
 import { headerRowsMax } from '../../core/imports/sheet.ts'
 import { Preset } from '../monitors/monitor-settings.ts'
 import { nameSchemas } from '../names.ts'
@@ -46,7 +48,14 @@ export const ImportQuery = query({
   service_level: Type.Optional(
     field(LevelName, 'The service level of new customers whose row names none. Default: standard'),
   ),
-  preset: Type.Optional(field(Preset, 'The preset of its round trips. Default: classic')),
+  preset: Type.Optional(field(Preset, 'The preset of its delivery tests. Default: classic')),
+  delivery_test: Type.Optional(
+    field(
+      oneOf(...deliveryChoices),
+      'What each domain gets, at the address scout@, unless its row names a delivery test. Default: none',
+      'recommended',
+    ),
+  ),
 })
 
 const sentences = (description: string, ...example: string[]) =>
@@ -72,6 +81,21 @@ const Row = Type.Object({
   number: field(Int, 'Its number in the spreadsheet, counting the header and empty rows', 2),
   customer: field(Text, 'The customer that it names', 'Acme'),
   subject: field(Text, 'The domain, address or host that it names', 'acme.example'),
+  mail_system: field(
+    orNull(Text),
+    'The mail system of its monitors; null until it is checked',
+    'acme.example',
+  ),
+  stack: field(
+    Type.Union([oneOf(...stacks), Type.Null()]),
+    'Who manages its mail server, as in a discovery; null if that is not known',
+    'microsoft365',
+  ),
+  recommended_test: field(
+    Type.Union([oneOf('forward', 'roundtrip'), Type.Null()]),
+    'The delivery test that suits its domain; null without a domain',
+    'forward',
+  ),
   state: field(
     oneOf(...rowStates),
     '`queued`, `discovering`, `checking`: its preview is being prepared. `ready`: it waits for the start',
@@ -82,6 +106,7 @@ const Row = Type.Object({
     Type.Object({
       type: field(Text, 'What it is, such as `customer`, `contact` or `monitor`', 'contact'),
       label: field(Text, 'An entry of `created`', 'contact Ann'),
+      name: field(Text, 'Its name', 'Ann'),
       settings: field(Text, 'What is stored for it', 'SMS +61412345678'),
     }),
     { description: 'The settings of what it creates' },
@@ -101,9 +126,17 @@ export const Import = Type.Object({
     'ready',
   ),
   service_level: field(LevelName, 'The service level of new customers whose row names none'),
-  preset: field(Preset, 'The preset of its round trips'),
+  preset: field(Preset, 'The preset of its delivery tests'),
   ignored_columns: sentences('The headings that were not recognized', 'Notes'),
   ignored_sheets: sentences('The other visible sheets of the workbook', 'Prices'),
+  obstacles: Type.Array(
+    Type.Object({
+      code: field(oneOf(...obstacleCodes), 'The cause. More may be added', 'no_mail_account'),
+      monitors: field(Int, 'How many of the new monitors it affects', 60),
+      text: field(Text, 'The problem and what to do about it', 'No probe can send test messages, so …'),
+    }),
+    { description: 'What would keep the new monitors from being tested, or from alerting', examples: [[]] },
+  ),
   rows: Type.Array(Row, { description: 'The rows below the header, without empty ones' }),
   created_at: field(Time, 'When it was uploaded. It is deleted 7 days later', '2026-10-05T08:30:41.502Z'),
 })

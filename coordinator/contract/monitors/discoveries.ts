@@ -1,21 +1,21 @@
 /** A discovery proposes monitors for a domain or a mail address. */
+
 import { type Static, Type } from 'typebox'
 import { mailboxError, readMailbox } from '../../../common/typed.ts'
 import { discoverySources } from '../../../common/wire/discovery.ts'
 import { adviceCodes, proposalNeeds, proposalRoles, proposalStatuses } from '../../core/discovery/proposal.ts'
 import { knownSoftware } from '../../core/discovery/software.ts'
+import { stacks } from '../../core/discovery/stacks.ts'
 import { nameSchemas } from '../names.ts'
 import { CustomerId, field, Id, Int, oneOf, orNull, ProbeId, query, Text, Time, Truth } from '../schemas.ts'
 import { monitorSettings } from './monitor-settings.ts'
-import { readPastedHost } from './pasted-host.ts'
+import { domainPattern, readPastedHost } from './pasted-host.ts'
 
-const label = '(?!-)[a-z0-9-]{1,63}(?<!-)'
 const localPart = "[!#-'*+\\-/-9=?A-Z^-~.]{1,64}"
 
 const Subject = Type.String({
   maxLength: 254,
-  // The last label must contain a letter, which rules out IP addresses.
-  pattern: `^(${localPart}@)?(${label}\\.)+(?=[0-9-]*[a-z])${label}$`,
+  pattern: `^(${localPart}@)?${domainPattern}$`,
   expects: 'a domain or a mail address',
   description: 'A domain, or a mail address to also get complete mailbox checks and the user name for logins',
   examples: ['anna@acme.example'],
@@ -56,8 +56,9 @@ const Login = Type.Object({
 const Proposal = Type.Object({
   role: field(
     oneOf(...proposalRoles),
-    'What it tests. `mx`: a server that receives mail. `submission`: one that users send through. ' +
-      '`two_way`: a mailbox check that also tests outgoing mail',
+    'What it tests. `domain`: its MX records, and whichever servers they name. `mx`: one of those ' +
+      'servers. `submission`: one that users send through. `two_way`: a mailbox check that also tests ' +
+      'outgoing mail',
     'imap',
   ),
   monitor: Type.Object(
@@ -82,8 +83,9 @@ const Proposal = Type.Object({
   needs: Type.Array(oneOf(...proposalNeeds), {
     description:
       'What an `unavailable` proposal lacks. `mail_account`: a probe that can send test messages and ' +
-      'receive replies. `address`: an existing mailbox, in place of the address and user in `monitor`. ' +
-      '`oauth`: an OAuth login in `target.mailbox.auth`',
+      'receive replies. `forward_mailbox`: a mailbox to forward to. `address`: an existing mailbox, ' +
+      'in place of the address and user in `monitor`. `oauth`: an OAuth login in ' +
+      '`target.mailbox.auth`',
     examples: [[]],
   }),
   detail: field(Text, 'The status as a sentence', 'Answered in 48 ms.'),
@@ -113,10 +115,22 @@ export const Discovery = Type.Object({
     "The `system` for the responder's installation steps, if the provider or a server's greeting shows it",
     'postfix',
   ),
+  stack: field(
+    Type.Union([oneOf(...stacks), Type.Null()]),
+    'Who manages the mail server: a provider, a hosting panel, a mail stack, or for `plain` only its ' +
+      'administrator. Null if the greetings cannot tell, as with Postfix and Exim',
+    'cpanel',
+  ),
+  recommended_test: field(
+    Type.Union([oneOf('forward', 'roundtrip'), Type.Null()]),
+    'The `role` of the delivery test that lasts on this `stack`. If that is null, ask the user: a ' +
+      'round trip suits a server that is configured by hand, and a forward any other',
+    'forward',
+  ),
   delivery_test: field(
     Type.Union([oneOf('roundtrip', 'mailbox'), Type.Null()]),
-    'The `role` of the best end-to-end test: a mailbox check at a known provider, otherwise a round trip. ' +
-      'Null if it is not among the proposals',
+    'Deprecated: use `recommended_test`. A mailbox check at a known provider, otherwise a round trip. Null ' +
+      'if it is not among the proposals',
     'roundtrip',
   ),
   private_addresses: Type.Array(Text, {

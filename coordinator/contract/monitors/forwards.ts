@@ -14,7 +14,7 @@ export const ForwardAddress = field(
 
 const ForwardSteps = Type.Object({
   system: field(oneOf(...forwardingSystems), 'The kind of mail system', 'sieve'),
-  title: field(Text, 'Its name', 'Sieve (Dovecot, Cyrus, Stalwart)'),
+  title: field(Text, 'Its name', 'Sieve (Dovecot, Cyrus)'),
   steps: Type.Array(Text, {
     description: 'What to do. The lines after the first of a step are to be copied',
     examples: [['Create the mailbox scout@acme.example.']],

@@ -15,3 +15,7 @@ export function readPastedHost(text: string): { host: string; port?: number } {
   const server = readServer(authority ?? text)
   return /^http/i.test(scheme) ? { host: server.host } : server
 }
+
+const label = '(?!-)[a-z0-9-]{1,63}(?<!-)'
+/** The last label must contain a letter, which rules out IP addresses. */
+export const domainPattern = `(${label}\\.)+(?=[0-9-]*[a-z])${label}`

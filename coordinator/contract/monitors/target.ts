@@ -7,7 +7,7 @@ import { HostName, Port, Recipient } from '../../../common/wire/schema.ts'
 import { nameSchemas } from '../names.ts'
 import { field, oneOf, Seconds } from '../schemas.ts'
 import { Login } from './login.ts'
-import { includesLogin, readPastedHost } from './pasted-host.ts'
+import { domainPattern, includesLogin, readPastedHost } from './pasted-host.ts'
 import { tlsOptions } from './tls-options.ts'
 
 /** Reaching `warn` raises a warning, and reaching `fail` fails the test. */
@@ -45,6 +45,17 @@ const host = (description: string, example: string) =>
     examples: [example],
     findError: hostError,
   })
+const Domain = Type.String({
+  maxLength: 253,
+  pattern: `^${domainPattern}$`,
+  expects: 'a domain',
+  description:
+    'SMTP checks only, instead of `host`: check the servers that the MX records of this domain name, and ' +
+    'fail if it has none',
+  examples: ['acme.example'],
+  read: (text: string) => readPastedHost(text.replace(/^@/, '')).host,
+  findError: domainError,
+})
 const port = (example: number) =>
   Type.Integer({ ...Port, description: 'Default: set by protocol and TLS mode', examples: [example] })
 const folder = (description: string) =>
@@ -124,6 +135,22 @@ export const Target = Type.Unsafe<ApiTarget>({
         host(
           "The host name or IP address of the server. To test delivery, the default is the address's MX",
           'mx.acme.example',
+        ),
+      ),
+      domain: Type.Optional(Domain),
+      dns_only: Type.Optional(
+        field(
+          Type.Boolean(),
+          'With `domain`: only look its mail servers up, without connecting. For probes whose port 25 ' +
+            'is blocked',
+          false,
+        ),
+      ),
+      implicit_mx: Type.Optional(
+        field(
+          Type.Boolean(),
+          'With `domain`: it needs no MX record, because its own address receives its mail',
+          false,
         ),
       ),
       port: Type.Optional(port(25)),

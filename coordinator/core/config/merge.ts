@@ -14,7 +14,7 @@ const isFields = (value: unknown): value is Fields => typeof value === 'object' 
 export function mergeTarget(held: Fields, given: Fields): Fields {
   const differs = (name: string) =>
     name in given && String(given[name]).toLowerCase() !== String(held[name]).toLowerCase()
-  if (['address', 'host'].some(differs)) return given
+  if (['address', 'domain', 'host'].some(differs)) return given
   const { port: _, tls: __, ...withoutPort } = held
   const merged = { ...(['port', 'tls', 'protocol'].some(differs) ? withoutPort : held), ...given }
   for (const name of ['mailbox', 'submission'])

@@ -1,9 +1,19 @@
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { DiscoveredService } from '../../../common/wire/discovery.ts'
 
-export const proposalRoles = ['mx', 'submission', 'imap', 'pop3', 'roundtrip', 'mailbox', 'two_way'] as const
+export const proposalRoles = [
+  'domain',
+  'mx',
+  'submission',
+  'imap',
+  'pop3',
+  'forward',
+  'roundtrip',
+  'mailbox',
+  'two_way',
+] as const
 export const proposalStatuses = ['ok', 'untrusted', 'failed', 'private', 'untested', 'unavailable'] as const
-export const proposalNeeds = ['mail_account', 'address', 'oauth'] as const
+export const proposalNeeds = ['mail_account', 'forward_mailbox', 'address', 'oauth'] as const
 export const adviceCodes = [
   'no_mx',
   'port_25_blocked',

@@ -42,17 +42,20 @@ export const isHosted = (services: readonly DiscoveredService[]): boolean =>
 export function softwareOf(services: readonly DiscoveredService[]): Software | null {
   const mx = { address: '', hosts: [preferredMx(services)] }
   if (isHosted(services)) return isAtGoogle(mx) ? 'google' : isAtMicrosoft(mx) ? 'microsoft365' : 'mailbox'
-  // An MX may be only a gateway, so it comes last. That of a filtering service says nothing.
+  return (
+    greetingsOf(services).flatMap(
+      (text) => byGreeting.find(([pattern]) => pattern.test(text))?.[1] ?? [],
+    )[0] ?? null
+  )
+}
+
+/** An MX may be only a gateway, so it comes last. That of a filtering service says nothing. */
+export function greetingsOf(services: readonly DiscoveredService[]): string[] {
   const isFiltered = providerOf(preferredMx(services)) !== undefined
   const asked = [
     ...services.filter(({ role }) => role !== 'mx'),
     ...services.filter(({ role }) => role === 'mx' && !isFiltered),
   ]
-  return asked.flatMap(({ greeting = '' }) => namedIn(greeting) ?? [])[0] ?? null
-}
-
-function namedIn(greeting: string): Software | undefined {
   // An SMTP greeting starts with the host name, which may be postfix.example on any server.
-  const text = greeting.replace(/^220 \S+/, '')
-  return byGreeting.find(([pattern]) => pattern.test(text))?.[1]
+  return asked.map(({ greeting = '' }) => greeting.replace(/^220 \S+/, ''))
 }

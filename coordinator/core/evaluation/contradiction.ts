@@ -35,9 +35,9 @@ export function mailSystemOf(targetDomain: string, mx: string | undefined): stri
  * The mail domain that a monitor tests. For a service with only a host name, this is the parent domain.
  * `domainOf` in store/monitors/monitor-columns.ts is the same in SQL.
  */
-export const domainOfTarget = (target: { address?: string; host?: string }): string =>
+export const domainOfTarget = (target: { address?: string; domain?: string; host?: string }): string =>
   target.address === undefined
-    ? mailSystemOf(target.host ?? '', target.host)
+    ? (target.domain ?? mailSystemOf(target.host ?? '', target.host))
     : target.address.slice(target.address.lastIndexOf('@') + 1).toLowerCase()
 
 /** How long a failure counts. A probe that is still faulty will have newer failures by then. */

@@ -48,6 +48,7 @@ export function healthOf(
       (test.outcome !== 'tls' || greeting.reached?.includes('verified_tls')),
   )
   if (answered) return { doubted: false, proved: true, proved_since: true }
+  if (test.outcome === 'dns') return general
   // If the port fails at other servers too, a passing test message does not clear the probe.
   return failures.some(isOther) ? { ...general, port_suspect: true } : general
 }

@@ -1,8 +1,26 @@
 /** How to set up the forward in each kind of mail system. */
+
 import { domainOf } from '../../../common/mail/headers.ts'
 import { addressWithTag } from '../../../common/mail/plus-address.ts'
+import { stackTitles } from '../discovery/stacks.ts'
+import { stackSteps } from './stack-steps.ts'
 
-export const forwardingSystems = ['microsoft365', 'google', 'exchange', 'sieve', 'alias'] as const
+export const forwardingSystems = [
+  'microsoft365',
+  'google',
+  'provider',
+  'cpanel',
+  'plesk',
+  'directadmin',
+  'mailinabox',
+  'iredmail',
+  'mailcow',
+  'zimbra',
+  'stalwart',
+  'exchange',
+  'sieve',
+  'alias',
+] as const
 export type ForwardingSystem = (typeof forwardingSystems)[number]
 
 /** A step's further lines are to be copied. */
@@ -40,6 +58,10 @@ export function forwardSteps(address: string, to: string): ForwardSteps[] {
           'console. That needs no user and no confirmation.',
       ],
     },
+    ...Object.entries(stackSteps(address, to)).map(([name, steps]) => {
+      const system = name as keyof ReturnType<typeof stackSteps>
+      return { system, title: stackTitles[system], steps }
+    }),
     {
       system: 'exchange',
       title: 'Exchange Server',
@@ -53,7 +75,7 @@ export function forwardSteps(address: string, to: string): ForwardSteps[] {
     },
     {
       system: 'sieve',
-      title: 'Sieve (Dovecot, Cyrus, Stalwart)',
+      title: 'Sieve (Dovecot, Cyrus)',
       steps: [
         `Create the mailbox ${address}.`,
         `Give it this script, or add a filter that redirects all mail in your webmail:\nredirect "${to}";`,
@@ -61,9 +83,8 @@ export function forwardSteps(address: string, to: string): ForwardSteps[] {
     },
     {
       system: 'alias',
-      title: 'An alias, or a forwarder in a hosting panel',
+      title: 'An alias in Postfix, Exim or Sendmail',
       steps: [
-        `In a hosting panel, add a forwarder from ${address} to ${to}.`,
         `For Postfix, add this line to the table in virtual_alias_maps, and run postmap:\n${address} ${to}`,
         `For Exim or Sendmail, add this line to /etc/aliases, and run newaliases:\n${localPart}: ${to}`,
       ],

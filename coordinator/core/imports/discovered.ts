@@ -1,10 +1,11 @@
 /** Which probes look up the domains of an import, and which of their proposals become monitors. */
 
 import { discoveriesPerProbeMax } from '../../../common/limits.ts'
-import type { ServiceKind } from '../../../common/monitor-types/kinds.ts'
+import { isService, type ServiceKind } from '../../../common/monitor-types/kinds.ts'
 import type { Discoverer } from '../discovery/admission.ts'
 import type { Advice, Proposal } from '../discovery/proposal.ts'
 import type { ServerCheck } from './monitor-names.ts'
+import type { RowMonitor } from './rows.ts'
 
 /** Leaves capacity for users who add a monitor during the import. */
 export const importDiscoveriesPerProbe = discoveriesPerProbeMax - 2
@@ -21,9 +22,9 @@ export function freeDiscoverySlots(probes: readonly Discoverer[]): string[] {
 export function chooseProposals(
   { proposals, advice }: { proposals: readonly Proposal[]; advice: readonly Advice[] },
   types: readonly ServiceKind[],
-): { checks: ServerCheck[]; left_out: string[] } {
+): { ofDomain: RowMonitor[]; checks: ServerCheck[]; left_out: string[] } {
   const asked = proposals
-    .filter(({ needs }) => !needs.includes('address'))
+    .filter(({ monitor }) => isService(monitor.kind))
     .filter(({ monitor }) => types.length === 0 || types.some((one) => one === monitor.kind))
   const chosen = asked.filter(({ recommended }) => recommended)
   const missing: string[] = []
@@ -32,8 +33,11 @@ export function chooseProposals(
     if (working === undefined) missing.push(`No working ${type.toUpperCase()} server was found.`)
     else chosen.push(working)
   }
+  const ofDomain = chosen.filter(({ role }) => role === 'domain')
+  const isCovered = ({ role, status }: Proposal) =>
+    (role === 'domain' && status !== 'ok') || (role === 'mx' && ofDomain.length > 0)
   const others = asked
-    .filter((proposal) => !chosen.includes(proposal))
+    .filter((proposal) => !chosen.includes(proposal) && !isCovered(proposal))
     .map(({ monitor, status, detail }) => {
       const why = status === 'ok' ? 'It works, but another check covers this service.' : detail
       return `${monitor.name}: ${why}`
@@ -42,6 +46,7 @@ export function chooseProposals(
     ['no_mx', 'port_25_blocked', 'private_address'].includes(code),
   )
   return {
+    ofDomain: ofDomain.map(({ monitor }) => monitor),
     checks: chosen.flatMap(({ monitor, name_parts }) => (name_parts ? { monitor, ...name_parts } : [])),
     left_out: [...obstacles.map(({ text }) => text), ...missing, ...others],
   }

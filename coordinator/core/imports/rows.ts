@@ -9,6 +9,7 @@
 
 import type { Kind, ServiceKind } from '../../../common/monitor-types/kinds.ts'
 import type { List } from '../config/entries.ts'
+import type { Stack } from '../discovery/stacks.ts'
 
 export const rowStates = ['queued', 'discovering', 'checking', 'ready', 'imported', 'failed'] as const
 export type RowState = (typeof rowStates)[number]
@@ -17,6 +18,10 @@ export const importRowsMax = 1000
 export const importBytesMax = 1024 * 1024
 
 export type RowMonitor = { name: string; kind: Kind; target: object }
+
+/** What a row gets if it names no delivery test itself. */
+export const deliveryChoices = ['none', 'recommended', 'forward', 'roundtrip'] as const
+export type DeliveryChoice = (typeof deliveryChoices)[number]
 
 export const customerSettings = ['service_level', 'country', 'time_zone'] as const
 
@@ -27,7 +32,13 @@ export type RowRequest = {
   contact?: RowContact
   /** The kinds of method that are left out if they are unusable, instead of failing the row. */
   optional_methods?: string[]
+  /** The customer's domain, in its ASCII form. Absent if the row has only a host. */
+  domain?: string
   monitors: RowMonitor[]
+  /** Added to `monitors` last, because the recommendation depends on the discovery. */
+  delivery_test?: DeliveryChoice
+  /** Null if the discovery could not tell. */
+  stack?: Stack | null
   /** If `types` is empty, the recommended monitors are created. */
   discover?: { domain: string; types: ServiceKind[]; is_repeated?: boolean }
   /** What the discovery found and did not choose. */
@@ -37,8 +48,11 @@ export type RowRequest = {
   duplicate_of?: number
 }
 
+/** Enough of a monitor to tell which probes can test it. */
+export type Planned = { kind: Kind; target: { domain?: string; port?: number; dns_only?: boolean } }
+
 /** Within a customer, `key` is equal for the same thing. */
-export type Creation = { list: List; key: string; label: string; settings: string }
+export type Creation = { list: List; key: string; label: string; settings: string; monitor?: Planned }
 
 /** Sentences and labels for people. In a preview, `created` is what would be created. */
 export type RowOutcome = {
@@ -47,6 +61,9 @@ export type RowOutcome = {
   left_out: string[]
   error: string | null
   details?: Creation[]
+  mail_system?: string
+  /** Neither the row nor the service level has a policy for its new monitors. */
+  alerts_nobody?: boolean
   warnings?: string[]
 }
 

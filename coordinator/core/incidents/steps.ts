@@ -31,6 +31,7 @@ export type Tested = {
   target: {
     address?: string
     host?: string
+    dns_only?: boolean
     port?: number
     tls?: string
     auth?: unknown
@@ -46,7 +47,7 @@ export const readingStep = ({ target }: Tested): PathStep =>
 
 /** `isRelayed`: the probe sends its message through a relay. */
 export function stepsOf(monitor: Tested, isRelayed = false): PathStep[] {
-  const { host, port = 0, auth, tls, submission } = monitor.target
+  const { host, port = 0, auth, tls, submission, dns_only } = monitor.target
   const toServer: PathStep[] = ipAddressPattern.test(host ?? '') ? ['mx'] : ['dns', 'mx']
   const toQueue: PathStep[] = [...(isRelayed ? (['relay'] as const) : []), ...toServer, 'queue']
   const toMailbox: PathStep[] = [...toQueue, 'mailbox']
@@ -59,6 +60,7 @@ export function stepsOf(monitor: Tested, isRelayed = false): PathStep[] {
     case 'mailbox':
       return [...toMailbox, readingStep(monitor), ...(submission ? (['submission'] as const) : [])]
     case 'smtp':
+      if (dns_only) return ['dns']
       return submissionPorts.includes(port) || tls === 'implicit' || (auth && port !== 25)
         ? ['submission']
         : toServer

@@ -1,10 +1,12 @@
 /** Describes what a row stores, from the steps that store it. Pure. */
+
 import { formatDuration } from '../../../common/durations.ts'
+import { sendsMail } from '../../../common/monitor-types/kinds.ts'
 import type { MonitorTarget } from '../../../common/wire/assignment.ts'
 import { completeTarget } from '../../contract/monitors/complete-target.ts'
 import type { Preset } from '../../contract/monitors/monitor-settings.ts'
 import { type Fields, nameKey } from '../../core/config/entries.ts'
-import type { Creation, RowContact, RowMonitor } from '../../core/imports/rows.ts'
+import type { Creation, Planned, RowContact, RowMonitor } from '../../core/imports/rows.ts'
 import { several } from '../../core/text/numbers.ts'
 import type { PlanStep } from '../config/plan.ts'
 import { label, monitorKey, policyName } from './desired-row.ts'
@@ -17,8 +19,14 @@ export function describeStep(step: PlanStep, contact: RowContact | undefined, pr
     key: list === 'monitors' ? monitorKey(fields as RowMonitor) : nameKey(label(list, name)),
     label: label(list, name),
     settings: settingsOf(step, contact, preset).filter(Boolean).join(', '),
+    ...(list === 'monitors' && { monitor: withCompleteTarget(fields as RowMonitor) }),
   }
 }
+
+const withCompleteTarget = ({ kind, target }: RowMonitor): Planned => ({
+  kind,
+  target: completeTarget(kind, target as MonitorTarget),
+})
 
 function settingsOf({ list, fields }: PlanStep, contact: RowContact | undefined, preset: Preset): unknown[] {
   if (list === 'customers') {
@@ -27,13 +35,14 @@ function settingsOf({ list, fields }: PlanStep, contact: RowContact | undefined,
   }
   if (list === 'contacts') return [describeMethods(contact?.methods ?? [])]
   if (list === 'escalation_policies') return [`alerts ${contact?.name} at once`]
-  const { kind, target } = fields as RowMonitor
-  const { address, host, port, tls } = completeTarget(kind, target as MonitorTarget) as Fields
+  if (list === 'mail_systems') return []
+  const { kind, target } = withCompleteTarget(fields as RowMonitor)
+  const { address, domain, dns_only, host, port, tls } = target as Fields
   // Quick's interval depends on the monitors that share a sending limit when the row is imported.
-  const isQuick = kind === 'roundtrip' && preset === 'quick'
+  const isQuick = sendsMail(kind) && preset === 'quick'
   return [
-    address ?? `${host} port ${port}`,
-    tls && `TLS ${tls}`,
+    address ?? (domain === undefined ? `${host} port ${port}` : `MX of ${domain}`),
+    dns_only ? 'DNS only' : tls && `TLS ${tls}`,
     isQuick ? 'preset Quick' : `every ${formatDuration(Number(fields.period_s) * 1000)}`,
     several(Number(fields.vantages), 'location'),
     contact ? `policy ${policyName(contact)}` : 'no policy of its own',

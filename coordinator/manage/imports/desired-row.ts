@@ -13,6 +13,7 @@ import {
 } from '../../core/config/entries.ts'
 import { contactExists } from '../../core/imports/duplicates.ts'
 import { nameLengthMax, shortened } from '../../core/imports/monitor-names.ts'
+import { withDeliveryTest } from '../../core/imports/row-monitors.ts'
 import {
   customerSettings,
   type RowContact,
@@ -21,10 +22,13 @@ import {
 } from '../../core/imports/rows.ts'
 import { restartTolerance } from '../../core/monitors/restart-tolerance.ts'
 import type { Country } from '../../core/sms/phone-numbers.ts'
+import { inUnicode } from '../../core/text/international-domains.ts'
 import { targetKey } from '../monitors/target-identity.ts'
 import { describeMethods, usableContact } from './row-contact.ts'
 
 export const policyName = ({ name }: RowContact): string => shortened(`Alert ${name}`)
+
+const systemNameLengthMax = 100
 
 export const label = (list: List, name: string): string => `${nouns[list]} ${name}`
 
@@ -49,8 +53,13 @@ export function desiredOf(
   left_out: string[]
   warnings: string[]
   contact: RowContact | undefined
+  mail_system: string
+  alerts_nobody: boolean
 } {
-  const { customer, monitors } = request
+  const { customer, domain } = request
+  const monitors = withDeliveryTest(request)
+  // Many customers share a host, so its domain would not say whose mail it is.
+  const mail_system = shortened(domain === undefined ? customer.name : inUnicode(domain), systemNameLengthMax)
   const isNamed = (name: string) => (one: { name: string }) => nameKey(one.name) === nameKey(name)
   const known = stored.filter(({ list }) => list === 'customers').find(isNamed(customer.name))
   const owned = (wanted: List) => stored.filter(({ list, owner }) => list === wanted && owner === known?.id)
@@ -89,7 +98,8 @@ export function desiredOf(
     else {
       const named = { ...monitor, ...restartTolerance(monitor.kind), name: freeName(monitor.name, taken) }
       taken.push(named)
-      added.push(entry(`monitors.${added.length}`, { ...named, escalation_policy_id: policy?.name ?? null }))
+      const references = { escalation_policy_id: policy?.name ?? null, mail_system_id: mail_system }
+      added.push(entry(`monitors.${added.length}`, { ...named, ...references }))
     }
   }
   const left_out = customerSettings
@@ -98,8 +108,12 @@ export function desiredOf(
   if (policy && added.length < monitors.length && alerting?.escalation_policies.length)
     left_out.push(`Monitors that exist keep their escalation policy, and do not get "${policy.name}".`)
   const own = known ? { name: known.name } : { service_level: serviceLevel, ...customer }
-  const desired = { customers: [{ ...entry('customer', own), lists: { ...alerting, monitors: added } }] }
-  return { desired, existing, left_out, warnings, contact }
+  const mail_systems =
+    added.length === 0 ? [] : unlessStored('mail_systems', entry('domain', { name: mail_system }))
+  const lists = { ...alerting, mail_systems, monitors: added }
+  const desired = { customers: [{ ...entry('customer', own), lists }] }
+  const alerts_nobody = policy === undefined && !level?.fields.team_policy_id
+  return { desired, existing, left_out, warnings, contact, mail_system, alerts_nobody }
 }
 
 /** By target, not by name, so that a monitor is recognized after it was renamed or given a login. */

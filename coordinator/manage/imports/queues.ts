@@ -6,6 +6,7 @@
 import { isMailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { propose } from '../../core/discovery/propose.ts'
+import { stackOf } from '../../core/discovery/stacks.ts'
 import { chooseProposals, freeDiscoverySlots } from '../../core/imports/discovered.ts'
 import { namedAfter } from '../../core/imports/monitor-names.ts'
 import type { RowOutcome } from '../../core/imports/rows.ts'
@@ -104,14 +105,14 @@ async function takeResult(
     else await advanceRow(sql, row, { state: 'queued', outcome, request: again })
     return
   }
-  const { checks, left_out } = chooseProposals(propose({ subject, probe_id, report }, fleet), types)
-  const monitors = [...request.monitors, ...namedAfter(subject, checks)]
+  const { ofDomain, checks, left_out } = chooseProposals(propose({ subject, probe_id, report }, fleet), types)
+  const monitors = [...request.monitors, ...ofDomain, ...namedAfter(subject, checks)]
   if (monitors.length === 0)
     await fail(sql, row, 'No working mail server was found: check the domain, or give the host.', left_out)
   else
     await advanceRow(sql, row, {
       state: 'checking',
-      request: { ...request, monitors, left_out },
+      request: { ...request, monitors, left_out, stack: stackOf(report.services) },
       outcome: { ...outcome, left_out },
     })
 }
@@ -153,7 +154,7 @@ export async function applyRow(context: ManageContext, row: RowToApply): Promise
     if (!(await tryLockConfig(sql, null)) || !(await lockRow(sql, row))) return undefined
     const tx: Tx = { ...context, sql, keepsOperatorContact: true }
     const snapshot = await loadSnapshot(tx, row.actor, customerOnly(row.request))
-    const { desired, existing, left_out, warnings, contact } = desiredOf(
+    const { desired, existing, left_out, warnings, contact, mail_system, alerts_nobody } = desiredOf(
       row.request,
       row.service_level,
       snapshot.stored,
@@ -178,6 +179,8 @@ export async function applyRow(context: ManageContext, row: RowToApply): Promise
       existing,
       left_out: [...left_out, ...(row.request.left_out ?? [])],
       error: null,
+      mail_system,
+      alerts_nobody,
       details: steps.map((step) => describeStep(step, contact, row.preset)),
       warnings: [...(row.request.warnings ?? []), ...warnings],
     }

@@ -6,7 +6,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import { errorMessage } from '../../../common/errors.ts'
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
-import { type Access, accessOf, type MonitorTarget } from '../../../common/wire/assignment.ts'
+import { type Access, accessOf, type MonitorTarget, type TargetOf } from '../../../common/wire/assignment.ts'
 import type { StoredOAuth } from '../../channels/http/oauth-client.ts'
 import { completeTarget } from '../../contract/monitors/complete-target.ts'
 import type { Login } from '../../contract/monitors/login.ts'
@@ -33,7 +33,7 @@ export function takeTarget(
   before?: MonitorTarget,
 ): TakenTarget {
   const errors: FieldError[] = []
-  const bare = withTlsOptionsRead(withLogin(given, undefined), 'target', errors)
+  const bare = withOptionsRead(withLogin(given, undefined), 'target', errors)
   const target = completeTarget(kind, bare as MonitorTarget)
   const auth = 'mailbox' in given ? given.mailbox.auth : 'auth' in given ? given.auth : undefined
   if (auth === undefined) return { target, errors }
@@ -94,19 +94,27 @@ function withLogin(target: MonitorTarget | ApiTarget, auth: object | undefined):
   return auth === undefined ? rest : { ...rest, auth }
 }
 
-type TlsPart = Pick<Access, 'ca' | 'legacy_tls'> & { mailbox?: TlsPart; submission?: TlsPart }
+type Options = Pick<TargetOf<'smtp'>, 'ca' | 'legacy_tls' | 'dns_only' | 'implicit_mx'> & {
+  mailbox?: Options
+  submission?: Options
+}
 
-/** Omits `legacy_tls: false`, because the field would needlessly exclude older probes from the monitor. */
-function withTlsOptionsRead(part: TlsPart, path: string, errors: FieldError[]): TlsPart {
-  const { ca, legacy_tls, ...rest } = part
-  const read: TlsPart = { ...rest, ...(legacy_tls && { legacy_tls }) }
+/** Omits options that are off, because they would needlessly exclude older probes from the monitor. */
+function withOptionsRead(part: Options, path: string, errors: FieldError[]): Options {
+  const { ca, legacy_tls, dns_only, implicit_mx, ...rest } = part
+  const read: Options = {
+    ...rest,
+    ...(legacy_tls && { legacy_tls }),
+    ...(dns_only && { dns_only }),
+    ...(implicit_mx && { implicit_mx }),
+  }
   try {
     if (ca !== undefined) read.ca = readCa(ca)
   } catch (error) {
     errors.push({ field: `${path}.ca`, message: errorMessage(error) })
   }
   for (const name of ['mailbox', 'submission'] as const)
-    if (part[name] !== undefined) read[name] = withTlsOptionsRead(part[name], `${path}.${name}`, errors)
+    if (part[name] !== undefined) read[name] = withOptionsRead(part[name], `${path}.${name}`, errors)
   return read
 }
 

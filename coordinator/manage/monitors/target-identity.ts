@@ -9,7 +9,7 @@ export const isDifferentTarget = (before: MonitorTarget, after: MonitorTarget): 
 
 export const targetKey = (target: MonitorTarget): string => JSON.stringify(destination(target))
 
-type Place = Partial<Record<'address' | 'host' | 'folder' | 'protocol', string>> & {
+type Place = Partial<Record<'address' | 'domain' | 'host' | 'folder' | 'protocol', string>> & {
   port?: number
   auth?: { user: string }
   mailbox?: Place
@@ -19,10 +19,10 @@ type Place = Partial<Record<'address' | 'host' | 'folder' | 'protocol', string>>
 const smtpPort = 25
 
 function destination(target: MonitorTarget | Place): unknown[] {
-  const { address, host, port, protocol, folder, auth, mailbox, submission } = target as Place
+  const { address, domain, host, port, protocol, folder, auth, mailbox, submission } = target as Place
   const server = host === undefined ? undefined : readServer(host)
   return [
-    address && canonicalAddress(address),
+    domain ?? (address && canonicalAddress(address)),
     server === undefined ? address && literalOf(address) : canonicalHost(server.host),
     port ?? server?.port ?? smtpPort,
     protocol,

@@ -30,8 +30,7 @@ export function targetErrors({ kind, target }: Pick<MonitorSettings, 'kind' | 't
         message: `is not allowed for a monitor of kind ${kind}. Allowed fields: ${known.join(', ')}`,
       })),
   ]
-  if (kind === 'smtp' && given.address === undefined && given.host === undefined)
-    errors.push({ field: 'target.host', message: missing(members.host ?? {}) })
+  if (kind === 'smtp') errors.push(...destinationErrors(target as TargetOf<'smtp'>))
   if (given.mailbox?.protocol === 'pop3' && given.mailbox.folder !== undefined)
     errors.push({ field: 'target.mailbox.folder', message: 'applies to IMAP only: POP3 has no folders' })
   const { port } = target
@@ -49,6 +48,16 @@ export function targetErrors({ kind, target }: Pick<MonitorSettings, 'kind' | 't
     errors.push({ field: 'target.submission.tls', message: inPlainText })
   const address = given.address === undefined ? undefined : addressError(given.address, given.host)
   return address === undefined ? errors : [...errors, { field: 'target.address', message: address }]
+}
+
+function destinationErrors(target: TargetOf<'smtp'>): FieldError[] {
+  const refuse = (names: readonly (keyof typeof target)[], message: string) =>
+    names.filter((name) => target[name]).map((name) => ({ field: `target.${name}`, message }))
+  if (target.domain !== undefined)
+    return refuse(['host', 'address', 'auth'], 'cannot be combined with a domain: remove one of them')
+  if (target.address === undefined && target.host === undefined)
+    return [{ field: 'target.host', message: missing(members.host ?? {}) }]
+  return refuse(['dns_only', 'implicit_mx'], 'applies only to the check of a domain')
 }
 
 const tlsError = (kind: MonitorSettings['kind'], { tls }: MonitorTarget): string | undefined =>

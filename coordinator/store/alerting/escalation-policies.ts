@@ -44,7 +44,8 @@ const reach = (sql: Sql) => sql`(
       select domain from domains where exists (
         select from monitors t
         where t.escalation_policy_id = escalation_policies.id and t.deleted_at is null
-          and '.' || lower(coalesce(split_part(t.target->>'address', '@', 2), t.target->>'host'))
+          and '.' || lower(coalesce(
+              t.target->>'domain', split_part(t.target->>'address', '@', 2), t.target->>'host'))
             like '%.' || domain)
       order by 1)))`
 

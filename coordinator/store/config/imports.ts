@@ -3,6 +3,7 @@
 import type { DiscoveryResult } from '../../../common/wire/discovery.ts'
 import type { Preset } from '../../contract/monitors/monitor-settings.ts'
 import type { KeyScope } from '../../core/access/roles.ts'
+import type { Stack } from '../../core/discovery/stacks.ts'
 import type { RowOutcome, RowRequest, RowState } from '../../core/imports/rows.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
@@ -66,9 +67,10 @@ export async function findImport(sql: Sql, id: string): Promise<ImportRecord | u
 }
 
 export const readImportRows = (sql: Sql, id: string) => sql<
-  (Omit<ImportRow, 'request'> & { duplicate_of: number | null })[]
+  (Omit<ImportRow, 'request'> & { duplicate_of: number | null; domain: string | null; stack: Stack | null })[]
 >`
-  select number, customer, subject, state, outcome, (request->>'duplicate_of')::int as duplicate_of
+  select number, customer, subject, state, outcome, (request->>'duplicate_of')::int as duplicate_of,
+    request->>'domain' as domain, request->>'stack' as stack
   from import_rows where import_id = ${id} order by number`
 
 export async function markStarted(sql: Sql, id: string, actor: Importer): Promise<boolean> {
@@ -162,13 +164,14 @@ export async function findMonitorIds(
   return rows.map(({ id }) => id)
 }
 
-/** Counts the other rows that have a round-trip monitor and are still to be imported. */
+/** Counts the other rows that have a delivery test and are still to be imported. */
 export async function countLaterRoundTrips(sql: Sql, { import_id, number, customer }: OpenRow) {
   const [row] = await sql<{ all: number; of_customer: number }[]>`
     select count(*) as all, count(*) filter (where lower(customer) = lower(${customer})) as of_customer
     from import_rows
     where import_id = ${import_id} and number <> ${number} and state not in ('imported', 'failed')
-      and request->'monitors' @> '[{"kind": "roundtrip"}]'`
+      and (request->'monitors' @> '[{"kind": "roundtrip"}]' or request->'monitors' @> '[{"kind": "forward"}]'
+        or request->>'delivery_test' <> 'none')`
   return row
 }
 

@@ -1,7 +1,8 @@
-/** Which domain a monitor belongs to. A domain exists for as long as it has a monitor that sends mail. */
+/** Which domain a monitor belongs to. A domain exists while a monitor sends it mail or checks it. */
 
 import { domainOf } from '../../../common/mail/headers.ts'
 import { sendsMail } from '../../../common/monitor-types/kinds.ts'
+import type { TargetOf } from '../../../common/wire/assignment.ts'
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import type { Tally } from '../../core/domains/tally.ts'
 import type { Sql } from '../db/connection.ts'
@@ -11,8 +12,8 @@ type Linked = Pick<MonitorSettings, 'kind' | 'target'> & { id: string; customer_
 /** The first check is delayed, so that the monitors are assigned to probes first. */
 export async function linkDomains(sql: Sql, monitors: Linked[]): Promise<void> {
   const links = monitors.flatMap(({ id, customer_id, kind, target }) => {
-    if (!sendsMail(kind) || !('address' in target)) return []
-    const name = domainOf(target.address ?? '').toLowerCase()
+    const { address = '', domain = '' } = target as TargetOf<'smtp'>
+    const name = sendsMail(kind) ? domainOf(address).toLowerCase() : domain
     // An address literal has no records.
     return /^[a-z0-9.-]+$/.test(name) ? { id, customer_id, name } : []
   })

@@ -5,7 +5,7 @@ import {
   discoveryMsMax,
 } from '../../../common/wire/discovery.ts'
 import type { CustomerLoad, Discoverer } from '../../core/discovery/admission.ts'
-import type { FleetProbe } from '../../core/discovery/propose.ts'
+import type { FleetProbe } from '../../core/discovery/fleet.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, only, type Whose } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
@@ -91,7 +91,8 @@ export async function saveDiscoveryResult(sql: Sql, probeId: string, report: Dis
 /** A probe that reports no abilities is an older version, which has an inbox and sends on port 25. */
 export const readFleetAbilities = (sql: Sql): Promise<FleetProbe[]> =>
   sql<FleetProbe[]>`
-    select id, coalesce((health->'abilities'->>'return_mail')::boolean, true) as returns_mail,
+    select id, version, coalesce((health->'abilities'->>'return_mail')::boolean, true) as returns_mail,
       health->'abilities'->>'relay' is not null as has_relay,
+      coalesce(health->'abilities'->>'port_25' = 'open', false) as port_25_open,
       coalesce(health->'abilities'->>'port_25' = 'blocked', false) as port_25_blocked
     from probes where enrolled_at is not null and retired_at is null`

@@ -18,6 +18,7 @@ export const planColumns = (sql: Sql) =>
  * its first label, unless it has at most two labels or is an IP address.
  */
 export const domainOf = (sql: Sql, target: Part): Part => sql`lower(coalesce(
+  ${target}->>'domain',
   split_part(${target}->>'address', '@', 2),
   regexp_replace(${target}->>'host', '^[^.:]*[^.:0-9][^.:]*\\.(?=[^.:]+\\.[^:]+$)', '')))`
 export const targetDomain = (sql: Sql): Part => domainOf(sql, sql`m.target`)

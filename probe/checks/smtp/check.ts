@@ -4,21 +4,18 @@ import { formatResponse } from '../../../common/dialogue/failure.ts'
 import { domainOf } from '../../../common/mail/headers.ts'
 import { encodeBody } from '../../../common/smtp/commands.ts'
 import { SmtpDialogue, type TlsMode } from '../../../common/smtp/dialogue.ts'
-import { resolveHost, resolveMailHosts, smtpPort } from '../../../common/smtp/mx.ts'
+import { smtpPort } from '../../../common/smtp/mx.ts'
 import { atHosts } from '../../../common/smtp/submit.ts'
 import { isReturnAddress } from '../../../common/wire/abilities.ts'
 import type { TargetOf } from '../../../common/wire/assignment.ts'
 import type { Check } from '../check.ts'
+import { hostsOf } from './hosts.ts'
 
 const noMail = encodeBody(new Uint8Array())
 
 export const checkSmtp: Check<'smtp'> = (target, { login, sender, ...options }) => {
-  const { address, host, port, ca, legacy_tls } = target
-  const { runtime, resolver } = options
-  const findHosts = async () =>
-    host === undefined
-      ? await resolveMailHosts(domainOf(address ?? ''), resolver, runtime)
-      : [await resolveHost(host, resolver)]
+  const { address, port, ca, legacy_tls } = target
+  const findHosts = () => hostsOf(target, options)
   const [from, heloName] = isReturnAddress(sender) ? [sender, domainOf(sender)] : ['', undefined]
   const session = { ...options, heloName, ca, legacy_tls, auth: login, verify: verifiesSmtp(target) }
   return atHosts({ ...options, port, tls: tlsModes[target.tls] }, findHosts, async (turn) => {

@@ -105,10 +105,11 @@ test('a preview creates nothing; then the valid rows are imported, and only once
       'customer Acme',
       'contact Ann',
       'escalation policy Alert Ann',
-      'monitor MX acme.example',
+      'mail system acme.example',
+      'monitor Mail servers of acme.example',
       'monitor IMAP imap.acme.example',
     ],
-    left_out: [expect.stringMatching(/^POP3 .*not trusted/), expect.stringMatching(/^Round trip/)],
+    left_out: [expect.stringMatching(/^POP3 .*not trusted/)],
   })
   expect(preview.rows.slice(3)).toMatchObject([
     { error: expect.stringContaining('No working mail server'), left_out: ['No such domain.'] },
@@ -120,22 +121,22 @@ test('a preview creates nothing; then the valid rows are imported, and only once
   await api.operator('POST', `/v1/imports/${uploaded.id}/start`)
   const done = await settled(uploaded.id)
   expect(done.state).toBe('done')
-  expect(done.rows[1].existing).toEqual(['customer Acme', 'monitor MX acme.example'])
+  expect(done.rows[1].existing).toEqual(['customer Acme'])
   expect(await list('customers')).toMatchObject([
     { name: 'Bolt', service_level: 'premium', monitors: 1 },
-    { name: 'Acme', service_level: 'single', country: 'AU', monitors: 3 },
+    { name: 'Acme', service_level: 'single', country: 'AU', monitors: 4 },
   ])
-  expect(await list('monitors')).toMatchObject(Array(4).fill({ mode: 'seed', retest_wait_s: 75 }))
+  expect(await list('monitors')).toMatchObject(Array(5).fill({ mode: 'seed', retest_wait_s: 75 }))
   expect(await list('contacts')).toMatchObject([{ name: 'Ann', methods: [{ address: '+61412345678' }] }])
   const monitor = (await list('monitors')).find(({ name }) => name === 'IMAP imap.acme.example')
   expect(monitor.escalation_policy_id).toBe((await list('escalation-policies'))[0].id)
-  expect((await list('audit-log')).filter(({ action }) => action === 'monitor.create')).toHaveLength(4)
+  expect((await list('audit-log')).filter(({ action }) => action === 'monitor.create')).toHaveLength(5)
 
   const target = { ...monitor.target, auth: { user: 'ann', password: 'secret' } }
   await api.operator('PATCH', `/v1/monitors/${monitor.id}`, { name: 'Renamed', target })
   const again = await imported(table.replaceAll('Acme', 'ACME').replace('Bolt', 'Ｂｏｌｔ'))
   expect(again.rows.flatMap(({ created }: Json) => created)).toEqual([])
-  expect(await list('monitors')).toHaveLength(4)
+  expect(await list('monitors')).toHaveLength(5)
 })
 
 test('a row beyond the quota or with an ambiguous customer fails, and leaves nothing', async () => {
@@ -218,6 +219,7 @@ Zwei,mx2.other.example,Bo,c@else.example,,`)
     'customer Eins: service level standard, country DE, time zone UTC',
     'contact a@else.example: e-mail a@else.example, SMS +4915112345678',
     'escalation policy Alert a@else.example: alerts a@else.example at once',
+    'mail system Eins: ',
     expect.stringMatching(/^monitor SMTP .*: mx.other.example port 25, .*every .*Alert a@else.example$/),
   ])
   expect(rows[1]).toMatchObject({ state: 'ready', warnings: [expect.stringContaining('+4915112345678?')] })
@@ -234,19 +236,26 @@ test('the preview marks duplicates, and lists everything once, as the import the
   expect(rows).toMatchObject([
     { duplicate_of: null },
     { duplicate_of: 2, created: [] },
-    { duplicate_of: null, created: ['monitor IMAP imap.shop.example'] },
+    {
+      duplicate_of: null,
+      created: [
+        'mail system shop.example',
+        'monitor Mail servers of shop.example',
+        'monitor IMAP imap.shop.example',
+      ],
+    },
     { duplicate_of: null, warnings: ['Row 2 has the same domain for D2.'] },
   ])
   await api.operator('POST', `/v1/imports/${id}/start`)
   expect((await settled(id)).rows).toEqual(rows.map((row: Json) => ({ ...row, state: 'imported' })))
 })
 
-test('a monitor that 0.3 named after its server is not created again', async () => {
-  const target = { host: 'mx.shared.example', port: 25, tls: 'opportunistic' }
+test('a monitor that has another name is not created again', async () => {
+  const target = { host: 'imap.early.example', port: 993, tls: 'implicit' }
   const { ask } = await api.customer('Early')
-  await ask('POST', '/v1/monitors', { name: 'MX mx.shared.example', kind: 'smtp', target })
-  const { rows } = await imported('Customer,Domain,Types\nEarly,early.example,smtp')
-  expect(rows).toMatchObject([{ created: [], existing: ['customer Early', 'monitor MX mx.shared.example'] }])
+  await ask('POST', '/v1/monitors', { name: 'Mailboxes', kind: 'imap', target })
+  const { rows } = await imported('Customer,Domain,Types\nEarly,early.example,imap')
+  expect(rows).toMatchObject([{ created: [], existing: ['customer Early', 'monitor Mailboxes'] }])
 })
 
 test('without a probe, a row that needs one reports that', async () => {
@@ -285,4 +294,44 @@ test("with the preset Quick, all rows share the quota of a relay's account", asy
   expect(await settled(id)).toMatchObject({ state: 'done', preset: 'quick' })
   const quick = (await list('monitors')).filter(({ follow_up }) => follow_up)
   expect(quick.map(({ period_s }) => period_s)).toEqual([540, 600, 600])
+})
+
+test("a row is one mail system with its domain's name, whichever host it shares", async () => {
+  const csv = `customer,domain,host,types
+One,one.example,mx.hosting.example,
+Two,scout@two.example,mx.hosting.example,smtp roundtrip
+Three,,mx.hosting.example,`
+  const { rows } = await imported(csv)
+  expect(rows.map(({ mail_system }: Json) => mail_system)).toEqual(['one.example', 'two.example', 'Three'])
+  const groupOf = async (customer: string) =>
+    (await list('monitors'))
+      .filter(({ customer_name }) => customer_name === customer)
+      .map(({ group, name }) => `${group}: ${name}`)
+      .sort()
+  expect(await groupOf('Two')).toEqual([
+    'two.example: DNS of two.example',
+    'two.example: Round trip two.example',
+    'two.example: SMTP two.example (mx.hosting.example)',
+  ])
+  expect(await groupOf('Three')).toEqual(['Three: SMTP mx.hosting.example'])
+})
+
+test('the preview names each cause once that would keep the delivery tests from working', async () => {
+  const csv = 'customer,domain\nFour,four.example\nFive,five.example'
+  const { id } = await upload(csv, '?delivery_test=recommended')
+  const { rows, obstacles } = await settled(id)
+  expect(rows[0]).toMatchObject({ recommended_test: 'forward', stack: null })
+  expect(rows[0].created).toContain('monitor Forward four.example')
+  expect(obstacles).toMatchObject([
+    { code: 'no_forward_mailbox', monitors: 2 },
+    { code: 'no_alerts', monitors: 6 },
+  ])
+  const abilities = { return_mail: false, relay: null, relay_problem: null, port_25: 'blocked' }
+  await api.admin`update probes set health = ${api.admin.json({ abilities })}`
+  expect((await settled(id)).obstacles.map(({ code }: Json) => code)).toEqual([
+    'no_mail_account',
+    'port_25_blocked',
+    'no_alerts',
+  ])
+  await api.admin`update probes set health = null`
 })

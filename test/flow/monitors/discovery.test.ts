@@ -109,27 +109,31 @@ test('an address as typed becomes monitors that can be created, and nobody else 
     '',
     '',
     '',
+    '',
     'mail_account',
     'mail_account',
+    'forward_mailbox,mail_account',
   ])
   expect(proposals.map(({ monitor, status }: Json) => `${monitor.name}: ${status}`)).toEqual([
+    'Mail servers of bücher.example: private',
     'MX mx.bücher.example: private',
     'Submission mail.bücher.example: failed',
     'IMAP mail.bücher.example: untrusted',
     'Round trip bücher.example: unavailable',
     'Delivery to anna@bücher.example: unavailable',
+    'Forward bücher.example: unavailable',
   ])
   expect(advice).toMatchObject([
     { code: 'private_address', text: expect.stringContaining('(127.0.0.2)') },
     { code: 'no_return_mail' },
   ])
-  expect(proposals[2].monitor).toMatchObject({ mode: 'seed', retest_wait_s: 75 })
-  expect(proposals[2].logins).toEqual([
+  expect(proposals[3].monitor).toMatchObject({ mode: 'seed', retest_wait_s: 75 })
+  expect(proposals[3].logins).toEqual([
     { field: 'target.auth', host: `mail.${domain}`, port: imap.port, verified: false },
   ])
   expect(imap.received.filter((line) => !line.endsWith('LOGOUT'))).toEqual([])
 
-  proposals[4].monitor.target.mailbox.auth.password = 'secret'
+  proposals[5].monitor.target.mailbox.auth.password = 'secret'
   for (const { monitor } of proposals)
     expect(await api.operator('POST', '/v1/monitors', monitor)).toMatchObject({
       status: 201,

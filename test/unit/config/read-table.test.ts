@@ -37,9 +37,15 @@ test.each<[string, string | Buffer]>([
     {
       customer: { name: 'Müller, Söhne – GmbH' },
       monitors: [],
+      domain: 'xn--bcher-kva.example',
       discover: { domain: 'xn--bcher-kva.example', types: [] },
     },
-    { customer: { name: 'Acme' }, monitors: [], discover: { domain: 'acme.example', types: [] } },
+    {
+      customer: { name: 'Acme' },
+      monitors: [],
+      domain: 'acme.example',
+      discover: { domain: 'acme.example', types: [] },
+    },
   ])
 })
 

@@ -2,8 +2,10 @@ import { domainToASCII } from 'node:url'
 import { expect, test } from 'vitest'
 import type { DiscoveredService } from '../../../common/wire/discovery.ts'
 import { admitDiscovery, perCustomerHourMax } from '../../../coordinator/core/discovery/admission.ts'
-import { type FleetProbe, propose } from '../../../coordinator/core/discovery/propose.ts'
+import type { FleetProbe } from '../../../coordinator/core/discovery/fleet.ts'
+import { propose } from '../../../coordinator/core/discovery/propose.ts'
 import { inUnicode } from '../../../coordinator/core/text/international-domains.ts'
+import { fleetProbe } from '../../support/samples/fleet.ts'
 
 const ports = {
   25: 'mx',
@@ -33,7 +35,7 @@ function proposed(states: States, probe: Partial<FleetProbe> = {}) {
       probe_id: 'eu',
       report: { id: '', services, private_addresses: [], notes: [] },
     },
-    [{ id: 'eu', returns_mail: true, has_relay: false, port_25_blocked: false, ...probe }],
+    [fleetProbe({ version: '0.5.0', ...probe })],
   )
   return {
     ticked: proposals.flatMap(({ recommended, monitor }) =>
@@ -75,7 +77,7 @@ test.each<[string, States, Partial<FleetProbe>, number[], string, string[]]>([
   ],
   ['the block is over', { 25: 'ok' }, { port_25_blocked: true }, [25], 'untested', []],
   ['no return address', { 25: 'ok' }, { returns_mail: false }, [25], 'unavailable', ['no_return_mail']],
-])('proposals: %s', (_, states, probe, ticked, roundTrip, advice) => {
+])('proposals for older probes: %s', (_, states, probe, ticked, roundTrip, advice) => {
   expect(proposed(states, probe)).toEqual({ ticked, roundTrip, advice })
 })
 
@@ -121,7 +123,7 @@ test.each([
   }
   const report = { id: '', services: [imap], private_addresses: [], notes: [] }
   const { proposals, advice } = propose({ subject: 'ann@acme.example', probe_id: 'eu', report }, [
-    { id: 'eu', returns_mail: true, has_relay: false, port_25_blocked: false },
+    fleetProbe(),
   ])
   expect(advice[0]?.code).toBe(code)
   expect(proposals.flatMap((proposal) => proposal.logins)).toHaveLength(logins)

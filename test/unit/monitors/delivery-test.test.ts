@@ -1,9 +1,12 @@
 /** Which end-to-end test a discovery leads with, and for which software the responder is installed. */
+
 import { expect, test } from 'vitest'
 import type { DiscoveredService } from '../../../common/wire/discovery.ts'
 import { deliveryTestOf, propose } from '../../../coordinator/core/discovery/propose.ts'
 import { softwareOf } from '../../../coordinator/core/discovery/software.ts'
+import { stackOf } from '../../../coordinator/core/discovery/stacks.ts'
 import { resultFor } from '../../../probe/link/discoveries.ts'
+import { fleetProbe } from '../../support/samples/fleet.ts'
 
 const ports = { mx: 25, submission: 465, imap: 993 }
 const server = (role: keyof typeof ports, host: string, greeting?: string): DiscoveredService => ({
@@ -44,7 +47,7 @@ test.each<[string, string, DiscoveredService[], boolean, string | null, string[]
   ['a provider without IMAP', 'acme.example', [server('mx', 'mail.protonmail.ch')], true, null],
 ])('the delivery test for %s', (_, subject, services, returns_mail, role, needs) => {
   const report = reportOf(services)
-  const fleet = [{ id: 'eu', returns_mail, has_relay: false, port_25_blocked: false }]
+  const fleet = [fleetProbe({ returns_mail })]
   const { proposals } = propose({ subject, probe_id: 'eu', report }, fleet)
   expect(deliveryTestOf(report, proposals)).toBe(role)
   expect(proposals.find((proposal) => proposal.role === role)?.needs).toEqual(needs)
@@ -84,6 +87,33 @@ test.each<[string, DiscoveredService[], string | null]>([
     'exchange',
   ],
 ])('the software at %s', (_, services, software) => expect(softwareOf(services)).toBe(software))
+
+test.each<[string | null, string, string?]>([
+  ['cpanel', '220 host.example ESMTP Exim 4.96 #2\nWe do not authorize the use of this system to transport'],
+  [
+    'mailinabox',
+    "220 box.example ESMTP Hi, I'm a Mail-in-a-Box (Ubuntu/Postfix; see https://mailinabox.email/)",
+  ],
+  ['directadmin', '220 host.example ESMTP Exim 4.98', '[CAPABILITY IMAP4rev1] Dovecot DA ready.'],
+  ['zimbra', '220 host.example ESMTP Postfix', 'host.example Zimbra IMAP4rev1 server ready'],
+  ['stalwart', '220 host.example Stalwart ESMTP at your service'],
+  ['mailcow', '220 host.example ESMTP Postcow'],
+  ['exchange', '220 host.example Microsoft ESMTP MAIL Service ready'],
+  ['plain', '220 host.example ESMTP OpenSMTPD'],
+  [null, '220 Zimbra.example ESMTP Postfix (Debian/GNU)', 'Dovecot ready.'],
+  [null, '220 host.example ESMTP Exim 4.96'],
+  [null, '220 host.example ESMTP'],
+])('the stack is %s for %s', (stack, smtp, imap) =>
+  expect(stackOf([server('mx', 'host.example', smtp), server('imap', 'host.example', imap)])).toBe(stack),
+)
+
+test('a provider is known by its MX', () =>
+  expect([atGoogle, atMicrosoft, atFastmail, [filter]].map(stackOf)).toEqual([
+    'google',
+    'microsoft365',
+    'provider',
+    null,
+  ]))
 
 test('a coordinator gets greetings only if it knows them', () => {
   const report = reportOf([filter])
