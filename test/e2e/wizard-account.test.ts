@@ -14,7 +14,7 @@ import { mailProvider } from '../support/servers/mail-provider.ts'
 const certificate = makeCertificate('localhost')
 
 test.skipIf(chromiumPath === undefined || certificate === undefined || whyNoDovecot())(
-  'its unknown CA is asked for, and neither skipping nor saving loses what was typed',
+  'its unknown CA is asked for, and then it also gets the forwards',
   async () => {
     const folder = temporaryDirectory()
     onTestFinished(() => folder.remove())
@@ -38,26 +38,22 @@ test.skipIf(chromiumPath === undefined || certificate === undefined || whyNoDove
     await ann.fill({ 'Domain or address': 'acme.example' })
     await ann.press('Find services')
 
+    await ann.press('Next', 'Next', 'Next')
+
     const { address, password, smtp, imap } = provider.account('scout@provider.example')
+    await ann.fill({ 'E-mail address': address })
+    await ann.press('Next')
     await ann.fill({
-      'Test address': 'echo@acme.example',
-      'Contact name': 'Ann',
-      'E-mail address': address,
       Password: password,
       'SMTP server': `${smtp.host}:${smtp.port}`,
       'IMAP server': `${imap.host}:${imap.port}`,
     })
-    await ann.press('Skip the delivery test')
-    await ann.see('Tick at least one monitor.')
-    await ann.field('Round trip acme.example').check()
     await ann.press('Test and save')
     await ann.see('The test failed, and nothing was saved.')
     await ann.fill({ 'Private CA': certificate?.cert ?? '' })
     await ann.look('wizard-account-ca')
     await ann.press('Test and save')
-    await ann.see('The account for test messages works and is saved.')
-    expect(await ann.field('Test address').inputValue()).toBe('echo@acme.example')
-    expect(await ann.field('Contact name').inputValue()).toBe('Ann')
+    await ann.see('Which address gets the tests?')
 
     // The probe trusts the CA too: it logs in after the account's test has.
     await expect.poll(() => provider.dovecot.log().match(/Login: /g)?.length).toBeGreaterThan(1)

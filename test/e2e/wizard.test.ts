@@ -2,15 +2,20 @@
  * "Add monitors" for a provider and its customers, on the real API with stored discovery reports. Set
  * SCREENSHOTS to a folder to save the pages.
  */
-import type { Browser } from 'playwright-core'
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from 'vitest'
+import type { Browser, Route } from 'playwright-core'
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest'
 import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
 import type { DiscoveredService } from '../../common/wire/discovery.ts'
-import { insertDiscovery, saveDiscoveryResult } from '../../coordinator/store/monitors/discoveries.ts'
+import {
+  insertDiscovery,
+  readDiscoveriesToSend,
+  saveDiscoveryResult,
+} from '../../coordinator/store/monitors/discoveries.ts'
 import { selfSigned } from '../../probe/inbox/self-signed.ts'
 import { webDirectory } from '../../scripts/build-web.ts'
 import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
 import { Person } from '../support/browser/person.ts'
+import { seeQuestion } from '../support/browser/wizard.ts'
 import { type Json, startTestApi, type TestApi } from '../support/coordinator/api.ts'
 import { reviewReporterNext } from '../support/coordinator/queues.ts'
 import { addAssignment, addProbe, addResult } from '../support/samples/records.ts'
@@ -27,6 +32,7 @@ const server = (role: keyof typeof ports, host: string, more = {}): DiscoveredSe
   ms: 40,
   ...more,
 })
+const atGoogle = [server('mx', 'smtp.google.com'), server('imap', 'imap.gmail.com')]
 const exim = server('mx', 'mail.acme.example', { greeting: '220 mail.acme.example ESMTP Exim 4.96' })
 
 describe.skipIf(chromiumPath === undefined)('the wizard', () => {
@@ -66,22 +72,26 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
     await ann.page.goto(`/#key=${key}`)
     await ann.see(/^Live$/)
     await ann.page.goto(`/#/monitors/new/choose?discovery=${id}`)
-    await ann.choose('Send alerts to', 'No one (dashboard only)')
+    await ann.see('should be checked?')
   }
 
   const ticked = () => ann.page.locator('.proposals label:has(:checked)').allInnerTexts()
 
   /** Returns the monitors by kind. */
   async function create(): Promise<Record<string, Json>> {
+    await ann.choose('Send alerts to', 'No one (dashboard only)')
     await ann.press('Create monitors')
-    await ann.see('Waiting for the first tests')
+    await ann.see('Next: test the alert')
     const { data } = (await acme.ask('GET', '/v1/monitors')).body
     return Object.fromEntries(data.map((monitor: Json) => [monitor.kind, monitor]))
   }
 
   async function openInstallation(key = acme.key): Promise<Json> {
     await open(key, 'acme.example', { services: [exim] })
-    expect(await ticked()).toEqual(['Round trip acme.example', 'MX mail.acme.example'])
+    expect(await ticked()).toEqual(['Mail servers of acme.example'])
+    await ann.press('Next')
+    await ann.choose('Mail system', 'A server that is configured by hand')
+    await ann.press('Next', 'Next', 'Next')
     const { roundtrip } = await create()
     await addAssignment(api.admin, roundtrip, probe.id)
     await ann.see('Run this as root')
@@ -188,13 +198,45 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
     await expect.poll(jobs).toHaveLength(1)
   })
 
-  test('leads with a mailbox check at Google, and asks for its address and password', async () => {
-    const services = [server('mx', 'smtp.google.com'), server('imap', 'imap.gmail.com')]
-    await open(api.operatorKey, 'acme.example', { services })
-    expect(await ticked()).toEqual(['Delivery to acme.example', 'MX smtp.google.com', 'IMAP imap.gmail.com'])
+  test('keeps the command on the page, and one request under way, while the coordinator fails', async () => {
+    await openInstallation()
+    const held: Route[] = []
+    await ann.page.clock.install()
+    await ann.page.route('**/progress', (route) => void held.push(route))
+    await expect.poll(() => held.length).toBe(1)
+    await ann.page.clock.runFor(9000)
+    expect(held).toHaveLength(1)
+    await held[0]?.fulfill({ status: 503, json: {} })
+    await ann.page.route('**/responder?*', (route) => route.fulfill({ status: 503, json: {} }))
+    await ann.choose('Mail server software', 'Postfix')
+    await ann.see('This may be out of date')
+    expect(await ann.copy('install')).toContain('install.sh')
+    expect(ann.faults.splice(0).join()).toContain('503')
+  })
+
+  test('recommends a forward at Google without asking, and asks for its mailbox', async () => {
+    await open(api.operatorKey, 'acme.example', { services: atGoogle })
+    expect(await ticked()).toEqual(['Mail servers of acme.example', 'IMAP imap.gmail.com'])
+    await ann.press('Next')
+    expect(await ann.field('Forward').isChecked()).toBe(true)
+    await ann.press('Next')
+    await seeQuestion(ann, /^Which mailbox should get the forwarded tests/, 'wizard-forward-mailbox')
+    await ann.page.goBack()
+    await ann.see('How should delivery be tested?')
+    await ann.page.reload()
+    await ann.see('should be checked?')
+  })
+
+  test('asks for the address and password of a mailbox check at Google', async () => {
+    await open(api.operatorKey, 'acme.example', { services: atGoogle })
+    await ann.press('Next')
+    await ann.field('Mailbox check').check()
+    await ann.press('Next')
+    await seeQuestion(ann, /^Which mailbox gets/, 'wizard-google')
+    await ann.press('Next')
     await ann.see('Enter the mailbox address')
     await ann.fill({ 'Mailbox address': 'watch@acme.example', 'App password': 'secret' })
-    await ann.look('wizard-google')
+    await ann.press('Next')
     expect((await create()).mailbox.target).toMatchObject({
       address: 'watch@acme.example',
       mailbox: { host: 'imap.gmail.com', auth: { user: 'watch@acme.example' } },
@@ -207,9 +249,14 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
       server('imap', 'outlook.office365.com'),
     ]
     await open(api.operatorKey, 'ann@acme.example', { services })
+    await ann.press('Next')
+    await ann.field('Mailbox check').check()
+    await ann.press('Next')
+    await seeQuestion(ann, /^Which mailbox gets/, 'wizard-microsoft')
+    await ann.press('Next')
     await ann.see('Enter the Microsoft 365 application')
     await ann.fill({ 'Client ID': 'scout', 'Client secret': 'secret' })
-    await ann.look('wizard-microsoft')
+    await ann.press('Next')
     expect((await create()).mailbox.target.mailbox.auth).toMatchObject({
       user: 'ann@acme.example',
       oauth: { tenant: 'acme.example', client_id: 'scout' },
@@ -220,12 +267,17 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
     const reason = 'The certificate of the server is self-signed.'
     const imap = server('imap', 'mail.acme.example', { state: 'untrusted', reason })
     await open(acme.key, 'acme.example', { services: [exim, imap] })
+    await ann.open('Other servers (2, of which 1 failed the check)')
     await ann.field('IMAP mail.acme.example').check()
     await ann.fill({ 'Private CA (optional)': 'ca.pem' })
+    await ann.look('wizard-ca')
+    await ann.press('Next', 'Next', 'Next')
+    await ann.choose('Send alerts to', 'No one (dashboard only)')
     await ann.press('Create monitors')
     await ann.isRefused('Private CA must be a complete certificate')
-    await ann.look('wizard-ca')
+    await ann.press('Back', 'Back', 'Back')
     await ann.fill({ 'Private CA (optional)': selfSigned(imap.host, systemRuntime).cert })
+    await ann.press('Next', 'Next', 'Next')
     const { target } = (await create()).imap
     expect(target.ca).toContain('BEGIN CERTIFICATE')
     expect(target.verify_tls).not.toBe(false)
@@ -236,9 +288,29 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
     await api.admin`update probes set health = ${api.admin.json({ abilities })}`
     await open(acme.key, 'acme.example', { services: [exim], private_addresses: ['10.0.0.5'] })
     await ann.see('Ask the operator to allow it.')
-    await ann.see('Ask the operator to set that up.')
-    expect(await ann.field('Round trip acme.example').isDisabled()).toBe(true)
-    await ann.look('wizard-customer')
+    await ann.press('Next')
+    await ann.see('Ask the operator to set up test messages.')
+    expect(await ann.field('Responder').isDisabled()).toBe(true)
+    await seeQuestion(ann, /^How should delivery/, 'wizard-customer')
+    await ann.press('Next')
     expect(Object.keys(await create())).toEqual(['smtp'])
+  })
+
+  test('a domain with only a fixed host reads "Not tested" for DNS, until one click watches it', async () => {
+    await api.admin`update probes set capabilities = '{discovery}'`
+    const target = { host: 'mx.hosting.example' }
+    const monitors = [{ name: 'MX', kind: 'smtp', target }]
+    await acme.ask('POST', '/v1/mail-systems', { name: 'acme.example', monitors })
+    await api.admin`update monitor_states set decision = 'up'`
+    await ann.page.goto(`/#key=${acme.key}`)
+    await ann.press('acme.example')
+    await ann.see('DNS Not tested')
+    await ann.look('fixed-host')
+    await ann.press('Watch the domain')
+    const asked = () => readDiscoveriesToSend(api.admin, probe.id)
+    const [{ id = '' } = {}] = await vi.waitUntil(() => asked().then((all) => all.length > 0 && all))
+    await saveDiscoveryResult(api.admin, probe.id, { id, private_addresses: [], notes: [], services: [exim] })
+    await ann.see('Mail servers of acme.example')
+    await ann.see('DNS No result')
   })
 })

@@ -46,6 +46,8 @@ const labels: Record<string, string> = {
   asn: 'Network (ASN)',
   auth: 'Login',
   ca: 'Private CA',
+  dns_only: 'Check DNS only',
+  implicit_mx: 'Allow no MX record',
   legacy_tls: 'Allow legacy TLS',
   submission: 'Outgoing server (optional)',
   warn: 'Warn at',

@@ -77,11 +77,21 @@ type LoadedProps<T> = {
 export function Loaded<T>({ of: [loading, reload], what, children }: LoadedProps<T>) {
   if (loading.state === 'loading') return <Waiting what={what} />
   if (loading.state === 'failed') return <Failure sentence={loading.sentence} onRetry={reload} />
-  if (loading.rest === undefined) return children(loading.value)
+  const content = (
+    <>
+      {children(loading.value)}
+      {loading.failure !== undefined && (
+        <p class="quiet small" role="status">
+          This may be out of date. {loading.failure}
+        </p>
+      )}
+    </>
+  )
+  if (loading.rest === undefined) return content
   return (
     <IsPartlyListed.Provider value={true}>
       <Finder rest={loading.rest} />
-      {children(loading.value)}
+      {content}
     </IsPartlyListed.Provider>
   )
 }

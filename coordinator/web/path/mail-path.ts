@@ -58,8 +58,10 @@ function stepsSeenBy(monitor: Monitor, failureOf: (monitor: Monitor) => Failure 
   const { suspects = [], passed = [] } = failure ?? {}
   const isRelayed = monitor.verdicts.some(({ relay }) => relay !== null) || suspects.includes('relay')
   const tested = stepsOf(monitor, isRelayed)
+  // That a fixed host has an address says nothing about the domain's records.
+  const proven = tested.filter((name) => name !== 'dns' || monitor.target.host === undefined)
   const names = steps.filter(
-    (name) => tested.includes(name) || (name === 'mailbox' && suspects.includes(name)),
+    (name) => proven.includes(name) || (['dns', 'mailbox'].includes(name) && suspects.includes(name)),
   )
   const all = (state: StepState) => names.map((name) => ({ name, state, monitor }))
   if (monitor.pause) return all('paused')

@@ -1,7 +1,9 @@
 /** The mail's path through a domain, live, with the broken step marked and the server's response under it. */
+
 import { positionByTest, withAnswerOfMx } from '../../core/incidents/by-test.ts'
 import { isDelivery, type PathStep } from '../../core/incidents/steps.ts'
 import { stepList, stepNames } from '../../core/incidents/where-text.ts'
+import { inUnicode } from '../../core/text/international-domains.ts'
 import { asSentence } from '../api/problem.ts'
 import type { Monitor } from '../api/resources.ts'
 import type { IconName } from '../icons/paths.ts'
@@ -9,6 +11,7 @@ import { monitorHref } from '../links.ts'
 import { Icon } from '../parts/icon.tsx'
 import { StateShape } from '../parts/mark.tsx'
 import { OverdueNotice } from '../parts/overdue.tsx'
+import { WatchDomain } from '../setup/discovery/watch-domain.tsx'
 import { useLoad } from '../state/hooks.ts'
 import { useFetchResults, useGroup, useMonitor } from '../state/monitors.ts'
 import type { Group } from '../state/select.ts'
@@ -55,10 +58,16 @@ export function GroupPath({ of, explained }: { of: Group; explained?: string | u
   return <MailPath monitors={useGroup(of).monitors} explained={explained} />
 }
 
+/** A mail system may have any name, and a host may be an IP address. */
+const looksLikeDomain = /^[^\s@:/]+\.[^\s@:/.]*\p{L}[^\s@:/.]*$/u
+
 type Props = { monitors: readonly Monitor[]; explained?: string | undefined }
 
 export function MailPath({ monitors, explained }: Props) {
   const steps = mailPath(monitors, useFailures(monitors))
+  const { mayAct } = useSession()
+  const [first] = monitors
+  const lacksDns = steps.some(({ name, state }) => name === 'dns' && state === 'untested')
   const broken = Map.groupBy(
     steps.filter(({ failure, monitor }) => failure && !(monitor?.id === explained && failure.is_incident)),
     ({ monitor }) => monitor,
@@ -76,6 +85,9 @@ export function MailPath({ monitors, explained }: Props) {
       {[...broken].map(([monitor, its]) => (
         <Response key={monitor?.id} steps={its} />
       ))}
+      {mayAct && lacksDns && monitors.every(isPassing) && first && looksLikeDomain.test(first.group) && (
+        <WatchDomain domain={inUnicode(first.group)} beside={first} />
+      )}
       {steps.some(({ state }) => state === 'awaited') && <OverdueNotice monitors={monitors} />}
     </div>
   )

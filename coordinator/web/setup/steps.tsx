@@ -1,11 +1,12 @@
 /** The step layout of "Add monitor", and its progress box. */
 import type { ComponentChildren } from 'preact'
+import { useEffect, useRef } from 'preact/hooks'
 import { StateShape } from '../parts/mark.tsx'
 import { Page } from '../parts/page.tsx'
 
 const byHand = ['Type', 'Target', 'Alerting', 'First test', 'Finish'] as const
-const fromDomain = ['Domain', 'Monitors', 'First tests', 'Finish'] as const
-type StepName = (typeof byHand)[number] | (typeof fromDomain)[number]
+const fromDomain = ['Domain', 'Servers', 'Delivery', 'Alerts', 'First tests', 'Finish'] as const
+export type StepName = (typeof byHand)[number] | (typeof fromDomain)[number]
 
 type Props = { at: StepName; isByHand?: boolean; children: ComponentChildren }
 
@@ -21,6 +22,26 @@ export function Step({ at, isByHand = byHand.some((step) => step === at), childr
       </ol>
       {children}
     </Page>
+  )
+}
+
+type QuestionProps = { title: string; about?: ComponentChildren; children: ComponentChildren }
+
+/** What one screen of the wizard asks. */
+export function Question({ title, about, children }: QuestionProps) {
+  const heading = useRef<HTMLHeadingElement>(null)
+  // The button that led here is gone, and with it the keyboard's place.
+  useEffect(() => heading.current?.focus({ preventScroll: true }), [title])
+  return (
+    <section class="panel stack question">
+      <header>
+        <h2 ref={heading} tabIndex={-1}>
+          {title}
+        </h2>
+        {about && <p class="quiet">{about}</p>}
+      </header>
+      {children}
+    </section>
   )
 }
 

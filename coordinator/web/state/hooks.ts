@@ -36,12 +36,14 @@ export type Rest = {
 
 export type Loading<T> =
   | { state: 'loading' }
-  | { state: 'ready'; value: T; rest?: Rest | undefined }
+  /** `failure`: why the value could not be renewed. It is being tried again. */
+  | { state: 'ready'; value: T; rest?: Rest | undefined; failure?: string }
   | { state: 'failed'; sentence: string }
 
 /**
  * Loads when `key` changes, and again when the returned function is called. The result of a superseded load
- * is dropped, and a temporary failure is retried. Nothing is loaded while `key` is null.
+ * is dropped. A temporary failure is retried, and keeps what was loaded before. Nothing is loaded while `key`
+ * is null.
  */
 export function useLoad<T>(load: () => Promise<T>, key: string | null): [Loading<T>, () => void] {
   const [loading, setLoading] = useState<Loading<T>>({ state: 'loading' })
@@ -58,9 +60,12 @@ export function useLoad<T>(load: () => Promise<T>, key: string | null): [Loading
         (value) => !superseded && setLoading({ state: 'ready', value }),
         (error: unknown) => {
           if (superseded) return
-          setLoading({ state: 'failed', sentence: errorSentence(error) })
-          if (isTemporary(error))
-            cancelRetry = browser.setTimer(retryDelayMs(count, browser.random()), () => attempt(count + 1))
+          const sentence = errorSentence(error)
+          if (!isTemporary(error)) return setLoading({ state: 'failed', sentence })
+          setLoading((old) =>
+            old.state === 'ready' ? { ...old, failure: sentence } : { state: 'failed', sentence },
+          )
+          cancelRetry = browser.setTimer(retryDelayMs(count, browser.random()), () => attempt(count + 1))
         },
       )
     }
@@ -71,6 +76,24 @@ export function useLoad<T>(load: () => Promise<T>, key: string | null): [Loading
     }
   }, [key, round])
   return [loading, useCallback(() => setRound((value) => value + 1), [])]
+}
+
+/**
+ * Like `useLoad`, and loads again `everyMs` after each answer, so that requests to a slow coordinator never
+ * overlap. It stops once `isFinal` holds.
+ */
+export function usePoll<T>(
+  load: () => Promise<T>,
+  key: string | null,
+  everyMs: number,
+  isFinal = (_: T) => false,
+): [Loading<T>, () => void] {
+  const [loading, reload] = useLoad(load, key)
+  useEffect(() => {
+    if (loading.state !== 'ready' || loading.failure !== undefined || isFinal(loading.value)) return
+    return browser.setTimer(everyMs, reload)
+  }, [loading])
+  return [loading, reload]
 }
 
 /** Debounces a value, so that a search does not run on every keystroke. */

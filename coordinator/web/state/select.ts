@@ -171,7 +171,9 @@ export function searchMonitors(
   const found = [...monitors.values()].filter((monitor) => {
     const { id, name, target, customer_name, decision } = monitor
     const exact = [decision, ...(codes.get(id) ?? []).map(({ code }) => code.toLowerCase())]
-    const text = [id, name, target.address ?? '', target.host ?? '', customer_name].join('\n').toLowerCase()
+    const text = [id, name, target.address ?? target.domain ?? '', target.host ?? '', customer_name]
+      .join('\n')
+      .toLowerCase()
     const isWanted = standing === null || countedStatus(monitor, nowMs) === standing
     return (
       isWanted &&

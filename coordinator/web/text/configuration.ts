@@ -22,7 +22,7 @@ export function monitorFacts(monitor: Monitor, nowMs: number): Fact[] {
     {
       term: 'Target',
       value: targetName(monitor),
-      note: isService(kind) ? tlsNote(target) : targetRoute(monitor),
+      note: isService(kind) ? connectionNote(target) : targetRoute(monitor),
     },
     ...serviceFacts(monitor),
     ...mailboxFacts(monitor),
@@ -164,6 +164,9 @@ function serviceFacts({ kind, target }: Monitor): Fact[] {
     ...limits,
   ]
 }
+
+const connectionNote = (target: Monitor['target']): string =>
+  target.dns_only ? 'DNS only: no server is contacted' : tlsNote(target)
 
 function downRule(monitor: Monitor): string {
   if (monitor.vantages <= 1) return `when the ${monitor.follow_up ? 'follow-up or ' : ''}re-test also fails`

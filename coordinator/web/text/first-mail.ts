@@ -25,9 +25,12 @@ export function whyStillWaiting(
   ])
   if (textByRegion.size === 0)
     return [`The first tests are running. They can take up to ${seconds(timeout_s)}.`]
-  if (verdicts.length === 1) return [...new Set(textByRegion.values())]
+  const last = ended.at(-1)?.detail
+  const isSilent = monitor.target.domain && last?.stage === 'connect' && last.reason_code === 'timed_out'
+  const hints = isSilent ? ['If port 25 is blocked for the probes, turn on "Check DNS only".'] : []
+  if (verdicts.length === 1) return [...new Set(textByRegion.values()), ...hints]
   const alike = Map.groupBy([...textByRegion.keys()].sort(), (region) => textByRegion.get(region))
-  return [...alike].map(([text, regions]) => `From ${regions.join(', ')}: ${text}`)
+  return [...[...alike].map(([text, regions]) => `From ${regions.join(', ')}: ${text}`), ...hints]
 }
 
 function failure(test: Pick<Result, 'outcome' | 'detail'>, kind: Kind): string {

@@ -33,7 +33,9 @@ export function targetName({ kind, target }: Pick<Monitor, 'kind' | 'target'>): 
   const address = inUnicode(target.address ?? '')
   const host = inUnicode(target.host ?? '')
   if (!isService(kind)) return address
-  if (!host) return `MX of ${address.split('@').at(-1)}${port === smtpPort ? '' : `, port ${port}`}`
+  const domain = inUnicode(target.domain ?? '') || address.split('@').at(-1)
+  if (target.dns_only) return `MX records of ${domain}`
+  if (!host) return `MX of ${domain}${port === smtpPort ? '' : `, port ${port}`}`
   return `${host.includes(':') ? `[${host}]` : host}:${port}`
 }
 

@@ -30,7 +30,7 @@ export const channelSteps: Steps = {
     await banner(ann).waitFor({ state: 'detached', timeout: 3000 })
     await ann.press('Next: test the alert', 'Send test to Me, ntfy')
     await ann.see('Accepted: 200 published as')
-    await ann.press('Go to overview', 'Solo mail', 'Edit monitor')
+    await ann.press('Next', 'Overview', 'Solo mail', 'Edit monitor')
     await ann.fill({
       Interval: '5 s',
       Timeout: '4 s',

@@ -97,13 +97,17 @@ const steps: Steps<Awaited<ReturnType<typeof startHost>>> = {
     await ann.fill({ 'Domain or address': domain })
     await look(ann, 'domain')
     await ann.press('Find services')
-    await ann.press('Skip the delivery test')
-    for (const service of ['IMAP', 'POP3', 'Submission']) await ann.field(`${service} ${host}`).check()
-    await ann.fill({
-      'User name': 'ann',
-      Password: site.dovecot.password,
-      'Topic URL': site.ntfy.urlOf(topic),
-    })
+    // Its MX has no address.
+    await ann.field(`Mail servers of ${domain}`).uncheck()
+    await ann.open('Other servers')
+    await ann.field(`POP3 ${host}`).check()
+    await ann.open('Also test a login')
+    await ann.fill({ 'User name': 'ann', Password: site.dovecot.password })
+    await look(ann, 'servers')
+    await ann.press('Next', 'Next', 'Next', 'Skip the delivery test')
+    await look(ann, 'delivery')
+    await ann.press('Next')
+    await ann.fill({ 'Topic URL': site.ntfy.urlOf(topic) })
     await ann.press('Create monitors')
     await ann.isRefused('Allow')
     await look(ann, 'choose')

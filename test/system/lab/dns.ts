@@ -24,7 +24,7 @@ export const blockList = 'blocklist.test'
 export class Dns {
   readonly #program: Program
   readonly #file: string
-  readonly #domains: MailDomain[] = []
+  #domains: MailDomain[] = []
   readonly #texts = new Map<string, string>()
   readonly #blocked: readonly Host[]
 
@@ -42,6 +42,12 @@ export class Dns {
   /** Adds mail domains. This restarts the server, so queries go unanswered for a few milliseconds. */
   async add(...domains: readonly MailDomain[]): Promise<void> {
     this.#domains.push(...domains)
+    await this.#restart()
+  }
+
+  /** Deletes the records of these domains. Like `add`, this restarts the server. */
+  async remove(...names: readonly string[]): Promise<void> {
+    this.#domains = this.#domains.filter(({ domain }) => !names.includes(domain))
     await this.#restart()
   }
 

@@ -10,6 +10,7 @@ type Given = Partial<Monitor> & { failure?: Failure }
 const host = 'mail.example.com'
 const roundTrip: Given = {}
 const mx: Given = { kind: 'smtp', target: { host, port: 25 } }
+const ofDomain: Given = { kind: 'smtp', target: { domain: 'example.com', port: 25 } }
 const submission: Given = { kind: 'smtp', target: { host, port: 587 } }
 const pop3: Given = { kind: 'pop3', target: { host, port: 995 } }
 const mailbox = {
@@ -44,7 +45,14 @@ const signs = {
 // The relay if there is one, DNS, MX, queue, mailbox, responder, reply; then IMAP, POP3 if it is monitored,
 // and submission.
 test.each<[string, Given[], string]>([
-  ['only what is tested passes', [mx, submission], '++.... .+'],
+  ['only what is tested passes', [mx, submission], '.+.... .+'],
+  ['the check of a domain tests its DNS', [ofDomain], '++.... ..'],
+  [
+    'and perhaps only that',
+    [{ ...ofDomain, target: { domain: 'example.com', dns_only: true } }],
+    '+..... ..',
+  ],
+  ['the name of a fixed host', [down(mx, 'dns', 'name_resolution')], 'X-.... ..'],
   ['an IP address tests no DNS', [{ target: { host: '192.0.2.1' } }], '.+++++ ..'],
   ['a relay is a step', [viaRelay], '+++++++ ..'],
   ['a failed look-up', [down(roundTrip, 'dns', 'name_resolution')], 'X----- ..'],
@@ -61,11 +69,11 @@ test.each<[string, Given[], string]>([
   ['an overdue reply', [located({ overdue_since: at(40) }), submission], 'oooooo .+'],
   ['a mailbox that cannot be read', [down(mailbox, 'auth', 'refused', { port: 993 })], '~~~~.. X~'],
   ['outgoing mail', [down(mailbox, 'tls', 'tls', { port: 587, direction: 'outgoing' })], '~~~~.. ~X'],
-  ['the name of a POP3 server', [down(pop3, 'dns', 'name_resolution'), mx], '++.... .X.'],
-  ['a failure that is not confirmed', [{ ...down(mx, 'tls', 'tls'), decision: 'suspected' }], '+!.... ..'],
-  ['a fault of the probe', [down(mx, 'not_run', 'our_side')], '~~.... ..'],
+  ['the name of a POP3 server', [down(pop3, 'dns', 'name_resolution'), mx], '.+.... .X.'],
+  ['a failure that is not confirmed', [{ ...down(mx, 'tls', 'tls'), decision: 'suspected' }], '.!.... ..'],
+  ['a fault of the probe', [down(mx, 'not_run', 'our_side')], '.~.... ..'],
   ['no test yet', [{ decision: 'pending' }], '~~~~~~ ..'],
-  ['a pause', [{ ...mx, pause: { since: at(5), until: null, by: 'Ann', suspended: false } }], 'pp.... ..'],
+  ['a pause', [{ ...mx, pause: { since: at(5), until: null, by: 'Ann', suspended: false } }], '.p.... ..'],
 ])('%s', (_, given, expected) => {
   const steps = mailPath(
     given.map((one) => sampleMonitor(one)),

@@ -3,11 +3,11 @@ import type { DiscoveredService } from '../../../common/wire/discovery.ts'
 import { propose } from '../../../coordinator/core/discovery/propose.ts'
 import type { Proposal } from '../../../coordinator/web/api/resources.ts'
 import {
-  errorOf,
-  isPreselected,
+  deliveryError,
   monitorsOf,
   passwordHosts,
 } from '../../../coordinator/web/setup/discovery/selection.ts'
+import { fleetProbe } from '../../support/samples/fleet.ts'
 
 const answered = { tls: 'implicit', sources: [], state: 'ok', ms: 1 } satisfies Partial<DiscoveredService>
 const services: DiscoveredService[] = [
@@ -16,7 +16,7 @@ const services: DiscoveredService[] = [
   { ...answered, role: 'pop3', host: 'plain.acme.example', port: 110, tls: 'none' },
 ]
 const report = { id: '', services, private_addresses: [], notes: [] }
-const fleet = [{ id: '', returns_mail: true, has_relay: false, port_25_blocked: false }]
+const fleet = [fleetProbe()]
 const { proposals } = propose({ subject: 'ann@acme.example', probe_id: '', report }, fleet)
 const tick = (...roles: string[]) => proposals.filter(({ role }) => roles.includes(role)) as Proposal[]
 const typed = { user: 'ann', password: 'secret', testAddress: 'echo@acme.example', preset: 'quick' } as const
@@ -38,9 +38,9 @@ test('the password goes only into monitors whose servers are listed beside it', 
 
 test('only a mailbox check needs the password', () => {
   const without = { ...typed, password: '' }
-  expect(errorOf({ ...without, ticked: tick('imap') })).toBeUndefined()
+  expect(deliveryError({ ...without, ticked: tick('imap') })).toBeUndefined()
   expect(monitorsOf({ ...without, ticked: tick('imap') })[0]?.target).not.toHaveProperty('auth')
-  expect(errorOf({ ...without, ticked: tick('mailbox') })).toMatch(/Enter the password/)
+  expect(deliveryError({ ...without, ticked: tick('mailbox') })).toMatch(/Enter the password/)
 })
 
 test('a private CA goes only to the servers that are not trusted, which are then verified', () => {
@@ -52,12 +52,4 @@ test('a private CA goes only to the servers that are not trusted, which are then
   expect(twoWay).toHaveProperty('submission', verified)
   expect(twoWay).not.toHaveProperty('mailbox.ca')
   expect(passwordHosts(ticked, 'PEM').join()).not.toContain('not verified')
-})
-
-test('the delivery test is preselected unless the domain has one', () => {
-  const discovery = { proposals: proposals as Proposal[], delivery_test: 'roundtrip' } as const
-  const preselected = (kind: 'imap' | 'mailbox') =>
-    discovery.proposals.filter((one) => isPreselected(one, discovery, [{ kind }])).map(({ role }) => role)
-  expect(preselected('imap')).toEqual(['imap', 'roundtrip'])
-  expect(preselected('mailbox')).toEqual(['imap'])
 })

@@ -81,15 +81,12 @@ function AllowNetwork({ addresses, onAllowed }: { addresses: string[]; onAllowed
   )
 }
 
-/** What limits the service checks. */
+/** What limits the logins of service checks. */
 export function ServerAdvice({ discovery }: { discovery: Discovery }) {
   const { customer } = useSession().route.params
   const byHand = withQuery('#/monitors/new/single', { customer, kind: 'imap' })
   return (
     <>
-      {textsOf(discovery, 'port_25_blocked').length > 0 && (
-        <Notice>The probe’s hosting provider probably blocks port 25, so it cannot check MX servers.</Notice>
-      )}
       {textsOf(discovery, 'oauth_required', 'app_password').map((text) => (
         <Notice key={text}>
           {text} <a href={byHand}>Add a monitor with OAuth by hand</a>

@@ -1,77 +1,103 @@
-/** The second step: what the discovery found. */
-
+/** Waits for the discovery, finds out whose domain it is, and then asks the other questions. */
+import { useState } from 'preact/hooks'
 import { inUnicode } from '../../../core/text/international-domains.ts'
-import type { Discovery, MailSystem, Settings } from '../../api/resources.ts'
+import type { Customer, Discovery, MailSystem, Settings } from '../../api/resources.ts'
 import { withQuery } from '../../links.ts'
 import { Failure, Loaded } from '../../parts/panel.tsx'
 import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { ChooseCustomer } from '../choose-customer.tsx'
-import { Progress, Step } from '../steps.tsx'
+import { Progress, Question, Step } from '../steps.tsx'
 import { Obstacles } from './advice.tsx'
-import { Choices, type Found } from './choices.tsx'
+import type { Found } from './answer.tsx'
 import { type Renewal, useDiscovery } from './found.ts'
+import { Questions } from './questions.tsx'
 import { domainOf } from './selection.ts'
 
 export function Choose({ discoveryId }: { discoveryId: string }) {
-  const { route } = useSession()
+  const { api, me } = useSession()
   const { loading, renewal } = useDiscovery(discoveryId)
-  const { customer } = route.params
-  const subject = loading[0].state === 'ready' ? inUnicode(loading[0].value.subject) : undefined
+  const rest = useLoad(
+    () =>
+      Promise.all([
+        me.scope === 'operator' ? api.get<Settings>('/settings') : null,
+        api.list<Customer>('/customers', 2),
+      ]),
+    '',
+  )
+  if (loading[0].state !== 'ready' || rest[0].state !== 'ready')
+    return (
+      <Step at="Domain">
+        <Loaded of={loading} what="the proposals">
+          {() => (
+            <Loaded of={rest} what="the proposals">
+              {() => null}
+            </Loaded>
+          )}
+        </Loaded>
+      </Step>
+    )
+  const discovery = loading[0].value
+  const [settings, { items: customers }] = rest[0].value
+  if (discovery.proposals.length === 0)
+    return <NothingYet discovery={discovery} settings={settings} renewal={renewal} />
+  const only = customers.length === 1 ? customers[0]?.id : undefined
+  return <Whose key={discovery.subject} found={{ discovery, renewal, settings }} only={only} />
+}
+
+type NothingProps = { discovery: Discovery; settings: Settings | null; renewal: Renewal }
+
+function NothingYet({ discovery, settings, renewal }: NothingProps) {
+  const { customer } = useSession().route.params
+  const { state, failure, subject } = discovery
+  const domain = domainOf(discovery)
+  if (state === 'running')
+    return (
+      <Step at="Domain">
+        <Progress done={false} title={`Looking for the mail servers of ${domain}…`}>
+          <p>This takes up to 20 seconds.</p>
+        </Progress>
+      </Step>
+    )
   return (
-    <Step at="Monitors">
-      <Loaded of={loading} what="the proposals">
-        {(discovery) => <Outcome key={discovery.subject} discovery={discovery} renewal={renewal} />}
-      </Loaded>
-      <p class="actions">
-        <a class="button" href={withQuery('#/monitors/new', { customer, subject })}>
-          Search again
-        </a>
-        <a class="button" href={withQuery('#/monitors/new/single', { customer })}>
-          Add a single monitor by hand
-        </a>
-      </p>
+    <Step at="Domain">
+      <Question title={`No mail servers found for ${domain}`}>
+        {failure !== null && <Failure sentence={failure} />}
+        <Obstacles discovery={discovery} settings={settings} onAllowed={renewal.searchAgain} />
+        <p class="actions">
+          <a
+            class="button button-primary"
+            href={withQuery('#/monitors/new', { customer, subject: inUnicode(subject) })}
+          >
+            Search again
+          </a>
+          <a class="button" href={withQuery('#/monitors/new/single', { customer })}>
+            Add a single monitor by hand
+          </a>
+        </p>
+      </Question>
     </Step>
   )
 }
 
-function Outcome({ discovery, renewal }: { discovery: Discovery; renewal: Renewal }) {
-  const { api, me } = useSession()
-  const settings = useLoad(async () => (me.scope === 'operator' ? api.get<Settings>('/settings') : null), '')
-  const { state, failure, provider, proposals } = discovery
-  const domain = domainOf(discovery)
-  if (state === 'running')
-    return (
-      <Progress done={false} title={`Looking for the mail servers of ${domain}…`}>
-        <p>This takes up to 20 seconds.</p>
-      </Progress>
-    )
-  if (failure !== null) return <Failure sentence={failure} />
+function Whose({ found, only }: { found: Found; only: string | undefined }) {
+  const { customer = only } = useSession().route.params
+  const [customerId, setCustomerId] = useState(customer === 'new' ? undefined : customer)
+  if (customerId !== undefined) return <ForCustomer found={found} customerId={customerId} />
   return (
-    <div class="panel stack">
-      <h2 class="discovered">
-        {proposals.length === 0 ? `No mail servers found for ${domain}` : `Found for ${domain}`}
-        {provider !== null && <span class="panel-note">Provider: {provider}</span>}
-      </h2>
-      <Loaded of={settings} what="the settings">
-        {(settings) => (
-          <>
-            <Obstacles discovery={discovery} settings={settings} onAllowed={renewal.searchAgain} />
-            {proposals.length > 0 && (
-              <ChooseCustomer>
-                {(customerId) => (
-                  <ForCustomer
-                    key={customerId}
-                    found={{ discovery, renewal, settings }}
-                    customerId={customerId}
-                  />
-                )}
-              </ChooseCustomer>
-            )}
-          </>
-        )}
-      </Loaded>
-    </div>
+    <Step at="Domain">
+      <Question title={`Whose domain is ${domainOf(found.discovery)}?`}>
+        <ChooseCustomer onAdded={setCustomerId}>
+          {(chosen) => (
+            <p>
+              <button type="button" class="button button-primary" onClick={() => setCustomerId(chosen)}>
+                Next
+              </button>
+            </p>
+          )}
+        </ChooseCustomer>
+      </Question>
+    </Step>
   )
 }
 
@@ -82,9 +108,14 @@ function ForCustomer(props: { found: Found; customerId: string }) {
   const name = [...domainOf(props.found.discovery)].slice(0, systemNameLengthMax).join('')
   const { api } = useSession()
   const path = withQuery('/mail-systems', { customer_id: props.customerId, name })
+  const loading = useLoad(() => api.list<MailSystem>(path, 1), path)
+  if (loading[0].state === 'ready')
+    return <Questions {...props} name={name} system={loading[0].value.items[0]} />
   return (
-    <Loaded of={useLoad(() => api.list<MailSystem>(path, 1), path)} what="the monitors">
-      {({ items }) => <Choices {...props} name={name} system={items[0]} />}
-    </Loaded>
+    <Step at="Servers">
+      <Loaded of={loading} what="the monitors">
+        {() => null}
+      </Loaded>
+    </Step>
   )
 }

@@ -1,7 +1,7 @@
 /** Creates the chosen monitors, and goes on to their first tests. */
 import { useMemo } from 'preact/hooks'
 import { ApiError, readProblem } from '../../api/problem.ts'
-import type { Discovery, Monitor } from '../../api/resources.ts'
+import type { Monitor } from '../../api/resources.ts'
 import { browser } from '../../browser.ts'
 import { fieldErrorSentence } from '../../forms/labels.ts'
 import { withQuery } from '../../links.ts'
@@ -12,7 +12,8 @@ import type { NewMonitor } from './selection.ts'
 export function useCreate(
   customer_id: string,
   system: { id?: string; name: string },
-  software: Discovery['software'],
+  /** The `system` of the steps that set the delivery test up. */
+  guide: string | null,
 ) {
   const { api, dispatch, reload } = useSession()
   const idempotencyKey = useMemo(browser.randomId, [])
@@ -36,7 +37,7 @@ export function useCreate(
     const created = await send(monitors, policyId).catch((error: unknown) => Promise.reject(asText(error)))
     dispatch({ type: 'monitors_loaded', monitors: created })
     reload()
-    const params = { monitors: created.map(({ id }) => id).join(), system: software ?? undefined }
+    const params = { monitors: created.map(({ id }) => id).join(), system: guide ?? undefined }
     // Replace the history entry, so that the Back button cannot create a second set of monitors.
     location.replace(withQuery('#/monitors/new/created', params))
   }

@@ -1,54 +1,57 @@
-/** Waits for each new monitor's first passing test, and shows how to install the responder. */
+/** Shows how to set the delivery test up, and waits for each new monitor's first passing test. */
+import type { Monitor } from '../../api/resources.ts'
 import { monitorHref } from '../../links.ts'
 import { Mark } from '../../parts/mark.tsx'
-import { Panel } from '../../parts/panel.tsx'
 import { useMonitor } from '../../state/monitors.ts'
 import { useSession } from '../../state/session.tsx'
 import { evaluatedStatusMark } from '../../text/verdicts.ts'
+import { ForwardGuide } from '../../views/monitors/forward-guide.tsx'
 import { Guide } from '../../views/monitors/responder-guide.tsx'
 import { Reasons, Remedies } from '../monitors/first-mail.tsx'
-import { Progress, Step } from '../steps.tsx'
+import { Question, Step } from '../steps.tsx'
+
+/** The responder's instructions include the probes' domains, so locations must be assigned first. */
+const needsSetup = ({ kind, decision, verdicts }: Monitor): boolean =>
+  decision === 'pending' && (kind === 'forward' || (kind === 'roundtrip' && verdicts.length > 0))
 
 export function Created({ ids }: { ids: readonly string[] }) {
   const { monitors } = useSession().state
-  const isWaiting = (id: string) => (monitors.get(id)?.decision ?? 'pending') === 'pending'
-  const done = !ids.some(isWaiting)
-  const roundTrips = ids.filter(isWaiting).flatMap((id) => {
-    const monitor = monitors.get(id)
-    // The instructions include the probes' domains, so locations must be assigned first.
-    return monitor?.kind === 'roundtrip' && monitor.verdicts.length > 0 ? [monitor] : []
-  })
-  const whatToDo =
-    roundTrips.length > 0 ? 'Install the responder as shown below.' : 'You can leave this page.'
+  const done = ids.every((id) => (monitors.get(id)?.decision ?? 'pending') !== 'pending')
+  const toSetUp = ids.flatMap((id) => monitors.get(id) ?? []).find(needsSetup)
+  const next = (
+    <a class="button button-primary" href={`${monitorHref(ids[0] ?? '')}/finish?from=domain`}>
+      Next: test the alert
+    </a>
+  )
+  if (toSetUp !== undefined)
+    return (
+      <Step at="First tests">
+        <Question title={toSetUp.kind === 'forward' ? 'Set up the forward' : 'Install the responder'}>
+          {toSetUp.kind === 'forward' ? <ForwardGuide monitor={toSetUp} /> : <Guide monitor={toSetUp} />}
+          <div class="actions waiting-for">
+            {next}
+            <Reasons monitor={toSetUp} />
+          </div>
+        </Question>
+      </Step>
+    )
   return (
     <Step at="First tests">
-      <Progress done={done} title={done ? 'All first tests passed' : 'Waiting for the first tests…'}>
-        <p>
-          {done
+      <Question
+        title={done ? 'All first tests passed' : 'Waiting for the first tests…'}
+        about={
+          done
             ? 'These monitors now alert when they fail.'
-            : `A monitor starts alerting once a test has passed. ${whatToDo}`}
-        </p>
-        <p class="actions">
-          <a
-            class={done ? 'button button-primary' : 'button'}
-            href={`${monitorHref(ids[0] ?? '')}/finish?from=domain`}
-          >
-            Next: test the alert
-          </a>
-        </p>
-      </Progress>
-      {roundTrips.map((monitor) => (
-        <Panel key={monitor.id} title="Install the responder">
-          <Guide monitor={monitor} />
-        </Panel>
-      ))}
-      <Panel title="New monitors">
-        <ul class="rows">
+            : 'A monitor starts alerting once a test has passed. You can leave this page.'
+        }
+      >
+        <ul class="rows" aria-label="New monitors">
           {ids.map((id) => (
             <Row key={id} id={id} />
           ))}
         </ul>
-      </Panel>
+        <p class="actions">{next}</p>
+      </Question>
     </Step>
   )
 }

@@ -1,9 +1,10 @@
 /** What the ticked proposals need from the user. Each part shows only while one of them needs it. */
+
 import { useId } from 'preact/hooks'
+import type { Discovery } from '../../api/resources.ts'
 import { TextInput } from '../../parts/text-input.tsx'
 import {
   isUnverified,
-  lacksAddress,
   needsOAuth,
   needsPassword,
   passwordHosts,
@@ -13,38 +14,13 @@ import {
 
 type Props = { selection: Selection; onType: (typed: Partial<Selection>) => void }
 
-export function TestAddresses({ selection: { ticked, testAddress, mailboxAddress = '' }, onType }: Props) {
-  const hasRoundTrip = ticked.some(({ role }) => role === 'roundtrip')
-  if (!hasRoundTrip && !ticked.some(lacksAddress)) return null
-  return (
-    <div class="fields">
-      {hasRoundTrip && (
-        <TextInput
-          label="Test address"
-          hint="Only for the round trip. It need not exist yet"
-          value={testAddress}
-          onInput={(testAddress) => onType({ testAddress })}
-        />
-      )}
-      {ticked.some(lacksAddress) && (
-        <TextInput
-          label="Mailbox address"
-          hint="An existing mailbox, preferably one used only for monitoring"
-          value={mailboxAddress}
-          onInput={(mailboxAddress) => onType({ mailboxAddress })}
-        />
-      )}
-    </div>
-  )
-}
-
-export function Login({ selection, isAppPassword, onType }: Props & { isAppPassword: boolean }) {
+export function Login({ selection, discovery, onType }: Props & { discovery: Discovery }) {
+  const isAppPassword = discovery.advice.some(({ code }) => code === 'app_password')
   const hosts = passwordHosts(selection.ticked, selection.ca)
   const isRequired = selection.ticked.some(needsPassword)
   if (hosts.length === 0) return null
   return (
-    <fieldset class="fields group">
-      <legend>{isRequired ? 'Login' : 'Login (optional)'}</legend>
+    <div class="fields">
       <TextInput
         label="User name"
         hint="Preferably an account used only for monitoring"
@@ -63,14 +39,10 @@ export function Login({ selection, isAppPassword, onType }: Props & { isAppPassw
         onInput={(password) => onType({ password })}
       />
       <section class="field-wide" aria-label="Servers that get the password">
-        <p>The password will be sent to these servers and no others. Enter it only if you trust them:</p>
-        <ul class="bullets password-hosts">
-          {hosts.map((host) => (
-            <li key={host}>{host}</li>
-          ))}
-        </ul>
+        The password goes only to these servers, so enter it only if you trust them:{' '}
+        <span class="password-hosts">{hosts.join('; ')}</span>
       </section>
-    </fieldset>
+    </div>
   )
 }
 

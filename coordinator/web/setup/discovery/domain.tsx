@@ -4,14 +4,14 @@ import { Field } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
 import { withQuery } from '../../links.ts'
 import { useSession } from '../../state/session.tsx'
-import { Step } from '../steps.tsx'
+import { Question, Step } from '../steps.tsx'
 
 export function Domain() {
   const { me, route } = useSession()
   const { customer, subject } = route.params
   return (
     <Step at="Domain">
-      <div class="panel">
+      <Question title="Which domain do you want to watch?">
         <Form<Discovery>
           request="POST /discoveries"
           initial={{ subject }}
@@ -38,7 +38,7 @@ export function Domain() {
             hint="A probe finds the mail servers, and proposes how to test them"
           />
         </Form>
-      </div>
+      </Question>
     </Step>
   )
 }

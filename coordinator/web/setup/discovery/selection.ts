@@ -12,7 +12,7 @@ export type Selection = {
   /** Undefined until the user types one. */
   user?: string
   password: string
-  /** Where a round trip sends its test messages. */
+  /** Where a round trip or a forward sends its test messages. */
   testAddress: string
   /** For a mailbox check that lacks its address. */
   mailboxAddress?: string
@@ -34,7 +34,8 @@ export type NewMonitor = Pick<Proposal['monitor'], 'name' | 'kind' | 'target'> &
 export const domainOf = ({ subject }: Pick<Discovery, 'subject'>): string =>
   inUnicode(subject.slice(subject.lastIndexOf('@') + 1))
 
-export const firstInput = (discovery: Pick<Discovery, 'subject'>): Omit<Selection, 'ticked' | 'preset'> => ({
+export const firstInput = (discovery: Pick<Discovery, 'subject'>): Omit<Selection, 'ticked'> => ({
+  preset: 'quick',
   password: '',
   testAddress: `scout@${domainOf(discovery)}`,
   mailboxAddress: discovery.subject.includes('@') ? discovery.subject : '',
@@ -52,23 +53,19 @@ export const needsOAuth = ({ needs }: Proposal): boolean => needs.includes('oaut
 export const needsPassword = (proposal: Proposal): boolean =>
   proposal.monitor.kind === 'mailbox' && !needsOAuth(proposal)
 
+const hasTestAddress = ({ role }: Proposal): boolean => role === 'roundtrip' || role === 'forward'
+
 /** The user can supply anything else that a proposal needs. */
-export const isPossible = (proposal: Proposal, mayAddAccount: boolean): boolean =>
-  mayAddAccount || !lacksAccount(proposal)
+export const isPossible = (
+  proposal: Proposal,
+  may: { mayAddAccount: boolean; isOperator: boolean },
+): boolean =>
+  (may.mayAddAccount || !lacksAccount(proposal)) &&
+  (may.isOperator || !proposal.needs.includes('forward_mailbox'))
 
-type Proposed = Pick<Discovery, 'proposals' | 'delivery_test'>
-
-export const deliveryFirst = ({ proposals, delivery_test }: Proposed): Proposal[] => [
-  ...proposals.filter(({ role }) => role === delivery_test),
-  ...proposals.filter((proposal) => isDelivery(proposal) && proposal.role !== delivery_test),
-]
-
-/** One end-to-end test is enough, so none is preselected for a domain that has one, at whichever address. */
-export const isPreselected = (
-  { role, recommended }: Proposal,
-  { delivery_test }: Proposed,
-  existing: readonly Pick<Monitor, 'kind'>[],
-): boolean => recommended || (role === delivery_test && existing.every(({ kind }) => isService(kind)))
+/** The domain is watched even if its servers are down just now. */
+export const isPreselected = ({ role, recommended, status }: Proposal): boolean =>
+  recommended || (role === 'domain' && status !== 'private')
 
 /** The places in a monitor that have a server with its own TLS options. */
 const serverFields = ['target', 'target.mailbox', 'target.submission']
@@ -97,7 +94,7 @@ function typedFields(proposal: Proposal, selection: Selection): [string, unknown
   const login = { user: userOf(selection), password }
   const fields: [string, unknown][] =
     password === '' ? [] : proposal.logins.map(({ field }) => [field, login])
-  if (proposal.role === 'roundtrip') fields.push(['target.address', testAddress])
+  if (hasTestAddress(proposal)) fields.push(['target.address', testAddress])
   if (lacksAddress(proposal)) fields.push(['target.address', mailboxAddress])
   if (needsOAuth(proposal)) fields.push(['target.mailbox.auth', { user: mailboxAddress, oauth }])
   if (ca.trim() !== '')
@@ -106,21 +103,23 @@ function typedFields(proposal: Proposal, selection: Selection): [string, unknown
   return fields
 }
 
-/** What the user must fix before the monitors can be created. */
-export function errorOf(selection: Selection): string | undefined {
-  const { ticked, password, testAddress, mailboxAddress = '', oauth } = selection
-  if (ticked.length === 0) return 'Tick at least one monitor.'
-  if (!testAddress.includes('@') && ticked.some(({ role }) => role === 'roundtrip'))
-    return 'Enter the test address of the round trip.'
-  if (!mailboxAddress.includes('@') && ticked.some(lacksAddress))
-    return 'Enter the mailbox address, or untick the delivery test.'
-  if (ticked.some(needsOAuth) && Object.values(oauth ?? {}).some((text) => text.trim() === ''))
-    return 'Enter the Microsoft 365 application, or untick the delivery test.'
-  if (password === '' && ticked.some(needsPassword)) return 'Enter the password, or untick the delivery test.'
+/** What the user must fix about the service checks. */
+export function serversError(selection: Selection): string | undefined {
+  const { ticked, password } = selection
   if (password !== '' && userOf(selection).trim() === '' && passwordHosts(ticked).length > 0)
     return 'Enter the user name, or leave the password empty.'
-  if (ticked.some(lacksAccount)) return 'Save the account for test messages, or skip the delivery test.'
   return undefined
+}
+
+/** What the user must fix about the delivery test. */
+export function deliveryError(selection: Selection): string | undefined {
+  const { ticked, password, testAddress, mailboxAddress = '', oauth } = selection
+  if (!testAddress.includes('@') && ticked.some(hasTestAddress)) return 'Enter the test address.'
+  if (!mailboxAddress.includes('@') && ticked.some(lacksAddress)) return 'Enter the mailbox address.'
+  if (ticked.some(needsOAuth) && Object.values(oauth ?? {}).some((text) => text.trim() === ''))
+    return 'Enter the Microsoft 365 application.'
+  if (password === '' && ticked.some(needsPassword)) return 'Enter the password.'
+  return serversError(selection)
 }
 
 /** Every server that would get the password. The ASCII form is shown too, to expose look-alike letters. */
@@ -143,7 +142,7 @@ export const isMonitored = (
   monitors.some(
     (monitor) =>
       monitor.kind === kind &&
-      ['host', 'port', 'address', 'submission.host'].every(
+      ['domain', 'host', 'port', 'address', 'submission.host'].every(
         (name) => valueAt(monitor, `target.${name}`) === valueAt(target, name),
       ),
   )

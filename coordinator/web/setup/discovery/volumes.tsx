@@ -9,12 +9,14 @@ import type { NewMonitor } from './selection.ts'
 type Props = {
   customerId: string
   monitors: readonly NewMonitor[]
+  /** Whether other fields need the room. */
+  isFolded: boolean
   preset: Preset
   onPreset: (preset: Preset) => void
   onInterval: (periodS: number) => void
 }
 
-export function Volumes({ customerId, monitors, preset, onPreset, onInterval }: Props) {
+export function Volumes({ customerId, monitors, isFolded, preset, onPreset, onInterval }: Props) {
   const queries = monitors
     .filter(({ kind }) => !isService(kind))
     .map(({ kind, target, period_s }) => ({
@@ -26,9 +28,17 @@ export function Volumes({ customerId, monitors, preset, onPreset, onInterval }: 
   const previews = usePresetPreviews(queries)
   if (queries.length === 0) return null
   const warnings = previews?.[preset].flatMap((preview) => preview.warnings) ?? []
+  const choice = <PresetChoice value={preset} onChange={onPreset} figures={previews?.figures} />
   return (
     <div class="stack" role="status">
-      <PresetChoice value={preset} onChange={onPreset} figures={previews?.figures} />
+      {isFolded ? (
+        <details class="disclose">
+          <summary>Interval and time to alert</summary>
+          {choice}
+        </details>
+      ) : (
+        choice
+      )}
       <SettingWarnings
         warnings={[...new Map(warnings.map((one) => [one.text, one])).values()]}
         onInterval={onInterval}

@@ -1,11 +1,13 @@
 /** An uploaded import: its preview, its progress and its result. It is stored, so a reload loses nothing. */
+
 import { useEffect } from 'preact/hooks'
 import type { Import } from '../../../contract/config/imports.ts'
 import { several } from '../../../core/text/numbers.ts'
-import { browser } from '../../browser.ts'
-import { ActionError, Loaded, Panel } from '../../parts/panel.tsx'
-import { useAction, useLoad } from '../../state/hooks.ts'
+import { forwardMailboxPath, settingsHref } from '../../links.ts'
+import { ActionError, Loaded } from '../../parts/panel.tsx'
+import { useAction, usePoll } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
+import { FailedRows, Rows } from './rows.tsx'
 
 type Row = Import['rows'][number]
 
@@ -14,13 +16,13 @@ const pollMs = 1000
 export function Progress({ id }: { id: string }) {
   const { api, reload: reloadAll } = useSession()
   const path = `/imports/${encodeURIComponent(id)}`
-  const [loading, reload] = useLoad(() => api.get<Import>(path), path)
+  const [loading, reload] = usePoll(
+    () => api.get<Import>(path),
+    path,
+    pollMs,
+    ({ state }) => state === 'ready' || state === 'done',
+  )
   const state = loading.state === 'ready' ? loading.value.state : loading.state
-  useEffect(() => {
-    // Retry a failed read, because the import continues after a coordinator restart.
-    if (state === 'failed') return browser.setTimer(5 * pollMs, reload)
-    return state === 'preparing' || state === 'importing' ? browser.setTimer(pollMs, reload) : undefined
-  }, [loading, state, reload])
   // New customers change the navigation.
   useEffect(() => void (state === 'done' && reloadAll()), [state])
   return (
@@ -30,8 +32,9 @@ export function Progress({ id }: { id: string }) {
         const others = shown.rows.filter((row) => row.state !== 'failed')
         return (
           <>
+            <Obstacles obstacles={shown.obstacles} />
             <Summary shown={shown} path={path} reload={reload} />
-            <Rows title="Rows with errors" rows={failed} />
+            <FailedRows rows={failed} />
             <Rows title={state === 'done' ? 'Imported rows' : 'Rows to import'} rows={others} />
           </>
         )
@@ -109,61 +112,21 @@ function Summary({ shown, path, reload }: { shown: Import; path: string; reload:
   )
 }
 
-const waitingText: Partial<Record<Row['state'], string>> = {
-  queued: 'Waiting for a probe…',
-  discovering: 'Finding mail servers…',
-  checking: 'Checking…',
+const obstacleLinks: Partial<Record<Import['obstacles'][number]['code'], { href: string; text: string }>> = {
+  no_probe: { href: '#/probes/new', text: 'Add probe' },
+  no_mail_account: { href: settingsHref(), text: 'Open the settings' },
+  no_forward_mailbox: { href: settingsHref(forwardMailboxPath), text: 'Open the settings' },
 }
 
-function Rows({ title, rows }: { title: string; rows: readonly Row[] }) {
-  if (rows.length === 0) return null
-  return (
-    <Panel title={title} note={rows.length}>
-      <ul class="rows import-rows">
-        {rows.map((row) => (
-          <li key={row.number}>
-            <p>
-              <span class="quiet">Row {row.number}</span> <span class="strong">{row.customer}</span>{' '}
-              {row.subject}
-            </p>
-            <Outcome {...row} />
-          </li>
-        ))}
-      </ul>
-    </Panel>
-  )
-}
-
-function Outcome({ state, details, existing, duplicate_of, warnings, left_out, error }: Row) {
-  return (
-    <div>
-      {error !== null && <p class="tone-bad">{error}</p>}
-      {duplicate_of !== null && <p class="strong">Duplicate of row {duplicate_of}</p>}
-      {warnings.map((warning) => (
-        <p key={warning} class="tone-warn">
-          {warning}
-        </p>
-      ))}
-      {waitingText[state] && <p class="quiet">{waitingText[state]}</p>}
-      {details.map(({ label, settings }) => (
-        <p key={label}>
-          {state === 'imported' ? 'Created' : 'New'} {label}
-          {settings && <span class="quiet">: {settings}</span>}
-        </p>
-      ))}
-      {existing.length > 0 && duplicate_of === null && (
-        <p class="quiet">Exists, or is in an earlier row: {existing.join(', ')}</p>
-      )}
-      {left_out.length > 0 && (
-        <details class="quiet">
-          <summary>Left out: {left_out.length}</summary>
-          <ul class="bullets">
-            {left_out.map((sentence) => (
-              <li key={sentence}>{sentence}</li>
-            ))}
-          </ul>
-        </details>
-      )}
-    </div>
-  )
+function Obstacles({ obstacles }: Pick<Import, 'obstacles'>) {
+  return obstacles.map(({ code, text }) => {
+    const link = obstacleLinks[code]
+    return (
+      <p key={code} class="notice tone-warn">
+        <span>
+          {text} {link && <a href={link.href}>{link.text}</a>}
+        </span>
+      </p>
+    )
+  })
 }

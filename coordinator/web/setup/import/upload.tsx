@@ -4,11 +4,11 @@ import { useId, useState } from 'preact/hooks'
 import type { Import, ImportLayout } from '../../../contract/config/imports.ts'
 import type { Preset } from '../../../contract/monitors/monitor-settings.ts'
 import type { Choice } from '../../../core/imports/layout.ts'
-import { importBytesMax, importRowsMax } from '../../../core/imports/rows.ts'
+import { type DeliveryChoice, importBytesMax, importRowsMax } from '../../../core/imports/rows.ts'
 import type { LevelPresets, ServiceLevel } from '../../api/resources.ts'
 import { withQuery } from '../../links.ts'
 import { ActionError, Loaded } from '../../parts/panel.tsx'
-import { Select } from '../../parts/select.tsx'
+import { optionsFrom, Select } from '../../parts/select.tsx'
 import { useAction, useDebounced, useLoad } from '../../state/hooks.ts'
 import { useAll } from '../../state/lists.ts'
 import { useSession } from '../../state/session.tsx'
@@ -68,17 +68,29 @@ function useTable() {
   }
 }
 
+const deliveryTitles: Record<DeliveryChoice, string> = {
+  none: 'None, unless the row names one',
+  recommended: 'The one that suits its mail server',
+  forward: 'A forward',
+  roundtrip: 'A round trip with the responder',
+}
+
 function UploadForm({ levels }: { levels: readonly ServiceLevel[] }) {
   const { api } = useSession()
   const id = useId()
   const table = useTable()
   const [level, setLevel] = useState((levels.find(({ name }) => name === 'standard') ?? levels[0])?.name)
   const [preset, setPreset] = useState<Preset>('quick')
+  const [delivery, setDelivery] = useState<DeliveryChoice>('none')
   const levelId = levels.find(({ name }) => name === level)?.id ?? null
   const [figures] = useLoad(() => api.get<LevelPresets>(`/service-levels/${levelId}/presets`), levelId)
   const [error, setError] = useState('')
   const [doing, upload] = useAction(async () => {
-    const created = await table.send<Import>('/imports', { service_level: level, preset })
+    const created = await table.send<Import>('/imports', {
+      service_level: level,
+      preset,
+      delivery_test: delivery,
+    })
     location.assign(`#/import/${created.id}`)
   })
   const onSubmit = (event: Event) => {
@@ -124,11 +136,25 @@ function UploadForm({ levels }: { levels: readonly ServiceLevel[] }) {
           value={level}
           onChange={setLevel}
         />
+        <div class="field">
+          <Select
+            label="Delivery test for each domain"
+            options={optionsFrom(deliveryTitles)}
+            value={delivery}
+            onChange={(chosen) => setDelivery(chosen as DeliveryChoice)}
+          />
+          <p class="field-hint">
+            {delivery === 'none'
+              ? 'Without one, nobody notices mail that is accepted and then stuck or lost.'
+              : 'It is sent to scout@ at the domain, and alerts once you have set that address up.'}{' '}
+            A mailbox check needs a password, so add it to a domain after the import.
+          </p>
+        </div>
         <PresetChoice
           value={preset}
           onChange={setPreset}
           figures={figures.state === 'ready' ? figures.value : undefined}
-          note="For each round trip. Quick takes a longer interval where a sending limit requires it."
+          note="For each delivery test. Quick takes a longer interval where a sending limit requires it."
         />
       </div>
       <ActionError of={[sentence ? { state: 'failed', sentence } : doing]} />

@@ -1,61 +1,87 @@
 /** The last step of "Add monitor": proof that alerts arrive, a way back in, and a heartbeat. */
-import type { ComponentChildren } from 'preact'
 import { SetPassword } from '../../account/set-password.tsx'
 import type { Monitor, Settings } from '../../api/resources.ts'
 import { monitorHref, overviewHref } from '../../links.ts'
 import { Mark } from '../../parts/mark.tsx'
-import { Panel } from '../../parts/panel.tsx'
 import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { Recipients } from '../../views/incidents/escalation.tsx'
 import { HeartbeatForm } from '../settings/heartbeat.tsx'
-import { Step } from '../steps.tsx'
+import { Question, Step } from '../steps.tsx'
+
+const outcomes = {
+  alert: 'The test alert arrived',
+  password: 'Your password is set',
+  heartbeat: 'The heartbeat is set',
+}
 
 export function Finish({ monitor }: { monitor: Monitor }) {
-  const { api, me, route } = useSession()
-  const [settings] = useLoad(() => api.get<Settings>('/settings'), me.scope === 'operator' ? '' : null)
-  const lacksHeartbeat = settings.state === 'ready' && !settings.value.heartbeat_url
+  const { params } = useSession().route
   return (
-    <Step at="Finish" isByHand={route.params.from !== 'domain'}>
-      <Task
-        id="alert"
-        title="Send a test alert"
-        about="Make sure now that an alert reaches you."
-        outcome="The test alert arrived"
-        isOffered
-      >
-        {(done) =>
-          monitor.escalation_policy_id === null ? (
-            <NoPolicy monitor={monitor} />
-          ) : (
-            <Recipients monitor={monitor} onArrived={done} />
-          )
-        }
-      </Task>
-      <Task
-        id="password"
-        title="Set a password"
+    <Step at="Finish" isByHand={params.from !== 'domain'}>
+      <Task monitor={monitor} />
+    </Step>
+  )
+}
+
+/** What is done or skipped is kept in the URL, so that it survives a reload. */
+function Task({ monitor }: { monitor: Monitor }) {
+  const { api, me, route, setParams } = useSession()
+  const { params } = route
+  const [settings] = useLoad(() => api.get<Settings>('/settings'), me.scope === 'operator' ? '' : null)
+  const done = (task: keyof typeof outcomes) => () => setParams({ [task]: 'done' })
+  const skip = (task: keyof typeof outcomes) => (
+    <button type="button" class="button" onClick={() => setParams({ [task]: 'skipped' })}>
+      Skip
+    </button>
+  )
+  if (!params.alert)
+    return (
+      <Question title="Does an alert reach you?" about="Send a test alert now, not during an outage.">
+        {monitor.escalation_policy_id === null ? (
+          <NoPolicy monitor={monitor} />
+        ) : (
+          <Recipients monitor={monitor} onArrived={done('alert')} />
+        )}
+        <p class="actions">
+          <button type="button" class="button button-primary" onClick={() => setParams({ alert: 'skipped' })}>
+            Next
+          </button>
+        </p>
+      </Question>
+    )
+  if (!params.password && me.may_set_password)
+    return (
+      <Question
+        title="Which password do you want?"
         about="With it you can sign in from your phone, or from any other device."
-        outcome="Your password is set"
-        isOffered={me.may_set_password}
       >
-        {(done) => <SetPassword onDone={done} />}
-      </Task>
-      <Task
-        id="heartbeat"
-        title="Add a heartbeat (optional)"
+        <SetPassword onDone={done('password')} beside={skip('password')} />
+      </Question>
+    )
+  if (!params.heartbeat && settings.state === 'ready' && !settings.value.heartbeat_url)
+    return (
+      <Question
+        title="Who watches Mailscout?"
         about="If this host fails, Mailscout cannot alert you. A service that expects a heartbeat can."
-        outcome="The heartbeat is set"
-        isOffered={lacksHeartbeat}
       >
-        {(done) => lacksHeartbeat && <HeartbeatForm settings={settings.value} onDone={done} />}
-      </Task>
+        <HeartbeatForm settings={settings.value} onDone={done('heartbeat')} beside={skip('heartbeat')} />
+      </Question>
+    )
+  return (
+    <Question title="The setup is complete">
+      {Object.entries(outcomes).map(
+        ([task, word]) =>
+          params[task] === 'done' && (
+            <Mark key={task} mark={{ tone: 'good', shape: 'check', word, meaning: '' }} />
+          ),
+      )}
       <p class="actions">
         <a class="button button-primary" href={overviewHref}>
           Go to overview
         </a>
       </p>
-    </Step>
+    </Question>
   )
 }
 
@@ -65,34 +91,5 @@ function NoPolicy({ monitor }: { monitor: Monitor }) {
     <p>
       Nobody is alerted yet. <a href={`${monitorHref(monitor.id)}/woken`}>Choose who is alerted</a>.
     </p>
-  )
-}
-
-type TaskProps = {
-  id: string
-  title: string
-  about: string
-  outcome: string
-  isOffered: boolean
-  children: (done: () => void) => ComponentChildren
-}
-
-/** What is done is kept in the URL, so that it survives a reload. */
-function Task({ id, title, about, outcome, isOffered, children }: TaskProps) {
-  const { route, setParams } = useSession()
-  if (route.params[id] === 'done')
-    return (
-      <p class="panel" role="status">
-        <Mark mark={{ tone: 'good', shape: 'check', word: outcome, meaning: '' }} />
-      </p>
-    )
-  if (!isOffered) return null
-  return (
-    <Panel title={title}>
-      <div class="stack">
-        <p class="quiet">{about}</p>
-        {children(() => setParams({ [id]: 'done' }))}
-      </div>
-    </Panel>
   )
 }

@@ -3,7 +3,7 @@
 import type { Monitor, Result, TestUnderWay } from '../../api/resources.ts'
 import { monitorHref, withQuery } from '../../links.ts'
 import { Panel } from '../../parts/panel.tsx'
-import { useLoad, useNow } from '../../state/hooks.ts'
+import { usePoll } from '../../state/hooks.ts'
 import { useFetchMonitor } from '../../state/monitors.ts'
 import { useSession } from '../../state/session.tsx'
 import { whyStillWaiting } from '../../text/first-mail.ts'
@@ -65,14 +65,15 @@ export function Reasons({ monitor }: { monitor: Monitor }) {
   const { api } = useSession()
   const fetchMonitor = useFetchMonitor(monitor.id)
   const path = `/monitors/${monitor.id}`
-  const [loading] = useLoad(
+  const [loading] = usePoll(
     () =>
       Promise.all([
         api.list<Result>(`${path}/results`, 20),
         api.get<{ tests: TestUnderWay[] }>(`${path}/progress`),
         fetchMonitor(),
       ]),
-    String(Math.floor(useNow() / pollMs)),
+    path,
+    pollMs,
   )
   const [results, progress] = loading.state === 'ready' ? loading.value : []
   const reasons = whyStillWaiting(monitor, results?.items.toReversed() ?? [], progress?.tests ?? [])

@@ -1,9 +1,10 @@
 /** Chooses who is alerted about new monitors, and creates a contact and a policy if needed. */
+import type { ComponentChildren } from 'preact'
 import { useMemo, useState } from 'preact/hooks'
 import type { Contact, EscalationPolicy, Monitor } from '../../api/resources.ts'
 import { browser } from '../../browser.ts'
 import { blankDestination, DestinationFields } from '../../forms/destination-fields.tsx'
-import { Field, Group } from '../../forms/fields.tsx'
+import { Field } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
 import { monitorHref, withQuery } from '../../links.ts'
 import { useShowSecrets } from '../../parts/new-secrets.tsx'
@@ -40,8 +41,7 @@ type Props = {
   customerId: string
   policyId: string | null
   submit: string
-  /** An error in the caller that blocks submitting. No contact is created until it is fixed. */
-  error?: string | undefined
+  beside?: ComponentChildren
   /** If it rejects, the reason is shown and the choice can be submitted again. */
   onChosen: (policyId: string | null) => Promise<void>
 }
@@ -61,7 +61,7 @@ export function ChooseAlerting(props: Props) {
 }
 
 function Choice(props: Props & { policies: EscalationPolicy[]; contacts: Contact[] }) {
-  const { customerId: customer_id, policyId, submit, error, onChosen, policies, contacts } = props
+  const { customerId: customer_id, policyId, submit, beside, onChosen, policies, contacts } = props
   const { api, hasSmsGateway, reload } = useSession()
   const showSecrets = useShowSecrets()
   const hasOwnPolicy = (contact: Contact) =>
@@ -74,6 +74,7 @@ function Choice(props: Props & { policies: EscalationPolicy[]; contacts: Contact
   ]
   const [chosen, choose] = useState(policyId ?? options[0]?.id)
   const idempotencyKey = useMemo(browser.randomId, [])
+  const firstDestination = useMemo(() => withRandomTopic(blankDestination(hasSmsGateway)), [])
   const createPolicyFor = async (contact: Contact) => {
     const policy = {
       customer_id,
@@ -92,41 +93,32 @@ function Choice(props: Props & { policies: EscalationPolicy[]; contacts: Contact
   }
   const contact = contacts.find((one) => one.id === chosen)
   const [doing, goOn] = useAction(() => (contact ? createPolicyFor(contact) : onChosen(chosen || null)))
-  const obstacle = error && (
-    <p class="field-error" role="status">
-      {error}
-    </p>
-  )
   return (
     <>
       <div class="fields">
         <Select label="Send alerts to" options={options} value={chosen} onChange={choose} />
       </div>
       {chosen === 'new' ? (
-        <div onSubmitCapture={(event) => error && blockSubmit(event)}>
-          <Form
-            request="POST /contacts"
-            initial={{
-              customer_id,
-              ...(contacts.length === 0 && { name: 'Administrator' }),
-              methods: [blankDestination(hasSmsGateway)],
-            }}
-            submit={submit}
-            onDone={onCreated}
-            beside={obstacle}
-          >
-            <Field name="name" label="Contact name" />
-            <Group title="How to alert them">
-              <DestinationFields name="methods.0" />
-            </Group>
-          </Form>
-        </div>
+        <Form
+          request="POST /contacts"
+          initial={{
+            customer_id,
+            ...(contacts.length === 0 && { name: 'Administrator' }),
+            methods: [firstDestination],
+          }}
+          submit={submit}
+          onDone={onCreated}
+          beside={beside}
+        >
+          <Field name="name" label="Contact name" />
+          <DestinationFields name="methods.0" />
+        </Form>
       ) : (
         <div class="actions">
-          <button type="button" class="button button-primary" disabled={Boolean(error)} onClick={goOn}>
+          <button type="button" class="button button-primary" onClick={goOn}>
             {submit}
           </button>
-          {obstacle}
+          {beside}
           <ActionError of={[doing]} />
         </div>
       )}
@@ -134,7 +126,8 @@ function Choice(props: Props & { policies: EscalationPolicy[]; contacts: Contact
   )
 }
 
-function blockSubmit(event: Event): void {
-  event.preventDefault()
-  event.stopPropagation()
-}
+/** Anybody who guesses a public topic can read its alerts. */
+const withRandomTopic = (destination: { kind: string }) =>
+  destination.kind === 'ntfy'
+    ? { ...destination, address: `https://ntfy.sh/mailscout-${browser.randomId().slice(0, 20)}` }
+    : destination

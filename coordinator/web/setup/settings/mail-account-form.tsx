@@ -5,7 +5,7 @@ import type { AccountTest, MailProvider, Settings } from '../../api/resources.ts
 import { Field, Group } from '../../forms/fields.tsx'
 import { Form, useForm } from '../../forms/form.tsx'
 import { TextArea } from '../../forms/text-area.tsx'
-import { valueAt } from '../../forms/values.ts'
+import { type Values, valueAt } from '../../forms/values.ts'
 import { withQuery } from '../../links.ts'
 import { StateShape } from '../../parts/mark.tsx'
 import { useDebounced } from '../../state/hooks.ts'
@@ -14,9 +14,14 @@ import { LoginMethod } from '../monitors/login-fields.tsx'
 
 export const mailAccountRequest = '/settings/mail-account'
 
-type Props = { account: Settings['mail_account']; beside: ComponentChildren; onSaved: () => void }
+type Props = {
+  account: Settings['mail_account']
+  draft?: Values
+  beside: ComponentChildren
+  onSaved: () => void
+}
 
-export function MailAccountForm({ account, beside, onSaved }: Props) {
+export function MailAccountForm({ account, draft = {}, beside, onSaved }: Props) {
   const { api, reload } = useSession()
   const [outcome, setOutcome] = useState<AccountTest | 'testing' | null>(null)
   const [asksForCa, setAsksForCa] = useState(account?.ca !== undefined)
@@ -46,6 +51,7 @@ export function MailAccountForm({ account, beside, onSaved }: Props) {
           initial={
             account ? { ...account, user: account.user === account.address ? null : account.user } : {}
           }
+          draft={draft}
           send={testAndSave}
           submit="Test and save"
           onDone={onDone}

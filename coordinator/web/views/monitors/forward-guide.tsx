@@ -6,10 +6,10 @@ import { withQuery } from '../../links.ts'
 import { CopyBlock } from '../../parts/copy.tsx'
 import { Loaded } from '../../parts/panel.tsx'
 import { Select } from '../../parts/select.tsx'
-import { mayAddAccount } from '../../setup/discovery/missing-account.tsx'
+import { mayAddAccount } from '../../setup/discovery/ask-account.tsx'
+import { AccountByAddress } from '../../setup/settings/account-by-address.tsx'
 import { ForwardMailboxForm } from '../../setup/settings/forward-mailbox.tsx'
-import { MailAccountForm } from '../../setup/settings/mail-account-form.tsx'
-import { useLoad, useNow } from '../../state/hooks.ts'
+import { useLoad, useNow, usePoll } from '../../state/hooks.ts'
 import { useFetchMonitor } from '../../state/monitors.ts'
 import { useSession } from '../../state/session.tsx'
 import { useSetupTests } from '../../state/setup-tests.ts'
@@ -43,7 +43,7 @@ function NoMailbox({ monitor }: { monitor: Monitor }) {
               First, Mailscout needs a mail account to send its tests from and to forward them to. Use a spare
               one at another provider than the one that you monitor. With Gmail, you need a second account.
             </p>
-            <MailAccountForm account={null} beside={null} onSaved={onSaved} />
+            <AccountByAddress beside={null} onSaved={onSaved} />
           </div>
         ) : (
           <div class="stack">
@@ -101,10 +101,7 @@ const pollMs = 5000
 function Confirmations({ path, onOpen }: { path: string; onOpen: () => void }) {
   const { api } = useSession()
   const now = useNow()
-  const loading = useLoad(
-    () => api.get<ForwardConfirmations>(`${path}/confirmations`),
-    String(Math.floor(now / pollMs)),
-  )
+  const loading = usePoll(() => api.get<ForwardConfirmations>(`${path}/confirmations`), path, pollMs)
   return (
     <div class="stack" aria-live="polite">
       <Loaded of={loading} what="Google's confirmation">

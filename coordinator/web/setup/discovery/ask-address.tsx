@@ -1,0 +1,63 @@
+import type { Proposal } from '../../api/resources.ts'
+import { TextInput } from '../../parts/text-input.tsx'
+import { Question } from '../steps.tsx'
+import { Answer, type AskProps } from './answer.tsx'
+import { Login, OAuthLogin, PrivateCa } from './details.tsx'
+import { deliveryError, isDelivery, lacksAddress, monitorsOf, needsPassword } from './selection.ts'
+import { Volumes } from './volumes.tsx'
+
+type Props = AskProps & { customerId: string; onChoose: (role: Proposal['role']) => void }
+
+export function AskAddress({ found, selection, customerId, onType, onChoose, onNext, back }: Props) {
+  const { discovery } = found
+  const delivery = selection.ticked.find(isDelivery)
+  if (delivery === undefined) return null
+  const isMailbox = delivery.monitor.kind === 'mailbox'
+  return (
+    <Question title={isMailbox ? 'Which mailbox gets the tests?' : 'Which address gets the tests?'}>
+      <Answer error={deliveryError(selection)} onNext={onNext} back={back}>
+        {!isMailbox && (
+          <div class="fields">
+            <TextInput
+              label="Test address"
+              hint="Use one that nobody reads. It need not exist yet"
+              value={selection.testAddress}
+              onInput={(testAddress) => onType({ testAddress })}
+            />
+          </div>
+        )}
+        {lacksAddress(delivery) && (
+          <div class="fields">
+            <TextInput
+              label="Mailbox address"
+              hint="An existing mailbox, preferably one used only for monitoring"
+              value={selection.mailboxAddress ?? ''}
+              onInput={(mailboxAddress) => onType({ mailboxAddress })}
+            />
+          </div>
+        )}
+        <OAuthLogin selection={selection} onType={onType} />
+        {needsPassword(delivery) && <Login selection={selection} onType={onType} discovery={discovery} />}
+        {isMailbox && discovery.proposals.some(({ role }) => role === 'two_way') && (
+          <label class="check">
+            <input
+              type="checkbox"
+              checked={delivery.role === 'two_way'}
+              onChange={(event) => onChoose(event.currentTarget.checked ? 'two_way' : 'mailbox')}
+            />
+            Also send a message from this mailbox
+          </label>
+        )}
+        <PrivateCa selection={{ ...selection, ticked: [delivery] }} onType={onType} />
+        <Volumes
+          customerId={customerId}
+          monitors={monitorsOf(selection)}
+          isFolded={isMailbox}
+          onInterval={(periodS) => onType({ periodS })}
+          preset={selection.preset}
+          onPreset={(preset) => onType({ preset })}
+        />
+      </Answer>
+    </Question>
+  )
+}

@@ -1,0 +1,61 @@
+/** Asks for the address of the account for test messages, finds its servers, and then asks for the login. */
+import type { ComponentChildren } from 'preact'
+import { useState } from 'preact/hooks'
+import type { Discovery, MailProvider } from '../../api/resources.ts'
+import { Field } from '../../forms/fields.tsx'
+import { Form } from '../../forms/form.tsx'
+import type { Values } from '../../forms/values.ts'
+import { withQuery } from '../../links.ts'
+import { useSession } from '../../state/session.tsx'
+import { discover } from '../discovery/discover.ts'
+import { MailAccountForm, mailAccountRequest } from './mail-account-form.tsx'
+
+export function AccountByAddress({ beside, onSaved }: { beside: ComponentChildren; onSaved: () => void }) {
+  const { api } = useSession()
+  const [draft, setDraft] = useState<Values>()
+  const [isSearching, setSearching] = useState(false)
+  const findServers = async ({ subject }: Values): Promise<Values> => {
+    const address = String(subject)
+    const known = await api.get<MailProvider>(withQuery(`${mailAccountRequest}/provider`, { address }))
+    // The form fills in the servers of a known provider by itself.
+    if (known.provider !== null) return { address }
+    setSearching(true)
+    const proposals = await discover(api, { subject: address }).then(
+      (discovery) => discovery.proposals,
+      () => [],
+    )
+    return { address, ...serverOf('smtp', 'submission', proposals), ...serverOf('imap', 'imap', proposals) }
+  }
+  if (draft !== undefined)
+    return <MailAccountForm account={null} draft={draft} beside={beside} onSaved={onSaved} />
+  return (
+    <>
+      <Form<Values>
+        request="POST /discoveries"
+        initial={{}}
+        check={({ subject }) =>
+          subject && !String(subject).includes('@')
+            ? [{ field: 'subject', message: 'must contain an @' }]
+            : []
+        }
+        send={findServers}
+        submit="Next"
+        onDone={setDraft}
+        beside={beside}
+      >
+        <Field name="subject" label="E-mail address" hint="Mailscout finds its servers" />
+      </Form>
+      {isSearching && <p class="waiting">Looking for its servers. This takes up to 20 seconds…</p>}
+    </>
+  )
+}
+
+/** Only a server that answered with TLS, because it gets the password. */
+function serverOf(name: string, role: string, proposals: Discovery['proposals']): Values {
+  const usable = proposals.filter((one) => one.role === role && one.logins.length > 0)
+  const best =
+    usable.find(({ status }) => status === 'ok') ?? usable.find(({ status }) => status === 'untrusted')
+  if (best === undefined) return {}
+  const { host, port, tls } = best.monitor.target as Values
+  return { [name]: { host, port, tls } }
+}

@@ -1,0 +1,12 @@
+import type { FleetProbe } from '../../../coordinator/core/discovery/fleet.ts'
+
+/** A current probe that has an inbox, and has not tried port 25 yet. */
+export const fleetProbe = (changes: Partial<FleetProbe> = {}): FleetProbe => ({
+  id: 'eu',
+  version: '0.6.0',
+  returns_mail: true,
+  has_relay: false,
+  port_25_blocked: false,
+  port_25_open: false,
+  ...changes,
+})
