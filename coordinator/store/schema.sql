@@ -54,6 +54,7 @@ create table aggregate_reports (
   total bigint not null,
   passed bigint not null,
   rows json not null,
+  is_own boolean not null default true,
   primary key (domain_id, id)
 );
 create index aggregate_reports_by_age on aggregate_reports (stored_at);
@@ -383,6 +384,7 @@ create table domains (
   unique (customer_id, name),
   check ((customer_id is null) <> (probe_id is null))
 );
+create index domains_by_name on domains (reverse(name) collate "C");
 create index domains_by_suffix on domains (customer_id, reverse(name) collate "C");
 create index domains_due on domains (due_at);
 alter table domains enable row level security, force row level security;
@@ -1176,6 +1178,7 @@ create table report_domains (
   trends jsonb,
   are_trends_current boolean not null default false,
   review_at timestamptz,
+  pass_rate double precision,
   unique (customer_id, name)
 );
 create unique index report_domains_assigned on report_domains (name) where is_assigned;

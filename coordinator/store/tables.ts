@@ -46,6 +46,7 @@ export type Tables = {
     total: number
     passed: number
     rows: unknown
+    is_own: boolean
   }
   alert_reviews: {
     customer_id: string
@@ -732,6 +733,7 @@ export type Tables = {
     trends: unknown
     are_trends_current: boolean
     review_at: number | null
+    pass_rate: number | null
   }
   report_mailbox: {
     account: string

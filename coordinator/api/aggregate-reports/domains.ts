@@ -35,8 +35,12 @@ export function registerReportDomains(app: ApiServer, context: RouteContext): vo
   })
   routes.list(
     { summary: 'List the domains that have DMARC or TLS reports', querystring: ReportDomainsQuery },
-    (sql, whose, paging, { search = '', ...filter }) =>
-      listReportDomains(sql, whose, paging, { ...filter, search: searchWords(search).map(asStored) }),
+    (sql, whose, paging, { search = '', related_to, ...filter }) =>
+      listReportDomains(sql, whose, paging, {
+        ...filter,
+        search: searchWords(search).map(asStored),
+        ...(related_to && { related_to: asStored(related_to.toLowerCase()) }),
+      }),
   )
   routes.show({ summary: 'Show a report domain' }, findReportDomain)
   routes.change(
@@ -44,7 +48,7 @@ export function registerReportDomains(app: ApiServer, context: RouteContext): vo
       verb: 'assign',
       summary: "Give a domain's reports to a customer",
       description:
-        'A previous customer loses all of them, also its own uploads. ' +
+        'A previous customer keeps only its uploads, and what was sent to its own address. ' +
         "The new one also gets later reports that are not sent to a customer's own address. " +
         'The response has the id under which the reports are now.',
       needs: 'operator',
@@ -120,6 +124,7 @@ function showReportDomain(row: ReportDomainRow): ReportDomain {
     first_day: row.first_day,
     last_day: row.last_day,
     monitored: row.has_monitor,
+    suggested_customers: row.suggested,
     reviewed: row.are_trends_current,
   }
 }

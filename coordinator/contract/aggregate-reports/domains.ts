@@ -4,6 +4,7 @@ import { recordStatuses } from '../../core/fleet/probe-records.ts'
 import { nameSchemas } from '../names.ts'
 import {
   CustomerId,
+  DomainName,
   field,
   Id,
   OwnedListQuery,
@@ -25,10 +26,14 @@ export const ReportDomain = Type.Object({
   assigned: field(Truth, "Whether it gets the reports that were not sent to a customer's own address", false),
   first_day: field(orNull(Text), 'The first day that has reports; null if none has', '2026-11-01'),
   last_day: field(orNull(Text), 'The last such day', '2026-11-29'),
-  monitored: field(
-    Truth,
-    'Whether a mail monitor of the domain or a subdomain can carry its warnings',
-    false,
+  monitored: field(Truth, 'Whether a monitor of the domain or a subdomain can carry its warnings', false),
+  suggested_customers: Type.Array(
+    Type.Object({ id: CustomerId, name: field(Text, 'The name of the customer', 'Acme') }),
+    {
+      description:
+        'While it has no customer: up to three that monitor it, a parent or a subdomain. Anybody can add ' +
+        'such a monitor, so it proves nothing',
+    },
   ),
   reviewed: field(Truth, 'False while the senders in new reports are being named', true),
 })
@@ -38,6 +43,7 @@ export const ReportDomainsQuery = query({
   ...OwnedListQuery.properties,
   search: Type.Optional(Search('Show those with all of these words in their name')),
   domain_id: Type.Optional(field(Id, 'Only this monitored domain and its parent domains')),
+  related_to: Type.Optional(DomainName('Only this domain, its parents and its subdomains')),
   unassigned: Type.Optional(field(Truth, 'true: only those without a customer; false: only the others')),
 })
 

@@ -2,7 +2,7 @@
 import { dayMs } from '../../../common/durations.ts'
 import { amount } from '../text/numbers.ts'
 import { aggregateLimits } from './limits.ts'
-import { organizationOf } from './organization.ts'
+import { registrantOf } from './organization.ts'
 import { type AggregateReport, dayOf, type Refusal, type Signed } from './report.ts'
 
 export type Copy = Pick<
@@ -22,7 +22,7 @@ const keyOf = ({ kind, reporter, report_id, begin_ms, end_ms }: Copy): string =>
 
 /** Each signing organization has its own quota, so that nobody can use up another's. */
 const quotaOf = (copy: Copy): string =>
-  `${dayOf(copy)} ${copy.signer === null ? '' : organizationOf(copy.signer.split('@').at(-1) ?? '')}`
+  `${dayOf(copy)} ${copy.signer === null ? '' : registrantOf(copy.signer.split('@').at(-1) ?? '')}`
 
 const { reportsPerDay, recordsPerDay } = aggregateLimits
 const overLimit: Refusal = {

@@ -1,7 +1,11 @@
 import { getDomain } from 'tldts'
 
-/** The registered domain of a host name, by the public suffix list. */
-export const organizationOf = (name: string): string => getDomain(name, { extractHostname: false }) ?? name
+/** The registered domain of a host name, by the public suffix list. That includes registries like eu.org. */
+export const organizationOf = (name: string): string =>
+  getDomain(name, { extractHostname: false, allowPrivateDomains: true }) ?? name
+
+/** The same without private registries, where anybody can get any number of names. */
+export const registrantOf = (name: string): string => getDomain(name, { extractHostname: false }) ?? name
 
 export const isInOrganization = (name: string, organization: string): boolean =>
   name === organization || (name.endsWith(organization) && name.at(-organization.length - 1) === '.')

@@ -24,16 +24,29 @@ export type Directory = {
   monitored: ReadonlySet<string>
 }
 
-/** `is_assigned`: it also gets this domain's later reports, even when there are more customers. */
-export type Owner = { customer_id: string; is_assigned: boolean }
+export type Owner = {
+  customer_id: string
+  /** It also gets this domain's later reports, even when there are more customers. */
+  is_assigned: boolean
+  /** The report was uploaded for it or sent to its own address, and stays with it whoever gets the domain. */
+  is_own: boolean
+}
 
 /** Empty if the report was sent only to deleted customers. */
 export function ownersOf(domain: string, tags: readonly string[], directory: Directory): Owner[] {
   const addressed = [...new Set(tags)].map((tag) => directory.byTag.get(tag)).filter((id) => id !== undefined)
   if (addressed.length > 0)
-    return addressed.flatMap((id) => (id === null ? [] : { customer_id: id, is_assigned: false }))
+    return addressed.flatMap((id) =>
+      id === null ? [] : { customer_id: id, is_assigned: false, is_own: true },
+    )
   const assigned = directory.byDomain.get(domain)
-  if (assigned !== undefined) return [{ customer_id: assigned, is_assigned: true }]
+  if (assigned !== undefined) return [{ customer_id: assigned, is_assigned: true, is_own: false }]
   // A provider may connect its mailbox before it adds the customers whose domains those are.
-  return [{ customer_id: directory.only ?? unassigned, is_assigned: directory.monitored.has(domain) }]
+  return [
+    {
+      customer_id: directory.only ?? unassigned,
+      is_assigned: directory.monitored.has(domain),
+      is_own: false,
+    },
+  ]
 }

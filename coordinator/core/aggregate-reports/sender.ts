@@ -1,5 +1,5 @@
 /** Names the sender of a row. The name must not change when its authentication breaks. */
-import { isInOrganization, organizationOf } from './organization.ts'
+import { isInOrganization, organizationOf, registrantOf } from './organization.ts'
 import type { DmarcRow } from './report.ts'
 import { serviceAt } from './services.ts'
 
@@ -10,7 +10,7 @@ export const otherSenders = ''
 export function senderOf(row: DmarcRow, host: string | null, own: string): string {
   if (host === null) return (row.spf === 'passed' && serviceAt(row.spf_domain)) || row.address
   const organization = organizationOf(host)
-  const service = serviceAt(organization)
+  const service = serviceAt(registrantOf(host))
   if (service !== undefined) return service
   return isInOrganization(host, own) || spellsAddress(host, row.address) ? host : organization
 }

@@ -126,3 +126,9 @@ function tlsOf(domain: string, days: readonly Day[]) {
     })),
   }
 }
+
+/** The share of the domain's own mail that passed DMARC; null if there was none. Forged mail should fail. */
+export function passRateOf(domain: string, days: readonly Day[]): number | null {
+  const { messages, failed } = summarize(domain, days).groups.own
+  return messages === 0 ? null : 1 - failed / messages
+}

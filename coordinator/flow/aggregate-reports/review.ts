@@ -2,10 +2,12 @@
  * Finishes what storing a report leaves: it names the senders, and then finds the trends that warnings are
  * based on. DNS is asked from the coordinator itself, so that no worker process waits for it.
  */
+
 import { isMailscoutError } from '../../../common/errors.ts'
 import { addDays, dateOf } from '../../core/aggregate-reports/report.ts'
+import { passRateOf } from '../../core/aggregate-reports/summary.ts'
 import { findTrends, trendDays } from '../../core/aggregate-reports/trends.ts'
-import { readDays, readDueDays } from '../../store/aggregate-reports/days.ts'
+import { readDays, readDueDays, readLatestDays } from '../../store/aggregate-reports/days.ts'
 import type { DomainKey } from '../../store/aggregate-reports/domains.ts'
 import { saveNames } from '../../store/aggregate-reports/names.ts'
 import {
@@ -13,6 +15,7 @@ import {
   continueReview,
   reportDomainsToReview,
   reviewLeaseMs,
+  savePassRate,
   saveTrends,
   scheduleReview,
 } from '../../store/aggregate-reports/reviews.ts'
@@ -26,6 +29,7 @@ import { lookUpNames } from './names.ts'
 
 /** One turn. A domain with years of reports takes many, and others get theirs in between. */
 const daysPerTurn = 30
+const ratedDays = 30
 const namesPerTurn = 500
 const namesMsMax = 10_000
 
@@ -73,6 +77,8 @@ export const reviewDomain = ({ database }: TaskContext, { id, name }: DomainKey)
     const [due] = await readDueDays(sql, id, 1)
     if (due === undefined || due.day < days.first_day)
       await saveTrends(sql, id, findTrends(name, await readDays(sql, id, days, 'trusted')))
+    if (due === undefined)
+      await savePassRate(sql, id, passRateOf(name, await readLatestDays(sql, id, ratedDays)))
     await scheduleReview(sql, id)
     return []
   })

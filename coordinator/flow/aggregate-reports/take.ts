@@ -8,7 +8,12 @@ import { type Runtime, uuidv7 } from '../../../common/runtime.ts'
 import { type Admission, admit, refusalOfDate } from '../../core/aggregate-reports/admit.ts'
 import { type Owner, ownersOf } from '../../core/aggregate-reports/owners.ts'
 import { type AggregateReport, dayOf, type Refusal } from '../../core/aggregate-reports/report.ts'
-import { type DomainKey, openReportDomains, readDirectory } from '../../store/aggregate-reports/domains.ts'
+import {
+  type DomainKey,
+  findServedDomains,
+  openReportDomains,
+  readDirectory,
+} from '../../store/aggregate-reports/domains.ts'
 import {
   deleteCopies,
   insertReports,
@@ -57,11 +62,15 @@ export async function readFiles<File extends Arrival>(
     signal: deadline.signal,
     lookupsMax: Number.POSITIVE_INFINITY,
   })
+  const withDmarc = new Set(
+    found.flatMap(({ message, report }) => (report?.kind === 'dmarc' ? [message] : [])),
+  )
   const signers = new Map<Message, Promise<Verified>>()
   const verify = async (one: Found & { file: File }): Promise<Item<File>> => {
     const { message, report, file } = one
     if (message === null || report === undefined) return { ...one, ...unsigned }
-    if (!signers.has(message)) signers.set(message, verifySigner(message.raw, file.received_ms, dns))
+    const use = { isTlsReport: !withDmarc.has(message) }
+    if (!signers.has(message)) signers.set(message, verifySigner(message.raw, file.received_ms, dns, use))
     return { ...one, ...unsigned, ...(await signers.get(message)) }
   }
   return await Promise.all(found.map(verify)).finally(cancel)
@@ -84,7 +93,14 @@ export async function storeReports<File extends Arrival>(
       const { received_ms } = file
       return [
         item,
-        domainsOf(item).map((owner) => ({ ...report, id: uuidv7(runtime), signer, received_ms, owner })),
+        domainsOf(item).map(({ owner, is_own }) => ({
+          ...report,
+          id: uuidv7(runtime),
+          signer,
+          received_ms,
+          owner,
+          is_own,
+        })),
       ]
     }),
   )
@@ -105,7 +121,7 @@ async function ownerRule<File>(
   items: readonly Usable<File>[],
   customerId: string | null,
 ): Promise<(item: Usable<File>) => Owner[]> {
-  if (customerId !== null) return () => [{ customer_id: customerId, is_assigned: false }]
+  if (customerId !== null) return () => [{ customer_id: customerId, is_assigned: false, is_own: true }]
   const directory = await readDirectory(
     sql,
     [...new Set(items.flatMap(({ message }) => message?.tags ?? []))],
@@ -116,12 +132,25 @@ async function ownerRule<File>(
 
 async function openDomains<File>(sql: Sql, items: readonly Usable<File>[], customerId: string | null) {
   const ownersFor = await ownerRule(sql, items, customerId)
-  const wantedBy = (item: Usable<File>) =>
-    ownersFor(item).map((owner) => ({ ...owner, name: item.report.domain }))
   const keyOf = ({ customer_id, name }: Omit<DomainKey, 'id'>) => `${customer_id} ${name}`
+  const asNamed = (item: Usable<File>) =>
+    ownersFor(item).map((owner) => ({ ...owner, name: item.report.domain }))
+  const ofTls = items.filter(({ report }) => report.kind === 'tls')
+  const served = await findServedDomains(sql, ofTls.flatMap(asNamed))
+  const domainOfMx = new Map(served.map(({ domain, ...mx }) => [keyOf(mx), domain]))
+  // A TLS report may name nothing but the MX. That never changes whose it is.
+  const wantedBy = (item: Usable<File>) =>
+    asNamed(item).map((one) => {
+      const name = item.report.kind === 'tls' ? domainOfMx.get(keyOf(one)) : undefined
+      return name === undefined ? one : { ...one, name, is_assigned: false }
+    })
   const opened = await openReportDomains(sql, items.flatMap(wantedBy))
   const byKey = new Map(opened.map((domain) => [keyOf(domain), domain]))
-  return (item: Usable<File>): DomainKey[] => wantedBy(item).flatMap((one) => byKey.get(keyOf(one)) ?? [])
+  return (item: Usable<File>) =>
+    wantedBy(item).flatMap((one) => {
+      const owner = byKey.get(keyOf(one))
+      return owner === undefined ? [] : { owner, is_own: one.is_own }
+    })
 }
 
 function daysOf(copies: readonly NewReport[]) {

@@ -13,18 +13,31 @@ export type Verified = Signed & { is_undecided: boolean }
 /** For one message. */
 const keysMax = 8
 
+/** mailauth knows only the service `email`. */
+const tlsService = /((?:^|;)\s*s\s*=[^;]*?)\btlsrpt\b/i
+
 export const unsigned: Verified = { signer: null, is_undecided: false }
 
 /**
  * The signer is the whole From address, not its domain: providers sign their users' mail with the same
- * keys as their reports.
+ * keys as their reports. `isTlsReport` also accepts a key that is limited to those (RFC 8460 §3).
  */
-export async function verifySigner(raw: Buffer, receivedMs: number, dns: DnsClient): Promise<Verified> {
+export async function verifySigner(
+  raw: Buffer,
+  receivedMs: number,
+  dns: DnsClient,
+  { isTlsReport = false } = {},
+): Promise<Verified> {
   let keys = 0
   const limited: DnsClient = {
     ask: async (name, type) => (++keys > keysMax ? failed('budget') : dns.ask(name, type)),
   }
-  const options = { resolver: mailauthResolver(limited), curTime: new Date(receivedMs) }
+  const resolve = mailauthResolver(limited)
+  const resolver: typeof resolve = async (name, type) =>
+    isTlsReport
+      ? (await resolve(name, type)).map((record) => [[record].flat().join('').replace(tlsService, '$1email')])
+      : resolve(name, type)
+  const options = { resolver, curTime: new Date(receivedMs) }
   const verified = await dkimVerify(raw, options).catch(() => null)
   const [from, second] = verified?.headerFrom ?? []
   if (verified?.fromFields !== 1 || !isMailAddress(from) || second !== undefined) return unsigned

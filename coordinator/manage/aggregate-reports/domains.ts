@@ -1,6 +1,8 @@
 import { unassigned } from '../../core/aggregate-reports/owners.ts'
+import { sumUpDays } from '../../flow/aggregate-reports/days.ts'
 import {
   deleteReportDomain,
+  dropEmptyDays,
   emptyReportDomain,
   findReportDomain,
   moveReports,
@@ -9,6 +11,7 @@ import {
   unassignName,
 } from '../../store/aggregate-reports/domains.ts'
 import { requestWarningReviews } from '../../store/aggregate-reports/reviews.ts'
+import { databaseNowMs } from '../../store/db/clock.ts'
 import { only } from '../../store/db/listing.ts'
 import { lockRow } from '../../store/db/lock-row.ts'
 import { requireCustomer } from '../access/known-customer.ts'
@@ -33,9 +36,17 @@ export async function assignReportDomain(
   await unassignName(sql, from.name)
   const to = only(await openReportDomains(sql, [{ customer_id, name: from.name, is_assigned: true }]))
   if (to.id !== from.id) {
-    await moveReports(sql, from, to)
+    const moved = await moveReports(sql, from, to)
+    const left = await dropEmptyDays(sql, from.id)
+    const days = [
+      ...moved.map((day) => ({ domain_id: to.id, day })),
+      ...left.filter((day) => moved.includes(day)).map((day) => ({ domain_id: from.id, day })),
+    ]
+    await sumUpDays(sql, days, await databaseNowMs(sql))
     await requestWarningReviews(sql, from.id)
-    await deleteReportDomain(sql, from.id)
+    if (left.length === 0) await deleteReportDomain(sql, from.id)
+    else
+      await openReportDomains(sql, [{ customer_id: from.customer_id, name: from.name, is_assigned: false }])
   }
   await audit(tx, actor, 'report_domain.assign', to, { name: to.name })
   return found(await findReportDomain(sql, null, to.id), 'report domain')

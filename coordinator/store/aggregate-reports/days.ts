@@ -70,6 +70,14 @@ export async function readDays(
   return rows.map(({ date, sum }) => ({ date, sum: { ...sum, flows: sum.flows.map(unpackFlow) } }))
 }
 
+/** The `count` days that end with the latest report. */
+export async function readLatestDays(sql: Sql, domainId: string, count: number): Promise<Day[]> {
+  const [days] = await sql<Days[]>`
+    select max(day) - ${count - 1}::int as first_day, max(day) as last_day from report_days
+    where domain_id = ${domainId} having count(*) > 0`
+  return days === undefined ? [] : await readDays(sql, domainId, days, 'all')
+}
+
 /** Newest first, because warnings need those. */
 export const readDueDays = (sql: Sql, domainId: string, limit: number): Promise<DayKey[]> =>
   sql<DayKey[]>`

@@ -14,9 +14,16 @@ export type ReportDomainRow = DomainKey &
     first_day: string | null
     last_day: string | null
     has_monitor: boolean
+    /** For a domain without a customer: some that monitor it, a parent or a subdomain. */
+    suggested: { id: string; name: string }[]
   }
 
-export type ReportDomainFilter = { search?: string[]; unassigned?: boolean; domain_id?: string }
+export type ReportDomainFilter = {
+  search?: string[]
+  unassigned?: boolean
+  domain_id?: string
+  related_to?: string
+}
 
 /** The monitored domains `d` that get the warnings of `r`: itself, and subdomains, which inherit DMARC. */
 export const isCoveredBy = (sql: Sql): Part => sql`
@@ -36,18 +43,35 @@ const coversDomain = (sql: Sql, id: string): Part => sql`
 const hasMonitor = (sql: Sql): Part => sql`
   exists (select from domains d join domain_monitors l on l.domain_id = d.id where ${isCoveredBy(sql)})`
 
+/** `name` is `other`, or one of its parents or subdomains. An index on the reversed `name` can serve it. */
+const isRelated = (sql: Sql, name: Part, other: Part): Part => sql`(
+  reverse(${name}) collate "C" = any(array(
+    select reverse(array_to_string(labels[n:], '.'))
+    from string_to_array(${other}, '.') labels, generate_subscripts(labels, 1) n))
+  or reverse(${name}) collate "C" > reverse(${other}) || '.'
+    and reverse(${name}) collate "C" < reverse(${other}) || '/')`
+
+const suggestedMax = 3
+
 const columns = (sql: Sql): Part => sql`
   r.id, r.customer_id, r.name, r.is_assigned, r.are_trends_current,
   (select name from customers where id = r.customer_id) as customer_name,
   (select min(day) from report_days where domain_id = r.id) as first_day,
   (select max(day) from report_days where domain_id = r.id) as last_day,
-  ${hasMonitor(sql)} as has_monitor`
+  ${hasMonitor(sql)} as has_monitor,
+  case when r.customer_id = ${unassigned} then (
+    select coalesce(jsonb_agg(c), '[]') from (
+      select c.id, c.name from domains d join customers c on c.id = d.customer_id
+      where ${isRelated(sql, sql`d.name`, sql`r.name`)} and c.deleted_at is null
+        and exists (select from domain_monitors where domain_id = d.id)
+      group by c.id order by bool_or(d.name = r.name) desc, c.name limit ${suggestedMax}) c)
+  else '[]' end as suggested`
 
 export const listReportDomains = (
   sql: Sql,
   whose: Whose,
   paging: Paging,
-  { search = [], unassigned: isUnassigned, domain_id }: ReportDomainFilter,
+  { search = [], unassigned: isUnassigned, domain_id, related_to }: ReportDomainFilter,
 ): Promise<ReportDomainRow[]> =>
   sql<ReportDomainRow[]>`
     select ${columns(sql)} from report_domains r
@@ -55,6 +79,7 @@ export const listReportDomains = (
       ${search.length === 0 ? sql`` : sql`and 0 < all(select strpos(r.name, unnest(${search}::text[])))`}
       ${isUnassigned === undefined ? sql`` : sql`and (r.customer_id = ${unassigned}) = ${isUnassigned}`}
       ${domain_id === undefined ? sql`` : sql`and ${coversDomain(sql, domain_id)}`}
+      ${related_to === undefined ? sql`` : sql`and ${isRelated(sql, sql`r.name`, sql`${related_to}::text`)}`}
     order by r.id desc limit ${paging.limit + 1}`
 
 export async function findReportDomain(sql: Sql, whose: Whose, id: string) {
@@ -101,7 +126,7 @@ const reviewDelayS = 2
  */
 export async function openReportDomains(
   sql: Sql,
-  wanted: (Owner & { name: string })[],
+  wanted: (Omit<Owner, 'is_own'> & { name: string })[],
 ): Promise<DomainKey[]> {
   if (wanted.some(({ customer_id }) => customer_id === unassigned)) await ensureTeamRow(sql)
   return await sql<DomainKey[]>`
@@ -124,20 +149,46 @@ export async function unassignName(sql: Sql, name: string): Promise<void> {
   await sql`update report_domains set is_assigned = false where name = ${name} and is_assigned`
 }
 
-/** Both must be locked. Of a report that both have, the better copy stays. */
-export async function moveReports(sql: Sql, from: DomainKey, to: DomainKey): Promise<void> {
+/**
+ * Moves the reports that are not the previous customer's own, and returns their days. Both domains must be
+ * locked. Of a report that both have, the better copy stays.
+ */
+export async function moveReports(sql: Sql, from: DomainKey, to: DomainKey): Promise<string[]> {
+  const isMoved = sql`a.domain_id = ${from.id} and (not a.is_own or a.customer_id = ${unassigned})`
+  const days = await sql<{ day: string }[]>`select distinct day from aggregate_reports a where ${isMoved}`
   const isCopy = sql`
-    a.domain_id = ${from.id} and b.domain_id = ${to.id}
+    ${isMoved} and b.domain_id = ${to.id}
     and (a.day, a.kind, a.reporter, a.report_id, a.begin_at, a.end_at)
       = (b.day, b.kind, b.reporter, b.report_id, b.begin_at, b.end_at)`
   await sql`delete from aggregate_reports a using aggregate_reports b where ${isCopy} and a.rank <= b.rank`
   await sql`delete from aggregate_reports b using aggregate_reports a where ${isCopy}`
-  const moved = sql`domain_id = ${to.id}, customer_id = ${to.customer_id} where domain_id = ${from.id}`
-  await sql`update aggregate_reports set ${moved}`
   await sql`
-    update report_days set ${moved}
-      and day not in (select day from report_days where domain_id = ${to.id})`
-  await sql`update report_days set due_at = now() where domain_id = ${to.id}`
+    update aggregate_reports a set domain_id = ${to.id}, customer_id = ${to.customer_id}, is_own = false
+    where ${isMoved}`
+  return days.map(({ day }) => day)
+}
+
+/** Deletes the sums of the days that have no report any more, and returns the other days. */
+export async function dropEmptyDays(sql: Sql, id: string): Promise<string[]> {
+  await sql`
+    delete from report_days s where domain_id = ${id}
+      and not exists (select from aggregate_reports where domain_id = ${id} and day = s.day)`
+  const left = await sql<{ day: string }[]>`select day from report_days where domain_id = ${id}`
+  return left.map(({ day }) => day)
+}
+
+/** For a name that is no domain itself, but the MX of exactly one of its customer's domains: that one. */
+export async function findServedDomains(sql: Sql, hosts: Omit<DomainKey, 'id'>[]) {
+  if (hosts.length === 0) return []
+  return await sql<(Omit<DomainKey, 'id'> & { domain: string })[]>`
+    with host as (
+      select distinct * from jsonb_to_recordset(${sql.json(hosts)}) as h (customer_id uuid, name text)
+      where not exists (select from domains where customer_id = h.customer_id and name = h.name))
+    select host.customer_id, host.name, min(d.name) as domain from domains d
+    cross join jsonb_path_query(d.records, '$[*] ? (@.kind == "mx").values[*]') as mx
+    join host on host.customer_id = d.customer_id and host.name = split_part(mx #>> '{}', ' ', 2)
+    where d.customer_id in (select customer_id from host)
+    group by 1, 2 having count(distinct d.id) = 1`
 }
 
 export async function deleteReportDomain(sql: Sql, id: string): Promise<void> {
@@ -147,7 +198,7 @@ export async function deleteReportDomain(sql: Sql, id: string): Promise<void> {
 export async function emptyReportDomain(sql: Sql, id: string): Promise<void> {
   await sql`delete from aggregate_reports where domain_id = ${id}`
   await sql`delete from report_days where domain_id = ${id}`
-  await sql`update report_domains set trends = null where id = ${id}`
+  await sql`update report_domains set trends = null, pass_rate = null where id = ${id}`
 }
 
 const reportsPerStep = 10_000

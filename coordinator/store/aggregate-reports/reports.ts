@@ -17,7 +17,8 @@ export const keyOfDay = ({ domain_id, day }: DayKey): string => `${domain_id} ${
 
 export type StoredReport = ReceivedReport & DayKey & { id: string; stored_ms: number }
 export type StoredCopy = Copy & { id: string; domain_id: string }
-export type NewReport = AggregateReport & Signed & { id: string; received_ms: number; owner: DomainKey }
+export type NewReport = AggregateReport &
+  Signed & { id: string; received_ms: number; owner: DomainKey; is_own: boolean }
 
 /** The reports `a` of these days. */
 const ofDays = (sql: Sql, days: readonly DayKey[]): Part => sql`
@@ -84,13 +85,14 @@ export async function insertReports(sql: Sql, reports: readonly NewReport[]): Pr
     }))
     await sql`
       insert into aggregate_reports (customer_id, domain_id, id, day, kind, reporter, organization, report_id,
-        begin_at, end_at, signer, rank, received_at, policy, records, skipped_records, total, passed, rows)
+        begin_at, end_at, signer, rank, received_at, policy, records, skipped_records, total, passed, rows,
+        is_own)
       select customer_id, domain_id, id, day, kind, reporter, organization, report_id,
         to_timestamp(begin_ms / 1000), to_timestamp(end_ms / 1000), signer, rank,
-        to_timestamp(received_ms / 1000), policy, records, skipped_records, total, passed, rows
+        to_timestamp(received_ms / 1000), policy, records, skipped_records, total, passed, rows, is_own
       from json_to_recordset(${JSON.stringify(some)}::text::json) as n (customer_id uuid, domain_id uuid,
         id uuid, day date, kind text, reporter text, organization text, report_id text, begin_ms float8,
         end_ms float8, signer text, rank int, received_ms float8, policy text, records int,
-        skipped_records int, total bigint, passed bigint, rows json)`
+        skipped_records int, total bigint, passed bigint, rows json, is_own bool)`
   }
 }

@@ -49,6 +49,10 @@ export async function saveTrends(sql: Sql, id: string, trends: Trends): Promise<
   await requestWarningReviews(sql, id)
 }
 
+export async function savePassRate(sql: Sql, id: string, passRate: number | null): Promise<void> {
+  await sql`update report_domains set pass_rate = ${passRate} where id = ${id}`
+}
+
 export async function requestWarningReviews(sql: Sql, id: string): Promise<void> {
   await sql`
     insert into finding_reviews (customer_id, monitor_id)

@@ -182,6 +182,42 @@ test('with several customers, only the address or the operator decides whose a r
     expect(await api.admin`select from ${api.admin(table)} where customer_id = ${acme.id}`).toHaveLength(0)
 })
 
+test('an unassigned domain suggests its customer, and a reassignment leaves the first its own uploads', async () => {
+  await using api = await startReportsApi()
+  const [acme, bolt] = [await api.customer('Acme'), await api.customer('Bolt')]
+  const target = { address: 'x@mail.acme.example' }
+  await acme.ask('POST', '/v1/monitors', { name: 'x', kind: 'roundtrip', target })
+  await upload(api.operator, reportMail(dmarcXml([server(10)], { id: 'mailbox' })))
+  const [waiting] = await api.domains(api.operator, '?unassigned=true')
+  expect(waiting.suggested_customers).toEqual([{ id: acme.id, name: 'Acme' }])
+  const assign = async (id: string, customer_id: string) =>
+    (await api.operator('POST', `/v1/report-domains/${id}/assign`, { customer_id })).body.id
+  const ofAcme = await assign(waiting.id, acme.id)
+  await upload(acme.ask, dmarcXml([server(3)], { id: 'own' }))
+  await assign(ofAcme, bolt.id)
+  await api.review()
+  const messagesOf = async ({ ask }: typeof acme) => (await api.summary('acme.example', '', ask)).messages
+  expect([await messagesOf(acme), await messagesOf(bolt)]).toEqual([3, 10])
+  expect(await api.domains(acme.ask, '?related_to=mail.acme.example')).toMatchObject([{ assigned: false }])
+})
+
+test("a TLS report that names only an MX goes to its customer's domain there, never to another's", async () => {
+  await using api = await startReportsApi()
+  const [acme, bolt] = [await api.customer('Acme'), await api.customer('Bolt')]
+  await acme.ask('POST', '/v1/monitors', {
+    name: 'x',
+    kind: 'roundtrip',
+    target: { address: 'x@acme.example' },
+  })
+  const mx = { kind: 'mx', name: 'acme.example', values: ['10 mx.hoster.example'], seen_ms: 0 }
+  await api.admin`update domains set records = ${api.admin.json([mx])}`
+  const report = tlsJson(0, 40, { domain: 'mx.hoster.example' }).replace('"sts"', '"tlsa"')
+  for (const { ask } of [acme, bolt]) await upload(ask, report)
+  expect(await api.domains(acme.ask)).toMatchObject([{ name: 'acme.example' }])
+  expect(await api.domains(bolt.ask)).toMatchObject([{ name: 'mx.hoster.example' }])
+  expect((await api.summary('acme.example', '', acme.ask)).tls).toMatchObject({ sessions: 40, failed: 40 })
+})
+
 test('the first customer keeps only its monitored domains when a second one comes', async () => {
   await using api = await startReportsApi()
   const first = await api.customer('First')

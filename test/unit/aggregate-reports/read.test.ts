@@ -1,9 +1,11 @@
 /** Reading report files in the forms that reporters send and people save. */
+import { readFileSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
 import fc from 'fast-check'
 import { zipSync } from 'fflate'
 import { expect, test } from 'vitest'
 import { aggregateLimits } from '../../../coordinator/core/aggregate-reports/limits.ts'
+import { organizationOf } from '../../../coordinator/core/aggregate-reports/organization.ts'
 import { dayOf } from '../../../coordinator/core/aggregate-reports/report.ts'
 import { findReports } from '../../../coordinator/flow/aggregate-reports/read/files.ts'
 import { verifySigner } from '../../../coordinator/flow/mailboxes/signer.ts'
@@ -177,6 +179,8 @@ test.each<[string, () => File, string]>([
   ['too much in a gzip', () => gzipSync(huge, { level: 1 }), 'too_large'],
   ['too many files', () => zipped(many, 0), 'too_large'],
   ['too large a file', () => huge.subarray(0, aggregateLimits.packedBytes + 1), 'too_large'],
+  ['XML 20 million deep', () => gzipSync(`<feedback>${'<a>'.repeat(20_000_000)}`, { level: 1 }), 'damaged'],
+  ['JSON 20 million deep', () => gzipSync(`{"policies":${'['.repeat(20_000_000)}`, { level: 1 }), 'damaged'],
   ['endless packing', () => Array.from({ length: 9 }).reduce<File>((file) => gzipSync(file), xml), 'damaged'],
 ])('%s is refused', async (_, file, code) => {
   expect(await read(file())).toMatchObject([{ refusal: { code } }])
@@ -231,6 +235,47 @@ test('a TLS report is split by domain, and a policy without one takes it from th
     expect((await reportIn(file, 'receiver.example!acme.example!1!2.json'))?.domain).toBe('acme.example')
     expect(await read(file)).toMatchObject([{ refusal: { code: 'incomplete' } }])
   }
+})
+
+const policyOf = (type: string, name: string, passed: number, failed: number, mx = 'mx.hoster.example') => ({
+  policy: { 'policy-type': type, 'policy-domain': name, 'mx-host': [mx] },
+  summary: { 'total-successful-session-count': passed, 'total-failure-session-count': failed },
+})
+const tlsWith = (...policies: object[]) => JSON.stringify({ ...JSON.parse(json), policies })
+const dane = policyOf('tlsa', 'MX.hoster.example.', 0, 40)
+const named = 'receiver.example!acme.example!1!2.json'
+
+test.each<[string, string, string]>([
+  ['beside MTA-STS', tlsWith(policyOf('sts', 'acme.example', 5, 0), dane), 'report'],
+  ['before MTA-STS', tlsWith(dane, policyOf('sts', 'acme.example', 5, 0)), 'report'],
+  ['for two MX', tlsWith(dane, policyOf('tlsa', 'mx2.hoster.example', 5, 0)), named],
+  ['without a policy', tlsWith(dane, policyOf('no-policy-found', 'mx.hoster.example', 5, 0)), named],
+])('sessions under the name of an MX, %s, count for the domain that gets the mail', async (_, file, name) => {
+  expect(await reportIn(file, name)).toMatchObject({ domain: 'acme.example', total: 45, passed: 5 })
+})
+
+test.each([
+  ['mail.acme.eu.org', 'acme.eu.org'],
+  ['acme.uk.com', 'acme.uk.com'],
+  ['mail.acme.co.uk', 'acme.co.uk'],
+])('%s belongs to %s, not to its registry', (name, organization) => {
+  expect(organizationOf(name)).toBe(organization)
+})
+
+test('a key that is limited to TLS reports authenticates those, and nothing else', async () => {
+  const name = 'r._domainkey.receiver.example'
+  const key = keyZone('receiver.example')[name]?.TXT[0] ?? ''
+  const dns = tableDns({ [name]: { TXT: [key.replace('; p=', '; s=tlsrpt; p=')] } })
+  const signerOf = async (isTlsReport: boolean) =>
+    (await verifySigner(reportMail(json), head.dayMs, dns, { isTlsReport })).signer
+  expect([await signerOf(true), await signerOf(false)]).toEqual([reporter, null])
+})
+
+test('the example for nginx lets the largest upload through', () => {
+  const guide = readFileSync(new URL('../../../docs/guides/reverse-proxy.md', import.meta.url), 'utf8')
+  expect(Number(/client_max_body_size (\d+)m;/.exec(guide)?.[1]) * 2 ** 20).toBeGreaterThan(
+    aggregateLimits.packedBytes,
+  )
 })
 
 test('the failures of a TLS report are added up by MX and reason, the rarest without their MX', async () => {

@@ -7,7 +7,7 @@ import {
   passes,
   sumOf,
 } from '../../../core/aggregate-reports/report.ts'
-import { addressOf, countOf, headOf, nameOf, requireDomain, wordOf } from './fields.ts'
+import { addressOf, countOf, domainIn, headOf, nameOf, requireDomain, wordOf } from './fields.ts'
 import { readSections, type Section, sectionAt, sectionsIn } from './xml-sections.ts'
 
 const policies = ['none', 'quarantine', 'reject']
@@ -20,7 +20,7 @@ export function readDmarc(xml: string): AggregateReport[] {
   readSections(xml, {
     record(record, report) {
       records += 1
-      const row = rowOf(record, nameOf(sectionAt(report, 'policy_published').values.domain))
+      const row = rowOf(record, domainIn(sectionAt(report, 'policy_published').values.domain))
       if (row !== null) rows.push(row)
     },
     report(report) {

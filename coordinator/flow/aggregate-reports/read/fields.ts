@@ -67,8 +67,14 @@ export function headOf(head: Head, content: unknown) {
   }
 }
 
+/** Some reports name the record that they have read, instead of its domain. Empty if it is none. */
+export function domainIn(value: unknown): string {
+  const name = nameOf(value).replace(/^(_dmarc|_mta-sts|_smtp\._tls|_25\._tcp)\./, '')
+  return name.includes('.') ? name : ''
+}
+
 export function requireDomain(...candidates: unknown[]): string {
-  const domain = candidates.map(nameOf).find((name) => name.includes('.'))
+  const domain = candidates.map(domainIn).find((name) => name !== '')
   if (domain === undefined) throw new Refused('incomplete', 'does not say which domain it is about')
   return domain
 }

@@ -11,3 +11,7 @@ export class Refused extends Error {
 }
 
 export const notAReport = (reason = 'is not a DMARC or TLS report') => new Refused('not_a_report', reason)
+
+/** Real reports have fewer than ten levels. */
+export const nestingMax = 100
+export const tooDeep = () => new Refused('damaged', `is nested more than ${nestingMax} levels deep`)

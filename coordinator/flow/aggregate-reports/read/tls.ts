@@ -3,8 +3,8 @@ import { jsonError } from '../../../../common/json.ts'
 import { isTlsReason, otherTlsReason } from '../../../core/aggregate-reports/advice.ts'
 import { limitFailures } from '../../../core/aggregate-reports/day.ts'
 import { type AggregateReport, sumOf, type TlsFailure } from '../../../core/aggregate-reports/report.ts'
-import { addressOf, countOf, headOf, nameOf, requireDomain, textOf, wordOf } from './fields.ts'
-import { notAReport, Refused } from './refuse.ts'
+import { addressOf, countOf, domainIn, headOf, nameOf, requireDomain, textOf, wordOf } from './fields.ts'
+import { nestingMax, notAReport, Refused, tooDeep } from './refuse.ts'
 
 type Fields = Record<string, unknown>
 
@@ -16,21 +16,43 @@ function fieldsOf(value: unknown): Fields {
 
 const listOf = (value: unknown): Fields[] => [value ?? []].flat().map(fieldsOf)
 
-/** One report for each policy domain. `domainHint` is for a policy that names none. */
+/** One report for each domain that gets the mail. `domainHint` is from the file's name or its message. */
 export function readTls(json: string, domainHint: string): AggregateReport[] {
   const reports = listOf(parse(json))
   if (reports.length === 0 || !reports.every((report) => 'policies' in report)) throw notAReport()
   return reports.flatMap((report) => {
     const policies = listOf(report.policies)
-    const named = (entry: Fields) => fieldsOf(entry.policy)['policy-domain']
-    const fallback = policies.map(named).find(nameOf) ?? domainHint
-    const byDomain = Map.groupBy(policies, (entry) => requireDomain(named(entry), fallback))
+    const byDomain = Map.groupBy(policies, domainFinder(policies, domainIn(domainHint), reports.length > 1))
     if (policies.length === 0) byDomain.set(requireDomain(domainHint), [])
     return [...byDomain].map(([domain, entries]) => reportOf(report, domain, entries))
   })
 }
 
+const nameIn = (entry: Fields): string => domainIn(fieldsOf(entry.policy)['policy-domain'])
+const typeOf = (entry: Fields): string => wordOf(fieldsOf(entry.policy)['policy-type'])
+
+const hostsIn = (entry: Fields): string[] =>
+  [
+    ...[fieldsOf(entry.policy)['mx-host']].flat().map((host) => textOf(host).replace(/^mx:\s*/i, '')),
+    ...listOf(entry['failure-details']).map((details) => details['receiving-mx-hostname']),
+  ].map(nameOf)
+
+/**
+ * A DANE policy belongs to an MX, and has its name (RFC 8460 §1.1). Some senders name the MX also where they
+ * found no policy. The hint of a file with several reports cannot be meant for all of them.
+ */
+function domainFinder(policies: readonly Fields[], hint: string, isOneOfMany: boolean) {
+  const hosts = new Set(policies.flatMap(hostsIn))
+  const namesHost = (entry: Fields) =>
+    typeOf(entry) === 'tlsa' || (typeOf(entry) !== 'sts' && hosts.has(nameIn(entry)))
+  const domains = policies.flatMap((entry) => (namesHost(entry) ? [] : nameIn(entry) || []))
+  const main = (!isOneOfMany && domains.includes(hint) ? hint : domains[0]) ?? (isOneOfMany ? '' : hint)
+  return (entry: Fields): string =>
+    requireDomain(namesHost(entry) ? '' : nameIn(entry), main, nameIn(entry), ...policies.map(nameIn), hint)
+}
+
 function parse(json: string): unknown {
+  refuseDeepJson(json)
   try {
     return JSON.parse(json)
   } catch {
@@ -39,6 +61,19 @@ function parse(json: string): unknown {
     if (count('{') > count('}'))
       throw new Refused('truncated', 'is truncated: it ends in the middle of the report')
     throw new Refused('damaged', `is not valid JSON: ${textOf(jsonError(json))}`)
+  }
+}
+
+/** The parser would take gigabytes for a small file of nothing but brackets. */
+function refuseDeepJson(json: string): void {
+  let depth = 0
+  let isInString = false
+  for (let at = 0; at < json.length; at += 1) {
+    const mark = json[at]
+    if (mark === '"') isInString = !isInString
+    else if (isInString) at += Number(mark === '\\')
+    else if (mark === ']' || mark === '}') depth -= 1
+    else if ((mark === '[' || mark === '{') && ++depth > nestingMax) throw tooDeep()
   }
 }
 

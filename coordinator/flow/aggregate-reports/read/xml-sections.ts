@@ -3,7 +3,7 @@
  * reporters get wrong inside a value or around a report, but not a missing part, which changes the totals.
  */
 import { SAXParser } from 'sax'
-import { notAReport, Refused } from './refuse.ts'
+import { nestingMax, notAReport, Refused, tooDeep } from './refuse.ts'
 
 export type Section = { name: string; values: Record<string, string>; sections: Section[] }
 
@@ -64,7 +64,7 @@ export function readSections(
     if (name === 'record' && !isSection && current() !== root) throw lostPart()
     if (isSection) sections.push({ name, values: {}, sections: [] })
     hasReport ||= isSection
-    open.push(isSection)
+    if (open.push(isSection) > nestingMax) throw tooDeep()
     text = ''
   }
   parser.onclosetag = (tagName) => {
