@@ -22,12 +22,28 @@ import { screenOf } from './text.ts'
 /** Large enough for the codes of all incidents in a group. */
 const formBytesMax = 4096
 const callerRate = { burst: 30, perSecond: 0.5 }
+/** A caller on a private network can name any address as its own, so two limits do not depend on that. */
+const linkRate = { burst: 60, perSecond: 1 }
+const missRate = { burst: 100, perSecond: 1 }
 
 type Addressed = { Params: { token: string } }
 
 export function registerPhonePages(root: ApiServer, context: ApiContext): void {
   const callers = new TokenBuckets(callerRate)
+  const links = new TokenBuckets(linkRate)
+  const misses = new TokenBuckets(missRate)
   const { database, runtime } = context
+  const limit = (buckets: TokenBuckets, name: string): void => {
+    const allowed = buckets.take(name, runtime.monotonicMs())
+    if (!allowed.taken) throw new RateLimited('Too many requests', allowed.retryAfterS)
+  }
+  /** Misses count by connection, and never stop a valid link, because a proxy's callers share one. */
+  const findLink = async ({ params, socket }: FastifyRequest<Addressed>) => {
+    const tokenHash = hashToken(params.token)
+    limit(links, tokenHash)
+    const link = await findPhoneLink(database.system, tokenHash)
+    return { link, noteMiss: () => limit(misses, socket.remoteAddress ?? '') }
+  }
   root.register(
     async (app) => {
       app.addContentTypeParser(
@@ -38,13 +54,16 @@ export function registerPhonePages(root: ApiServer, context: ApiContext): void {
       app.setErrorHandler(showError)
       app.addHook('onRequest', async (request, reply) => {
         reply.headers(phoneHeaders)
-        const allowed = callers.take(request.client.network, runtime.monotonicMs())
-        if (!allowed.taken) throw new RateLimited('Too many requests', allowed.retryAfterS)
+        limit(callers, request.client.network)
       })
 
       app.get<Addressed>('/:token', { schema: { hide: true } }, async (request, reply) => {
-        const link = await findPhoneLink(database.system, hashToken(request.params.token))
-        if (link === null) return sendOr404(reply, await showTest(context, request.params.token))
+        const { link, noteMiss } = await findLink(request)
+        if (link === null) {
+          const page = await showTest(context, request.params.token)
+          if (!page) noteMiss()
+          return sendOr404(reply, page)
+        }
         const story = await asRecipient(context, link, (sql) => readStory(sql, link))
         return sendOr404(reply, story && renderScreen(withGroup(screenOf(story), story)))
       })
@@ -53,10 +72,13 @@ export function registerPhonePages(root: ApiServer, context: ApiContext): void {
       app.get('/*', { schema: { hide: true } }, async (_, reply) => reply.code(404).send(unknownLink))
 
       app.post<Addressed>('/:token', { schema: { hide: true } }, async (request, reply) => {
-        const link = await findPhoneLink(database.system, hashToken(request.params.token))
+        const { link, noteMiss } = await findLink(request)
         if (link === null) {
           if (!isSameOrigin(request)) return reply.code(400).send(invalidAnswer)
-          if (!(await confirmTest(context, request.params.token))) return reply.code(404).send(unknownLink)
+          if (!(await confirmTest(context, request.params.token))) {
+            noteMiss()
+            return reply.code(404).send(unknownLink)
+          }
           return reply.code(303).header('location', request.params.token).send()
         }
         const answer = request.body instanceof URLSearchParams ? readAnswer(request.body) : null

@@ -139,6 +139,17 @@ describe('the link', () => {
     expect(refused.body).toContain('Wait a minute')
     expect((await open('/a/AAAAAAAAAAAA')).statusCode).toBe(404)
   })
+
+  test('cannot be guessed faster by naming other clients, and a valid one still opens', async () => {
+    const { link } = await woken()
+    const ask = async (url: string, client: number) => {
+      const headers = { 'x-forwarded-for': `198.51.100.${client}` }
+      return (await api.app.inject({ url, headers, remoteAddress: '10.0.0.9' })).statusCode
+    }
+    const guesses = Array.from({ length: 150 }, (_, n) => ask(`/a/${String(n).padStart(12, 'B')}`, n))
+    expect((await Promise.all(guesses)).filter((status) => status === 429).length).toBeGreaterThan(30)
+    expect(await ask(new URL(link, publicUrl).pathname, 200)).toBe(200)
+  })
 })
 
 describe('the page', () => {
