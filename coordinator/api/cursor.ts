@@ -47,6 +47,11 @@ export function readResultCursor(cursor: string): ResultsBefore {
 
 export const readWorstCursor = (cursor: string): WorstFirstCursor => decode(cursor, 'w', '\\d{1,2}')
 
+export const worstFirstPagingOf = (query: PageQuery) => ({
+  after: query.cursor === undefined ? undefined : readWorstCursor(query.cursor),
+  limit: limitOf(query),
+})
+
 /** The id at the end of a cursor, and the number before it if its kind has one. */
 function decode(cursor: string, kind: string, number?: string): { place: number; id: string } {
   const between = number === undefined ? '()' : `(${number}) `

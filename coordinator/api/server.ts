@@ -20,6 +20,7 @@ import type { Replica } from '../store/db/replica.ts'
 import { registerAccount } from './access/account.ts'
 import { registerApiKeys } from './access/api-keys.ts'
 import { createAuthenticator, hasBearer, requireEnrolled, requireRights } from './access/auth.ts'
+import { registerCustomerSummaries } from './access/customer-summaries.ts'
 import { registerCustomers } from './access/customers.ts'
 import { FailedSignIns } from './access/failed-sign-ins.ts'
 import { registerMe } from './access/me.ts'
@@ -42,6 +43,7 @@ import { withConnectionShares } from './connection-share.ts'
 import type { ApiContext, ApiServer, Setup } from './context.ts'
 import { serveDashboard } from './dashboard.ts'
 import { registerDomainChanges } from './domains/changes.ts'
+import { registerDomainSummaries } from './domains/domain-summaries.ts'
 import { registerDomains } from './domains/domains.ts'
 import { registerProbeRecords } from './fleet/probe-records.ts'
 import { registerProbes } from './fleet/probes.ts'
@@ -74,6 +76,7 @@ import { registerSmsTests } from './notifications/sms-tests.ts'
 import { registerTestMessages } from './notifications/test-messages.ts'
 import { collectReference, serveReference } from './openapi/reference.ts'
 import { registerOperations } from './operations/operations.ts'
+import { registerSearch } from './operations/search.ts'
 import { registerPhonePages } from './phone/routes.ts'
 import { describeProblem, RateLimited, sendProblem } from './problem.ts'
 import { TokenBuckets } from './rate-limit.ts'
@@ -180,6 +183,7 @@ function registerV1(app: ApiServer, context: ApiContext, requestRate = requestRa
 export function registerResources(app: ApiServer, context: ApiContext): void {
   registerMe(app, context)
   registerCustomers(app, context)
+  registerCustomerSummaries(app, context)
   registerServiceLevels(app, context)
   registerApiKeys(app, context)
   registerPeople(app, context)
@@ -202,6 +206,8 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerIncidentGroups(app, context)
   registerWarnings(app, context)
   registerDomains(app, context)
+  registerDomainSummaries(app, context)
+  registerSearch(app, context)
   registerDomainChanges(app, context)
   registerReportRecords(app, context)
   registerNotifications(app, context)

@@ -1,5 +1,6 @@
 import { type Static, type TSchema, Type } from 'typebox'
 import { teamId } from '../core/access/team.ts'
+import { filterIdsMax } from '../core/monitors/search-words.ts'
 import type { FieldError } from '../core/text/field-errors.ts'
 import { findNamed, nameSchemas } from './names.ts'
 import { readDuration } from './typed-numbers.ts'
@@ -166,6 +167,27 @@ export const Search = (description: string) =>
     expects: 'a few words',
     description,
     examples: ['acme'],
+  })
+
+/** For a filter, so a name that cannot exist finds nothing. */
+export const DomainName = (description: string) =>
+  Type.String({
+    maxLength: 255,
+    pattern: '^\\P{Cc}*$',
+    expects: 'a domain',
+    description,
+    examples: ['acme.example'],
+  })
+
+const anyUuid = uuidPattern.slice(1, -1).replaceAll('a-f', 'a-fA-F')
+
+/** For a filter. */
+export const Ids = (which: string) =>
+  Type.String({
+    pattern: `^${anyUuid}(, ?${anyUuid}){0,${filterIdsMax - 1}}$`,
+    description: `${which} with these ids: up to ${filterIdsMax}, separated by commas`,
+    expects: `up to ${filterIdsMax} ids with commas between them`,
+    examples: ['01a10b30-11b9-7c52-8e07-3c9a41d6f2b8'],
   })
 
 export const listQueryMax = 500

@@ -19,7 +19,7 @@ export function registerDomains(app: ApiServer, context: ApiContext): void {
   resourceRoutes(app, context, { ...resource, Shown: Domain, view: () => showDomain }).list(
     {
       summary: 'List domains',
-      description: 'The domain of each round-trip and mailbox monitor is checked for deliverability.',
+      description: 'A domain is checked for deliverability while a monitor sends it mail, or checks it.',
       querystring: DomainsQuery,
     },
     (sql, whose, paging, { search = '', ...filter }) =>

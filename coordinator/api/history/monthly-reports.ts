@@ -57,7 +57,11 @@ export function registerMonthlyReports(app: ApiServer, context: RouteContext): v
     // One task for each page, so that the CSV of any number of customers stays within the time limit.
     const task = { module: import.meta.url, run: usagePage }
     const pageAt: PageAt = (paging) =>
-      context.heavyWork.run({ owner: 'operator', name: 'GET /v1/reports' }, task, () => ({ days, paging }))
+      context.heavyWork.run({ owner: 'operator', name: 'GET /v1/reports' }, task, () => ({
+        days,
+        paging,
+        ids: query.ids?.split(/, ?/),
+      }))
     if (query.format === 'csv')
       return sendCsv(reply, `customers-${periodName(days)}`, Readable.from(usageAsCsv(pageAt)))
     return await pageAt(pagingOf(query))
@@ -123,10 +127,13 @@ function daysOf({ month, first_day, last_day }: AskedDays, timeZone: string, now
 
 type PageAt = (paging: Paging) => ReturnType<typeof usagePage>
 
-export async function usagePage(context: TaskContext, { days, paging }: { days: Days; paging: Paging }) {
+export async function usagePage(
+  context: TaskContext,
+  { days, paging, ids }: { days: Days; paging: Paging; ids: string[] | undefined },
+) {
   const readAll: Read = (work) => readHistory(context, null, work)
   const customers = await readAll((sql) =>
-    listReportCustomers(sql, paging, Date.parse(days.first_day) - aheadMsMax),
+    listReportCustomers(sql, paging, Date.parse(days.first_day) - aheadMsMax, ids),
   )
   const { data, next_cursor } = pageOf(customers, paging.limit, (customer) => customer)
   return { data: await usageOf(readAll, data, days), next_cursor }

@@ -3,6 +3,7 @@ import { isoTime } from '../../../common/durations.ts'
 import { CertificateChanges, Incident, IncidentEvent } from '../../contract/incidents/incidents.ts'
 import {
   ById,
+  DomainName,
   field,
   ListQuery,
   listOf,
@@ -33,12 +34,14 @@ import type { Identity } from '../access/auth.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
 import { limitOf, pageOf, readIdCursor } from '../cursor.ts'
+import { domainFilter } from '../monitors/monitor-lists.ts'
 import { acknowledgeAs } from './acknowledge.ts'
 import { showIncident } from './incident-view.ts'
 
 const IncidentQuery = query({
   ...OwnedListQuery.properties,
   monitor_id: Type.Optional(field(MonitorId, 'Filter by monitor')),
+  domain: Type.Optional(DomainName('Only incidents of the monitors of this domain')),
   open: Type.Optional(field(Truth, 'true: only open incidents; false: only resolved ones')),
   acknowledged: Type.Optional(field(Truth, 'true: only acknowledged incidents; false: only the others')),
   kind: Type.Optional(field(oneOf('down', 'unconfirmed'), 'Filter by kind')),
@@ -74,10 +77,11 @@ function addReads(app: ApiServer, context: ApiContext): void {
         const time = request.query[name]
         return time === undefined ? undefined : readTime(name, time)
       })
+      const filter = { ...request.query, from_ms, to_ms, domain: domainFilter(request.query.domain) }
       return showList(
         context,
         request,
-        (sql, whose, paging) => listIncidents(sql, whose, { ...request.query, from_ms, to_ms }, paging),
+        (sql, whose, paging) => listIncidents(sql, whose, filter, paging),
         showIncident,
       )
     },

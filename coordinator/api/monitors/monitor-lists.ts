@@ -6,17 +6,19 @@ import { identifierFilters } from '../../contract/labels.ts'
 import { Counts, type Decision, decisions } from '../../contract/monitors/monitors.ts'
 import { ListedMonitor } from '../../contract/monitors/summary.ts'
 import {
+  DomainName,
   field,
+  Ids,
   listOf,
   OwnedListQuery,
   OwnerFilter,
   oneOf,
   query,
-  uuidPattern,
 } from '../../contract/schemas.ts'
 import { readLabelFilter } from '../../core/access/labels.ts'
 import { statuses } from '../../core/monitors/display-status.ts'
-import { filterIdsMax, searchWords } from '../../core/monitors/search-words.ts'
+import { searchWords } from '../../core/monitors/search-words.ts'
+import { inUnicode } from '../../core/text/international-domains.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Whose } from '../../store/db/listing.ts'
 import { countMonitors, type MonitorCount } from '../../store/monitors/monitor-counts.ts'
@@ -26,7 +28,7 @@ import {
   type MonitorRow,
   withLatestTests,
 } from '../../store/monitors/monitor-rows.ts'
-import type { MonitorFilter } from '../../store/monitors/monitor-search.ts'
+import type { MonitorFilter, SearchWord } from '../../store/monitors/monitor-search.ts'
 import { type ApiContext, type ApiServer, read, whoseList } from '../context.ts'
 import { limitOf, pageOf, pagingOf, readWorstCursor, writeWorstCursor } from '../cursor.ts'
 import { isoOrNull } from '../views.ts'
@@ -42,8 +44,6 @@ const anyOf = (values: readonly string[], description: string) =>
     examples: [values.slice(0, 2).join(',')],
   })
 
-const uuid = uuidPattern.slice(1, -1).replaceAll('a-f', 'a-fA-F')
-
 const MonitorsQuery = query({
   ...OwnedListQuery.properties,
   search: Type.Optional(
@@ -54,7 +54,7 @@ const MonitorsQuery = query({
         'code of its incident, or its status',
       description:
         "Search words, such as `acme down`. Each must appear in the monitor's name, test address, host, " +
-        'id, status (`decision`), customer name or incident code',
+        'id, status (`decision`), mail system, customer name or incident code',
       examples: ['acme down'],
     }),
   ),
@@ -75,14 +75,8 @@ const MonitorsQuery = query({
       'acme.example',
     ),
   ),
-  ids: Type.Optional(
-    Type.String({
-      pattern: `^${uuid}(, ?${uuid}){0,${filterIdsMax - 1}}$`,
-      description: `Only those with these ids: up to ${filterIdsMax}, separated by commas`,
-      expects: `up to ${filterIdsMax} ids with commas between them`,
-      examples: ['01a10b30-11b9-7c52-8e07-3c9a41d6f2b8'],
-    }),
-  ),
+  domain: Type.Optional(DomainName('Only those that test this domain, or have it as their `group`')),
+  ids: Type.Optional(Ids('Only those')),
   include: Type.Optional(
     field(
       Type.String({ pattern: '^summary$', expects: 'what to add', examples: ['summary'] }),
@@ -159,6 +153,7 @@ const filterOf = ({
   standing,
   ids,
   group,
+  domain,
   external_id,
   label = '',
 }: MonitorsQuery): MonitorFilter => ({
@@ -167,12 +162,16 @@ const filterOf = ({
   statuses: standing?.split(/, ?/),
   ids: ids?.split(/, ?/),
   group,
+  domain: domainFilter(domain),
   external_id,
   labels: readLabelFilter(label),
 })
 
+export const domainFilter = (name: string | undefined): SearchWord | undefined =>
+  name === undefined ? undefined : { text: inUnicode(name), ascii: asciiOf(name) }
+
 /** Domains are stored in Punycode (xn--…), but users type them in Unicode. */
-function asciiOf(word: string): string {
+export function asciiOf(word: string): string {
   const at = word.lastIndexOf('@') + 1
   const domain = domainToASCII(word.slice(at))
   return domain === '' ? word : word.slice(0, at) + domain
@@ -197,6 +196,7 @@ function showCounts(counts: readonly MonitorCount[]): Static<typeof Counts> {
         monitors: sum(alike),
         since: firstOf(alike.map(({ since_ms }) => since_ms)),
         ...(standing === 'down' && { outage_started_at: firstOf(alike.map(({ outage_ms }) => outage_ms)) }),
+        ...(standing === 'maintenance' && { down: sum(alike.filter(({ decision }) => decision === 'down')) }),
         flapping: sum(alike, 'flapping'),
       }
       return alike.length === 0 ? [] : [shown]

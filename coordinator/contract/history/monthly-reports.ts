@@ -10,6 +10,7 @@ import {
   Day,
   field,
   Id,
+  Ids,
   IncidentId,
   Int,
   MonitorId,
@@ -52,6 +53,7 @@ export const MonthlyReportQuery = query({
 export const UsageQuery = query({
   ...days,
   ...pagingQuery,
+  ids: Type.Optional(Ids('Only the customers')),
   format: Type.Optional(field(oneOf('json', 'csv'), '`csv` has all customers in one file', 'json')),
 })
 

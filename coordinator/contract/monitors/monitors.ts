@@ -265,6 +265,7 @@ const StatusCount = Type.Object({
       at('15:13:48.655'),
     ),
   ),
+  down: Type.Optional(field(Int, 'For `maintenance`: how many of them are down', 0)),
   flapping: field(Int, 'How many of them are flapping', 0),
 })
 

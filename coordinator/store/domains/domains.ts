@@ -31,7 +31,7 @@ export type DomainFilter = { monitor_id?: string; search?: string[]; bad?: boole
 /** The monitors of a domain nearly always send the same way. */
 export const monitorsShownMax = 10
 
-const columns = (sql: Sql): Part => sql`
+export const domainColumns = (sql: Sql): Part => sql`
   d.id, d.customer_id, (select name from customers where id = d.customer_id) as customer_name, d.name,
   (select jsonb_build_array(d.summary) || jsonb_agg(distinct summary) from domain_monitors
     where domain_id = d.id) as summaries,
@@ -40,6 +40,9 @@ const columns = (sql: Sql): Part => sql`
 /** Excludes the rows for probes, and domains that await deletion. */
 const isShown = (sql: Sql, whose: Whose): Part => sql`
   ${ofCustomer(sql, whose, 'd.customer_id')} and exists (select from domain_monitors where domain_id = d.id)`
+
+export const hasWords = (sql: Sql, words: string[]): Part =>
+  words.reduce((all, word) => sql`${all} and strpos(d.name, ${word}) > 0`, sql`true`)
 
 export function listDomains(
   sql: Sql,
@@ -50,17 +53,17 @@ export function listDomains(
   const ofMonitor = (id: string) =>
     sql`and d.id = (select domain_id from domain_monitors where monitor_id = ${id})`
   return sql<DomainRow[]>`
-    select ${columns(sql)} from domains d
+    select ${domainColumns(sql)} from domains d
     where ${isShown(sql, whose)} and ${olderThan(sql, paging, 'd.id')}
       ${monitor_id === undefined ? sql`` : ofMonitor(monitor_id)}
-      ${search.length === 0 ? sql`` : sql`and 0 < all(select strpos(d.name, unnest(${search}::text[])))`}
+      and ${hasWords(sql, search)}
       ${bad === undefined ? sql`` : sql`and ${hasBadCheck(sql)} = ${bad}`}
     order by d.id desc limit ${paging.limit + 1}`
 }
 
 export async function findDomain(sql: Sql, whose: Whose, id: string): Promise<DomainDetail | undefined> {
   const [domain] = await sql<Omit<DomainDetail, 'monitors'>[]>`
-    select ${columns(sql)}, d.tallies, d.records, ${probesOfDomain(sql)} as locations from domains d
+    select ${domainColumns(sql)}, d.tallies, d.records, ${probesOfDomain(sql)} as locations from domains d
     where d.id = ${id} and ${isShown(sql, whose)}`
   if (domain === undefined) return undefined
   const monitors = await sql<DomainMonitor[]>`

@@ -8,6 +8,7 @@ import { searchWords } from '../../core/monitors/search-words.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
+import { isOfDomain, type SearchWord } from '../monitors/monitor-search.ts'
 import type { Tables } from '../tables.ts'
 
 export type ReadIncident = Pick<
@@ -80,13 +81,14 @@ export type IncidentFilter = {
   acknowledged?: boolean
   kind?: string
   server?: string
+  domain?: SearchWord | undefined
   search?: string
   from_ms: number | undefined
   to_ms: number | undefined
 }
 
-function matches(sql: Sql, filter: IncidentFilter): Part {
-  const { monitor_id, open, acknowledged, kind, server, search = '', from_ms, to_ms } = filter
+function matches(sql: Sql, whose: Whose, filter: IncidentFilter): Part {
+  const { monitor_id, open, acknowledged, kind, server, domain, search = '', from_ms, to_ms } = filter
   const isSet = (set: boolean) => (set ? sql`is not null` : sql`is null`)
   return [
     // The index begins with the customer, which an operator's query does not specify.
@@ -97,6 +99,9 @@ function matches(sql: Sql, filter: IncidentFilter): Part {
     acknowledged !== undefined && sql`acknowledged_at ${isSet(acknowledged)}`,
     kind !== undefined && sql`kind = ${kind}`,
     server !== undefined && sql`server = ${server}`,
+    domain !== undefined &&
+      sql`monitor_id in (
+        select id from monitors m where ${ofCustomer(sql, whose)} and ${isOfDomain(sql, domain)})`,
     from_ms !== undefined && sql`(resolved_at is null or resolved_at >= ${from_ms})`,
     to_ms !== undefined && sql`since_at < ${to_ms}`,
     ...searchWords(search).map(
@@ -117,7 +122,7 @@ export async function listIncidents(
     select ${columns(sql, whose === null)}
     from (
       select * from incidents
-      where ${ofCustomer(sql, whose)} and ${matches(sql, filter)} and ${olderThan(sql, paging)}
+      where ${ofCustomer(sql, whose)} and ${matches(sql, whose, filter)} and ${olderThan(sql, paging)}
       order by id desc limit ${paging.limit + 1}) i
     ${joinMonitor(sql)}
     order by i.id desc`

@@ -4,7 +4,7 @@ import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
 import { hasLabels } from './labels.ts'
 import { type Maintained, readMaintained } from './maintenance.ts'
-import { groupName } from './monitor-columns.ts'
+import { groupName, targetDomain } from './monitor-columns.ts'
 
 /** One word of a search. `ascii` is its form as a mail domain. */
 export type SearchWord = { text: string; ascii: string }
@@ -16,6 +16,8 @@ export type MonitorFilter = {
   statuses: readonly string[] | undefined
   ids: readonly string[] | undefined
   group: string | undefined
+  /** Those that test this domain, or are in a mail system of that name. */
+  domain?: SearchWord | undefined
   external_id?: string | undefined
   labels?: Labels | undefined
 }
@@ -53,12 +55,13 @@ export function matches(
   maintained: Maintained,
   statusColumns = asDecided(sql),
 ): Part {
-  const { words, decisions, statuses: wanted, ids, group, external_id, labels } = filter
+  const { words, decisions, statuses: wanted, ids, group, domain, external_id, labels } = filter
   return [
     ...(external_id === undefined ? [] : [sql`m.external_id = ${external_id}`]),
     ...(labels === undefined ? [] : [hasLabels(sql, labels, whose)]),
     ...(ids === undefined ? [] : [sql`m.id = any(${[...ids]}::uuid[])`]),
     ...(group === undefined ? [] : [sql`${groupName(sql)} = ${group}`]),
+    ...(domain === undefined ? [] : [isOfDomain(sql, domain)]),
     ...words.map((word) => has(sql, word, statusColumns)),
     ...(decisions === undefined ? [] : [sql`${statusColumns.decision} = any(${[...decisions]}::text[])`]),
     ...(wanted === undefined
@@ -67,12 +70,16 @@ export function matches(
   ].reduce((all, one) => sql`${all} and ${one}`, sql`true`)
 }
 
-/** Matches part of the monitor's name, target or customer name, or an exact incident code or `decision`. */
+export const isOfDomain = (sql: Sql, { text, ascii }: SearchWord): Part =>
+  sql`(${targetDomain(sql)} = ${ascii} or ${groupName(sql)} in (${text}, ${ascii}))`
+
+/** Matches part of the name, target, mail system or customer, or an exact incident code or `decision`. */
 function has(sql: Sql, { text, ascii }: SearchWord, { decision }: StatusColumns): Part {
   const inAscii = ascii === text ? sql`` : sql`or strpos(m.search_text, ${ascii}) > 0`
   const isDecision = decisions.includes(text) ? sql`or ${decision} = ${text}` : sql``
   return sql`(
     strpos(m.search_text, ${text}) > 0 ${inAscii}
+    or m.mail_system_id in (select id from mail_systems where strpos(lower(name), ${text}) > 0)
     or m.customer_id in (select id from customers where strpos(lower(name), ${text}) > 0)
     or m.id in (select monitor_id from incidents where code = ${text.toUpperCase()})
     ${isDecision})`

@@ -30,11 +30,12 @@ export async function findReportCustomer(
 }
 
 /** Omits customers that were deleted before `sinceMs`. */
-export const listReportCustomers = (sql: Sql, paging: Paging, sinceMs: number) => sql<
+export const listReportCustomers = (sql: Sql, paging: Paging, sinceMs: number, ids?: string[]) => sql<
   MonthlyReportCustomer[]
 >`
   ${customers(sql)} and (c.deleted_at is null or c.deleted_at > ${sinceMs})
     and ${olderThan(sql, paging, 'c.id')}
+    and ${ids === undefined ? sql`true` : sql`c.id = any(${ids}::uuid[])`}
   order by c.id desc limit ${paging.limit + 1}`
 
 export type ReportMonitor = MonitorKey &

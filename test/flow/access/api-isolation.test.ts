@@ -136,6 +136,8 @@ test('the same reads show each customer its own data', async () => {
       ['probes', 'readiness', 'rollout', 'service-levels', 'settings', 'sms-gateways', 'me'].includes(
         collection,
       ) ||
+      // It needs words, and has a test of its own.
+      collection === 'search' ||
       collection === 'imports' ||
       collection === 'server-windows' ||
       collection === 'sign-in-rules' ||
@@ -155,8 +157,24 @@ test('the same reads show each customer its own data', async () => {
   }
 })
 
+test('a search finds each kind of thing only for its own customer', async () => {
+  const types = async ({ ask }: Party, q: string) =>
+    (await ask('GET', `/v1/search?q=${q}`)).body.data.map(({ type }: { type: string }) => type)
+  expect(new Set(await types(other, 'othermark'))).toEqual(
+    new Set(['domain', 'customer', 'monitor', 'contact']),
+  )
+  expect(await types(other, 'OTH7')).toEqual(['incident'])
+  for (const q of ['othermark', 'OTH7', other.ids.monitors ?? '']) expect(await types(acme, q), q).toEqual([])
+  // Both have a contact with this number.
+  expect((await acme.ask('GET', '/v1/search?q=0412345678')).body.data).toMatchObject([
+    { customer_id: acme.id },
+  ])
+})
+
 test('list filters cannot select the other customer', async () => {
   for (const list of [
+    'customer-summaries',
+    'domain-summaries',
     'contacts',
     'escalation-policies',
     'monitors',
@@ -188,6 +206,12 @@ test('list filters cannot select the other customer', async () => {
     `maintenance-windows?monitor_id=${other.ids.monitors}`,
     `status-updates?status_page_id=${other.ids['status-pages']}`,
     `pages?incident_id=${other.ids.incidents}`,
+    'customer-summaries?search=othermark',
+    'customer-summaries?label=owner=othermark',
+    'domain-summaries?name=othermark.example',
+    'incidents?domain=othermark.example',
+    'monitors?domain=othermark.example',
+    'report-domains?related_to=othermark.example',
     'customers?external_id=othermark',
     'customers?label=owner=othermark',
     'monitors?external_id=othermark',

@@ -84,6 +84,16 @@ test('no plain DOWN while the probe cannot reach any other mail system either', 
   expect((await monitor.state()).decision).toBe('suspected')
 })
 
+test('but a plain DOWN if all its domains vanish at once while its own look-ups work', async () => {
+  const watching = (domain: string) => ({ kind: 'smtp', target: { domain, dns_only: true } })
+  const first = await alone(watching('one.example'))
+  const second = await alone(watching('two.example'), first)
+  const vanished = { outcome: 'dns', detail: { network_ok: true } } as const
+  for (const monitor of [first, second]) await failsTwice(monitor, vanished)
+  for (const monitor of [first, second]) await tell(monitor, 'eu', { ...vanished, agoS: 2 })
+  expect([(await first.state()).decision, (await second.state()).decision]).toEqual(['down', 'down'])
+})
+
 test("no plain DOWN for a lost message while the probe's inbox is broken", async () => {
   const monitor = await alone()
   await own.admin`update probes set health = '{"inbox_ok": false}'`

@@ -250,6 +250,18 @@ export async function addSetUp(sql: Sql): Promise<void> {
   await sql`
     update monitors set mail_system_id = customer_id
     where id in (select id from monitors order by id limit (select 3 * count(*) from customers))`
+  // As the first check of each domain leaves it. One in ten has no DMARC.
+  await sql`
+    insert into domains (customer_id, id, name, due_at, checked_at, summary)
+    select customer_id, id, split_part(target->>'address', '@', 2), now() + interval '1 hour', now(),
+      jsonb_build_object('mx', 'good', 'spf', 'good', 'dkim', 'good', 'dnssec', 'advice', 'mta_sts', 'advice',
+        'dmarc', case when name like '%0' then 'advice' else 'good' end)
+    from monitors`
+  await sql`
+    insert into domain_monitors (customer_id, monitor_id, domain_id, summary)
+    select customer_id, id, id,
+      '{"message_spf":"good","message_dkim":"good","message_dmarc":"good","reverse_dns":"good","tls":"good"}'
+    from monitors`
   await sql`insert into api_keys (id, customer_id, scope, secret_hash) select id, id, 'read', '' from customers`
   await sql`
     insert into audit_log (id, customer_id, actor, action, object, detail)

@@ -57,6 +57,9 @@ test('a domain that vanishes or loses its MX is DOWN, and one that moves is foll
   await first.stop()
   await decisionsAre('down,down,up')
   const incidents = await api.all<Incident>('/v1/incidents')
-  assert.deepEqual(incidents.map(({ cause }) => cause.text).sort(), [])
+  assert.deepEqual(
+    incidents.map(({ cause }) => cause.text),
+    Array(2).fill('no mail server found in DNS'),
+  )
   await until('the alert', () => lab.sms.received(phone).find(({ text }) => /^DOWN/.test(text)), patiently)
 })
