@@ -20,12 +20,22 @@ const given = (params: [string, string | undefined][]) =>
 
 export const monitorHref = (id: string): string => `#/monitors/${encodeURIComponent(id)}`
 export const incidentHref = (id: string): string => `#/incidents/${encodeURIComponent(id)}`
-export const domainHref = (id: string): string => `#/domains/${encodeURIComponent(id)}`
+export type DomainTab = '' | 'dns' | 'senders' | 'history'
+/** The page of a customer's domain or mail system. */
+export const domainHref = (customerId: string, name: string, tab: DomainTab = ''): string =>
+  withQuery(`#/domains/${customerId}/${encodeURIComponent(name)}`, { tab })
+/** Leads to `domainHref`, where only the id is known. */
+export const domainByIdHref = (id: string, tab: DomainTab): string =>
+  withQuery(`#/domains/${encodeURIComponent(id)}`, { tab })
+export const customerHref = (id: string): string => `#/customers/${encodeURIComponent(id)}`
+/** A file, not a page of the dashboard. */
+export const monthlyReportHref = (customerId: string, month: string): string =>
+  withQuery(`./v1/reports/${encodeURIComponent(customerId)}`, { month, format: 'html' })
 /** Without an id, the list. */
 export const reportDomainHref = (id: string): string => `#/dmarc${id && `/${encodeURIComponent(id)}`}`
 export const reporterHref = (id: string): string => `#/reporters/${encodeURIComponent(id)}`
 export const groupHref = ({ customer_id, group }: { customer_id: string; group: string }): string =>
-  `#/groups/${customer_id}/${encodeURIComponent(group)}`
+  domainHref(customer_id, group)
 export const settingsHref = (section = ''): string => `#/settings${section && `/${section}`}`
 export const forwardMailboxPath = 'forward-mailbox'
 export const reportMailboxPath = 'report-mailbox'

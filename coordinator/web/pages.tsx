@@ -8,11 +8,9 @@ import { mayOpen } from './navigation/sections.ts'
 import { lazy } from './parts/lazy.tsx'
 import { LoadingPage } from './parts/loading-page.tsx'
 import { Page } from './parts/page.tsx'
-import { GroupPage } from './path/group-page.tsx'
 import { apiKeys } from './setup/api-keys.tsx'
 import { type Collection, CollectionPages } from './setup/collection.tsx'
 import { contacts } from './setup/contacts.tsx'
-import { customers } from './setup/customers.tsx'
 import { FirstRun } from './setup/first-run.tsx'
 import { mailSystems } from './setup/mail-systems.tsx'
 import { maintenanceWindows } from './setup/maintenance-windows.tsx'
@@ -28,18 +26,15 @@ import { TeamPage } from './setup/team.tsx'
 import { useMonitor } from './state/monitors.ts'
 import { useSession } from './state/session.tsx'
 import { AuditLog } from './views/audit-log.tsx'
-import { DomainList } from './views/domains/domain-list.tsx'
 import { IncidentDetail } from './views/incidents/incident-detail.tsx'
-import { IncidentList } from './views/incidents/incident-list.tsx'
 import { MonitorDetail } from './views/monitors/monitor-detail.tsx'
-import { MonthlyReportsPage } from './views/monthly-reports.tsx'
 import { NotificationsPage } from './views/notifications.tsx'
 import { Overview } from './views/overview.tsx'
 
 const AddMonitor = lazy('the page', async () => (await import('./setup/monitors/add-monitor.tsx')).AddMonitor)
 const DomainPage = lazy(
   'the domain',
-  async () => (await import('./views/domains/domain-detail.tsx')).DomainPage,
+  async () => (await import('./views/domains/domain-page.tsx')).DomainPage,
 )
 const ImportPage = lazy('the page', async () => (await import('./setup/import/page.tsx')).ImportPage)
 const FirstMail = lazy('the page', async () => (await import('./setup/monitors/first-mail.tsx')).FirstMail)
@@ -53,7 +48,16 @@ const ReportDomains = lazy(
   async () => (await import('./aggregate-reports/pages.tsx')).ReportDomainPages,
 )
 const WarningList = lazy('the page', async () => (await import('./views/warning-list.tsx')).WarningList)
-const ServerWindows = lazy('the page', async () => (await import('./setup/server-windows.tsx')).ServerWindows)
+const DomainList = lazy('the page', async () => (await import('./views/domains/domain-list.tsx')).DomainList)
+const Customers = lazy('the page', async () => (await import('./customers/pages.tsx')).CustomerPages)
+const IncidentList = lazy(
+  'the page',
+  async () => (await import('./views/incidents/incident-list.tsx')).IncidentList,
+)
+const MonthlyReportsPage = lazy(
+  'the page',
+  async () => (await import('./views/monthly-reports.tsx')).MonthlyReportsPage,
+)
 
 const ofCollection = <T extends { id: string }>(of: Collection<T>) =>
   [of.path, () => <CollectionPages of={of} />] as const
@@ -63,7 +67,8 @@ const views = new Map<string, ComponentType>([
   ['domains', DomainList],
   ['dmarc', ReportDomains],
   ['reporters', Reporters],
-  ['server-windows', ServerWindows],
+  ['server-windows', () => <CollectionPages of={maintenanceWindows} />],
+  ['customers', Customers],
   ['incidents', IncidentList],
   ['warnings', WarningList],
   ['notifications', NotificationsPage],
@@ -81,7 +86,6 @@ const views = new Map<string, ComponentType>([
   ofCollection(contacts),
   ofCollection(schedules),
   ofCollection(policies),
-  ofCollection(customers),
   ofCollection(serviceLevels),
   ofCollection(probes),
   ofCollection(apiKeys),
@@ -94,8 +98,8 @@ export function CurrentPage() {
   if (collection === 'monitors' && id === '') return <Overview />
   if (collection === 'monitors') return id === 'new' ? <AddMonitor /> : <OfMonitor id={id} action={action} />
   if (collection === 'incidents' && id !== '') return <IncidentDetail id={id} />
-  if (collection === 'domains' && id !== '') return <DomainPage key={id} id={id} />
-  if (collection === 'groups' && action !== '') return <GroupPage of={{ customer_id: id, group: action }} />
+  // `groups` is the name in released links.
+  if (['domains', 'groups'].includes(collection) && id !== '') return <DomainPage />
   const View = views.get(collection)
   if (View && mayOpen(me, collection)) return <View />
   return <Page title={View ? 'You do not have access to this page' : 'Page not found'} />

@@ -75,9 +75,8 @@ test.skipIf(chromiumPath === undefined || whyNoDovecot() !== undefined)(
     await page.goto(`${served.url}/${/#link=\S+/.exec(await served.command('sign-in'))}`)
     await press('Sign in')
     await follow('Domains')
-    expect(await page.getByRole('link', { name: 'DMARC and TLS' }).count()).toBe(0)
     await follow('acme.example')
-    await page.getByText('DMARC and TLS reports').click()
+    await follow('Senders')
     await follow('set up a mailbox')
 
     await page.getByLabel('E-mail address').fill(address)
@@ -111,7 +110,7 @@ test.skipIf(chromiumPath === undefined || whyNoDovecot() !== undefined)(
     await follow('Monitors')
     await follow('Domains')
     await follow('acme.example')
-    await page.getByText('Records to publish').click()
+    await follow('Senders')
     await see(`v=DMARC1; p=none; rua=mailto:dmarc@acme.example,mailto:${address}`)
     await look('report-records')
 
@@ -132,8 +131,8 @@ test.skipIf(chromiumPath === undefined || whyNoDovecot() !== undefined)(
     await page.getByLabel('Customer').selectOption({ label: 'Bolt' })
     await press('Assign now')
     await see('These reports cause no warnings')
-    await press('Delete')
-    await press('Delete now')
+    await press('Delete reports')
+    await press('Delete reports now')
     await see('Upload reports')
   },
 )

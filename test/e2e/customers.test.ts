@@ -61,6 +61,7 @@ describe.skipIf(chromiumPath === undefined)('a hosting company', () => {
     const page = await open(api.operatorKey, '#/customers')
     await field(page, 'Label').fill('server=MX7')
     await page.getByRole('link', { name: 'Globex' }).waitFor({ state: 'detached' })
+    await page.getByRole('link', { name: 'Acme', exact: true }).click()
     await see(page, 'ID C-Acme')
     await page.getByRole('link', { name: 'server=mx7' }).click()
     await see(page, '1 of 2')

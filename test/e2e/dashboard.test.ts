@@ -92,7 +92,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     await page.goto('/#/audit-log')
     await see('this page retries automatically')
     await page.unroute(audit)
-    await page.getByRole('main').getByRole('listitem').first().waitFor()
+    await page.getByRole('main').getByRole('rowheader').first().waitFor()
   })
 
   it('shows live that mail is stuck, where, and who knows', async () => {
@@ -217,7 +217,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     })
     await scene.fail(own.roundTrip)
     await open()
-    await headline('2 monitors are up')
+    await headline('1 monitor is down during maintenance')
     await page.getByRole('article').getByText('Maintenance until').waitFor()
     expect(await page.title()).toBe('Mailscout')
     await page.goto(`/#/monitors/${id}?tab=alerts`)

@@ -209,7 +209,6 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
 
       await expect.poll(() => get('/domains')).toMatchObject({ data: [{ lacking: ['dmarc'] }] })
       await open(`domains/${(await get('/domains')).data[0].id}`)
-      await page.getByText(/^\d not checked$/).click()
       await see('No message from this domain has been checked yet')
       await look('domain')
       expect(await mainText()).toMatch(/No working DMARC · \d not checked/)

@@ -31,7 +31,7 @@ test.skipIf(chromiumPath === undefined)(
     await page.getByText(/^Live$/).waitFor()
     await page.goto('/#/warnings')
     const names = () =>
-      expect.poll(async () => (await page.locator('.warning-row h3 a').allTextContents()).toSorted())
+      expect.poll(async () => (await page.locator('.warning-subject a').allTextContents()).toSorted())
     await names().toEqual(['Daily backup', 'Mail', 'Probe eu-1', 'Probe sa-1', 'mx1', 'slack of Alice'])
     const { SCREENSHOTS } = process.env
     expect(await checkPage(page, SCREENSHOTS && `${SCREENSHOTS}/warnings`)).toEqual([])

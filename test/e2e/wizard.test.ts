@@ -203,7 +203,7 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
     const held: Route[] = []
     await ann.page.clock.install()
     await ann.page.route('**/progress', (route) => void held.push(route))
-    await expect.poll(() => held.length).toBe(1)
+    await expect.poll(() => held.length).toBeGreaterThan(0)
     await ann.page.clock.runFor(9000)
     expect(held).toHaveLength(1)
     await held[0]?.fulfill({ status: 503, json: {} })

@@ -5,6 +5,7 @@ import { CustomerFilter } from '../parts/filters.tsx'
 import { LoadingPage } from '../parts/loading-page.tsx'
 import { Page, PagedList } from '../parts/page.tsx'
 import { Loaded, Panel } from '../parts/panel.tsx'
+import { byId, type Column, Table } from '../parts/table.tsx'
 import { Age } from '../parts/time.tsx'
 import { useLoad } from '../state/hooks.ts'
 import { useCustomers } from '../state/lists.ts'
@@ -34,8 +35,27 @@ function List() {
   const { customer } = route.params
   const path = withQuery('/people', { customer_id: customer })
   const hasCustomers = me.customer_id === null && !hasOneCustomer
-  const ownerOf = (person: Person) =>
-    hasCustomers && customers.find(({ id }) => id === person.customer_id)?.name
+  const columns: (Column<Person> | false)[] = [
+    {
+      label: 'Name',
+      cell: (person) => (
+        <>
+          <a href={`#/people/${person.id}`}>{person.name}</a>
+          {person.id === me.key_id && ' (you)'}
+          <span class="fact-note">{signInText(person)}</span>
+        </>
+      ),
+    },
+    hasCustomers && {
+      label: 'Customer',
+      cell: (person) => customers.find(({ id }) => id === person.customer_id)?.name,
+    },
+    { label: 'Role', cell: (person) => roleOf(person, hasOneCustomer) },
+    {
+      label: 'Last active',
+      cell: ({ last_used_at }) => last_used_at !== null && <Age time={last_used_at} />,
+    },
+  ]
   const invite = (
     <a class="button button-primary" href={withQuery('#/people/new', { customer })}>
       Invite a person
@@ -45,30 +65,7 @@ function List() {
     <Page title="People" about="Who can sign in to this dashboard." tools={mayAct && invite}>
       <div class="filters">{hasCustomers && <CustomerFilter customers={customers} />}</div>
       <PagedList<Person> key={path} path={path} empty="Nobody has an account yet.">
-        {(people) => (
-          <ul class="rows account-rows">
-            {people.map((person) => (
-              <li key={person.id}>
-                <div>
-                  <a class="strong" href={`#/people/${person.id}`}>
-                    {person.name}
-                  </a>
-                  {person.id === me.key_id && ' (you)'}
-                  <p class="quiet small">{signInText(person)}</p>
-                </div>
-                <p class="quiet small">
-                  {[ownerOf(person), roleOf(person, hasOneCustomer)].filter(Boolean).join(' · ')}
-                  {person.last_used_at !== null && (
-                    <>
-                      {' '}
-                      · active <Age time={person.last_used_at} />
-                    </>
-                  )}
-                </p>
-              </li>
-            ))}
-          </ul>
-        )}
+        {(people) => <Table label="People" columns={columns} rows={people} keyOf={byId} />}
       </PagedList>
       {me.customer_id === null && <Rules />}
     </Page>

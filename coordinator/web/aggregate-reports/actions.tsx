@@ -8,8 +8,8 @@ import { ActionError, Loaded } from '../parts/panel.tsx'
 import { Select } from '../parts/select.tsx'
 import { useAction } from '../state/hooks.ts'
 import { useAll } from '../state/lists.ts'
+import { servesSeveral } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
-import { servesSeveral } from './customers.ts'
 
 export function Actions({ domain }: { domain: ReportDomain }) {
   const session = useSession()
@@ -24,7 +24,7 @@ export function Actions({ domain }: { domain: ReportDomain }) {
           {(close) => <Assign domain={domain} close={close} />}
         </Dialog>
       )}
-      <Confirm button="Delete" title={`Delete the reports on ${domain.name}?`} act={remove}>
+      <Confirm button="Delete reports" title={`Delete the reports on ${domain.name}?`} act={remove}>
         <p>
           {domain.last_day === null
             ? 'It has no reports, so this ends its assignment.'
@@ -35,9 +35,18 @@ export function Actions({ domain }: { domain: ReportDomain }) {
   )
 }
 
+/** Empty without a suggestion. */
+export function suggestionText({ suggested_customers }: ReportDomain): string {
+  if (suggested_customers.length === 0) return ''
+  return `Monitored by ${suggested_customers.map(({ name }) => name).join(' and ')}.`
+}
+
+const onlySuggested = ({ suggested_customers: [first, second] }: ReportDomain) =>
+  second === undefined ? first?.id : undefined
+
 function Assign({ domain, close }: { domain: ReportDomain; close: () => void }) {
   const { api } = useSession()
-  const [customer_id, choose] = useState(domain.customer_id ?? '')
+  const [customer_id, choose] = useState(domain.customer_id ?? onlySuggested(domain) ?? '')
   const [doing, assign] = useAction(async () => {
     const { id } = await api.sendSlow<ReportDomain>('POST', `/report-domains/${domain.id}/assign`, {
       customer_id,
@@ -52,8 +61,11 @@ function Assign({ domain, close }: { domain: ReportDomain; close: () => void }) 
         can add a monitor for any domain, so make sure that it owns this one.
       </p>
       {domain.customer_name !== null && (
-        <p class="strong">If you choose another, {domain.customer_name} loses them, also its own uploads.</p>
+        <p class="strong">
+          If you choose another, {domain.customer_name} keeps only what it uploaded or got at its own address.
+        </p>
       )}
+      {domain.suggested_customers.length > 0 && <p class="strong">{suggestionText(domain)}</p>}
       <Loaded of={useAll<Customer>('/customers')} what="the customers">
         {(customers) => (
           <Select label="Customer" none="Choose…" options={customers} value={customer_id} onChange={choose} />

@@ -3,14 +3,16 @@ import { useState } from 'preact/hooks'
 import type { ReportDomain } from '../../contract/aggregate-reports/domains.ts'
 import { dateText } from '../../core/text/dates.ts'
 import { inUnicode } from '../../core/text/international-domains.ts'
-import { reportDomainHref, withQuery } from '../links.ts'
+import { domainHref, reportDomainHref, withQuery } from '../links.ts'
 import { CustomerFilter, TextFilter } from '../parts/filters.tsx'
 import { Page, PagedList } from '../parts/page.tsx'
 import { optionsFrom, Select } from '../parts/select.tsx'
+import { byId, type Column, Table } from '../parts/table.tsx'
 import { useDebounced } from '../state/hooks.ts'
 import { useCustomers } from '../state/lists.ts'
+import { servesSeveral } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
-import { servesSeveral } from './customers.ts'
+import { suggestionText } from './actions.tsx'
 import { ReportDomainPage } from './domain-page.tsx'
 import { MailboxPanel } from './reading.tsx'
 import { UploadPanel } from './upload.tsx'
@@ -25,11 +27,7 @@ export function ReportDomainPages() {
 function List() {
   const session = useSession()
   const [changes, setChanges] = useState(0)
-  const reload = () => {
-    setChanges((count) => count + 1)
-    // The navigation lists this page once there are reports.
-    session.reload()
-  }
+  const reload = () => setChanges((count) => count + 1)
   const { customer, unassigned, search = '' } = session.route.params
   const query = { customer_id: customer, unassigned, search: useDebounced(search, 300) }
   const path = withQuery('/report-domains', query)
@@ -50,36 +48,38 @@ function List() {
         )}
       </div>
       <PagedList<ReportDomain> key={`${path} ${changes}`} path={path} empty="No reports found.">
-        {(domains) => (
-          <ul class="rows">
-            {domains.map((domain) => (
-              <Row key={domain.id} domain={domain} />
-            ))}
-          </ul>
-        )}
+        {(domains) => {
+          const hasOwners = servesSeveral(session) || domains.some(({ customer_id }) => customer_id === null)
+          const columns = [name, hasOwners && owner, latest]
+          return <Table label="Reported domains" columns={columns} rows={domains} keyOf={byId} />
+        }}
       </PagedList>
       {session.mayAct && <UploadPanel customerId={customer} onDone={reload} />}
     </Page>
   )
 }
 
-function Row({ domain: { id, name, customer_name, last_day } }: { domain: ReportDomain }) {
-  const session = useSession()
-  return (
-    <li>
-      <div>
-        <a class="strong" href={reportDomainHref(id)}>
-          {inUnicode(name)}
-        </a>{' '}
-        {customer_name === null ? (
-          <span class="small strong tone-warn">Not assigned</span>
-        ) : (
-          servesSeveral(session) && <span class="quiet small">{customer_name}</span>
-        )}
-      </div>
-      <span class="quiet small">
-        {last_day === null ? 'No reports' : `Reports up to ${dateText(last_day)}`}
-      </span>
-    </li>
-  )
+const name: Column<ReportDomain> = {
+  label: 'Domain',
+  cell: ({ id, customer_id, name }) => (
+    <a href={customer_id === null ? reportDomainHref(id) : domainHref(customer_id, name, 'senders')}>
+      {inUnicode(name)}
+    </a>
+  ),
+}
+
+const owner: Column<ReportDomain> = {
+  label: 'Customer',
+  cell: (domain) =>
+    domain.customer_name ?? (
+      <>
+        <span class="strong tone-warn">Not assigned</span>
+        <span class="fact-note">{suggestionText(domain)}</span>
+      </>
+    ),
+}
+
+const latest: Column<ReportDomain> = {
+  label: 'Reports up to',
+  cell: ({ last_day }) => (last_day === null ? 'No reports' : dateText(last_day)),
 }

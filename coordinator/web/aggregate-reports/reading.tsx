@@ -1,4 +1,5 @@
 /** How far the report mailbox has been read, for the operator. */
+
 import { useEffect, useState } from 'preact/hooks'
 import type { ReportMailboxStatus, SkippedMessage } from '../../contract/aggregate-reports/mailbox.ts'
 import { amount, several } from '../../core/text/numbers.ts'
@@ -6,7 +7,7 @@ import { reportMailboxHref } from '../links.ts'
 import { PagedList } from '../parts/page.tsx'
 import { ActionError, Loaded, Panel } from '../parts/panel.tsx'
 import { Age, Moment } from '../parts/time.tsx'
-import { useAction, useLoad, useNow } from '../state/hooks.ts'
+import { useAction, useLoad, useRound } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
 
 export const mailboxRequest = '/settings/report-mailbox'
@@ -18,8 +19,11 @@ const reloadMs = 3000
 /** `onRead` is called when a reading has brought new reports. */
 export function MailboxPanel({ onRead }: { onRead: () => void }) {
   const { api } = useSession()
-  const round = Math.floor(useNow() / reloadMs)
-  const [loading, reload] = useLoad(() => api.get<ReportMailboxStatus>(mailboxRequest), String(round))
+  const [loading, reload] = useLoad(
+    () => api.get<ReportMailboxStatus>(mailboxRequest),
+    '',
+    useRound(reloadMs),
+  )
   const { mailbox, reading } = loading.state === 'ready' ? loading.value : { mailbox: null, reading: null }
   const finished = reading?.busy === false ? reading.reports : null
   const [known, setKnown] = useState<number | null>(null)

@@ -4,10 +4,10 @@ import { senderGroups, sumOf } from '../../core/aggregate-reports/report.ts'
 import { groupTexts, shareText } from '../../core/aggregate-reports/text.ts'
 import { dateText } from '../../core/text/dates.ts'
 import { amount, several } from '../../core/text/numbers.ts'
+import { Fold } from '../parts/fold.tsx'
 import { Mark } from '../parts/mark.tsx'
 import { Panel } from '../parts/panel.tsx'
 import type { Mark as MarkText } from '../text/verdicts.ts'
-import { Fold } from '../views/domains/fold.tsx'
 
 type Sender = ReportSummary['senders'][number]
 

@@ -6,8 +6,8 @@ import { amount, several } from '../../core/text/numbers.ts'
 import { errorSentence } from '../api/problem.ts'
 import { withQuery } from '../links.ts'
 import { Panel } from '../parts/panel.tsx'
+import { servesSeveral } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
-import { servesSeveral } from './customers.ts'
 
 type Outcome = { waiting: number; stored: number; duplicates: number; problems: string[] }
 

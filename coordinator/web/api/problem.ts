@@ -30,7 +30,7 @@ export const needsSignIn = (error: unknown): error is ApiError =>
 
 /** No answer, or one from a coordinator that is not ready: the same request may succeed later. */
 export const isTemporary = (error: unknown): boolean =>
-  error instanceof ApiError && (error.status === 0 || error.status === 503)
+  error instanceof ApiError && [0, 429, 502, 503, 504].includes(error.status)
 
 export const isStale = (error: unknown): boolean =>
   error instanceof ApiError && error.code === 'PRECONDITION_FAILED'

@@ -5,11 +5,13 @@ import type { MonitorTarget } from '../../../common/wire/assignment.ts'
 import type { Progress, ResultDetail } from '../../../common/wire/results.ts'
 import type * as keys from '../../contract/access/api-keys.ts'
 import type * as audit from '../../contract/access/audit-log.ts'
+import type * as customerSummaries from '../../contract/access/customer-summaries.ts'
 import type * as customers from '../../contract/access/customers.ts'
 import type * as levels from '../../contract/access/service-levels.ts'
 import type * as contacts from '../../contract/alerting/contacts.ts'
 import type * as policies from '../../contract/alerting/escalation-policies.ts'
 import type * as schedules from '../../contract/alerting/schedules.ts'
+import type * as domainSummaries from '../../contract/domains/domain-summaries.ts'
 import type * as domains from '../../contract/domains/domains.ts'
 import type { Node } from '../../contract/expectation.ts'
 import type * as drains from '../../contract/fleet/drains.ts'
@@ -53,6 +55,7 @@ export type Me = NonNullable<SessionInfo['me']>
 export type ApiKey = Static<typeof keys.ApiKey> & Partial<Static<typeof keys.CreatedApiKey>>
 export type AuditLine = Static<typeof audit.AuditLine>
 export type Customer = Static<typeof customers.Customer>
+export type CustomerSummary = customerSummaries.CustomerSummary
 export type MonthlyReport = reports.MonthlyReport
 export type CustomerUsage = reports.CustomerUsage
 export type LevelPresets = Static<typeof levels.LevelPresets>
@@ -104,6 +107,7 @@ export type Branding = Static<typeof branding.Branding>
 export type Warning = Static<typeof warnings.Warning>
 
 export type Domain = Static<typeof domains.Domain>
+export type DomainSummary = domainSummaries.DomainSummary
 export type DomainDetail = Static<typeof domains.DomainDetail>
 export type DomainCheck = DomainDetail['checks'][number]
 export type DomainChange = Static<typeof domains.DomainChange>

@@ -1,4 +1,4 @@
-/** The way to the pages that the navigation lists only once they are in use. */
+/** The way to the pages that the navigation does not list, or only once they are in use. */
 import { Page } from '../parts/page.tsx'
 
 const features = [
@@ -12,7 +12,7 @@ const features = [
 
 export function MoreFeatures() {
   return (
-    <Page title="More features" about="Each of these appears in the navigation once you use it.">
+    <Page title="More features" about="Mailscout keeps these out of your way until you use them.">
       <ul class="panel rows">
         {features.map(([path, title, about]) => (
           <li key={path}>

@@ -1,23 +1,29 @@
 /** The sidebar. On a phone it is a menu, behind one row of tabs. */
+
 import type { ComponentChildren } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { teamId } from '../../core/access/team.ts'
+import { amount } from '../../core/text/numbers.ts'
 import { Icon } from '../parts/icon.tsx'
+import { SearchDialog } from '../search/dialog.tsx'
+import { useSearchShortcut } from '../search/shortcut.ts'
 import { useLoad } from '../state/hooks.ts'
 import { hasOneHost } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
-import { type InUse, type Section, sectionsFor } from './sections.ts'
+import type { State } from '../state/state.ts'
+import { entryOf, type InUse, type Section, sectionsFor } from './sections.ts'
 
 const tabsOnPhone = 3
 
 /** `children` go at the end of the sidebar. */
 export function Navigation({ children }: { children: ComponentChildren }) {
-  const { me, route, isFirstRun } = useSession()
+  const { me, route, state, isFirstRun } = useSession()
   const [isOpen, setOpen] = useState(false)
   const close = () => setOpen(false)
   useEffect(close, [route.collection, route.id])
-  const here = ['monitors', 'groups'].includes(route.collection) ? '' : route.collection
+  const here = entryOf(route.collection)
   const inUse = useInUse()
+  const search = useSearchShortcut(!isFirstRun)
   const sections = isFirstRun ? [] : sectionsFor(me, inUse, here)
   const isCurrent = ({ pages }: Section) => pages.some(({ path }) => path === here)
   const link = (section: Section) => (
@@ -30,12 +36,19 @@ export function Navigation({ children }: { children: ComponentChildren }) {
     >
       <Icon name={section.icon} />
       {section.name}
+      {section.pages[0]?.path === 'incidents' && <OpenCount state={state} />}
     </a>
   )
   return (
     <>
       <nav class="tab-bar" aria-label="Shortcuts">
         {sections.slice(0, tabsOnPhone).map(link)}
+        {!isFirstRun && (
+          <button type="button" class="section-link" onClick={search.open}>
+            <Icon name="search" />
+            Search
+          </button>
+        )}
         <button type="button" class="section-link" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
           <Icon name="menu" />
           Menu
@@ -43,6 +56,17 @@ export function Navigation({ children }: { children: ComponentChildren }) {
       </nav>
       <div class={isOpen ? 'menu menu-open' : 'menu'}>
         <nav class="sections" aria-label="Main">
+          {!isFirstRun && (
+            <button
+              type="button"
+              class="section-link search-link"
+              aria-keyshortcuts="/ Control+K"
+              onClick={search.open}
+            >
+              <Icon name="search" />
+              Search <kbd>/</kbd>
+            </button>
+          )}
           {sections.map((section) => (
             <div key={section.name}>
               {link(section)}
@@ -52,7 +76,13 @@ export function Navigation({ children }: { children: ComponentChildren }) {
                     <li key={path}>
                       <a
                         href={`#/${path}`}
-                        aria-current={path === here ? (route.id === '' ? 'page' : true) : undefined}
+                        aria-current={
+                          path === here
+                            ? route.id === '' && route.collection === here
+                              ? 'page'
+                              : true
+                            : undefined
+                        }
                         onClick={close}
                       >
                         {title}
@@ -66,7 +96,20 @@ export function Navigation({ children }: { children: ComponentChildren }) {
         </nav>
         {children}
       </div>
+      {search.isOpen && <SearchDialog onChoose={close} onClose={search.close} />}
     </>
+  )
+}
+
+function OpenCount({ state }: { state: State }) {
+  const open = [...state.incidents.values()].filter(({ resolved_at }) => resolved_at === null).length
+  if (open === 0) return null
+  return (
+    <span class="open-count num">
+      {amount(open)}
+      {state.moreOpen && '+'}
+      <span class="hidden"> open</span>
+    </span>
   )
 }
 
@@ -76,11 +119,7 @@ function useInUse(): InUse {
     () => api.list(`/contacts?customer_id=${teamId}`, 1),
     hasOneCustomer && state.loaded ? String(state.loads) : null,
   )
-  const [reporters] = useLoad(() => api.list('/reporters', 1), state.loaded ? String(state.loads) : null)
-  const [reported] = useLoad(() => api.list('/report-domains', 1), state.loaded ? String(state.loads) : null)
   return {
-    dmarc: reported.state === 'ready' && reported.value.items.length > 0,
-    reporters: reporters.state === 'ready' && reporters.value.items.length > 0,
     customers: !hasOneCustomer,
     locations: state.loaded && !hasOneHost(state),
     team: !hasOneCustomer || (staff.state === 'ready' && staff.value.items.length > 0),

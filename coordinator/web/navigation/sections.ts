@@ -3,13 +3,15 @@ import type { Me } from '../api/resources.ts'
 import type { IconName } from '../icons/paths.ts'
 
 /** The parts of Mailscout that an installation may not need. */
-export type InUse = Record<'customers' | 'locations' | 'team' | 'reporters' | 'dmarc', boolean>
+export type InUse = Record<'customers' | 'locations' | 'team', boolean>
 
 type PageEntry = {
   path: string
   title: string
   isFor?: (me: Me) => boolean
   isListed?: (inUse: InUse) => boolean
+  /** The page from which it is reached. It is then not listed itself. */
+  under?: string
 }
 export type Section = { name: string; icon: IconName; pages: PageEntry[] }
 
@@ -24,11 +26,11 @@ const sections: Section[] = [
     pages: [
       { path: '', title: 'Overview' },
       { path: 'domains', title: 'Domains' },
-      { path: 'dmarc', title: 'DMARC and TLS', isListed: ({ dmarc }) => dmarc },
-      { path: 'mail-systems', title: 'Mail systems' },
-      { path: 'reporters', title: 'Reporters', isListed: ({ reporters }) => reporters },
+      { path: 'dmarc', title: 'DMARC and TLS reports', under: 'domains' },
+      { path: 'mail-systems', title: 'Mail systems', under: 'domains' },
+      { path: 'reporters', title: 'Reporters', under: 'domains' },
       { path: 'maintenance-windows', title: 'Maintenance' },
-      { path: 'server-windows', title: 'Server maintenance', ...ofCustomers },
+      { path: 'server-windows', title: 'Server maintenance', ...ofCustomers, under: 'maintenance-windows' },
       { path: 'status-pages', title: 'Status pages' },
     ],
   },
@@ -81,14 +83,30 @@ const sections: Section[] = [
   },
 ]
 
+const allPages = sections.flatMap(({ pages }) => pages)
+const otherNames = new Map([
+  ['monitors', ''],
+  ['groups', 'domains'],
+])
+
+/** The entry of the navigation that stands for a page. */
+export const entryOf = (path: string): string =>
+  allPages.find((page) => page.path === path)?.under ?? otherNames.get(path) ?? path
+
+/** All that this user can open, listed or not. Those about customers only if there are some. */
+export const pagesFor = (me: Me, hasCustomers: boolean): { path: string; title: string }[] =>
+  allPages.filter(
+    ({ path, isListed }) => mayOpen(me, path) && (hasCustomers || isListed !== ofCustomers.isListed),
+  )
+
 export const mayOpen = (me: Me, path: string): boolean =>
   sections.some(({ pages }) => pages.some((page) => page.path === path && (page.isFor?.(me) ?? true)))
 
 /** A page that is not in use is listed while it, or another with the same condition, is open. */
 export function sectionsFor(me: Me, inUse: InUse, here: string): Section[] {
-  const asked = sections.flatMap(({ pages }) => pages).find(({ path }) => path === here)?.isListed
-  const isShown = ({ path, isListed }: PageEntry) =>
-    mayOpen(me, path) && (isListed === asked || (isListed?.(inUse) ?? true))
+  const asked = allPages.find(({ path }) => path === here)?.isListed
+  const isShown = ({ path, isListed, under }: PageEntry) =>
+    under === undefined && mayOpen(me, path) && (isListed === asked || (isListed?.(inUse) ?? true))
   return sections
     .map((section) => ({ ...section, pages: section.pages.filter(isShown) }))
     .filter(({ pages }) => pages.length > 0)

@@ -2,7 +2,7 @@ import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { useAction, useLoad } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
-import { ActionError, Empty, Loaded } from './panel.tsx'
+import { ActionError, Empty, Loaded, Panel } from './panel.tsx'
 
 type Props = {
   title: string
@@ -29,23 +29,32 @@ export function Page({ title, about, tools, children }: Props) {
 type ListProps<T> = {
   path: string
   pageSize?: number | undefined
+  /** The loaded rows are renewed when this changes. */
+  version?: string | number
+  /** Gives the panel a heading. */
+  title?: string
+  tools?: ComponentChildren
   empty: string
-  children: (items: T[]) => ComponentChildren
+  /** `isPartial`: the list has further rows. */
+  children: (items: T[], isPartial: boolean) => ComponentChildren
 }
 
 /** Change the `key` whenever `path` changes. */
-export function PagedList<T>({ path, pageSize = 50, empty, children }: ListProps<T>) {
+export function PagedList<T>({ path, pageSize = 50, version, title, tools, empty, children }: ListProps<T>) {
   const { api } = useSession()
   const [{ items, next }, setRead] = useState({ items: [] as T[], next: null as string | null })
-  const loadMore = async () => {
+  const renew = async () => setRead(await api.list<T>(path, Math.max(pageSize, items.length)))
+  const [doing, more] = useAction(async () => {
     const part = await api.list<T>(path, pageSize, next)
     setRead({ items: [...items, ...part.items], next: part.next })
-  }
-  const [doing, more] = useAction(loadMore)
-  return (
-    <div class="panel">
-      <Loaded of={useLoad(loadMore, path)} what="the list">
-        {() => (items.length === 0 ? <Empty title={empty} /> : children(items))}
+  })
+  const content = (
+    <>
+      <Loaded of={useLoad(renew, path, version)} what="the list">
+        {() => {
+          if (items.length > 0) return children(items, next !== null)
+          return title === undefined ? <Empty title={empty} /> : <p class="quiet">{empty}</p>
+        }}
       </Loaded>
       {next !== null && (
         <button type="button" class="button button-wide" onClick={more}>
@@ -53,6 +62,12 @@ export function PagedList<T>({ path, pageSize = 50, empty, children }: ListProps
         </button>
       )}
       <ActionError of={[doing]} />
-    </div>
+    </>
+  )
+  if (title === undefined) return <div class="panel">{content}</div>
+  return (
+    <Panel title={title} tools={tools}>
+      {content}
+    </Panel>
   )
 }

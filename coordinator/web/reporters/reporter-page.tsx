@@ -1,4 +1,5 @@
 /** One mail server as its reporter sees it. */
+
 import type { Reporter } from '../../contract/reporters/reporters.ts'
 import { isCurrent } from '../../core/reporters/evidence.ts'
 import { Confirm } from '../parts/dialog.tsx'
@@ -6,7 +7,7 @@ import { LoadingPage } from '../parts/loading-page.tsx'
 import { Page } from '../parts/page.tsx'
 import { Empty } from '../parts/panel.tsx'
 import { Age } from '../parts/time.tsx'
-import { useLoad, useNow } from '../state/hooks.ts'
+import { useLoad, useNow, useRound } from '../state/hooks.ts'
 import { useCustomers } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
 import { timeOf } from '../text/time.ts'
@@ -23,7 +24,7 @@ export function ReporterPage({ id }: { id: string }) {
   const { api, hasOneCustomer, reload: reloadAll } = useSession()
   const customers = useCustomers()
   const path = `/reporters/${encodeURIComponent(id)}`
-  const [loading, reload] = useLoad(() => api.get<Reporter>(path), String(Math.floor(useNow() / pollMs)))
+  const [loading, reload] = useLoad(() => api.get<Reporter>(path), path, useRound(pollMs))
   if (loading.state !== 'ready') return <LoadingPage what="the reporter" loading={loading} onRetry={reload} />
   const reporter = loading.value
   const { name, state, customer_id, reported_at } = reporter

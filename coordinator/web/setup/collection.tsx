@@ -7,13 +7,13 @@ import type { Customer, Destination } from '../api/resources.ts'
 import { Form } from '../forms/form.tsx'
 import { type Params, withQuery } from '../links.ts'
 import { Confirm } from '../parts/dialog.tsx'
-import { CustomerFilter, TextFilter } from '../parts/filters.tsx'
+import { CustomerFilter } from '../parts/filters.tsx'
 import { useShowSecrets } from '../parts/new-secrets.tsx'
 import { Page, PagedList } from '../parts/page.tsx'
 import { Empty, Loaded } from '../parts/panel.tsx'
-import { useDebounced, useLoad, useNow } from '../state/hooks.ts'
+import { byId, type Column, Table } from '../parts/table.tsx'
+import { useLoad, useNow } from '../state/hooks.ts'
 import { useAll, useCustomers } from '../state/lists.ts'
-import { usableLabel } from '../state/select.ts'
 import { type Session, useSession } from '../state/session.tsx'
 
 type Item = { id: string; name?: string | null; title?: string; customer_id?: string | null }
@@ -29,9 +29,6 @@ export type Collection<T extends Item> = {
   owned: 'always' | 'maybe' | 'never'
   /** The page size, if smaller than the default. */
   pageSize?: number
-  searchable?: true
-  /** Sets the parameter `label`. */
-  Filter?: ComponentType
   blank: (params: Params, nowMs: number, session: Session) => object
   /** An item's destinations. Saving them may generate secrets and change whether alerts can be sent. */
   destinationsOf?: (item: T) => readonly Destination[]
@@ -39,7 +36,10 @@ export type Collection<T extends Item> = {
   Summary: ComponentType<{ item: T }>
   /** Shown below the edit form. If set, saving leads to the item's page instead of the list. */
   Extra?: ComponentType<{ item: T; reload: () => void }>
+  AboveList?: ComponentType
   BelowList?: ComponentType
+  /** The item has a page of its own, to which its edit form returns. */
+  hasHome?: true
   /** Shown after creation, for a secret that is displayed only once. */
   Created?: ComponentType<{ item: T }>
   /** Replaces the edit form and the removal, for an item that cannot be changed here. */
@@ -70,29 +70,17 @@ function List<T extends Item>({ of }: Of<T>) {
   const { route, mayAct } = useSession()
   const customers = useCustomers()
   const href = useHref(of)
-  const search = useDebounced(of.searchable ? (route.params.search ?? '') : '', 250)
-  const label = usableLabel(useDebounced(of.Filter ? (route.params.label ?? '') : '', 250))
   const path = withQuery(`/${of.path}`, {
-    search,
-    label,
     customer_id: of.owned === 'never' ? '' : route.params.customer,
   })
-  const ownerOf = (item: T) =>
-    customers.length > 1 && customers.find(({ id }) => id === item.customer_id)?.name
-  const rows = (items: T[]) => (
-    <ul class="rows">
-      {items.map((item) => (
-        <li key={item.id}>
-          <p>
-            <a href={href(item.id)}>{nameOf(item)}</a> <span class="quiet">{ownerOf(item)}</span>
-          </p>
-          <p class="quiet">
-            <of.Summary item={item} />
-          </p>
-        </li>
-      ))}
-    </ul>
-  )
+  const ownerOf = (item: T) => customers.find(({ id }) => id === item.customer_id)?.name
+  const hasOwners = customers.length > 1 && of.owned !== 'never' && route.params.customer === undefined
+  const columns: (Column<T> | false)[] = [
+    { label: 'Name', cell: (item) => <a href={href(item.id)}>{nameOf(item)}</a> },
+    hasOwners && { label: 'Customer', cell: ownerOf },
+    { label: 'Details', cell: (item) => <of.Summary item={item} /> },
+  ]
+  const rows = (items: T[]) => <Table label={of.title} columns={columns} rows={items} keyOf={byId} />
   return (
     <Page
       title={of.title}
@@ -105,16 +93,13 @@ function List<T extends Item>({ of }: Of<T>) {
         )
       }
     >
-      <div class="filters">
-        {of.owned !== 'never' && <CustomerFilter customers={customers} />}
-        {of.searchable && <TextFilter name="search" label="Search" type="search" />}
-        {of.Filter && <of.Filter />}
-      </div>
+      {of.AboveList && <of.AboveList />}
+      <div class="filters">{of.owned !== 'never' && <CustomerFilter customers={customers} />}</div>
       <PagedList<T>
         key={path}
         path={path}
         pageSize={of.pageSize}
-        empty={search || label ? 'No matches.' : `No ${of.one.replace(/cy$/, 'cie')}s yet.`}
+        empty={`No ${of.one.replace(/cy$/, 'cie')}s yet.`}
       >
         {rows}
       </PagedList>
@@ -145,10 +130,10 @@ function New<T extends Item>({ of }: Of<T>) {
     )
   const onDone = (item: T) => {
     if (of.destinationsOf) showSecrets(of.destinationsOf(item))
-    // A second customer or a first reporter changes the navigation.
-    if (of.destinationsOf || ['customers', 'reporters'].includes(of.path)) session.reload()
+    // A second customer changes the navigation.
+    if (of.destinationsOf || of.path === 'customers') session.reload()
     if (of.Created) setCreated(item)
-    else location.replace(href(of.Extra && item.id))
+    else location.replace(href(of.Extra || of.hasHome ? item.id : ''))
   }
   const form = (customer_id?: string) => (
     <div class="panel" key={customer_id}>
@@ -231,6 +216,7 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
         <of.fixed.Notice />
       </Page>
     )
+  const backHref = href(of.hasHome ? id : '')
   const { verb, isDone } = of.deletion ?? { verb: 'Delete' }
   const remove = async () => {
     await api.send('DELETE', path)
@@ -241,7 +227,7 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
   const onSaved = (changed: T) => {
     showSecrets(of.destinationsOf?.(changed) ?? [])
     reloadAll()
-    if (!of.Extra) return location.assign(href())
+    if (!of.Extra) return location.assign(backHref)
     setSaved(true)
     // The form is remounted, which would otherwise lose the focus.
     status.current?.focus()
@@ -268,8 +254,8 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
           submit="Save"
           onDone={onSaved}
           beside={
-            <a class="button" href={href()}>
-              Back to list
+            <a class="button" href={backHref}>
+              {of.hasHome ? 'Cancel' : 'Back to list'}
             </a>
           }
         >

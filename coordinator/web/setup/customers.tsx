@@ -9,15 +9,13 @@ import { IdentifierFields } from '../forms/identifier-fields.tsx'
 import { ListField } from '../forms/list-field.tsx'
 import { nodeAt } from '../forms/values.ts'
 import { withQuery } from '../links.ts'
-import { LabelFilter, LabelLinks } from '../parts/labels.tsx'
-import { Loaded, Panel } from '../parts/panel.tsx'
+import { LabelLinks } from '../parts/labels.tsx'
+import { Loaded } from '../parts/panel.tsx'
 import { useDebounced, useLoad } from '../state/hooks.ts'
-import { useAll, useCustomers } from '../state/lists.ts'
+import { useAll } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
 import type { Collection } from './collection.tsx'
-import { PauseButtons } from './monitors/pause.tsx'
 import { levelText } from './service-levels.tsx'
-import { SuspensionButtons } from './suspension.tsx'
 
 export const blankCustomer = {
   service_level: 'standard',
@@ -30,7 +28,7 @@ export const customers: Collection<Customer> = {
   one: 'customer',
   about: 'Each customer has their own monitors, contacts and API keys, and cannot see other customers.',
   owned: 'never',
-  searchable: true,
+  hasHome: true,
   blank: () => blankCustomer,
   Fields: ({ isNew }) => (
     <>
@@ -45,35 +43,12 @@ export const customers: Collection<Customer> = {
       <IdentifierFields />
     </>
   ),
-  Filter: () => <LabelFilter known={useCustomers().map(({ labels }) => labels)} />,
   Summary: ({ item }) => (
     <>
       {item.suspension && <strong class="tone-warn">Suspended. </strong>}
       Service level “{item.service_level}”, {monitorText(item)}
       {item.external_id !== null && `, ID ${item.external_id}`} <LabelLinks labels={item.labels} />
     </>
-  ),
-  Extra: ({ item, reload }) => (
-    <Panel title="Monitors">
-      <div class="actions">
-        <a class="button" href={withQuery('#/', { customer: item.id })}>
-          Show monitors
-        </a>
-        <a class="button" href={withQuery('#/reports', { customer: item.id })}>
-          Show reports
-        </a>
-        {item.monitors > 0 && !item.suspension && (
-          <PauseButtons
-            of="customers"
-            id={item.id}
-            name={`all monitors of ${item.name}`}
-            pause={item.monitors_paused > 0 ? {} : null}
-            onChange={reload}
-          />
-        )}
-        <SuspensionButtons customer={item} onChange={reload} />
-      </div>
-    </Panel>
   ),
   DeleteWarning: ({ item }) => (
     <>

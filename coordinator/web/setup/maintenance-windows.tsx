@@ -3,6 +3,7 @@ import { several } from '../../core/text/numbers.ts'
 import type { MaintenanceWindow, Monitor } from '../api/resources.ts'
 import { Choices, Field } from '../forms/fields.tsx'
 import { useForm } from '../forms/form.tsx'
+import { lazy } from '../parts/lazy.tsx'
 import { Loaded } from '../parts/panel.tsx'
 import { optionsFrom, Select } from '../parts/select.tsx'
 import { useNow } from '../state/hooks.ts'
@@ -18,6 +19,7 @@ export const maintenanceWindows: Collection<MaintenanceWindow> = {
   about: 'During a maintenance window, tests keep running but no alerts are sent.',
   owned: 'always',
   blank: ({ monitor }, nowMs) => ({ ...comingHour(nowMs), monitor_ids: monitor && [monitor] }),
+  AboveList: lazy('the windows', async () => (await import('./server-windows.tsx')).ServerWindows),
   Fields,
   Summary({ item }) {
     const monitors = item.monitor_ids ? several(item.monitor_ids.length, 'monitor') : 'all monitors'
@@ -37,7 +39,7 @@ function OfOperator() {
     <p class="panel">
       {useSession().me.customer_id === null ? (
         <>
-          This is the customer’s part of a window under <a href="#/server-windows">Server maintenance</a>.
+          This is the customer’s part of a window for a <a href="#/server-windows">whole server</a>.
         </>
       ) : (
         'Your provider opened this window, and only they can change or end it.'

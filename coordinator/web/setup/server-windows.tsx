@@ -1,102 +1,146 @@
 /** The operator's maintenance across customers: opens, lists, extends and ends server windows. */
 
+import { useState } from 'preact/hooks'
 import { coverageText, selectorText } from '../../core/monitors/server-windows.ts'
 import type { ServerWindow } from '../api/resources.ts'
 import { Field } from '../forms/fields.tsx'
 import { FormDialog } from '../forms/form-dialog.tsx'
 import { LabelsField } from '../forms/labels-field.tsx'
 import { Confirm } from '../parts/dialog.tsx'
-import { Page, PagedList } from '../parts/page.tsx'
-import { Empty, Loaded, Panel } from '../parts/panel.tsx'
+import { PagedList } from '../parts/page.tsx'
+import { Loaded, Panel } from '../parts/panel.tsx'
+import { byId, type Column, Table } from '../parts/table.tsx'
 import { Moment } from '../parts/time.tsx'
-import { useLoad, useNow } from '../state/hooks.ts'
+import { useLoad, useRound } from '../state/hooks.ts'
+import { servesSeveral } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
 
 /** Deploy scripts open and end windows too. */
 const reloadMs = 15_000
 const halfHour = { duration_s: 1800 }
 
+/** The lone administrator has no use for them, unless a script opens one or a link leads here. */
 export function ServerWindows() {
-  const { api } = useSession()
-  const round = String(Math.floor(useNow() / reloadMs))
+  const session = useSession()
+  const { api, me, route } = session
   const open = useLoad(
     () => api.list<ServerWindow>('/server-windows?active=true', Number.POSITIVE_INFINITY),
-    round,
+    me.customer_id === null ? '' : null,
+    useRound(reloadMs),
   )
   const [loading, reload] = open
+  const [showsEnded, setShowsEnded] = useState(false)
+  const ids = loading.state === 'ready' ? loading.value.items.map(({ id }) => id) : []
+  if (!servesSeveral(session) && ids.length === 0 && route.collection !== 'server-windows') return null
+  const tools = (
+    <div class="actions">
+      <button
+        type="button"
+        class="button"
+        aria-expanded={showsEnded}
+        onClick={() => setShowsEnded(!showsEnded)}
+      >
+        {showsEnded ? 'Hide' : 'Show'} ended
+      </button>
+      <Start onDone={reload} />
+    </div>
+  )
   return (
-    <Page
-      title="Server maintenance"
-      about="One window for all monitors on a server. Each customer sees only its own monitors in it."
-      tools={<Start onDone={reload} />}
-    >
-      <Panel title="Open">
+    <>
+      <Panel title="Whole servers" tools={tools}>
         <Loaded of={open} what="the open windows">
           {({ items }) =>
             items.length === 0 ? (
-              <Empty title="No window is open." />
+              <p class="quiet">
+                No window is open. One covers all monitors on a server, and each customer sees only its own.
+              </p>
             ) : (
-              <Rows windows={items} onChange={reload} />
+              <Windows windows={items} onChange={reload} />
             )
           }
         </Loaded>
       </Panel>
-      <h2>Ended</h2>
-      {loading.state === 'ready' && (
+      {showsEnded && (
         <PagedList<ServerWindow>
-          key={loading.value.items.map(({ id }) => id).join()}
+          title="Ended"
           path="/server-windows?active=false"
           pageSize={20}
+          version={ids.join()}
           empty="None yet."
         >
-          {(windows) => <Rows windows={windows} onChange={reload} />}
+          {(windows) => <Windows windows={windows} />}
         </PagedList>
       )}
-    </Page>
+      <h2>Single customers and monitors</h2>
+    </>
   )
 }
 
-function Rows({ windows, onChange }: { windows: ServerWindow[]; onChange: () => void }) {
+/** Only open windows have `onChange`. */
+function Windows({ windows, onChange }: { windows: ServerWindow[]; onChange?: () => void }) {
+  const { mayAct } = useSession()
+  const actions: Column<ServerWindow> | false = mayAct &&
+    onChange !== undefined && {
+      label: 'Actions',
+      cell: (window) => <Actions window={window} onChange={onChange} />,
+    }
+  return <Table label="Server windows" columns={[...columns, actions]} rows={windows} keyOf={byId} />
+}
+
+const columns: Column<ServerWindow>[] = [
+  {
+    label: 'Server',
+    cell: (window) => (
+      <>
+        <span class="strong">{selectorText(window)}</span>
+        <span class="fact-note">{window.name}</span>
+      </>
+    ),
+  },
+  {
+    label: 'Covers',
+    cell: (window) => (
+      <>
+        {coverageText(window)}
+        {window.active && window.server !== null && window.addresses.length === 0 && (
+          <p class="tone-warn">DNS gave no address, so monitors that use another name are not covered.</p>
+        )}
+      </>
+    ),
+  },
+  {
+    label: 'Time',
+    cell: ({ starts_at, ends_at }) => (
+      <>
+        <Moment time={starts_at} /> to <Moment time={ends_at} />
+      </>
+    ),
+  },
+]
+
+function Actions({ window, onChange }: { window: ServerWindow; onChange: () => void }) {
   const { api } = useSession()
   return (
-    <ul class="rows with-actions">
-      {windows.map((window) => (
-        <li key={window.id}>
-          <div>
-            <p class="strong">{selectorText(window)}</p>
-            <p class="quiet">
-              {window.name} · {coverageText(window)} · <Moment time={window.starts_at} /> to{' '}
-              <Moment time={window.ends_at} />
-            </p>
-            {window.active && window.server !== null && window.addresses.length === 0 && (
-              <p class="tone-warn">DNS gave no address, so monitors that use another name are not covered.</p>
-            )}
-          </div>
-          {window.active && (
-            <div class="actions">
-              <FormDialog
-                button="Extend"
-                title={`Extend ${selectorText(window)}`}
-                request="POST /server-windows/:id/extend"
-                id={window.id}
-                initial={halfHour}
-                submit="Save"
-                onDone={onChange}
-              >
-                <Field name="duration_s" hint="From now" />
-              </FormDialog>
-              <Confirm
-                button="End"
-                title={`End the maintenance of ${selectorText(window)}?`}
-                act={() => api.post(`/server-windows/${window.id}/end`, {}).then(onChange)}
-              >
-                <p>Monitors that are still down alert after a short grace period.</p>
-              </Confirm>
-            </div>
-          )}
-        </li>
-      ))}
-    </ul>
+    <div class="actions">
+      <FormDialog
+        button="Extend"
+        title={`Extend ${selectorText(window)}`}
+        request="POST /server-windows/:id/extend"
+        id={window.id}
+        initial={halfHour}
+        submit="Save"
+        onDone={onChange}
+      >
+        <Field name="duration_s" hint="From now" />
+      </FormDialog>
+      <Confirm
+        button="End"
+        title={`End the maintenance of ${selectorText(window)}?`}
+        act={() => api.post(`/server-windows/${window.id}/end`, {}).then(onChange)}
+      >
+        <p>Monitors that are still down alert after a short grace period.</p>
+      </Confirm>
+    </div>
   )
 }
 

@@ -1,8 +1,10 @@
 /** The contacts, schedules and policies of the operator's own team, which belong to no customer. */
+
 import { teamId } from '../../core/access/team.ts'
 import { withQuery } from '../links.ts'
 import { Page } from '../parts/page.tsx'
 import { Loaded, Panel } from '../parts/panel.tsx'
+import { byId, type Column, Table } from '../parts/table.tsx'
 import { useAll } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
 import type { Collection } from './collection.tsx'
@@ -34,22 +36,20 @@ function OfTeam<T extends { id: string; name: string }>({ of }: { of: Collection
       Add {of.one}
     </a>
   )
+  const columns: Column<T>[] = [
+    { label: 'Name', cell: ({ id, name }) => <a href={href(id)}>{name}</a> },
+    { label: 'Details', cell: (item) => <of.Summary item={item} /> },
+  ]
   return (
     <Panel title={of.title} tools={add}>
       <Loaded of={useAll<T>(`/${of.path}`, teamId)} what="the list">
-        {(items) => (
-          <ul class="rows">
-            {items.length === 0 && <li class="quiet">None yet.</li>}
-            {items.map((item) => (
-              <li key={item.id}>
-                <a href={href(item.id)}>{item.name}</a>
-                <p class="quiet">
-                  <of.Summary item={item} />
-                </p>
-              </li>
-            ))}
-          </ul>
-        )}
+        {(items) =>
+          items.length === 0 ? (
+            <p class="quiet">None yet.</p>
+          ) : (
+            <Table label={of.title} columns={columns} rows={items} keyOf={byId} />
+          )
+        }
       </Loaded>
     </Panel>
   )

@@ -1,5 +1,5 @@
 import { useCallback, useEffect, useRef, useState } from 'preact/hooks'
-import { retryDelayMs } from '../api/live.ts'
+import { type Loader, startLoader } from '../api/loader.ts'
 import { errorSentence, isTemporary } from '../api/problem.ts'
 import { browser } from '../browser.ts'
 import { useSession } from './session.tsx'
@@ -43,40 +43,46 @@ export type Loading<T> =
 /**
  * Loads when `key` changes, and again when the returned function is called. The result of a superseded load
  * is dropped. A temporary failure is retried, and keeps what was loaded before. Nothing is loaded while `key`
- * is null.
+ * is null. A new `version` renews the value once the current load has ended, so that requests to a slow
+ * coordinator neither pile up nor supersede each other.
  */
-export function useLoad<T>(load: () => Promise<T>, key: string | null): [Loading<T>, () => void] {
+export function useLoad<T>(
+  load: () => Promise<T>,
+  key: string | null,
+  version: string | number = '',
+): [Loading<T>, () => void] {
   const [loading, setLoading] = useState<Loading<T>>({ state: 'loading' })
   const [round, setRound] = useState(0)
   const latest = useRef(load)
   latest.current = load
+  const running = useRef<{ loader: Loader; version: string | number } | null>(null)
   // Incrementing `round` triggers a reload.
   useEffect(() => {
     if (key === null) return
-    let superseded = false
-    let cancelRetry = () => {}
-    const attempt = (count: number): void => {
-      latest.current().then(
-        (value) => !superseded && setLoading({ state: 'ready', value }),
-        (error: unknown) => {
-          if (superseded) return
-          const sentence = errorSentence(error)
-          if (!isTemporary(error)) return setLoading({ state: 'failed', sentence })
-          setLoading((old) =>
-            old.state === 'ready' ? { ...old, failure: sentence } : { state: 'failed', sentence },
-          )
-          cancelRetry = browser.setTimer(retryDelayMs(count, browser.random()), () => attempt(count + 1))
-        },
-      )
-    }
-    attempt(1)
-    return () => {
-      superseded = true
-      cancelRetry()
-    }
+    const loader = startLoader(browser, () => latest.current(), {
+      onValue: (value) => setLoading({ state: 'ready', value }),
+      onError(error) {
+        const sentence = errorSentence(error)
+        setLoading((old) =>
+          old.state === 'ready' && isTemporary(error)
+            ? { ...old, failure: sentence }
+            : { state: 'failed', sentence },
+        )
+      },
+    })
+    running.current = { loader, version }
+    return loader.stop
   }, [key, round])
+  useEffect(() => {
+    if (running.current === null || running.current.version === version) return
+    running.current.version = version
+    running.current.loader.renew()
+  }, [version])
   return [loading, useCallback(() => setRound((value) => value + 1), [])]
 }
+
+/** A `version` for `useLoad` that changes every `everyMs`. */
+export const useRound = (everyMs: number): number => Math.floor(useNow() / everyMs)
 
 /**
  * Like `useLoad`, and loads again `everyMs` after each answer, so that requests to a slow coordinator never

@@ -1,12 +1,34 @@
-/** Groups open incidents, and picks the acknowledgement that applies to the current user. Pure. */
+/** Groups incidents, and picks the acknowledgement that applies to the current user. Pure. */
 import type { Incident, Me } from '../api/resources.ts'
 
-/** Groups confirmed outages by server, at the position of the first. Other incidents stay separate. */
-export const byServer = (incidents: readonly Incident[], isGrouped: (incident: Incident) => boolean) => [
-  ...Map.groupBy(incidents, (incident) =>
-    incident.kind === 'down' && isGrouped(incident) ? (incident.server ?? incident.id) : incident.id,
-  ).values(),
-]
+type Span = { fromMs: number; toMs: number }
+
+const spanOf = ({ since_at, resolved_at }: Incident): Span => ({
+  fromMs: Date.parse(since_at),
+  toMs: resolved_at === null ? Number.POSITIVE_INFINITY : Date.parse(resolved_at),
+})
+
+/**
+ * Groups the confirmed incidents that overlap at one server, at the position of the first. Open and resolved
+ * ones stay apart, and so do those in maintenance and the others, because one row could not describe both.
+ */
+export function byOutage(incidents: readonly Incident[], isInMaintenance: (incident: Incident) => boolean) {
+  const groups: (Span & { key: string; members: Incident[] })[] = []
+  for (const incident of incidents) {
+    const { id, kind, server, resolved_at } = incident
+    const state = resolved_at === null ? isInMaintenance(incident) : 'resolved'
+    const key = kind === 'down' && server !== null ? `${server} ${state}` : id
+    const { fromMs, toMs } = spanOf(incident)
+    const group = groups.findLast((one) => one.key === key && one.fromMs <= toMs && fromMs <= one.toMs)
+    if (group === undefined) groups.push({ key, fromMs, toMs, members: [incident] })
+    else {
+      group.fromMs = Math.min(group.fromMs, fromMs)
+      group.toMs = Math.max(group.toMs, toMs)
+      group.members.push(incident)
+    }
+  }
+  return groups.map(({ members }) => members)
+}
 
 /** An operator acknowledges on behalf of the team if a team policy is running for the incident. */
 export function acknowledgementFor(me: Me, incident: Incident): { at: string | null; by: string | null } {

@@ -1,17 +1,14 @@
 import type { Monitor } from '../api/resources.ts'
 import { uptimeOf } from '../text/availability.ts'
 import { groupKey } from './select.ts'
+import { readSorting, sortedBy } from './sorting.ts'
 import type { Summaries } from './summaries.ts'
 
 export const sortColumns = ['name', 'customer', 'status', 'uptime', 'latency'] as const
 export type SortColumn = (typeof sortColumns)[number]
 export type Order = { column: SortColumn; isReversed: boolean }
 
-/** Parses the URL parameter, such as `uptime`, or `-uptime` for reverse order. */
-export function readOrder(text = ''): Order {
-  const column = sortColumns.find((name) => text === name || text === `-${name}`) ?? 'status'
-  return { column, isReversed: text === `-${column}` }
-}
+export const readOrder = (text = ''): Order => readSorting(text, sortColumns, 'status')
 
 /** The median round-trip time of the locations' latest tests. Null if none passed. */
 export function latencyOf({ verdicts, pause }: Monitor): number | null {
@@ -30,17 +27,13 @@ function inOrder(
 ): readonly Monitor[] {
   const sign = isReversed ? -1 : 1
   if (column === 'status') return isReversed ? monitors.toReversed() : monitors
-  if (column === 'name') return monitors.toSorted((a, b) => sign * compare(a.name, b.name))
+  if (column === 'name') return sortedBy(monitors, ({ name }) => name, isReversed)
   if (column === 'customer')
     return monitors.toSorted(
       (a, b) => sign * (compare(a.customer_name, b.customer_name) || compare(a.group, b.group)),
     )
   const figureOf = column === 'latency' ? latencyOf : ({ id }: Monitor) => uptimeOf(summaries.get(id)?.uptime)
-  return monitors.toSorted((a, b) => {
-    const x = figureOf(a)
-    const y = figureOf(b)
-    return x === null || y === null ? Number(x === null) - Number(y === null) : sign * (x - y)
-  })
+  return sortedBy(monitors, figureOf, isReversed)
 }
 
 /** By status, a group goes where its worst monitor is. Any other order is kept, and may split a group. */

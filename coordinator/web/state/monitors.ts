@@ -4,7 +4,7 @@ import { useRef, useState } from 'preact/hooks'
 import { filterIdsMax } from '../../core/monitors/search-words.ts'
 import type { Monitor, Result } from '../api/resources.ts'
 import { withQuery } from '../links.ts'
-import { type Loading, useDebounced, useLoad, useNow } from './hooks.ts'
+import { type Loading, useDebounced, useLoad, useNow, useRound } from './hooks.ts'
 import {
   type Group,
   groupKey,
@@ -12,8 +12,10 @@ import {
   listedMonitors,
   listPath,
   type MonitorQuery,
+  monitorsInOrder,
   monitorsOfGroup,
   searchMonitors,
+  versionOf,
 } from './select.ts'
 import { useSession } from './session.tsx'
 import { needsSummary, type Summaries } from './summaries.ts'
@@ -67,7 +69,6 @@ const summariesMs = 2000
 /** Loads the summaries that did not come with the list, or are outdated. */
 export function useSummaries(monitors: readonly Monitor[]): Summaries {
   const { api, state, dispatch } = useSession()
-  const round = String(Math.floor(useNow() / summariesMs))
   const ids = monitors.filter((monitor) => needsSummary(state, monitor)).map(({ id }) => id)
   useLoad(
     async () => {
@@ -77,7 +78,8 @@ export function useSummaries(monitors: readonly Monitor[]): Summaries {
       )
       dispatch({ type: 'summaries_loaded', monitors: items })
     },
-    ids.length > 0 && state.link.state === 'live' ? round : null,
+    ids.length > 0 && state.link.state === 'live' ? '' : null,
+    useRound(summariesMs),
   )
   return state.summaries
 }
@@ -102,6 +104,29 @@ export function useGroup(of: Group) {
     monitors: monitorsOfGroup({ monitors: known }, of),
     more: page?.next ? async () => setRows(rows + pageRows) : null,
     loading: isListed || page ? null : loading,
+    reload,
+  }
+}
+
+/** Like `useGroup`, with the monitors that test a domain of that name from within another mail system. */
+export function useMonitorsOfDomain(of: Group) {
+  const { api, state, dispatch } = useSession()
+  const [rows, setRows] = useState(pageRows)
+  const [loading, reload] = useLoad(
+    async () => {
+      const page = await api.list<Monitor>(listPath({ customer_id: of.customer_id, domain: of.group }), rows)
+      dispatch({ type: 'monitors_loaded', monitors: page.items })
+      return page
+    },
+    `${groupKey(of)} ${rows}`,
+    versionOf(state),
+  )
+  const page = loading.state === 'ready' ? loading.value : undefined
+  const present = (page?.items ?? []).filter(({ id }) => !state.deleted.has(id))
+  return {
+    monitors: monitorsInOrder(present.map((one) => state.monitors.get(one.id) ?? one)),
+    more: page?.next ? async () => setRows(rows + pageRows) : null,
+    loading: page ? null : loading,
     reload,
   }
 }
@@ -140,15 +165,14 @@ function useFound(query: MonitorQuery): MonitorList {
   const [wanted, setWanted] = useState({ path, rows: pageRows })
   const rows = wanted.path === path ? wanted.rows : pageRows
   const isLive = state.link.state === 'live'
-  // When the counts change, the search results may have changed too.
-  const key = `${asked} ${rows} ${state.loads} ${JSON.stringify(state.counts)}`
   const [loading] = useLoad(
     async (): Promise<Found> => {
       const { items, next } = await api.list<Monitor>(asked, rows)
       dispatch({ type: 'monitors_loaded', monitors: items })
       return { path: asked, monitors: items, next }
     },
-    asked === '' || !isLive ? null : key,
+    asked === '' || !isLive ? null : `${asked} ${rows}`,
+    versionOf(state),
   )
   if (isLive && loading.state === 'ready' && loading.value.path === path) {
     const { monitors, next } = loading.value

@@ -28,10 +28,21 @@ export const hasFilter = ({ search, standing, customer, label }: MonitorQuery): 
 export const listPath = (filter: Params = {}): string =>
   withQuery('/monitors', { order: 'grouped', include: 'summary', ...filter })
 
+/** Changes whenever a list that shows the status of monitors may have changed. */
+export const versionOf = ({ loads, counts }: State): string => `${loads} ${JSON.stringify(counts)}`
+
 export const isUp = (monitor: Monitor): boolean => statusOf(monitor) === 'up'
 
 const countedStatus = (monitor: Monitor, nowMs: number) =>
   !monitor.pause && inMaintenance(monitor, nowMs) ? 'maintenance' : statusOf(monitor)
+
+/** The status of the worst of these monitors. `paused` only if all are, and null if there are none. */
+export function standingOf(monitors: readonly Monitor[], nowMs: number) {
+  const running = monitors.filter(({ pause }) => !pause)
+  if (running.length === 0) return monitors.length === 0 ? null : 'paused'
+  const shown = running.map((monitor) => (isUp(monitor) ? 'up' : countedStatus(monitor, nowMs)))
+  return statuses.find((status) => shown.some((one) => one === status)) ?? 'up'
+}
 
 /** Matches the coordinator's order: monitors that are up come last, even in maintenance. */
 function severity(monitor: Monitor): number {
@@ -83,6 +94,10 @@ export const showsCustomers = ({
   !hasOneCustomer &&
   (listed.next !== null || new Set([...monitors.values()].map(({ customer_id }) => customer_id)).size > 1)
 
+/** Unlike `showsCustomers`, this also counts customers without monitors. */
+export const servesSeveral = ({ me, hasOneCustomer }: { me: Me; hasOneCustomer: boolean }): boolean =>
+  me.customer_id === null && !hasOneCustomer
+
 const unproblematic: readonly string[] = ['maintenance', 'pending', 'paused', 'up']
 
 export const isTroubled = (monitor: Monitor, nowMs: number): boolean =>
@@ -125,14 +140,16 @@ export function changesCounts({ monitors }: State, { kind, resource }: StreamEve
 /** At most this many monitors with problems are loaded automatically, which is more than anyone can scan. */
 export const troubledShownMax = 200
 
+/** False for a monitor that is not loaded. */
+export function isInMaintenance({ monitors }: State, { monitor_id }: Incident, nowMs: number): boolean {
+  const monitor = monitors.get(monitor_id)
+  return monitor !== undefined && countedStatus(monitor, nowMs) === 'maintenance'
+}
+
 /** Newest first, because the user was probably just alerted. Those in maintenance come last. */
-export function openIncidents({ incidents, monitors }: State, nowMs: number): Incident[] {
-  const rank = ({ monitor_id }: Incident): number => {
-    const monitor = monitors.get(monitor_id)
-    const status = monitor === undefined ? null : countedStatus(monitor, nowMs)
-    return status === 'maintenance' ? 1 : 0
-  }
-  return [...incidents.values()]
+export function openIncidents(state: State, nowMs: number): Incident[] {
+  const rank = (incident: Incident): number => Number(isInMaintenance(state, incident, nowMs))
+  return [...state.incidents.values()]
     .filter((incident) => incident.resolved_at === null)
     .sort((a, b) => rank(a) - rank(b) || compareText(b.opened_at, a.opened_at))
 }
@@ -169,9 +186,9 @@ export function searchMonitors(
   const labels = readLabelFilter(label) ?? {}
   const codes = Map.groupBy(incidents.values(), ({ monitor_id }) => monitor_id)
   const found = [...monitors.values()].filter((monitor) => {
-    const { id, name, target, customer_name, decision } = monitor
+    const { id, name, group, target, customer_name, decision } = monitor
     const exact = [decision, ...(codes.get(id) ?? []).map(({ code }) => code.toLowerCase())]
-    const text = [id, name, target.address ?? target.domain ?? '', target.host ?? '', customer_name]
+    const text = [id, name, group, target.address ?? target.domain ?? '', target.host ?? '', customer_name]
       .join('\n')
       .toLowerCase()
     const isWanted = standing === null || countedStatus(monitor, nowMs) === standing

@@ -37,6 +37,45 @@ export const isTrouble = ({ status }: Pick<DomainCheck, 'status'>): boolean =>
 
 export const missingMark: Mark = { tone: 'warn', shape: 'alert', word: 'Missing', meaning: '' }
 
+/** Each is checked twice: by its record, and in a returned message. */
+export const authenticationChecks = {
+  SPF: { record: 'spf', message: 'message_spf' },
+  DKIM: { record: 'dkim', message: 'message_dkim' },
+  DMARC: { record: 'dmarc', message: 'message_dmarc' },
+} as const
+export type Authentication = keyof typeof authenticationChecks
+export const authentications = Object.keys(authenticationChecks) as Authentication[]
+
+type Checked = Pick<Domain, 'summary' | 'lacking'>
+
+/** Only a message shows that it works. A record alone is `Published`. */
+export function authenticationMark({ summary, lacking }: Checked, which: Authentication): Mark {
+  const { record, message } = authenticationChecks[which]
+  const statusOf = (name: string) => summary.find(({ check }) => check === name)?.status
+  const trouble = (['bad', 'suspected'] as const).find((one) => [record, message].map(statusOf).includes(one))
+  if (trouble !== undefined) return checkMarks[trouble]
+  if (lacking.includes(record) || lacking.includes(message)) return missingMark
+  if (statusOf(message) === 'good')
+    return { ...checkMarks.good, word: 'Works', meaning: 'A returned test message passed.' }
+  if (statusOf(record) === 'good')
+    return {
+      ...checkMarks.good,
+      word: 'Published',
+      meaning: 'The record is valid. No message has shown more.',
+    }
+  return { ...checkMarks.unknown, word: 'Not checked' }
+}
+
+/** What is wrong or missing apart from SPF, DKIM and DMARC, each under the name of its check. */
+export function otherProblems({ summary, lacking }: Checked): Mark[] {
+  const shown: string[] = Object.values(authenticationChecks).flatMap((both) => Object.values(both))
+  return summary
+    .filter((one) => !shown.includes(one.check) && (isTrouble(one) || lacking.includes(one.check)))
+    .map((one) =>
+      isTrouble(one) ? namedMark(one) : { ...missingMark, word: checkTitles[one.check], meaning: 'Missing' },
+    )
+}
+
 /** Problems, and then what receivers expect and the domain lacks. Each appears once. */
 export function checksToFix({ checks, monitors, lacking }: DomainDetail): DomainCheck[] {
   const all = [...checks, ...monitors.flatMap((monitor) => monitor.checks)]

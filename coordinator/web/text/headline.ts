@@ -2,9 +2,15 @@ import { amount, several } from '../../core/text/numbers.ts'
 import type { Counts, Incident, Monitor, Probe } from '../api/resources.ts'
 import { untilText } from './maintenance.ts'
 import { ago, howLong, moment, timeOf } from './time.ts'
-import { type DisplayStatus, statusMark, type Tone } from './verdicts.ts'
+import { type DisplayStatus, type Shape, statusMark, type Tone } from './verdicts.ts'
 
-export type StatusSentence = { tone: Tone; status: DisplayStatus | null; text: string; rest: string | null }
+export type StatusSentence = {
+  tone: Tone
+  shape: Shape
+  status: DisplayStatus | null
+  text: string
+  rest: string | null
+}
 
 type Only = Pick<Monitor, 'name' | 'maintenance'>
 type Count = Counts['standings'][number]
@@ -19,8 +25,23 @@ const isAlarming = (count: Count): count is Alarming => count.standing !== 'main
 export function statusSentence({ monitors, standings }: Counts, nowMs: number, only?: Only): StatusSentence {
   const alarming = standings.filter(isAlarming)
   const worst = alarming.find(({ standing }) => standing !== 'paused') ?? alarming[0]
+  const down = standings.find((count) => !isAlarming(count))?.down ?? 0
+  // Nobody is alerted, but mail does not flow, so the headline must not be green.
+  if (down > 0 && ['pending', 'paused', 'up'].includes(worst?.standing ?? 'up')) {
+    const text = `${counted(down, monitors, only)} ${be(down)} down during maintenance`
+    const others = standings
+      .map((count) => (isAlarming(count) ? count : { ...count, monitors: count.monitors - down }))
+      .filter((count) => count.monitors > 0)
+    return { tone: 'idle', shape: 'pause', status: null, text, rest: restSentence(others) }
+  }
   if (worst === undefined)
-    return { tone: 'idle', status: null, text: quietSentence(monitors, nowMs, only), rest: null }
+    return {
+      tone: 'idle',
+      shape: 'ring',
+      status: null,
+      text: quietSentence(monitors, nowMs, only),
+      rest: null,
+    }
   const { standing: status, monitors: affected, flapping } = worst
   const state = status === 'down' && flapping === affected ? 'down again' : states[status]
   const since = sinceText(worst, nowMs)
@@ -28,6 +49,7 @@ export function statusSentence({ monitors, standings }: Counts, nowMs: number, o
   const text = `${counted(affected, monitors, only)} ${verb} ${state}${since}`
   return {
     tone: statusMark(status).tone,
+    shape: statusMark(status).shape,
     status,
     text,
     rest: restSentence(standings.filter((count) => count !== worst)),

@@ -18,14 +18,28 @@ export function timesOfIncident({ outage, since_at, resolved_at }: Incident): Ou
 
 /** `Down since 03:12 UTC at the earliest (4 min)`, `Down from 03:12 UTC to 03:40 UTC (at most 28 min)` */
 export function incidentSpan(incident: Incident, nowMs: number): string {
-  const { start_ms, end_ms, is_upper_bound } = timesOfIncident(incident)
-  const start = moment(start_ms, nowMs)
   const kind =
     incident.flapping && incident.kind === 'down' ? 'Down again' : evaluatedStatusMark(incident.kind).word
+  return `${kind} ${incidentTimes(incident, nowMs)}`
+}
+
+function incidentTimes(incident: Incident, nowMs: number): string {
+  const { start_ms, end_ms, is_upper_bound } = timesOfIncident(incident)
+  const start = moment(start_ms, nowMs)
   if (end_ms === null)
-    return `${kind} since ${start}${is_upper_bound ? ' at the earliest' : ''} (${howLong(nowMs - start_ms)})`
+    return `since ${start}${is_upper_bound ? ' at the earliest' : ''} (${howLong(nowMs - start_ms)})`
   const length = outageDuration({ start_ms, end_ms, is_upper_bound })
-  return `${kind} from ${start} to ${moment(end_ms, nowMs)} (${length})`
+  return `from ${start} to ${moment(end_ms, nowMs)} (${length})`
+}
+
+/** Like `incidentSpan`, from the first start to the last end. `isNamed`: its status is shown beside it. */
+export function groupSpan(incidents: readonly Incident[], nowMs: number, isNamed: boolean): string {
+  const [first] = incidents.toSorted((a, b) => timesOfIncident(a).start_ms - timesOfIncident(b).start_ms)
+  if (first === undefined) return ''
+  if (isNamed && !first.flapping) return incidentTimes(first, nowMs)
+  if (incidents.length === 1 || first.resolved_at === null) return incidentSpan(first, nowMs)
+  const endMs = Math.max(...incidents.map((incident) => timesOfIncident(incident).end_ms ?? nowMs))
+  return `Down between ${moment(timesOfIncident(first).start_ms, nowMs)} and ${moment(endMs, nowMs)}`
 }
 
 /**

@@ -2,6 +2,7 @@ import type { AuditLine } from '../api/resources.ts'
 import { monitorHref, reporterHref, settingsHref, withQuery } from '../links.ts'
 import { CustomerFilter } from '../parts/filters.tsx'
 import { Page, PagedList } from '../parts/page.tsx'
+import { byId, type Column, Table } from '../parts/table.tsx'
 import { Moment } from '../parts/time.tsx'
 import { useCustomers } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
@@ -14,17 +15,16 @@ export function AuditLog() {
         <CustomerFilter customers={useCustomers()} />
       </div>
       <PagedList<AuditLine> key={path} path={path} empty="No changes yet.">
-        {(lines) => (
-          <ul class="rows">
-            {lines.map((line) => (
-              <Line key={line.id} {...line} />
-            ))}
-          </ul>
-        )}
+        {(lines) => <Table label="Changes" columns={columns} rows={lines} keyOf={byId} />}
       </PagedList>
     </Page>
   )
 }
+
+const columns: Column<AuditLine>[] = [
+  { label: 'Change', cell: (line) => <Change {...line} /> },
+  { label: 'Time', cell: ({ at }) => <Moment time={at} />, isFigure: true },
+]
 
 const readable = (name: string) =>
   name.replaceAll('_', ' ').replace(/^(api|sms)\b/, (word) => word.toUpperCase())
@@ -45,7 +45,7 @@ const irregular: Record<string, string> = {
   renew_link: 'renewed the link of',
 }
 
-function Line({ at, actor, action, object, object_name, detail }: AuditLine) {
+function Change({ actor, action, object, object_name, detail }: AuditLine) {
   const [kind = '', id = ''] = object.split(' ')
   const verb = action.split('.')[1] ?? action
   const isWarning = kind === 'finding'
@@ -65,27 +65,22 @@ function Line({ at, actor, action, object, object_name, detail }: AuditLine) {
         ? `#/people/${id}`
         : `#/${kind.replaceAll('_', '-').replace(/cy$/, 'cie')}s/${id}`
   return (
-    <li>
-      <div>
-        <strong>{actor}</strong> {irregular[verb] ?? verb.replace(/e?$/, 'ed')}{' '}
-        {kind === 'sign_in' ? (
-          object_name
-        ) : ['delete', 'remove'].includes(verb) ||
-          ['sms_test', 'test_message', 'discovery', 'status_update', 'root_key'].includes(kind) ? (
-          what
-        ) : (
-          <a href={href}>{what}</a>
-        )}
-        {Object.keys(detail).length > 0 && (
-          <details class="quiet">
-            <summary class="small">Details</summary>
-            <p class="words">{JSON.stringify(detail, null, 1)}</p>
-          </details>
-        )}
-      </div>
-      <p class="quiet">
-        <Moment time={at} />
-      </p>
-    </li>
+    <>
+      <strong>{actor}</strong> {irregular[verb] ?? verb.replace(/e?$/, 'ed')}{' '}
+      {kind === 'sign_in' ? (
+        object_name
+      ) : ['delete', 'remove'].includes(verb) ||
+        ['sms_test', 'test_message', 'discovery', 'status_update', 'root_key'].includes(kind) ? (
+        what
+      ) : (
+        <a href={href}>{what}</a>
+      )}
+      {Object.keys(detail).length > 0 && (
+        <details class="quiet">
+          <summary class="small">Details</summary>
+          <p class="words">{JSON.stringify(detail, null, 1)}</p>
+        </details>
+      )}
+    </>
   )
 }

@@ -1,6 +1,7 @@
 /** The reports page: all customers in one table, or one customer's main figures and downloads. */
 
-import { addMonths, daysOfMonth, monthAt } from '../../core/monthly-reports/period.ts'
+import type { ComponentChildren } from 'preact'
+import { addMonths } from '../../core/monthly-reports/period.ts'
 import {
   doubtText,
   lengthText,
@@ -16,8 +17,10 @@ import { CustomerFilter, TextFilter } from '../parts/filters.tsx'
 import { Page, PagedList } from '../parts/page.tsx'
 import { Empty, Loaded, Panel } from '../parts/panel.tsx'
 import { Select } from '../parts/select.tsx'
+import { type Column, Table } from '../parts/table.tsx'
 import { useLoad, useNow } from '../state/hooks.ts'
 import { useCustomers } from '../state/lists.ts'
+import { lastReportMonth, monthOf, monthText } from '../state/report-month.ts'
 import { useSession } from '../state/session.tsx'
 
 const monthsOffered = 36
@@ -26,20 +29,20 @@ const range = 'range'
 export function MonthlyReportsPage() {
   const { me, state, route, setParams, hasOneCustomer } = useSession()
   const customers = useCustomers()
-  const monthOf = (ms: number) => monthAt(Intl.DateTimeFormat().resolvedOptions().timeZone, ms)
-  const thisMonth = monthOf(useNow())
+  const now = useNow()
   const { first_day, last_day, customer } = route.params
-  const monitors = [...state.monitors.values()].filter(
-    ({ customer_id }) => (customer ?? customer_id) === customer_id,
-  )
-  const isFirstMonth =
-    state.listed.next === null &&
-    monitors.every(({ created_at }) => monthOf(Date.parse(created_at)) >= thisMonth)
-  const month = route.params.month ?? addMonths(thisMonth, isFirstMonth ? 0 : -1)
+  const isOwn = (id: string) => (customer ?? id) === id
+  // The oldest monitor is known only if all are loaded. None is older than its customer.
+  const beginnings =
+    state.listed.next === null
+      ? [...state.monitors.values()].filter(({ customer_id }) => isOwn(customer_id))
+      : customers.filter(({ id }) => isOwn(id))
+  const sinceMs = beginnings.reduce((first, { created_at }) => Math.min(first, Date.parse(created_at)), now)
+  const month = route.params.month ?? lastReportMonth(customers.rest ? 0 : sinceMs, now)
   const asked = month === range ? { first_day, last_day } : { month }
-  const months = Array.from({ length: monthsOffered }, (_, n) => addMonths(thisMonth, -n)).map((id) => ({
+  const months = Array.from({ length: monthsOffered }, (_, n) => addMonths(monthOf(now), -n)).map((id) => ({
     id,
-    name: periodText(daysOfMonth(id)) + (id === thisMonth ? ' so far' : ''),
+    name: monthText(id, now),
   }))
   const isOfAll = me.customer_id === null && !hasOneCustomer && customer === undefined
   const customerId = me.customer_id ?? customer ?? customers[0]?.id
@@ -59,7 +62,7 @@ export function MonthlyReportsPage() {
       {month === range && !first_day ? (
         <Empty title="Choose the first day." />
       ) : isOfAll ? (
-        <AllCustomers asked={asked} />
+        customers.length > 0 && <AllCustomers asked={asked} />
       ) : (
         customerId && <OneCustomer id={customerId} asked={asked} />
       )}
@@ -69,7 +72,7 @@ export function MonthlyReportsPage() {
 
 const fileHref = (path: string, params: Params) => withQuery(`./v1/reports${path}`, params)
 
-function OneCustomer({ id, asked }: { id: string; asked: Params }) {
+export function OneCustomer({ id, asked, tools }: { id: string; asked: Params; tools?: ComponentChildren }) {
   const { api } = useSession()
   const own = `/${encodeURIComponent(id)}`
   const path = withQuery(`/reports${own}`, asked)
@@ -77,7 +80,7 @@ function OneCustomer({ id, asked }: { id: string; asked: Params }) {
   return (
     <Loaded of={useLoad(() => api.get<MonthlyReport>(path), path)} what="the report">
       {(report) => (
-        <Panel title={`${report.customer_name}, ${periodText(report)}`} note={report.time_zone}>
+        <Panel title={`${report.customer_name}, ${periodText(report)}`} note={report.time_zone} tools={tools}>
           <Figures report={report} />
           <div class="actions">
             <a class="button button-primary" href={href({ format: 'html' })} target="_blank" rel="noopener">
@@ -139,52 +142,58 @@ const mailText: Record<string, string> = {
   failed: 'E-mail failed',
 }
 
-const countNames = ['Outages', 'Monitors', 'SMS', 'Team SMS', 'Calls']
+const count = (label: string, of: (one: CustomerUsage) => number | null): Column<CustomerUsage> => ({
+  label,
+  isFigure: true,
+  cell(one) {
+    const value = of(one)
+    return value === null ? '–' : amount(value)
+  },
+})
+
+const figureColumns: Column<CustomerUsage>[] = [
+  {
+    label: 'Uptime',
+    isFigure: true,
+    cell: (one) => (
+      <>
+        {uptimeText(one.uptime)}
+        {one.target_met === false && <Target of={one} />}
+      </>
+    ),
+  },
+  count('Outages', (one) => one.merged_outages),
+  count('Monitors', (one) => one.monitors),
+  count('SMS', (one) => one.sms + one.test_sms),
+  count('Team SMS', (one) => one.team_sms),
+  count('Calls', (one) => one.calls),
+]
 
 function AllCustomers({ asked }: { asked: Params }) {
   const { route } = useSession()
   const path = withQuery('/reports', asked)
-  const row = (one: CustomerUsage) => (
-    <tr key={one.customer_id}>
-      <th scope="row">
-        <a href={withQuery('#/reports', { ...route.params, customer: one.customer_id })}>
-          {one.customer_name}
-        </a>
-        {one.deleted && <span class="quiet"> deleted</span>}
-        {one.mail_state && (
-          <p class="quiet">
-            {mailText[one.mail_state]}
-            {one.mail_response && !/^2\d\d\b/.test(one.mail_response) && `: ${one.mail_response}`}
-          </p>
-        )}
-      </th>
-      <td data-label="Uptime">
-        {uptimeText(one.uptime)}
-        {one.target_met === false && <Target of={one} />}
-      </td>
-      {[one.merged_outages, one.monitors, one.sms + one.test_sms, one.team_sms, one.calls].map((count, n) => (
-        <td key={n} data-label={countNames[n]}>
-          {count === null ? '–' : amount(count)}
-        </td>
-      ))}
-    </tr>
+  const name = (one: CustomerUsage) => (
+    <>
+      <a href={withQuery('#/reports', { ...route.params, customer: one.customer_id })}>{one.customer_name}</a>
+      {one.deleted && <span class="quiet"> deleted</span>}
+      {one.mail_state && (
+        <span class="fact-note">
+          {mailText[one.mail_state]}
+          {one.mail_response && !/^2\d\d\b/.test(one.mail_response) && `: ${one.mail_response}`}
+        </span>
+      )}
+    </>
   )
   return (
     <>
       <PagedList<CustomerUsage> key={path} path={path} pageSize={100} empty="No customers yet.">
         {(rows) => (
-          <table class="usage num" aria-label="All customers">
-            <thead>
-              <tr>
-                {['Customer', 'Uptime', ...countNames].map((name) => (
-                  <th key={name} scope="col" class="quiet">
-                    {name}
-                  </th>
-                ))}
-              </tr>
-            </thead>
-            <tbody>{rows.toSorted((a, b) => a.customer_name.localeCompare(b.customer_name)).map(row)}</tbody>
-          </table>
+          <Table
+            label="All customers"
+            columns={[{ label: 'Customer', cell: name }, ...figureColumns]}
+            rows={rows.toSorted((a, b) => a.customer_name.localeCompare(b.customer_name))}
+            keyOf={({ customer_id }) => customer_id}
+          />
         )}
       </PagedList>
       <div class="actions">

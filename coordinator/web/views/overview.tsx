@@ -2,17 +2,14 @@
 import { useState } from 'preact/hooks'
 import { inUnicode } from '../../core/text/international-domains.ts'
 import { amount } from '../../core/text/numbers.ts'
-import type { Incident } from '../api/resources.ts'
 import { StateShape } from '../parts/mark.tsx'
 import { Panel } from '../parts/panel.tsx'
 import { GroupPath } from '../path/picture.tsx'
 import { useNow } from '../state/hooks.ts'
-import { byServer } from '../state/incident-groups.ts'
-import { groupKey, hasOneHost, openIncidents, showsCustomers } from '../state/select.ts'
+import { byOutage } from '../state/incident-groups.ts'
+import { groupKey, hasOneHost, isInMaintenance, openIncidents, showsCustomers } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
 import { freshnessSentence, probeSentence, statusSentence, whyUnconfirmed } from '../text/headline.ts'
-import { inMaintenance } from '../text/maintenance.ts'
-import { statusMark } from '../text/verdicts.ts'
 import { IncidentCard } from './incidents/incident-card.tsx'
 import { IncidentGroup } from './incidents/incident-group.tsx'
 import { IncidentRow } from './incidents/incident-row.tsx'
@@ -63,12 +60,7 @@ function OpenIncidents() {
   const [rowsShown, setRowsShown] = useState(rowsFirst)
   const now = useNow()
   const open = openIncidents(state, now)
-  // An incident that is in maintenance is not grouped, so that its own card can say so.
-  const isFailing = ({ monitor_id }: Incident) => {
-    const monitor = state.monitors.get(monitor_id)
-    return monitor === undefined || !inMaintenance(monitor, now)
-  }
-  const together = byServer(open, isFailing)
+  const together = byOutage(open, (incident) => isInMaintenance(state, incident, now))
   const groups = together.filter(({ length }) => length > 1)
   const single = together.filter(({ length }) => length === 1).flat()
   const rows = single.slice(cardsShown)
@@ -78,7 +70,7 @@ function OpenIncidents() {
     <>
       <h2 class="hidden">Open incidents</h2>
       {groups.map((group, index) => (
-        <IncidentGroup key={group[0]?.server} incidents={group} hasPath={index === 0} />
+        <IncidentGroup key={group.at(-1)?.id} incidents={group} hasPath={index === 0} />
       ))}
       {single.slice(0, cardsShown).map((incident, index) => (
         <IncidentCard key={incident.id} incident={incident} hasPath={groups.length + index === 0} />
@@ -129,7 +121,7 @@ function Status() {
   const text = lastKnown ? `Last known status: ${sentence.text}` : sentence.text
   return (
     <section class={`headline tone-${lastKnown ? 'idle' : sentence.tone}`} aria-label="Status">
-      <StateShape shape={sentence.status === null ? 'ring' : statusMark(sentence.status).shape} />
+      <StateShape shape={sentence.shape} />
       <div>
         <h1>{text}</h1>
         <p class="status-facts">

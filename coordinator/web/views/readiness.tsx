@@ -6,7 +6,7 @@ import { monitorHref, settingsHref } from '../links.ts'
 import { CopyBlock } from '../parts/copy.tsx'
 import { StateShape } from '../parts/mark.tsx'
 import { TestSms } from '../parts/test-sms.tsx'
-import { useLoad, useNow } from '../state/hooks.ts'
+import { useLoad, useRound } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
 import { readinessHeadline, readinessMark, suggestionMark } from '../text/readiness.ts'
 
@@ -16,10 +16,10 @@ const reloadMs = 15_000
 /** Null until it is loaded, and for a customer. */
 export function useReadiness(): { readiness: Readiness | null; reload: () => void } {
   const { api, me } = useSession()
-  const round = String(Math.floor(useNow() / reloadMs))
   const [loading, reload] = useLoad(
     () => api.get<Readiness>('/readiness'),
-    me.customer_id === null ? round : null,
+    me.customer_id === null ? '' : null,
+    useRound(reloadMs),
   )
   // Keep the last list if loading fails. Another part of the page reports the lost connection.
   const known = useRef<Readiness | null>(null)

@@ -8,7 +8,7 @@ import { useCustomers } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
 import { useWarnings } from '../state/warnings.ts'
 import { subjectNames } from '../text/warnings.ts'
-import { WarningRow } from './warning-row.tsx'
+import { WarningTable } from './warning-row.tsx'
 
 const pageSize = 50
 /** Only the operator has probes and an installation. */
@@ -52,13 +52,8 @@ export function WarningList() {
         <Loaded of={useWarnings(filter, count)} what="the warnings">
           {({ items, complete }) => (
             <>
-              <h2 class="hidden">Results</h2>
               {items.length === 0 && complete && <Empty title="No warnings found." />}
-              <ul class="warning-rows">
-                {items.map((warning) => (
-                  <WarningRow key={warning.id} warning={warning} named />
-                ))}
-              </ul>
+              {items.length > 0 && <WarningTable warnings={items} />}
               {!complete && (
                 <button type="button" class="button button-wide" onClick={() => setCount(count + pageSize)}>
                   Show more

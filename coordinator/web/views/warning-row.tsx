@@ -4,6 +4,7 @@ import { browser } from '../browser.ts'
 import { monitorHref, overviewHref, reporterHref, settingsHref } from '../links.ts'
 import { StateShape } from '../parts/mark.tsx'
 import { ActionError } from '../parts/panel.tsx'
+import { byId, type Column, Table } from '../parts/table.tsx'
 import { Moment } from '../parts/time.tsx'
 import { useAction } from '../state/hooks.ts'
 import { showsCustomers } from '../state/select.ts'
@@ -15,26 +16,42 @@ function toneOf({ state, muted, urgency }: Warning) {
   return urgency === 'highest' ? 'bad' : 'warn'
 }
 
-/** With `named`, the row includes the name of its subject. */
-export function WarningRow({ warning, named = false }: { warning: Warning; named?: boolean }) {
+const shapeOf = ({ state }: Warning) => (state === 'open' ? 'alert' : 'check')
+
+/** On the page of its subject. */
+export const WarningRow = ({ warning }: { warning: Warning }) => (
+  <li class={`warning-row tone-${toneOf(warning)}`}>
+    <StateShape shape={shapeOf(warning)} />
+    <Description warning={warning} />
+    <Actions warning={warning} />
+  </li>
+)
+
+export function WarningTable({ warnings }: { warnings: readonly Warning[] }) {
   const session = useSession()
-  return (
-    <li class={`warning-row tone-${toneOf(warning)}`}>
-      <StateShape shape={warning.state === 'open' ? 'alert' : 'check'} />
+  const subject = (warning: Warning) => (
+    <div class={`warning-subject tone-${toneOf(warning)}`}>
+      <StateShape shape={shapeOf(warning)} />
       <div>
-        {named && (
-          <h3>
-            <a href={subjectHref(warning)}>{warning.name}</a>{' '}
-            {showsCustomers(session) && <span class="quiet small">{warning.customer_name}</span>}
-          </h3>
-        )}
-        <p>{asSentence(warning.text)}</p>
-        <History warning={warning} />
+        <a href={subjectHref(warning)}>{warning.name}</a>
+        {showsCustomers(session) && <span class="fact-note">{warning.customer_name}</span>}
       </div>
-      <Actions warning={warning} />
-    </li>
+    </div>
   )
+  const columns: (Column<Warning> | false)[] = [
+    { label: 'About', cell: subject },
+    { label: 'Warning', cell: (warning) => <Description warning={warning} /> },
+    session.mayAct && { label: 'Actions', cell: (warning) => <Actions warning={warning} />, isFigure: true },
+  ]
+  return <Table label="Warnings" columns={columns} rows={warnings} keyOf={byId} />
 }
+
+const Description = ({ warning }: { warning: Warning }) => (
+  <div>
+    <p>{asSentence(warning.text)}</p>
+    <History warning={warning} />
+  </div>
+)
 
 /** Where its subject is shown, or can be repaired. */
 function subjectHref({

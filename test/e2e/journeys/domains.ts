@@ -36,16 +36,16 @@ export const domainSteps: Steps = {
     await ann.see('1 contact in 2 steps')
 
     publish('mx.acme.example', spf)
-    await ann.press('Domains', 'acme.example')
+    await ann.press('Domains', 'acme.example', 'Deliverability')
     await checkNow(world, 'No working DMARC')
     publish('mx2.acme.example', spf, 'v=spf1 include:newsletter.example -all')
     await checkNow(world, /^Problem$/)
     await ann.see('Merge the records into one.')
-    await ann.page.getByText(/changes? of records/).click()
-    await ann.see('10 mx2.acme.example')
     await ann.look('domain')
+    await ann.press('History')
+    await ann.see('10 mx2.acme.example')
     await ann.press('Domains')
-    await ann.see('SPF record')
+    await ann.page.locator('[data-label=SPF]', { hasText: 'Problem' }).waitFor()
     await ann.look('domains')
 
     await ann.press('Warnings')
@@ -54,7 +54,7 @@ export const domainSteps: Steps = {
     await ann.press('Acknowledge')
     await ann.see('acknowledged by Ann Lee')
     publish('mx2.acme.example', spf)
-    await ann.press('Domains', 'acme.example')
+    await ann.press('Domains', 'acme.example', 'Deliverability')
     await checkNow(world, 'No working DMARC')
   },
 }

@@ -33,7 +33,7 @@ async function signIn(person: Person, key: string): Promise<void> {
 async function openEveryPage(person: Person): Promise<string> {
   const main = person.page.getByRole('navigation', { name: 'Main' })
   const found: string[] = []
-  for (const tab of await main.locator('.section-link').allInnerTexts()) {
+  for (const tab of await main.locator('a.section-link').allInnerTexts()) {
     await person.press(tab)
     const pages = await main.getByRole('listitem').allInnerTexts()
     await person.press(...pages)
@@ -141,10 +141,10 @@ const steps: Steps = {
     await ann.fill({ Name: 'quick', 'Minimum interval': '5s' })
     await ann.press('Add service level')
     await ann.see('interval ≥ 5 s')
-    await ann.press('Customers', 'Acme')
+    await ann.press('Customers', 'Acme', 'Edit')
     await ann.choose('Service level', 'quick: 3 locations, interval ≥ 5 s')
     await ann.press('Save')
-    await ann.see('Saved.')
+    await ann.see('Service level “quick”')
     await ann.press('Overview', 'Acme mail', 'Edit monitor')
     await ann.fill({
       Interval: '10 s',
@@ -252,7 +252,7 @@ const steps: Steps = {
   },
 
   async 'a service with a login is added, changed without its password, found and deleted'({ ann, site }) {
-    await ann.press('Mail systems', 'Add mail system')
+    await ann.press('Domains', 'Mail systems', 'Add mail system')
     await ann.fill({ Name: 'Head office' })
     await ann.press('Add mail system')
     await ann.see('no monitors')
@@ -297,13 +297,15 @@ const steps: Steps = {
       'API keys',
     ]) {
       const name = title.toLowerCase().replace(' ', '-')
-      await ann.press(title)
+      const openList = () => ann.press(...(title === 'Mail systems' ? ['Domains', title] : [title]))
+      await openList()
       await ann.look(name)
-      for (const [page, link] of Object.entries({ new: '.page-head a', one: '.rows a' })) {
+      for (const [page, link] of Object.entries({ new: '.page-head a', one: '.table tbody th a' })) {
         await ann.page.locator(link).first().press('Enter')
+        if (title === 'Customers' && page === 'one') await ann.press('Edit')
         await ann.field(title === 'Customers' ? 'Customer name' : 'Name').waitFor()
         await ann.look(`${name}-${page}`)
-        await ann.press(title)
+        await openList()
       }
     }
     await ann.press('Audit log')
@@ -313,12 +315,12 @@ const steps: Steps = {
     await ann.look('incidents')
     await ann.choose('Acknowledged', 'No')
     await ann.page.reload()
-    await ann.see('No incidents found.')
+    await ann.see('None found.')
   },
 
   async 'each role has its pages, and is signed out when its key is revoked'({ ann, another }) {
     const common =
-      'Monitors: Overview, Domains, Mail systems, Maintenance, Status pages; Incidents: Incidents, Warnings, Notifications; Alerting: Contacts, Schedules, Escalation policies'
+      'Monitors: Overview, Domains, Maintenance, Status pages; Incidents: Incidents, Warnings, Notifications; Alerting: Contacts, Schedules, Escalation policies'
     for (const [role, pages, adds] of [
       [
         'Viewer',
@@ -351,7 +353,7 @@ const steps: Steps = {
   async 'deleting says what stands against it, and what goes with it'({ ann }) {
     await ann.press('Contacts', 'Night shift', 'Delete', 'Delete now')
     await ann.isRefused('remove it there first')
-    await ann.press('Cancel', 'Customers', 'Acme', 'Delete')
+    await ann.press('Cancel', 'Customers', 'Acme', 'Edit', 'Delete')
     await ann.see('contacts: Night shift')
     await ann.look('customer-delete')
     await ann.press('Delete now')

@@ -10,12 +10,15 @@ import { slowDown } from './slow-network.ts'
 
 /** The tabs that contain several pages. */
 const tabs = Object.entries({
-  Monitors: ['Overview', 'Domains', 'Mail systems', 'Maintenance'],
+  Monitors: ['Overview', 'Domains', 'Maintenance'],
   Incidents: ['Incidents', 'Warnings', 'Notifications'],
   Alerting: ['Contacts', 'Schedules', 'Escalation policies', 'Team'],
   Customers: ['Customers', 'Service levels'],
   Settings: ['General', 'Probes', 'API keys', 'Audit log'],
 })
+
+/** The navigation adds the number of open incidents. */
+const nameOf = (name: string) => (name === 'Incidents' ? /^Incidents( \d+ open)?$/ : name)
 
 export class Person {
   readonly page: Page
@@ -55,7 +58,7 @@ export class Person {
       const [tab] = tabs.find(([, pages]) => pages.includes(name)) ?? []
       const main = this.page.getByRole('navigation', { name: 'Main' })
       const isListed = async (name: string) =>
-        (await main.getByRole('link', { name, exact: true }).count()) > 0
+        (await main.getByRole('link', { name: nameOf(name), exact: true }).count()) > 0
       if (tab && (await isListed(tab))) await this.#activate(tab)
       if (tab && !(await isListed(name))) await this.press('Settings', 'More features')
       await this.#activate(name)
@@ -87,7 +90,8 @@ export class Person {
   }
 
   async #activate(name: string): Promise<void> {
-    const control = (role: 'button' | 'link') => this.page.getByRole(role, { name, exact: true })
+    const control = (role: 'button' | 'link') =>
+      this.page.getByRole(role, { name: nameOf(name), exact: true })
     await control('button').or(control('link')).first().press('Enter')
     await drawn(this.page)
     // A page navigates after saving, which would undo the next press.

@@ -65,18 +65,10 @@ test.each([
   ['', {}, ['more']],
   ['customers', {}, ['customers', 'service-levels', 'more']],
   ['', { locations: true }, ['probes', 'more']],
-  [
-    '',
-    { customers: true, locations: true, team: true, reporters: true, dmarc: true },
-    ['dmarc', 'reporters', 'team', 'customers', 'service-levels', 'probes'],
-  ],
+  ['', { customers: true, locations: true, team: true }, ['team', 'customers', 'service-levels', 'probes']],
 ])('at #/%s with %j in use, the optional pages are %j', (here, inUse, expected) => {
   const me = { customer_id: null, scope: 'operator' } as Me
-  const sections = sectionsFor(
-    me,
-    { customers: false, locations: false, team: false, reporters: false, dmarc: false, ...inUse },
-    here,
-  )
+  const sections = sectionsFor(me, { customers: false, locations: false, team: false, ...inUse }, here)
   const paths = sections.flatMap(({ pages }) => pages.map(({ path }) => path))
   expect(paths.filter((path) => /dmarc|reporters|team|customers|levels|probes|more/.test(path))).toEqual(
     expected,

@@ -1,4 +1,5 @@
 /** Drains a probe for service: shows what that does to the monitors, starts the drain and ends it. */
+
 import { useState } from 'preact/hooks'
 import { amount, several } from '../../../core/text/numbers.ts'
 import type { Drain, Probe } from '../../api/resources.ts'
@@ -7,7 +8,7 @@ import { FormDialog } from '../../forms/form-dialog.tsx'
 import { monitorHref, withQuery } from '../../links.ts'
 import { ActionError, Loaded, Panel } from '../../parts/panel.tsx'
 import { Moment } from '../../parts/time.tsx'
-import { useAction, useLoad, useNow } from '../../state/hooks.ts'
+import { useAction, useLoad, useNow, useRound } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { isDrained } from '../../text/probe-health.ts'
 
@@ -26,7 +27,7 @@ export function DrainPanel({ probe }: { probe: Probe }) {
       <FormDialog
         button={drained ? 'Change end' : 'Drain'}
         title={`Drain ${probe.name}`}
-        intro={!drained && <Effect probe={probe} round="" />}
+        intro={!drained && <Effect probe={probe} />}
         request="POST /probes/:id/drain"
         id={probe.id}
         initial={{ duration_s: 3600 }}
@@ -48,7 +49,7 @@ export function DrainPanel({ probe }: { probe: Probe }) {
           <p>
             Drained until <Moment time={probe.drained_until} />. Its absence is not reported until then.
           </p>
-          <Effect probe={probe} round={String(Math.floor(now / reloadMs))} />
+          <Effect probe={probe} />
         </div>
       ) : (
         <p class="quiet">
@@ -61,12 +62,12 @@ export function DrainPanel({ probe }: { probe: Probe }) {
   )
 }
 
-function Effect({ probe, round }: { probe: Probe; round: string }) {
+function Effect({ probe }: { probe: Probe }) {
   const { api } = useSession()
   const [cursor, setCursor] = useState('')
   const path = withQuery(pathOf(probe), { limit: pageSize, cursor })
   return (
-    <Loaded of={useLoad(() => api.get<Drain>(path), `${path} ${round}`)} what="the affected monitors">
+    <Loaded of={useLoad(() => api.get<Drain>(path), path, useRound(reloadMs))} what="the affected monitors">
       {({ moving, untested, staying, failing_elsewhere, losing_quorum: { count, data, next_cursor } }) => (
         <>
           <dl class="probe-facts">

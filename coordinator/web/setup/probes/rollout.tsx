@@ -35,7 +35,8 @@ export function RolloutPanel() {
   const turn = Math.floor(now / (now < testedMs + awaitTestsMs ? pollMs : 10 * pollMs))
   const [loading, reload] = useLoad(
     () => firstNonEmptyPage(api, cursor),
-    JSON.stringify([connected.map(({ id, abilities }) => [id, abilities]), turn, cursor]),
+    JSON.stringify([connected.map(({ id, abilities }) => [id, abilities]), cursor]),
+    turn,
   )
   const steps = loading.state === 'ready' ? loading.value.data : []
   const waiting = steps.filter(({ waiting_for }) => waiting_for.length > 0)

@@ -11,7 +11,7 @@ import type { Row } from './row.tsx'
 import { Cancel } from './section-page.tsx'
 
 export const brandingPath = 'branding'
-const title = 'Name and logo'
+export const title = 'Name and logo'
 const about = 'Shown on the sign-in page, invitations, the dashboard, reports and status pages.'
 
 const Logo = ({ src }: { src: string }) => <img class="logo-preview" src={src} alt="The logo" />

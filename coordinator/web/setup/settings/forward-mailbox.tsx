@@ -13,7 +13,7 @@ import { Cancel } from './section-page.tsx'
 
 export const forwardMailboxRequest = '/settings/forward-mailbox'
 
-const title = 'Forward mailbox'
+export const title = 'Forward mailbox'
 const about =
   'Monitored domains forward their test messages to this mailbox. The probes get its login and delete the ' +
   'tests, so use an account that holds nothing else.'

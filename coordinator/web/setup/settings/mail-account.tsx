@@ -11,7 +11,7 @@ import type { Row } from './row.tsx'
 import { Cancel } from './section-page.tsx'
 
 export const mailAccountPath = 'mail-account'
-const title = 'Account for test messages'
+export const title = 'Account for test messages'
 const about =
   'The built-in probe sends its test messages through this account and reads the replies from its inbox, ' +
   'so this host needs no port 25. Use a separate account at another provider than the one you monitor.'

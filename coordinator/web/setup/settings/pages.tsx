@@ -11,15 +11,25 @@ import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { About } from './about.tsx'
 import { blocklists } from './blocklists.tsx'
-import { BrandingPage, brandingPath, brandingRow } from './branding.tsx'
+import { BrandingPage, brandingPath, brandingRow, title as brandingTitle } from './branding.tsx'
 import { destinations } from './destinations.tsx'
-import { ForwardMailboxPage, forwardMailboxRequest, forwardMailboxRow } from './forward-mailbox.tsx'
+import {
+  ForwardMailboxPage,
+  forwardMailboxRequest,
+  forwardMailboxRow,
+  title as forwardMailboxTitle,
+} from './forward-mailbox.tsx'
 import { heartbeat } from './heartbeat.tsx'
-import { MailAccountPage, mailAccountPath, mailAccountRow } from './mail-account.tsx'
+import {
+  MailAccountPage,
+  mailAccountPath,
+  mailAccountRow,
+  title as mailAccountTitle,
+} from './mail-account.tsx'
 import { destinationNetworks, monitoredNetworks } from './networks.tsx'
 import { publicUrl } from './public-url.tsx'
 import { references } from './references.tsx'
-import { ReportMailboxPage, reportMailboxRow } from './report-mailbox.tsx'
+import { ReportMailboxPage, reportMailboxRow, title as reportMailboxTitle } from './report-mailbox.tsx'
 import { type Row, Rows } from './row.tsx'
 import { lockOf, SectionPage } from './section-page.tsx'
 import { smsGateways } from './sms-gateways.tsx'
@@ -39,6 +49,15 @@ const sections = [
   blocklists,
   references,
 ]
+
+/** For the search. */
+export const settingsPages = [
+  ...sections,
+  { path: mailAccountPath, title: mailAccountTitle },
+  { path: forwardMailboxPath, title: forwardMailboxTitle },
+  { path: reportMailboxPath, title: reportMailboxTitle },
+  { path: brandingPath, title: brandingTitle },
+].map(({ path, title }) => ({ path: `settings/${path}`, title }))
 
 export function SettingsPages() {
   const session = useSession()

@@ -10,7 +10,7 @@ import { ImapMailboxFields, initialMailbox } from './imap-mailbox-fields.tsx'
 import type { Row } from './row.tsx'
 import { Cancel } from './section-page.tsx'
 
-const title = 'Report mailbox'
+export const title = 'Report mailbox'
 const about =
   'Mailscout reads DMARC and TLS reports from this mailbox, and never deletes or marks a message. Each ' +
   "domain's page then shows the records to publish."

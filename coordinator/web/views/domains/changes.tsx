@@ -1,14 +1,8 @@
 /** Changes to a domain's DNS records. */
 import { recordTitles } from '../../../../common/deliverability/checks.ts'
-import { several } from '../../../core/text/numbers.ts'
 import type { DomainChange, DomainDetail } from '../../api/resources.ts'
-import { Failure } from '../../parts/panel.tsx'
+import { PagedList } from '../../parts/page.tsx'
 import { Moment } from '../../parts/time.tsx'
-import { useLoad } from '../../state/hooks.ts'
-import { useSession } from '../../state/session.tsx'
-import { Fold } from './fold.tsx'
-
-const changesMax = 20
 
 export function Values({
   change: { name, before, after },
@@ -36,17 +30,17 @@ export const Lines = ({ values }: { values: readonly string[] }) =>
     </p>
   ))
 
-export function Changes({ domain: { id, checked_at } }: { domain: DomainDetail }) {
-  const { api } = useSession()
-  const read = () => api.list<DomainChange>(`/domains/${id}/changes`, changesMax)
-  const [loading, reload] = useLoad(read, `${id} ${checked_at}`)
-  if (loading.state === 'failed') return <Failure sentence={loading.sentence} onRetry={reload} />
-  if (loading.state !== 'ready' || loading.value.items.length === 0) return null
-  const { items, complete } = loading.value
-  return (
-    <Fold title={`${several(items.length, 'change')} of records`}>
+export const Changes = ({ domain: { id, checked_at } }: { domain: DomainDetail }) => (
+  <PagedList<DomainChange>
+    title="Changes of records"
+    path={`/domains/${id}/changes`}
+    pageSize={20}
+    version={checked_at ?? ''}
+    empty="No record has changed."
+  >
+    {(changes) => (
       <ul class="record-rows">
-        {items.map((change) => (
+        {changes.map((change) => (
           <li key={change.id}>
             <h3>
               {recordTitles[change.kind]}{' '}
@@ -58,7 +52,6 @@ export function Changes({ domain: { id, checked_at } }: { domain: DomainDetail }
           </li>
         ))}
       </ul>
-      {!complete && <p class="quiet small">The API lists the older ones.</p>}
-    </Fold>
-  )
-}
+    )}
+  </PagedList>
+)

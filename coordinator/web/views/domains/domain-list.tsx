@@ -1,28 +1,35 @@
 import { minuteMs } from '../../../../common/durations.ts'
-import { sendsMail } from '../../../../common/monitor-types/kinds.ts'
-import { inUnicode } from '../../../core/text/international-domains.ts'
-import type { Domain, List, Monitor } from '../../api/resources.ts'
-import { domainHref, withQuery } from '../../links.ts'
+import type { DomainSummary } from '../../api/resources.ts'
+import { reportDomainHref, withQuery } from '../../links.ts'
 import { CustomerFilter, TextFilter } from '../../parts/filters.tsx'
-import { Mark } from '../../parts/mark.tsx'
 import { Page, PagedList } from '../../parts/page.tsx'
-import { Panel } from '../../parts/panel.tsx'
 import { optionsFrom, Select } from '../../parts/select.tsx'
-import { useDebounced, useLoad, useNow } from '../../state/hooks.ts'
+import { useDebounced, useRound } from '../../state/hooks.ts'
 import { useCustomers } from '../../state/lists.ts'
-import { showsCustomers } from '../../state/select.ts'
+import { servesSeveral, versionOf } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
-import { domainMark, isTrouble } from '../../text/domains.ts'
-import { CheckSummary } from './checks.tsx'
+import { DomainTable } from './domain-table.tsx'
 
-const about = 'Whether other servers accept the mail of each domain with a round-trip or mailbox monitor.'
+const about = 'Whether each domain receives mail, and whether other servers accept what it sends.'
 
 export function DomainList() {
   const session = useSession()
+  // `bad` is the name in released links.
   const { customer, bad, search = '' } = session.route.params
-  const path = withQuery('/domains', { customer_id: customer, bad, search: useDebounced(search, 300) })
+  const query = { customer_id: customer, problem: bad, search: useDebounced(search, 300) }
+  const path = withQuery('/domain-summaries', query)
+  const tools = (
+    <>
+      <a class="button" href={withQuery(reportDomainHref(''), { customer })}>
+        DMARC and TLS reports
+      </a>
+      <a class="button" href={withQuery('#/mail-systems', { customer })}>
+        Mail systems
+      </a>
+    </>
+  )
   return (
-    <Page title="Domains" about={about}>
+    <Page title="Domains" about={about} tools={tools}>
       <div class="filters">
         <TextFilter name="search" label="Name" type="search" />
         <CustomerFilter customers={useCustomers()} />
@@ -34,46 +41,17 @@ export function DomainList() {
           onChange={(value) => session.setParams({ bad: value })}
         />
       </div>
-      <PagedList<Domain> key={path} path={path} pageSize={100} empty="No domains found.">
-        {(domains) => (
-          <ul class="rows">
-            {domains.map((domain) => (
-              <li key={domain.id} class="domain-state">
-                <div>
-                  <a class="strong" href={domainHref(domain.id)}>
-                    {inUnicode(domain.name)}
-                  </a>{' '}
-                  {showsCustomers(session) && <span class="quiet small">{domain.customer_name}</span>}
-                </div>
-                {isTrouble(domain) ? (
-                  <CheckSummary summary={domain.summary.filter(isTrouble)} />
-                ) : (
-                  <Mark mark={domainMark(domain)} />
-                )}
-              </li>
-            ))}
-          </ul>
+      <PagedList<DomainSummary>
+        key={path}
+        path={path}
+        pageSize={100}
+        version={`${versionOf(session.state)} ${useRound(minuteMs)}`}
+        empty="No domains found."
+      >
+        {(domains, isPartial) => (
+          <DomainTable domains={domains} isPartial={isPartial} withCustomer={servesSeveral(session)} />
         )}
       </PagedList>
     </Page>
-  )
-}
-
-export function DeliverabilityPanel({ monitor }: { monitor: Monitor }) {
-  const { api } = useSession()
-  const round = Math.floor(useNow() / minuteMs)
-  const [loading] = useLoad(
-    () => api.get<List<Domain>>(withQuery('/domains', { monitor_id: monitor.id })),
-    sendsMail(monitor.kind) ? `${monitor.id} ${monitor.notices.length} ${round}` : null,
-  )
-  const [domain] = sendsMail(monitor.kind) && loading.state === 'ready' ? loading.value.data : []
-  if (domain === undefined) return null
-  return (
-    <Panel title="Deliverability" tools={<a href={domainHref(domain.id)}>{inUnicode(domain.name)}</a>}>
-      <div class="stack domain-state">
-        <Mark mark={domainMark(domain)} />
-        {domain.summary.length > 0 && <CheckSummary summary={domain.summary} />}
-      </div>
-    </Panel>
   )
 }

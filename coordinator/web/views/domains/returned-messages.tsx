@@ -2,10 +2,10 @@
 import type { DomainDetail } from '../../api/resources.ts'
 import { monitorHref } from '../../links.ts'
 import { Hops } from '../../parts/hops.tsx'
+import { Panel } from '../../parts/panel.tsx'
 import { Age } from '../../parts/time.tsx'
 import { otherChecks } from '../../text/domains.ts'
 import { CheckRows } from './checks.tsx'
-import { Fold } from './fold.tsx'
 
 type Monitor = DomainDetail['monitors'][number]
 
@@ -13,12 +13,11 @@ export function ReturnedMessages({ monitor, domain }: { monitor: Monitor; domain
   const { id, name, checks, message } = monitor
   if (message === null) return null
   return (
-    <Fold title={`Returned messages of ${name}`}>
+    <Panel title="Returned messages" tools={<a href={monitorHref(id)}>{name}</a>}>
       <Origin message={message} />
       <CheckRows checks={otherChecks(checks, domain)} />
       <Hops hops={message.hops} />
-      <a href={monitorHref(id)}>Open the monitor</a>
-    </Fold>
+    </Panel>
   )
 }
 

@@ -1,15 +1,15 @@
 /** The DNS records and certificates that changed in the day before an incident. */
 import { minuteMs } from '../../../../common/durations.ts'
 import type { CertificateChange, Incident, IncidentChange } from '../../api/resources.ts'
-import { domainHref, monitorHref } from '../../links.ts'
-import { useLoad, useNow } from '../../state/hooks.ts'
+import { domainByIdHref, monitorHref } from '../../links.ts'
+import { useLoad, useRound } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { Values } from '../domains/changes.tsx'
 
 /** Empty without changes. Polls, because the checks triggered by the incident may still find one. */
 export function IncidentChanges({ incident }: { incident: Incident }) {
   const { api } = useSession()
-  const round = Math.floor(useNow() / (minuteMs / 4))
+  const round = useRound(minuteMs / 4)
   const path = `/incidents/${encodeURIComponent(incident.id)}`
   const [loading] = useLoad(
     () =>
@@ -17,7 +17,8 @@ export function IncidentChanges({ incident }: { incident: Incident }) {
         api.get<{ data: IncidentChange[] }>(`${path}/domain-changes`),
         api.get<{ data: CertificateChange[] }>(`${path}/certificate-changes`),
       ]),
-    `${incident.id} ${incident.resolved_at ?? round}`,
+    incident.id,
+    incident.resolved_at ?? round,
   )
   if (loading.state !== 'ready') return null
   const [{ data: records }, { data: certificates }] = loading.value
@@ -28,7 +29,7 @@ export function IncidentChanges({ incident }: { incident: Incident }) {
       <ul class="record-rows">
         {records.map((change) => (
           <li key={change.id}>
-            <a href={domainHref(change.domain_id)}>{change.text}</a>
+            <a href={domainByIdHref(change.domain_id, 'history')}>{change.text}</a>
             <Values change={change} />
           </li>
         ))}

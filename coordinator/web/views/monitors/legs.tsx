@@ -1,4 +1,5 @@
 /** Delivery and return times, as precisely as two clocks allow. The list is collapsed by default. */
+
 import { useState } from 'preact/hooks'
 import { measured } from '../../../core/text/numbers.ts'
 import { asSentence } from '../../api/problem.ts'
@@ -6,7 +7,7 @@ import type { LegsOfTest, LegsReading, Monitor } from '../../api/resources.ts'
 import { StateShape } from '../../parts/mark.tsx'
 import { Failure, Panel } from '../../parts/panel.tsx'
 import { Moment } from '../../parts/time.tsx'
-import { useLoad, useNow } from '../../state/hooks.ts'
+import { useLoad, useRound } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { clockText, intervalText, legsExplanation } from '../../text/legs.ts'
 
@@ -15,11 +16,11 @@ const renewMs = 60_000
 
 export function LegsPanel({ monitor }: { monitor: Monitor }) {
   const { api } = useSession()
-  const now = useNow()
   const [open, setOpen] = useState(false)
   const [loading, reload] = useLoad(
     () => api.get<LegsReading>(`/monitors/${encodeURIComponent(monitor.id)}/legs?limit=${shownMax}`),
-    `${monitor.id} ${Math.floor(now / renewMs)}`,
+    monitor.id,
+    useRound(renewMs),
   )
   return (
     <Panel title="Delivery and return times">

@@ -2,13 +2,14 @@ import { minuteMs } from '../../../../common/durations.ts'
 import { labelsOf } from '../../../core/access/identifiers.ts'
 import { inUnicode } from '../../../core/text/international-domains.ts'
 import type { Incident, Monitor } from '../../api/resources.ts'
-import { groupHref, monitorHref, withQuery } from '../../links.ts'
+import { groupHref, monitorHref } from '../../links.ts'
 import { LabelLinks } from '../../parts/labels.tsx'
 import { BackLink } from '../../parts/loading-page.tsx'
 import { Badge, StateShape } from '../../parts/mark.tsx'
 import { OverdueNotice } from '../../parts/overdue.tsx'
 import { Empty, Failure, Panel, Waiting } from '../../parts/panel.tsx'
 import { SettingWarnings } from '../../parts/setting-warnings.tsx'
+import { Tabs, useTab } from '../../parts/tabs.tsx'
 import { VerdictChips } from '../../parts/votes.tsx'
 import { useLoad, useNow } from '../../state/hooks.ts'
 import { useFetchMonitor } from '../../state/monitors.ts'
@@ -19,7 +20,7 @@ import { targetName } from '../../text/kinds.ts'
 import { moment } from '../../text/time.ts'
 import { noAlertsMark, timeToAlertExceptions, timeToAlertSentence } from '../../text/time-to-alert.ts'
 import { statusMark, statusOf } from '../../text/verdicts.ts'
-import { DeliverabilityPanel } from '../domains/domain-list.tsx'
+import { DeliverabilityPanel } from '../domains/deliverability-panel.tsx'
 import { EscalationPanel } from '../incidents/escalation.tsx'
 import { IncidentCard } from '../incidents/incident-card.tsx'
 import { IncidentRow } from '../incidents/incident-row.tsx'
@@ -43,24 +44,13 @@ const tabs = [
 ] as const
 
 export function MonitorDetail({ monitor }: { monitor: Monitor }) {
-  const { params } = useSession().route
   useMinutely(monitor.id)
-  const tab = tabs.find(({ id }) => id === params.tab) ?? tabs[0]
+  const tab = useTab(tabs)
   return (
     <main class="page">
       <BackLink />
       <MonitorHead monitor={monitor} />
-      <nav class="tabs" aria-label="Monitor">
-        {tabs.map(({ id, title }) => (
-          <a
-            key={id}
-            href={withQuery(monitorHref(monitor.id), { ...params, tab: id })}
-            aria-current={id === tab.id ? 'page' : undefined}
-          >
-            {title}
-          </a>
-        ))}
-      </nav>
+      <Tabs label="Monitor" href={monitorHref(monitor.id)} tabs={tabs} />
       <tab.View monitor={monitor} />
     </main>
   )
@@ -177,7 +167,7 @@ function MonitorHead({ monitor }: { monitor: Monitor }) {
 /** Reloads the monitor every minute, because there is no event when a location stops reporting. */
 function useMinutely(id: string): void {
   const now = useNow()
-  useLoad(useFetchMonitor(id), `${id} ${Math.floor(now / minuteMs)}`)
+  useLoad(useFetchMonitor(id), id, Math.floor(now / minuteMs))
 }
 
 function Configuration({ monitor }: { monitor: Monitor }) {

@@ -3,8 +3,9 @@ import { inUnicode } from '../../../core/text/international-domains.ts'
 import { amount, measured } from '../../../core/text/numbers.ts'
 import { lossPercent } from '../../../core/text/uptime.ts'
 import type { Monitor, Summary } from '../../api/resources.ts'
-import { groupHref, monitorHref, withQuery } from '../../links.ts'
+import { customerHref, groupHref, monitorHref } from '../../links.ts'
 import { Mark } from '../../parts/mark.tsx'
+import { SortHeading } from '../../parts/sort-heading.tsx'
 import { TestBar } from '../../parts/test-bar.tsx'
 import { BulkActions } from '../../setup/monitors/bulk-actions.tsx'
 import { useAction, useNow } from '../../state/hooks.ts'
@@ -93,23 +94,9 @@ export function MonitorTable({ list: { monitors, more } }: { list: Pick<MonitorL
   )
 }
 
-function Heading({ column, label, order }: { column: SortColumn; label: string; order: Order }) {
-  const { setParams } = useSession()
-  const isSorted = order.column === column
-  const next = isSorted && !order.isReversed ? `-${column}` : column
-  return (
-    <th
-      scope="col"
-      class={`of-${column}`}
-      aria-sort={isSorted ? (order.isReversed ? 'descending' : 'ascending') : undefined}
-    >
-      <button type="button" onClick={() => setParams({ sort: next === 'status' ? '' : next })}>
-        {label}
-        {isSorted && <span aria-hidden="true">{order.isReversed ? ' ↓' : ' ↑'}</span>}
-      </button>
-    </th>
-  )
-}
+const Heading = ({ column, label, order }: { column: SortColumn; label: string; order: Order }) => (
+  <SortHeading column={column} label={label} sorting={order} class={`of-${column}`} />
+)
 
 function GroupCell({
   monitor,
@@ -124,7 +111,7 @@ function GroupCell({
     <th scope="rowgroup" rowSpan={rows} class="of-customer">
       <a href={groupHref(monitor)}>{inUnicode(monitor.group)}</a>{' '}
       {withCustomer && (
-        <a class="owner" href={withQuery('#/', { customer: monitor.customer_id })}>
+        <a class="owner" href={customerHref(monitor.customer_id)}>
           {monitor.customer_name}
         </a>
       )}

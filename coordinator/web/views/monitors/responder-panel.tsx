@@ -11,7 +11,7 @@ export function ResponderPanel({ monitor }: { monitor: Monitor }) {
     <Panel title="Responder">
       <p class="quiet">
         A small program that receives test messages at the test address, verifies them and replies with a
-        timestamp.
+        timestamp. On Postfix and Exim, a <a href="#/reporters">reporter</a> beside it also watches the queue.
       </p>
       <details class="disclose" onToggle={(event) => setOpen(event.currentTarget.open)}>
         <summary>Installation steps</summary>

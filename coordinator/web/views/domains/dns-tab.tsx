@@ -1,94 +1,87 @@
-/** The domain page: what to fix comes first, and the rest is folded. */
-
+/** A domain's DNS and deliverability. What to fix comes first. */
 import { recordKinds, recordTitles } from '../../../../common/deliverability/checks.ts'
 import { inUnicode } from '../../../core/text/international-domains.ts'
-import { several } from '../../../core/text/numbers.ts'
-import { DomainReports } from '../../aggregate-reports/records.tsx'
 import type { DomainDetail } from '../../api/resources.ts'
 import { settingsHref } from '../../links.ts'
-import { LoadingPage } from '../../parts/loading-page.tsx'
 import { Badge } from '../../parts/mark.tsx'
-import { ActionError, Panel } from '../../parts/panel.tsx'
+import { ActionError, Empty, Loaded, Panel } from '../../parts/panel.tsx'
 import { Age, Moment } from '../../parts/time.tsx'
-import { MonitorPath } from '../../path/picture.tsx'
-import { useAction, useLoad, useNow } from '../../state/hooks.ts'
-import { showsCustomers } from '../../state/select.ts'
+import { useAction } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { checksToFix, domainMark, otherChecks, titlesOf } from '../../text/domains.ts'
-import { Changes, Lines } from './changes.tsx'
+import { Lines } from './changes.tsx'
 import { CheckRows } from './checks.tsx'
-import { Fold } from './fold.tsx'
 import { ReturnedMessages } from './returned-messages.tsx'
+import type { TabProps } from './subject.ts'
 
-/** Domain checks have no events, so they are polled. */
-const reloadMs = 5000
+export const DnsTab = ({ of, checks }: TabProps) => (
+  <Loaded of={checks} what="the checks">
+    {(domain) =>
+      domain === null ? (
+        <div class="panel">
+          <Empty title="No DNS records are checked.">
+            <p>That needs a monitor of the domain itself. A monitor of a fixed host does not look at it.</p>
+          </Empty>
+        </div>
+      ) : (
+        <>
+          <Head domain={domain} isNamed={inUnicode(domain.name) !== inUnicode(of.group)} reload={checks[1]} />
+          <Checks domain={domain} />
+        </>
+      )
+    }
+  </Loaded>
+)
 
-export function DomainPage({ id }: { id: string }) {
-  const { api } = useSession()
-  const [loading, reload] = useLoad(
-    () => api.get<DomainDetail>(`/domains/${encodeURIComponent(id)}`),
-    `${id} ${Math.floor(useNow() / reloadMs)}`,
-  )
-  if (loading.state !== 'ready') return <LoadingPage what="the domain" loading={loading} onRetry={reload} />
-  const domain = loading.value
+function Checks({ domain }: { domain: DomainDetail }) {
   const toFix = checksToFix(domain)
   const others = otherChecks(domain.checks, domain)
   return (
-    <main class="page">
-      <Head domain={domain} reload={reload} />
+    <>
       <Unchecked domain={domain} />
       {toFix.length > 0 && (
         <Panel title="To fix">
           <CheckRows checks={toFix} toFix />
         </Panel>
       )}
-      {domain.monitors[0] && (
-        <Panel title="Mail path">
-          <MonitorPath id={domain.monitors[0].id} />
-        </Panel>
-      )}
-      <DomainReports domainId={id} />
-      <Changes domain={domain} />
+      <NotChecked domain={domain} />
       {others.length > 0 && (
-        <Fold title={several(others.length, toFix.length > 0 ? 'other check' : 'check')}>
+        <Panel title={toFix.length > 0 ? 'Other checks' : 'Checks'}>
           <CheckRows checks={others} />
           <BlocklistHint domain={domain} />
-        </Fold>
+        </Panel>
       )}
       {domain.monitors.map((monitor) => (
         <ReturnedMessages key={monitor.id} monitor={monitor} domain={domain} />
       ))}
-      <NotChecked domain={domain} />
       {domain.records.length > 0 && <Records records={domain.records} />}
-    </main>
+    </>
   )
 }
 
-function Head({ domain, reload }: { domain: DomainDetail; reload: () => void }) {
-  const session = useSession()
+/** `isNamed`: the page is that of a mail system with another name. */
+function Head({ domain, isNamed, reload }: { domain: DomainDetail; isNamed: boolean; reload: () => void }) {
+  const { api, mayAct } = useSession()
   const [doing, check] = useAction(async () => {
-    await session.api.post(`/domains/${domain.id}/check`)
+    await api.post(`/domains/${domain.id}/check`)
     reload()
   })
   return (
-    <header class="head">
-      <div class="head-name">
-        <h1>{inUnicode(domain.name)}</h1>
-        {showsCustomers(session) && <p class="quiet">{domain.customer_name}</p>}
-      </div>
-      <div class="head-state domain-state">
+    <div class="page-head">
+      <div class="title domain-state">
         <Badge mark={domainMark(domain)} />
-        <p class="quiet num">
+        <span class="quiet num">
+          {isNamed && `${inUnicode(domain.name)}. `}
           {domain.checked_at !== null && (
             <>
               Checked <Age time={domain.checked_at} />.{' '}
             </>
           )}
           Next check <Moment time={domain.next_check_at} />.
-        </p>
+        </span>
       </div>
-      {session.mayAct && (
-        <div class="head-action">
+      {mayAct && (
+        <div class="actions">
           <button type="button" class="button" aria-disabled={doing.state === 'busy'} onClick={check}>
             Check now
           </button>
@@ -100,7 +93,7 @@ function Head({ domain, reload }: { domain: DomainDetail; reload: () => void }) 
           <ActionError of={[doing]} />
         </div>
       )}
-    </header>
+    </div>
   )
 }
 
@@ -108,14 +101,16 @@ function NotChecked({ domain: { not_checked, not_checked_reasons } }: { domain: 
   if (not_checked.length === 0) return null
   const fixes = new Set(not_checked_reasons.flatMap(({ fix }) => fix ?? []))
   return (
-    <Fold title={`${not_checked.length} not checked`}>
-      {not_checked_reasons.map(({ checks, reason }) => (
-        <p key={reason}>
-          <strong>{titlesOf(checks)}:</strong> {reason}
-        </p>
-      ))}
-      {fixes.size > 0 && <p class="quiet">{[...fixes].join(' ')}</p>}
-    </Fold>
+    <Panel title="Not checked">
+      <div class="stack">
+        {not_checked_reasons.map(({ checks, reason }) => (
+          <p key={reason}>
+            <strong>{titlesOf(checks)}:</strong> {reason}
+          </p>
+        ))}
+        {fixes.size > 0 && <p class="quiet">{[...fixes].join(' ')}</p>}
+      </div>
+    </Panel>
   )
 }
 
@@ -143,7 +138,7 @@ function BlocklistHint({ domain: { checks } }: { domain: DomainDetail }) {
 
 function Records({ records }: Pick<DomainDetail, 'records'>) {
   return (
-    <Fold title="Published records">
+    <Panel title="Published records">
       <ul class="record-rows">
         {recordKinds
           .flatMap((kind) => records.filter((record) => record.kind === kind))
@@ -156,6 +151,6 @@ function Records({ records }: Pick<DomainDetail, 'records'>) {
             </li>
           ))}
       </ul>
-    </Fold>
+    </Panel>
   )
 }

@@ -1,0 +1,83 @@
+/** What a search offers: the coordinator's matches, and the dashboard's own pages. Pure. */
+import type { SearchResult } from '../../contract/operations/search.ts'
+import { teamId } from '../../core/access/team.ts'
+import { searchWords } from '../../core/monitors/search-words.ts'
+import { inUnicode } from '../../core/text/international-domains.ts'
+import {
+  customerHref,
+  domainHref,
+  incidentHref,
+  monitorHref,
+  monthlyReportHref,
+  withQuery,
+} from '../links.ts'
+import { lastReportMonth, monthText } from '../state/report-month.ts'
+
+export type Entry = {
+  kind: string
+  title: string
+  note: string
+  href: string
+  /** It is not a page of the dashboard, and opens beside it. */
+  isFile?: true
+}
+export type PageName = { path: string; title: string }
+export type Viewer = { seesCustomers: boolean; nowMs: number }
+
+/** A page whose title begins with what was typed comes first, and other pages last. */
+export function entriesOf(
+  typed: string,
+  found: readonly SearchResult[],
+  pages: readonly PageName[],
+  viewer: Viewer,
+): Entry[] {
+  const words = searchWords(typed)
+  const named = pages.filter(({ title }) => words.every((word) => title.toLowerCase().includes(word)))
+  const isMeant = ({ title }: PageName) => title.toLowerCase().startsWith(words.join(' '))
+  const bestCustomer = found.find(({ type }) => type === 'customer')
+  const matches = found.flatMap((result) => [
+    ...(result.type === 'customer' && !viewer.seesCustomers ? [] : [entryOf(result, viewer)]),
+    ...(result === bestCustomer ? [reportOf(result, viewer)] : []),
+  ])
+  return [
+    ...named.filter(isMeant).map(pageEntry),
+    ...matches,
+    ...named.filter((page) => !isMeant(page)).map(pageEntry),
+  ]
+}
+
+const pageEntry = ({ path, title }: PageName): Entry => ({ kind: 'Page', title, note: '', href: `#/${path}` })
+
+const kinds: Record<SearchResult['type'], { kind: string; href: (result: SearchResult) => string }> = {
+  incident: { kind: 'Incident', href: ({ id }) => incidentHref(id) },
+  domain: { kind: 'Domain', href: ({ customer_id, name }) => domainHref(customer_id, name) },
+  customer: { kind: 'Customer', href: ({ id }) => customerHref(id) },
+  monitor: { kind: 'Monitor', href: ({ id }) => monitorHref(id) },
+  contact: {
+    kind: 'Contact',
+    href: ({ id, customer_id }) =>
+      withQuery(`#/contacts/${id}`, { customer: customer_id === teamId ? teamId : undefined }),
+  },
+}
+
+function entryOf(result: SearchResult, { seesCustomers }: Viewer): Entry {
+  const { type, name, detail, customer_name } = result
+  const owner = seesCustomers && type !== 'customer' ? customer_name : null
+  return {
+    kind: kinds[type].kind,
+    title: type === 'domain' ? inUnicode(name) : name,
+    note: [detail !== name && detail && inUnicode(detail), owner].filter(Boolean).join(' · '),
+    href: kinds[type].href(result),
+  }
+}
+
+function reportOf({ id, name, customer_since }: SearchResult, { seesCustomers, nowMs }: Viewer): Entry {
+  const month = lastReportMonth(Date.parse(customer_since), nowMs)
+  return {
+    kind: 'Report',
+    title: `Monthly report, ${monthText(month, nowMs)}`,
+    note: seesCustomers ? name : '',
+    href: monthlyReportHref(id, month),
+    isFile: true,
+  }
+}

@@ -1,0 +1,31 @@
+import { minuteMs } from '../../../../common/durations.ts'
+import { inUnicode } from '../../../core/text/international-domains.ts'
+import type { Domain, List, Monitor } from '../../api/resources.ts'
+import { domainHref, withQuery } from '../../links.ts'
+import { Mark } from '../../parts/mark.tsx'
+import { Panel } from '../../parts/panel.tsx'
+import { useLoad, useRound } from '../../state/hooks.ts'
+import { useSession } from '../../state/session.tsx'
+import { domainMark } from '../../text/domains.ts'
+import { CheckSummary } from './checks.tsx'
+
+/** Empty for a monitor of a fixed host, which has no domain. */
+export function DeliverabilityPanel({ monitor }: { monitor: Monitor }) {
+  const { api } = useSession()
+  const [loading] = useLoad(
+    () => api.get<List<Domain>>(withQuery('/domains', { monitor_id: monitor.id })),
+    monitor.id,
+    `${monitor.notices.length} ${useRound(minuteMs)}`,
+  )
+  const [domain] = loading.state === 'ready' ? loading.value.data : []
+  if (domain === undefined) return null
+  const link = <a href={domainHref(domain.customer_id, domain.name, 'dns')}>{inUnicode(domain.name)}</a>
+  return (
+    <Panel title="Deliverability" tools={link}>
+      <div class="stack domain-state">
+        <Mark mark={domainMark(domain)} />
+        {domain.summary.length > 0 && <CheckSummary summary={domain.summary} />}
+      </div>
+    </Panel>
+  )
+}
