@@ -1,7 +1,7 @@
 # ---- the resident service, which saves starting Node.js for each message ---------------------------------
 
 socket=/run/mailscout-responder/lmtp
-service_from=1000 is_service_new=no
+service_from=1000
 
 has_systemd() { [ -d "$prefix/run/systemd/system" ]; }
 
@@ -45,6 +45,7 @@ END
 install_service() {
   [ "$service" = yes ] || return 0
   undo_by systemctl daemon-reload
+  is_service_new=no
   [ -f "$service_unit" ] || is_service_new=yes
   service_text "$1" | put "$service_unit" 644
   [ "$is_service_new" = no ] || undo_by systemctl disable --now "$service_name"

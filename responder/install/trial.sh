@@ -8,7 +8,7 @@ is_selinux_enforcing() { [ "$(cat "$prefix/sys/fs/selinux/enforce" 2>/dev/null)"
 # work. The message is unsigned and has no sender, so it causes no reply and no bounce.
 try_route() {
   [ "$dry_run" = no ] || return 0
-  [ "$is_service_new" = yes ] || is_selinux_enforcing || return 0
+  [ "$service" = yes ] || is_selinux_enforcing || return 0
   recipient=$(trial_recipient)
   if [ -z "$recipient" ]; then
     say 'note: the route to the responder was not tried, because the mail server is stopped or has no domain'

@@ -3,6 +3,8 @@
 #   hosting-service.sh FOLDER NODE
 export HOME=/root PATH="/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
 . "$1/hosting.sh"
+# The rest of the boot, which empties /tmp. Otherwise the first service that starts would bring it along.
+systemctl start basic.target
 is_idle() { [ -z "$(cd /var/spool/postfix && find active maildrop incoming -type f)" ]; }
 
 cp /usr/share/postfix/main.cf.debian /etc/postfix/main.cf
