@@ -26,15 +26,13 @@ const placeOfBad = placeOf('slow') + 1
 export const placeOfHealthy = placeOfBad + 3
 
 /** Without DKIM keys: a key that is gone matters only while messages do not verify. */
-const lacksEssential = `$ ? (${Object.keys(essentials)
-  .flatMap((check) => (check === 'dkim' ? [] : `@.${check} == "advice"`))
-  .join(' || ')})`
+const essentialChecks = Object.keys(essentials).filter((check) => check !== 'dkim')
 
-/** `gapsOf` and `overallStatus` in SQL, for the summary of a domain or of one of its monitors. */
-const placeOfChecks = (sql: Sql, summary: Part): Part => sql`case
-  when ${summary} @? '$.* ? (@ == "bad")' then ${placeOfBad}::int
-  when ${summary} @? '$.* ? (@ == "suspected")' then ${placeOfBad + 1}::int
-  when ${summary} @? ${lacksEssential}::text::jsonpath then ${placeOfBad + 2}::int end`
+/** `gapsOf` and `overallStatus` in SQL, for a row of `domains` or `domain_monitors`. */
+const placeOfChecks = (sql: Sql, row: Part): Part => sql`case
+  when ${row}.is_bad then ${placeOfBad}::int
+  when ${row}.is_suspected then ${placeOfBad + 1}::int
+  when ${row}.advised ?| ${essentialChecks}::text[] then ${placeOfBad + 2}::int end`
 
 /** Returns up to `limit` + 1 rows. */
 export async function listDomainSummaries(
@@ -57,13 +55,13 @@ export async function listDomainSummaries(
       from (${troubledMonitors(sql, whose, maintained)}) m, unnest(array[group_name, domain]) as name
       where place <> ${paused} group by 1, 2),
     linked as (
-      select domain_id, min(${placeOfChecks(sql, sql`summary`)}) as place,
+      select domain_id, min(${placeOfChecks(sql, sql`l`)}) as place,
         bool_and(summary->>'message_dkim' = 'good') as is_signed
-      from domain_monitors where ${ofCustomer(sql, whose)} group by 1),
+      from domain_monitors l where ${ofCustomer(sql, whose)} group by 1),
     placed as (
       select d.id, d.name, t.place as monitor_place, least(
-        case when t.place < ${placeOfBad} then t.place end, l.place, ${placeOfChecks(sql, sql`d.summary`)},
-        case when d.summary->>'dkim' = 'advice' and l.is_signed is not true then ${placeOfBad + 2}::int end,
+        case when t.place < ${placeOfBad} then t.place end, l.place, ${placeOfChecks(sql, sql`d`)},
+        case when d.advised ? 'dkim' and l.is_signed is not true then ${placeOfBad + 2}::int end,
         ${placeOfHealthy}::int) as place
       from domains d join linked l on l.domain_id = d.id
       left join trouble t on t.customer_id = d.customer_id and t.name = d.name

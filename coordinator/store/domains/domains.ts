@@ -7,7 +7,7 @@ import type { Narrowed } from '../db/narrowed.ts'
 import type { Tables } from '../tables.ts'
 import { probesOfDomain } from './locations.ts'
 import type { StoredSample } from './results.ts'
-import { hasBadCheck, isBad } from './schedule.ts'
+import { hasBadCheck } from './schedule.ts'
 
 export type DomainRow = Pick<Tables['domains'], 'id' | 'name'> &
   Narrowed<Tables['domains'], { customer_id: string }> & {
@@ -70,7 +70,7 @@ export async function findDomain(sql: Sql, whose: Whose, id: string): Promise<Do
     select m.id, m.name, l.tallies, l.sample from domain_monitors l
     join monitors m on m.customer_id = l.customer_id and m.id = l.monitor_id
     where l.domain_id = ${id}
-    order by ${isBad(sql, sql`l.summary`)} desc, l.sample is null, m.id limit ${monitorsShownMax}`
+    order by l.is_bad desc, l.sample is null, m.id limit ${monitorsShownMax}`
   return { ...domain, monitors }
 }
 

@@ -23,13 +23,9 @@ export type ClaimedDomain = Omit<DueDomain, 'probe_ids'> &
 /** The blocklists are omitted, because they and their keys are stored in the settings. */
 export type StoredRequest = Omit<DomainCheckRequest, 'blocklists'>
 
-/** `summary` is that of a domain or of one of its monitors. */
-export const isBad = (sql: Sql, summary: Part): Part =>
-  sql`jsonb_path_exists(${summary}, '$.* ? (@ == "bad")')`
-
 /** For `domains d`. */
-export const hasBadCheck = (sql: Sql): Part => sql`(${isBad(sql, sql`d.summary`)} or exists (
-  select from domain_monitors l where l.domain_id = d.id and ${isBad(sql, sql`l.summary`)}))`
+export const hasBadCheck = (sql: Sql): Part =>
+  sql`(d.is_bad or exists (select from domain_monitors l where l.domain_id = d.id and l.is_bad))`
 
 export const sendingAddresses = (sql: Sql): Part =>
   sql`case when p.retired_at is null then nullif(p.health#>'{sending,addresses}', '[]') end`

@@ -4,7 +4,6 @@ import type { Health, Outcome, Reach } from '../../../common/wire/results.ts'
 import type { ProbeFact } from '../../core/fleet/probe-fact.ts'
 import { cameBack } from '../../core/fleet/probe-health.ts'
 import type { Sql } from '../db/connection.ts'
-import { isBad } from '../domains/schedule.ts'
 import { isConnected, isDrained } from './probes.ts'
 
 /** `hasBlocklists`: any is switched on. Otherwise the last listings of the probes are outdated. */
@@ -20,7 +19,7 @@ export async function readProbeFacts(sql: Sql, hasBlocklists: boolean): Promise<
       ${isDrained(sql)} as drained,
       (select string_agg(tally#>>'{problem,seen,detail}', ' ')
         from domains d, jsonb_array_elements(d.tallies) tally
-        where ${hasBlocklists} and d.probe_id = p.id and ${isBad(sql, sql`d.summary`)}) as listings,
+        where ${hasBlocklists} and d.probe_id = p.id and d.is_bad) as listings,
       (select jsonb_build_object('customer', jsonb_build_object('id', c.id, 'name', c.name),
           'per_hour', p.relay_capped->'per_hour')
         from customers c

@@ -8,3 +8,15 @@ update report_domains set review_at = coalesce(review_at, now());
 
 -- Finds the customers that monitor a domain whose reports are not assigned.
 create index domains_by_name on domains (reverse(name) collate "C");
+
+-- Searching each summary takes most of the time of a list of 10,000 domains.
+alter table domains
+  add column is_bad boolean generated always as (summary @? '$.* ? (@ == "bad")') stored,
+  add column is_suspected boolean generated always as (summary @? '$.* ? (@ == "suspected")') stored,
+  add column advised jsonb
+    generated always as (jsonb_path_query_array(summary, '$.keyvalue() ? (@.value == "advice").key')) stored;
+alter table domain_monitors
+  add column is_bad boolean generated always as (summary @? '$.* ? (@ == "bad")') stored,
+  add column is_suspected boolean generated always as (summary @? '$.* ? (@ == "suspected")') stored,
+  add column advised jsonb
+    generated always as (jsonb_path_query_array(summary, '$.keyvalue() ? (@.value == "advice").key')) stored;
