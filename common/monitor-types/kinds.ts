@@ -2,11 +2,12 @@ import { forward } from './forward.ts'
 import { imap } from './imap.ts'
 import { mailbox } from './mailbox.ts'
 import type { MonitorType, TlsMode } from './monitor-type.ts'
+import { outgoing } from './outgoing.ts'
 import { pop3 } from './pop3.ts'
 import { roundtrip } from './roundtrip.ts'
 import { smtp } from './smtp.ts'
 
-const definitions = { roundtrip, forward, mailbox, smtp, imap, pop3 }
+const definitions = { roundtrip, forward, mailbox, outgoing, smtp, imap, pop3 }
 
 export type Definitions = typeof definitions
 export type Kind = keyof Definitions

@@ -25,6 +25,8 @@ export type MonitorType = {
   form: {
     /** The fields shown first. The others are under "Advanced settings". */
     first: readonly string[]
+    /** Default: Test address. */
+    addressLabel?: string
     addressHint?: string
     initial?: object
   }

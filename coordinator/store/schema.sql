@@ -349,6 +349,10 @@ create table domain_monitors (
   senders jsonb not null default '[]',
   sample jsonb,
   sampled_at timestamptz,
+  is_bad boolean generated always as (summary @? '$.*?(@ == "bad")'::jsonpath) stored,
+  is_suspected boolean generated always as (summary @? '$.*?(@ == "suspected")'::jsonpath) stored,
+  advised jsonb generated always as (jsonb_path_query_array(summary,
+    '$.keyvalue()?(@."value" == "advice")."key"'::jsonpath)) stored,
   foreign key (customer_id, domain_id) references domains(customer_id, id),
   foreign key (customer_id, monitor_id) references monitors(customer_id, id)
 );
@@ -380,6 +384,10 @@ create table domains (
   tallies jsonb not null default '[]',
   summary jsonb not null default '{}',
   records jsonb not null default '[]',
+  is_bad boolean generated always as (summary @? '$.*?(@ == "bad")'::jsonpath) stored,
+  is_suspected boolean generated always as (summary @? '$.*?(@ == "suspected")'::jsonpath) stored,
+  advised jsonb generated always as (jsonb_path_query_array(summary,
+    '$.keyvalue()?(@."value" == "advice")."key"'::jsonpath)) stored,
   unique (customer_id, id),
   unique (customer_id, name),
   check ((customer_id is null) <> (probe_id is null))
@@ -840,7 +848,7 @@ create table monitors (
   customer_id uuid not null references customers(id),
   id uuid not null,
   name text not null,
-  kind text not null check (kind in ('roundtrip', 'smtp', 'imap', 'pop3', 'mailbox', 'forward')),
+  kind text not null check (kind in ('roundtrip', 'smtp', 'imap', 'pop3', 'mailbox', 'forward', 'outgoing')),
   target jsonb not null,
   period_s int not null,
   timeout_s int not null,

@@ -228,6 +228,9 @@ export type Tables = {
     senders: unknown
     sample: unknown
     sampled_at: number | null
+    is_bad: boolean | null
+    is_suspected: boolean | null
+    advised: unknown
   }
   domain_requests: {
     domain_id: string
@@ -249,6 +252,9 @@ export type Tables = {
     tallies: unknown
     summary: unknown
     records: unknown
+    is_bad: boolean | null
+    is_suspected: boolean | null
+    advised: unknown
   }
   escalation_policies: {
     customer_id: string
@@ -523,7 +529,7 @@ export type Tables = {
     customer_id: string
     id: string
     name: string
-    kind: 'roundtrip' | 'smtp' | 'imap' | 'pop3' | 'mailbox' | 'forward'
+    kind: 'roundtrip' | 'smtp' | 'imap' | 'pop3' | 'mailbox' | 'forward' | 'outgoing'
     target: unknown
     period_s: number
     timeout_s: number

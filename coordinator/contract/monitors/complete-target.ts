@@ -4,6 +4,7 @@ import type { MonitorTarget, TargetOf } from '../../../common/wire/assignment.ts
 
 export function completeTarget(kind: Kind, target: MonitorTarget): MonitorTarget {
   if (isService(kind)) return withPort(kind, target) as MonitorTarget
+  if (kind === 'outgoing') return withSubmissionPort(target)
   const { mailbox, submission } = target as Partial<TargetOf<'mailbox'>>
   if (mailbox === undefined) return target
   return {

@@ -50,7 +50,7 @@ export const Verdict = Type.Object({
   rtt_ms: field(orNull(Num), 'Its round-trip or response time in ms; null if it did not complete', 4210.7),
   return_address: field(
     orNull(Text),
-    'With `accept_echo`: where a forward must go for this location; otherwise null',
+    'Where a forward must go with `accept_echo`, or where outgoing mail is sent; otherwise null',
     null,
   ),
   relay: field(orNull(Text), 'The relay that its last test was sent through, which hides greylisting', null),

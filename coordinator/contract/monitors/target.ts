@@ -30,7 +30,7 @@ export type ApiTarget =
   | WithPassword<Exclude<MonitorTarget, TargetOf<'mailbox'>>>
   | (Omit<TargetOf<'mailbox'>, 'mailbox'> & { mailbox: WithPassword<TargetOf<'mailbox'>['mailbox']> })
 
-type TargetRequest = { address?: unknown; host?: unknown; port?: unknown; tls?: unknown }
+type TargetRequest = { address?: unknown; host?: unknown; port?: unknown; tls?: unknown; auth?: unknown }
 
 /** Accepts "SSL" and "SSL/TLS", the names that mail clients use for implicit TLS. */
 const readTls = (tls: string): string => (/^ssl(\/tls)?$/i.test(tls) ? 'implicit' : tls)
@@ -124,8 +124,8 @@ export const Target = Type.Unsafe<ApiTarget>({
           expects: 'a mail address',
           description:
             'For a round trip, the test address that the responder handles. For a mailbox check, an ' +
-            'address that delivers to the mailbox. For an SMTP check, a recipient that the server must ' +
-            'accept',
+            'address that delivers to the mailbox. For outgoing mail, the sender. For an SMTP check, a ' +
+            'recipient that the server must accept',
           examples: ['scout@acme.example'],
           read: readMailbox,
           findError: mailboxError,
@@ -133,7 +133,7 @@ export const Target = Type.Unsafe<ApiTarget>({
       ),
       host: Type.Optional(
         host(
-          "The host name or IP address of the server. To test delivery, the default is the address's MX",
+          "The host name or IP address of the server. If it is optional, the default is the address's MX",
           'mx.acme.example',
         ),
       ),
@@ -162,15 +162,15 @@ export const Target = Type.Unsafe<ApiTarget>({
           },
           'The TLS mode. For delivery to an MX: `opportunistic` (the default) encrypts if the server ' +
             'offers it, `required` fails without a valid certificate, `never` uses plain text. For service ' +
-            'checks: `implicit` (TLS from the start), `starttls` or `none`',
+            'checks and outgoing mail: `implicit` (TLS from the start), `starttls` or `none`',
           'opportunistic',
         ),
       ),
       verify_tls: Type.Optional(
         field(
           Type.Boolean(),
-          'Service checks only: require a valid, trusted certificate. On by default, except on port 25 ' +
-            'unless `tls` is `required`',
+          'Service checks and outgoing mail only: require a valid, trusted certificate. On by default, ' +
+            'except on port 25 unless `tls` is `required`',
           true,
         ),
       ),
@@ -197,10 +197,10 @@ export const Target = Type.Unsafe<ApiTarget>({
 const schemePorts: Record<string, number> = { imap: 143, imaps: 993, pop3: 110, pop3s: 995 }
 
 /** The port of a scheme like `imaps://`. Delivery to an address ignores `smtps://` and uses port 25. */
-function schemePort({ address, port, tls }: TargetRequest, host: string): number | undefined {
+function schemePort({ address, port, tls, auth }: TargetRequest, host: string): number | undefined {
   const scheme = /^\W*(\w+):\/\//.exec(host)?.[1]?.toLowerCase() ?? ''
   if (port !== undefined || tls !== undefined) return undefined
-  return scheme === 'smtps' && address === undefined ? 465 : schemePorts[scheme]
+  return scheme === 'smtps' && (address === undefined || auth !== undefined) ? 465 : schemePorts[scheme]
 }
 
 /** Splits `host:port`. If that conflicts with `port`, the target is left for validation to reject. */

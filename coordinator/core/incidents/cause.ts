@@ -101,6 +101,13 @@ export function describeCause(
   return worded(outcome, 'our_side', { ...facts, doubt })
 }
 
+/** The cause of a single test, outside any incident. */
+export function causeOfTest(test: TestEvidence, timeoutS: number): Cause {
+  const failure = classify(test)
+  if (failure === null) return worded(test.outcome, null, { code: 'mail_returns' })
+  return worded(test.outcome, failure.stage, factsOf(failure, test, timeoutS))
+}
+
 const worded = (outcome: Cause['outcome'], place: Cause['place'], facts: CauseFacts): Cause => ({
   outcome,
   place,

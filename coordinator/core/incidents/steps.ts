@@ -59,6 +59,8 @@ export function stepsOf(monitor: Tested, isRelayed = false): PathStep[] {
       return [...toQueue, 'forward']
     case 'mailbox':
       return [...toMailbox, readingStep(monitor), ...(submission ? (['submission'] as const) : [])]
+    case 'outgoing':
+      return ['submission']
     case 'smtp':
       if (dns_only) return ['dns']
       return submissionPorts.includes(port) || tls === 'implicit' || (auth && port !== 25)

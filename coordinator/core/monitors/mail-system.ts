@@ -84,6 +84,7 @@ const kindNames: Partial<Record<string, string>> = {
   roundtrip: 'round trip',
   forward: 'forward',
   mailbox: 'mailbox',
+  outgoing: 'outgoing mail',
 }
 export const kindName = (kind: string): string => kindNames[kind] ?? kind.toUpperCase()
 

@@ -22,7 +22,8 @@ export function mailboxUseOf(
 ): MailboxUse {
   const { kind, period_s, vantages, target } = monitor
   const named = [target.host, target.mailbox?.host, target.submission?.host].flatMap((host) => host ?? [])
-  const account = { address: target.address ?? '', hosts: [...named, ...mx] }
+  // A smart host is often not at the provider that receives the sender's mail.
+  const account = { address: target.address ?? '', hosts: kind === 'outgoing' ? named : [...named, ...mx] }
   return { kind, period_s, vantages, routes, is_two_way: target.submission !== undefined, ...account }
 }
 

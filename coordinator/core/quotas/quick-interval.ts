@@ -1,10 +1,11 @@
 /** The interval of the preset Quick: the shortest at which everything that shares a limit stays within it. */
+
 import type { ForwardLoad } from './forward-quota.ts'
 import type { MailboxUse } from './monitor-quota.ts'
 import { type LoadedProbe, probeLimits } from './probe-quota.ts'
 import { accountKey, type Quota, quotasOf } from './providers.ts'
 import { capOf, type RelayLoad } from './relay-cap.ts'
-import { dayS, fittingPeriodS, trafficOf } from './volume.ts'
+import { dayS, fittingPeriodS, reachesReturnAddress, trafficOf } from './volume.ts'
 
 export const quickPeriodMinS = 300
 /** A longer interval would not be what users expect from Quick. */
@@ -77,8 +78,7 @@ function limitsOf(own: Candidate, candidates: readonly Candidate[], existing: Ex
     ({ part, quota, per_day }): Limit => ({
       quota,
       fixed: per_day,
-      perRound: ({ is_relayed, use }) =>
-        Number(part === 'relay' ? is_relayed : use.kind === 'roundtrip' || use.is_two_way),
+      perRound: ({ is_relayed, use }) => Number(part === 'relay' ? is_relayed : reachesReturnAddress(use)),
       later: later.all,
     }),
   )

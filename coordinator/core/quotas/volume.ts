@@ -25,12 +25,17 @@ export function trafficOf({ kind, period_s, vantages, is_two_way, routes }: Traf
   const counts =
     kind === 'roundtrip' ||
     kind === 'forward' ||
+    (kind === 'outgoing' && direction === 'sent') ||
     (kind === 'mailbox' && (direction === 'received' || is_two_way))
   return {
     scheduled: counts ? (dayS * vantages) / period_s : 0,
     hourly: kind === 'roundtrip' ? 24 * routes : 0,
   }
 }
+
+/** Whether each test brings a message to the probe's return address. */
+export const reachesReturnAddress = ({ kind, is_two_way }: Traffic): boolean =>
+  kind === 'roundtrip' || kind === 'outgoing' || is_two_way
 
 export function volumeOf(traffic: Traffic): Volume {
   const total = (direction: Direction) => {

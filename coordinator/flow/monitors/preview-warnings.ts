@@ -12,7 +12,7 @@ import { type MailboxUse, mailboxExcess, mailboxUseOf } from '../../core/quotas/
 import { probeExcesses } from '../../core/quotas/probe-quota.ts'
 import { accountKey, lowestHiddenQuota, quotasOf } from '../../core/quotas/providers.ts'
 import { relayExcess } from '../../core/quotas/relay-cap.ts'
-import { type Traffic, type Volume, volumeOf } from '../../core/quotas/volume.ts'
+import { reachesReturnAddress, type Traffic, type Volume, volumeOf } from '../../core/quotas/volume.ts'
 import type { Database } from '../../store/db/database.ts'
 import { listLoadedProbes } from '../../store/fleet/probes.ts'
 import { listRelayLoads } from '../../store/fleet/relay-caps.ts'
@@ -47,7 +47,7 @@ export async function previewWarnings(
   const added = {
     period_s,
     relay: isRelayable(target.host === undefined ? {} : { host: target.host }),
-    return_mailbox: kind === 'roundtrip' || use.is_two_way,
+    return_mailbox: reachesReturnAddress(use),
   }
   const probes = seesProbes ? await listLoadedProbes(database.system, except) : []
   const ofProbes = probes.flatMap((probe) => probeExcesses(probe, added)).slice(0, probesNamedMax)

@@ -61,7 +61,7 @@ const loadOf = (sql: Sql, exceptMonitorIds: readonly string[] = [], withUnassign
     from (
       select round(86400 / (plan->>'period_s')::numeric, 6) as per_day,
         plan#>>'{target,host}' is null and coalesce(plan#>>'{target,port}', '25') = '25' as is_relayed,
-        plan->>'kind' = 'roundtrip' or plan#>'{target,submission}' is not null as is_answered
+        plan->>'kind' in ('roundtrip', 'outgoing') or plan#>'{target,submission}' is not null as is_answered
       from (
         select monitor_id, plan from assignments
         where probe_id = probes.id and withdrawn_at is null and last_slot is null

@@ -62,7 +62,8 @@ export async function readLatestTests(
   const read = (some: readonly MonitorKey[], earlier: Part) => sql<LatestTestColumns[]>`
     select a.monitor_id, a.probe_id, a.phase_ms, p.name as probe_name, p.region, p.asn,
       ${relayOf(sql)} as relay, coalesce('follow_ups' = any(p.capabilities), false) as follows_up,
-      case when m.kind = 'roundtrip' and m.accept_echo then p.return_address end as return_address,
+      case when m.kind = 'outgoing' or m.kind = 'roundtrip' and m.accept_echo then p.return_address end
+        as return_address,
       split_part(p.return_address, '@', 2) as return_domain, p.retired_at is not null
       or ${isLost(sql)} as lost, p.clock_offset_ms, p.return_address_since as address_since_ms,
       p.contradicted, p.monitors_held, r.id, r.cause, r.attempt, r.first_test_id, r.started_at as started_ms,

@@ -1,5 +1,6 @@
 /** Adds, changes and deletes monitors, and reads their settings. */
 
+import { isService } from '../../../common/monitor-types/kinds.ts'
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import type { MonitorIdentifiers } from '../../core/access/identifiers.ts'
 import { initialMonitorState, type Mode } from '../../core/evaluation/evaluate.ts'
@@ -39,7 +40,7 @@ export async function insertMonitors(sql: Sql, monitors: StoredMonitor[]): Promi
     from added`
   await insertRouteChecks(
     sql,
-    monitors.filter(({ kind }) => kind !== 'mailbox' && kind !== 'forward'),
+    monitors.filter(({ kind }) => kind === 'roundtrip' || isService(kind)),
     nowMs,
   )
   await linkDomains(sql, monitors)

@@ -26,6 +26,7 @@ export function monitorFacts(monitor: Monitor, nowMs: number): Fact[] {
     },
     ...serviceFacts(monitor),
     ...mailboxFacts(monitor),
+    ...outgoingFacts(monitor),
     {
       term: 'Interval',
       value: `every ${seconds(monitor.period_s)} from ${locations}`,
@@ -125,6 +126,14 @@ function mailboxFacts({ target: { mailbox, submission } }: Monitor): Fact[] {
     note: `${tlsNote(submission)}; sends a message to the probe`,
   }
   return [{ term: 'Mailbox', value, note }, ...loginFacts(mailbox), ...(outgoing ? [outgoing] : [])]
+}
+
+/** A sending service in its trial mode delivers only to recipients that it has verified. */
+function outgoingFacts({ kind, target, verdicts }: Monitor): Fact[] {
+  if (kind !== 'outgoing') return []
+  const value = verdicts.flatMap(({ return_address }) => return_address ?? []).join(', ')
+  const recipients = { term: 'Recipients', value, note: 'the server must deliver to them' }
+  return [...loginFacts(target), ...(value === '' ? [] : [recipients])]
 }
 
 const loginFacts = ({ auth, folder }: Pick<Monitor['target'], 'auth' | 'folder'>): Fact[] =>

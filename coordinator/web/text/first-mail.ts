@@ -48,6 +48,7 @@ function soFar({ so_far, detail }: TestUnderWay, kind: Kind): string {
       return 'Waiting for the server to respond. Check that the probe can reach its port.'
     case 'sent':
       if (kind === 'forward') return 'The server accepted the message, but has not forwarded it yet.'
+      if (kind === 'outgoing') return 'The server accepted the message, but it has not reached the probe yet.'
       return kind === 'mailbox'
         ? 'The server accepted the message, but it is not in the mailbox yet.'
         : 'The server accepted the message, but there is no reply yet.'

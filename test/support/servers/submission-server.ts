@@ -16,12 +16,20 @@ type Options = Pick<
   portFor: (recipient: string) => number | null
   /** The SMTP reply that rejects this recipient, if any. */
   rejection?: (recipient: string) => string | undefined
+  /** What is passed on in place of the message. */
+  rewrite?: (message: string) => string
 }
 
 const errorOf = (reply: string) =>
   Object.assign(new Error(reply.slice(4)), { responseCode: Number(reply.slice(0, 3)) })
 
-export async function submissionServer({ password, portFor, rejection, ...tls }: Options) {
+export async function submissionServer({
+  password,
+  portFor,
+  rejection,
+  rewrite = (text) => text,
+  ...tls
+}: Options) {
   const envelopes: { from: string; to: string }[] = []
   let logins = 0
   const server = new SMTPServer({
@@ -41,7 +49,7 @@ export async function submissionServer({ password, portFor, rejection, ...tls }:
     },
     async onData(stream, { envelope: { mailFrom, rcptTo } }, done) {
       const envelope = { from: mailFrom ? mailFrom.address : '', to: rcptTo[0]?.address ?? '' }
-      const message = await buffer(stream)
+      const message = Buffer.from(rewrite(String(await buffer(stream))))
       envelopes.push(envelope)
       done()
       const port = portFor(envelope.to)

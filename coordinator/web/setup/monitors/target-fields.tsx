@@ -16,7 +16,14 @@ export function TargetFields({ kind }: { kind: Kind }) {
   const [open, setOpen] = useState(rest.some((name) => valueAt(values, `target.${name}`) !== undefined))
   const renderField = (name: string) => {
     if (name === 'address')
-      return <Field key={name} name="target.address" label="Test address" hint={form.addressHint ?? ''} />
+      return (
+        <Field
+          key={name}
+          name="target.address"
+          label={form.addressLabel ?? 'Test address'}
+          hint={form.addressHint ?? ''}
+        />
+      )
     if (name === 'tls')
       return (
         <Field
