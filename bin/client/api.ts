@@ -40,8 +40,13 @@ export async function callApi<T>(
 const answerMsMax = 60_000
 
 /** Like `callApi`, but with a time limit, and a problem is thrown. */
-export async function askApi<T>(environment: Environment, path: string, change?: Change): Promise<T> {
-  const answer = await callApi<T>(environment, path, change, AbortSignal.timeout(answerMsMax))
+export async function askApi<T>(
+  environment: Environment,
+  path: string,
+  change?: Change,
+  signal = AbortSignal.timeout(answerMsMax),
+): Promise<T> {
+  const answer = await callApi<T>(environment, path, change, signal)
   if ('problem' in answer) throw new Error(answer.problem.detail)
   return answer.body
 }

@@ -1,8 +1,8 @@
 /** What the commands that are clients of the API share: help, errors and exit status. */
 import { errorMessage } from '../../common/errors.ts'
 
-/** With the codes 1 and 64, `text` is an error message. */
-export type CommandResult = { code: number; text: string }
+/** With the codes 1 and 64, `text` is an error message, unless it is a plugin's verdict. */
+export type CommandResult = { code: number; text: string; isVerdict?: true }
 
 export class UsageError extends Error {}
 
@@ -24,8 +24,8 @@ export async function runCommand(
   }
 }
 
-export function finish({ code, text }: CommandResult): void {
-  if (code === 1 || code === 64) console.error(text)
+export function finish({ code, text, isVerdict }: CommandResult): void {
+  if (!isVerdict && (code === 1 || code === 64)) console.error(text)
   else console.log(text)
   process.exitCode = code
 }

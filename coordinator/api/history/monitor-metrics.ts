@@ -1,4 +1,5 @@
 /** Exports monitors in the Prometheus text format, for a customer's own monitoring. */
+
 import { Registry } from '@prometheus-io/client'
 import { dayMs } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
@@ -7,9 +8,12 @@ import { decisions } from '../../contract/monitors/monitors.ts'
 import { field, OwnerFilter, query, Text } from '../../contract/schemas.ts'
 import { teamId } from '../../core/access/team.ts'
 import { certificatesOf } from '../../core/monitors/certificates.ts'
+import { pluginStateOf, pluginStates } from '../../core/monitors/plugin-state.ts'
+import { evaluationDelayS } from '../../core/time-to-alert/detection-bound.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import { listDomains } from '../../store/domains/domains.ts'
 import { type MeasuredMonitor, readMeasuredMonitors } from '../../store/history/monitor-metrics.ts'
+import { readEvaluationLagS } from '../../store/incidents/evaluation-queue.ts'
 import { readMeasuredReporters } from '../../store/reporters/reporters.ts'
 import { type ApiServer, type RouteContext, read, whoseList } from '../context.ts'
 import { domainMetricsOf } from '../domains/domain-metrics.ts'
@@ -55,21 +59,25 @@ export function registerMonitorMetrics(app: ApiServer, context: RouteContext): v
     const reporters = await read(context, whose === teamId ? null : whose, (sql) =>
       readMeasuredReporters(sql, whose),
     )
+    const delayS = evaluationDelayS(await read(context, null, readEvaluationLagS))
+    const ofOthers = domainMetricsOf(domains) + reporterMetricsOf(reporters, nowMs)
     return reply
       .type(Registry.PROMETHEUS_CONTENT_TYPE)
-      .send(
-        `${metricsOf(monitors, nowMs)}\n${domainMetricsOf(domains)}${reporterMetricsOf(reporters, nowMs)}`,
-      )
+      .send(`${metricsOf(monitors, nowMs, delayS)}\n${ofOthers}`)
   })
 }
 
-export function metricsOf(monitors: readonly MeasuredMonitor[], nowMs: number): string {
+function metricsOf(monitors: readonly MeasuredMonitor[], nowMs: number, evaluation_delay_s: number): string {
   const metric = (name: string, help: string): Metric => ({
     name: `mailscout_monitor_${name}`,
     help,
     lines: [],
   })
   const decision = metric('decision', 'Whether the monitor has this status (0 or 1)')
+  const state = metric(
+    'state',
+    'The status as a Nagios plugin gives it: 0 OK, 1 WARNING, 2 CRITICAL, 3 UNKNOWN',
+  )
   const incidents = metric('open_incidents', 'Open incidents of the monitor')
   const paused = metric('paused', 'Whether the monitor is paused, so its status is not current (0 or 1)')
   const duration = metric('test_seconds', 'How long the last test took, if it passed')
@@ -80,6 +88,12 @@ export function metricsOf(monitors: readonly MeasuredMonitor[], nowMs: number): 
     const add = ({ name, lines }: Metric, value: number, labels: Labels = {}) =>
       lines.push(`${name}{${[own, formatLabels(labels)].filter((part) => part !== '').join()}} ${value}`)
     for (const one of decisions) add(decision, one === monitor.decision ? 1 : 0, { decision: one })
+    const last_test_ms =
+      vantages.length === 0 ? null : Math.max(...vantages.map(({ finished_ms }) => finished_ms))
+    add(
+      state,
+      pluginStates.indexOf(pluginStateOf({ ...monitor, last_test_ms, evaluation_delay_s }, nowMs).state),
+    )
     add(incidents, monitor.has_incident ? 1 : 0)
     add(paused, monitor.is_paused ? 1 : 0)
     // Two locations in one region would produce a duplicate series, which Prometheus rejects.
@@ -94,7 +108,7 @@ export function metricsOf(monitors: readonly MeasuredMonitor[], nowMs: number): 
     for (const { host, valid_until } of lastOf(lastToEnd, ({ host }) => host))
       add(certificate, (valid_until - nowMs) / dayMs, { host, port })
   }
-  return gaugesText([decision, incidents, paused, duration, passed, certificate])
+  return gaugesText([decision, state, incidents, paused, duration, passed, certificate])
 }
 
 const lastOf = <T>(items: readonly T[], keyOf: (item: T) => string): T[] => [
