@@ -13,7 +13,7 @@ import { asciiOf } from '../monitors/monitor-lists.ts'
 export function registerSearch(app: ApiServer, context: ApiContext): void {
   const schema = {
     tags: ['monitors'],
-    operationId: 'search',
+    operationId: 'searchEverything',
     summary: 'Search domains, customers, monitors, contacts and incidents',
     description: 'A customer is also found by its domains, and a monitor or contact by its address.',
     querystring: SearchQuery,

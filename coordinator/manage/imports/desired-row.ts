@@ -91,6 +91,7 @@ export function desiredOf(
     }
   const taken = owned('monitors').map(({ fields }) => fields as RowMonitor)
   const added: Entry[] = []
+  const newSystems = unlessStored('mail_systems', entry('domain', { name: mail_system }))
   for (const monitor of monitors) {
     const key = monitorKey(monitor)
     const same = taken.find((other) => other.kind === monitor.kind && monitorKey(other) === key)
@@ -108,8 +109,7 @@ export function desiredOf(
   if (policy && added.length < monitors.length && alerting?.escalation_policies.length)
     left_out.push(`Monitors that exist keep their escalation policy, and do not get "${policy.name}".`)
   const own = known ? { name: known.name } : { service_level: serviceLevel, ...customer }
-  const mail_systems =
-    added.length === 0 ? [] : unlessStored('mail_systems', entry('domain', { name: mail_system }))
+  const mail_systems = added.length === 0 ? [] : newSystems
   const lists = { ...alerting, mail_systems, monitors: added }
   const desired = { customers: [{ ...entry('customer', own), lists }] }
   const alerts_nobody = policy === undefined && !level?.fields.team_policy_id

@@ -29,6 +29,9 @@ const columns: Column<AuditLine>[] = [
 const readable = (name: string) =>
   name.replaceAll('_', ' ').replace(/^(api|sms)\b/, (word) => word.toUpperCase())
 
+/** A key without a name is called by its id. */
+const withShortIds = (actor: string) => actor.replace(/\b[\da-f-]{30}([\da-f]{6})$/, '…$1')
+
 const irregular: Record<string, string> = {
   send: 'sent',
   refuse: 'refused the single sign-on of',
@@ -66,7 +69,7 @@ function Change({ actor, action, object, object_name, detail }: AuditLine) {
         : `#/${kind.replaceAll('_', '-').replace(/cy$/, 'cie')}s/${id}`
   return (
     <>
-      <strong>{actor}</strong> {irregular[verb] ?? verb.replace(/e?$/, 'ed')}{' '}
+      <strong>{withShortIds(actor)}</strong> {irregular[verb] ?? verb.replace(/e?$/, 'ed')}{' '}
       {kind === 'sign_in' ? (
         object_name
       ) : ['delete', 'remove'].includes(verb) ||

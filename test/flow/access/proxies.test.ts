@@ -5,6 +5,7 @@ import { callbackPath } from '../../../coordinator/channels/callback-urls.ts'
 import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 
 let api: TestApi
+let serial = 100
 beforeAll(async () => {
   // With the clock stopped, no limit refills during a test.
   api = await startTestApi({ runtime: { ...systemRuntime, monotonicMs: () => 0 } })
@@ -12,13 +13,18 @@ beforeAll(async () => {
 afterAll(() => api?.stop())
 
 describe.each([
-  { name: 'alert links', url: '/a/AAAAAAAAAAAA', burst: 30 },
+  { name: 'alert links', url: '/a/AAAAAAAAA{n}', burst: 30 },
   { name: 'calendars', url: '/calendar/unknown.ics', burst: 100 },
   { name: 'receipts', url: `${callbackPath}/unknown`, burst: 30 },
   { name: 'invitations', url: '/session/invitation', burst: 30, payload: { token: 'unknown' } },
 ])('the limit on $name', ({ url, burst, payload }) => {
   async function isLimited(remoteAddress: string, forwardedFor: string): Promise<boolean> {
-    const request = { url, remoteAddress, headers: { 'x-forwarded-for': forwardedFor } }
+    // One alert link has a limit of its own.
+    const request = {
+      url: url.replace('{n}', String(serial++)),
+      remoteAddress,
+      headers: { 'x-forwarded-for': forwardedFor },
+    }
     const response = await api.app.inject(payload ? { ...request, method: 'POST', payload } : request)
     return response.statusCode === 429
   }

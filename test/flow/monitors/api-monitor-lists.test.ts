@@ -58,7 +58,7 @@ describe('the counts', () => {
           outage_started_at: expect.any(String),
           flapping: 0,
         },
-        { standing: 'maintenance', monitors: 2, since: expect.any(String), flapping: 0 },
+        { standing: 'maintenance', monitors: 2, down: 1, since: expect.any(String), flapping: 0 },
         { standing: 'up', monitors: 2, since: null, flapping: 0 },
       ],
     })

@@ -111,7 +111,7 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('the 
     const [customer] = await api.admin`select report_tag from customers where id = ${acme.id}`
     expect(forward_address).not.toContain(customer?.report_tag)
     const { systems } = (await acme.ask('GET', `/v1/monitors/${id}/forward`)).body
-    expect(systems.filter(({ steps }: Json) => steps.join().includes(forward_address))).toHaveLength(5)
+    expect(systems.filter(({ steps }: Json) => steps.join().includes(forward_address))).toHaveLength(14)
   })
 
   test('forwards that are added together are tested at different times', async () => {

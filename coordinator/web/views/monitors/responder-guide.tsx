@@ -50,27 +50,29 @@ export function Guide({ monitor }: { monitor: Monitor }) {
   )
   return (
     <div class="guide">
-      <SystemSelect />
-      {usesAgent(system) && (
-        <Select
-          label="The agent runs on"
-          options={optionsFrom({ linux: 'Linux', windows: 'Windows' })}
-          value={platform}
-          onChange={setPlatform}
-        />
-      )}
-      {localPart !== undefined && (
-        <label class="check">
-          <input
-            type="checkbox"
-            checked={wantsEveryDomain}
-            onChange={(event) =>
-              setParams({ every_domain: event.currentTarget.checked ? 'true' : undefined })
-            }
+      <div class="guide-choices">
+        <SystemSelect />
+        {usesAgent(system) && (
+          <Select
+            label="The agent runs on"
+            options={optionsFrom({ linux: 'Linux', windows: 'Windows' })}
+            value={platform}
+            onChange={setPlatform}
           />
-          Answer {localPart}@ at every domain on this server
-        </label>
-      )}
+        )}
+        {localPart !== undefined && (
+          <label class="check">
+            <input
+              type="checkbox"
+              checked={wantsEveryDomain}
+              onChange={(event) =>
+                setParams({ every_domain: event.currentTarget.checked ? 'true' : undefined })
+              }
+            />
+            Answer {localPart}@ at every domain on this server
+          </label>
+        )}
+      </div>
       {offersReporter && <ReporterOffer offer={offer} />}
       <DownloadAddress />
       <Loaded of={loading} what="the steps">
