@@ -30,6 +30,7 @@ const coordinatorData = { data: ['coordinator'], units: ['mailscout-coordinator'
 const ofCoordinator = { program: 'coordinator/main.ts', named: true, ...coordinatorData } as const
 const ofConfig = { program: 'bin/config.ts', named: true } as const
 const ofOperator = { program: 'bin/operate.ts', named: true } as const
+const plugin = 'bin/plugin.ts'
 const databaseUrl =
   '  DATABASE_URL               postgres://user:password@host/database (default: embedded database)'
 const passphrase = '  MAILSCOUT_BACKUP_PASSPHRASE  encrypts and decrypts the file (default: not encrypted)'
@@ -63,7 +64,12 @@ ${databaseUrl}`,
   check: {
     usage: 'TARGET',
     summary: 'checks a mail domain or one service, once; also works as a Nagios plugin',
-    program: 'bin/check.ts',
+    program: plugin,
+  },
+  'send-test': {
+    usage: 'ADDRESS …',
+    summary: 'sends one test message and waits for it in a mailbox; also works as a Nagios plugin',
+    program: plugin,
   },
   dmarc: {
     usage: 'FILE…',
@@ -103,7 +109,11 @@ mailscout doctor probe ADDRESS …  also tests other probes' inboxes from here`,
   },
   export: { usage: '…', summary: 'prints customers, monitors and alerting as YAML', ...ofConfig },
   apply: { usage: 'FILE', summary: 'makes the configuration match a YAML file', ...ofConfig },
-  status: { usage: '[--json]', summary: 'shows monitors, incidents, probes and readiness', ...ofOperator },
+  status: {
+    usage: '…',
+    summary: 'shows monitors, incidents, probes and readiness; also for Nagios and Checkmk',
+    ...ofOperator,
+  },
   maintenance: {
     usage: 'start|stop',
     summary: "holds the alerts for a server's monitors, across customers",
@@ -158,7 +168,7 @@ if (name === '--version') console.log(version)
 else if (isHelp(name)) console.log(overview)
 else if (command === undefined) usageError(`unknown command ${name}\n\n${overview}`)
 // Imported, because starting Node a second time would take longer than the check of a nearby server.
-else if (name === 'check') await (await import(join(root, command.program))).check(args)
+else if (command.program === plugin) await (await import(join(root, plugin))).runPlugin(name, args)
 // The responder and the clients of the API print their own help.
 else if (command.data !== undefined && args.some(isHelp)) console.log(helpOf(command))
 else if (command.usage === undefined && args.length > 0)

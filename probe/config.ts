@@ -100,16 +100,18 @@ function readMailSettings(settings: SettingsReader): Pick<ProbeConfig, 'returnAd
   return { returnAddress, inbox, relay: account && { ...account, perHour } }
 }
 
-export type CheckConfig = Pick<ProbeConfig, 'dnsServers' | 'proxies'> & { password: string | undefined }
+export type CheckConfig = Pick<ProbeConfig, 'dnsServers' | 'proxies'> &
+  Record<'password' | 'sendPassword', string | undefined>
 
-/** The settings of `mailscout check`, none of which is required. Throws CONFIG_INVALID. */
+/** The settings of `mailscout check` and `send-test`, none of which is required. Throws CONFIG_INVALID. */
 export function readCheckConfig(environment: Environment): CheckConfig {
   const settings = new SettingsReader(environment)
   const dnsServers = readDnsServers(settings)
   settings.finish()
   // Not trimmed, because blanks may be part of a password.
   const password = environment.MAILSCOUT_CHECK_PASSWORD || undefined
-  return { dnsServers, proxies: readProxies(environment), password }
+  const sendPassword = environment.MAILSCOUT_SEND_PASSWORD || undefined
+  return { dnsServers, proxies: readProxies(environment), password, sendPassword }
 }
 
 const list = (text: string): string[] => text.split(/[\s,]+/).filter((part) => part !== '')

@@ -1,5 +1,5 @@
 /** Reads the command line of `mailscout check`. */
-import { parseArgs } from 'node:util'
+import { type ParseArgsOptionsConfig, parseArgs } from 'node:util'
 import { isMailAddress } from '../../common/mail/headers.ts'
 import { mailboxError, readMailbox } from '../../common/typed.ts'
 import { type DomainOptions, domainOptions, parseDomainOptions } from './domain-options.ts'
@@ -23,14 +23,7 @@ const options = {
 } as const
 
 export function parseArguments(args: readonly string[]): Arguments {
-  // Not strict, because Node's own messages advise passing an unknown option as the target.
-  const { values, positionals } = parseArgs({ args: [...args], options, strict: false })
-  const unknown = Object.keys(values).find((name) => !Object.hasOwn(options, name))
-  if (unknown !== undefined) {
-    if (/^(p|pass.*)$/.test(unknown)) throw new UsageError(passwordAdvice)
-    const dashes = unknown.length === 1 ? '-' : '--'
-    throw new UsageError(`Unknown option ${dashes}${unknown}. See mailscout check --help.`)
-  }
+  const { values, positionals } = readWords('check', args, options)
   const [target, ...others] = positionals
   if (target === undefined || others.length > 0)
     throw new UsageError('Give one target, such as example.com or imaps://mail.example.com. See --help.')
@@ -38,20 +31,34 @@ export function parseArguments(args: readonly string[]): Arguments {
     target,
     timeoutMs: milliseconds('timeout', values.timeout ?? '10'),
     slowMs: milliseconds('slow', values.slow ?? '2'),
-    from: values.from === undefined ? undefined : sender(String(values.from)),
+    from: values.from === undefined ? undefined : mailAddress('--from', String(values.from)),
     oneCertificate: values['one-certificate'] !== undefined,
     domain: parseDomainOptions(values),
   }
 }
 
-function milliseconds(name: string, value: string | boolean): number {
+/** Not strict, because Node's own messages advise passing an unknown option as the target. */
+export function readWords<Options extends ParseArgsOptionsConfig>(
+  command: string,
+  args: readonly string[],
+  options: Options,
+) {
+  const read = parseArgs({ args: [...args], options, strict: false })
+  const unknown = Object.keys(read.values).find((name) => !Object.hasOwn(options, name))
+  if (unknown === undefined) return read
+  if (/^(p|pass.*)$/.test(unknown)) throw new UsageError(passwordAdvice)
+  const dashes = unknown.length === 1 ? '-' : '--'
+  throw new UsageError(`Unknown option ${dashes}${unknown}. See mailscout ${command} --help.`)
+}
+
+export function milliseconds(name: string, value: string | boolean): number {
   const seconds = Number(String(value).replace(/s$/, ''))
   if (seconds >= 0.001 && seconds <= 600) return Math.round(seconds * 1000)
   throw new UsageError(`--${name} must be a number of seconds from 0.001 to 600.`)
 }
 
-function sender(text: string): string {
+export function mailAddress(name: string, text: string): string {
   const address = readMailbox(text)
   if (isMailAddress(address)) return address
-  throw new UsageError(`--from ${mailboxError(address)}.`)
+  throw new UsageError(`${name} ${mailboxError(address)}.`)
 }

@@ -10,6 +10,8 @@ export type Status = 'OK' | 'WARNING' | 'CRITICAL' | 'UNKNOWN'
 export type Diagnosis = { status: Status; diagnosis: string }
 export type DiagnosisContext = { slowMs: number; nowMs: number }
 
+export const exitCodes: Record<Status, number> = { OK: 0, WARNING: 1, CRITICAL: 2, UNKNOWN: 3 }
+
 /** The order of the Nagios plugins: a known problem outranks an unknown one. */
 export const worstOf = (statuses: readonly Status[]): Status =>
   (['CRITICAL', 'WARNING', 'UNKNOWN'] as const).find((status) => statuses.includes(status)) ?? 'OK'

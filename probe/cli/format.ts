@@ -8,7 +8,7 @@ import { formatMs } from './diagnose.ts'
 import type { CheckOutput, ServiceOutput } from './output.ts'
 
 /** JSON escapes only some control characters, and `jq -r` would restore those. */
-export const formatJson = (report: CheckOutput): string =>
+export const formatJson = (report: object): string =>
   JSON.stringify(report, (_, value: unknown) => (typeof value === 'string' ? printable(value) : value), 2)
 
 /** `run` is absent when reporting a usage error. `columns`: the width of the terminal, if it is one. */
@@ -49,7 +49,7 @@ export function formatText(
 }
 
 /** Rows of a name, a status and a text, which wraps within its column. */
-function tableLines(rows: readonly string[][], columns: number): string[] {
+export function tableLines(rows: readonly string[][], columns: number): string[] {
   const nameWidth = Math.max(...rows.map(([name = '']) => name.length)) + 2
   return rows.flatMap(([name = '', status = '', text = '']) => {
     const start = name.padEnd(nameWidth) + status.padEnd(10)

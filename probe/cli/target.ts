@@ -25,11 +25,12 @@ const schemes = serviceKinds.flatMap((kind) => {
 /** Not the URL class, which rejects an @ in the user name and keeps the case of these schemes' hosts. */
 const urlPattern = /^(?:([a-z][a-z\d+]*):\/\/)?(?:([^/?]*)@)?([^/?]*)(?:\/([^?]*))?(?:\?(.*))?$/is
 
-export function parseTarget(typed: string): Target {
+/** `defaultUser` logs in if the URL names nobody. */
+export function parseTarget(typed: string, defaultUser?: string): Target {
   const text = unquoted(oneLine(typed))
   if (mayContainPassword(text)) throw new UsageError(passwordAdvice)
   if (/^mailto:|>$/i.test(text)) return domainTarget(readMailbox(text))
-  const [, name, user, server = '', path = '', query = ''] = urlPattern.exec(text) ?? []
+  const [, name, user = defaultUser, server = '', path = '', query = ''] = urlPattern.exec(text) ?? []
   const { host, port } = readServer(server)
   if (name === undefined && port === undefined) {
     if (path + query !== '') throw new UsageError('Options need a service, as in imap://HOST?tls=none.')

@@ -18,11 +18,12 @@ export function bothArrived({ found, echo }: RoundTrip): ReceivedReply | null {
 export function withDirection(state: RoundTrip, ending: Ending): Ending {
   const { course, found, echo, back } = state
   const { outcome, detail } = ending
-  if (!course.bothWays || detail.direction !== undefined) return ending
+  if (!(course.bothWays || course.outgoing) || detail.direction !== undefined) return ending
   const blaming = (direction: 'incoming' | 'outgoing' | 'both') => ({
     ...ending,
     detail: { ...detail, direction },
   })
+  if (course.outgoing) return isFailure(outcome) ? blaming('outgoing') : ending
   if (outcome === 'slow') return blaming(back?.at === echo?.at ? 'outgoing' : 'incoming')
   // A `port` means that the mailbox could not be read, which says nothing about either direction.
   if (!(isFailure(outcome) || outcome === 'blocked') || detail.port !== undefined) return ending

@@ -4,16 +4,17 @@
  * the spool.
  */
 
-import { lateMailMsMax, responseCharsMax, timeMsMax } from '../../common/limits.ts'
+import { lateMailMsMax, timeMsMax } from '../../common/limits.ts'
 import type { Logger } from '../../common/log.ts'
 import { type InboundMail, readReturnedMail } from '../../common/mail/inbound-mail.ts'
 import { instantNow, type Runtime } from '../../common/runtime.ts'
-import { forwardMailboxStage, type ResultDetail } from '../../common/wire/results.ts'
+import { forwardMailboxStage } from '../../common/wire/results.ts'
 import { hopsOf } from '../deliverability/hops.ts'
 import { blameFor } from '../forwards/mailbox-bounce.ts'
 import type { OnMail, ReturnedMail } from '../inbox/inbox.ts'
 import type { Spool } from '../link/spool.ts'
 import type { Store } from '../store.ts'
+import { bounceDetail } from './bounce-detail.ts'
 import type { Journal, PastTest } from './journal.ts'
 import type { LateCopies } from './late-copies.ts'
 import { isOwnRecipient } from './own-recipient.ts'
@@ -119,7 +120,9 @@ export function createMatcher(options: MatcherOptions): OnMail {
         tid,
         isReply
           ? withHops(event, mail, { order, state })
-          : (ofForward(event, recipient, state, options) ?? withRecipient(event, recipient, test)),
+          : (ofOutgoing(event, state) ??
+              ofForward(event, recipient, state, options) ??
+              withRecipient(event, recipient, test)),
       )
       onOutcome(event.kind as MailOutcome)
       if (isReply) options.onReply?.(order, mail)
@@ -136,6 +139,12 @@ export function createMatcher(options: MatcherOptions): OnMail {
     onOutcome(isAwaited ? noteLate(options, past, event.back) : 'duplicate')
     return 'recorded'
   }
+}
+
+/** Undefined for other tests. The probe is the only recipient, and a receiver can block only the sender. */
+function ofOutgoing(event: TestEvent, { course }: RoundTrip): TestEvent | undefined {
+  if (!course.outgoing) return undefined
+  return event.kind === 'bounce' ? { ...event, blocked: false } : event
 }
 
 /** Undefined unless the event is a report about the copy that was forwarded to us. */
@@ -169,9 +178,9 @@ function withRecipient(
 
 type ReplyEvent = Extract<TestEvent, { back: ReceivedReply }>
 
-/** The outgoing message of a mailbox test arrives as an echo. Any other echo is our message, forwarded. */
+/** An outgoing message arrives as an echo. Any other echo is our message, forwarded. */
 const isFromCustomer = ({ course }: RoundTrip, event: TestEvent): event is ReplyEvent =>
-  event.kind === (course.bothWays ? 'echo' : 'returned')
+  event.kind === (course.bothWays || course.outgoing ? 'echo' : 'returned')
 
 /** Adds hops only to requested or slow tests, because they would double the size of every result. */
 function withHops(
@@ -249,18 +258,3 @@ const arrivalOf = ({
 
 const validTimestamp = (stampMs: number | null): number | null =>
   stampMs !== null && Number.isInteger(stampMs) && stampMs >= 0 && stampMs <= timeMsMax ? stampMs : null
-
-function bounceDetail(report: Extract<InboundMail, { kind: 'bounce' | 'delayed' }>): ResultDetail {
-  const { kind, status, diagnostic, remoteMta } = report
-  const what = kind === 'bounce' ? 'could not be delivered' : 'is delayed'
-  return {
-    reason:
-      `A server reports that the message ${what}${remoteMta === undefined ? '' : ` (${remoteMta})`}.`.slice(
-        0,
-        responseCharsMax,
-      ),
-    ...(status === undefined ? {} : { dsn_status: status.slice(0, 20) }),
-    ...(diagnostic === undefined ? {} : { dsn_words: diagnostic.slice(0, responseCharsMax) }),
-    ...(remoteMta === undefined ? {} : { dsn_host: remoteMta.slice(0, 255) }),
-  }
-}

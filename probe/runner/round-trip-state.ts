@@ -17,6 +17,8 @@ export type RoundTripRules = {
   inMailbox?: true
   /** A second message goes from the customer to the probe, where it arrives as an echo (directions.ts). */
   bothWays?: true
+  /** The only message goes from the customer to the probe, where it arrives as an echo. */
+  outgoing?: true
   /** The echo arrives in the forward mailbox, so a failure may be that mailbox's (forward-failure.ts). */
   forwarded?: true
   /** The message goes through a relay, so a failure may be the relay's (relayed-failure.ts). */

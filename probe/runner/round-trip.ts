@@ -300,9 +300,7 @@ function endAtDeadline(state: RoundTrip, now: Instant): Transition {
     )
   }
   if (state.phase === 'out' && !wasAcceptedTooLate(state)) {
-    const { inMailbox, forwarded } = state.course
-    const missed = inMailbox ? 'not found in the mailbox' : forwarded ? 'not forwarded' : 'no reply arrived'
-    const reason = `The test message was accepted, but ${missed} in time.`
+    const reason = `The test message was accepted, but ${whatIsMissed(state.course)} in time.`
     // With both directions, the incoming message may have arrived, and then the bounce explains nothing.
     const bounce = state.found === undefined ? state.otherBounce : undefined
     const detail = { reason, ...state.sent?.detail, ...(bounce?.detail ?? state.notice) }
@@ -320,6 +318,12 @@ function endAtDeadline(state: RoundTrip, now: Instant): Transition {
     { outcome, hard: false, detail: { ...detail, ...state.notice }, ...(silent && { silent }) },
     now,
   )
+}
+
+function whatIsMissed({ inMailbox, forwarded, outgoing }: RoundTripRules): string {
+  if (inMailbox) return 'not found in the mailbox'
+  if (outgoing) return 'did not reach the probe'
+  return forwarded ? 'not forwarded' : 'no reply arrived'
 }
 
 function endReturned(state: RoundTrip, back: ReceivedReply, now: Instant): Transition {

@@ -3,11 +3,17 @@
 import type { Runtime } from '../../common/runtime.ts'
 import { type CheckerOptions, type CheckOutcome, createChecker } from '../checks/checker.ts'
 import { createMailboxes, type LookOutcome, type MailboxesOptions } from '../checks/mailbox/check.ts'
-import { createOutgoing } from '../checks/mailbox/outgoing.ts'
+import { createOutgoing, targetOfMailbox } from '../checks/outgoing.ts'
 import { createRouteChecker } from '../checks/routes/check-route.ts'
 import type { Instant, SendingOutcome } from './round-trip-state.ts'
 import { createMailer, type MailerOptions } from './send-mail.ts'
-import { isMailboxOrder, isMailOrder, type MailboxOrder, type TestOrder } from './test-order.ts'
+import {
+  isMailboxOrder,
+  isMailOrder,
+  isOutgoingOrder,
+  type MailboxOrder,
+  type TestOrder,
+} from './test-order.ts'
 
 export type AttemptOutcome = SendingOutcome | CheckOutcome
 
@@ -33,13 +39,15 @@ export function createRunner(options: MailerOptions & CheckerOptions & Mailboxes
   const checker = createChecker(options)
   const mailboxes = createMailboxes({ ...options, mailer, checker })
   const checkRoute = createRouteChecker(options)
+  const submit = createOutgoing(options)
   return {
     send(order, startedAt, how) {
+      if (isOutgoingOrder(order)) return submit(order, order.plan.target, { ...how, startedAt })
       if (isMailOrder(order)) return (isMailboxOrder(order) ? mailboxes : mailer).send(order, startedAt, how)
       if (order.kind === 'route') return checkRoute(order, how.signal)
       return checker.check(order.plan, { ...how, startedAt, forced: order.forcesLogin === true })
     },
-    look: lookAndSubmit(options.runtime, mailboxes.look, createOutgoing(options)),
+    look: lookAndSubmit(options.runtime, mailboxes.look, submit),
   }
 }
 
@@ -53,10 +61,13 @@ const lookAndSubmit =
     if (submission === undefined) return await look(order, how)
     const givenUp = new AbortController()
     const looking = look(order, { ...how, signal: AbortSignal.any([how.signal, givenUp.signal]) })
-    const submitted = await submit(order, submission, how)
-    if ('accepted' in submitted) {
+    const submitted = await submit(order, targetOfMailbox(order, submission), {
+      ...how,
+      budgetMs: how.budgetMs / 2,
+    })
+    if (submitted.kind === 'sent') {
       const outcome = await looking
-      return outcome?.kind === 'returned' ? { ...outcome, outgoing: submitted.accepted } : outcome
+      return outcome?.kind === 'returned' ? { ...outcome, outgoing: submitted.sent.detail } : outcome
     }
     const cancel = runtime.setTimer(Math.min(cleanupMsMax, how.budgetMs / 4), () => givenUp.abort())
     await looking

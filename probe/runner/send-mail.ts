@@ -112,7 +112,7 @@ function familyOf(order: MailOrder): AddressFamily | undefined {
 const tlsModeOf = (tls: TargetOf<'roundtrip'>['tls']): TlsMode =>
   tls === 'required' || tls === 'never' ? tls : 'opportunistic'
 
-function sentOf(delivered: Delivered, begunAt: Instant): Sent {
+export function sentOf(delivered: Delivered, begunAt: Instant): Sent {
   const routeMs = delivered.startedAtMonotonicMs - begunAt.monotonicMs
   return {
     startedAt: begunAt,
@@ -128,7 +128,7 @@ function sentOf(delivered: Delivered, begunAt: Instant): Sent {
   }
 }
 
-function outcomeOf(error: unknown, begunAt: Instant, now: Instant): SendingOutcome {
+export function outcomeOf(error: unknown, begunAt: Instant, now: Instant): SendingOutcome {
   if (!(error instanceof DialogueFailure) || !error.acceptedUnknown)
     return { kind: 'failed', failure: failureOf(error) }
   // There was no response to the final dot, so the message may be on its way. Wait for it instead of

@@ -70,15 +70,22 @@ export type MailboxOrder = MonitorOrder & { plan: PlanOf<'mailbox'> }
 export const isMailboxOrder = (order: TestOrder): order is MailboxOrder =>
   order.kind === 'test' && isOfKind(order.plan, 'mailbox')
 
+/** A test whose only message goes from the customer's smart host to the probe. */
+export type OutgoingOrder = MonitorOrder & { plan: PlanOf<'outgoing'> }
+export const isOutgoingOrder = (order: TestOrder): order is OutgoingOrder =>
+  order.kind === 'test' && isOfKind(order.plan, 'outgoing')
+
 /** The orders that send a message. All others are service checks. */
 export type MailOrder =
   | SelfCheckOrder
   | MailboxOrder
+  | OutgoingOrder
   | ((MonitorOrder | RouteOrder) & { plan: PlanOf<'roundtrip' | 'forward'> })
 export const isMailOrder = (order: TestOrder): order is MailOrder =>
   order.kind === 'control' ||
   isOfKind(order.plan, 'roundtrip') ||
   isForwardOrder(order) ||
+  isOutgoingOrder(order) ||
   isMailboxOrder(order)
 
 export const isForwardOrder = (order: TestOrder): boolean =>
@@ -172,6 +179,7 @@ export const routeOrder = (
 
 export function targetOf(order: MailOrder): TargetOf<'roundtrip'> {
   if (order.kind === 'control') return order.reference
+  if (isOutgoingOrder(order)) return { address: order.plan.target.address, host: order.plan.target.host }
   return order.kind === 'route' ? { ...order.plan.target, host: order.route.mx } : order.plan.target
 }
 
@@ -197,6 +205,7 @@ export function roundTripRulesOf(order: TestOrder): RoundTripRules {
     acceptEcho: accept_echo,
     kind,
     ...(isForwardOrder(order) ? { acceptEcho: true, forwarded: true } : {}),
+    ...(isOutgoingOrder(order) ? { acceptEcho: true, outgoing: true } : {}),
     ...(isMailboxOrder(order) ? { inMailbox: true } : {}),
     ...('submission' in order.plan.target ? { bothWays: true } : {}),
     ...(isRelayed(order) ? { relayed: true } : {}),

@@ -160,7 +160,7 @@ function stagesOf(state: RoundTrip): TestResult['stages'] {
   const waitMs = sent.startedAt.monotonicMs - startedAt.monotonicMs
   const wait = state.attempts > 1 ? [{ name: 'wait', ms: waitMs }] : []
   const isMail = state.course.kind !== 'check'
-  const name = state.course.inMailbox ? 'delivery' : 'return'
+  const name = state.course.inMailbox ? 'delivery' : state.course.outgoing ? 'outgoing' : 'return'
   const until = (name: string, end: ReceivedReply | null | undefined) =>
     end && isMail ? [{ name, ms: end.at.monotonicMs - sent.at.monotonicMs }] : []
   const way = state.course.bothWays

@@ -23,6 +23,7 @@ import { print, type Row } from './report.ts'
 import { benchReport } from './report-time.ts'
 import { benchResponderCpu } from './responder-cpu.ts'
 import { benchSafetyNet } from './safety-net.ts'
+import { benchSendTest } from './send-test.ts'
 import { benchServeIdle } from './serve-idle.ts'
 import { benchServeMemory } from './serve-memory.ts'
 import { serviceBenches } from './services.ts'
@@ -35,6 +36,7 @@ type Bench = () => Promise<Row | Row[] | string>
 
 const benches: Record<string, Bench> = {
   'probe-cpu-round-trip': benchProbeCpu,
+  'send-test': benchSendTest,
   'responder-cpu': benchResponderCpu,
   orders: benchAssignments,
   apply: benchApply,

@@ -4,15 +4,13 @@
  * message on: ours to the responder, which replies to the probe's SMTP inbox; the plugin's to a mailbox that
  * it reads over IMAPS. Our figure includes the deliverability checks, with one domain per monitor.
  */
-import { existsSync, readFileSync } from 'node:fs'
+
+import { readFileSync } from 'node:fs'
 import { setTimeout as pause } from 'node:timers/promises'
-import { errorMessage } from '../../common/errors.ts'
-import { install } from '../system/lab/install.ts'
-import { Lab, removeLeftovers, removeRun } from '../system/lab/lab.ts'
+import type { Lab } from '../system/lab/lab.ts'
 import { Mailscout, type Region } from '../system/lab/mailscout.ts'
-import { mustRunInside } from '../system/lab/processes.ts'
 import { until } from '../system/lab/until.ts'
-import { nagiosPlugin, peerPackages } from './peers.ts'
+import { addForwardedAddress, inLabWithPlugin, pluginRun } from './delivery-plugin.ts'
 import { checksSince, firstChecksDone, paceChecks, publishRecords } from './probe-deliverability.ts'
 import { median, type Row } from './report.ts'
 import { sized } from './size.ts'
@@ -42,33 +40,15 @@ const referenceAddress = 'scout@reference.test'
 const ticksPerSecond = 100
 
 /** The row, or the reason why it cannot be measured on this machine. */
-export async function benchProbeCpu(): Promise<Row | string> {
-  if (process.getuid?.() !== 0)
-    return 'it makes network namespaces and installs Debian packages: run it as root'
-  if (!existsSync('/usr/bin/apt-get')) return 'it needs Debian packages'
-  try {
-    install(peerPackages.nagios)
-  } catch (error) {
-    return errorMessage(error)
-  }
-  removeLeftovers()
-  const runId = String(process.pid)
-  removeRun(runId)
-  try {
-    const lab = new Lab(runId)
-    await lab.start()
-    return await measure(lab, await Mailscout.start(lab))
-  } finally {
-    removeRun(runId)
-  }
-}
+export const benchProbeCpu = (): Promise<Row | string> =>
+  inLabWithPlugin(async (lab) => measure(lab, await Mailscout.start(lab)))
 
 async function measure(lab: Lab, mailscout: Mailscout): Promise<Row> {
   // Measure while the machine is otherwise idle: the same work takes more CPU time on busy cores.
-  const peer = await preparePeer(lab)
+  const peer = pluginRun(lab, region, addForwardedAddress(lab))
   await peer()
   const peerMs: number[] = []
-  while (peerMs.length < peerRuns) peerMs.push(await peer())
+  while (peerMs.length < peerRuns) peerMs.push((await peer()).cpuMs)
 
   const isSigning = await publishRecords(lab, mailscout, signingRegion, lab.customer.mailDomain.domain)
   for (let i = 1; i <= addresses; i++) {
@@ -146,42 +126,4 @@ function cpuMsOf({ parts: { probes } }: Mailscout): Record<Region, number> {
     return ((Number(fields[11]) + Number(fields[12])) * 1000) / ticksPerSecond
   }
   return { eu: cpuMs(probes.eu.pid), us: cpuMs(probes.us.pid), ap: cpuMs(probes.ap.pid) }
-}
-
-/**
- * Gives the customer an address that forwards to a mailbox, and returns a function that runs the plugin once:
- * its result is the CPU time in ms, child processes included.
- */
-async function preparePeer(lab: Lab): Promise<() => Promise<number>> {
-  const password = 'read-my-checks'
-  const mailbox = lab.returns.addUser('nagios')
-  lab.dovecot.setPassword('nagios', password)
-  const address = lab.customer.addUser('nagios', mailbox)
-  const text = ['-H', lab.customer.hostname, '--mailto', address, '--mailfrom', mailbox]
-  text.push(
-    '--imap-server',
-    lab.returns.hostname,
-    '--imap-port',
-    '993',
-    '--imapssl',
-    '-U',
-    'nagios',
-    '-P',
-    password,
-  )
-  // The plugin would also log in to the SMTP server with this name, but an MX host offers no login.
-  text.push('--smtp-username', '', '--smtp-password', '')
-  // Waiting costs no CPU time, but checking again would.
-  text.push('--wait', '1', '--imap-check-interval', '1', '--imap-retries', '10')
-  const env = { SSL_CERT_FILE: lab.returnMailbox.authorityFile }
-  const script = `${nagiosPlugin} "$@" || exit; times`
-  return async () => {
-    const said = await mustRunInside(lab.host(region), ['bash', '-c', script, 'bash', ...text], { env })
-    // The last line is for the child processes, as in `0m0.183s 0m0.041s`.
-    const times = /(\d+)m([\d.]+)s (\d+)m([\d.]+)s\s*$/.exec(said)
-    if (!said.includes('EMAIL DELIVERY OK') || times === null)
-      throw new Error(`check_email_delivery: ${said}`)
-    const [, userMin, userS, systemMin, systemS] = times.map(Number)
-    return (((userMin ?? 0) + (systemMin ?? 0)) * 60 + (userS ?? 0) + (systemS ?? 0)) * 1000
-  }
 }

@@ -1,6 +1,5 @@
 /** The servers that a message passed, from its `Received` headers. */
 import { type Static, Type } from 'typebox'
-import type { Hop as ReportedHop } from '../../../common/wire/hops.ts'
 import { nameSchemas } from '../names.ts'
 import { at, field, Int, oneOf, orNull, Text, Time } from '../schemas.ts'
 
@@ -26,17 +25,5 @@ export const Hop = Type.Object({
   ),
 })
 export type Hop = Static<typeof Hop>
-
-/** `hops` is ordered oldest first, as the probe reports them. */
-export function showHops(hops: readonly ReportedHop[]): Hop[] {
-  return hops.map((hop, index) => {
-    const beforeMs = hops.slice(0, index).findLast((earlier) => earlier.at !== null)?.at ?? null
-    return {
-      ...hop,
-      at: hop.at === null ? null : new Date(hop.at).toISOString(),
-      delay_ms: hop.at === null || beforeMs === null ? null : hop.at - beforeMs,
-    }
-  })
-}
 
 nameSchemas({ Hop })

@@ -2,8 +2,10 @@
  * Reads a mailbox over IMAP. One connection stays open, on which the server announces new mail if it can.
  * Other people's messages are not moved and keep their flags.
  */
+
 import { DialogueFailure } from '../../../common/dialogue/failure.ts'
 import { dayMs } from '../../../common/durations.ts'
+import { listedFolders, spamFolderIn } from '../../../common/imap/folders.ts'
 import { type OpenFolder, openFolder, openNamed } from '../../../common/imap/open-folder.ts'
 import { removeMessages } from '../../../common/imap/remove.ts'
 import type { ImapData } from '../../../common/imap/reply.ts'
@@ -12,7 +14,7 @@ import { ImapSession, isRefused } from '../../../common/imap/session.ts'
 import { messageBytesMax, tokenHeaderName } from '../../../common/mail/message.ts'
 import { type Instant, instantNow, sleep } from '../../../common/runtime.ts'
 import type { Tried } from '../../../common/smtp/try-hosts.ts'
-import type { Mailbox } from '../../../common/wire/assignment.ts'
+import type { TargetOf } from '../../../common/wire/assignment.ts'
 import { atService } from '../check.ts'
 import { mayBeOurs } from './own-mail.ts'
 import type { Reader, ReaderOptions } from './reader.ts'
@@ -26,7 +28,7 @@ const headersAtOnce = 100
 const doneMsMax = 5000
 
 export class ImapReader implements Reader {
-  readonly #mailbox: Mailbox
+  readonly #mailbox: TargetOf<'imap'>
   readonly #options: ReaderOptions
   #open: Tried<{ session: ImapSession }> | undefined
   /** The folder as last opened in this session. */
@@ -42,7 +44,7 @@ export class ImapReader implements Reader {
   #announced: Instant | undefined
   #foundAt: Instant | undefined
 
-  constructor(mailbox: Mailbox, options: ReaderOptions) {
+  constructor(mailbox: TargetOf<'imap'>, options: ReaderOptions) {
     this.#mailbox = mailbox
     this.#options = options
     this.#validity = options.before?.folder?.validity
@@ -80,6 +82,13 @@ export class ImapReader implements Reader {
       await session.talk.within(doneMsMax, () => idling)
     }
     await pause
+  }
+
+  /** Needs an earlier `look`. Undefined if the server has none, or does not say. */
+  async findSpamFolder(deadlineMs: number): Promise<string | undefined> {
+    const session = this.#open?.session
+    const listed = await session?.talk.step(deadlineMs, () => session.optional('LIST "" "*"'))
+    return spamFolderIn(listedFolders(listed ?? []))
   }
 
   close(): void {

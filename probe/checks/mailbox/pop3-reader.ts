@@ -5,7 +5,7 @@
 import { DialogueError } from '../../../common/dialogue/failure.ts'
 import { hourMs } from '../../../common/durations.ts'
 import { type Instant, instantNow, sleep } from '../../../common/runtime.ts'
-import type { Mailbox } from '../../../common/wire/assignment.ts'
+import type { TargetOf } from '../../../common/wire/assignment.ts'
 import { atService } from '../check.ts'
 import { Pop3Session } from '../pop3/session.ts'
 import { arrivedSince, mayBeOurs } from './own-mail.ts'
@@ -21,13 +21,13 @@ const recentMs = 2 * hourMs
 type Listed = { number: string; id: string }
 
 export class Pop3Reader implements Reader {
-  readonly #mailbox: Mailbox
+  readonly #mailbox: TargetOf<'pop3'>
   readonly #options: ReaderOptions
   /** Keyed by unique id. `headers`: the headers do not look like ours, and the body is still unread. */
   readonly #read = new Map<string, 'headers' | 'all'>()
   #foundAt: Instant | undefined
 
-  constructor(mailbox: Mailbox, options: ReaderOptions) {
+  constructor(mailbox: TargetOf<'pop3'>, options: ReaderOptions) {
     this.#mailbox = mailbox
     this.#options = options
   }

@@ -175,7 +175,7 @@ describe('deleting our message', () => {
   const look = async (port: number) => {
     const auth = { user: 'scout', secret: uuidOf(1) }
     const reader = new ImapReader(
-      { protocol: 'imap', host: 'localhost', port, tls: 'none', auth },
+      { host: 'localhost', port, tls: 'none', auth },
       { ...loopbackOptions(), login, claim: (raw) => (String(raw).includes('ours') ? 'wanted' : 'not_ours') },
     )
     return await reader.look(5000).finally(() => reader.close())

@@ -122,18 +122,17 @@ describe.skipIf(whyNoDovecot() !== undefined || !hasPop3() || certificate === un
       let before: Contents | undefined
       await checkAt(protocol, { port }, credentials, { onContents: (contents) => (before = contents) })
       const read: string[] = []
-      const reader = new (protocol === 'imap' ? ImapReader : Pop3Reader)(
-        { protocol, host: 'localhost', port, tls: 'none', auth: { user, secret: uuidOf(1) } },
-        {
-          ...loopbackOptions(),
-          login: credentials,
-          before,
-          claim(raw) {
-            read.push(String(raw))
-            return findTokens(readMessage(raw)).includes(token) ? 'wanted' : 'not_ours'
-          },
+      const auth = { user, secret: uuidOf(1) }
+      const target = { protocol, host: 'localhost', port, tls: 'none', auth } as const
+      const reader = new (protocol === 'imap' ? ImapReader : Pop3Reader)(target, {
+        ...loopbackOptions(),
+        login: credentials,
+        before,
+        claim(raw) {
+          read.push(String(raw))
+          return findTokens(readMessage(raw)).includes(token) ? 'wanted' : 'not_ours'
         },
-      )
+      })
       onTestFinished(() => reader.close())
       const left = () => ['new', 'cur'].flatMap((part) => readdirSync(join(maildir, part))).length
       return { reader, deliver, read, left }

@@ -189,7 +189,7 @@ describe('a test with a mailbox', () => {
     ])
     const access = { host: '127.0.0.1', port: server.port, tls: 'none', auth } as const
     const reader = new Pop3Reader(
-      { protocol: 'pop3', ...access },
+      { ...access },
       {
         runtime: systemRuntime,
         resolver: createResolver([]),

@@ -84,7 +84,8 @@ function dnsmasqConfiguration(
     `mx-host=${domain},${exchanger},${priority}`,
     `txt-record=${domain},"v=spf1 mx -all"`,
   ])
-  for (const [name, text] of texts) records.push(`txt-record=${name},"${text}"`)
+  for (const [name, text] of texts)
+    records.push(`txt-record=${name},"${text.replace(/.{255}(?=.)/g, '$&","')}"`)
   const listed = blocked.flatMap(({ address }) => {
     const name = `${address.split('.').reverse().join('.')}.${blockList}`
     return [`address=/${name}/127.0.0.2`, `txt-record=${name},"Poor reputation, it has sent spam"`]

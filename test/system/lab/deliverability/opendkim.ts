@@ -35,7 +35,11 @@ export class OpenDkim {
 
   /** The DNS record for a domain that signs with this selector. */
   record(selector: string): string {
-    return txt(`${selector}._domainkey`, `v=DKIM1; k=rsa; p=${this.#publicKeys.get(selector)}`)
+    return txt(`${selector}._domainkey`, this.key(selector))
+  }
+
+  key(selector: string): string {
+    return `v=DKIM1; k=rsa; p=${this.#publicKeys.get(selector)}`
   }
 
   /**

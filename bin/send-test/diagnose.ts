@@ -1,0 +1,66 @@
+/** Explains a failed `send-test` by the rules and in the words of an incident. Pure. */
+import { namesGreylisting } from '../../common/greylisting.ts'
+import { causeFactsOf, causeOfTest } from '../../coordinator/core/incidents/cause.ts'
+import { causeText } from '../../coordinator/core/incidents/cause-text.ts'
+import { explainCause } from '../../coordinator/core/incidents/explain.ts'
+import { type ShownDiagnosis, showDiagnosis } from '../../coordinator/core/incidents/shown-diagnosis.ts'
+import type { PathStep, Tested } from '../../coordinator/core/incidents/steps.ts'
+import type { Status } from '../../probe/cli/diagnose.ts'
+import type { Delivery } from '../../probe/cli/send-test/deliver.ts'
+
+export type Diagnosis = Omit<ShownDiagnosis, 'source'>
+
+const useAccount = 'Send through an account with --via, or run the command on another machine.'
+
+export function diagnoseFailure(
+  { id, outcome, detail }: Delivery,
+  monitor: Tested,
+  timeoutMs: number,
+): { status: Status; diagnosis: Diagnosis } {
+  const plain = causeOfTest({ service: 'mailbox', outcome, detail, late: null }, timeoutMs / 1000)
+  const around = { monitor, reporters: [], others: [], since_ms: 0, now_ms: 0 }
+  const cause = explainCause(plain, { id, outcome, detail, place: plain.place }, around)
+  const shown = showDiagnosis(cause)
+  if (shown === null) throw new TypeError('An explained cause has a diagnosis')
+  const { source: _, ...diagnosis } = { ...shown, ...withOwnAccount(shown) }
+  const facts = causeFactsOf(cause)
+  const instead = (status: Status, words: Partial<Diagnosis>) => ({
+    status,
+    diagnosis: { ...diagnosis, ...words },
+  })
+  // An incident follows earlier passes, so its words assume that the address existed, and that mail is
+  // accepted from here.
+  if (facts.code === 'unknown_address')
+    return instead('CRITICAL', {
+      reason: causeText({ ...facts, code: outcome === 'bounced' ? 'bounced' : 'refused' }),
+      advice: 'The server does not know this address. Check its spelling, or create it.',
+    })
+  if (outcome === 'blocked')
+    return instead('UNKNOWN', {
+      reason: `the server rejects this machine: ${facts.response}`,
+      advice: useAccount,
+    })
+  if (outcome === 'deferred' && namesGreylisting(facts.response ?? ''))
+    return instead('UNKNOWN', { advice: 'The server greylists this machine. Try again in five minutes.' })
+  if (cause.place === 'our_side')
+    return instead('UNKNOWN', {
+      reason: detail.reason ?? diagnosis.reason,
+      advice: "Check this machine's network.",
+    })
+  const isSilent = detail.stage === 'connect' && detail.reason_code === 'timed_out'
+  if (isSilent && diagnosis.step === 'mx')
+    return instead('CRITICAL', {
+      advice: `${diagnosis.advice} Many providers block outgoing port 25. ${useAccount}`,
+    })
+  if (detail.reason_code === 'unknown_authority')
+    return instead('CRITICAL', {
+      advice: `${diagnosis.advice} To trust a private CA, add ?ca=FILE to the URL.`,
+    })
+  return instead('CRITICAL', {})
+}
+
+/** What a probe calls its relay is the user's own account here. */
+function withOwnAccount({ step, suspects, passed }: ShownDiagnosis) {
+  const renamed = (one: PathStep): PathStep => (one === 'relay' ? 'submission' : one)
+  return { step: step && renamed(step), suspects: suspects.map(renamed), passed: passed.map(renamed) }
+}
