@@ -22,6 +22,9 @@ export function reportFailure(logger: Logger, name: string, error: unknown, fact
   logger.error({ worker: name, err: error, ...facts }, `${name}: ${errorMessage(error)}; trying again`)
 }
 
+/** Timers stand still while a machine is suspended, so a long pause also looks at the wall clock. */
+const wallCheckMs = 10_000
+
 /** Runs `work` repeatedly, with `pauseMs` between runs. The first run starts within a minute. */
 export function repeat(
   { runtime, logger }: { runtime: Runtime; logger: Logger },
@@ -32,7 +35,10 @@ export function repeat(
   let stopped = false
   let cancel = () => {}
   let running = Promise.resolve()
+  const wallLeadMs = () => runtime.wallMs() - runtime.monotonicMs()
+  let leadAtRunMs = wallLeadMs()
   const run = async () => {
+    leadAtRunMs = wallLeadMs()
     try {
       await work()
     } catch (error) {
@@ -41,8 +47,11 @@ export function repeat(
     if (!stopped) schedule(pauseMs)
   }
   const schedule = (waitMs: number) => {
-    cancel = runtime.setTimer(waitMs, () => {
-      running = run()
+    const leftMs = waitMs - wallCheckMs
+    cancel = runtime.setTimer(Math.min(waitMs, wallCheckMs), () => {
+      const suspendedMs = wallLeadMs() - leadAtRunMs
+      if (leftMs > Math.max(0, suspendedMs)) schedule(leftMs)
+      else running = run()
     })
   }
   schedule(Math.min(pauseMs, 60_000))

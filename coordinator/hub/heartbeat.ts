@@ -1,6 +1,7 @@
 import { errorMessage } from '../../common/errors.ts'
 import { heartbeatMs, linkSilenceMsMax, manifestRenewMs } from '../../common/limits.ts'
 import { wireVersion } from '../../common/wire/frames.ts'
+import { coordinatorCertificateMs } from '../keys/signing-keys.ts'
 import { touchSessions } from '../store/fleet/probe-link.ts'
 import { sendManifest } from './assignments.ts'
 import { closeCodes } from './close-codes.ts'
@@ -10,6 +11,8 @@ import type { ProbeSocket } from './socket.ts'
 
 /** Sockets that become due within this time share a statement. */
 const tickMsMin = 250
+/** A probe gets our certificate only in the handshake, and rejects all that we sign after its end. */
+const sessionMsMax = coordinatorCertificateMs / 3
 
 /** Sends heartbeats, each socket on its own schedule. Returns a function that stops them. */
 export function keepAlive(context: HubContext, sockets: ReadonlySet<ProbeSocket>): () => void {
@@ -44,11 +47,14 @@ async function beat(context: HubContext, due: ProbeSocket[], nowMs: number): Pro
     silent_ms: nowMs - lastReceivedMs,
   }))
   const ours = await touchSessions(context.database.system, activity)
+  const wallMs = context.runtime.wallMs()
   const renewals: Promise<void>[] = []
   for (const [socket, session] of alive) {
     if (!ours.has(session.id)) socket.close(closeCodes.superseded, 'a newer session has taken over')
-    else if (nowMs - socket.renewedMs > manifestRenewMs) {
-      socket.renewedMs = nowMs
+    else if (wallMs - socket.openedWallMs > sessionMsMax)
+      socket.close(closeCodes.goingAway, "a new session renews the coordinator's certificate")
+    else if (Math.abs(wallMs - socket.renewedWallMs) > manifestRenewMs) {
+      socket.renewedWallMs = wallMs
       renewals.push(renew(context, session))
     }
   }

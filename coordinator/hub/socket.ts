@@ -33,7 +33,9 @@ export class ProbeSocket extends WebSocket implements Connection {
   /** Monotonic times, for heartbeat.ts. */
   lastReceivedMs = 0
   beatMs = 0
-  renewedMs = 0
+  /** By the wall clock, like the expiry of what they concern. */
+  openedWallMs = 0
+  renewedWallMs = 0
   #open!: Open
   #waiting = 0
 
@@ -43,7 +45,8 @@ export class ProbeSocket extends WebSocket implements Connection {
     open.unauthenticated.add(this)
     this.#noteActivity()
     this.beatMs = this.lastReceivedMs
-    this.renewedMs = this.lastReceivedMs
+    this.openedWallMs = open.context.runtime.wallMs()
+    this.renewedWallMs = this.openedWallMs
   }
 
   /** Overriding `emit` saves four listeners on each socket. */

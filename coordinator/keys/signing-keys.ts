@@ -33,7 +33,7 @@ export type CoordinatorKeys = {
 
 export type ProbeCertificate = { certificate: string; notBeforeMs: number; notAfterMs: number }
 
-const coordinatorCertificateMs = 90 * 24 * 3_600_000
+export const coordinatorCertificateMs = 90 * 24 * 3_600_000
 /** So that a probe whose clock is behind ours finds its certificate valid. */
 const backdateMs = 3_600_000
 const keyFiles = signingKeyFiles.map((name) => `keys/${name}`)

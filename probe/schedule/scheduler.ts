@@ -238,9 +238,9 @@ export class Scheduler {
   }
 
   #prune(): void {
-    const { wallMs, monotonicMs } = this.#now()
-    if (monotonicMs - this.#prunedAtMs < hourMs) return
-    this.#prunedAtMs = monotonicMs
+    const { wallMs } = this.#now()
+    if (Math.abs(wallMs - this.#prunedAtMs) < hourMs) return
+    this.#prunedAtMs = wallMs
     try {
       this.#options.journal.prune(wallMs)
     } catch (error) {

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { dayMs, hourMs, minuteMs } from '../../common/durations.ts'
 import { silentLogger as logger } from '../../common/log.ts'
 import { backgroundFailures, repeat } from '../../coordinator/background.ts'
 import { FakeRuntime } from '../support/fake-runtime.ts'
@@ -17,4 +18,20 @@ test('a job that throws or rejects is counted and runs again', async () => {
   await stop()
   expect(runs).toBe(4)
   expect((await backgroundFailures.get()).values).toEqual([{ labels: { task: 'flaky' }, value: 2 }])
+})
+
+test('an hourly job runs soon after the machine has been suspended for days, and then hourly again', async () => {
+  const runtime = new FakeRuntime()
+  let runs = 0
+  const stop = repeat({ runtime, logger }, 'hourly', hourMs, async () => runs++)
+  await runtime.advanceAsync(5 * minuteMs)
+  runtime.stepWall(3 * dayMs)
+  await runtime.advanceAsync(10_000)
+  expect(runs).toBe(2)
+  runtime.stepWall(-dayMs)
+  await runtime.advanceAsync(59 * minuteMs)
+  expect(runs).toBe(2)
+  await runtime.advanceAsync(minuteMs)
+  await stop()
+  expect([runs, runtime.timerCount]).toEqual([3, 0])
 })
