@@ -79,7 +79,8 @@ export function registerDiscoveries(app: ApiServer, context: ApiContext): void {
   )
 }
 
-const restartMsMax = 10_000
+/** The dashboard waits 20 s for a response. */
+const restartMsMax = 18_000
 
 /**
  * The built-in probe restarts when its account or its networks are saved, and users look up a domain next.
