@@ -16,6 +16,7 @@ import type { Sign } from '../sending/dkim-signer.ts'
 import type { Store } from '../store.ts'
 import { type AskMx, createAskMx } from './ask-mx.ts'
 import { createRouteCheck, type RouteCheck } from './find-routes.ts'
+import { createFindServer, type FindServer } from './find-server.ts'
 import { createRunner, type Runner } from './runner.ts'
 
 export type MailAccessOptions = {
@@ -33,6 +34,7 @@ export type MailAccess = {
   policy: AddressPolicy
   runner: Runner
   findRoutes: RouteCheck
+  findServer: FindServer
   askMx: AskMx
   lookUp: LookUp
   port25: Port25
@@ -80,6 +82,7 @@ export function mailAccess(options: MailAccessOptions): MailAccess {
       notePort25: port25.note,
     }),
     findRoutes: createRouteCheck({ runtime, resolver }),
+    findServer: createFindServer({ runtime, resolver }),
     askMx: createAskMx({ runtime, resolver, policy, port25, sender: identity.returnAddress }),
     lookUp: resolver.resolve4,
     port25,

@@ -51,6 +51,8 @@ export type RunningTestsOptions = {
   clock: () => ClockReading | null
   /** Called in the transaction that ends a test, to persist its consequences. */
   onEnd: (test: RunningTest, afterCommit: AfterCommit) => void
+  /** Called once a test has ended and no longer counts as running. */
+  afterEnd?: (test: RunningTest) => void
   onControlWanted: (sinceMs: number, testTimeoutMs: number, test: RunningTest) => void
   /** `areWanted`: whether a test that starts now relies on them. */
   controlLookups?: { areWanted(): boolean; workedSince(sinceMs: number): Promise<boolean> }
@@ -83,6 +85,7 @@ export class RunningTests {
   readonly followUps = new FollowUpAllowance()
   readonly #options: RunningTestsOptions
   readonly #tests = new Map<string, RunningTest>()
+  readonly #countsByMonitor = new Map<string, number>()
   readonly #queue = new Heap<string>()
   readonly #dialogues = new Map<string, Dialogue>()
   readonly #retries = new Set<() => void>()
@@ -114,10 +117,7 @@ export class RunningTests {
   }
 
   testsOf(monitorId: string): number {
-    let count = 0
-    for (const { order } of this.#tests.values())
-      if (order.kind === 'test' && order.plan.monitor_id === monitorId) count += 1
-    return count
+    return this.#countsByMonitor.get(monitorId) ?? 0
   }
 
   stateOf(id: string): RunningTest['state'] | undefined {
@@ -204,6 +204,7 @@ export class RunningTests {
     this.#perform(test, next.effects)
     if (next.effects.some(({ kind }) => kind === 'report_result' || kind === 'report_overdue'))
       this.#options.onRecord(isRoutine(test))
+    if (next.state.phase === 'over') this.#options.afterEnd?.(test)
     this.#options.onChange()
   }
 
@@ -338,6 +339,7 @@ export class RunningTests {
     const { order } = test
     this.#tests.set(order.id, test)
     if (order.kind !== 'control') this.#places[order.kind].add(shareKeyOf(order), order.id)
+    if (order.kind === 'test') this.#countFor(order, 1)
     this.#schedule(test)
     return test
   }
@@ -347,8 +349,15 @@ export class RunningTests {
     if (order.kind !== 'control') this.#places[order.kind].delete(shareKeyOf(order), order.id)
     this.#dialogues.get(order.id)?.abort.abort()
     if (order.kind !== 'test') return
+    this.#countFor(order, -1)
     if (state.back !== null) this.followUps.passed(order.plan.monitor_id)
     if (order.cause === 'follow_up') this.dispatch(order.firstTestId ?? '', { kind: 'follow_up_ended' })
+  }
+
+  #countFor({ plan: { monitor_id } }: MonitorOrder, change: number): void {
+    const count = this.testsOf(monitor_id) + change
+    if (count > 0) this.#countsByMonitor.set(monitor_id, count)
+    else this.#countsByMonitor.delete(monitor_id)
   }
 
   /** Stale queue entries may remain. `wake` ignores them. */

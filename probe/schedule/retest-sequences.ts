@@ -35,6 +35,11 @@ export class Sequences {
     this.#change(sequence.monitorId, sequence, afterBegin(sequence, plan, now), afterCommit)
   }
 
+  /** False once a test has passed, or the sequence has moved on. */
+  isCurrent(sequence: Sequence): boolean {
+    return this.#byMonitor.get(sequence.monitorId) === sequence
+  }
+
   drop(sequence: Sequence): void {
     this.#journal.dropSequence(sequence.monitorId)
     this.#byMonitor.delete(sequence.monitorId)
@@ -44,7 +49,7 @@ export class Sequences {
   takeDue(nowMs: number): Sequence[] {
     const due: Sequence[] = []
     for (let next = this.#queue.popDue(nowMs); next !== undefined; next = this.#queue.popDue(nowMs)) {
-      if (this.#byMonitor.get(next.monitorId) === next) due.push(next)
+      if (this.isCurrent(next)) due.push(next)
     }
     return due
   }

@@ -3,8 +3,10 @@
  * single timer. `timetable`, `retest` and `self-checks` decide what is due.
  */
 
+import { isDeepStrictEqual } from 'node:util'
 import { hourMs } from '../../common/durations.ts'
 import { errorMessage } from '../../common/errors.ts'
+import { jobStartMsMax } from '../../common/limits.ts'
 import type { Logger } from '../../common/log.ts'
 import { instantNow, type Runtime, uuidv7 } from '../../common/runtime.ts'
 import type { AssignmentSet } from '../link/assignments.ts'
@@ -14,9 +16,10 @@ import type { Routing } from '../runner/routing.ts'
 import type { RunningTests } from '../runner/running-tests.ts'
 import { type MonitorOrder, sequenceOrder, slotOrder } from '../runner/test-order.ts'
 import { type AfterCommit, storeRetryMs } from '../store.ts'
-import { isStale } from './retest.ts'
+import { isStale, type Sequence } from './retest.ts'
 import type { Sequences } from './retest-sequences.ts'
 import type { SelfCheckRounds } from './self-checks.ts'
+import type { ServerTurns } from './server-turns.ts'
 import { Timetable } from './timetable.ts'
 
 export type SchedulerOptions = {
@@ -26,9 +29,10 @@ export type SchedulerOptions = {
   tests: RunningTests
   sequences: Sequences
   selfChecks: SelfCheckRounds
+  turns: ServerTurns
   routing: Routing
   /** The limit on concurrent tests, shared fairly among customers. Any beyond it are reported as not run. */
-  testsMax: number
+  testsMax: () => number
   logger: Pick<Logger, 'error'>
 }
 
@@ -76,6 +80,8 @@ export class Scheduler {
   }
 
   stop(): void {
+    const refusal = { reason: 'The probe was stopped while this test waited for its turn.' }
+    for (const order of this.#options.turns.stop()) if (order.requested) this.begin(order, refusal)
     this.#running = false
     this.#endSubscription()
     this.#cancelWake()
@@ -98,6 +104,29 @@ export class Scheduler {
     } catch (error) {
       this.#logUnwritten(error)
     }
+  }
+
+  /** Like `begin`, for a job that no alert waits for (server-turns.ts). */
+  beginInTurn(order: MonitorOrder, onBegin: (testId: string) => void): void {
+    const askedMs = this.#now().monotonicMs
+    const start = () => {
+      const id = this.#newId()
+      const refusal = this.#refusalAfterWait(order, askedMs)
+      // Nobody needs to hear of a test during an incident that did not happen, because the next one follows.
+      if (refusal === undefined || order.requested) this.begin({ ...order, id }, refusal)
+      onBegin(id)
+      return this.#options.tests.underWay(id)?.order.id
+    }
+    this.#options.turns.request({ order, start })
+  }
+
+  /** A new monitor's job may arrive before its assignment, so only a long wait requires one. */
+  #refusalAfterWait({ plan }: MonitorOrder, askedMs: number): Refusal | undefined {
+    const { wallMs, monotonicMs } = this.#now()
+    if (monotonicMs - askedMs <= jobStartMsMax) return undefined
+    const current = this.#timetable.latestOf(plan.monitor_id, wallMs)
+    if (isDeepStrictEqual(current?.plan.target, plan.target)) return undefined
+    return { reason: 'The monitor was changed, paused or moved while this test waited for its turn.' }
   }
 
   /** Sets the timer for whatever is due next. Call it when that may have changed. */
@@ -170,22 +199,45 @@ export class Scheduler {
   }
 
   #startRetests(): void {
-    const { sequences } = this.#options
+    const { sequences, turns } = this.#options
     const now = this.#now()
     for (const sequence of sequences.takeDue(now.monotonicMs)) {
       const holder = this.#timetable.assignmentOf(sequence.monitorId, now.wallMs)
-      try {
-        // This probe no longer has the monitor, or it was silent for so long that the slots have taken over.
-        if (holder === undefined || isStale(sequence, holder.plan, now)) sequences.drop(sequence)
-        else {
-          this.#begin(sequenceOrder(this.#newId(), holder, sequence), {
-            alongside: (afterCommit) => sequences.testBegun(sequence, holder.plan, now, afterCommit),
-          })
-        }
-      } catch (error) {
-        this.#logUnwritten(error)
-        sequences.putBack(sequence, now.monotonicMs + storeRetryMs)
+      // This probe no longer has the monitor, or it was silent for so long that the slots have taken over.
+      if (holder === undefined || isStale(sequence, holder.plan, now)) {
+        this.#tryToWrite(sequence, () => sequences.drop(sequence))
+        continue
       }
+      const start = () => this.#startRetest(sequence)
+      if (sequence.cause === 'retest') start()
+      else turns.request({ order: sequenceOrder(this.#newId(), holder, sequence), start })
+    }
+  }
+
+  /**
+   * Returns its id if it is running. The test may have waited, so it follows the assignment of this moment.
+   */
+  #startRetest(sequence: Sequence): string | undefined {
+    const { sequences, tests } = this.#options
+    if (!sequences.isCurrent(sequence)) return undefined
+    const id = this.#newId()
+    const now = this.#now()
+    const holder = this.#timetable.assignmentOf(sequence.monitorId, now.wallMs)
+    this.#tryToWrite(sequence, () => {
+      if (holder === undefined) return sequences.drop(sequence)
+      this.#begin(sequenceOrder(id, holder, sequence), {
+        alongside: (afterCommit) => sequences.testBegun(sequence, holder.plan, now, afterCommit),
+      })
+    })
+    return tests.underWay(id)?.order.id
+  }
+
+  #tryToWrite(sequence: Sequence, write: () => void): void {
+    try {
+      write()
+    } catch (error) {
+      this.#logUnwritten(error)
+      this.#options.sequences.putBack(sequence, this.#now().monotonicMs + storeRetryMs)
     }
   }
 
@@ -226,13 +278,14 @@ export class Scheduler {
 
   /** Makes room for this test. Returns the reason if it cannot run. */
   #makeRoom(order: MonitorOrder): Refusal | undefined {
-    const { tests, testsMax, assignments } = this.#options
+    const { tests, assignments } = this.#options
     // A job can overtake the manifest that names a new mailbox.
     const needsMailbox = order.plan.kind === 'forward' && order.cause !== 'job'
     if (needsMailbox && assignments.current().forwardMailbox === undefined)
       return { reason: 'There is no forward mailbox yet.' }
     if (tests.testsOf(order.plan.monitor_id) >= testsOfMonitorMax)
       return { reason: `This probe is already running ${testsOfMonitorMax} tests of this monitor.` }
+    const testsMax = this.#options.testsMax()
     if (tests.makeRoom(order, testsMax)) return undefined
     return { reason: `This probe is already running ${testsMax} tests.` }
   }

@@ -21,6 +21,7 @@ import type { AssignmentSet } from '../link/assignments.ts'
 import type { Spool } from '../link/spool.ts'
 import { machineTimeServers } from '../machine-time-servers.ts'
 import type { RouteCheck } from '../runner/find-routes.ts'
+import type { FindServer } from '../runner/find-server.ts'
 import { followJobs, type ReportProgress } from '../runner/job-progress.ts'
 import { createJournal } from '../runner/journal.ts'
 import { LateCopies } from '../runner/late-copies.ts'
@@ -32,6 +33,7 @@ import { RunningTests } from '../runner/running-tests.ts'
 import {
   followUpOrder,
   isMailboxControl,
+  isMailOrder,
   isRelayed,
   jobOrder,
   type RunningTest,
@@ -41,6 +43,7 @@ import { Sequences } from './retest-sequences.ts'
 import { testRoutes } from './route-tests.ts'
 import { Scheduler, type SchedulerCounts } from './scheduler.ts'
 import { SelfCheckRounds } from './self-checks.ts'
+import { ServerTurns } from './server-turns.ts'
 
 export type TesterOptions = MailAccessOptions & {
   config: Pick<ProbeConfig, 'ntpServers'>
@@ -53,6 +56,8 @@ export type TesterOptions = MailAccessOptions & {
   runner?: Runner
   /** Finds the routes of a target; by default from DNS and this machine's network. */
   findRoutes?: RouteCheck
+  /** Finds the server that gets a test's message; by default from DNS. */
+  findServer?: FindServer
   /** Makes control look-ups; by default through the resolver of the tests. */
   lookUp?: LookUp
   /** The limit on concurrent tests. Any beyond it are reported as not run. */
@@ -61,9 +66,11 @@ export type TesterOptions = MailAccessOptions & {
 
 export type TesterCounts = SchedulerCounts & { mails: Readonly<Partial<Record<MailOutcome, number>>> }
 
-/** A probe with 10,000 monitors runs about 30 tests at once, and this many if most monitors fail together. */
-const testsMaxDefault = 2000
-/** Route tests are limited to a quarter of `testsMax`. */
+/** A probe with 10,000 monitors runs about 30 tests at once. */
+const testsMaxUsual = 2000
+/** If all fail together, each has a scheduled test or a confirmation, its follow-up and one more. */
+const testsPerMonitorInOutage = 3
+/** Route tests are limited to a quarter of the usual limit. */
 const routeTestsShare = 4
 /** How long shutdown waits for open sessions, so that no message is cut off midway. */
 const stopMsMax = 5000
@@ -88,9 +95,9 @@ export class Tester {
 
   constructor(options: TesterOptions) {
     const { runtime, config, identity, store, spool, assignments, logger } = options
-    const { testsMax = testsMaxDefault, reportProgress: report } = options
+    const { testsMax, reportProgress: report } = options
     this.#access = mailAccess({ ...options, onFoundLate: (testId) => noteFoundLate(matching, testId) })
-    const { runner, findRoutes, lookUp } = { ...this.#access, ...options }
+    const { runner, findRoutes, findServer, lookUp } = { ...this.#access, ...options }
     const routing = createRouting(identity.returnAddress, config.relay)
     const journal = createJournal({ store, bootId: runtime.bootId })
     const onRecord = (isRoutine = false) => {
@@ -98,6 +105,7 @@ export class Tester {
     }
     this.#options = options
     this.#sequences = new Sequences(journal)
+    const turns = new ServerTurns({ runtime, findServer })
     const timeServers = config.ntpServers ?? machineTimeServers(logger)
     this.#clock = createClock({ runtime, servers: timeServers, logger })
     this.#lookups = new ControlLookups({ runtime, lookUp, logger })
@@ -119,6 +127,11 @@ export class Tester {
       askMx: this.#access.askMx,
       clock: () => this.#clock.reading(),
       onEnd: (test, afterCommit) => this.#ended(test, afterCommit),
+      afterEnd: ({ order, state: { back, sent, startedAt } }) => {
+        turns.ended(order.id)
+        if (back !== null && isMailOrder(order))
+          turns.answered(sent?.detail.address ?? '', startedAt.monotonicMs)
+      },
       onControlWanted: (sinceMs, testTimeoutMs, test) => {
         if (routing.grantsControl(test, assignments.current().references, runtime.monotonicMs()))
           this.#selfChecks.request(sinceMs, testTimeoutMs)
@@ -148,8 +161,11 @@ export class Tester {
       tests,
       sequences,
       selfChecks,
+      turns,
       routing,
-      testsMax,
+      testsMax: () =>
+        testsMax ??
+        Math.max(testsMaxUsual, testsPerMonitorInOutage * assignments.current().assignments.length),
       logger,
     })
     const routes = {
@@ -157,7 +173,7 @@ export class Tester {
       tests,
       newId: () => uuidv7(runtime),
       isRunning: () => this.#scheduler.isRunning,
-      routeTestsMax: testsMax / routeTestsShare,
+      routeTestsMax: (testsMax ?? testsMaxUsual) / routeTestsShare,
       logger,
     }
     this.#testRoutes = (job) => void testRoutes(routes, job)
@@ -202,7 +218,10 @@ export class Tester {
     await Promise.all([this.#forwards.stop(), this.#tests.stop(stopMsMax)])
   }
 
-  /** Runs a job at once. One that arrives too late is reported as not run. */
+  /**
+   * Runs a confirmation at once, and other jobs in their turn. One that arrives too late is reported as not
+   * run.
+   */
   startJob(job: Job, startBeforeMs = Number.POSITIVE_INFINITY): void {
     const { runtime } = this.#options
     const isLate = runtime.wallMs() >= startBeforeMs
@@ -214,8 +233,11 @@ export class Tester {
     }
     if (job.plan.kind === 'forward') this.#forwards.jobTaken()
     const order = jobOrder(uuidv7(runtime), job)
-    this.#scheduler.begin(order, refusal)
-    if (job.cause === 'test_now') this.#progress?.follow(job.id, order.id, job.customer_id)
+    if (isLate || job.cause === 'confirm') this.#scheduler.begin(order, refusal)
+    else
+      this.#scheduler.beginInTurn(order, (testId) => {
+        if (order.requested) this.#progress?.follow(job.id, testId, job.customer_id)
+      })
   }
 
   /** Handles a message from the inbox, waiting for `start` if needed. Rejects if it could not be recorded. */

@@ -110,6 +110,12 @@ export class Timetable {
       )
   }
 
+  /** Like `assignmentOf`, but also one whose first slot is still to come. */
+  latestOf(monitorId: string, atMs: number): Assignment | undefined {
+    const open = this.#generations.get(monitorId)?.find(({ last_slot }) => last_slot === null)
+    return open ?? this.assignmentOf(monitorId, atMs)
+  }
+
   /** Dequeues a limited number of due slots, earliest first. Each comes once, unless the clock goes back. */
   due(nowMs: number): DueSlot[] {
     // After the clock is set back, no slot would otherwise start until it has caught up. The journal decides

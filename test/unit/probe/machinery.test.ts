@@ -121,6 +121,7 @@ function probe(assignments: Assignment[], options: { references?: Reference[]; t
       },
       runner,
       lookUp: async () => [],
+      findServer: async () => ['192.0.2.25'],
       onReply: ({ id }) => world.replies.push(id),
       logger: silentLogger,
       ...(options.testsMax === undefined ? {} : { testsMax: options.testsMax }),
@@ -553,5 +554,65 @@ describe("a probe's tester", () => {
     await runtime.advanceAsync(minutes(2))
     expect(world.sends).toHaveLength(1)
     expect(machinery().counts().pendingRetests).toBe(0)
+  })
+})
+
+describe('a server with many domains', () => {
+  const count = 200
+  const plans = Array.from({ length: count }, (_, n) => testPlan({ ...plan, monitor_id: uuidOf(1000 + n) }))
+  const assignmentsAt = (phase_ms: number) =>
+    plans.map((one, n) => assignmentOf({ id: uuidOf(2000 + n), phase_ms }, one))
+  const requested = (cause: 'test_now' | 'confirm') => {
+    const started = probe(assignmentsAt(minutes(19)))
+    started.world.fate = 'lost'
+    for (const [n, one] of plans.entries())
+      started.machinery().startJob({ id: uuidOf(3000 + n), cause, plan: one })
+    return started
+  }
+
+  it('gets first tests at the pace at which it answers', async () => {
+    const { runtime, world, outcomes } = requested('test_now')
+    await runtime.advanceAsync(10_000)
+    expect(world.sends).toHaveLength(20)
+    world.fate = { returnedAfterMs: 1000 }
+    await runtime.advanceAsync(45_000)
+    expect(outcomes().filter((line) => line.endsWith('job 1 ok'))).toHaveLength(count - 20)
+  })
+
+  it('gets confirmations at once, because alerts wait for them', () => {
+    expect(requested('confirm').world.sends).toHaveLength(count)
+  })
+
+  it('gets few tests during an incident, and all of them when it has recovered', async () => {
+    const { runtime, world, machinery } = probe(
+      assignmentsAt(0).map((one) => ({
+        ...one,
+        plan: { ...one.plan, timeout_s: 20, slow_s: 10, open_period_s: 60 },
+      })),
+    )
+    const sentInIncident = () => world.sends.filter((line) => line.includes(' open ')).length
+    world.fate = 'lost'
+    await runtime.advanceAsync(minutes(5))
+    expect(sentInIncident()).toBeLessThan(count)
+    world.fate = { returnedAfterMs: 1000 }
+    await runtime.advanceAsync(minutes(2))
+    expect(machinery().counts().pendingRetests).toBe(0)
+  })
+
+  it('gets no test for a monitor that was deleted while the test waited', async () => {
+    const { runtime, world, newAssignments, told } = requested('test_now')
+    await runtime.advanceAsync(100_000)
+    const sent = world.sends.length
+    newAssignments([])
+    await runtime.advanceAsync(60_000)
+    expect(world.sends).toHaveLength(sent)
+    expect(told().filter(({ outcome }) => outcome === 'not_run')).toHaveLength(count - sent)
+  })
+
+  it('reports the requested tests that still wait when the probe stops', async () => {
+    const { runtime, restart, told } = requested('test_now')
+    await runtime.advanceAsync(1000)
+    await restart(1000)
+    expect(told().filter(({ detail }) => detail?.reason?.includes('its turn'))).toHaveLength(count - 20)
   })
 })
