@@ -46,27 +46,42 @@ export class ToldTests {
   /**
    * Returns the newest five by reported time, ignoring those in the probe's future, and up to 60 since the
    * confirmation round began, by corrected time. `lacksMs` is the known offset of the probe's clock.
+   * `endsAtPass`: nothing before the last plain pass that was over by `sinceMs`.
    */
   read({
     nowMs,
     lacksMs,
     sinceMs,
+    endsAtPass,
     periodS,
   }: {
     nowMs: number
     lacksMs: number
     sinceMs: number
+    endsAtPass: boolean
     periodS: number
   }): TestFact[] {
     const tests = this.#newestFirst
     const askedMs = sinceMs - (periodS + 300) * 1000 - Math.max(lacksMs, 0)
     const first = tests.findIndex(({ toldMs }) => toldMs <= nowMs - lacksMs + clockMarginMs)
     const beforeAsked = tests.findIndex(({ toldMs }) => toldMs < askedMs)
-    const read = new Set([
-      ...tests.slice(0, 5),
-      ...(first < 0 ? [] : tests.slice(first, first + 5)),
-      ...tests.slice(0, Math.min(60, beforeAsked < 0 ? tests.length : beforeAsked)),
-    ])
+    const isLastPass = ({ fact, toldMs }: ToldTest) =>
+      fact.outcome === 'ok' &&
+      ['slot', 'open'].includes(fact.cause) &&
+      fact.first_test_id === null &&
+      fact.finished_ms <= sinceMs &&
+      toldMs >= askedMs &&
+      Math.abs(fact.started_ms - toldMs - lacksMs) < 1000
+    const lastPass = endsAtPass ? tests.findIndex(isLastPass) : -1
+    const read = new Set(
+      lastPass >= 0
+        ? tests.slice(0, Math.min(60, lastPass + 1))
+        : [
+            ...tests.slice(0, 5),
+            ...(first < 0 ? [] : tests.slice(first, first + 5)),
+            ...tests.slice(0, Math.min(60, beforeAsked < 0 ? tests.length : beforeAsked)),
+          ],
+    )
     return [...read].map(({ fact }) => fact).sort((a, b) => b.started_ms - a.started_ms)
   }
 }

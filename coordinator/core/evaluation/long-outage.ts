@@ -47,3 +47,10 @@ export function testsNeededSinceMs(
     Math.max(incident?.since_ms ?? Number.POSITIVE_INFINITY, votingMs),
   )
 }
+
+/**
+ * In a confirmation, no rule looks behind a location's last pass that was over by this time. Null if older
+ * tests may matter.
+ */
+export const passSufficesBeforeMs = ({ suspicion, incident, late }: MonitorState): number | null =>
+  incident === null && late === null ? (suspicion?.since_ms ?? null) : null

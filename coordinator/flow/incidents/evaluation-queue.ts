@@ -1,5 +1,5 @@
 import { announceAll } from '../../store/db/announce.ts'
-import { type OfMonitor, preferIndexes } from '../../store/db/batch.ts'
+import { type OfMonitor, planOnce, preferIndexes } from '../../store/db/batch.ts'
 import {
   claimMonitors,
   findMonitorKeys,
@@ -25,7 +25,7 @@ export function evaluationQueue({ database: { system }, resultBacklog }: Databas
       return !rounds.isEmpty
     },
     async claim(sql, { only }) {
-      await preferIndexes(sql)
+      await Promise.all([preferIndexes(sql), planOnce(sql)])
       if (only !== null) return await claimMonitors(sql, await findMonitorKeys(sql, only))
       while (!rounds.isEmpty) {
         const claimed = await claimMonitors(sql, rounds.take())

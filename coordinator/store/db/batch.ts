@@ -59,3 +59,11 @@ export async function rowsFor<Asked, Row extends { place: number }>(
 export async function preferIndexes(sql: Sql): Promise<void> {
   await sql`select set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true)`
 }
+
+/**
+ * For the rest of the transaction, whose statements must look rows up by key. Otherwise PostgreSQL plans each
+ * five times per connection, or every time, and with the weeks of results that takes longer than running it.
+ */
+export async function planOnce(sql: Sql): Promise<void> {
+  await sql`select set_config('plan_cache_mode', 'force_generic_plan', true)`
+}

@@ -44,8 +44,30 @@ export function resultsOf(sql: Sql, location: Location, where: Part, first?: Fir
     ${ending(sql, first)})`
 }
 
+/** Without the stages, which take most of the time to unpack a compact result. */
+const allButStages = (sql: Sql): Part => sql`customer_id, id, monitor_id, probe_id, region, generation, cause,
+  job_id, attempt, first_test_id, slot_at, started_at, sent_at, returned_at, finished_at, outcome, rtt_ms,
+  stamp_at, clock_offset_ms, detail, ingested_at, boot_id, started_uptime_ms, finished_uptime_ms`
+
 export const newestResults = (sql: Sql, location: Location, count: number, where: Part = sql`true`): Part =>
-  resultsOf(sql, location, where, { order: sql`started_at desc`, count })
+  resultsOf(sql, location, where, { order: sql`started_at desc`, count, columns: allButStages(sql) })
+
+/**
+ * Lets a query skip the earlier weeks, which are ranges of ids. It misses a full result whose id is days
+ * older than its start, which no real probe makes.
+ */
+export const startedSince = (sql: Sql, since: Part): Part =>
+  sql`r.started_at >= ${since} and r.id >= first_id_at(${since} - ${idErrorMsMax} * interval '1 millisecond')`
+
+/** A location's plain passes. */
+export const compactSince = (
+  sql: Sql,
+  { customer_id, monitor_id, probe_id }: Location,
+  since: Part,
+): Part => sql`(
+  select * from unpacked_results r
+  where r.vantage = (select vantage_key(${customer_id}, ${monitor_id}, ${probe_id}))
+    and ${startedSince(sql, since)})`
 
 /**
  * Only the id, start, outcome and duration of the tests since `fromMs`. That is many times faster, because

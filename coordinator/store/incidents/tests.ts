@@ -1,11 +1,12 @@
 /** The tests that evaluations read, for many locations at once. */
+import { passSufficesBeforeMs } from '../../core/evaluation/long-outage.ts'
 import { decisionWindowMs } from '../../core/evaluation/replay.ts'
 import type { TestFact } from '../../core/evaluation/verdict.ts'
 import type { OwnTest } from '../../core/fleet/probe-health.ts'
 import { type Column, monitorOfRow, monitorTable, rowsFor } from '../db/batch.ts'
 import { clockCorrection } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import { newestResults, resultsOf } from '../history/result-rows.ts'
+import { compactSince, newestResults, resultsOf } from '../history/result-rows.ts'
 import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
 import { ofTarget } from '../monitors/monitor-columns.ts'
 import { backlogKeys } from './backlog-tests.ts'
@@ -35,7 +36,8 @@ const sinceCountMax = 60
 /**
  * Loads each location's five newest tests, and up to 60 since one interval before `sinceMsOf`, newest first.
  * If failures were reported late, also loads the backlog since then. Of the logins skipped during a backoff,
- * only the newest is read, so that they do not crowd out real tests.
+ * only the newest is read, so that they do not crowd out real tests. In a confirmation, the tests end at the
+ * last pass before it, which saves two thirds of them when thousands fail at once.
  *
  * The index has the times as reported. After a fast clock is fixed, old tests look newest for a while, so
  * those in the future do not count towards the five.
@@ -52,8 +54,15 @@ export async function loadTests(
   const asked = eachLocation(sql, locations, {
     from_ms: ['float8', ({ monitor }) => slotBefore(sinceMsOf(monitor), monitor)],
     count: ['int', ({ monitor }) => (Number.isFinite(sinceMsOf(monitor)) ? sinceCountMax : newestCount)],
+    pass_before_ms: [
+      'float8',
+      ({ monitor }) =>
+        passSufficesBeforeMs(monitor.state) === sinceMsOf(monitor) ? sinceMsOf(monitor) : null,
+    ],
   })
-  const missing = sql`${newestCount}::int - (select count(*) from since where started_at <= ${probeNow})`
+  const missing = sql`case when pass.started_at is null
+    then ${newestCount}::int - (select count(*) from since where started_at <= ${probeNow}) end`
+  const isSince = sql`r.started_at >= coalesce(pass.started_at, ${from})`
   const older = sql`r.started_at <= ${probeNow}
     and r.started_at < (select coalesce(min(started_at), 'infinity') from since)`
   const recentOf = await rowsFor(
@@ -61,8 +70,9 @@ export async function loadTests(
     () => sql<Placed[]>`
       select w.place, ${testColumns(sql)} from ${asked}
       join probes p on p.id = w.probe_id
+      left join lateral ${lastCompactPass(sql, from)} pass on true
       cross join lateral (
-        with since as materialized ${newestThatRan(sql, sql`w.count`, sql`r.started_at >= ${from}`)},
+        with since as materialized ${newestThatRan(sql, sql`w.count`, isSince)},
         ran as materialized (
           select * from since union all ${newestThatRan(sql, sql`greatest(0, ${missing})`, older)})
         select * from ran
@@ -87,6 +97,14 @@ export async function loadTests(
   const tests = new Map(locations.map((location) => [location, testsOf(location)]))
   return (location) => tests.get(location) ?? []
 }
+
+/** After the probe's clock was stepped, reported times are out of order, so the offset must be unchanged. */
+const lastCompactPass = (sql: Sql, from: Part): Part => sql`(
+  select r.started_at from ${compactSince(sql, locationOfRow(sql), from)} r
+  where w.pass_before_ms is not null and ${isCurrent(sql)}
+    and r.finished_at + ${clockCorrection(sql, 'r')} <= to_timestamp(w.pass_before_ms / 1000)
+    and abs(coalesce(r.clock_offset_ms, 0) - coalesce(p.clock_offset_ms, 0)) < 1000
+  order by r.started_at desc limit 1)`
 
 /** `locations`: all of their monitors' locations, because a change at one matters for the others too. */
 function loadBacklogs(sql: Sql, locations: readonly LocationRow[]) {

@@ -122,9 +122,9 @@ describe.each([
   })
 
   describe('the tests of a location', () => {
-    const many = (fromMin: number, count: number) =>
+    const many = (fromMin: number, count: number, outcome: 'ok' | 'slow' | 'refused' = 'ok') =>
       Array.from({ length: count }, (_, index) => ({
-        outcome: 'ok' as const,
+        outcome,
         agoMin: fromMin - index,
         tookMin: 0.1,
       }))
@@ -136,7 +136,7 @@ describe.each([
     })
 
     test('all since one interval and five minutes before the confirmation began are loaded, up to sixty', async () => {
-      await ground.tell('eu', { tests: many(300, 100) })
+      await ground.tell('eu', { tests: many(300, 100, 'slow') })
       expect(await startsOf('eu', confirmation(230))).toEqual(
         Array.from({ length: 60 }, (_, index) => 201 + index),
       )
@@ -151,6 +151,11 @@ describe.each([
       expect((await startsOf('eu', both)).at(-1)).toBe(225)
       // In an outage, tests that old are stale, so only the newest five are left.
       expect(await startsOf('eu', { incident: { ...incident, kind: 'down' } })).toHaveLength(5)
+    })
+
+    test('in a confirmation, none is older than the last pass before it', async () => {
+      await ground.tell('eu', { tests: [...many(20, 10), ...many(3, 2, 'refused')] })
+      expect(await startsOf('eu', confirmation(3))).toEqual([2, 3, 11])
     })
 
     test('passing and failing tests are loaded with their cause and end time', async () => {
