@@ -31,6 +31,7 @@ import {
 import type { MonitorFilter, SearchWord } from '../../store/monitors/monitor-search.ts'
 import { type ApiContext, type ApiServer, read, whoseList } from '../context.ts'
 import { limitOf, pageOf, pagingOf, readWorstCursor, writeWorstCursor } from '../cursor.ts'
+import { readByKeyAs } from '../read-as.ts'
 import { isoOrNull } from '../views.ts'
 import { loadSummaries, summariesMax } from './monitor-summaries.ts'
 import { showMonitor } from './monitor-view.ts'
@@ -106,7 +107,7 @@ export function registerMonitorLists(app: ApiServer, context: ApiContext): void 
       const installation = await context.backing()
       const page = await read(context, whose, (sql) => readPage(sql, whose, { ...request.query, limit }))
       const [rows, summaries] = await Promise.all([
-        read(context, whose, (sql) => withLatestTests(sql, page.data)),
+        readByKeyAs(context.database, whose, (sql) => withLatestTests(sql, page.data)),
         loadSummaries(context, whose, hasSummary ? page.data : []),
       ])
       const show = (row: MonitorRow) => {

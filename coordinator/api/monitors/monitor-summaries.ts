@@ -1,4 +1,5 @@
 /** The uptime and recent tests of a page of monitors, in a fixed number of statements. */
+
 import { setImmediate } from 'node:timers/promises'
 import type { Summary } from '../../contract/monitors/summary.ts'
 import { uptimeIn } from '../../core/history/gaps.ts'
@@ -7,9 +8,10 @@ import { isCutOff, readPasts } from '../../store/history/past.ts'
 import { readRecentTests } from '../../store/history/recent-tests.ts'
 import { readLossRates } from '../../store/loss/rates.ts'
 import type { BareMonitor } from '../../store/monitors/monitor-rows.ts'
-import { type ApiContext, read } from '../context.ts'
+import type { ApiContext } from '../context.ts'
 import { showAvailability } from '../history/availability.ts'
 import { periodOf } from '../history/past.ts'
+import { readByKeyAs } from '../read-as.ts'
 
 export const summariesMax = 50
 
@@ -24,8 +26,8 @@ export async function loadSummaries(
   if (first === undefined) return summaries
   const period = periodOf({}, first.now_ms)
   const [pasts, [tests, lossOf]] = await Promise.all([
-    read(context, whose, (sql) => readPasts(sql, monitors, period)),
-    read(context, whose, (sql) =>
+    readByKeyAs(context.database, whose, (sql) => readPasts(sql, monitors, period)),
+    readByKeyAs(context.database, whose, (sql) =>
       Promise.all([readRecentTests(sql, monitors), readLossRates(sql, monitors, period)]),
     ),
   ])

@@ -3,7 +3,7 @@ import { recentTestsMax } from '../../core/history/history.ts'
 import type { Sql } from '../db/connection.ts'
 import { eachMonitor } from '../db/listing.ts'
 import type { BareMonitor } from '../monitors/monitor-rows.ts'
-import { locationOf, outcomesOf } from './result-rows.ts'
+import { locationOf, outcomesOf, startedSince } from './result-rows.ts'
 
 type Tests = Summary['recent_tests']
 
@@ -20,7 +20,8 @@ export async function readRecentTests(
       ({ now_ms, period_s, timeout_s }) => now_ms - (recentTestsMax * period_s + timeout_s) * 1000,
     ),
   )
-  const recent = outcomesOf(sql, locationOf(sql, 'm', 'p'), earliestMs, sql`r.started_at >= p.since`)
+  const isRecent = sql`r.started_at >= p.since and ${startedSince(sql, sql`${earliestMs}::timestamptz`)}`
+  const recent = outcomesOf(sql, locationOf(sql, 'm', 'p'), earliestMs, isRecent)
   const rows = await sql<{ id: string; tests: Tests }[]>`
     select m.id, array_to_json(array(
       select t from (

@@ -12,7 +12,7 @@ import type { ReferenceSelfCheck } from '../../core/time-to-alert/time-to-alert.
 import type { Part, Sql } from '../db/connection.ts'
 import type { HealthRecord } from '../fleet/health-evidence.ts'
 import { isLost, relayOf } from '../fleet/probes.ts'
-import { locationOf, newestResults } from '../history/result-rows.ts'
+import { locationOf, newestResults, startedSince } from '../history/result-rows.ts'
 import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
 import type { Tables } from '../tables.ts'
 import { mailKindList } from './mail-kinds.ts'
@@ -59,7 +59,7 @@ export async function readLatestTests(
 ): Promise<LatestTestColumns[]> {
   const current = ofTarget(sql, sql`r`, sql`m.target_generation`)
   const newest = (where: Part) => newestResults(sql, locationOf(sql, 'm', 'p'), 1, where)
-  const read = (some: readonly MonitorKey[], earlier: Part) => sql<LatestTestColumns[]>`
+  const read = (some: readonly MonitorKey[], earlier: Part, among = sql`true`) => sql<LatestTestColumns[]>`
     select a.monitor_id, a.probe_id, a.phase_ms, p.name as probe_name, p.region, p.asn,
       ${relayOf(sql)} as relay, coalesce('follow_ups' = any(p.capabilities), false) as follows_up,
       case when m.kind = 'outgoing' or m.kind = 'roundtrip' and m.accept_echo then p.return_address end
@@ -77,12 +77,15 @@ export async function readLatestTests(
           and o.started_at > coalesce(r.started_at, '-infinity')) end as overdue_ms,
       ${earlier}
     from ${activeLocations(sql, some)}
-    left join lateral ${newest(sql`not ${isBackedOff(sql, 'r')} and ${current}`)} r on true
+    left join lateral ${newest(sql`not ${isBackedOff(sql, 'r')} and ${current} and ${among}`)} r on true
     order by p.region, p.id`
-  const rows = await read(monitors, sql`null as skipped_until_ms, null as passed_ms`)
-  // Few monitors need further results, and each subquery on the weeks of results is slow to plan and start.
+  const isRecent = startedSince(sql, sql`now() - interval '2 days'`)
+  const rows = await read(monitors, sql`null as skipped_until_ms, null as passed_ms`, isRecent)
+  // Few monitors need more results, and each subquery on the weeks of results is slow to plan and start.
   const few = new Set(
-    rows.filter(({ outcome }) => outcome === 'auth' || outcome === 'deferred').map((row) => row.monitor_id),
+    rows
+      .filter(({ outcome }) => outcome === null || outcome === 'auth' || outcome === 'deferred')
+      .map((row) => row.monitor_id),
   )
   if (few.size === 0) return rows
   const completed = await read(
@@ -102,56 +105,43 @@ export function latestTestOf(
   recordOf: (probeId: string, tests: readonly OwnTest[]) => HealthRecord,
   maybe_ignored: boolean,
 ): Omit<LatestTest, 'selfChecks'> {
-  const {
-    monitor_id: _,
+  // Built field by field, because a page of monitors has hundreds of these.
+  const { probe_id, region, asn, return_domain, relay, detail, skipped_until_ms } = row
+  const location: Omit<LatestTest, 'selfChecks'> = {
     probe_id,
-    probe_name,
-    return_address,
+    probe_name: row.probe_name,
+    return_address: row.return_address,
     region,
-    asn,
-    return_domain,
-    relay,
-    phase_ms,
-    clock_offset_ms,
-    lost,
-    follows_up,
-    overdue_ms,
-    rtt_ms,
+    domain: relay ? { region, asn, return_domain, relay } : { region, asn, return_domain },
+    phase_ms: row.phase_ms,
+    clock_offset_ms: row.clock_offset_ms,
+    lost: row.lost,
+    follows_up: row.follows_up,
+    overdue_ms: row.overdue_ms,
+    rtt_ms: row.rtt_ms,
     detail,
-    ...rest
-  } = row
-  const {
-    passed_ms,
-    address_since_ms,
-    contradicted: all,
-    counts_by_customer,
-    monitors_held,
-    skipped_until_ms,
-    ...result
-  } = rest
-  const contradicted = countFor(customer_id, all, counts_by_customer.contradicted)
-  const location = {
-    probe_id,
-    probe_name,
-    return_address,
-    region,
-    domain: { region, asn, return_domain, ...(relay ? { relay } : {}) },
-    phase_ms,
-    clock_offset_ms,
-    lost,
-    follows_up,
-    overdue_ms,
+    passed_ms: row.passed_ms,
+    address_since_ms: row.address_since_ms,
+    contradicted: countFor(customer_id, row.contradicted, row.counts_by_customer.contradicted),
+    monitors_held: row.monitors_held,
+    test: null,
   }
-  const status = { ...location, rtt_ms, detail, passed_ms, address_since_ms, contradicted, monitors_held }
-  if (!hasResult(result)) return { ...status, test: null }
-  const { boot_id: __, started_uptime_ms: ___, finished_uptime_ms: ____, ...shown } = result
-  const { mx, port, ...test } = shown
+  if (!hasResult(row)) return location
   const domain = domainOfTarget(target)
-  const system = mailSystemOf(domain, mx ?? undefined)
-  const health = healthOf(result, recordOf(probe_id, [result]), { domain, system, port })
-  const login = {
+  const system = mailSystemOf(domain, row.mx ?? undefined)
+  location.test = {
+    id: row.id,
+    cause: row.cause,
+    attempt: row.attempt,
+    first_test_id: row.first_test_id,
+    started_ms: row.started_ms,
+    finished_ms: row.finished_ms,
+    outcome: row.outcome,
+    stage: row.stage,
     login_skipped: detail?.login_skipped ?? null,
+    maybe_ignored,
+    ...healthOf(row, recordOf(probe_id, [row]), { domain, system, port: row.port }),
     ...(skipped_until_ms ? { skipped_until_ms } : {}),
   }
-  return { ...status, test: { ...test, ...health, ...login, maybe_ignored } }
+  return location
 }

@@ -50,12 +50,19 @@ export const listAccountUses = (sql: Sql, customerId: string, key: string): Prom
 export async function listBusyMailboxes(sql: Sql): Promise<(Named & MailboxUse)[]> {
   const patterns = providerDomains.map((domain) => `%${domain}%`)
   // Per-MX checks add less than half of the lowest limit.
+  const isBusy = sql`sum(86400::float8 * m.vantages / m.period_s) > ${lowestHiddenQuota / 2}`
+  // A mailbox is no busier than its domain, which takes a fraction of the time to compute.
+  const domain = sql`lower(split_part(m.target->>'address', '@', 2) collate "C")`
+  const domains = await sql<{ name: string }[]>`
+    select d.name from monitors m, lateral (select ${domain} as name) d
+    where ${isSending(sql)} group by d.name having d.name like '%.onmicrosoft.com' or ${isBusy}`
+  if (domains.length === 0) return []
   const busy = await sql<{ key: string }[]>`
     select key from monitors m, lateral (select ${accountKey(sql)} as key) account
-    where ${isSending(sql)}
+    where ${isSending(sql)} and ${domain} in (select unnest(${domains.map(({ name }) => name)}::text[]))
     group by key
     having key like '%.onmicrosoft.com'
-      or sum(86400::float8 * m.vantages / m.period_s) > ${lowestHiddenQuota / 2} and bool_or(
+      or ${isBusy} and bool_or(
         lower(concat(m.target->>'address', m.target->>'host', m.target#>>'{mailbox,host}',
           m.target#>>'{submission,host}')) like any(${patterns}::text[])
         or m.id in (select monitor_id from routes where mx like any(${patterns}::text[])))`
