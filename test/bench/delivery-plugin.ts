@@ -1,32 +1,11 @@
 /** Nagios check_email_delivery in the lab, as the peer of a probe and of `mailscout send-test`. */
-import { existsSync } from 'node:fs'
-import { errorMessage } from '../../common/errors.ts'
-import { install } from '../system/lab/install.ts'
-import { Lab, removeLeftovers, removeRun } from '../system/lab/lab.ts'
+import type { Lab } from '../system/lab/lab.ts'
 import { mustRunInside } from '../system/lab/processes.ts'
+import { inLab } from './in-lab.ts'
 import { nagiosPlugin, peerPackages } from './peers.ts'
 
-/** The rows, or the reason why they cannot be measured on this machine. */
-export async function inLabWithPlugin<T>(measure: (lab: Lab) => Promise<T>): Promise<T | string> {
-  if (process.getuid?.() !== 0)
-    return 'it makes network namespaces and installs Debian packages: run it as root'
-  if (!existsSync('/usr/bin/apt-get')) return 'it needs Debian packages'
-  try {
-    install(peerPackages.nagios)
-  } catch (error) {
-    return errorMessage(error)
-  }
-  removeLeftovers()
-  const runId = String(process.pid)
-  removeRun(runId)
-  try {
-    const lab = new Lab(runId)
-    await lab.start()
-    return await measure(lab)
-  } finally {
-    removeRun(runId)
-  }
-}
+export const inLabWithPlugin = <T>(measure: (lab: Lab) => Promise<T>): Promise<T | string> =>
+  inLab(peerPackages.nagios, measure)
 
 export type Forwarded = { address: string; mailbox: string; user: string; password: string }
 

@@ -29,12 +29,15 @@ import { benchServeMemory } from './serve-memory.ts'
 import { serviceBenches } from './services.ts'
 import { isTiny } from './size.ts'
 import { benchStatusPage } from './status-page.ts'
+import { benchSoak } from './unattended/soak.ts'
+import { worstDayBenches } from './unattended/worst-day.ts'
+import { benchYear } from './unattended/year.ts'
 import { benchWorstCustomer } from './worst-customer.ts'
 
 /** Returns the rows, or the reason why they cannot be measured here. */
 type Bench = () => Promise<Row | Row[] | string>
 
-const benches: Record<string, Bench> = {
+const usual: Record<string, Bench> = {
   'probe-cpu-round-trip': benchProbeCpu,
   'send-test': benchSendTest,
   'responder-cpu': benchResponderCpu,
@@ -62,6 +65,10 @@ const benches: Record<string, Bench> = {
   ...serviceBenches,
 }
 
+/** Each takes from 20 to 90 minutes, mostly waiting for real timers. */
+const onlyWhenNamed: Record<string, Bench> = { soak: benchSoak, year: benchYear, ...worstDayBenches }
+const benches = { ...usual, ...onlyWhenNamed }
+
 const args = process.argv.slice(2)
 const asJson = args.includes('--json')
 const wanted = args.filter((word) => !word.startsWith('--'))
@@ -73,7 +80,7 @@ if (unknown.length > 0) {
 const tinyMinutesMax = 10
 const failed: string[] = []
 for (const [name, bench] of Object.entries(benches)) {
-  if (wanted.length > 0 && !wanted.includes(name)) continue
+  if (wanted.length > 0 ? !wanted.includes(name) : name in onlyWhenNamed) continue
   try {
     await measure(name, bench)
   } catch (error) {

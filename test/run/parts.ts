@@ -74,6 +74,8 @@ export const nightly: readonly Run[] = [
   { part: 'kills', args: ['--kills', '20', '--monitors', '20'], minutes: 15 },
   { part: 'cluster', args: ['--failures', '1'], minutes: 15 },
   ...casesIn('nightly').map((name): Run => ({ part: 'system', args: [name], minutes: 50 })),
+  { part: 'bench', args: ['year'], minutes: 30 },
+  { part: 'bench', args: ['--tiny', 'soak', 'worst-day-holding'], minutes: 30 },
   { part: 'deb', args: [], minutes: 45 },
   { part: 'mutants', args: [], minutes: 120 },
   { part: 'compose', args: [], minutes: 45 },

@@ -11,7 +11,7 @@ export function fakeClock(file: string) {
   let behindS = 0
   const setBack = (seconds: number): void => {
     behindS += seconds
-    writeFileSync(`${file}.new`, `-${behindS}\n`)
+    writeFileSync(`${file}.new`, behindS > 0 ? `-${behindS}\n` : `+${-behindS}\n`)
     renameSync(`${file}.new`, file)
   }
   setBack(0)
@@ -22,5 +22,5 @@ export function fakeClock(file: string) {
     FAKETIME_DONT_FAKE_MONOTONIC: '1',
     FAKETIME_FORCE_MONOTONIC_FIX: '0',
   }
-  return { environment, setBack }
+  return { environment, setBack, advance: (seconds: number) => setBack(-seconds) }
 }

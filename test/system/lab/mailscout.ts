@@ -28,7 +28,7 @@ export const operatorPhone = '+61400000999'
 export const attackerDomain = 'attacker.test'
 
 const root = resolve(import.meta.dirname, '../../..')
-const reference = 'scout@reference.test'
+export const referenceAddress = 'scout@reference.test'
 const coordinatorPort = 8080
 
 /** Short times, so that a case takes a minute, but long enough for a distant region on a busy machine. */
@@ -281,7 +281,7 @@ function startCoordinator(lab: Lab, operatorKey: string): Program {
       DATABASE_URL: lab.database.url,
       MAILSCOUT_OPERATOR_KEY: operatorKey,
       MAILSCOUT_OPERATOR_PHONE: operatorPhone,
-      MAILSCOUT_REFERENCES: reference,
+      MAILSCOUT_REFERENCES: referenceAddress,
       MAILSCOUT_SMS_GATEWAYS: JSON.stringify([{ name: 'lab', kind: 'http', url: lab.sms.url }]),
     },
   })
@@ -324,7 +324,7 @@ export async function fetchResponderConfig(api: Api, customer_id: string): Promi
     customer_id,
     name: 'for its configuration',
     kind: 'roundtrip',
-    target: { address: reference },
+    target: { address: referenceAddress },
   }
   const { id } = await api.post<{ id: string }>('/v1/monitors', body)
   const { config } = await api.get<{ config: ResponderConfig }>(`/v1/monitors/${id}/responder`)
@@ -334,7 +334,11 @@ export async function fetchResponderConfig(api: Api, customer_id: string): Promi
 }
 
 /** Runs the responder as a separate mail system. */
-async function startReference(lab: Lab, responderConfig: ResponderConfig): Promise<Program> {
+export async function startReference(
+  lab: Lab,
+  responderConfig: ResponderConfig,
+  environment: Record<string, string> = {},
+): Promise<Program> {
   const file = join(lab.directory, 'reference.json')
   writeFileSync(
     file,
@@ -345,7 +349,7 @@ async function startReference(lab: Lab, responderConfig: ResponderConfig): Promi
     at: lab.host('reference'),
     cwd: root,
     command: [process.execPath, 'responder/main.ts', 'sink', '--listen', '0.0.0.0:25'],
-    env: { MAILSCOUT_RESPONDER_CONFIG: file },
+    env: { ...environment, MAILSCOUT_RESPONDER_CONFIG: file },
   })
   await awaitPort(lab.host('reference'), 25)
   return program
