@@ -54,6 +54,8 @@ export type RunningCoordinator = {
   publicUrl: string
 }
 
+export type StartStep = 'database' | 'tables' | 'services'
+
 export type CoordinatorOptions = {
   config: CoordinatorConfig
   runtime: Runtime
@@ -64,6 +66,8 @@ export type CoordinatorOptions = {
   onFatal: (error: Error) => void
   /** Nothing else runs in this process, so a hang of it is the coordinator's. */
   ownsProcess?: boolean
+  /** Told of each step of the start that may take a while. */
+  onStep?: (step: StartStep) => void
   /** For `mailscout serve`. `isInteractive`: the output goes to a person, not to a persistent log. */
   oneHost?: { probe: ProbeHost; isInteractive: boolean; backups?: DailyBackup | undefined }
 }
@@ -153,7 +157,9 @@ async function startWhenDatabaseWorks(
   const hasRunBefore = existsSync(join(config.dataDir, 'keys'))
   // A damaged key is reported at once, even if the database is down.
   findCoordinatorKeys(config.dataDir, runtime)
+  options.onStep?.('database')
   const source = await startDatabaseSource(options)
+  options.onStep?.('tables')
   if (source.isNew && hasRunBefore) logger.warn(emptyDatabaseWarning(config.dataDir))
   for (;;) {
     try {
@@ -212,6 +218,7 @@ async function startOnce(
     const replica = config.databaseReadUrl === null ? undefined : openReplica(config.databaseReadUrl, context)
     if (replica) stops.push(replica.close)
     const parts = { ...managing, replica, setup: setupOf(config, { publicUrl, builtIn, backups, replica }) }
+    options.onStep?.('services')
     const pools = startWorkerPools(parts, config)
     const sharing = { ...parts, heavyWork: pools.shared }
     const workers = await startWorkers({
@@ -219,6 +226,7 @@ async function startOnce(
       alertWork: pools.forAlerts,
       retentionDays: config.retentionDays,
       silenceMarginMs: config.silenceMarginMs,
+      lossWaitMs: config.lossWaitMs,
     })
     // The pools stop first, so that nothing waits for a long task.
     stops.push(workers.stop, pools.stop)

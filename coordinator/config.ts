@@ -20,6 +20,7 @@ import type { Reference } from '../common/wire/assignment.ts'
 import type { SmtpAccount } from './channels/email/account.ts'
 import type { Network } from './channels/http/network.ts'
 import { defaultGateways, type GatewaySettings, parseGateways } from './channels/sms/gateways/config.ts'
+import { lossWaitMsDefault } from './core/loss/messages.ts'
 import { connectionsMin, type PoolSizes, poolSizesWithin } from './core/operations/connection-budget.ts'
 import { readPhone } from './core/sms/phone-numbers.ts'
 import { parseSecretKeys, type SecretKeySettings } from './keys/secret-keys.ts'
@@ -62,6 +63,7 @@ export type CoordinatorConfig = SecretKeySettings & {
   operatorWaitMs: number
   /** How much longer than its time to alert a monitor may fail in silence, before the operator is warned. */
   silenceMarginMs: number
+  lossWaitMs: number
   /** Requested every minute while alerts can be sent. A secret, as it lets anyone fake the heartbeat. */
   heartbeatUrl: URL | null
   /** How long results are kept. Null: the installation's default. */
@@ -122,6 +124,8 @@ export function readCoordinatorConfig(environment: Environment): CoordinatorConf
     allowTargets,
     operatorPhone: settings.parsed('MAILSCOUT_OPERATOR_PHONE', null, parsePhone),
     operatorWaitMs: settings.integer('MAILSCOUT_OPERATOR_WAIT_S', 600, { min: 0, max: 3600 }) * 1000,
+    lossWaitMs:
+      settings.integer('MAILSCOUT_LOSS_WAIT_S', lossWaitMsDefault / 1000, { min: 10, max: 3600 }) * 1000,
     silenceMarginMs: settings.integer('MAILSCOUT_SILENCE_MARGIN_S', 900, { min: 30, max: 3600 }) * 1000,
     heartbeatUrl: settings.parsed('MAILSCOUT_HEARTBEAT_URL', null, parseHeartbeatUrl),
     retentionDays: settings.parsed<number | null>('MAILSCOUT_RETENTION_DAYS', null, parseRetention),

@@ -9,7 +9,7 @@ import type { HeavyWork } from '../flow/heavy-work.ts'
 import { rollupQueue, staleRollupQueue } from '../flow/history/history.ts'
 import { evaluationQueue } from '../flow/incidents/evaluation-queue.ts'
 import { diagnosisQueue } from '../flow/incidents/review-diagnoses.ts'
-import { lossQueue } from '../flow/loss/review.ts'
+import { type LossContext, lossQueue } from '../flow/loss/review.ts'
 import type { SetupFacts } from '../flow/monitors/installation.ts'
 import { pauseQueue } from '../flow/monitors/pause.ts'
 import { routeCheckQueue } from '../flow/monitors/route-checks.ts'
@@ -25,15 +25,16 @@ import { importLookUpQueue, importProposalQueue, importQueue } from '../manage/i
 import { reportMailQueue, reportScheduleQueue } from '../monthly-reports/queues.ts'
 import type { InstallationSettings } from '../settings/installation-settings.ts'
 
-export type QueueContext = ChannelContext & {
-  settings: InstallationSettings
-  setup: SetupFacts
-  heavyWork: HeavyWork
-  /** Worker processes that only the alerting engine uses. */
-  alertWork: HeavyWork
-  /** Interrupts long conversations with other servers. */
-  signal: AbortSignal
-}
+export type QueueContext = ChannelContext &
+  LossContext & {
+    settings: InstallationSettings
+    setup: SetupFacts
+    heavyWork: HeavyWork
+    /** Worker processes that only the alerting engine uses. */
+    alertWork: HeavyWork
+    /** Interrupts long conversations with other servers. */
+    signal: AbortSignal
+  }
 
 export const declareQueues = (context: QueueContext): Queue[] => [
   assignmentQueue(),
@@ -49,7 +50,7 @@ export const declareQueues = (context: QueueContext): Queue[] => [
   warningQueue(),
   reporterQueue(),
   destinationQueue(),
-  lossQueue(),
+  lossQueue(context),
   domainQueue(),
   rollupQueue(),
   staleRollupQueue(),

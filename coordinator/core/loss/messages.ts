@@ -53,8 +53,14 @@ export const excludedSpans = (past: Past): Span[] => [
 export const isDuring = (spans: readonly Span[], atMs: number): boolean =>
   spans.some(({ start_ms, end_ms }) => start_ms <= atMs && atMs <= end_ms)
 
+/** `loss_wait_ms`: how long a mail server may keep a message before it tries again. */
+export type LossRules = MonitorRules & { loss_wait_ms?: number }
+
 /** Postfix retries a deferred message within ten minutes. */
-export const waitMsMin = ({ timeout_s }: MonitorRules): number => Math.max(timeout_s * 1000, 10 * minuteMs)
+export const lossWaitMsDefault = 10 * minuteMs
+
+export const waitMsMin = ({ timeout_s, loss_wait_ms = lossWaitMsDefault }: LossRules): number =>
+  Math.max(timeout_s * 1000, loss_wait_ms)
 
 /** Short enough that one very late reply does not hide losses for days. */
 const delayMemoryMs = 2 * hourMs
@@ -63,7 +69,7 @@ const delayMemoryMs = 2 * hourMs
 export function waitMsOf(
   messages: readonly SentMessage[],
   excluded: readonly Span[],
-  rules: MonitorRules,
+  rules: LossRules,
   nowMs: number,
 ): number {
   const recentRttsMs = messages.flatMap(({ sent_ms, rtt_ms }) =>

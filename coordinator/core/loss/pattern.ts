@@ -13,7 +13,7 @@ const thresholds = [
   { runs: 5, amongMessages: messagesConsidered },
 ]
 /** During one interruption some messages may get through, as when only one MX restarts. */
-const interruptionMsMax = 5 * minuteMs
+export const interruptionMsMax = 5 * minuteMs
 
 export const isLost = ({ status }: SentMessage): boolean => status === 'lost'
 
@@ -24,12 +24,12 @@ const runsOf = (messages: readonly SentMessage[]) =>
   )
 
 /** When the losses began that reach a threshold, or null if none do. */
-export function losingSinceMs(messages: readonly SentMessage[]): number | null {
+export function losingSinceMs(messages: readonly SentMessage[], apartMs = interruptionMsMax): number | null {
   const all = runsOf(messages)
   for (const { runs, amongMessages } of thresholds) {
     for (const first of all) {
       const near = all.filter(({ index }) => index >= first.index && index < first.index + amongMessages)
-      const lasts = near.some(({ start_ms }) => start_ms - first.start_ms > interruptionMsMax)
+      const lasts = near.some(({ start_ms }) => start_ms - first.start_ms > apartMs)
       if (near.length >= runs && lasts) return first.start_ms
     }
   }

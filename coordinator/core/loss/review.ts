@@ -1,9 +1,23 @@
 /** Reviews one monitor's recent messages: (state, evidence, now) → which are lost, and whether to warn. */
 import { hourMs, minuteMs } from '../../../common/durations.ts'
-import type { MonitorRules } from '../evaluation/evidence.ts'
 import type { Span } from '../time/spans.ts'
-import { isDuring, type SentMessage, waitMsMin, waitMsOf, withLosses } from './messages.ts'
-import { hasStopped, isLost, isRefuted, losingSinceMs, messagesConsidered } from './pattern.ts'
+import {
+  isDuring,
+  type LossRules,
+  lossWaitMsDefault,
+  type SentMessage,
+  waitMsMin,
+  waitMsOf,
+  withLosses,
+} from './messages.ts'
+import {
+  hasStopped,
+  interruptionMsMax,
+  isLost,
+  isRefuted,
+  losingSinceMs,
+  messagesConsidered,
+} from './pattern.ts'
 
 export type LossCount = { lost: number; sent: number }
 
@@ -39,21 +53,24 @@ export type LossReview = {
   wake_ms: number | null
 }
 
-const gapMsOf = ({ period_s, vantages }: MonitorRules): number => (period_s * 1000) / vantages
+const gapMsOf = ({ period_s, vantages }: LossRules): number => (period_s * 1000) / vantages
 
 /** With room for those that are excluded or still awaited. */
-export const messagesToRead = (rules: MonitorRules): number =>
+export const messagesToRead = (rules: LossRules): number =>
   Math.min(1000, 2 * messagesConsidered + Math.ceil(waitMsMin(rules) / gapMsOf(rules)))
 
 export function reviewLoss(
   before: LossState,
-  rules: MonitorRules,
+  rules: LossRules,
   evidence: LossEvidence,
   nowMs: number,
 ): LossReview {
   const waitMs = waitMsOf(evidence.messages, evidence.excluded, rules, nowMs)
   const messages = withLosses(evidence.messages, evidence.excluded, nowMs - waitMs)
-  const state = nextState(before, messages)
+  // A shorter wait than the default, as in the demo, shortens the other times alike.
+  const pace = Math.min(1, (rules.loss_wait_ms ?? lossWaitMsDefault) / lossWaitMsDefault)
+  const pollMs = pace * minuteMs
+  const state = nextState(before, messages, pace * interruptionMsMax)
   const hasNewLoss = messages.some(
     (message, index) =>
       isLost(message) && evidence.messages[index]?.status !== 'lost' && message.sent_ms > nowMs - hourMs,
@@ -61,11 +78,11 @@ export function reviewLoss(
   const needsTests = state.loss === null && !isDuring(evidence.excluded, nowMs)
   // Passing results request no review, so whatever depends on them is polled.
   const wakesMs = messages.flatMap(({ status, sent_ms }) => {
-    if (status === 'unverified') return nowMs + minuteMs
+    if (status === 'unverified') return nowMs + pollMs
     if (status !== 'awaited') return []
-    return sent_ms + waitMs > nowMs ? Math.min(sent_ms + waitMs, nowMs + waitMsMin(rules)) : nowMs + minuteMs
+    return sent_ms + waitMs > nowMs ? Math.min(sent_ms + waitMs, nowMs + waitMsMin(rules)) : nowMs + pollMs
   })
-  if (state.loss !== null) wakesMs.push(nowMs + Math.max(minuteMs, gapMsOf(rules)))
+  if (state.loss !== null) wakesMs.push(nowMs + Math.max(pollMs, gapMsOf(rules)))
   return {
     state,
     messages,
@@ -74,11 +91,11 @@ export function reviewLoss(
   }
 }
 
-function nextState(before: LossState, all: readonly SentMessage[]): LossState {
+function nextState(before: LossState, all: readonly SentMessage[], apartMs: number): LossState {
   const decided = all.filter(
     (message) => message.sent_ms > before.settled_ms && (isLost(message) || message.status === 'arrived'),
   )
-  const sinceMs = before.loss?.since_ms ?? losingSinceMs(decided)
+  const sinceMs = before.loss?.since_ms ?? losingSinceMs(decided, apartMs)
   if (sinceMs === null) return before
   const messages = decided.filter(({ sent_ms }) => sent_ms >= sinceMs)
   const isStartKnown = all.some(({ sent_ms }) => sent_ms <= sinceMs)

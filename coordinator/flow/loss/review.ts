@@ -8,7 +8,12 @@ import { isDeepStrictEqual } from 'node:util'
 import { minuteMs } from '../../../common/durations.ts'
 import { applyVerdicts } from '../../core/evaluation/counting.ts'
 import { isPaused } from '../../core/evaluation/evaluate.ts'
-import { excludedSpans, type SentMessage, statusOfTimeout } from '../../core/loss/messages.ts'
+import {
+  excludedSpans,
+  lossWaitMsDefault,
+  type SentMessage,
+  statusOfTimeout,
+} from '../../core/loss/messages.ts'
 import { messagesToRead, reviewLoss } from '../../core/loss/review.ts'
 import { only } from '../../store/db/listing.ts'
 import { readPasts } from '../../store/history/past.ts'
@@ -30,16 +35,18 @@ import { runExtraTests } from './extra-tests.ts'
 const retryMs = minuteMs
 const duringIncidentMs = 5 * minuteMs
 
-export const lossQueue = (): Queue<DueLossState> => ({
+export type LossContext = { lossWaitMs?: number }
+
+export const lossQueue = ({ lossWaitMs = lossWaitMsDefault }: LossContext): Queue<DueLossState> => ({
   rows: lossesToReview,
   title: 'Review of lost mail',
   share: 20,
   claim: claimDueLossStates,
   keyOf: ({ monitor_id }) => monitor_id,
-  handle: oneByOne(review),
+  handle: oneByOne((tx, state) => review(tx, state, lossWaitMs)),
 })
 
-async function review(tx: Transaction, before: DueLossState): Promise<void> {
+async function review(tx: Transaction, before: DueLossState, loss_wait_ms: number): Promise<void> {
   const { sql } = tx
   const { customer_id, monitor_id } = before
   if (before.has_backlog) return await postponeLossReview(sql, before, retryMs)
@@ -48,7 +55,8 @@ async function review(tx: Transaction, before: DueLossState): Promise<void> {
     const dueMs = monitor !== null && before.loss !== null ? monitor.now_ms + duringIncidentMs : null
     return await saveLossState(sql, { ...before, extra_tests: { ...before.extra_tests, left: 0 } }, dueMs)
   }
-  const { rules, now_ms } = monitor
+  const { now_ms } = monitor
+  const rules = { ...monitor.rules, loss_wait_ms }
   const stored = await readSentMessages(sql, monitor, messagesToRead(rules))
   const period = { start_ms: stored[0]?.sent_ms ?? now_ms, end_ms: now_ms }
   const pasts = await readPasts(sql, [{ customer_id, id: monitor_id }], period)

@@ -74,7 +74,7 @@ export const continueCustomerAction = nextOf(customerActionQueue)
 export const reviewWarningsNext = nextOf(warningQueue)
 export const reviewReporterNext = nextOf(reporterQueue)
 export const reviewDestinationsNext = nextOf(destinationQueue)
-export const reviewLossNext = nextOf(lossQueue)
+export const reviewLossNext = nextOf(() => lossQueue({}))
 export const orderDomainChecks = nextOf(domainQueue)
 export const rollUpNext = ({ database }: Pick<DatabaseContext, 'database'>) =>
   nextOf(rollupQueue, staleRollupQueue)(contextOf(database))

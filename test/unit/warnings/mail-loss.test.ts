@@ -37,6 +37,17 @@ test('losses within five minutes are one interruption', () => {
   expect(after('x.x.x.x.', none, 30_000).loss).toBeNull()
 })
 
+test('a shorter wait warns sooner, and a longer one later', () => {
+  const warns = (everyMs: number, loss_wait_ms: number) => {
+    const evidence = { messages: sentMessages('.?.?.?...', everyMs), excluded: [] }
+    return (
+      reviewLoss(none, { ...rules, timeout_s: 5, loss_wait_ms }, evidence, 9 * everyMs).state.loss !== null
+    )
+  }
+  expect([warns(5000, 10_000), warns(5000, 600_000)]).toEqual([true, false])
+  expect([warns(gapMs, 600_000), warns(gapMs, hourMs)]).toEqual([true, false])
+})
+
 test('a late reply extends the wait for the others, but not for ever', () => {
   const messages = sentMessages('.?.?.?...', gapMs).map((one, index) =>
     index === 0 ? { ...one, rtt_ms: 3 * hourMs } : one,
