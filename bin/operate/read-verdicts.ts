@@ -77,7 +77,7 @@ export async function readVerdicts(
     monitors.some(({ incident_id }) => incident_id !== null)
       ? all<OfMonitor & { cause: { text: string } }>('incidents', { ...filter, ...about, open: 'true' })
       : [],
-    monitors.some(({ notices }) => notices.length > 0)
+    monitors.some(({ open_warnings }) => open_warnings > 0)
       ? all<OfMonitor & { text: string }>('findings', { ...about, state: 'open', muted: 'false' })
       : [],
   ])

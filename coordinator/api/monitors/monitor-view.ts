@@ -81,6 +81,7 @@ export function showMonitor(
     watched_since: isoOrNull(watched_since),
     decision_since: isoTime(decision_since),
     verdicts: locations.map(showVerdict),
+    open_warnings: warnings.filter(({ muted_ms }) => muted_ms === null).length,
     notices: warnings.flatMap((warning) => showMonitorWarnings(warning, situation)),
     messages_per_day: volumeOf(use),
     warnings: [

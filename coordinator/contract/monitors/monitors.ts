@@ -151,6 +151,7 @@ export const Monitor = Type.Object({
     examples: [null],
   }),
   verdicts: Type.Array(Verdict, { description: 'The latest result from each location' }),
+  open_warnings: field(Int, 'The number of its open warnings that are not muted', 0),
   notices: Type.Array(MonitorWarning, {
     description:
       'The open warnings that the latest tests show, with one entry for each affected location or ' +

@@ -70,6 +70,17 @@ test.each([
   )
 })
 
+test('a warning that no probe observes counts too, unless it is muted', async () => {
+  const id = await addWarning(api.admin, monitors.up)
+  await api.admin`
+    update findings set kind = 'responder_outdated', facts = '{"root_key": "K", "servers": []}'
+    where id = ${id}`
+  const verdict = () => status(['--nagios', '--monitor', 'id-up'])
+  expect(await verdict()).toMatchObject({ code: 1, text: expect.stringContaining('root key was replaced') })
+  await api.operator('POST', `/v1/findings/${id}/mute`, {})
+  expect(await verdict()).toMatchObject({ code: 0 })
+})
+
 test('a domain or customer has the state of its worst monitor, and a paused one does not count', async () => {
   expect(await status(['--nagios', '--domain', 'UP.example'])).toMatchObject({
     code: 0,

@@ -70,6 +70,7 @@ export const sampleMonitor = (given: Partial<Monitor> = {}): Monitor => ({
       overdue_since: null,
     },
   ],
+  open_warnings: 0,
   notices: [],
   routes: [],
   generation: 1,

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'preact/hooks'
 import { inUnicode } from '../../../core/text/international-domains.ts'
-import { amount, measured } from '../../../core/text/numbers.ts'
+import { amount, measured, several } from '../../../core/text/numbers.ts'
 import { lossPercent } from '../../../core/text/uptime.ts'
 import type { Monitor, Summary } from '../../api/resources.ts'
 import { customerHref, groupHref, monitorHref } from '../../links.ts'
@@ -135,6 +135,7 @@ function Cells({ monitor, summary }: { monitor: Monitor; summary: Summary | unde
         </a>
         {monitor.maintenance !== null && <InMaintenance monitor={monitor} />}
         {noAlerts !== null && <Mark mark={{ ...noAlerts, word: 'No alerts', meaning: noAlerts.word }} />}
+        {monitor.open_warnings > 0 && <Mark mark={warningsMark(monitor)} />}
       </th>
       <td class="of-tests">
         <TestBar monitor={monitor} summary={summary} />
@@ -155,6 +156,9 @@ function Cells({ monitor, summary }: { monitor: Monitor; summary: Summary | unde
     </>
   )
 }
+
+const warningsMark = ({ open_warnings }: Monitor) =>
+  ({ tone: 'warn', shape: 'alert', word: several(open_warnings, 'warning'), meaning: '' }) as const
 
 /** A separate component, so that only these cells re-render every second. */
 function InMaintenance({ monitor }: { monitor: Monitor }) {
