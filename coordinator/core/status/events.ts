@@ -4,7 +4,7 @@ import type { Past } from '../history/gaps.ts'
 import { groupOverlapping, outageOf } from '../history/outage.ts'
 import { type MaintenanceWindow, nextOccurrence } from '../monitors/maintenance.ts'
 import { type Span, without } from '../time/spans.ts'
-import { localWarningsOf, type Update } from './updates.ts'
+import { noticesOf, type Update } from './updates.ts'
 
 export const incidentsShownMax = 50
 export const maintenanceAheadDays = 30
@@ -22,7 +22,7 @@ type Event = Span & {
 /** Ongoing incidents come first, then the newest. `updates` is sorted oldest first. */
 export function publicIncidents(monitors: readonly Named[], updates: readonly Update[], period: Span) {
   const isOver = ({ end_ms }: Span) => Number.isFinite(end_ms)
-  return [...detected(monitors, updates, period.end_ms), ...localWarningsOf(updates).map(asNotice)]
+  return [...detected(monitors, updates, period.end_ms), ...noticesOf(updates).map(asNotice)]
     .filter(({ end_ms }) => end_ms >= period.start_ms)
     .toSorted((a, b) => Number(isOver(a)) - Number(isOver(b)) || b.start_ms - a.start_ms)
     .slice(0, incidentsShownMax)

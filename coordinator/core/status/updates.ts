@@ -19,9 +19,7 @@ export type Update = {
 }
 
 /** Updates with the same title are one notice, until one of them resolves it. Oldest first, in and out. */
-export function localWarningsOf<One extends Pick<Update, 'title' | 'state'>>(
-  updates: readonly One[],
-): One[][] {
+export function noticesOf<One extends Pick<Update, 'title' | 'state'>>(updates: readonly One[]): One[][] {
   const notices: One[][] = []
   const open = new Map<string, One[]>()
   for (const update of updates) {

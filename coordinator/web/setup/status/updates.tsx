@@ -1,6 +1,6 @@
 /** Posts to a status page: notices from the status page's form, updates from an incident's page. */
 import { useState } from 'preact/hooks'
-import { localWarningsOf, updateStateNames } from '../../../core/status/updates.ts'
+import { noticesOf, updateStateNames } from '../../../core/status/updates.ts'
 import type { Incident, StatusPage, StatusUpdate } from '../../api/resources.ts'
 import { Field } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
@@ -83,7 +83,7 @@ const UpdateFields = () => (
 function UpdateList({ updates, reload }: { updates: StatusUpdate[]; reload: () => void }) {
   const { api } = useSession()
   const now = useNow()
-  const latest = localWarningsOf(updates.toReversed()).map((notice) => notice.at(-1))
+  const latest = noticesOf(updates.toReversed()).map((notice) => notice.at(-1))
   const isOpen = (update: StatusUpdate) => latest.includes(update) && update.state !== 'resolved'
   const row = (update: StatusUpdate) => (
     <li key={update.id}>
