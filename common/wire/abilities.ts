@@ -9,7 +9,8 @@ import type { Abilities } from './results.ts'
  */
 export const noReturnDomain = 'no-return.invalid'
 
-export const isReturnAddress = (address: string): boolean => !address.endsWith(`.${noReturnDomain}`)
+export const isReturnAddress = (address: string): boolean =>
+  address !== '' && !address.endsWith(`.${noReturnDomain}`)
 
 /** A relay chooses the server and the port itself. */
 export const isRelayable = ({ host, port = 25 }: Pick<TargetOf<'roundtrip'>, 'host' | 'port'>): boolean =>

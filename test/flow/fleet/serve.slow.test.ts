@@ -174,6 +174,7 @@ test.skipIf(certificate === undefined || whyNoDovecot())(
 
     expect((await put({})).body).toMatchObject({ ok: true, steps: { length: 3 } })
     await eventually(ofProbe).toMatchObject({ state: 'connected', return_address: account.address })
+    expect(await served.command('doctor', 'probe')).toMatch(/^ok +relay .*: accepts the login/m)
     // The checks run in a thread of the probe's process.
     const target = { address: 'scout@acme.example' }
     await served.ask('POST', '/v1/monitors', { customer_id, name: 'Mail', kind: 'roundtrip', target })
