@@ -24,6 +24,8 @@ const gatherMs = 20
 /** Routine results wait longer, because signing, sending and committing cost the same for any batch size. */
 const gatherRoutineMs = 1000
 const healthMs = 30_000
+/** An IMAP inbox is still connecting when the first session opens, which readiness shows as a failure. */
+const healthWithoutInboxMs = 3000
 const acknowledgementMsMax = 30_000
 /** Two, so that the next batch is signed and sent while the coordinator commits the previous one. */
 const inFlightMax = 2
@@ -153,9 +155,10 @@ export class Reporter {
     const { body, seqs, malformed } = sortRecords(records)
     this.#dropMalformed(malformed)
     const id = uuidv7(runtime)
+    const reported = healthFor(session, health())
     const batch = await seal(
       'result_batch',
-      { boot_id: runtime.bootId, health: healthFor(session, health()), ...understoodBy(session, body) },
+      { boot_id: runtime.bootId, health: reported, ...understoodBy(session, body) },
       { ...toCoordinator(identity, runtime.wallMs()), id },
     )
     if (session !== this.#session) return true
@@ -165,7 +168,7 @@ export class Reporter {
     this.#inFlight.set(id, { seqs, cancelTimeout })
     this.#counts.batches += 1
     send({ v: wireVersion, type: 'batch', id, batch })
-    this.#scheduleHealth()
+    this.#scheduleHealth(reported.inbox_ok ? healthMs : healthWithoutInboxMs)
     return true
   }
 
@@ -185,9 +188,9 @@ export class Reporter {
     this.#options.spool.settle(malformed.map(({ seq }) => seq))
   }
 
-  #scheduleHealth(): void {
+  #scheduleHealth(afterMs: number): void {
     this.#cancelHealth()
-    this.#cancelHealth = this.#options.runtime.setTimer(healthMs, () => {
+    this.#cancelHealth = this.#options.runtime.setTimer(afterMs, () => {
       this.#healthDue = true
       void this.#pump()
     })

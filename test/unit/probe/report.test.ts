@@ -20,7 +20,7 @@ const keyPair = createKeyPair()
 
 type Sent = { id: string; body: ResultBatch; bytes: number }
 
-function openReporter() {
+function openReporter(inbox = { inbox_ok: true }) {
   const runtime = new FakeRuntime()
   const { logger, lines } = recordingLogger()
   const spool = createSpool({ store: openStore(':memory:'), logger })
@@ -31,7 +31,7 @@ function openReporter() {
     runtime,
     spool,
     identity: { probeId, keyPair, installation: home.name },
-    health: () => ({ ...healthy, spool_depth: spool.depth() }),
+    health: () => ({ ...healthy, ...inbox, spool_depth: spool.depth() }),
     send: (frame) => {
       frames.push(frame)
       wakeReader()
@@ -81,6 +81,15 @@ function openReporter() {
 const resultIds = ({ body }: Sent) => body.results.map(({ id }) => id)
 
 describe('reporting', () => {
+  it('says within 3 s that an inbox has connected', async () => {
+    const inbox = { inbox_ok: false }
+    const { runtime, sent, greet } = openReporter(inbox)
+    await greet()
+    inbox.inbox_ok = true
+    runtime.advance(3 * secondMs)
+    expect((await sent()).body.health).toMatchObject(inbox)
+  })
+
   it('reports its health when a session opens, and every 30 s if there is nothing else to report', async () => {
     const { reporter, runtime, sent, acknowledge, frames } = openReporter()
     reporter.opened(undefined)
