@@ -145,8 +145,7 @@ function completeCustomer(given: Fields, before: Fields | undefined, levels: Lev
   if (typeof asked !== 'string') throw fieldError('service_level', 'is missing: a new customer needs one')
   const names = [...levels.keys()]
   const service_level = levels.has(asked) ? asked : names.find((name) => nameKey(name) === nameKey(asked))
-  if (service_level === undefined)
-    throw fieldError('service_level', `names no service level: "${asked}" is unknown or being deleted`)
+  if (service_level === undefined) throw fieldError('service_level', `"${asked}" is unknown or being deleted`)
   return { ...fields, service_level }
 }
 
