@@ -5,6 +5,8 @@ import { type Runtime, sleep } from '../common/runtime.ts'
 export type Api = {
   get<T>(path: string): Promise<T>
   post<T>(path: string, body: unknown): Promise<T>
+  patch<T>(path: string, body: unknown): Promise<T>
+  delete(path: string): Promise<void>
 }
 
 /** The request got no response, or one that asks to try again. */
@@ -29,11 +31,16 @@ export function createApi(baseUrl: string, key: string, timeoutMs: number | null
       signal: timeoutMs === null ? null : AbortSignal.timeout(timeoutMs),
     }).catch(unanswered)
     const text = await response.text().catch(unanswered)
-    if (response.ok) return JSON.parse(text) as T
+    if (response.ok) return (text === '' ? undefined : JSON.parse(text)) as T
     const message = `${method} ${path} returned ${response.status}: ${text.slice(0, 500)}`
     throw busyStatuses.includes(response.status) ? new Busy(message) : new Error(message)
   }
-  return { get: (path) => call('GET', path), post: (path, body) => call('POST', path, body) }
+  return {
+    get: (path) => call('GET', path),
+    post: (path, body) => call('POST', path, body),
+    patch: (path, body) => call('PATCH', path, body),
+    delete: (path) => call('DELETE', path),
+  }
 }
 
 /** Repeats `step`, which must reuse whatever exists, for as long as the coordinator is too busy for it. */

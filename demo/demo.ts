@@ -1,24 +1,32 @@
 /**
- * The processes of the demo: a coordinator, three probes, and two responders that act as mail servers. Data
- * and keys are kept in `dataDir`, and the next start continues from there.
+ * The parts of the demo: a coordinator behind the demo bar, three probes, and mail servers with responders.
+ * Data and keys are kept in `dataDir`, and the next start continues from there.
  */
 import { constants, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { readDnsServers, SettingsReader } from '../common/config.ts'
 import { requireAccess } from '../common/data-files.ts'
 import { errorMessage } from '../common/errors.ts'
+import { silentLogger } from '../common/log.ts'
 import { systemRuntime } from '../common/runtime.ts'
+import { runningConnection } from '../coordinator/store/embedded/embedded.ts'
 import { setAsideDamagedIdentity, usableIdentity } from '../probe/link/damaged-identity.ts'
 import { type Api, createApi, patiently } from './api.ts'
+import { Controls } from './bar/controls.ts'
+import { startFront } from './bar/front.ts'
 import { type Child, startChild } from './child.ts'
 import { startDemoDns } from './dns.ts'
-import { tryPort } from './free-port.ts'
+import { freePort, tryPort } from './free-port.ts'
+import { type Switch, startMailSystems } from './mail/mail-systems.ts'
 import { runningDemo } from './process.ts'
+import { addSamples } from './samples/add-samples.ts'
+import { setUpSampleMonitors } from './samples/monitors.ts'
 import {
   type DemoRegion,
   demoDomains,
   demoRegions,
   findMonitor,
+  type Monitor,
   responderConfig,
   returnAddress,
   setUpMonitor,
@@ -39,13 +47,15 @@ export type Part = { name: string; program: keyof typeof programs; child: Child 
 
 export type CoordinatorSettings = { PORT: string; HOST: string; PUBLIC_URL: string; DATABASE_URL?: string }
 
-/** `regions`: those whose probe runs. */
+/**
+ * `regions`: those whose probe runs. `addSamples`: the rest of the start, which the first round trip need not
+ * wait for.
+ */
 export type Started = {
-  api: Api
   state: DemoState
   regions: DemoRegion[]
-  monitorId: string
   statusUrl: string
+  addSamples(): Promise<void>
 }
 
 const root = join(import.meta.dirname, '..')
@@ -56,6 +66,9 @@ export const programs = {
   responder: { main: 'responder/main.ts', readyLine: 'listening' },
 }
 
+/** The 10 minutes of a real installation would be too long for a button. */
+const lossWaitS = 10
+
 const tell = (sentence: string): void => console.log(`  ${sentence}`)
 
 export class Demo {
@@ -65,6 +78,7 @@ export class Demo {
   #isClaimed = false
   #isStopping = false
   #customer: Child | undefined
+  readonly #stops: (() => unknown)[] = []
 
   constructor(options: DemoOptions) {
     this.#options = options
@@ -92,37 +106,75 @@ export class Demo {
     })
   }
 
-  async start(settings: CoordinatorSettings): Promise<Started> {
+  async start({ PORT, HOST, ...settings }: CoordinatorSettings): Promise<Started> {
     const { dataDir } = this.#options
+    const startedMs = systemRuntime.wallMs()
     const saved = readState(dataDir, tell)
     const kept = saved ?? (await newState())
     const state = { ...kept, operatorKey: process.env.MAILSCOUT_OPERATOR_KEY || kept.operatorKey }
-    tell('starting the coordinator and its database …')
+    const coordinatorPort = await freePort()
+    const apiUrl = `http://127.0.0.1:${coordinatorPort}`
+    const api = createApi(apiUrl, state.operatorKey, null)
+    const controls = new Controls({ api, apiUrl, publicUrl: settings.PUBLIC_URL })
+    this.#stops.push(await startFront({ port: Number(PORT), host: HOST, coordinatorPort, controls }))
+    const dns = await startDemoDns(readDnsServers(new SettingsReader(process.env)))
+    tell(`${saved === undefined ? 'creating' : 'starting'} the database, and starting the coordinator …`)
     await this.#run('coordinator', 'coordinator', [], {
       ...settings,
+      PORT: String(coordinatorPort),
+      HOST: '127.0.0.1',
       DATA_DIR: join(dataDir, 'coordinator'),
+      MAILSCOUT_DNS: dns,
       MAILSCOUT_OPERATOR_KEY: state.operatorKey,
       MAILSCOUT_REFERENCES: `scout@${demoDomains.reference}=127.0.0.1:${state.ports.reference}`,
       MAILSCOUT_OPERATOR_PHONE: '+61400000001',
       MAILSCOUT_TRIAL: 'on',
+      MAILSCOUT_LOSS_WAIT_S: String(lossWaitS),
       MAILSCOUT_ALLOW_TARGETS: `127.0.0.0/8,::1,${process.env.MAILSCOUT_ALLOW_TARGETS ?? ''}`,
     })
-    const api = createApi(`http://127.0.0.1:${settings.PORT}`, state.operatorKey, null)
     if (saved === undefined) {
       // If the file was lost, the monitor still tests the old port.
       const monitoredPort = (await this.#whenReady(() => findMonitor(api)))?.target.port
       if (monitoredPort) kept.ports.customer = monitoredPort
       saveState(dataDir, kept)
     }
-    const [customer] = await this.#startMailSystems(api, state)
-    const dns = await startDemoDns(readDnsServers(new SettingsReader(process.env)))
-    const link = { MAILSCOUT_COORDINATORS: `ws://127.0.0.1:${settings.PORT}/probe`, MAILSCOUT_DNS: dns }
-    const runs = await Promise.all(demoRegions.map((region) => this.#startProbe(api, region, state, link)))
+    tell('starting the mail servers and three probes …')
+    const hosting = { api, apiUrl, dataDir, responderPort: state.ports.reference ?? 0 }
+    // Before the probes, which after a restart test at once.
+    const mail = await this.#whenReady(() => startMailSystems(hosting))
+    this.#stops.push(mail.stop)
+    const link = { MAILSCOUT_COORDINATORS: `ws://127.0.0.1:${coordinatorPort}/probe`, MAILSCOUT_DNS: dns }
+    const [[customer], runs] = await Promise.all([
+      this.#startResponders(api, state),
+      Promise.all(demoRegions.map((region) => this.#startProbe(api, region, state, link))),
+    ])
     const server = { host: '127.0.0.1', port: state.ports.customer ?? 0 }
     const monitorId = await this.#whenReady(() => setUpMonitor(api, server))
     this.#customer = customer
     const statusUrl = await this.#whenReady(() => setUpStatusPage(api, monitorId))
-    return { api, state, regions: demoRegions.filter((_, at) => runs[at]), monitorId, statusUrl }
+
+    const add = async () => {
+      const first = await this.#whenReady(() => api.get<Monitor>(`/v1/monitors/${monitorId}`))
+      await this.#whenReady(() => setUpSampleMonitors(api, first, mail.servers))
+      await this.#whenReady(() => mail.startReporter(first.customer_id))
+      await addSamples(await this.#findDatabase(settings.DATABASE_URL), startedMs)
+    }
+    const warn = (error: unknown) => {
+      if (!this.#isStopping) tell(`The sample data could not be added: ${errorMessage(error)}`)
+    }
+    const stopped: Switch = {
+      isBroken: () => customer?.stoppedOnPurpose() === true,
+      set: (isBroken) => this.#obey(isBroken ? 'break' : 'mend'),
+    }
+    return {
+      state,
+      regions: demoRegions.filter((_, at) => runs[at]),
+      statusUrl,
+      async addSamples() {
+        await add().catch(warn)
+        controls.switches = { stopped, ...mail.switches }
+      },
+    }
   }
 
   async stop(): Promise<void> {
@@ -130,6 +182,7 @@ export class Demo {
     // Stop the coordinator last, so that the probes can still deliver their results.
     const [coordinator, ...others] = this.parts
     await Promise.all(others.map(({ child }) => child.stop()))
+    await Promise.all(this.#stops.map((stop) => stop()))
     await coordinator?.child.stop()
     if (this.#isClaimed) rmSync(this.#pidFile, { force: true })
   }
@@ -140,8 +193,13 @@ export class Demo {
     })
   }
 
-  /** The customer's, and the reference server. */
-  async #startMailSystems(api: Api, { ports }: DemoState): Promise<Child[]> {
+  async #findDatabase(url = process.env.DATABASE_URL?.trim()) {
+    const dataDir = join(this.#options.dataDir, 'coordinator')
+    return url || (await runningConnection({ dataDir, logger: silentLogger, runtime: systemRuntime }))
+  }
+
+  /** The first customer's, and the reference server, which also replies for the other domains. */
+  async #startResponders(api: Api, { ports }: DemoState): Promise<Child[]> {
     const { dataDir } = this.#options
     const responder = await this.#whenReady(() =>
       responderConfig(api, (region) => `127.0.0.1:${ports[region]}`),
@@ -218,7 +276,7 @@ export class Demo {
     if (command === 'mend' && customer.stoppedOnPurpose()) {
       console.log(
         "\n  The customer's mail server is running again. The incident should resolve within seconds.\n " +
-          ' After a second outage within an hour, that takes 30 to 60 minutes.',
+          ' After a third outage within an hour, the recovery notification waits for 15 minutes.',
       )
       customer.restart()
     }

@@ -1,5 +1,5 @@
 /**
- * The name server of the demo's probes. It answers for the made-up domains, so that the demo has a domain to
+ * The name server of the demo. It answers for the made-up domains, so that the demo has a domain to
  * show without sending outside queries for it. Other names come from monitors that the user has added, and
  * are forwarded to the real resolver.
  */
@@ -12,14 +12,26 @@ import { normalName, type RecordType } from '../common/dns/records.ts'
 import { isWithin } from '../common/domains.ts'
 import { dnsQueryMsMax } from '../common/limits.ts'
 import { systemRuntime as runtime } from '../common/runtime.ts'
+import { senderNames } from './samples/reports.ts'
 import { demoDomains } from './setup.ts'
 
-const zone = [demoDomains.customer, demoDomains.sample].flatMap((domain): Answer[] => [
-  { name: domain, type: 'MX', data: { preference: 10, exchange: `mx.${domain}` } },
-  { name: domain, type: 'TXT', data: 'v=spf1 mx -all' },
-  { name: `mx.${domain}`, type: 'A', data: '192.0.2.25' },
-  { name: `_dmarc.${domain}`, type: 'TXT', data: 'v=DMARC1; p=quarantine' },
-])
+const watchedDomains = Object.values(demoDomains).filter((domain) => domain !== demoDomains.reference)
+const zone = [
+  ...watchedDomains.flatMap((domain): Answer[] => [
+    { name: domain, type: 'MX', data: { preference: 10, exchange: `mx.${domain}` } },
+    { name: domain, type: 'TXT', data: 'v=spf1 mx -all' },
+    { name: `mx.${domain}`, type: 'A', data: '192.0.2.25' },
+    // The monitors name this host, because an MX on loopback would be a fault of the domain.
+    { name: `mail.${domain}`, type: 'A', data: '127.0.0.1' },
+    { name: `_dmarc.${domain}`, type: 'TXT', data: 'v=DMARC1; p=quarantine' },
+  ]),
+  ...Object.entries(senderNames).flatMap(([address, name]): Answer[] => [
+    { name: `${address.split('.').reverse().join('.')}.in-addr.arpa`, type: 'PTR', data: name },
+    ...(name.startsWith('mx.') ? [] : [{ name, type: 'A', data: address } as const]),
+  ]),
+]
+/** With the addresses for documentation (RFC 5737), which the sample reports use. */
+const ownZones = ['example', '2.0.192.in-addr.arpa', '100.51.198.in-addr.arpa', '113.0.203.in-addr.arpa']
 const serverFailure = 2
 const nameError = 3
 
@@ -33,7 +45,7 @@ export async function startDemoDns(resolvers: readonly string[]): Promise<string
       const [question] = questions
       if (question === undefined) return
       const name = normalName(question.name)
-      const isOurs = name === '' || isWithin(name, ['example'])
+      const isOurs = name === '' || isWithin(name, ownZones)
       const response = isOurs ? ownAnswer(name, question) : await realAnswer(question, flag_cd, resolvers)
       const flags = response.flags | packet.RECURSION_DESIRED | packet.RECURSION_AVAILABLE
       socket.send(

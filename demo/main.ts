@@ -1,4 +1,4 @@
-/** `npm start`: runs a local demo with nothing to configure, and keeps its data in DATA_DIR (./data). */
+/** `npm start` and `mailscout demo`: a local demo with nothing to configure. Its data is in DATA_DIR. */
 import { join, resolve } from 'node:path'
 import { errorMessage } from '../common/errors.ts'
 import { Demo, type Part, type Started } from './demo.ts'
@@ -16,7 +16,9 @@ for (const signal of ['SIGTERM', 'SIGINT', 'SIGHUP'] as const) process.on(signal
 
 try {
   await demo.claim(port, host, commands.start)
-  greet(await demo.start({ PORT: String(port), HOST: host, PUBLIC_URL: address }))
+  const started = await demo.start({ PORT: String(port), HOST: host, PUBLIC_URL: address })
+  greet(started)
+  await started.addSamples()
 } catch (error) {
   // If a child process exited, that is the cause, and it has already been printed.
   if (!stopping) console.error(`\n  Mailscout did not start: ${errorMessage(error)}\n`)
@@ -41,13 +43,14 @@ function greet({ state, regions, statusUrl }: Started): void {
     Operator's key  ${state.operatorKey}
     Logs            ${join(dataDir, 'logs')}
 
-  Every 10 s each probe (${regions.join(', ')}) sends a test message to scout@${demoDomains.customer}
-  and waits for the reply.
+  Every 10 s, each probe (${regions.join(', ')}) sends a test message to five domains, and waits for
+  the replies. Open the dashboard, and use the buttons at its top to break things.
+  From a second terminal, you can also stop the server of ${demoDomains.customer}:
 
-    Break the customer's mail    ${dataDirPrefix}${commands.break}
-    Restore it                   ${dataDirPrefix}${commands.mend}
+    Break its mail    ${dataDirPrefix}${commands.break}
+    Restore it        ${dataDirPrefix}${commands.mend}
 
-  When two locations confirm an outage, the SMS alert appears here. Ctrl-C stops everything.
+  When two locations confirm an outage, the SMS alert appears there and here. Ctrl-C stops everything.
   To get it as a push message too, add an ntfy method under Alerting > Contacts > Night shift.
 
   To monitor your own mail, stop the demo and run: ${commands.serve}

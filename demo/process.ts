@@ -13,7 +13,7 @@ export async function runningDemo(pidFile: string): Promise<number | undefined> 
 /** The commands to show to the user, for an installed package or a source checkout. */
 export const commands = import.meta.filename.endsWith('.js')
   ? {
-      start: 'mailscout start',
+      start: 'mailscout demo',
       break: 'mailscout break',
       mend: 'mailscout mend',
       serve: 'mailscout serve',

@@ -10,9 +10,12 @@ export type DemoRegion = (typeof demoRegions)[number]
 export const demoDomains = {
   customer: 'customer.example',
   reference: 'reference.example',
-  sample: 'sample.example',
+  stuck: 'shop.example',
+  lossy: 'school.example',
+  cutOff: 'hotel.example',
+  reported: 'clinic.example',
 }
-const returnDomain = (region: DemoRegion): string => `${region}.probe.example`
+export const returnDomain = (region: DemoRegion): string => `${region}.probe.example`
 export const returnAddress = (region: DemoRegion): string => `rt@${returnDomain(region)}`
 
 type Named = { id: string; name: string }
@@ -55,12 +58,30 @@ export async function setUpProbe(
   return { retired: false, token: enrolment_token }
 }
 
-type Monitor = Named & { target: { port?: number | null } }
+export type Monitor = Named & {
+  customer_id: string
+  escalation_policy_id: string | null
+  created_at: string
+  target: { port?: number | null }
+}
 
 /** Searches by address, because the user may have renamed the monitor. */
-export async function findMonitor(api: Api): Promise<Monitor | undefined> {
-  const { data } = await api.get<{ data: Monitor[] }>(`/v1/monitors?search=scout@${demoDomains.customer}`)
+export async function findMonitor(api: Api, domain = demoDomains.customer): Promise<Monitor | undefined> {
+  const { data } = await api.get<{ data: Monitor[] }>(`/v1/monitors?search=scout@${domain}`)
   return data[0]
+}
+
+/** By default a test runs every 20 min and times out after 10 min. */
+export const shortTimes = {
+  period_s: 10,
+  timeout_s: 8,
+  slow_s: 3,
+  retest_wait_s: 3,
+  hard_confirm_s: 10,
+  open_period_s: 5,
+  vantages: 3,
+  quorum: 2,
+  mode: 'seed',
 }
 
 /** Creates the demo customer and monitor, and returns its id. `server` is the customer's mail server. */
@@ -100,16 +121,7 @@ export async function setUpMonitor(api: Api, server: { host: string; port: numbe
       ...owned,
       kind: 'roundtrip',
       target: { address: `scout@${demoDomains.customer}`, ...server },
-      // Short times for the demo. By default a test runs every 20 min and times out after 10 min.
-      period_s: 10,
-      timeout_s: 8,
-      slow_s: 3,
-      retest_wait_s: 3,
-      hard_confirm_s: 10,
-      open_period_s: 5,
-      vantages: 3,
-      quorum: 2,
-      mode: 'seed',
+      ...shortTimes,
       escalation_policy_id: policy.id,
     },
     ofCustomer,

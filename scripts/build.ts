@@ -2,4 +2,5 @@
 import { buildResponder } from './build-responder.ts'
 import { buildWeb } from './build-web.ts'
 
+console.log('  building the dashboard and the responder …')
 await Promise.all([buildResponder(), buildWeb()])

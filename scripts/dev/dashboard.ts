@@ -5,6 +5,7 @@ import { createServer as createHttpServer } from 'node:http'
 import { join } from 'node:path'
 import prefresh from '@prefresh/vite'
 import { createLogger, createServer, type Logger, type ProxyOptions, type ViteDevServer } from 'vite'
+import { withBar } from '../../demo/bar/front.ts'
 import { webSources } from '../build-web.ts'
 
 type Addresses = { port: number; host: string; coordinatorPort: number }
@@ -49,7 +50,10 @@ export async function startDashboard({ port, host, coordinatorPort }: Addresses)
     configFile: false,
     customLogger: quietLogger(),
     // Replaces a saved component without reloading the page, so that forms keep their input.
-    plugins: [await prefresh()],
+    plugins: [
+      await prefresh(),
+      { name: 'demo bar', transformIndexHtml: { order: 'post', handler: withBar } },
+    ],
     // The plugin does not read this from tsconfig.json.
     oxc: { jsx: { runtime: 'automatic' } },
     server: {

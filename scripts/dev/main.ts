@@ -1,5 +1,5 @@
 /**
- * `npm run dev`: the demo with sample history, in DATA_DIR/dev. This process keeps the database and Vite
+ * `npm run dev`: the demo, in DATA_DIR/dev. This process keeps the database and Vite
  * running, and restarts the coordinator, the probes or the responders when their code changes.
  */
 import { join, resolve } from 'node:path'
@@ -14,7 +14,6 @@ import { buildResponder } from '../build-responder.ts'
 import { startDashboard } from './dashboard.ts'
 import { problemIn } from './log.ts'
 import { restartOnChange } from './restart.ts'
-import { addSampleHistory } from './sample-history.ts'
 
 const root = join(import.meta.dirname, '../..')
 const dataDir = resolve(process.env.DATA_DIR ?? join(root, 'data'), 'dev')
@@ -61,7 +60,7 @@ async function start(): Promise<void> {
     startDashboard({ port, host, coordinatorPort }),
     buildResponder(),
   ])
-  await addSampleHistory(started, database.connection)
+  await started.addSamples()
   stopWatching = restartOnChange(watcher, root, demo.parts)
   console.log(`
   Mailscout is running, and follows your changes.

@@ -2,6 +2,7 @@
  * `orders`: the time until the demo's three real probes have applied the assignments for 10,000 new monitors.
  * Meanwhile they send the first test messages, on the same machine. The goal serves as the baseline.
  */
+
 import { chmodSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -10,6 +11,7 @@ import { systemRuntime as runtime } from '../../common/runtime.ts'
 import { asAdministrator } from '../../coordinator/store/db/database.ts'
 import { runningConnection } from '../../coordinator/store/embedded/embedded.ts'
 import { createApi } from '../../demo/api.ts'
+import type { BarParts } from '../../demo/bar/view.ts'
 import { startChild } from '../../demo/child.ts'
 import { freePort } from '../../demo/free-port.ts'
 import { demoRegions } from '../../demo/setup.ts'
@@ -45,13 +47,15 @@ export async function benchAssignments(): Promise<Row> {
   })
   try {
     await trial.ready('is running')
+    const api = createApi(`http://127.0.0.1:${port}`, key, patienceMs)
+    while ((await api.get<BarParts>('/demo/bar')).is_preparing) await pause(200)
+    const ofDemo = (await api.get<{ monitors: number }>('/v1/monitors/counts')).monitors
     const address = await runningConnection({ dataDir: at('coordinator'), logger, runtime })
     await asAdministrator({ address, logger, runtime }, (sql) => addNewMonitors(sql, monitors))
     const startedMs = runtime.monotonicMs()
     const seconds = () => (runtime.monotonicMs() - startedMs) / 1000
     const hasAll = (region: string) =>
-      readFileSync(at(`logs/probe-${region}.log`)).includes(`"assignments":${monitors + 1},`)
-    const api = createApi(`http://127.0.0.1:${port}`, key, patienceMs)
+      readFileSync(at(`logs/probe-${region}.log`)).includes(`"assignments":${monitors + ofDemo},`)
     const answersS: number[] = []
     while (!demoRegions.every(hasAll)) {
       const askedS = seconds()

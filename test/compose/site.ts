@@ -45,7 +45,11 @@ export const trustProxy = () =>
 const curl = `curl -sS --fail-with-body -m 15 --noproxy '*' --cacert ${authority} --resolve ${domain}:443:127.0.0.1`
 const call = async (path: string, more = '') =>
   JSON.parse(await sh(`${curl} -H 'authorization: Bearer ${key}' ${more} 'https://${domain}${path}'`))
-export const api: Api = { get: call, post: (path, body) => call(path, `--json '${JSON.stringify(body)}'`) }
+const send =
+  (method: string) =>
+  (path: string, body: unknown = {}) =>
+    call(path, `-X ${method} --json '${JSON.stringify(body)}'`)
+export const api: Api = { get: call, post: send('POST'), patch: send('PATCH'), delete: send('DELETE') }
 
 /** Returns the probe's container. */
 export async function startProbe(region: DemoRegion, token: string, listen: string): Promise<string> {

@@ -13,12 +13,13 @@ test.skipIf(chromiumPath === undefined)(
     onTestFinished(() => browser.close())
     const page = await browser.newPage()
     await page.goto(dev.dashboard)
-    await page.getByRole('link', { name: 'Sample history' }).first().click()
+    await page.getByRole('button', { name: 'Stop the server' }).waitFor()
+    await page.getByRole('link', { name: 'shop.example delivery' }).first().click()
     await page.getByText('2 outages').waitFor()
 
     await page.evaluate('window.isSamePage = true')
     dev.edit(component, '<h1>', '<h1>Edited: ')
-    await page.getByRole('heading', { name: 'Edited: Sample history' }).waitFor()
+    await page.getByRole('heading', { name: 'Edited: shop.example delivery' }).waitFor()
 
     // The dashboard notices a restart by the end of its event stream.
     const stream = await fetch(`${dev.address}/v1/stream`, {

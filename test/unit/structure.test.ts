@@ -232,9 +232,9 @@ test('objects and declarations are written out, because a spread literal hides e
   expect(linesWith(/\.\.\.\{|\b(const|let) \[.*\] = \[(?!\.\.\.)[^\]]*,.*\]$/, () => false)).toEqual([])
 })
 
-test('SQL appears only in coordinator/store, and in the scripts for its schema and sample history', () => {
+test('SQL appears only in coordinator/store, in the scripts for its schema, and in the sample data', () => {
   const statement = /\bsql(<[^`]*>)?`/
-  const allowed = (file: string) => /^(coordinator\/store|scripts\/(schema|dev))\//.test(file)
+  const allowed = (file: string) => /^(coordinator\/store|scripts\/schema|demo\/samples)\//.test(file)
   expect(linesWith(statement, allowed)).toEqual([])
 })
 

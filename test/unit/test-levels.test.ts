@@ -33,8 +33,8 @@ describe('the levels', () => {
   test('every suite with a program of its own is run at some level', () => {
     const programs = [...gate, ...nightly].flatMap(({ part }): readonly string[] => commands[part])
     const unused = globSync('test/*/main.ts', { cwd: checkout }).filter((file) => !programs.includes(file))
-    // These run other commands.
-    expect(unused.toSorted()).toEqual(['test/paused/main.ts', 'test/run/main.ts'])
+    // These run other commands, or test nothing.
+    expect(unused.toSorted()).toEqual(['test/paused/main.ts', 'test/pictures/main.ts', 'test/run/main.ts'])
   })
 })
 

@@ -112,7 +112,7 @@ export function StaleNotice() {
 
 export function NoChannelNotice({ me }: { me: Me | null }) {
   return (
-    <aside class="stale" aria-label="Alert delivery">
+    <aside class="stale no-channel" aria-label="Alert delivery">
       <StateShape shape="alert" />
       <p>
         <strong>Alerts are not being sent.</strong> SMS are only printed, and no contact has another channel.

@@ -5,10 +5,11 @@ import { expect, onTestFinished, test } from 'vitest'
 import { startDemo } from '../../support/coordinator/demo.ts'
 import { damages, openFolder } from '../../support/damage.ts'
 
-test('comes back with its monitor and all three probes', async () => {
+test('comes back with its monitors, one history and all three probes', async () => {
   const folder = openFolder()
   onTestFinished(() => rmSync(folder, { recursive: true }))
-  const first = await startDemo(join(folder, 'before'))
+  const first = await startDemo(join(folder, 'before'), onTestFinished)
+  await first.awaitSamples()
   await first.stop()
   const dataDir = join(folder, 'after')
   renameSync(join(folder, 'before'), dataDir)
@@ -16,10 +17,14 @@ test('comes back with its monitor and all three probes', async () => {
   for (const name of [...kept, 'customer.json']) damages.zeroed(join(dataDir, name))
   damages.missing(join(dataDir, 'probe-ap/identity.json'))
 
-  const { api, ports } = await startDemo(dataDir)
+  const { api, ports, awaitSamples, output } = await startDemo(dataDir, onTestFinished)
   expect(ports.customer).toBe(first.ports.customer)
   for (const name of kept) expect(existsSync(join(dataDir, `${name}.damaged`)), name).toBe(true)
   await expect
     .poll(() => api.get('/v1/probes'), { interval: 200 })
     .toMatchObject({ data: Array(3).fill({ state: 'connected' }) })
+  await awaitSamples()
+  expect(output()).not.toContain('could not be added')
+  expect(await api.get('/v1/monitors/counts')).toMatchObject({ monitors: 6 })
+  expect((await api.get<{ data: unknown[] }>('/v1/incidents?open=false')).data).toHaveLength(3)
 })

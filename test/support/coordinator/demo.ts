@@ -2,14 +2,15 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { onTestFinished } from 'vitest'
 import { createApi } from '../../../demo/api.ts'
+import type { BarParts } from '../../../demo/bar/view.ts'
 import { freePort } from '../../../demo/free-port.ts'
+import { until } from '../../system/lab/until.ts'
 import { patienceMs } from '../patience.ts'
 import { untilRunning } from './running.ts'
 
-/** Runs the demo of `npm start` until the test ends. */
-export async function startDemo(DATA_DIR: string) {
+/** Runs the demo of `npm start`. `atEnd` gets the function that stops it, such as Vitest's `onTestFinished`. */
+export async function startDemo(DATA_DIR: string, atEnd: (stop: () => Promise<void>) => void) {
   const PORT = String(await freePort())
   const { PATH, NODE_COMPILE_CACHE } = process.env
   const env = { PATH, NODE_COMPILE_CACHE, DATA_DIR, PORT, MAILSCOUT_DNS: '127.0.0.1:1' }
@@ -19,8 +20,14 @@ export async function startDemo(DATA_DIR: string) {
     child.kill()
     await exited
   }
-  onTestFinished(stop)
-  await untilRunning(child)
+  atEnd(stop)
+  const output = await untilRunning(child)
   const { operatorKey, ports } = JSON.parse(readFileSync(join(DATA_DIR, 'trial.json'), 'utf8'))
-  return { stop, port: PORT, ports, api: createApi(`http://127.0.0.1:${PORT}`, operatorKey, patienceMs) }
+  const url = `http://localhost:${PORT}`
+  const api = createApi(`http://127.0.0.1:${PORT}`, operatorKey, patienceMs)
+  const awaitSamples = () =>
+    until('the sample data', async () => !(await api.get<BarParts>('/demo/bar')).is_preparing, {
+      withinMs: patienceMs,
+    })
+  return { stop, output, awaitSamples, port: PORT, ports, api, url, dashboard: `${url}/#key=${operatorKey}` }
 }

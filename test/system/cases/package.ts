@@ -8,8 +8,9 @@ import { Box } from '../lab/box.ts'
 import { useLab } from '../lab/current.ts'
 import { installPackage } from '../lab/package.ts'
 
-const expected = `installed: round trips from three regions
-PORT=8081 mailscout start
+const expected = `monitors: 6
+installed: round trips from three regions
+PORT=8081 mailscout demo
 after the backup: round trips from three regions
 and another: round trips from three regions
 restored: round trips from three regions

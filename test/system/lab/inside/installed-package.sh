@@ -19,18 +19,20 @@ api() {
 }
 first_id() { grep -o '"id":"[^"]*' | head -n 1 | cut -c 7-; }
 await() { until "$@"; do kill -0 "$trial" && sleep 0.2 || { cat said && exit 1; }; done; }
+has_samples() { curl -fsS http://127.0.0.1:8080/demo/bar | grep -q '"is_preparing":false'; }
 start() {
   : >said
   $mailscout start >said 2>&1 &
   trial=$!
   await grep -q 'is running' said
+  await has_samples
 }
 stop() { kill "$trial" && wait "$trial"; }
 # new_monitor NAME: waits until each of three regions has tested it by its timetable, which takes new orders.
 new_monitor() {
   monitor=$(api monitors --json "{\"name\": \"$1\", \"kind\": \"roundtrip\", \"period_s\": 5, \"timeout_s\": 5,
     \"slow_s\": 4, \"customer_id\": \"$(api customers | first_id)\",
-    $(api monitors | grep -o '"target":{[^}]*}' | head -n 1)}" | first_id)
+    $(api 'monitors?search=scout@customer.example' | grep -o '"target":{[^}]*}' | head -n 1)}" | first_id)
   await is_tested "$monitor"
   echo "$1: round trips from three regions" >&3
 }
@@ -41,12 +43,13 @@ sys.exit(len({r["region"] for r in results if (r["cause"], r["outcome"]) == ("sl
 }
 
 start
+echo "monitors: $(api monitors/counts | grep -o '"monitors":[0-9]*' | head -n 1 | cut -d: -f2)" >&3
 new_monitor installed
 first=$monitor result=$(api "monitors/$monitor/results" | first_id)
-for path in '' docs/ responder/install.sh responder/mailscout-responder.cjs responder/mailscout-responder.sh; do
+for path in '' demo/bar.js demo/bar.css docs/ responder/install.sh responder/mailscout-responder.cjs responder/mailscout-responder.sh; do
   curl -fsSL -o /dev/null "http://127.0.0.1:8080/$path"
 done
-DATA_DIR=other $mailscout start 2>&1 | grep -o 'PORT=.*' >&3
+DATA_DIR=other $mailscout demo 2>&1 | grep -o 'PORT=.*' >&3
 $mailscout mend
 DATA_DIR=$data $mailscout backup nightly
 new_monitor 'after the backup'

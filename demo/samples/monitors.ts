@@ -1,0 +1,49 @@
+/** The monitors of the demo's further domains. Whatever exists is left as it is. */
+import type { Api } from '../api.ts'
+import { type HostedRole, hostNameOf } from '../mail/mail-systems.ts'
+import { demoDomains, findMonitor, type Monitor, shortTimes } from '../setup.ts'
+
+type Server = { role: HostedRole; port: number }
+type StatusPage = { id: string; slug: string | null; monitors: { monitor_id: string; name: string }[] }
+
+/** `first`: the demo's first monitor, whose customer and policy they share. */
+export async function setUpSampleMonitors(
+  api: Api,
+  first: Monitor,
+  servers: readonly Server[],
+): Promise<void> {
+  const { customer_id, escalation_policy_id } = first
+  const added: { monitor_id: string; name: string }[] = []
+  for (const { role, port } of servers) {
+    const domain = demoDomains[role]
+    if ((await findMonitor(api, domain)) !== undefined) continue
+    const server = { host: hostNameOf(role), port }
+    const monitors = [
+      { name: `${domain} delivery`, kind: 'roundtrip', target: { address: `scout@${domain}`, ...server } },
+      // What other monitors check. It stays green while the queue is stuck.
+      ...(role === 'stuck'
+        ? [{ name: `${domain} SMTP`, kind: 'smtp', target: { ...server, tls: 'none' } }]
+        : []),
+    ]
+    // A responder sends each probe 600 replies an hour, which tests every 5 s in an incident would exceed.
+    const times = { ...shortTimes, open_period_s: shortTimes.period_s }
+    await api.post('/v1/mail-systems', {
+      customer_id,
+      escalation_policy_id,
+      name: domain,
+      monitors,
+      ...times,
+    })
+    added.push({ monitor_id: (await findMonitor(api, domain))?.id ?? '', name: domain })
+  }
+  if (added.length === 0) return
+  // The policy of a demo from before 0.6 does not send the warning about lost mail.
+  if (escalation_policy_id !== null)
+    await api.patch(`/v1/escalation-policies/${escalation_policy_id}`, { severe_warnings_by_sms: true })
+  const { data: pages } = await api.get<{ data: StatusPage[] }>('/v1/status-pages?limit=500')
+  const page = pages.find(({ slug }) => slug === 'demo')
+  if (page === undefined) return
+  const shown = page.monitors.map(({ monitor_id, name }) => ({ monitor_id, name }))
+  const title = 'Demo customer e-mail (its history is sample data)'
+  await api.patch(`/v1/status-pages/${page.id}`, { title, monitors: [...shown, ...added] })
+}

@@ -1,0 +1,114 @@
+/** The demo as a new user meets it. All four buttons are pressed together, as an impatient one would. */
+import { rmSync } from 'node:fs'
+import type { Page } from 'playwright-core'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { WebSocket } from 'ws'
+import { isoTime, minuteMs } from '../../common/durations.ts'
+import { findMonitor } from '../../demo/setup.ts'
+import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
+import { checkPage } from '../support/browser/page-checks.ts'
+import { startDemo } from '../support/coordinator/demo.ts'
+import { openFolder } from '../support/damage.ts'
+import { patienceMs } from '../support/patience.ts'
+
+type List<T> = { data: T[] }
+
+describe.skipIf(chromiumPath === undefined)('the demo', () => {
+  const stops: (() => unknown)[] = []
+  let demo: Awaited<ReturnType<typeof startDemo>>
+  let page: Page
+  const press = (name: string) => page.getByRole('button', { name }).click()
+  const message = (text: RegExp) => page.locator('#demo-phone > li').filter({ hasText: text })
+  const row = (name: string) => page.locator('.monitor-table tr').filter({ hasText: name })
+  const awaitAllUp = () => page.getByRole('heading', { name: 'All 6 monitors are up' }).waitFor()
+
+  beforeAll(async () => {
+    const folder = openFolder()
+    stops.push(() => rmSync(folder, { recursive: true }))
+    demo = await startDemo(folder, (stop) => stops.push(stop))
+    const browser = await launchChromium(chromiumPath ?? '')
+    stops.push(() => browser.close())
+    page = await browser.newPage()
+    await page.goto(demo.dashboard)
+    await demo.awaitSamples()
+    await page.getByRole('button', { name: 'Stop the server' }).waitFor()
+  })
+  afterAll(async () => {
+    for (const stop of stops.reverse()) await stop()
+  })
+
+  test('opens on five domains with a labelled past, a warning, reports and a status page', async () => {
+    await awaitAllUp()
+    await row('shop.example delivery')
+      .getByText(/^99\.\d+\s%$/)
+      .waitFor()
+    await row('clinic.example delivery').getByText('1 warning').waitFor()
+    expect(await page.locator('#demo').innerText()).toContain('sample data')
+    expect(await page.getByText('Alerts are not being sent').isVisible()).toBe(false)
+    expect(await checkPage(page)).toEqual([])
+    const incidents = await demo.api.get<List<{ cause: { text: string } }>>(
+      `/v1/incidents?to=${isoTime(Date.now() - 60 * minuteMs)}`,
+    )
+    expect(incidents.data.map(({ cause }) => cause.text)).toEqual(
+      Array(3).fill(expect.stringMatching(/^sample data/)),
+    )
+    expect(await demo.api.get('/v1/report-domains')).toMatchObject({ data: [{ name: 'clinic.example' }] })
+    const statusPage = () => fetch(`${demo.url}/status/demo/`).then((response) => response.text())
+    await expect.poll(statusPage).toMatch(/sample data[\s\S]*hotel\.example/)
+  })
+
+  test('breaks nothing without a sign-in, for a viewer, or from another site', async () => {
+    const post = async (headers: Record<string, string>) =>
+      (await fetch(`${demo.url}/demo/faults/stopped/break`, { method: 'POST', headers })).status
+    const cookie = (await page.context().cookies()).map(({ name, value }) => `${name}=${value}`).join('; ')
+    const customer_id = (await findMonitor(demo.api))?.customer_id
+    const viewer = await demo.api.post<{ key: string }>('/v1/api-keys', {
+      name: 'V',
+      scope: 'read',
+      customer_id,
+    })
+    expect(await post({})).toBe(401)
+    expect(await post({ authorization: `Bearer ${viewer.key}` })).toBe(401)
+    expect(await post({ cookie, origin: 'http://other.example' })).toBe(403)
+    expect(await (await fetch(`${demo.url}/demo/bar`)).text()).not.toContain('<button')
+  })
+
+  test("lets a probe of the user's own connect", async () => {
+    const socket = new WebSocket(`${demo.url.replace('http', 'ws')}/probe`)
+    await new Promise((resolve, reject) => socket.on('open', resolve).on('error', reject))
+    socket.terminate()
+  })
+
+  test('each button has its alert, or none, and its recovery', { timeout: 12 * minuteMs }, async () => {
+    for (const name of ['Kill the spam filter', 'Stop the server', 'Lose some mail', 'Cut off one region'])
+      await press(name)
+    const stuck = message(/DOWN shop\.example/)
+    await stuck.getByText(/stuck in the queue on mail\.shop\.example.*repair the content filter/).waitFor()
+    await row('shop.example SMTP').getByText('Up').waitFor()
+    await stuck.getByRole('button', { name: 'Acknowledge' }).click()
+    await stuck.getByText('Acknowledged.').waitFor()
+    await message(/DOWN Demo customer mail.*connection refused/).waitFor()
+    await row('hotel.example delivery').getByText('Partial').waitFor()
+    await message(/WARNING school\.example.*accepted and then lost/).waitFor({ timeout: 2 * patienceMs })
+    await row('school.example delivery').getByText('1 warning').waitFor()
+    expect(await checkPage(page)).toEqual([])
+
+    for (const name of ['Restart the filter', 'Start the server', 'Stop losing mail', 'Reconnect the region'])
+      await press(name)
+    await message(/(UP|SLOW) shop\.example/).waitFor()
+    await message(/UP Demo customer mail/).waitFor()
+    await awaitAllUp()
+    // The warning clears after a number of arrivals, which take minutes at the demo's interval.
+    const lossy = await findMonitor(demo.api, 'school.example')
+    await demo.api.patch(`/v1/service-levels/${await levelId()}`, { period_min_s: 1 })
+    await demo.api.patch(`/v1/monitors/${lossy?.id}`, { period_s: 2, open_period_s: 2 })
+    await message(/CLEARED school\.example/).waitFor({ timeout: 3 * patienceMs })
+    const sent = await demo.api.get<List<{ text: string }>>('/v1/pages')
+    expect(sent.data.filter(({ text }) => /hotel|school|clinic/.test(text))).toEqual([])
+  })
+
+  const levelId = async () =>
+    (await demo.api.get<List<{ id: string; name: string }>>('/v1/service-levels')).data.find(
+      ({ name }) => name === 'demo',
+    )?.id
+})

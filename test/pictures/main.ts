@@ -1,0 +1,57 @@
+/** `npm run pictures`: takes the pictures in docs/images from a new demo. */
+import { rmSync } from 'node:fs'
+import { join } from 'node:path'
+import type { Page } from 'playwright-core'
+import { demoDomains, findMonitor } from '../../demo/setup.ts'
+import { chromiumPath, launchChromium, noChromium } from '../support/browser/chromium.ts'
+import { drawn } from '../support/browser/page-checks.ts'
+import { checkout } from '../support/checkout.ts'
+import { startDemo } from '../support/coordinator/demo.ts'
+import { openFolder } from '../support/damage.ts'
+
+const width = 1280
+
+async function save(page: Page, name: string, height: number): Promise<void> {
+  await page.locator('.waiting').first().waitFor({ state: 'detached' })
+  await page.setViewportSize({ width, height })
+  await page.mouse.move(0, 0)
+  await drawn(page)
+  await page.screenshot({ path: join(checkout, `docs/images/${name}.png`), animations: 'disabled' })
+}
+
+if (chromiumPath === undefined) throw new Error(noChromium)
+const folder = openFolder()
+const stops: (() => unknown)[] = [() => rmSync(folder, { recursive: true })]
+try {
+  const demo = await startDemo(folder, (stop) => stops.push(stop))
+  const browser = await launchChromium(chromiumPath)
+  stops.push(() => browser.close())
+  await demo.awaitSamples()
+  const page = await browser.newPage({ viewport: { width, height: 900 }, locale: 'en-GB', timezoneId: 'UTC' })
+  await page.goto(demo.dashboard)
+  await page.getByText('1 warning').waitFor()
+  const { id } = (await findMonitor(demo.api, demoDomains.stuck)) ?? {}
+  // Until the bars of recent tests are full.
+  const results = () =>
+    demo.api.get<{ data: { started_at: string }[] }>(`/v1/monitors/${id}/results?limit=25`)
+  while ((await results()).data.some(({ started_at }) => Date.parse(started_at) < Date.now() - 300_000))
+    await page.waitForTimeout(2000)
+
+  await page.goto(`${demo.url}/#/monitors/${id}`)
+  await page.getByLabel('30 d', { exact: true }).press('Space')
+  await page.locator('.legend.history').waitFor()
+  await save(page, 'look-back', 940)
+
+  await page.goto(`${demo.url}/#/`)
+  await page.getByRole('link', { name: 'Add monitor' }).click()
+  await page.getByRole('textbox').first().waitFor()
+  await save(page, 'add-monitor', 560)
+
+  await page.goto(`${demo.url}/#/`)
+  await page.getByRole('button', { name: 'Kill the spam filter' }).click()
+  await page.locator('#demo-phone').getByText('content filter').waitFor()
+  await page.getByText('Alerted Night shift').waitFor()
+  await save(page, 'dashboard', 1010)
+} finally {
+  for (const stop of stops.reverse()) await stop()
+}
