@@ -10,7 +10,7 @@ import { DailyBackup } from '../coordinator/backup/daily.ts'
 import { readCoordinatorConfig } from '../coordinator/config.ts'
 import { runProcess } from '../coordinator/lifecycle.ts'
 import { outageInOneLine } from '../coordinator/process/outage-log.ts'
-import { greeting } from './serve/greeting.ts'
+import { greeting, stepTexts } from './serve/greeting.ts'
 import { createProbeHost } from './serve/probe-host.ts'
 
 await runProcess({ isCommand: false }, async (prepare) => {
@@ -23,6 +23,7 @@ await runProcess({ isCommand: false }, async (prepare) => {
     config.backups.keep > 0 ? new DailyBackup(config.backups, { ...options, environment }) : undefined
   const running = await startCoordinator({
     ...options,
+    onStep: (step) => options.write(`  ${stepTexts[step]} …\n`),
     oneHost: { probe, isInteractive: process.stdout.isTTY === true, backups },
   })
   options.write(greeting(config, running))

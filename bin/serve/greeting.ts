@@ -1,10 +1,16 @@
-/** What `mailscout serve` prints once it is ready. */
-import type { RunningCoordinator } from '../../coordinator/app.ts'
+/** What `mailscout serve` prints while it starts, and once it is ready. */
+import type { RunningCoordinator, StartStep } from '../../coordinator/app.ts'
 import type { CoordinatorConfig } from '../../coordinator/config.ts'
 import { isLocal } from '../../coordinator/core/readiness/commands.ts'
 import { signInLinkTerms, signInUrl } from '../../coordinator/manage/access/sign-in-links.ts'
 
 const command = process.env.npm_lifecycle_event === 'serve' ? 'npm run sign-in' : 'mailscout sign-in'
+
+export const stepTexts: Record<StartStep, string> = {
+  database: 'starting the database',
+  tables: 'checking its tables, which takes longer after an installation or upgrade',
+  services: 'starting the dashboard and the probe',
+}
 
 export function greeting(
   { port, dataDir }: CoordinatorConfig,
