@@ -32,18 +32,10 @@ export type Refused = { code: string; host: string; nowMs: number }
 
 const nameMax = 200
 
-/**
- * `host` is the name that we connected to. Pass `shown` if Node has already parsed the certificate to check
- * the name, because parsing it again takes 0.1 ms.
- */
-export function describeTls(
-  socket: TLSSocket,
-  host: string,
-  nowMs: number,
-  shown?: PeerCertificate,
-): TlsDetails {
+/** `host` is the name that we connected to. */
+export function describeTls(socket: TLSSocket, host: string, nowMs: number): TlsDetails {
   const { authorized } = socket
-  const peer: Partial<PeerCertificate> = shown ?? socket.getPeerCertificate(false)
+  const peer: Partial<PeerCertificate> = socket.getPeerCertificate(false)
   // This is an error code, although Node's types say otherwise.
   const code = String(socket.authorizationError ?? '')
   const certificate = readCertificate(peer, authorized ? undefined : { code, host, nowMs })

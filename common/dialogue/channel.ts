@@ -4,18 +4,13 @@
  */
 import type { X509Certificate } from 'node:crypto'
 import { isIP, connect as netConnect, type Socket } from 'node:net'
-import {
-  checkServerIdentity,
-  type PeerCertificate,
-  type SecureContext,
-  TLSSocket,
-  connect as tlsConnect,
-} from 'node:tls'
+import { type SecureContext, TLSSocket, connect as tlsConnect } from 'node:tls'
 import { errorMessage } from '../errors.ts'
 import { printable } from '../printable.ts'
 import type { Runtime } from '../runtime.ts'
 import { describeTls, isUnknownAuthority, type TlsDetails } from './certificate.ts'
 import { DialogueError, socketReason } from './failure.ts'
+import { readCertificateOnce } from './peer-certificate.ts'
 import { isNotTls, tlsProblem } from './tls-problem.ts'
 
 export type Protocol<Reply> = {
@@ -175,19 +170,15 @@ export class Channel<Reply> {
     raw.on('error', () => {})
     this.#parser = this.#protocol.createParser()
     this.#handshake = options
-    let shown: PeerCertificate | undefined
     const secure = tlsConnect({
       socket: raw,
       host: options.host,
       ...(isIP(options.host) === 0 ? { servername: options.host } : {}),
       // Verified below instead. Otherwise the certificate would be lost with the socket, and not be reported.
       rejectUnauthorized: false,
-      checkServerIdentity(host, certificate) {
-        shown = certificate
-        return checkServerIdentity(host, certificate)
-      },
       secureContext: options.context,
     })
+    readCertificateOnce(secure)
     this.#attach(secure)
     // Attached before the handshake ends, or a ticket in the same packet would be missed.
     const ticket = new Promise<void>((resolve) => secure.once('session', () => setImmediate(resolve)))
@@ -196,7 +187,7 @@ export class Channel<Reply> {
       return undefined
     })
     this.#handshake = undefined
-    this.#tls = describeTls(secure, options.host, this.#runtime.wallMs(), shown)
+    this.#tls = describeTls(secure, options.host, this.#runtime.wallMs())
     if (options.verify && !this.#tls.authorized) {
       const problem = this.#tls.certificate?.problem ?? 'cannot be read'
       const reasonCode = isUnknownAuthority(secure.authorizationError) ? 'unknown_authority' : undefined
