@@ -4,7 +4,7 @@ import { MailscoutError } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import type { AccessTokens } from '../../common/oauth.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import { type AddressPolicy, checkTarget } from '../../common/smtp/address-policy.ts'
+import { type AddressPolicy, checkTarget, type TargetVerdict } from '../../common/smtp/address-policy.ts'
 import { type MailResolver, resolveHost } from '../../common/smtp/mx.ts'
 import type { ForwardMailbox } from '../../common/wire/assignment.ts'
 import { createImapInbox } from '../inbox/imap.ts'
@@ -15,6 +15,8 @@ export type MailboxAccess = {
   runtime: Runtime
   resolver: MailResolver
   policy: AddressPolicy
+  /** The server of MAILSCOUT_INBOX. Whoever runs the probe has chosen it, so it needs no permission. */
+  inbox: { host: string; port: number } | undefined
   trusted: { rootX: string; probeX: string }
   passwordOf: (secret: string, waitMs: number) => Promise<string>
   /** Gets only this probe's messages. */
@@ -63,9 +65,13 @@ export function openForwardMailbox(mailbox: ForwardMailbox, access: MailboxAcces
 }
 
 /** Each connection uses the host's next address, as the one before may be unreachable. */
-async function addressOf({ host, port }: ForwardMailbox, { resolver, policy }: MailboxAccess, turn: number) {
+async function addressOf({ host, port }: ForwardMailbox, access: MailboxAccess, turn: number) {
+  const { resolver, policy, inbox } = access
+  const isInbox = inbox?.host.toLowerCase() === host.toLowerCase() && inbox.port === port
+  const verdictOn = (address: string): TargetVerdict =>
+    isInbox ? { allowed: true } : checkTarget(address, port, policy)
   const { addresses } = await resolveHost(host, resolver)
-  const verdicts = addresses.map(({ address }) => ({ address, ...checkTarget(address, port, policy) }))
+  const verdicts = addresses.map(({ address }) => ({ address, ...verdictOn(address) }))
   const allowed = verdicts.filter((verdict) => verdict.allowed)
   const chosen = allowed[turn % allowed.length]
   if (chosen !== undefined) return chosen.address

@@ -46,7 +46,7 @@ import { SelfCheckRounds } from './self-checks.ts'
 import { ServerTurns } from './server-turns.ts'
 
 export type TesterOptions = MailAccessOptions & {
-  config: Pick<ProbeConfig, 'ntpServers'>
+  config: Pick<ProbeConfig, 'ntpServers'> & Partial<Pick<ProbeConfig, 'inbox'>>
   spool: Pick<Spool, 'put'>
   assignments: AssignmentSet
   logger: Logger
@@ -110,11 +110,12 @@ export class Tester {
     this.#clock = createClock({ runtime, servers: timeServers, logger })
     this.#lookups = new ControlLookups({ runtime, lookUp, logger })
     const trusted = { rootX: identity.rootX, probeX: identity.keyPair.x }
+    const inbox = config.inbox?.kind === 'imap' ? config.inbox : undefined
     this.#forwards = new Forwards({
       runtime,
       assignments,
       open: (mailbox) =>
-        openForwardMailbox(mailbox, { ...options, ...this.#access, trusted, onMail: this.receive }),
+        openForwardMailbox(mailbox, { ...options, ...this.#access, inbox, trusted, onMail: this.receive }),
       begin: (order) => this.#tests.begin(routing.control(order)),
       logger,
     })

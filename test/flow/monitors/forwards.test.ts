@@ -266,7 +266,9 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('the 
           resolve4: async () => ['127.0.0.1'],
           resolve6: async () => [],
         },
-        policy: createAddressPolicy(['127.0.0.1']),
+        // As on one host, it is on the server of the probe's own inbox, and so needs no allowed network.
+        policy: createAddressPolicy(),
+        inbox: forwardMailbox ?? undefined,
         trusted: { rootX: root.x, probeX: probe.x },
         passwordOf: async () =>
           typeof forwardLogin === 'string' ? forwardLogin : (await forwardLogin.current()).text,
