@@ -71,7 +71,7 @@ async function load(options: BackupOptions, backup: Backup, address: DatabaseAdd
 }
 
 const restoredText = ({ made_at }: Backup): string =>
-  `Restored the backup from ${made_at}. Start the coordinator with the same settings.\n`
+  `Restored the backup from ${made_at}. Start Mailscout with the same settings.\n`
 
 const changeText = ({ major, kept }: Change): string =>
   kept === undefined

@@ -85,8 +85,9 @@ export function forwardSteps(address: string, to: string): ForwardSteps[] {
       system: 'alias',
       title: 'An alias in Postfix, Exim or Sendmail',
       steps: [
-        `For Postfix, add this line to the table in virtual_alias_maps, and run postmap:\n${address} ${to}`,
-        `For Exim or Sendmail, add this line to /etc/aliases, and run newaliases:\n${localPart}: ${to}`,
+        `Add this line to /etc/aliases, and run newaliases:\n${localPart}: ${to}`,
+        'If the domain is a virtual one in Postfix, add this line to the table in virtual_alias_maps ' +
+          `instead, and run postmap:\n${address} ${to}`,
       ],
     },
   ]

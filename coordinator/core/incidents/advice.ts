@@ -69,6 +69,9 @@ const adviceByStep: Record<PathStep, string> = {
   submission: "Check the submission service and the server's outgoing queue.",
 }
 
+/** Postfix stores the filter with each queued message, so a flush would still try it. */
+const bypassFilter = ' If you remove the filter instead, run postsuper -r ALL.'
+
 function reporterAdvice(finding: OfReporter, step: PathStep): string {
   const { code, problem, host, next, system } = finding
   const flush = `then flush the queue with ${system === 'exim' ? 'exim -qff' : 'postqueue -f'}.`
@@ -90,7 +93,7 @@ function reporterAdvice(finding: OfReporter, step: PathStep): string {
   if (code === 'refused' || code === 'rejected') return findRule
   if (next === 'filter')
     return code === 'deferred'
-      ? `Start or repair the content filter, ${flush}`
+      ? `Start or repair the content filter, ${flush}${system === 'exim' ? '' : bypassFilter}`
       : "Check the content filter's log and quarantine."
   if (code === 'sent' && next === 'server') return 'Follow the message in the log of the next server.'
   if (code === 'sent' && (step === 'mailbox' || (step === 'forward' && !finding.is_outgoing)))

@@ -6,7 +6,8 @@ import { useSession } from '../state/session.tsx'
 const limits = {
   any_host: null,
   this_host: "With this public URL, a reporter works only on Mailscout's own machine.",
-  nobody: 'A reporter would say where mail is stuck, but needs a public URL with HTTPS or a private address.',
+  nobody:
+    'A reporter says where mail is stuck. It needs HTTPS, unless the public URL leads to a private address.',
 }
 
 export function AddressLimit() {

@@ -235,7 +235,9 @@ describe('with a reporter', () => {
       step: 'queue',
       passed: ['relay', 'dns', 'mx'],
       response: filterDown.response,
-      advice: 'Start or repair the content filter, then flush the queue with postqueue -f.',
+      advice:
+        'Start or repair the content filter, then flush the queue with postqueue -f. ' +
+        'If you remove the filter instead, run postsuper -r ALL.',
       log_command: 'sudo grep -hF -e t1 -e 4F1A2 -e fatal: /var/log/mail.log',
     })
   })

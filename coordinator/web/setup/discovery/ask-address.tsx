@@ -20,7 +20,7 @@ export function AskAddress({ found, selection, customerId, onType, onChoose, onN
           <div class="fields">
             <TextInput
               label="Test address"
-              hint="Use one that nobody reads. It need not exist yet"
+              hint="Use one that nobody reads and no other monitor tests. It need not exist yet"
               value={selection.testAddress}
               onInput={(testAddress) => onType({ testAddress })}
             />

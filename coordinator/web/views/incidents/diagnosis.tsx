@@ -27,7 +27,7 @@ export function DiagnosisPanel({ incident }: { incident: Incident }) {
       {isOpen && monitor && <StillWorks incident={incident} monitor={monitor} />}
       {isOpen && diagnosis && (
         <p>
-          <strong>Try next:</strong> {diagnosis.advice}
+          <strong>What to do:</strong> {diagnosis.advice}
         </p>
       )}
       {isOpen && <MonitorPath id={monitor_id} isExplained />}
