@@ -1,4 +1,4 @@
-/** The limits of DMARC and TLS reports: docs/reference/limits.md. */
+/** The limits of DMARC and TLS reports: docs/reference/dmarc-reports.md. */
 const mebibyte = 2 ** 20
 
 export const aggregateLimits = {
