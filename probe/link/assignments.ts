@@ -115,8 +115,8 @@ export class AssignmentBook implements AssignmentSet {
 
   /** Returns `applied` when the last missing chunk arrives. Throws a coded error. */
   async acceptChunk(hash: string, jws: string): Promise<ProbeFrame | undefined> {
-    if (!this.#incoming?.missing.has(hash))
-      throw new MailscoutError('FRAME_UNEXPECTED', `The page ${hash} was not requested`)
+    // After two changes in quick succession, the chunks for the first arrive when nothing needs them.
+    if (!this.#incoming?.missing.has(hash)) return undefined
     const assignments = await this.#readChunk(hash, jws, this.#options.runtime.wallMs())
     this.#assignmentStore.saveChunk(hash, jws)
     this.#chunks.set(hash, assignments)

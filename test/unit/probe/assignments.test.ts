@@ -175,9 +175,7 @@ describe('assignments', () => {
     await expect(book.acceptChunk(chunk.hash, other.jws)).rejects.toMatchObject({
       code: 'SIGNATURE_INVALID',
     })
-    await expect(book.acceptChunk(other.hash, other.jws)).rejects.toMatchObject({
-      code: 'FRAME_UNEXPECTED',
-    })
+    expect(await book.acceptChunk(other.hash, other.jws)).toBeUndefined()
     expect(ids()).toEqual([])
     expect(await book.acceptChunk(chunk.hash, chunk.jws)).toMatchObject({ type: 'applied' })
 
