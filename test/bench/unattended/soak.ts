@@ -64,7 +64,11 @@ async function measure(lab: Lab): Promise<Row> {
     }
   }
   try {
-    await Promise.all([play(), watch()])
+    await Promise.all([play(), watch()]).catch((error: unknown) => {
+      // The figures so far may have taken an hour.
+      findGrowing(samples)
+      throw error
+    })
     const [{ tests = 0 } = {}] = await sql<{ tests: number }[]>`select count(*) as tests from results`
     const normalDays = Math.round(tests / testsInNormalDay)
     console.error('soak:', { tests, normalDays, outages: rounds, toOperator: installation.toOperator() })
