@@ -26,8 +26,8 @@ export async function benchDevLoop(): Promise<Row[] | string> {
   try {
     const page = await browser.newPage()
     await page.goto(dev.dashboard)
-    await page.getByRole('link', { name: 'Sample history' }).first().click()
-    await page.getByRole('heading', { name: 'Sample history' }).waitFor()
+    await page.getByRole('link', { name: 'Demo customer mail' }).first().click()
+    await page.getByRole('heading', { name: 'Demo customer mail' }).waitFor()
     return [
       await measure('dev-component', 1000, async (run) => {
         dev.edit(component, '<h1>', `<h1>Edit ${run} `)
