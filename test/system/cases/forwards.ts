@@ -62,6 +62,7 @@ describe('forwards', () => {
     assert.match(mailbox.server.log(), /from=<SRS0=/)
   })
 
+  let retiredMs = 0
   test('all stay up while a probe is replaced', async () => {
     const { api, parts } = mailscout
     await startProbe(lab, api, 'spare')
@@ -77,6 +78,7 @@ describe('forwards', () => {
       await watched.awaitUp(withinMs)
       assert.deepEqual([(await watched.monitor()).forward_address, await watched.incidents()], [to, []])
     })
+    retiredMs = Date.now()
   })
 
   test('each alerts when its forward is removed or blocked, and recovers', async () => {
@@ -99,8 +101,12 @@ describe('forwards', () => {
   })
 
   test('the mailbox keeps only what is not ours', async () => {
-    // A retired probe's last messages are removed only after ten minutes.
-    const kept = () => mailbox.server.mails('forwards').filter((mail) => !mail.includes('rt@us.probe.test'))
+    // A retired probe's last messages are removed only after ten minutes. Some forwards encode their sender.
+    const isOfRetired = (mail: string) =>
+      mail.includes('rt@us.probe.test') ||
+      (mail.includes('Subject: FW: Mailscout test') &&
+        Date.parse(/^Date: (.*)/m.exec(mail)?.[1] ?? '') < retiredMs)
+    const kept = () => mailbox.server.mails('forwards').filter((mail) => !isOfRetired(mail))
     await until(
       'only the confirmation to be left',
       () => {
