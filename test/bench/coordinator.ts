@@ -1,6 +1,7 @@
 /**
  * Runs a real coordinator in its own process on embedded PostgreSQL, and measures the resource use of both.
  */
+
 import { chmodSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -15,13 +16,21 @@ import { adminSession } from '../support/database/address.ts'
 import { withPreparedDatabase } from '../support/database/prepared.ts'
 import { temporaryDirectory } from '../support/probe/probe-parts.ts'
 import { isSilenceLine, shortSilenceMargin } from '../support/safety-net.ts'
+import { folderOf, install, type Version } from '../upgrade/install.ts'
 
 const key = 'the-key-of-the-operator-of-this-measurement'
 
 export type Usage = { pid: number; rss: number; heap: number }
 
-/** `main` is a program that listens on PORT and then prints `ready`. */
-export async function startMeasured(main: string, ready: string, settings: Record<string, string> = {}) {
+/** `main` is a program that listens on PORT and then prints `ready`. `release`: take it from there. */
+export async function startMeasured(
+  main: string,
+  ready: string,
+  settings: Record<string, string> = {},
+  release?: Version,
+) {
+  if (release) install(release)
+  const isOurCoordinator = main === 'coordinator/main.ts' && !release
   const printed: string[] = []
   const silences: string[] = []
   const directory = temporaryDirectory()
@@ -30,12 +39,12 @@ export async function startMeasured(main: string, ready: string, settings: Recor
   const usagePort = await freePort()
   const child = startChild({
     name: main,
-    root: join(import.meta.dirname, '../..'),
+    root: release ? folderOf(release) : join(import.meta.dirname, '../..'),
     // With the memory settings of `mailscout coordinator`.
     args: ['--max-semi-space-size=16', '--expose-gc', '--import', './test/bench/inside/tell-usage.ts', main],
     environment: {
       MALLOC_ARENA_MAX: '2',
-      DATA_DIR: main === 'coordinator/main.ts' ? withPreparedDatabase(directory.path) : directory.path,
+      DATA_DIR: isOurCoordinator ? withPreparedDatabase(directory.path) : directory.path,
       DATABASE_URL: '',
       MAILSCOUT_DNS: '127.0.0.1:1',
       MAILSCOUT_OPERATOR_KEY: key,
@@ -64,8 +73,8 @@ export async function startMeasured(main: string, ready: string, settings: Recor
   }
 }
 
-export async function startCoordinator(settings: Record<string, string> = {}) {
-  const measured = await startMeasured('coordinator/main.ts', 'coordinator ready', settings)
+export async function startCoordinator(settings: Record<string, string> = {}, release?: Version) {
+  const measured = await startMeasured('coordinator/main.ts', 'coordinator ready', settings, release)
   const address = await runningConnection({ dataDir: measured.dataDir, logger, runtime })
   const admin = connect(address, { ...adminSession, statementMsMax: 0, lockMsMax: 0 })
   const { pid } = await measured.usage()

@@ -6,7 +6,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { holdMs } from '../../coordinator/core/alerting/mass-outage-hold.ts'
 import { only } from '../../coordinator/store/db/listing.ts'
 import { countOpenIncidents, type Scene, until, withScene } from './outage-scene.ts'
-import { againstGoal, type Row } from './report.ts'
+import { againstGoal, besideRelease, median, type Row } from './report.ts'
 import { sized } from './size.ts'
 
 const monitorsPerCustomer = sized(25, 2)
@@ -39,12 +39,15 @@ export const benchMassOutage = (): Promise<Row[]> =>
   })
 
 /** `provider-outage`: all are at one server, so nothing is held. Then the server recovers. */
-export const benchProviderOutage = (): Promise<Row[]> =>
-  withScene(sizeOf(usualMonitors), async (scene) => {
+export async function benchProviderOutage(): Promise<Row[]> {
+  const released = await withScene({ ...sizeOf(usualMonitors), release: '0.5' }, (scene) =>
+    failAll(scene, { isOneServer: true }),
+  )
+  return await withScene(sizeOf(usualMonitors), async (scene) => {
     const { admin, probes } = scene
     const { failedMs, firstS, lastS } = await failAll(scene, { isOneServer: true })
     const alertedS = ((await awaitAlerts(scene)) - failedMs) / 1000
-    console.error('provider-outage:', { firstS, lastS })
+    console.error('provider-outage:', { firstS, lastS, released })
     await until('the alerting', waitSMax, async () => {
       return (await admin`select from alert_reviews where due_at <= now() limit 1`).length === 0
     })
@@ -56,23 +59,27 @@ export const benchProviderOutage = (): Promise<Row[]> =>
       await admin<{ last_ms: number }[]>`select max(resolved_at) last_ms from incidents`,
     )
     return [
+      besideRelease('provider-outage', lastS - firstS, released.lastS - released.firstS, 0.5, 's'),
       againstGoal('provider-outage-alerts', alertedS, 75, 's', sinceFailure),
       againstGoal('provider-recovery', (last_ms - recoveredMs) / 1000, 60, 's', 'after the recovery'),
     ]
   })
+}
 
-/** `huge-outage`: ten times as many as in `mass-outage`, beside that size. */
+/** `huge-outage`: ten times as many as in `mass-outage`. */
 export async function benchHugeOutage(): Promise<Row[]> {
-  const run = (monitors: number) =>
-    withScene(sizeOf(monitors), async (scene) => ({ ...(await failAll(scene)), peakMb: scene.peakMb() }))
-  const small = await run(usualMonitors)
-  const huge = await run(hugeMonitors)
-  console.error('huge-outage:', { small, huge })
-  const row = againstGoal('huge-outage', huge.lastS, 12 * small.lastS, 's', '')
-  return [
-    { ...row, floor: small.lastS, ratio: huge.lastS / small.lastS, goal: '12 times as long as for 10,000' },
-    againstGoal('huge-outage-memory', huge.peakMb, 1000, 'MB', 'at the peak'),
-  ]
+  const size = sizeOf(hugeMonitors)
+  const released = await withScene({ ...size, release: '0.5' }, (scene) => failAll(scene))
+  return await withScene(size, async (scene) => {
+    const { firstS, lastS } = await failAll(scene)
+    const waitsS = await awaitAlertWaits(scene)
+    console.error('huge-outage:', { firstS, lastS, released, medianWaitS: median(waitsS) })
+    return [
+      besideRelease('huge-outage', lastS, released.lastS, 1, 's'),
+      againstGoal('huge-outage-alerts', Math.max(...waitsS), 60, 's', 'after the confirmation or the hold'),
+      againstGoal('huge-outage-memory', scene.peakMb(), 1000, 'MB', 'at the peak'),
+    ]
+  })
 }
 
 /**
@@ -135,4 +142,17 @@ async function awaitAlerts({ admin, alertedMs }: Scene): Promise<number> {
   const { count } = only(await admin<{ count: number }[]>`select count(*) from contact_methods`)
   await until('the alerts', waitSMax, () => alertedMs.size >= count)
   return Math.max(...alertedMs.values())
+}
+
+/** For each customer, from its first confirmation or the end of the hold until its first alert. */
+async function awaitAlertWaits(scene: Scene): Promise<number[]> {
+  await awaitAlerts(scene)
+  const customers = await scene.admin<{ address: string; free_ms: number }[]>`
+    select address, greatest(
+      (select min(down_at) from incidents where customer_id = c.customer_id),
+      (select since_at + ${holdMs} * interval '1 millisecond' from fleet)) as free_ms
+    from contact_methods c`
+  return customers.map(
+    ({ address, free_ms }) => ((scene.alertedMs.get(address) ?? Number.NaN) - free_ms) / 1000,
+  )
 }

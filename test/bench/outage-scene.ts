@@ -1,4 +1,5 @@
 /** A real coordinator with many monitors, three simulated probes and an SMS gateway, ready for an outage. */
+
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
@@ -8,6 +9,7 @@ import { systemRuntime as runtime, uuidv7 } from '../../common/runtime.ts'
 import type { Sql } from '../../coordinator/store/db/connection.ts'
 import { insertResults } from '../../coordinator/store/history/insert-results.ts'
 import { addCustomers, addMonitors } from '../support/samples/large-installation.ts'
+import type { Version } from '../upgrade/install.ts'
 import { type Coordinator, startCoordinator } from './coordinator.ts'
 import { passedTest } from './passed-test.ts'
 import {
@@ -37,7 +39,7 @@ const passesPerLocation = 5
 
 /** Each customer has its own domain and SMS contact. A rejection counts as soon as it is re-tested. */
 export async function withScene<T>(
-  size: { monitors: number; customers: number },
+  { release, ...size }: { monitors: number; customers: number; release?: Version },
   play: (scene: Scene) => Promise<T>,
 ): Promise<T> {
   const alertedMs = new Map<string, number>()
@@ -49,12 +51,13 @@ export async function withScene<T>(
   })
   await once(gateway.listen(0, '127.0.0.1'), 'listening')
   const url = `http://127.0.0.1:${(gateway.address() as AddressInfo).port}/?to={to}&text={text}`
-  const coordinator = await startCoordinator({
+  const settings = {
     MAILSCOUT_SMS_GATEWAYS: JSON.stringify([{ kind: 'http', url }]),
     MAILSCOUT_REFERENCES: 'echo@reference.example',
-    // The largest outage takes minutes to confirm and alert.
-    MAILSCOUT_SILENCE_MARGIN_S: '360',
-  })
+    // The default, because a shorter margin makes the safety net check more often.
+    MAILSCOUT_SILENCE_MARGIN_S: '900',
+  }
+  const coordinator = await startCoordinator(settings, release)
   const { admin, port, pid } = coordinator
   const probes: SimulatedProbe[] = []
   let stopTesting = () => {}
@@ -133,9 +136,10 @@ async function addPasses(sql: Sql, probes: readonly Enrolled[]): Promise<void> {
 
 export async function until(what: string, secondsMax: number, isDone: () => boolean | Promise<boolean>) {
   const endMs = Date.now() + secondsMax * 1000
-  while (!(await isDone())) {
+  for (let askedMs = Date.now(); !(await isDone()); askedMs = Date.now()) {
     if (Date.now() > endMs) throw new Error(`${what} took more than ${secondsMax} s`)
-    await pause(1000)
+    // Asking must not take the database's time from what is measured.
+    await pause(Math.max(1000, 50 * (Date.now() - askedMs)))
   }
 }
 

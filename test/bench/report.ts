@@ -48,3 +48,21 @@ export const againstGoal = (row: string, ours: number, most: number, unit: strin
   unit,
   runs: 1,
 })
+
+/** For a figure that is to be at most `share` of what release 0.5.0 needs. */
+export const besideRelease = (
+  row: string,
+  ours: number,
+  floor: number,
+  share: number,
+  unit: string,
+): Row => ({
+  row,
+  ours,
+  floor,
+  ratio: ours / floor,
+  met: ours <= share * floor,
+  goal: `at most ${Math.round(share * 100)} % of 0.5.0`,
+  unit,
+  runs: 1,
+})

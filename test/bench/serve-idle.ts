@@ -7,7 +7,7 @@ import { type Served, startServe } from '../support/coordinator/served.ts'
 import { withPreparedDatabase } from '../support/database/prepared.ts'
 import { folderOf, install } from '../upgrade/install.ts'
 import { family, readOrNothing } from './memory.ts'
-import type { Row } from './report.ts'
+import { besideRelease, type Row } from './report.ts'
 import { sized } from './size.ts'
 
 /** By then, the worker process that checks readiness after the start has ended. */
@@ -41,9 +41,7 @@ export async function benchServeIdle(): Promise<Row> {
     started.push(await startServe({ ...settings, DATA_DIR: join(folder, 'released') }, released))
     await pause(warmUpS * 1000)
     const [ours = 0, floor = 0] = await Promise.all(started.map(cpuMsPerSecond))
-    const goal = 'a third of 0.5.0'
-    const ratio = ours / floor
-    return { row: 'serve-idle', ours, floor, ratio, goal, met: ratio <= 1 / 3, unit: 'ms a second', runs: 1 }
+    return besideRelease('serve-idle', ours, floor, 1 / 3, 'ms a second')
   } finally {
     await Promise.all(started.map((served) => served.stop()))
     rmSync(folder, { recursive: true, force: true })

@@ -1,7 +1,7 @@
 /** A probe that uses the real link protocol but sends no mail. Every test and job passes until `failAt`. */
 import { decodeJwt } from 'jose'
 import { WebSocket } from 'ws'
-import { resultsPerBatchMax } from '../../common/limits.ts'
+import { resultsPerBatchMax, selfCheckIntervalMsMin } from '../../common/limits.ts'
 import { systemRuntime as runtime, uuidv7 } from '../../common/runtime.ts'
 import type { Job } from '../../common/wire/assignment.ts'
 import type { Chunk, Manifest } from '../../common/wire/documents.ts'
@@ -73,6 +73,7 @@ export class SimulatedProbe {
   readonly #failing = new Set<string>()
   #chunks = new Map<string, Timetable[] | undefined>()
   #installation = ''
+  #selfCheckedMs = 0
   #servers: ReadonlyMap<string, string> | null = null
 
   constructor(self: Enrolled, port: number) {
@@ -148,9 +149,17 @@ export class SimulatedProbe {
     const results = this.#waiting.splice(0, resultsPerBatchMax)
     this.#sent.set(id, results.length)
     const health = { ...healthy, version, clock_offset_ms: 0 }
-    const controls = this.#servers === null ? [] : [passedSelfCheck(runtime.wallMs())]
+    const controls = this.#selfChecks()
     const body = { boot_id: 'boot', health, results, overdues: [], lates: [], controls }
     this.send({ type: 'batch', id, batch: await seal('result_batch', body, { ...this.#signer(), id }) })
+  }
+
+  /** While tests fail, as often as a probe may. */
+  #selfChecks() {
+    const nowMs = runtime.wallMs()
+    if (this.#servers === null || nowMs < this.#selfCheckedMs + selfCheckIntervalMsMin) return []
+    this.#selfCheckedMs = nowMs
+    return [passedSelfCheck(nowMs)]
   }
 
   close(): void {
