@@ -22,8 +22,8 @@ import { createGateways, defaultGateways } from './channels/sms/gateways/config.
 import type { CoordinatorConfig } from './config.ts'
 import { type Problem, stalledWorker } from './core/operations/self-monitoring.ts'
 import type { DatabaseContext } from './flow/context.ts'
-import { ResultBacklog } from './flow/ingest/result-backlog.ts'
 import { logUnreadableSecrets } from './flow/monitors/secrets.ts'
+import { Precedence } from './flow/queues/precedence.ts'
 import { KeyFollower } from './keys/key-follower.ts'
 import { openCoordinatorKeys } from './keys/root-key-check.ts'
 import { secretKeysFrom } from './keys/secret-keys.ts'
@@ -204,8 +204,8 @@ async function startOnce(
     const keys = await openCoordinatorKeys(database.system, config.dataDir, runtime)
     const publicUrl = () => settings.publicUrl ?? config.publicUrl
     const callbackUrls = new CallbackUrls(publicUrl, keys.callbackKey)
-    const resultBacklog = new ResultBacklog(runtime)
-    const context = { ...createContext(options, database, settings), callbackUrls, resultBacklog }
+    const precedence = new Precedence(runtime)
+    const context = { ...createContext(options, database, settings), callbackUrls, precedence }
     stops.push(await followSettings(settings, context))
     stops.push(await startHeartbeat(context))
     const managing = { ...context, keys, secretKeys, settings }

@@ -4,7 +4,7 @@ import type { CallbackUrls } from '../channels/callback-urls.ts'
 import type { LiveSettings } from '../channels/live-settings.ts'
 import type { Sql } from '../store/db/connection.ts'
 import type { Database } from '../store/db/database.ts'
-import type { ResultBacklog } from './ingest/result-backlog.ts'
+import type { Precedence } from './queues/precedence.ts'
 
 export type DatabaseContext = {
   database: Database
@@ -21,8 +21,8 @@ export type DatabaseContext = {
   callbackUrls?: CallbackUrls
   /** MAILSCOUT_RETURN_DOMAINS. Responders are given these domains even before a probe uses them. */
   returnDomains?: readonly string[]
-  /** Shared by the hub and the evaluation of one process. */
-  resultBacklog?: ResultBacklog
+  /** Shared by the hub, the evaluation and the alerting engine of one process. */
+  precedence?: Precedence
 }
 
 export type Transaction = DatabaseContext & { sql: Sql }

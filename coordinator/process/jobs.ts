@@ -12,7 +12,7 @@ import type { Job } from '../flow/queues/jobs.ts'
 import type { Queue } from '../flow/queues/queue.ts'
 import { type SafetyNetContext, safetyNet } from '../flow/safety-net/check.ts'
 import { reviewInstallation } from '../flow/warnings/installation.ts'
-import { openEscalations } from '../store/alerting/reviews.ts'
+import { involveTeam } from '../store/alerting/reviews.ts'
 import { tidyUp } from '../store/db/housekeeping.ts'
 import { expediteChecksForIncidents } from '../store/domains/schedule.ts'
 
@@ -27,7 +27,7 @@ export function declareJobs(context: JobContext, queues: readonly Queue[]): Job[
     review('reviewing the fleet', () => reviewFleet(context)),
     review('reviewing listed probes', () => reviewListedProbes(context)),
     review('checking the domains of incidents', () => expediteChecksForIncidents(database.system)),
-    review('involving the team', () => openEscalations(database.system)),
+    review('involving the team', () => involveTeam(database.system)),
     review('reporting alerts that reach nobody', () => reportUnreached(context)),
     {
       name: 'looking for silent monitors',

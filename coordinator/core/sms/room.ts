@@ -36,7 +36,7 @@ const segmenter = new Intl.Segmenter('en')
 
 /** Splits into graphemes, so that a visible character is never cut in half. */
 export const characters = (text: string): string[] =>
-  Array.from(segmenter.segment(text), ({ segment }) => segment)
+  /^[ -~]*$/.test(text) ? [...text] : Array.from(segmenter.segment(text), ({ segment }) => segment)
 
 /** As much of the beginning as fits, with `..` to show that it was cut. */
 export function cutEnd(text: string, room: number, { size }: Pick<Alphabet, 'size'>): string {

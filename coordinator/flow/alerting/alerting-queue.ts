@@ -21,13 +21,13 @@ const rememberMs = 30_000
 /** If a worker dies, this process does a part of its run, so that alerts never depend on a worker. */
 const fallbackSizeMax = 10_000
 
-type Claimed = Review & { now_ms: number; isIsolated: boolean }
+type Claimed = Review & { now_ms: number; waited_ms: number; isIsolated: boolean }
 
 const ownersOf = (reviews: readonly Review[]): string[] => [...new Set(reviews.map((one) => one.owner_id))]
 
 /** A batch is one owner's. */
 export function alertingQueue(context: DatabaseContext & { heavyWork: HeavyWork }): Queue<Claimed> {
-  const { database, runtime } = context
+  const { database, runtime, precedence } = context
   const foundLargeMs = new Map<string, number>()
   const isLikelyLarge = (owner: string): boolean => {
     for (const [one, atMs] of foundLargeMs)
@@ -38,6 +38,8 @@ export function alertingQueue(context: DatabaseContext & { heavyWork: HeavyWork 
     rows: alertReviews,
     title: 'Alerting',
     share: 5,
+    // Otherwise a second lane would mostly take time from the confirmations that are still to come.
+    lanes: () => (precedence?.areAlertsLate ? 2 : 1),
     urgent: {
       channel: 'alerts',
       worker: 'escalation',
@@ -48,7 +50,8 @@ export function alertingQueue(context: DatabaseContext & { heavyWork: HeavyWork 
       if (due === undefined) return []
       const reviews = await takeDueReviews(sql, selection, due.owner_id)
       const isIsolated = selection.only !== null
-      return reviews.map((review) => ({ ...review, now_ms: due.now_ms, isIsolated }))
+      const { now_ms, due_at } = due
+      return reviews.map((review) => ({ ...review, now_ms, waited_ms: now_ms - due_at, isIsolated }))
     },
     keyOf: keyOfReview,
     async handle(tx, reviews) {
@@ -57,7 +60,10 @@ export function alertingQueue(context: DatabaseContext & { heavyWork: HeavyWork 
       const { owner_id } = first
       const due = { ...first, reviews }
       try {
-        if (!isLikelyLarge(owner_id)) return await runEngine(tx, due, { sizeMax })
+        if (!isLikelyLarge(owner_id)) {
+          if (await runEngine(tx, due, { sizeMax })) precedence?.noteFirstAlert(first.waited_ms)
+          return
+        }
       } catch (error) {
         if (!(error instanceof ReviewTooLarge)) throw error
         foundLargeMs.set(owner_id, runtime.monotonicMs())

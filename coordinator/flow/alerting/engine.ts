@@ -3,6 +3,7 @@
  *
  *   lock an owner ─► read its due groups ─► core/alerting decides ─► messages, log, next run ─► commit
  */
+
 import { uuidv7 } from '../../../common/runtime.ts'
 import { teamId } from '../../core/access/team.ts'
 import type { RunInput } from '../../core/alerting/inputs.ts'
@@ -12,6 +13,7 @@ import { systemFacts } from '../../core/monitors/mail-system.ts'
 import { clearAcknowledgements, saveEscalations } from '../../store/alerting/escalations.ts'
 import { alertReviews, lockOwner, takeDueReviews } from '../../store/alerting/reviews.ts'
 import { announceAll } from '../../store/db/announce.ts'
+import { preferIndexes } from '../../store/db/batch.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import { insertIncidentEvents } from '../../store/incidents/incident-log.ts'
 import { readMembers } from '../../store/incidents/mail-systems.ts'
@@ -34,10 +36,15 @@ import {
 /** A run of this size takes a few seconds and fits into a worker's memory. Larger groups are split. */
 const workerSizeMax = 100_000
 
-/** The owner must be locked. Throws ReviewTooLarge if the run exceeds `limits`. */
-export async function runEngine(tx: Transaction, due: DueReviews, limits: ReviewLimits): Promise<void> {
-  const review = await loadReview(tx, due, limits)
-  await save(tx, due.owner_id, review, planAlerts(review))
+/**
+ * The owner must be locked. Returns whether somebody gets a first alert about an outage.
+ * @throws ReviewTooLarge if the run exceeds `limits`
+ */
+export async function runEngine(tx: Transaction, due: DueReviews, limits: ReviewLimits): Promise<boolean> {
+  const [, review] = await Promise.all([preferIndexes(tx.sql), loadReview(tx, due, limits)])
+  const plan = planAlerts(review)
+  await save(tx, due.owner_id, review, plan)
+  return plan.messages.some(({ lines: [{ kind }], is_update }) => kind === 'down' && !is_update)
 }
 
 /** `only`: the keys of the requests to handle, instead of all that are due. */

@@ -32,7 +32,7 @@ export const assignmentQueue = (): Queue<MonitorToAssign> => ({
   rows: monitorsToAssign,
   title: 'Assignment',
   share: 1000,
-  lanes: 2,
+  lanes: () => 2,
   urgent: { channel: 'assign', worker: 'assignment' },
   claim: (sql, selection) => claimMonitorsToAssign(sql, selection, monitorsAtOnce),
   keyOf: ({ plan }) => plan.monitor_id,

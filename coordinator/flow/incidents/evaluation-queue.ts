@@ -12,15 +12,15 @@ import { evaluateMonitors } from './evaluate.ts'
 import { Rounds } from './rounds.ts'
 
 /** It has no share, because its rounds give every customer a turn. */
-export function evaluationQueue({ database: { system }, resultBacklog }: DatabaseContext): Queue<OfMonitor> {
+export function evaluationQueue({ database: { system }, precedence }: DatabaseContext): Queue<OfMonitor> {
   const rounds = new Rounds()
   return {
     rows: monitorsToEvaluate,
     title: 'Evaluation',
-    lanes: 2,
+    lanes: () => 2,
     urgent: { channel: 'judge', worker: 'evaluation' },
     async prepare() {
-      await resultBacklog?.giveWay()
+      await precedence?.giveWay()
       await rounds.refill(system)
       return !rounds.isEmpty
     },

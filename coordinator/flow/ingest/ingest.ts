@@ -17,6 +17,7 @@ import { locationFailureKey } from '../../core/incidents/failure-change.ts'
 import { admit, type BatchSender, type Rejection, type ServicePort } from '../../core/ingest/admission.ts'
 import { withReasonCode } from '../../core/text/released-wording.ts'
 import { announce } from '../../store/db/announce.ts'
+import { preferIndexes } from '../../store/db/batch.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { recordFailures } from '../../store/fleet/probe-failures.ts'
@@ -84,7 +85,7 @@ export async function ingestBatch(
   batch: ResultBatch,
 ): Promise<Rejection[]> {
   const { system } = context.database
-  context.resultBacklog?.noteBatch(batch.results.length)
+  context.precedence?.noteBatch(batch.results.length)
   const refused: Rejection[] = []
   const admitted: Admitted[] = []
   const { lates, overdues } = await system.begin(async (sql) => {
@@ -135,7 +136,8 @@ async function admitResults(
   refused: Rejection[],
 ): Promise<Admitted[]> {
   if (results.length === 0) return []
-  const [holdings, jobs, nowMs] = await Promise.all([
+  const [, holdings, jobs, nowMs] = await Promise.all([
+    preferIndexes(sql),
     findHoldings(sql, probe.id, unique(results.map((result) => result.monitor_id))),
     findGivenJobs(sql, probe.id, unique(results.flatMap((result) => result.job_id ?? []))),
     databaseNowMs(sql),

@@ -14,8 +14,8 @@ type Common<Item> = {
   title: string
   /** How many rows a customer gets in a round (store/queues/turns.ts): about a second of work, or less. */
   share?: number
-  /** How many batches may run side by side. The default is one. */
-  lanes?: number
+  /** How many batches may run side by side now. The default is one. */
+  lanes?: () => number
   urgent?: Urgent<Item>
   /** Runs before each claim, outside its transaction. False if there is nothing to claim. */
   prepare?(): Promise<boolean>

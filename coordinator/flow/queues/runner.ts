@@ -46,7 +46,7 @@ export async function startRunner(context: DatabaseContext, queues: readonly Que
 
 function assemble(context: DatabaseContext, queue: Queue, signal: AbortSignal): Running {
   const { database, runtime, logger } = context
-  const { rows, urgent, lanes = 1 } = queue
+  const { rows, urgent, lanes = () => 1 } = queue
   const onError = (error: unknown, item?: string) => reportFailure(logger, rows.queue, error, { item })
   const batches = new Batches(context, queue, {
     signal,

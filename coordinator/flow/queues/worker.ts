@@ -11,7 +11,7 @@ export type WorkerOptions = {
   runtime: Runtime
   signal: AbortSignal
   /** They are independent, so slow work blocks only one. */
-  lanes: number
+  lanes(): number
   /** Does one batch, and returns whether to go on at once. */
   runBatch(): Promise<boolean>
   /** Without it, the next work waits for the poll. */
@@ -49,14 +49,14 @@ export class Worker {
       this.wake()
       return
     }
-    if (this.#lanes.size < this.#options.lanes) this.noteProgress()
+    if (this.#lanes.size < this.#options.lanes()) this.noteProgress()
     if (lagMs !== null && this.#options.nextDue !== undefined) this.#wakeIn(-lagMs)
   }
 
   /** Looks for work now. */
   wake(): void {
     this.#wakeCount += 1
-    while (this.#lanes.size < this.#options.lanes && !this.#options.signal.aborted) {
+    while (this.#lanes.size < this.#options.lanes() && !this.#options.signal.aborted) {
       const lane: Promise<void> = this.#runLane(() => this.#lanes.delete(lane))
       this.#lanes.add(lane)
     }
@@ -68,6 +68,10 @@ export class Worker {
     await Promise.all(this.#lanes)
   }
 
+  get #hasSpareLane(): boolean {
+    return this.#lanes.size > this.#options.lanes()
+  }
+
   /** `leave` is called in the same turn as the last look at `#wakeCount`, so that no wake-up is lost. */
   async #runLane(leave: () => void): Promise<void> {
     const { signal } = this.#options
@@ -75,14 +79,14 @@ export class Worker {
     do {
       seen = this.#wakeCount
       await this.#drain()
-    } while (seen !== this.#wakeCount && !signal.aborted)
+    } while (seen !== this.#wakeCount && !signal.aborted && !this.#hasSpareLane)
     leave()
   }
 
   async #drain(): Promise<void> {
     const { signal, runBatch, nextDue, onError } = this.#options
     try {
-      while (!signal.aborted && (await runBatch()));
+      while (!signal.aborted && (await runBatch()) && !this.#hasSpareLane);
       if (nextDue === undefined || signal.aborted) return
       const due = await nextDue()
       // Work that is due but cannot be claimed is no progress: another transaction holds its lock.

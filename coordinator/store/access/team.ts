@@ -23,6 +23,15 @@ export const teamPolicyOf = (sql: Sql): Part => sql`coalesce(m.team_policy_id, (
   join service_levels level on level.id = owner.service_level_id
   where owner.id = m.customer_id))`
 
+/** The ids of all monitors that have a `teamPolicyOf`, without asking for each. */
+export const monitorsWithTeam = (sql: Sql): Part => sql`(
+  select id from monitors where team_policy_id is not null
+  union all
+  select m.id from service_levels level
+  join customers owner on owner.service_level_id = level.id
+  join monitors m on m.customer_id = owner.id
+  where level.team_policy_id is not null)`
+
 /** Reads the team's rows within a customer's transaction. Nothing else may run in it meanwhile. */
 export async function asTeam<T>(sql: Sql, read: () => Promise<T>): Promise<T> {
   const { before } = only(

@@ -6,7 +6,7 @@ import type { UnreachedIncident } from '../../core/alerting/unreached.ts'
 import type { UnreachedAlert } from '../../core/notifications/alert.ts'
 import { fullNameOf } from '../../core/notifications/summary.ts'
 import { teamPolicyOf } from '../access/team.ts'
-import type { Sql } from '../db/connection.ts'
+import type { Part, Sql } from '../db/connection.ts'
 import type { Tables } from '../tables.ts'
 
 export type Escalation = Pick<Tables['escalations'], 'held' | 'acknowledged_by_unnamed_key'> & {
@@ -29,6 +29,10 @@ export async function readOwners(sql: Sql, monitorId: string): Promise<{ own: bo
   return row ?? { own: false, team: false }
 }
 
+/** Names the ids beside a join on them, which a plan from before an outage would do by reading all rows. */
+const isOneOf = (sql: Sql, ownerId: string, rows: readonly { id: string }[]): Part =>
+  sql`e.owner_id = ${ownerId} and e.subject_id = any(${rows.map(({ id }) => id)}::uuid[])`
+
 export async function saveHeld(
   sql: Sql,
   ownerId: string,
@@ -38,7 +42,7 @@ export async function saveHeld(
   await sql`
     update escalations e set held = r.held
     from jsonb_to_recordset(${sql.json(rows)}) as r (id uuid, held boolean)
-    where e.subject_id = r.id and e.owner_id = ${ownerId}`
+    where e.subject_id = r.id and ${isOneOf(sql, ownerId, rows)}`
 }
 
 /** `wake_ms` is null if the escalation is finished. */
@@ -55,7 +59,7 @@ export async function saveEscalations(sql: Sql, ownerId: string, rows: Escalatio
       select e.customer_id, r.* from escalations e
       join jsonb_to_recordset(${sql.json(storable(rows) as never)})
         as r (id uuid, progress jsonb, is_acknowledged boolean, wake_ms float8) on e.subject_id = r.id
-      where e.owner_id = ${ownerId}),
+      where ${isOneOf(sql, ownerId, rows)}),
     saved as (
       update escalations e set progress = r.progress, is_live = r.wake_ms is not null,
         acknowledged_at = case when r.is_acknowledged then acknowledged_at end,
@@ -63,7 +67,7 @@ export async function saveEscalations(sql: Sql, ownerId: string, rows: Escalatio
         acknowledged_contact_id = case when r.is_acknowledged then acknowledged_contact_id end,
         acknowledged_by_unnamed_key = r.is_acknowledged and acknowledged_by_unnamed_key
       from looked r
-      where e.subject_id = r.id and e.owner_id = ${ownerId} and (e.progress <> r.progress
+      where e.subject_id = r.id and ${isOneOf(sql, ownerId, rows)} and (e.progress <> r.progress
         or e.is_live <> (r.wake_ms is not null) or acknowledged_at is not null and not r.is_acknowledged))
     insert into alert_reviews (customer_id, owner_id, subject_id, due_at)
     select customer_id, ${ownerId}, id, to_timestamp(wake_ms / 1000) from looked where wake_ms is not null`

@@ -23,7 +23,8 @@ const isUnannounced = (sql: Sql) =>
 /**
  * Locks the mass-outage hold until the transaction ends, so that concurrent outages are counted one at a
  * time. An outage that had ended before it was detected counts too (it is resolved as it opens). One during
- * maintenance does not, because it was announced and does not indicate a problem on our side.
+ * maintenance does not, because it was announced and does not indicate a problem on our side. `outages`
+ * is the size of the count, which also reads those that it leaves out.
  */
 export async function lockMassOutageHold(
   sql: Sql,
@@ -38,14 +39,16 @@ export async function lockMassOutageHold(
   const [count] = await sql<
     { outages: number; domains: number; servers: number; largest: LargestCustomer | null }[]
   >`
-    with failing as (
+    with recent as (
+      select id, customer_id, monitor_id, server from incidents
+      where down_at > now() - ${windowMs} * interval '1 millisecond'
+        and (resolved_at is null or resolved_at = opened_at)),
+    failing as (
       select i.customer_id, ${targetDomain(sql)} as domain, coalesce(i.server, ${targetDomain(sql)}) as server
-      from incidents i
-      join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id
-      where i.down_at > now() - ${windowMs} * interval '1 millisecond'
-        and (i.resolved_at is null or i.resolved_at = i.opened_at) and ${isUnannounced(sql)}),
+      from (select * from recent i where ${isUnannounced(sql)} offset 0) i
+      join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id),
     largest as (select customer_id from failing group by customer_id order by ${systems} desc, 1 limit 1)
-    select count(*)::int as outages, count(distinct domain)::int as domains,
+    select (select count(*)::int from recent) as outages, count(distinct domain)::int as domains,
       count(distinct server)::int as servers, (
         select json_build_object('customer_id', l.customer_id, 'failing_as_one', 1 + (
           select ${systems} from failing where customer_id <> l.customer_id))

@@ -1,6 +1,6 @@
 /** The alerting engine's queue. Code that changes an input of the engine only requests a run here. */
 import { teamId } from '../../core/access/team.ts'
-import { teamPolicyOf } from '../access/team.ts'
+import { monitorsWithTeam, teamPolicyOf } from '../access/team.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { type Due, type DueRows, readNextDue, type Selection } from '../queues/due-rows.ts'
 import { customerName, monitorName } from '../queues/names.ts'
@@ -65,21 +65,23 @@ const open = (sql: Sql, rows: Part): Promise<void> =>
       on conflict do nothing returning customer_id, owner_id, subject_id),`,
   )
 
-/** Without ids, covers the open incidents whose monitor has since been given a team policy. */
-export const openEscalations = (sql: Sql, incidentIds?: string[]): Promise<void> =>
+export const openEscalations = (sql: Sql, incidentIds: string[]): Promise<void> =>
   open(
     sql,
     sql`select i.customer_id, i.id, owner_id, i.monitor_id from incidents i
       join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id
       cross join unnest(array[i.customer_id, ${teamId}::uuid]) owner_id
-      where ${
-        incidentIds
-          ? sql`i.id = any(${incidentIds}::uuid[])`
-          : sql`i.resolved_at is null and owner_id = ${teamId}`
-      }
-        and (owner_id = i.customer_id or ${teamPolicyOf(sql)} is not null)
-        and not exists (select from escalations e
-          where e.subject_id = i.id and e.owner_id = owner_id.owner_id)`,
+      where i.id = any(${incidentIds}::uuid[])
+        and (owner_id = i.customer_id or ${teamPolicyOf(sql)} is not null)`,
+  )
+
+/** For the open incidents whose monitor has since been given a team policy. */
+export const involveTeam = (sql: Sql): Promise<void> =>
+  open(
+    sql,
+    sql`select customer_id, id, ${teamId}::uuid, monitor_id from incidents i
+      where resolved_at is null and monitor_id in ${monitorsWithTeam(sql)}
+        and not exists (select from escalations where subject_id = i.id and owner_id = ${teamId})`,
   )
 
 export const openWarningEscalation = (

@@ -3,7 +3,8 @@ import type { TestPlan } from '../../../common/wire/assignment.ts'
 import { withoutFollowUps } from '../../../common/wire/assignment.ts'
 import type { Capabilities } from '../../../common/wire/capabilities.ts'
 import type { Health } from '../../../common/wire/results.ts'
-import type { Part, Sql } from '../db/connection.ts'
+import { preferIndexes } from '../db/batch.ts'
+import type { Part, Sql, SqlPool } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
 import { ofTarget, planColumns } from '../monitors/monitor-columns.ts'
 import type { Tables } from '../tables.ts'
@@ -205,11 +206,12 @@ export async function findBusyProbes(
 export const isJobOf = (sql: Sql, probeId: string): Part => sql`probe_id::text = ${probeId}`
 
 /** Does not wait for the disk: after a crash a job is just sent again, and the probe deduplicates by id. */
-export async function markJobsTaken(sql: Sql, probeId: string, jobIds: string[]): Promise<void> {
+export async function markJobsTaken(pool: SqlPool, probeId: string, jobIds: string[]): Promise<void> {
   if (jobIds.length === 0) return
-  await sql`
+  const mark = (sql: Sql) => sql`
     update jobs set taken_at = now() where id = any(${jobIds}::uuid[]) and ${isJobOf(sql, probeId)}
     returning set_config('synchronous_commit', 'off', true)`
+  await pool.begin((sql) => Promise.all([preferIndexes(sql), mark(sql)]))
 }
 
 /**

@@ -100,7 +100,8 @@ export async function markForEvaluation(
 export async function markRequested(sql: Sql): Promise<void> {
   await sql`
     with locked as (
-      select s.* from (select distinct * from evaluation_requests) r
+      -- With an unknown limit the planner expects few, and does not read all states to update them.
+      select s.* from (select distinct * from evaluation_requests limit (select null::int)) r
       cross join lateral (
         select customer_id, monitor_id from monitor_states
         where customer_id = r.customer_id and monitor_id = r.monitor_id for update skip locked) s),
@@ -108,6 +109,8 @@ export async function markRequested(sql: Sql): Promise<void> {
     update monitor_states s set judge_at = least(s.judge_at, now()), quiet = false
     from locked l where s.customer_id = l.customer_id and s.monitor_id = l.monitor_id`
 }
+
+const inConfirmation = (sql: Sql) => sql`(decision in ('suspected', 'partial', 'unconfirmed'))`
 
 const roundSizeMin = 200
 /** Listing a round reads the whole backlog, so a round takes at least this share of it. */
@@ -123,10 +126,11 @@ export const listRound = (sql: Sql, isConfirming: boolean): Promise<OfMonitor[]>
       row_number() over (partition by customer_id order by judge_at) as place
     from (
       select * from monitor_states s
-      where (decision in ('suspected', 'partial', 'unconfirmed')) = ${isConfirming}
+      where (${inConfirmation(sql)}, judge_at)
+          between (${isConfirming}, '-infinity') and (${isConfirming}, now())
         and ${isDue(sql, monitorsToEvaluate)}
-      -- An unknown limit keeps the planner on the index, even with the statistics from a backlog.
-      order by judge_at limit (select null::int)) oldest)
+      -- This order and an unknown limit keep the planner on the index of both, whatever the statistics say.
+      order by ${inConfirmation(sql)}, judge_at limit (select null::int)) oldest)
   select customer_id, monitor_id from due order by place, waiting, judge_at
   limit (
     select greatest(${roundSizeMin}::int, count(*) filter (where place = 1),

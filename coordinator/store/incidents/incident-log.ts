@@ -55,7 +55,8 @@ export async function insertIncidents(sql: Sql, incidents: readonly NewIncident[
 export async function findTakenCodes(sql: Sql, codes: readonly string[]): Promise<string[]> {
   const rows = await sql<{ code: string }[]>`
     select code from unnest(${[...codes]}::text[]) as w (code)
-    where exists (select from incidents where code = w.code and resolved_at is null offset 0)`
+    -- Not as an index condition, or a plan from before the outage may scan all open incidents for each code.
+    where exists (select from incidents where code = w.code and (resolved_at is null) is true offset 0)`
   return rows.map(({ code }) => code)
 }
 

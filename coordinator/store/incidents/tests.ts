@@ -53,6 +53,7 @@ export async function loadTests(
   const from = sql`least(to_timestamp(w.from_ms / 1000) - ${lag}, ${probeNow})`
   const asked = eachLocation(sql, locations, {
     from_ms: ['float8', ({ monitor }) => slotBefore(sinceMsOf(monitor), monitor)],
+    kind: ['text', ({ monitor }) => monitor.kind],
     count: ['int', ({ monitor }) => (Number.isFinite(sinceMsOf(monitor)) ? sinceCountMax : newestCount)],
     pass_before_ms: [
       'float8',
@@ -78,7 +79,8 @@ export async function loadTests(
         select * from ran
         union all (
           select ${storedColumns(sql)} from full_results r
-          where r.customer_id = w.customer_id and r.monitor_id = w.monitor_id and r.probe_id = w.probe_id
+          where w.kind <> 'roundtrip'
+            and r.customer_id = w.customer_id and r.monitor_id = w.monitor_id and r.probe_id = w.probe_id
             and r.started_at > (select coalesce(max(started_at), '-infinity') from ran)
             and ${isCurrent(sql)} and ${isBackedOff(sql, 'r')}
           order by started_at desc limit 1)) r`,

@@ -1,14 +1,18 @@
 /** Alerting runs that are too large for the main process, or even for a worker. */
+
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { MailscoutError } from '../../../common/errors.ts'
 import { alertingQueue } from '../../../coordinator/flow/alerting/alerting-queue.ts'
 import { reviewOwner } from '../../../coordinator/flow/alerting/engine.ts'
 import type { HeavyWork } from '../../../coordinator/flow/heavy-work.ts'
+import { Precedence } from '../../../coordinator/flow/queues/precedence.ts'
 import { startRunner } from '../../../coordinator/flow/queues/runner.ts'
 import { openEscalations, reviewAfterEdit } from '../../../coordinator/store/alerting/reviews.ts'
 import { dropEarlierAlerts } from '../../support/alerting/time.ts'
 import { heavyWorkHere } from '../../support/coordinator/heavy-work.ts'
+import { reviewAlertsNext } from '../../support/coordinator/queues.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { FakeRuntime } from '../../support/fake-runtime.ts'
 import { copyMonitor } from '../../support/samples/copy-monitor.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
@@ -115,4 +119,19 @@ test('a group that is too large for a worker is split, and an edit reaches every
       and not progress ? 'missed_edit'`
   expect(edited).toHaveLength(60)
   expect(await alertsOf(large)).toEqual(alerts)
+})
+
+test('only a first alert that has waited long makes evaluation give way', async () => {
+  const areLateAfter = async ({ context, customerId }: WatchedMonitor, waitedS: number) => {
+    const precedence = new Precedence(new FakeRuntime())
+    await own.admin`
+      update alert_reviews set due_at = now() - ${waitedS} * interval '1 second' where owner_id = ${customerId}`
+    expect(await reviewAlertsNext({ ...context, precedence })).toBe(true)
+    return precedence.areAlertsLate
+  }
+  const outage = await outageOf(2)
+  expect(await areLateAfter(outage, 60)).toBe(true)
+  await reviewAfterEdit(own.admin, outage.customerId)
+  expect(await areLateAfter(outage, 60)).toBe(false)
+  expect(await areLateAfter(await outageOf(2), 0)).toBe(false)
 })

@@ -18,7 +18,7 @@ import { acknowledge } from '../../../coordinator/flow/alerting/acknowledge.ts'
 import { reportUnreached } from '../../../coordinator/flow/alerting/unreached.ts'
 import { inTransaction, type Transaction } from '../../../coordinator/flow/context.ts'
 import { applyEffects } from '../../../coordinator/flow/incidents/effects.ts'
-import { openEscalations } from '../../../coordinator/store/alerting/reviews.ts'
+import { involveTeam } from '../../../coordinator/store/alerting/reviews.ts'
 import {
   type ClaimedMonitor,
   lockMonitor,
@@ -178,7 +178,7 @@ export class AlertStory {
   async until(at: number): Promise<string[]> {
     const endMs = startMs + at * 1000
     for (;;) {
-      await openEscalations(this.#own.database.system)
+      await involveTeam(this.#own.database.system)
       await reviewAlerts(this.#context)
       await reportUnreached(this.#context)
       do await this.#tellEvents()

@@ -20,7 +20,7 @@ function start(options: Partial<WorkerOptions> = {}) {
   }
   const nextDue = async () => null
   const { signal } = stopping
-  const worker = new Worker({ runtime, signal, lanes: 1, runBatch, nextDue, onError() {}, ...options })
+  const worker = new Worker({ runtime, signal, lanes: () => 1, runBatch, nextDue, onError() {}, ...options })
   onTestFinished(() => {
     stopping.abort()
     slow.resolve()
@@ -37,7 +37,7 @@ function start(options: Partial<WorkerOptions> = {}) {
 }
 
 test('a slow item occupies its own lane and blocks no other work', async () => {
-  const { runtime, worker, due, taken, poll } = start({ lanes: 2 })
+  const { runtime, worker, due, taken, poll } = start({ lanes: () => 2 })
   due.push('slow')
   await poll(0, 3)
   due.push('news')
@@ -47,6 +47,24 @@ test('a slow item occupies its own lane and blocks no other work', async () => {
   due.push('unannounced')
   await poll(0)
   expect(taken).toEqual(['slow', 'news', 'unannounced'])
+})
+
+test('a lane that is no longer wanted ends after its batch, and the other goes on', async () => {
+  let lanes = 2
+  const running: (() => void)[] = []
+  const runBatch = () => new Promise<boolean>((resolve) => running.push(() => resolve(taken++ < 5)))
+  let taken = 0
+  const { runtime, worker } = start({ lanes: () => lanes, runBatch })
+  worker.wake()
+  expect(running).toHaveLength(2)
+  lanes = 1
+  while (running.length > 0) {
+    if (taken < 5) worker.wake()
+    for (const finish of running.splice(0)) finish()
+    await runtime.advanceAsync(0)
+    expect(running.length).toBeLessThanOrEqual(1)
+  }
+  expect(taken).toBeGreaterThan(5)
 })
 
 test('an idle queue asks nothing of its own', async () => {
