@@ -181,7 +181,9 @@ export class Channel<Reply> {
     readCertificateOnce(secure)
     this.#attach(secure)
     // Attached before the handshake ends, or a ticket in the same packet would be missed.
-    const ticket = new Promise<void>((resolve) => secure.once('session', () => setImmediate(resolve)))
+    const ticket = this.#hasReplied
+      ? new Promise<void>((resolve) => secure.once('session', () => setImmediate(resolve)))
+      : null
     await this.#until<void>((resolve) => {
       secure.once('secureConnect', resolve)
       return undefined
@@ -194,7 +196,7 @@ export class Channel<Reply> {
       // Keep the connection open to quit properly, because fail2ban counts clients that just disconnect.
       throw new DialogueError('tls', `The certificate of the server ${problem}.`, { reasonCode })
     }
-    if (secure.getProtocol() === 'TLSv1.3') await this.#ticketOr(ticket, options.ticketMs)
+    if (ticket !== null && secure.getProtocol() === 'TLSv1.3') await this.#ticketOr(ticket, options.ticketMs)
   }
 
   get unasked(): Reply | undefined {
@@ -285,7 +287,7 @@ export class Channel<Reply> {
    * Waits for the TLS 1.3 session ticket before anything is written. A server that uses Nagle's algorithm
    * holds its next reply back until the ticket is acknowledged, which our kernel delays by 40 ms. Reading the
    * ticket first, and writing in a later turn of the loop, avoids that (42 ms → 0.8 ms). Servers without
-   * tickets cost `ticketMs`.
+   * tickets cost `ticketMs`. With implicit TLS the server speaks first, so there is nothing to wait for.
    */
   async #ticketOr(ticket: Promise<void>, ticketMs: number): Promise<void> {
     await this.#until<void>((resolve) => {

@@ -30,6 +30,8 @@ type Service = Pick<TestPlan, 'kind'> & {
   /** The same dialogue for the exporter's module, line by line. */
   dialogue: readonly string[]
   implicitTls?: true
+  /** The goal, as a share of the exporter's CPU time. */
+  cpuShare?: number
 }
 
 const ehlo = ['send: "EHLO eu.probe.test\\r"', 'expect: "^250 "']
@@ -66,6 +68,7 @@ const services: Record<string, Service> = {
     tls: 'implicit',
     dialogue: ['expect: "^[*] OK"', 'send: "z LOGOUT\\r"'],
     implicitTls: true,
+    cpuShare: 0.8,
   },
   pop3: { kind: 'pop3', port: 110, tls: 'none', dialogue: ['expect: "^[+]OK"', 'send: "QUIT\\r"'] },
 }
@@ -163,13 +166,14 @@ async function measure(name: string, service: Service, { lab, exporter }: Ground
     const our = median(ours.map(read))
     const floor = median(theirs.map(read))
     const ratio = our / floor
+    const { cpuShare = 1 } = service
     return {
       row: title,
       ours: our,
       floor,
       ratio,
-      goal: isLessBetter ? 'below it' : 'above it',
-      met: isLessBetter ? ratio < 1 : ratio > 1,
+      goal: isLessBetter ? `below ${cpuShare} times it` : 'above it',
+      met: isLessBetter ? ratio < cpuShare : ratio > 1,
       unit,
       runs: rounds,
     }
