@@ -4,42 +4,22 @@
  * the network. Each run queries a different monitor and customer.
  */
 
-import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
-import { Registry } from '@prometheus-io/client'
-import { dayMs, hourMs, isoTime } from '../../common/durations.ts'
-import { silentLogger } from '../../common/log.ts'
-import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
-import { ensureOperatorKey } from '../../coordinator/api/access/auth.ts'
-import { ensureServiceLevels } from '../../coordinator/api/access/presets.ts'
-import { buildServer } from '../../coordinator/api/server.ts'
-import { keptMs } from '../../coordinator/core/history/history.ts'
-import { connect } from '../../coordinator/store/db/connection.ts'
-import { openDatabase } from '../../coordinator/store/db/database.ts'
-import { startEmbeddedPostgres } from '../../coordinator/store/embedded/embedded.ts'
+import { dayMs, isoTime } from '../../common/durations.ts'
+import { systemRuntime } from '../../common/runtime.ts'
 import { historyQuery } from '../../coordinator/web/charts/history-query.ts'
-import { buildWeb } from '../../scripts/build-web.ts'
-import { secretKeysOf, testSetup } from '../support/coordinator/api.ts'
-import { withHeavyWork } from '../support/coordinator/heavy-work.ts'
-import { testSettings } from '../support/coordinator/settings.ts'
-import { withPreparedDatabase } from '../support/database/prepared.ts'
-import { addLargeInstallation, addSetUp } from '../support/samples/large-installation.ts'
-import { addMadeUpYear } from '../support/samples/made-up-year.ts'
 import { benchOverview } from './dashboard-browser.ts'
-import { againstGoal, type Row } from './report.ts'
+import { type DashboardServer, withDashboardServer } from './dashboard-server.ts'
+import { againstGoal, besideRelease, type Row } from './report.ts'
 import { sized } from './size.ts'
 
-const size = sized(
-  { monitors: 10_000, customers: 400, resultsPerLocation: 10, pastIncidents: 20_000 },
-  { monitors: 50, customers: 2, resultsPerLocation: 2, pastIncidents: 200 },
-)
 const goalMs = 50
 const runs = sized(200, 2)
 const warmUps = sized(20, 0)
 
 const nowMs = systemRuntime.wallMs()
 const ago = (days: number) => isoTime(nowMs - days * dayMs)
+
+const overviewList = '/v1/monitors?order=grouped&include=summary&limit=50'
 
 const questions = [
   '/session',
@@ -57,7 +37,7 @@ const questions = [
   ...['m', 'mail7', 'mail1234.example', 'customer 12', 'K7QX', 'nothing'].map((q) => `/v1/search?q=${q}`),
   '/v1/service-levels',
   '/v1/monitors/counts',
-  '/v1/monitors?order=grouped&include=summary&limit=50',
+  overviewList,
   '/v1/incidents?open=true&limit=500',
   '/v1/pages?limit=100',
   '/v1/probes?limit=500',
@@ -96,95 +76,30 @@ const questions = [
 ]
 
 export async function benchDashboardQueries(): Promise<Row[]> {
-  const folder = mkdtempSync(join(tmpdir(), 'mailscout-bench-'))
-  // Otherwise, when run as root, the database would be created elsewhere and left behind.
-  chmodSync(folder, 0o755)
-  const embedded = await startEmbeddedPostgres({
-    dataDir: withPreparedDatabase(folder),
-    logger: silentLogger,
-    runtime: systemRuntime,
+  const released = await withDashboardServer('0.5', (server) => time(server, overviewList))
+  return await withDashboardServer(undefined, async (server) => {
+    const times = new Map<string, Times>()
+    for (const url of questions) times.set(url, await time(server, url))
+    const slowestMs = Math.max(...times.values().map(({ p99 }) => p99))
+    const listMs = times.get(overviewList)?.median ?? Number.NaN
+    return [
+      againstGoal('dashboard-queries', slowestMs, goalMs, 'ms', 'at p99'),
+      besideRelease('dashboard-list', listMs, released.median, 1 / 3, 'ms'),
+      ...(await benchOverview(await server.listen())),
+    ]
   })
-  const database = await openDatabase({
-    address: embedded.connection,
-    logger: silentLogger,
-    runtime: systemRuntime,
-  })
-  const context = {
-    database,
-    runtime: systemRuntime,
-    logger: silentLogger,
-  }
-  try {
-    await ensureServiceLevels(context)
-    const session = {
-      name: 'bench',
-      connectionsMax: 1,
-      customer: '*',
-      statementMsMax: 0,
-      lockMsMax: 0,
-    } as const
-    const owner = connect(embedded.connection, session)
-    await owner`select add_result_week(now() - n * interval '1 week') from generate_series(1, 13) n`
-    await addLargeInstallation(owner, size)
-    await addSetUp(owner)
-    await addMadeUpYear(owner, keptMs.hour / hourMs)
-    const subjects = await owner`
-      select id as incident, monitor_id as monitor, customer_id as customer from incidents order by random()`
-    await buildWeb(join(folder, 'web'))
-    // As autovacuum would do within minutes.
-    await owner`vacuum analyze`
-    await owner`checkpoint`
-    await owner.end()
-    const { created } = await ensureOperatorKey(context, undefined)
-    const app = await buildServer(
-      withHeavyWork({
-        ...context,
-        coordinatorId: uuidv7(systemRuntime),
-        settings: testSettings(),
-        operatorWaitMs: 600_000,
-        publicUrl: null,
-        setup: testSetup(),
-        version: 'bench',
-        keys: { rootX: '', rootKid: '' },
-        secretKeys: secretKeysOf('key of the measurement'),
-        registry: new Registry(),
-        webRoot: join(folder, 'web'),
-        responderPath: join(folder, 'mailscout-responder.cjs'),
-        requestRate: { burst: 100_000, perSecond: 100_000 },
-      }),
-    )
-    const ask = async (question: string): Promise<number> => {
-      const subject = subjects.pop()
-      const url = question.replace(/{(\w+)}/g, (_, name) => subject?.[name])
-      const startedMs = systemRuntime.monotonicMs()
-      const { statusCode } = await app.inject({ url, headers: { authorization: `Bearer ${created}` } })
-      if (statusCode !== 200) throw new Error(`${url}: ${statusCode}`)
-      return systemRuntime.monotonicMs() - startedMs
-    }
-    const slowest = await slowestP99(ask)
-    const overview = await benchOverview(
-      `${await app.listen({ host: '127.0.0.1', port: 0 })}/#key=${created}`,
-    )
-    await app.close()
-    return [againstGoal('dashboard-queries', slowest, goalMs, 'ms', 'at p99'), ...overview]
-  } finally {
-    await database.close()
-    await embedded.stop()
-    rmSync(folder, { recursive: true, force: true })
-  }
 }
 
-async function slowestP99(ask: (url: string) => Promise<number>): Promise<number> {
-  let slowest = 0
-  for (const url of questions) {
-    for (let run = 0; run < warmUps; run++) await ask(url)
-    const times: number[] = []
-    for (let run = 0; run < runs; run++) times.push(await ask(url))
-    const sorted = times.toSorted((a, b) => a - b)
-    const p99 = sorted[Math.ceil(runs * 0.99) - 1] ?? Number.NaN
-    const shown = (ms: number) => `${ms.toFixed(1).padStart(6)} ms`
-    console.error(`  ${shown(p99)}  ${shown(sorted[runs / 2] ?? Number.NaN)} at the median  ${url}`)
-    slowest = Math.max(slowest, p99)
-  }
-  return slowest
+type Times = { p99: number; median: number }
+
+async function time({ ask }: DashboardServer, url: string): Promise<Times> {
+  for (let run = 0; run < warmUps; run++) await ask(url)
+  const times: number[] = []
+  for (let run = 0; run < runs; run++) times.push(await ask(url))
+  const sorted = times.toSorted((a, b) => a - b)
+  const p99 = sorted[Math.ceil(runs * 0.99) - 1] ?? Number.NaN
+  const median = sorted[runs / 2] ?? Number.NaN
+  const shown = (ms: number) => `${ms.toFixed(1).padStart(6)} ms`
+  console.error(`  ${shown(p99)}  ${shown(median)} at the median  ${url}`)
+  return { p99, median }
 }

@@ -1,0 +1,127 @@
+/** The API of this checkout or of a release, without background work, on a large installation. */
+
+import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { Registry } from '@prometheus-io/client'
+import { hourMs } from '../../common/durations.ts'
+import { silentLogger } from '../../common/log.ts'
+import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
+import { keptMs } from '../../coordinator/core/history/history.ts'
+import { connect, type DatabaseAddress } from '../../coordinator/store/db/connection.ts'
+import { startEmbeddedPostgres } from '../../coordinator/store/embedded/embedded.ts'
+import { buildWeb } from '../../scripts/build-web.ts'
+import { secretKeysOf, testSetup } from '../support/coordinator/api.ts'
+import { withHeavyWork } from '../support/coordinator/heavy-work.ts'
+import { testSettings } from '../support/coordinator/settings.ts'
+import { withPreparedDatabase } from '../support/database/prepared.ts'
+import { addLargeInstallation, addSetUp } from '../support/samples/large-installation.ts'
+import { addMadeUpYear } from '../support/samples/made-up-year.ts'
+import { folderOf, install, type Version } from '../upgrade/install.ts'
+import { sized } from './size.ts'
+
+const size = sized(
+  { monitors: 10_000, customers: 400, resultsPerLocation: 10, pastIncidents: 20_000 },
+  { monitors: 50, customers: 2, resultsPerLocation: 2, pastIncidents: 200 },
+)
+
+type Code = typeof import('../../coordinator/api/access/auth.ts') &
+  typeof import('../../coordinator/api/access/presets.ts') &
+  typeof import('../../coordinator/api/server.ts') &
+  typeof import('../../coordinator/store/db/database.ts')
+
+async function loadCode(release: Version | undefined): Promise<Code> {
+  if (release) install(release)
+  const root = release ? folderOf(release) : join(import.meta.dirname, '../..')
+  const files = ['api/access/auth.ts', 'api/access/presets.ts', 'api/server.ts', 'store/db/database.ts']
+  return Object.assign(
+    {},
+    ...(await Promise.all(files.map((file) => import(join(root, 'coordinator', file))))),
+  )
+}
+
+export type DashboardServer = {
+  /** Fills `{monitor}`, `{customer}` and `{incident}` with others each time. Returns the time in ms. */
+  ask(question: string): Promise<number>
+  /** Returns a link that signs in to the dashboard. */
+  listen(): Promise<string>
+}
+
+export async function withDashboardServer<T>(
+  release: Version | undefined,
+  use: (server: DashboardServer) => Promise<T>,
+): Promise<T> {
+  const code = await loadCode(release)
+  const folder = mkdtempSync(join(tmpdir(), 'mailscout-bench-'))
+  // Otherwise, when run as root, the database would be created elsewhere and left behind.
+  chmodSync(folder, 0o755)
+  const basics = { logger: silentLogger, runtime: systemRuntime }
+  const dataDir = release ? folder : withPreparedDatabase(folder)
+  const embedded = await startEmbeddedPostgres({ dataDir, ...basics })
+  const database = await code.openDatabase({ address: embedded.connection, ...basics })
+  const context = { database, ...basics }
+  try {
+    await code.ensureServiceLevels(context)
+    const subjects = await fill(embedded.connection)
+    const webRoot = join(folder, 'web')
+    if (!release) await buildWeb(webRoot)
+    const { created } = await code.ensureOperatorKey(context, undefined)
+    const app = await code.buildServer(
+      withHeavyWork({
+        ...context,
+        coordinatorId: uuidv7(systemRuntime),
+        settings: testSettings(),
+        operatorWaitMs: 600_000,
+        publicUrl: null,
+        setup: testSetup(),
+        version: 'bench',
+        keys: { rootX: '', rootKid: '' },
+        secretKeys: secretKeysOf('key of the measurement'),
+        registry: new Registry(),
+        webRoot,
+        responderPath: join(folder, 'mailscout-responder.cjs'),
+        requestRate: { burst: 100_000, perSecond: 100_000 },
+      }),
+    )
+    const result = await use({
+      async ask(question) {
+        const subject = subjects.pop()
+        const url = question.replace(/{(\w+)}/g, (_, name) => subject?.[name])
+        const startedMs = systemRuntime.monotonicMs()
+        const { statusCode } = await app.inject({ url, headers: { authorization: `Bearer ${created}` } })
+        if (statusCode !== 200) throw new Error(`${url}: ${statusCode}`)
+        return systemRuntime.monotonicMs() - startedMs
+      },
+      listen: async () => `${await app.listen({ host: '127.0.0.1', port: 0 })}/#key=${created}`,
+    })
+    await app.close()
+    return result
+  } finally {
+    await database.close()
+    await embedded.stop()
+    rmSync(folder, { recursive: true, force: true })
+  }
+}
+
+/** Returns every incident with its monitor and customer, in random order. */
+async function fill(address: DatabaseAddress) {
+  const session = {
+    name: 'bench',
+    connectionsMax: 1,
+    customer: '*',
+    statementMsMax: 0,
+    lockMsMax: 0,
+  } as const
+  const owner = connect(address, session)
+  await owner`select add_result_week(now() - n * interval '1 week') from generate_series(1, 13) n`
+  await addLargeInstallation(owner, size)
+  await addSetUp(owner)
+  await addMadeUpYear(owner, keptMs.hour / hourMs)
+  const subjects = await owner`
+    select id as incident, monitor_id as monitor, customer_id as customer from incidents order by random()`
+  // As autovacuum would do within minutes.
+  await owner`vacuum analyze`
+  await owner`checkpoint`
+  await owner.end()
+  return subjects
+}
