@@ -8,7 +8,7 @@ import { dayMs, isoTime } from '../../common/durations.ts'
 import { systemRuntime } from '../../common/runtime.ts'
 import { historyQuery } from '../../coordinator/web/charts/history-query.ts'
 import { benchOverview } from './dashboard-browser.ts'
-import { type DashboardServer, withDashboardServer } from './dashboard-server.ts'
+import { type DashboardServer, withLargeDatabase } from './dashboard-server.ts'
 import { againstGoal, besideRelease, type Row } from './report.ts'
 import { sized } from './size.ts'
 
@@ -75,19 +75,22 @@ const questions = [
   ),
 ]
 
-export async function benchDashboardQueries(): Promise<Row[]> {
-  const released = await withDashboardServer('0.5', (server) => time(server, overviewList))
-  return await withDashboardServer(undefined, async (server) => {
-    const times = new Map<string, Times>()
-    for (const url of questions) times.set(url, await time(server, url))
-    const slowestMs = Math.max(...times.values().map(({ p99 }) => p99))
-    const listMs = times.get(overviewList)?.median ?? Number.NaN
-    return [
-      againstGoal('dashboard-queries', slowestMs, goalMs, 'ms', 'at p99'),
-      besideRelease('dashboard-list', listMs, released.median, 1 / 3, 'ms'),
-      ...(await benchOverview(await server.listen())),
-    ]
+export const benchDashboardQueries = (): Promise<Row[]> =>
+  withLargeDatabase('0.5', async (withServer) => {
+    const released = await withServer('0.5', (server) => time(server, overviewList))
+    return await withServer(undefined, (server) => measure(server, released))
   })
+
+async function measure(server: DashboardServer, released: Times): Promise<Row[]> {
+  const times = new Map<string, Times>()
+  for (const url of questions) times.set(url, await time(server, url))
+  const slowestMs = Math.max(...times.values().map(({ p99 }) => p99))
+  const listMs = times.get(overviewList)?.median ?? Number.NaN
+  return [
+    againstGoal('dashboard-queries', slowestMs, goalMs, 'ms', 'at p99'),
+    besideRelease('dashboard-list', listMs, released.median, 1 / 3, 'ms'),
+    ...(await benchOverview(await server.listen())),
+  ]
 }
 
 type Times = { p99: number; median: number }

@@ -14,7 +14,6 @@ import { buildWeb } from '../../scripts/build-web.ts'
 import { secretKeysOf, testSetup } from '../support/coordinator/api.ts'
 import { withHeavyWork } from '../support/coordinator/heavy-work.ts'
 import { testSettings } from '../support/coordinator/settings.ts'
-import { withPreparedDatabase } from '../support/database/prepared.ts'
 import { addLargeInstallation, addSetUp } from '../support/samples/large-installation.ts'
 import { addMadeUpYear } from '../support/samples/made-up-year.ts'
 import { folderOf, install, type Version } from '../upgrade/install.ts'
@@ -24,6 +23,8 @@ const size = sized(
   { monitors: 10_000, customers: 400, resultsPerLocation: 10, pastIncidents: 20_000 },
   { monitors: 50, customers: 2, resultsPerLocation: 2, pastIncidents: 200 },
 )
+
+const key = 'the-key-of-the-operator-of-this-measurement'
 
 type Code = typeof import('../../coordinator/api/access/auth.ts') &
   typeof import('../../coordinator/api/access/presets.ts') &
@@ -47,25 +48,46 @@ export type DashboardServer = {
   listen(): Promise<string>
 }
 
-export async function withDashboardServer<T>(
+/** Runs `use` with the API of `release`, or of this checkout. The latter migrates the database for good. */
+type WithServer = <T>(
   release: Version | undefined,
   use: (server: DashboardServer) => Promise<T>,
-): Promise<T> {
-  const code = await loadCode(release)
+) => Promise<T>
+
+const basics = { logger: silentLogger, runtime: systemRuntime }
+
+/** The database is that of `release`. Filling it takes a quarter of an hour, and 30 GB. */
+export async function withLargeDatabase<T>(release: Version, use: (withServer: WithServer) => Promise<T>) {
   const folder = mkdtempSync(join(tmpdir(), 'mailscout-bench-'))
   // Otherwise, when run as root, the database would be created elsewhere and left behind.
   chmodSync(folder, 0o755)
-  const basics = { logger: silentLogger, runtime: systemRuntime }
-  const dataDir = release ? folder : withPreparedDatabase(folder)
-  const embedded = await startEmbeddedPostgres({ dataDir, ...basics })
-  const database = await code.openDatabase({ address: embedded.connection, ...basics })
+  const { connection: address, stop } = await startEmbeddedPostgres({ dataDir: folder, ...basics })
+  try {
+    const code = await loadCode(release)
+    const database = await code.openDatabase({ address, ...basics })
+    await code.ensureServiceLevels({ database, ...basics }).finally(database.close)
+    const subjects = await fill(address)
+    await buildWeb(join(folder, 'web'))
+    return await use(async (version, useServer) =>
+      serve(await loadCode(version), { address, folder, subjects }, useServer),
+    )
+  } finally {
+    await stop()
+    rmSync(folder, { recursive: true, force: true })
+  }
+}
+
+type Filled = { address: DatabaseAddress; folder: string; subjects: Record<string, string>[] }
+
+async function serve<T>(
+  code: Code,
+  { address, folder, subjects }: Filled,
+  use: (server: DashboardServer) => Promise<T>,
+): Promise<T> {
+  const database = await code.openDatabase({ address, ...basics })
   const context = { database, ...basics }
   try {
-    await code.ensureServiceLevels(context)
-    const subjects = await fill(embedded.connection)
-    const webRoot = join(folder, 'web')
-    if (!release) await buildWeb(webRoot)
-    const { created } = await code.ensureOperatorKey(context, undefined)
+    await code.ensureOperatorKey(context, key)
     const app = await code.buildServer(
       withHeavyWork({
         ...context,
@@ -78,7 +100,7 @@ export async function withDashboardServer<T>(
         keys: { rootX: '', rootKid: '' },
         secretKeys: secretKeysOf('key of the measurement'),
         registry: new Registry(),
-        webRoot,
+        webRoot: join(folder, 'web'),
         responderPath: join(folder, 'mailscout-responder.cjs'),
         requestRate: { burst: 100_000, perSecond: 100_000 },
       }),
@@ -86,20 +108,18 @@ export async function withDashboardServer<T>(
     const result = await use({
       async ask(question) {
         const subject = subjects.pop()
-        const url = question.replace(/{(\w+)}/g, (_, name) => subject?.[name])
+        const url = question.replace(/{(\w+)}/g, (_, name) => subject?.[name] ?? '')
         const startedMs = systemRuntime.monotonicMs()
-        const { statusCode } = await app.inject({ url, headers: { authorization: `Bearer ${created}` } })
+        const { statusCode } = await app.inject({ url, headers: { authorization: `Bearer ${key}` } })
         if (statusCode !== 200) throw new Error(`${url}: ${statusCode}`)
         return systemRuntime.monotonicMs() - startedMs
       },
-      listen: async () => `${await app.listen({ host: '127.0.0.1', port: 0 })}/#key=${created}`,
+      listen: async () => `${await app.listen({ host: '127.0.0.1', port: 0 })}/#key=${key}`,
     })
     await app.close()
     return result
   } finally {
     await database.close()
-    await embedded.stop()
-    rmSync(folder, { recursive: true, force: true })
   }
 }
 
@@ -117,7 +137,7 @@ async function fill(address: DatabaseAddress) {
   await addLargeInstallation(owner, size)
   await addSetUp(owner)
   await addMadeUpYear(owner, keptMs.hour / hourMs)
-  const subjects = await owner`
+  const subjects = await owner<Filled['subjects']>`
     select id as incident, monitor_id as monitor, customer_id as customer from incidents order by random()`
   // As autovacuum would do within minutes.
   await owner`vacuum analyze`
