@@ -1,8 +1,10 @@
 /** `mailscout COMMAND`: chooses the settings, then replaces this process with the command's program. */
+
 import { join } from 'node:path'
 import type { Environment } from '../common/config.ts'
 import { findingLines } from '../common/doctor/finding.ts'
 import { isMailscoutError } from '../common/errors.ts'
+import { allocatorSettings } from '../common/host/allocator.ts'
 import { version } from '../coordinator/version.ts'
 import { type Command, declareCommands, formerNames, plugin } from './commands.ts'
 import { helpOf, overviewOf } from './help.ts'
@@ -53,8 +55,7 @@ function run(command: Command): void {
 
 function execCommand(command: Command, settings: Environment): void {
   const environment = {
-    // Otherwise glibc keeps a separate pool of freed memory for each thread.
-    ...(command.semiSpaceMb && { MALLOC_ARENA_MAX: '2' }),
+    ...(command.semiSpaceMb && allocatorSettings),
     // Node reads this as it starts, and its threads and child processes inherit it.
     NODE_USE_SYSTEM_CA: '1',
     ...settings,

@@ -54,6 +54,7 @@ export class WorkerPool implements HeavyWork {
         `--max-old-space-size=${options.heapMb}`,
         '--max-semi-space-size=8',
         '--heap-growing-percent=50',
+        '--expose-gc',
       ],
       env: options.environment as Record<string, string>,
       minThreads: 0,

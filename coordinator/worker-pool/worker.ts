@@ -20,14 +20,19 @@ process.on('unhandledRejection', (error) => {
   if (!isUnhandledDriverError(error)) throw error
 })
 
+/** V8 collects garbage only while it allocates, so an idle worker would keep that of its last task. */
+const collectAfterMs = 2000
+
 const log: string[] = []
 let current: TaskMessage
 let isLate = false
+let cancelCollection = () => {}
 let opened: ReturnType<typeof open> | undefined
 
 export default async function runTask(message: TaskMessage): Promise<ResultMessage> {
   current = message
   isLate = false
+  cancelCollection()
   try {
     opened ??= open(message)
     const { context, settings, recover } = opened
@@ -39,6 +44,8 @@ export default async function runTask(message: TaskMessage): Promise<ResultMessa
   } catch (error) {
     const { code, stack = '' } = error as { code?: unknown; stack?: string }
     return { error: { code, message: errorMessage(error), stack }, isLate, log: log.splice(0) }
+  } finally {
+    cancelCollection = runtime.setTimer(collectAfterMs, () => gc?.({ type: 'major', flavor: 'last-resort' }))
   }
 }
 

@@ -5,6 +5,7 @@
 import { chmodSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
+import { allocatorSettings } from '../../common/host/allocator.ts'
 import { silentLogger as logger } from '../../common/log.ts'
 import { systemRuntime as runtime } from '../../common/runtime.ts'
 import { connect } from '../../coordinator/store/db/connection.ts'
@@ -43,7 +44,7 @@ export async function startMeasured(
     // With the memory settings of `mailscout coordinator`.
     args: ['--max-semi-space-size=16', '--expose-gc', '--import', './test/bench/inside/tell-usage.ts', main],
     environment: {
-      MALLOC_ARENA_MAX: '2',
+      ...(release ? { MALLOC_ARENA_MAX: '2' } : allocatorSettings),
       DATA_DIR: isOurCoordinator ? withPreparedDatabase(directory.path) : directory.path,
       DATABASE_URL: '',
       MAILSCOUT_DNS: '127.0.0.1:1',
@@ -76,7 +77,8 @@ export async function startMeasured(
 export async function startCoordinator(settings: Record<string, string> = {}, release?: Version) {
   const measured = await startMeasured('coordinator/main.ts', 'coordinator ready', settings, release)
   const address = await runningConnection({ dataDir: measured.dataDir, logger, runtime })
-  const admin = connect(address, { ...adminSession, statementMsMax: 0, lockMsMax: 0 })
+  // Its connections close soon, because their memory counts as the database's.
+  const admin = connect(address, { ...adminSession, statementMsMax: 0, lockMsMax: 0, idleSeconds: 2 })
   const { pid } = await measured.usage()
   return {
     ...measured,

@@ -1,9 +1,11 @@
 /** Running the PostgreSQL server: start, readiness, log, shutdown. */
+
 import { type ChildProcess, spawn } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { MailscoutError } from '../../../common/errors.ts'
+import { allocatorSettings } from '../../../common/host/allocator.ts'
 import type { Logger } from '../../../common/log.ts'
 import { type Runtime, sleep } from '../../../common/runtime.ts'
 import { adviceFor } from './advice.ts'
@@ -55,7 +57,7 @@ const isLeftover = (output: string) => /shared memory block .* still in use/.tes
 function launch({ binaries, place, settings, logger, runtime }: Start): Server {
   const child = spawn(binaries.postgres, ['-D', place.data, ...settingArguments(place, settings)], {
     cwd: '/',
-    env: toolEnvironment,
+    env: { ...toolEnvironment, ...allocatorSettings },
     // In a session of its own, so that Ctrl-C reaches only the coordinator, which then shuts the server down.
     detached: true,
     stdio: ['ignore', 'ignore', 'pipe'],
