@@ -18,7 +18,9 @@ import { type Customer, type Installation, keywordsOf, startInstallation } from 
 const customerCount = sized(80, 2)
 const domainsPerCustomer = sized(25, 2)
 const domainCount = customerCount * domainsPerCustomer
-const timing = sized({ preset: 'quick' }, { period_s: 20, timeout_s: 10, slow_s: 8, retest_wait_s: 2 })
+/** What the preset Quick gives a monitor with three locations. Onboarding takes only settings. */
+const quick = { follow_up: true, period_s: 1200 }
+const timing = sized(quick, { period_s: 20, timeout_s: 10, slow_s: 8, retest_wait_s: 2 })
 /** After the last recovery, for tests that were caught in the backlog to show their effect. */
 const afterwardsMs = sized(4 * minuteMs, 0)
 const waitMsMax = 30 * minuteMs
