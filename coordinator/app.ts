@@ -217,7 +217,8 @@ async function startOnce(
     const backups = options.oneHost?.backups
     const replica = config.databaseReadUrl === null ? undefined : openReplica(config.databaseReadUrl, context)
     if (replica) stops.push(replica.close)
-    const parts = { ...managing, replica, setup: setupOf(config, { publicUrl, builtIn, backups, replica }) }
+    const setup = setupOf(config, { publicUrl, builtIn, backups, replica, keys })
+    const parts = { ...managing, replica, setup }
     options.onStep?.('services')
     const pools = startWorkerPools(parts, config)
     const sharing = { ...parts, heavyWork: pools.shared }

@@ -3,9 +3,11 @@
  * which the root key certifies. If the root key is kept off-line, its certificate for the signing key is read
  * from `coordinator.crt`, and probes need certificates that were issued in advance.
  */
+
 import { hkdfSync } from 'node:crypto'
 import { constants, existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { decodeJwt } from 'jose'
 import { requireAccess } from '../../common/data-files.ts'
 import { MailscoutError } from '../../common/errors.ts'
 import { certificateValidMs } from '../../common/limits.ts'
@@ -27,6 +29,8 @@ export type CoordinatorKeys = {
   /** Derives the tokens in providers' callback URLs. */
   callbackKey: Uint8Array
   certificate(): Promise<string>
+  /** When that expires, if the root key is off-line. */
+  certifiedUntilMs?: number
   /** Certifies a probe's key and its one return address; null if the root key is off-line. */
   certifyProbe(probe: { id: string; x: string; returnAddress: string }): ProbeCertificate | null
 }
@@ -111,7 +115,8 @@ function offlineKeys(rootPath: string, certificatePath: string, signing: KeyPair
     )
   }
   const certificate = readFileSync(certificatePath, 'utf8').trim()
-  if (!certificatePattern.test(certificate))
+  const certifiedUntilMs = certificatePattern.test(certificate) ? expiryOf(certificate) : null
+  if (certifiedUntilMs === null)
     throw new MailscoutError(
       'KEY_UNREADABLE',
       `${certificatePath} is not a certificate. ${restoreKeyAdvice(certificatePath)}`,
@@ -124,6 +129,16 @@ function offlineKeys(rootPath: string, certificatePath: string, signing: KeyPair
     signing,
     callbackKey: callbackKeyOf(signing),
     certificate: async () => certificate,
+    certifiedUntilMs,
     certifyProbe: () => null,
+  }
+}
+
+/** Null if it cannot be read. */
+function expiryOf(certificate: string): number | null {
+  try {
+    return (decodeJwt(certificate).exp ?? Number.POSITIVE_INFINITY) * 1000
+  } catch {
+    return null
   }
 }

@@ -20,9 +20,11 @@ type Parts = {
   builtIn: BuiltInProbe | undefined
   backups: DailyBackup | undefined
   replica: Replica | undefined
+  keys: CoordinatorKeys
 }
 
-export function setupOf(config: CoordinatorConfig, { publicUrl, builtIn, backups, replica }: Parts): Setup {
+export function setupOf(config: CoordinatorConfig, parts: Parts): Setup {
+  const { publicUrl, builtIn, backups, replica, keys } = parts
   // Pick the fields explicitly, because other settings contain secrets and this object feeds API responses.
   const { returnDomains, dnsServers, isDemo, unread, dataDir, retentionDays } = config
   return {
@@ -33,6 +35,7 @@ export function setupOf(config: CoordinatorConfig, { publicUrl, builtIn, backups
     dnsServers,
     isDemo,
     unread,
+    certifiedUntilMs: keys.certifiedUntilMs,
     ...(builtIn && { builtIn }),
     get replica() {
       return replica && { problem: replica.problem() }

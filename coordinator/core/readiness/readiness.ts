@@ -7,6 +7,7 @@ import { backgroundWork } from './background-work.ts'
 import { dailyBackups } from './backups.ts'
 import { blocklists } from './blocklists.ts'
 import { builtInProbe } from './built-in-probe.ts'
+import { offlineCertificates } from './certificates.ts'
 import { destinations } from './destinations.ts'
 import { diskSpace } from './disk.ts'
 import { excusingDrains } from './drained-probes.ts'
@@ -59,6 +60,7 @@ const items: readonly ((facts: ReadinessFacts) => ReadinessItem | null)[] = [
   passwords,
   dailyBackups,
   readReplica,
+  offlineCertificates,
   forwardMailbox,
   reportMailbox,
   silentPolicies,

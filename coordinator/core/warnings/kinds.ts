@@ -6,6 +6,7 @@ import { destinationDisabled } from './kinds/destination/disabled.ts'
 import { destinationFailing } from './kinds/destination/failing.ts'
 import { workFailing } from './kinds/installation/background-work.ts'
 import { backupFailing } from './kinds/installation/backup.ts'
+import { certificateExpiring } from './kinds/installation/certificate.ts'
 import { diskFilling } from './kinds/installation/disk.ts'
 import { forwardMailboxFailing } from './kinds/installation/forward-mailbox.ts'
 import { referenceSilent } from './kinds/installation/reference.ts'
@@ -78,6 +79,7 @@ const bySubject = {
     backup: backupFailing,
     disk: diskFilling,
     replica: replicaUnused,
+    signing_certificate: certificateExpiring,
     report_mailbox: reportMailboxFailing,
     forward_mailbox: forwardMailboxFailing,
     background_work: workFailing,

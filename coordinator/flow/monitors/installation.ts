@@ -27,6 +27,8 @@ export type SetupFacts = {
   /** Only under `mailscout serve`. */
   builtIn?: { readonly status: BuiltInStatus }
   readonly replica?: { problem: string | null } | undefined
+  /** Only with an offline root key: when `coordinator.crt` expires. */
+  certifiedUntilMs?: number | undefined
   backups?: Readonly<DailyBackups>
   /** The domains that receive replies. They may be configured before the probes exist. */
   returnDomains: readonly string[]

@@ -2,6 +2,7 @@
  * Opens and clears the warnings about the probes and the installation. Every coordinator does so, because
  * some of the evidence, such as the state of its backups, is known only to one of them.
  */
+
 import { domainOf } from '../../../common/mail/headers.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { teamId } from '../../core/access/team.ts'
@@ -12,6 +13,7 @@ import { databaseNowMs } from '../../store/db/clock.ts'
 import { readDiskUse } from '../../store/embedded/disk-use.ts'
 import { readProbeFacts } from '../../store/fleet/probe-facts.ts'
 import { listSmsOverages } from '../../store/notifications/sms-allowance.ts'
+import { listCertificateEnds } from '../../store/operations/root-keys.ts'
 import { forgetExpiredFailures, listFailingWork } from '../../store/queues/failures.ts'
 import { listSilentMonitors } from '../../store/safety-net/silent-monitors.ts'
 import {
@@ -32,12 +34,16 @@ export async function readInstallationEvidence({
   setup,
 }: Context): Promise<InstallationEvidence> {
   const { system } = database
+  const until_ms = setup.certifiedUntilMs
   return {
     now_ms: await database.nowMs(),
     probes: await readProbeFacts(system, settings.blocklists.length > 0),
     built_in: setup.builtIn?.status ?? null,
     references: settings.references.map(({ address }) => ({ address, domain: domainOf(address) })),
     replica: setup.replica ?? null,
+    ...(until_ms !== undefined && {
+      offline_certificates: [{ until_ms }, ...(await listCertificateEnds(system))],
+    }),
     report_mailbox: await readMailboxState(system),
     backups: setup.backups ?? null,
     disk: setup.embedded === undefined ? null : await readDiskUse(system, setup.embedded),

@@ -20,6 +20,13 @@ export async function readRootKeyRecord(sql: Sql): Promise<RootKeyRecord> {
   return { ...record, certifying: [...new Set(certificates.flatMap((one) => signerOf(one) ?? []))] }
 }
 
+/** When the last certificate of each probe in service ends. Housekeeping removes it a day later. */
+export const listCertificateEnds = (sql: Sql) =>
+  sql<{ probe: Named; until_ms: number }[]>`
+    select json_build_object('id', p.id, 'name', p.name) as probe, max(not_after) as until_ms
+    from probes p join probe_certificates c on c.probe_id = p.id
+    where p.retired_at is null group by p.id order by p.name`
+
 export async function isReplacedRootKey(sql: Sql, thumbprint: string): Promise<boolean> {
   return (await sql`select from root_keys where thumbprint = ${thumbprint} and not is_current`).length > 0
 }

@@ -208,6 +208,11 @@ describe('with the root key offline', () => {
     expect(existsSync(at('first/keys/root.pem'))).toBe(false)
   })
 
+  test('readiness watches the certificates', async () => {
+    const { items } = await api().get<Json>('/v1/readiness')
+    expect(items).toContainEqual(expect.objectContaining({ id: 'certificates', status: 'ok' }))
+  })
+
   test('a missing root.pub stops the start', async () => {
     rmSync(at('first/keys/root.pub'))
     await expect(runCoordinator()).rejects.toThrow('has no root key')

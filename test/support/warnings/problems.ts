@@ -1,4 +1,5 @@
 /** How each problem of a story begins and ends. They are named after the kind of warning. */
+import { dayMs } from '../../../common/durations.ts'
 import { symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
@@ -7,7 +8,7 @@ import type { AdmittedResult } from '../../../coordinator/store/history/compact-
 import type { Json } from '../coordinator/api.ts'
 import { temporaryDirectory } from '../probe/probe-parts.ts'
 import { roomySpool, serverReport } from '../samples/server-reports.ts'
-import { phones, type WarningStory } from './story.ts'
+import { phones, storyStartMs, type WarningStory } from './story.ts'
 
 type Change = (story: WarningStory) => PromiseLike<unknown> | unknown
 
@@ -123,6 +124,20 @@ export const problems = {
   replica: {
     hold: ({ setup }) => Object.assign(setup, { replica: { problem: 'it is 2 min behind' } }),
     end: ({ setup }) => Object.assign(setup, { replica: { problem: null } }),
+  },
+  signing_certificate: {
+    async begin({ admin, setup }) {
+      setup.certifiedUntilMs = storyStartMs + 13 * dayMs
+      // That of us-1 has a successor.
+      await admin`
+        insert into probe_certificates (probe_id, not_before, not_after, certificate)
+        select id, now(), now() + days * interval '1 day', ''
+        from probes join (values ('eu', 2), ('us', 2), ('us', 9)) as issued (region, days) using (region)`
+    },
+    async end({ admin, setup }) {
+      setup.certifiedUntilMs = storyStartMs + 90 * dayMs
+      await admin`update probe_certificates set not_after = not_after + interval '30 days'`
+    },
   },
   report_mailbox: {
     begin: ({ admin }) => admin`
