@@ -126,17 +126,35 @@ postfix_verdicts() {
   except "$work/found" <"$work/asked"
 }
 
+# Standard input in lower case, with a line break for each comma. Postfix sends one request and waits, so
+# nothing may be buffered. Without stdbuf that takes two processes for each request.
+split_at_commas() {
+  if has stdbuf; then
+    stdbuf -o0 tr '[:upper:],' '[:lower:]\n'
+  else
+    while request=$(dd bs=1024 count=1) && [ -n "$request" ]; do
+      printf %s "$request" | tr '[:upper:],' '[:lower:]\n'
+    done
+  fi
+}
+
+names_of() { awk -v class="$1" '$2 == class { printf " %s", $1 } END { print " " }' "$work/classes"; }
+
 # A socketmap server (socketmap_table(5)). No type of table can read names in main.cf or in a plain file, and
 # a copy of them would not follow later changes. Postfix starts this anew after a reload.
 serve_names() {
   read_names
+  of_local=$(names_of '<local>') of_aliases=$(names_of '<aliases>') of_mailboxes=$(names_of '<mailboxes>')
   # What is written to standard error would reach Postfix too.
   exec 2>/dev/null
-  # Postfix sends one request and waits, so one read gets all of it.
-  while request=$(dd bs=1024 count=1) && [ -n "$request" ]; do
-    reply=$(REQUEST=${request%,} awk 'BEGIN { domain = tolower(ENVIRON["REQUEST"]); sub(/.* /, "", domain) }
-      $1 == domain { print "OK " $2; exit }' "$work/classes")
-    reply=${reply:-NOTFOUND }
+  split_at_commas | while IFS= read -r line; do
+    request=${line#*:}
+    # A request is "LENGTH:TABLE KEY,", and its key may have commas too.
+    while [ "${#request}" -lt "${line%%:*}" ] && IFS= read -r more; do request=$request,$more; done
+    reply='NOTFOUND '
+    case $of_local in *" ${request##* } "*) reply='OK <local>' ;; esac
+    case $of_aliases in *" ${request##* } "*) reply='OK <aliases>' ;; esac
+    case $of_mailboxes in *" ${request##* } "*) reply='OK <mailboxes>' ;; esac
     printf '%s:%s,' "${#reply}" "$reply"
   done
 }
