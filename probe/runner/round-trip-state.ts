@@ -122,6 +122,8 @@ export type TestEvent =
   | { kind: 'network_checked'; worked: boolean }
   | { kind: 'mailbox_checked'; worked: boolean }
   | { kind: 'follow_up_ended' }
+  /** The follow-up was sent later than it was due (schedule/shared-follow-ups.ts). */
+  | { kind: 'follow_up_sent' }
   | { kind: 'mx_answered'; answer: MxAnswer | 'accepts' }
   | { kind: 'timer' }
   /** The process has restarted. */

@@ -77,6 +77,12 @@ export function step(state: RoundTrip, event: TestEvent, now: Instant): Transiti
       effects: [],
       reason: 'nothing_to_do',
     }
+  if (event.kind === 'follow_up_sent')
+    return {
+      state: { ...state, followUp: { startedMs: now.monotonicMs } },
+      effects: [],
+      reason: 'nothing_to_do',
+    }
   if (now.monotonicMs >= deadlineOf(state) && !arrivedInTime(state, event))
     return endAtDeadline(withLateEvent(state, event), now)
   switch (event.kind) {

@@ -13,6 +13,7 @@ import type { ClockReading } from '../clock.ts'
 import type { Spool } from '../link/spool.ts'
 import { FollowUpAllowance } from '../schedule/follow-up.ts'
 import { Heap } from '../schedule/heap.ts'
+import { SharedFollowUps } from '../schedule/shared-follow-ups.ts'
 import { type AfterCommit, type Store, storeRetryMs } from '../store.ts'
 import type { AskMx } from './ask-mx.ts'
 import type { Journal } from './journal.ts'
@@ -83,6 +84,7 @@ const isRoutine = ({ order, state }: RunningTest): boolean =>
 
 export class RunningTests {
   readonly followUps = new FollowUpAllowance()
+  readonly #shared = new SharedFollowUps()
   readonly #options: RunningTestsOptions
   readonly #tests = new Map<string, RunningTest>()
   readonly #countsByMonitor = new Map<string, number>()
@@ -307,7 +309,17 @@ export class RunningTests {
     // It could not count, and would double the load on a mailbox that is throttled.
     if (state.course.forwarded && this.#options.forwardMailbox?.isInTrouble()) return
     if (order.kind !== 'test' || !this.followUps.take(order.plan.monitor_id)) return
-    if (!this.#tests.has(this.#options.followUp(order))) this.dispatch(order.id, { kind: 'follow_up_ended' })
+    const send = () => {
+      if (!this.#tests.has(this.#options.followUp(order)))
+        this.dispatch(order.id, { kind: 'follow_up_ended' })
+    }
+    const sendLate = () => {
+      this.dispatch(order.id, { kind: 'follow_up_sent' })
+      send()
+    }
+    const address = state.sent?.detail.address
+    const nowMs = this.#now().monotonicMs
+    if (address === undefined || !this.#shared.share(address, order.id, nowMs, sendLate)) send()
   }
 
   #send({ order, state }: RunningTest, attempt: number, budgetMs: number): void {
@@ -352,6 +364,8 @@ export class RunningTests {
     this.#countFor(order, -1)
     if (state.back !== null) this.followUps.passed(order.plan.monitor_id)
     if (order.cause === 'follow_up') this.dispatch(order.firstTestId ?? '', { kind: 'follow_up_ended' })
+    const answeredMs = state.back !== null && isMailOrder(order) ? state.startedAt.monotonicMs : null
+    this.#shared.ended(state.sent?.detail.address ?? '', order.id, answeredMs)
   }
 
   #countFor({ plan: { monitor_id } }: MonitorOrder, change: number): void {

@@ -19,6 +19,8 @@ export type Sequence = {
   due: Instant | null
   /** The length of the wait when `due` was set. Absent if an older version wrote the sequence. */
   waitMs?: number
+  /** A follow-up has confirmed the failure, so no alert waits for the re-test. */
+  isConfirmed?: true
 }
 
 export type EndedTest = {
@@ -77,7 +79,7 @@ export function resumed(sequence: Sequence, sameBoot: boolean, now: Instant): Se
 }
 
 function firstFailure(test: EndedTest, plan: TestPlan): Sequence {
-  const { finishedAt, hard } = test.ending
+  const { finishedAt, hard, detail } = test.ending
   // A rejection shorter than this counts as a brief misconfiguration, and alerts nobody.
   const confirmedMs = hard ? sinceStartMs(test, plan.hard_confirm_s * 1000) : 0
   return {
@@ -86,6 +88,7 @@ function firstFailure(test: EndedTest, plan: TestPlan): Sequence {
     firstStartedAt: test.startedAt,
     cause: 'retest',
     attempt: 2,
+    ...(detail.short_timeout_s !== undefined && { isConfirmed: true }),
     ...dueAfter(finishedAt, Math.max(confirmedMs, plan.retest_wait_s * 1000)),
   }
 }

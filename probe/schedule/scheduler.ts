@@ -209,7 +209,7 @@ export class Scheduler {
         continue
       }
       const start = () => this.#startRetest(sequence)
-      if (sequence.cause === 'retest') start()
+      if (sequence.cause === 'retest' && !sequence.isConfirmed) start()
       else turns.request({ order: sequenceOrder(this.#newId(), holder, sequence), start })
     }
   }

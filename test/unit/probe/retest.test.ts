@@ -42,6 +42,13 @@ function lostTwice(): Sequence {
 }
 
 describe('the re-test', () => {
+  it('may wait for its turn only if a follow-up has confirmed the failure', () => {
+    const short = ended(1, 'slot', 1, [0, 180], 'timeout')
+    const ending = { ...short.ending, detail: { short_timeout_s: 180 } }
+    expect(afterTest(undefined, { ...short, ending }, plan)?.isConfirmed).toBe(true)
+    expect(lost()?.isConfirmed).toBeUndefined()
+  })
+
   it('comes 30 s after a lost test', () => {
     expect(lost()).toMatchObject({ cause: 'retest', attempt: 2, firstTestId: uuidOf(1) })
     expect(dueAt(lost())).toBe(630)
