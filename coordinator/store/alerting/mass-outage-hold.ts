@@ -18,7 +18,7 @@ const holdOf = (hold: StoredHold): MassOutageHold => ({ ...hold, customer_id: ho
 
 /** No maintenance holds `incidents i`. */
 const isUnannounced = (sql: Sql) =>
-  sql`exists (select from escalations e where e.subject_id = i.id and not e.held)`
+  sql`exists (select from escalations e where e.subject_id = i.id and not e.held offset 0)`
 
 /**
  * Locks the mass-outage hold until the transaction ends, so that concurrent outages are counted one at a

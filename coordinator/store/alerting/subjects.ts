@@ -27,7 +27,10 @@ export const listLive = (sql: Sql, ownerId: string, ids: readonly string[], limi
     select ${groupable(sql)}, e.customer_id, e.owner_id || ' ' || e.subject_id in (
       select item from failed_items where queue = ${alertReviews.queue}) as has_failed
     from ${joined(sql)}
-    where e.owner_id = ${ownerId} and (e.is_live or e.subject_id = any(${ids}::uuid[])) limit ${limit}`
+    where e.owner_id = ${ownerId} and e.subject_id = any(${ids}::uuid[] || array(
+      -- No single index finds both, so with "or" it would read the escalations of all owners.
+      select subject_id from escalations where owner_id = ${ownerId} and is_live limit ${limit}))
+    limit ${limit}`
 
 /** The owner's policy for `monitors m`. */
 const policyIdOf = (sql: Sql) =>

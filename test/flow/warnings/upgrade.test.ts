@@ -8,6 +8,8 @@ import { databaseOfRelease } from '../../support/database/released.ts'
 import { endProblem, holdProblem, problemNames } from '../../support/warnings/problems.ts'
 import { WarningStory } from '../../support/warnings/story.ts'
 
+const releasedProblems = problemNames.filter((name) => name !== 'signing_certificate')
+
 /** `changes`: SQL that runs before the upgrade. */
 async function upgraded(changes = ''): Promise<WarningStory> {
   const rows = readFileSync(join(import.meta.dirname, 'released-0.5.sql'), 'utf8')
@@ -17,7 +19,7 @@ async function upgraded(changes = ''): Promise<WarningStory> {
       admin.unsafe(`update clock.time set at = '${storedAt}'; ${rows}; ${changes}`),
     ),
   )
-  for (const name of problemNames) holdProblem(story, name)
+  for (const name of releasedProblems) holdProblem(story, name)
   return story
 }
 
@@ -30,11 +32,11 @@ const headlines = (lines: string[]) => lines.map((line) => /^\S+ ([^:]+:[^:]+)/.
 
 test('what 0.5 has sent is not sent again, and its end goes to the same destinations', async () => {
   const story = await upgraded()
-  expect(await openKinds(story)).toEqual(problemNames.toSorted())
+  expect(await openKinds(story)).toEqual(releasedProblems.toSorted())
   expect([...(await story.until(14 * 60)), ...(await story.until(50 * 3600, 25 * 3600))]).toEqual([])
-  expect(await openKinds(story)).toEqual(problemNames.toSorted())
+  expect(await openKinds(story)).toEqual(releasedProblems.toSorted())
 
-  for (const name of problemNames) if (!name.startsWith('destination')) await endProblem(story, name)
+  for (const name of releasedProblems) if (!name.startsWith('destination')) await endProblem(story, name)
   // Their addresses have the port of another run, so no test message would reach them.
   for (const key of await story.admin<Json[]>`select customer_id, address from destination_states`)
     await enableDestination(story.admin, key)
@@ -68,7 +70,7 @@ test("what 0.5 had not sent to the operator yet is sent, and a destination's war
     expect.stringMatching(/^8:00 operator: PROBE LISTED sa-1/),
     expect.stringMatching(/^10:00 operator: MAILSCOUT FAULT Daily backup/),
   ])
-  expect(await openKinds(story)).toEqual(problemNames.toSorted())
+  expect(await openKinds(story)).toEqual(releasedProblems.toSorted())
 })
 
 test('the end resolves the alert that 0.5 has opened in PagerDuty', async () => {

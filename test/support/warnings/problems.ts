@@ -1,8 +1,9 @@
 /** How each problem of a story begins and ends. They are named after the kind of warning. */
-import { dayMs } from '../../../common/durations.ts'
+
 import { symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { onTestFinished } from 'vitest'
+import { dayMs } from '../../../common/durations.ts'
 import { noteRelayCaps } from '../../../coordinator/flow/fleet/relay-caps.ts'
 import type { AdmittedResult } from '../../../coordinator/store/history/compact-form.ts'
 import type { Json } from '../coordinator/api.ts'
