@@ -20,7 +20,7 @@ const domainsPerCustomer = sized(25, 2)
 const domainCount = customerCount * domainsPerCustomer
 /** What the preset Quick gives a monitor with three locations. Onboarding takes only settings. */
 const quick = { follow_up: true, period_s: 1200 }
-const timing = sized(quick, { period_s: 20, timeout_s: 10, slow_s: 8, retest_wait_s: 2 })
+const timing = sized<object>(quick, { period_s: 20, timeout_s: 10, slow_s: 8, retest_wait_s: 2 })
 /** After the last recovery, for tests that were caught in the backlog to show their effect. */
 const afterwardsMs = sized(4 * minuteMs, 0)
 const waitMsMax = 30 * minuteMs
@@ -147,10 +147,11 @@ async function awaitAll(api: Api, statuses: readonly string[]): Promise<void> {
   await until(`all monitors to be ${statuses.join(' or ')}`, areAll, { withinMs: waitMsMax, everyMs: 2000 })
 }
 
-/** Nothing before the failure, DOWN first, and UP once, as the last message. */
+/** Nothing before the failure, then only DOWN, and never again once anything else was said, and UP last. */
 function hasOneOutage({ sms }: Customer, failedMs: number): boolean {
   const messages = sms()
   const keywords = keywordsOf(messages)
   const isInTime = messages.every(({ at }) => Date.parse(at) > failedMs)
-  return isInTime && keywords[0] === 'DOWN' && keywords.indexOf('UP') === keywords.length - 1
+  const downCount = keywords.findIndex((keyword) => keyword !== 'DOWN')
+  return isInTime && downCount > 0 && !keywords.includes('DOWN', downCount) && keywords.at(-1) === 'UP'
 }
