@@ -11,7 +11,8 @@ import { sized } from './size.ts'
 
 const monitorsPerCustomer = sized(25, 2)
 const usualMonitors = sized(10_000, 12)
-const hugeMonitors = sized(100_000, 24)
+/** The tiny size is too small for a hold, which `mass-outage` waits for already. */
+const hugeMonitors = sized(100_000, 8)
 const waitSMax = 1200
 const sinceFailure = 'after the failure'
 

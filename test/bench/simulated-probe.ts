@@ -59,6 +59,7 @@ type Timetable = { monitor_id: string; originMs: number; periodMs: number; first
 /** The monitors' re-test delay. The re-test's result is there a second later. */
 export const retestWaitS = sized(30, 1)
 const retestMs = (retestWaitS + 1) * 1000
+const selfCheckEveryMs = sized(selfCheckIntervalMsMin, 200)
 const bodyOf = <T>(signed: string): T => decodeJwt<{ body: T }>(signed).body
 
 export class SimulatedProbe {
@@ -144,20 +145,21 @@ export class SimulatedProbe {
   }
 
   async report(): Promise<void> {
-    if (this.#sent.size >= 2 || this.#waiting.length === 0) return
+    if (this.#sent.size >= 2) return
+    const controls = this.#selfChecks()
+    if (this.#waiting.length + controls.length === 0) return
     const id = uuidv7(runtime)
     const results = this.#waiting.splice(0, resultsPerBatchMax)
     this.#sent.set(id, results.length)
     const health = { ...healthy, version, clock_offset_ms: 0 }
-    const controls = this.#selfChecks()
     const body = { boot_id: 'boot', health, results, overdues: [], lates: [], controls }
     this.send({ type: 'batch', id, batch: await seal('result_batch', body, { ...this.#signer(), id }) })
   }
 
-  /** While tests fail, as often as a probe may. */
+  /** From `failAt` on, as often as a probe may. */
   #selfChecks() {
     const nowMs = runtime.wallMs()
-    if (this.#servers === null || nowMs < this.#selfCheckedMs + selfCheckIntervalMsMin) return []
+    if (this.#servers === null || nowMs < this.#selfCheckedMs + selfCheckEveryMs) return []
     this.#selfCheckedMs = nowMs
     return [passedSelfCheck(nowMs)]
   }
