@@ -52,7 +52,8 @@ export const gate: readonly Run[] = [
   { part: 'test', args: [], minutes: 60, isBusy: true },
   { part: 'vitest', args: ['--project=sim'], minutes: 20, isBusy: true },
   { part: 'vitest', args: ['--project=browser'], minutes: 60, isBusy: true },
-  { part: 'vitest', args: ['--project=slow'], minutes: 60, isBusy: true },
+  // These files mostly wait, so a third worker saves minutes.
+  { part: 'vitest', args: ['--project=slow', '--maxWorkers=3'], minutes: 60, isBusy: true },
   { part: 'bench', args: ['--tiny'], minutes: 60, packages: Object.values(peerPackages).flat() },
   { part: 'upgrade', args: versions.slice(-1), minutes: 20 },
   ...casesIn('cases').map(
