@@ -8,7 +8,7 @@ import { type Runtime, sleep } from '../../../common/runtime.ts'
 export const forResultsMs = 400
 export const forAlertsMs = 2_000
 /** A shorter backlog of alerts is over sooner if the outage is confirmed first, and is alerted in one go. */
-export const alertLateMs = 15_000
+export const alertLateMs = 30_000
 
 export class Precedence {
   readonly #runtime: Runtime
