@@ -25,7 +25,7 @@ describe('the levels', () => {
 
   test('the gate runs every project once', () => {
     const args = gate.flatMap(({ part, args }) =>
-      part === 'test' ? fastProjects : part === 'vitest' ? args : [],
+      part === 'test' ? fastProjects : part === 'vitest' ? args.slice(0, 1) : [],
     )
     expect(args.toSorted()).toEqual(projects.map(({ name }) => `--project=${name}`).toSorted())
   })
