@@ -56,7 +56,7 @@ type WithServer = <T>(
 
 const basics = { logger: silentLogger, runtime: systemRuntime }
 
-/** The database is that of `release`. Filling it takes a quarter of an hour, and 30 GB. */
+/** The database is that of `release`. Filling it takes ten minutes, and 20 GB. */
 export async function withLargeDatabase<T>(release: Version, use: (withServer: WithServer) => Promise<T>) {
   const folder = mkdtempSync(join(tmpdir(), 'mailscout-bench-'))
   // Otherwise, when run as root, the database would be created elsewhere and left behind.
