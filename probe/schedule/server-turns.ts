@@ -1,7 +1,8 @@
 /**
- * Keeps the tests that no alert waits for from overloading a server: first tests, "Test now" and those during
- * an incident. With thousands of domains on one server, they would arrive all at once, or pile up in a queue
- * that is stuck. A server therefore has a few places, and these tests go at the pace at which it answers.
+ * Keeps the tests that no alert waits for from overloading a server: first tests, "Test now", those during an
+ * incident, and the re-test of a confirmed failure. With thousands of domains on one server, they would
+ * arrive all at once, or pile up in a queue that is stuck. A server therefore has a few places, and these
+ * tests go at the pace at which it answers.
  */
 import type { Runtime } from '../../common/runtime.ts'
 import type { FindServer } from '../runner/find-server.ts'

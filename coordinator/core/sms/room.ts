@@ -34,7 +34,7 @@ export const tidy = (text: string): string =>
 
 const segmenter = new Intl.Segmenter('en')
 
-/** Splits into graphemes, so that a visible character is never cut in half. */
+/** Splits into graphemes, so that a visible character is never cut in half. ASCII skips the slow way. */
 export const characters = (text: string): string[] =>
   /^[ -~]*$/.test(text) ? [...text] : Array.from(segmenter.segment(text), ({ segment }) => segment)
 

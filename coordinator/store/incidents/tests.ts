@@ -53,6 +53,7 @@ export async function loadTests(
   const from = sql`least(to_timestamp(w.from_ms / 1000) - ${lag}, ${probeNow})`
   const asked = eachLocation(sql, locations, {
     from_ms: ['float8', ({ monitor }) => slotBefore(sinceMsOf(monitor), monitor)],
+    // A round trip never logs in, so it has no skipped login to look for.
     kind: ['text', ({ monitor }) => monitor.kind],
     count: ['int', ({ monitor }) => (Number.isFinite(sinceMsOf(monitor)) ? sinceCountMax : newestCount)],
     pass_before_ms: [
