@@ -60,7 +60,10 @@ const expiryConditions = (sql: Sql): Record<string, Part> => ({
   sessions: sql`expires_at < now()`,
   sign_in_attempts: sql`full_at < now()`,
   coordinators: sql`seen_at < now() - interval '1 hour'`,
-  probe_certificates: sql`not_after < now() - interval '1 day'`,
+  // A probe's last one stays, for the fault that says when it expired.
+  probe_certificates: sql`not_after < now() - interval '1 day' and (
+    exists (select from probe_certificates where probe_id = t.probe_id and not_after > t.not_after)
+    or exists (select from probes where id = t.probe_id and retired_at is not null))`,
 })
 
 /** Keeps even a backlog of years within the statement timeout. */

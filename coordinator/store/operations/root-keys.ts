@@ -20,7 +20,7 @@ export async function readRootKeyRecord(sql: Sql): Promise<RootKeyRecord> {
   return { ...record, certifying: [...new Set(certificates.flatMap((one) => signerOf(one) ?? []))] }
 }
 
-/** When the last certificate of each probe in service ends. Housekeeping removes it a day later. */
+/** When the last certificate of each probe in service ends or ended. */
 export const listCertificateEnds = (sql: Sql) =>
   sql<{ probe: Named; until_ms: number }[]>`
     select json_build_object('id', p.id, 'name', p.name) as probe, max(not_after) as until_ms

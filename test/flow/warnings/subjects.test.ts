@@ -114,3 +114,14 @@ test('an end that is no repair says so, and the history stays', async () => {
   expect(await kinds(story.api.operator, 'about=everything&state=closed')).toHaveLength(2)
   expect(await story.admin`select from destination_states where review_at is not null`).toHaveLength(0)
 })
+
+test("housekeeping keeps a probe's last certificate, so that its fault lasts until there is a new one", async () => {
+  const story = await storyWith('signing_certificate')
+  await story.until(8 * 60)
+  await story.admin`update probe_certificates set not_after = not_after - interval '5 days'`
+  expect(await tidyUp(story.api.database.system)).toMatchObject({ probe_certificates: 1 })
+  expect(await story.until(12 * 60)).toEqual([])
+  expect(await listed(story.api.operator, 'kind=signing_certificate')).toContainEqual(
+    expect.objectContaining({ name: 'Certificate of eu-1', text: expect.stringContaining('It expired on') }),
+  )
+})
