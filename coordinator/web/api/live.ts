@@ -181,14 +181,12 @@ export function readStreamMessage(message: { event: string; data: string }): Str
 
 function pause(runtime: LiveRuntime, delayMs: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
-    const cancel = runtime.setTimer(delayMs, resolve)
-    signal.addEventListener(
-      'abort',
-      () => {
-        cancel()
-        resolve()
-      },
-      { once: true },
-    )
+    const end = () => {
+      cancel()
+      signal.removeEventListener('abort', end)
+      resolve()
+    }
+    const cancel = runtime.setTimer(delayMs, end)
+    signal.addEventListener('abort', end)
   })
 }

@@ -10,6 +10,8 @@ import { withSummaries, withTest } from './summaries.ts'
 export const resultsPerMonitorMax = 17_280
 /** Older notifications are dropped. The incident view loads its own. */
 export const notificationsMax = 200
+/** A full load drops the others. A view that shows one loads it again. */
+export const endedIncidentsMax = 200
 
 export const reduce = (state: State, action: Action): State => withoutDeleted(applyAction(state, action))
 
@@ -65,6 +67,8 @@ function applyAction(state: State, action: Action): State {
       return { ...state, deleted: new Set(state.deleted).add(action.id) }
     case 'results_loaded':
       return { ...state, results: withResults(state.results, action.monitorId, action.results) }
+    case 'page_left':
+      return state.results.size === 0 ? state : { ...state, results: new Map() }
     case 'incidents_loaded':
       return { ...state, incidents: withAll(state.incidents, action.incidents) }
     case 'notifications_loaded':
@@ -75,7 +79,8 @@ function applyAction(state: State, action: Action): State {
 /** Replaces the old snapshot, then replays the events that arrived during the load, as they may be newer. */
 function applySnapshot(state: State, snapshot: Snapshot): State {
   const { monitors, next } = snapshot.list
-  const before = state.loaded ? state.incidents : null
+  const known = withFewEnded(state.incidents)
+  const before = state.loaded ? known : null
   const loaded: State = {
     ...state,
     loaded: true,
@@ -84,7 +89,7 @@ function applySnapshot(state: State, snapshot: Snapshot): State {
     monitors: byId(monitors),
     summaries: withSummaries({ ...state, loads: state.loads + 1 }, monitors),
     listed: { ids: new Set(monitors.map(({ id }) => id)), next },
-    incidents: withAll(withoutEnded(state.incidents, snapshot.open), snapshot.open.incidents),
+    incidents: withAll(withoutEnded(known, snapshot.open), snapshot.open.incidents),
     moreOpen: !snapshot.open.complete,
     warnings: new Map(),
     notifications: newestNotifications(withAll(state.notifications, snapshot.notifications)),
@@ -157,6 +162,12 @@ function withoutEnded(
   const hasEnded = ({ id, resolved_at }: Incident) =>
     resolved_at === null && !open.has(id) && (complete || id > oldest)
   return new Map([...known].filter(([, incident]) => !hasEnded(incident)))
+}
+
+function withFewEnded(known: State['incidents']): State['incidents'] {
+  const ended = [...known.values()].filter(({ resolved_at }) => resolved_at !== null)
+  const dropped = new Set(ended.slice(0, -endedIncidentsMax))
+  return byId([...known.values()].filter((incident) => !dropped.has(incident)))
 }
 
 function applyResult(state: State, result: Result): State {

@@ -134,6 +134,7 @@ export function useLiveSession(options: SessionOptions): Session {
     })
   }, [api])
   useRecount(state, reloaders.current.count)
+  useLayoutEffect(() => dispatch({ type: 'page_left' }), [routing.route.collection, routing.route.id])
   const { search = '', standing, customer, label } = routing.route.params
   const query = {
     search,

@@ -59,7 +59,7 @@ export type State = {
   warnings: ReadonlyMap<string, Warning>
   notifications: ReadonlyMap<string, Notification>
   probes: ReadonlyMap<string, Probe> | null
-  /** Results by monitor, oldest first; only for monitors that a view asked for. */
+  /** Results by monitor, oldest first; only for monitors that a view of this page asked for. */
   results: ReadonlyMap<string, readonly Result[]>
   /** Events that arrived during a load, which may be newer than its snapshot. Null between loads. */
   duringLoad: readonly StreamEvent[] | null
@@ -82,6 +82,7 @@ export type Action =
   | { type: 'summaries_loaded'; monitors: readonly ListedMonitor[] }
   | { type: 'deleted'; id: string }
   | { type: 'results_loaded'; monitorId: string; results: readonly Result[] }
+  | { type: 'page_left' }
   | { type: 'incidents_loaded'; incidents: readonly Incident[] }
   | { type: 'notifications_loaded'; notifications: readonly Notification[] }
 

@@ -1,4 +1,5 @@
 /** How the dashboard's state changes, and how it stays live. */
+import { getEventListeners } from 'node:events'
 import { describe, expect, it } from 'vitest'
 import { type Api, serverClockOffsetMs } from '../../../coordinator/web/api/client.ts'
 import { createStreamParser } from '../../../coordinator/web/api/event-stream.ts'
@@ -11,6 +12,7 @@ import {
 } from '../../../coordinator/web/api/live.ts'
 import type { Incident, Monitor, Notification } from '../../../coordinator/web/api/resources.ts'
 import {
+  endedIncidentsMax,
   mergeResults,
   notificationsMax,
   reduce,
@@ -134,6 +136,24 @@ describe('the dashboard state', () => {
       events({ kind: 'result', resource: sampleResult() }),
     )
     expect(shown.results.get('m1')).toHaveLength(1)
+    const left = play(
+      loaded(),
+      { type: 'results_loaded', monitorId: 'm1', results: [] },
+      { type: 'page_left' },
+      events({ kind: 'result', resource: sampleResult() }),
+    )
+    expect(left.results.size).toBe(0)
+  })
+
+  it('forgets the earliest of many ended incidents with a full load, without announcing them again', () => {
+    const open = sampleIncident({ id: 'open' })
+    const ended = Array.from({ length: endedIncidentsMax + 1 }, (_, n) =>
+      sampleIncident({ id: `i${n}`, resolved_at: at(9) }),
+    )
+    const before = [loaded({ incidents: [open] }), { type: 'incidents_loaded', incidents: ended }] as const
+    const { incidents, announcement } = play(...before, loaded({ incidents: [open] }))
+    expect([...incidents.values()]).toEqual([open, ...ended.slice(1)])
+    expect(announcement).toEqual(play(...before).announcement)
   })
 
   it('updates a verdict from a reply, and leaves failures to the coordinator', () => {
@@ -340,6 +360,31 @@ describe('a live connection', () => {
     await runtime.advanceAsync(20_000)
     await expect.poll(() => told.at(-1)).toBe('Error: the database does not answer')
     expect(told).toEqual(['connecting', 'loaded', 'live', 'refresh', 'refresh', String(away)])
+    end()
+  })
+
+  it('keeps nothing from its earlier refreshes', async () => {
+    const runtime = new FakeRuntime()
+    const listeners: number[] = []
+    const opened = Promise.withResolvers<AbortSignal>()
+    const live = Promise.withResolvers<void>()
+    const stream = async (_: string, signal: AbortSignal) => {
+      opened.resolve(signal)
+      return new ReadableStream<Uint8Array>()
+    }
+    const end = runLive({ stream } as unknown as Api, Object.assign(runtime, { random: () => 0 }), {
+      onConnecting: () => {},
+      load: async () => {},
+      onLive: live.resolve,
+      refresh: async () => void listeners.push(getEventListeners(await opened.promise, 'abort').length),
+      onEvents: () => {},
+      onLost: () => {},
+      onRefused: () => {},
+    })
+    await live.promise
+    await runtime.advanceAsync(20_000)
+    await runtime.advanceAsync(20_000)
+    await expect.poll(() => listeners).toEqual([0, 0])
     end()
   })
 })

@@ -193,13 +193,17 @@ const monitorIncidentsMax = 50
 
 function useIncidents(monitor: Monitor) {
   const { api, state, dispatch } = useSession()
-  const [loading, reload] = useLoad(async () => {
-    const { items } = await api.list<Incident>(
-      `/incidents?monitor_id=${encodeURIComponent(monitor.id)}`,
-      monitorIncidentsMax,
-    )
-    dispatch({ type: 'incidents_loaded', incidents: items })
-  }, monitor.id)
+  const [loading, reload] = useLoad(
+    async () => {
+      const { items } = await api.list<Incident>(
+        `/incidents?monitor_id=${encodeURIComponent(monitor.id)}`,
+        monitorIncidentsMax,
+      )
+      dispatch({ type: 'incidents_loaded', incidents: items })
+    },
+    monitor.id,
+    state.loads,
+  )
   return { incidents: incidentsOf(state, monitor.id), loading, reload }
 }
 
