@@ -1,42 +1,42 @@
 /** A browser tab that stays open on the dashboard, and is never reloaded. */
-import { chromiumPath, noChromium } from '../../support/browser/chromium.ts'
+import { patienceMs } from '../../support/patience.ts'
 import type { Lab } from '../../system/lab/lab.ts'
-import { launchOnLaptop } from '../../system/lab/laptop.ts'
 import { processesIn } from '../../system/lab/network.ts'
+import { until } from '../../system/lab/until.ts'
 import { readOrNothing } from '../memory.ts'
+import { openBareTab } from './bare-tab.ts'
 import type { Installation } from './installation.ts'
 
 export type OpenDashboard = Awaited<ReturnType<typeof openDashboard>>
+type Metrics = { metrics: { name: string; value: number }[] }
 
 export async function openDashboard(lab: Lab, { url, key }: Installation) {
-  if (chromiumPath === undefined) throw new Error(noChromium)
-  const browser = await launchOnLaptop(lab, 'laptop', chromiumPath)
-  const page = await browser.newPage()
-  const errors: string[] = []
-  page.on('pageerror', ({ message }) => errors.push(message))
-  // Not with Playwright's selectors, whose handles would keep the elements alive.
+  const laptop = lab.network.addHost({ name: 'laptop' })
+  const tab = await openBareTab(lab, laptop)
   const awaitShown = (selector: string) =>
-    page.waitForFunction((wanted) => !!Reflect.get(globalThis, 'document').querySelector(wanted), selector)
-  await page.goto(`${url}/#key=${key}`)
+    until(selector, async () => (await tab.evaluate(`!!document.querySelector('${selector}')`)) === true, {
+      withinMs: patienceMs,
+      everyMs: 100,
+    })
+  await tab.send('Page.navigate', { url: `${url}/#key=${key}` })
   await awaitShown('.monitor-table tbody tr')
-  const session = await page.context().newCDPSession(page)
-  await session.send('Performance.enable')
+  await tab.send('Performance.enable')
   return {
-    errors,
-    close: () => browser.close(),
+    errors: tab.errors,
+    close: tab.close,
     /** Shows these pages, each for as long as it loads, and then the overview again. */
     async visit(paths: readonly string[]): Promise<void> {
       for (const path of [...paths, '']) {
-        await page.evaluate(`location.hash = '#/${path}'`)
+        await tab.evaluate(`location.hash = '#/${path}'; new Promise(requestAnimationFrame)`)
         await awaitShown(path === '' ? '.monitor-table tbody tr' : 'main h1')
         await awaitShown('main:not(:has(.waiting))')
       }
     },
     async measure() {
-      await session.send('HeapProfiler.collectGarbage')
-      const { metrics } = await session.send('Performance.getMetrics')
+      await tab.send('HeapProfiler.collectGarbage')
+      const { metrics } = await tab.send<Metrics>('Performance.getMetrics')
       const metric = (wanted: string) => metrics.find(({ name }) => name === wanted)?.value ?? Number.NaN
-      const renderers = processesIn(lab.host('laptop').namespace).filter((pid) =>
+      const renderers = processesIn(laptop.namespace).filter((pid) =>
         readOrNothing(`/proc/${pid}/cmdline`).includes('--type=renderer'),
       )
       return {

@@ -14,20 +14,20 @@ const places = [
 export const chromiumPath: string | undefined = places.find((place) => existsSync(place))
 export const noChromium = `no Chromium at ${places.join(', ')}: install it by "apt-get install chromium"`
 
-/** Turns off Chromium's own background traffic, so that it uses only loopback. */
+/** They turn off Chromium's own background traffic, so that it uses only loopback. */
+export const chromiumArgs = [
+  '--no-sandbox',
+  '--disable-gpu',
+  '--disable-quic',
+  '--no-first-run',
+  '--no-proxy-server',
+  '--host-resolver-rules=MAP mailscout.test 127.0.0.1, MAP *.googleapis.com ~NOTFOUND, MAP *.gvt1.com ~NOTFOUND',
+  '--disable-background-networking',
+  '--disable-component-update',
+  '--disable-sync',
+]
+
 export async function launchChromium(executablePath: string): Promise<Browser> {
-  const args = [
-    '--no-sandbox',
-    '--disable-gpu',
-    '--disable-quic',
-    '--no-first-run',
-    '--no-proxy-server',
-    '--host-resolver-rules=MAP mailscout.test 127.0.0.1, MAP *.googleapis.com ~NOTFOUND, MAP *.gvt1.com ~NOTFOUND',
-    '--disable-background-networking',
-  ]
-  const browser = await chromium.launch({
-    executablePath,
-    args: [...args, '--disable-component-update', '--disable-sync'],
-  })
+  const browser = await chromium.launch({ executablePath, args: chromiumArgs })
   return browser.on('context', (context) => context.setDefaultTimeout(patienceMs))
 }
