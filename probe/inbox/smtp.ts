@@ -34,9 +34,9 @@ export type SmtpInboxOptions = {
 
 export type SmtpInbox = Inbox & { address(): { host: string; port: number } | undefined }
 
-/** A mail system needs only a few connections for its replies. Any more have to wait. */
-const connectionsPerAddressMaxDefault = 20
-const connectionsMaxDefault = 200
+/** A busy Postfix uses 20 and has more closing. Once rejected, it defers all its replies for five minutes. */
+const connectionsPerAddressMaxDefault = 50
+const connectionsMaxDefault = 500
 /** RFC 5321 §4.5.3.2 allows a sender minutes, but with small messages a minute of silence is fatal. */
 const idleMsMax = 60_000
 const closeMsMax = 500

@@ -192,6 +192,16 @@ describe("the probe's own inbox", () => {
     expect(seen).toEqual([])
   })
 
+  it('takes more connections at once than Postfix opens, which would otherwise defer all its replies', async () => {
+    const { port, send } = await inboxWith(async () => 'recorded')
+    // It delivers 20 messages at a time, while as many connections may still be closing.
+    const open = Array.from({ length: 40 }, () => connect(port, '127.0.0.1'))
+    const greetings = await Promise.all(open.map(async (socket) => String(await once(socket, 'data'))))
+    expect(greetings.filter((greeting) => !greeting.startsWith('220'))).toEqual([])
+    await send()
+    for (const socket of open) socket.destroy()
+  })
+
   it('limits the connections per address', async () => {
     const { inbox, port, send } = await inboxWith(async () => 'recorded', { connectionsPerAddressMax: 1 })
     const first = connect(port, '127.0.0.1')
