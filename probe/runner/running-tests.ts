@@ -14,11 +14,13 @@ import type { Spool } from '../link/spool.ts'
 import { FollowUpAllowance } from '../schedule/follow-up.ts'
 import { Heap } from '../schedule/heap.ts'
 import { SharedFollowUps } from '../schedule/shared-follow-ups.ts'
+import { SpentFollowUps } from '../schedule/spent-follow-ups.ts'
 import { type AfterCommit, type Store, storeRetryMs } from '../store.ts'
 import type { AskMx } from './ask-mx.ts'
 import type { Journal } from './journal.ts'
 import { begin, nextWakeAt, step } from './round-trip.ts'
 import type {
+  Failure,
   Instant,
   Refusal,
   RoundTrip,
@@ -85,6 +87,7 @@ const isRoutine = ({ order, state }: RunningTest): boolean =>
 export class RunningTests {
   readonly followUps = new FollowUpAllowance()
   readonly #shared = new SharedFollowUps()
+  readonly #spent = new SpentFollowUps()
   readonly #options: RunningTestsOptions
   readonly #tests = new Map<string, RunningTest>()
   readonly #countsByMonitor = new Map<string, number>()
@@ -331,9 +334,23 @@ export class RunningTests {
         // Ignore the failure of a session that we aborted ourselves. A message that may have gone out still
         // counts.
         if (abort.signal.aborted && outcome.kind === 'failed') return
-        this.dispatch(order.id, { ...outcome, attempt })
+        if (outcome.kind === 'failed' && this.#givesUp(order, outcome.failure))
+          this.dispatch(order.id, { ...outcome, failure: { ...outcome.failure, permanent: true }, attempt })
+        else this.dispatch(order.id, { ...outcome, attempt })
       })
     this.#dialogues.set(order.id, { abort, done, isWait: false })
+  }
+
+  #givesUp(order: TestOrder, { outcome, detail: { address } }: Failure): boolean {
+    if (order.kind !== 'test' || order.cause !== 'follow_up' || !this.#tests.has(order.id)) return false
+    const isSpent =
+      !this.#tests.has(order.firstTestId ?? '') && this.followUps.awaitsPass(order.plan.monitor_id)
+    return (
+      isSpent &&
+      outcome === 'unreachable' &&
+      address !== undefined &&
+      !this.#spent.mayRetry(address, order.id)
+    )
   }
 
   #look({ order, state }: RunningTest, budgetMs: number): void {
@@ -362,6 +379,7 @@ export class RunningTests {
     this.#dialogues.get(order.id)?.abort.abort()
     if (order.kind !== 'test') return
     this.#countFor(order, -1)
+    this.#spent.ended(order.id)
     if (state.back !== null) this.followUps.passed(order.plan.monitor_id)
     if (order.cause === 'follow_up') this.dispatch(order.firstTestId ?? '', { kind: 'follow_up_ended' })
     const answeredMs = state.back !== null && isMailOrder(order) ? state.startedAt.monotonicMs : null

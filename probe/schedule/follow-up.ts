@@ -46,6 +46,11 @@ export class FollowUpAllowance {
     return sent < inARowMax
   }
 
+  /** No test of the monitor has passed since its last follow-up was sent. */
+  awaitsPass(monitorId: string): boolean {
+    return this.#sent.has(monitorId)
+  }
+
   passed(monitorId: string): void {
     this.#sent.delete(monitorId)
   }

@@ -1,4 +1,5 @@
-/** Many domains of one server accept their messages, and none answers. */
+/** The follow-ups of many domains of one server, none of which answers. */
+
 import { expect, onTestFinished, test } from 'vitest'
 import { silentLogger as logger } from '../../../common/log.ts'
 import { instantNow, uuidv7 } from '../../../common/runtime.ts'
@@ -7,6 +8,7 @@ import { createJournal } from '../../../probe/runner/journal.ts'
 import { RunningTests } from '../../../probe/runner/running-tests.ts'
 import { followUpOrder, jobOrder, type MonitorOrder } from '../../../probe/runner/test-order.ts'
 import { silentFrom } from '../../../probe/schedule/shared-follow-ups.ts'
+import { retryingPerServerMax } from '../../../probe/schedule/spent-follow-ups.ts'
 import { openStore } from '../../../probe/store.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 import { testPlan } from '../../support/probe/plans.ts'
@@ -16,7 +18,7 @@ const quick = { overdue_s: 30, timeout_s: 600, slow_s: 120 }
 const domains = silentFrom + 30
 
 /** Sends a message to each domain. `addressOf`: its server, by the number of the message. */
-function probe(addressOf = (_: number) => '192.0.2.1') {
+function probe(addressOf = (_: number) => '192.0.2.1', server = { isReachable: true }) {
   const runtime = new FakeRuntime()
   const store = openStore(':memory:')
   onTestFinished(() => store.close())
@@ -33,6 +35,8 @@ function probe(addressOf = (_: number) => '192.0.2.1') {
       look: async () => undefined,
       async send(_, startedAt) {
         const detail = { address: addressOf(sentCount++) }
+        if (!server.isReachable)
+          return { kind: 'failed', failure: { outcome: 'unreachable', permanent: false, stages: [], detail } }
         return { kind: 'sent', sent: { startedAt, at: instantNow(runtime), stages: [], detail } }
       },
     },
@@ -56,6 +60,7 @@ function probe(addressOf = (_: number) => '192.0.2.1') {
   return {
     firsts,
     followUps,
+    running: () => tests.running('test'),
     timedOut: () => results.filter(({ detail }) => detail.short_timeout_s !== undefined).length,
     reply(order: MonitorOrder | undefined) {
       const back = { at: instantNow(runtime), stampAtMs: 0, detail: {} }
@@ -100,4 +105,22 @@ test('a reply from the backlog brings on no follow-ups', async () => {
   await wait(170)
   reply(firsts[0])
   expect(followUps).toHaveLength(silentFrom)
+})
+
+test('once the first tests have failed, only a few go on trying an unreachable server', async () => {
+  const { running, timedOut, wait } = probe(undefined, { isReachable: false })
+  await wait(179)
+  expect(running()).toBe(2 * domains)
+  await wait(1)
+  expect(timedOut()).toBe(domains)
+  await wait(150)
+  expect(running()).toBe(retryingPerServerMax)
+})
+
+test('they all go on trying if their first tests have passed', async () => {
+  const { firsts, reply, running, wait } = probe(undefined, { isReachable: false })
+  await wait(100)
+  for (const first of firsts) reply(first)
+  await wait(230)
+  expect(running()).toBe(domains)
 })
