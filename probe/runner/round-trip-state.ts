@@ -54,6 +54,9 @@ export type Failure = {
   reached?: Reach[]
 }
 
+/** `isLast`: no attempt follows, even if the failure is temporary (schedule/spent-follow-ups.ts). */
+export type FailedAttempt = { failure: Failure; isLast?: true }
+
 export type SendingOutcome = { kind: 'sent'; sent: Sent } | { kind: 'failed'; failure: Failure }
 
 /** A message that came back. `at` is when it arrived, or when the IMAP server announced it. */
@@ -106,7 +109,7 @@ export type RoundTrip = {
 
 export type TestEvent =
   | { kind: 'sent'; attempt: number; sent: Sent }
-  | { kind: 'failed'; attempt: number; failure: Failure }
+  | ({ kind: 'failed'; attempt: number } & FailedAttempt)
   /** A service check passed, which ends the test. */
   | { kind: 'checked'; attempt: number; sent: Sent }
   /** `outgoing`: the submission server's response when it accepted the outgoing message. */

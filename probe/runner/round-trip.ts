@@ -25,6 +25,7 @@ import {
 } from './round-trip-marks.ts'
 import type {
   Bounce,
+  FailedAttempt,
   Failure,
   Instant,
   ReceivedReply,
@@ -92,7 +93,7 @@ export function step(state: RoundTrip, event: TestEvent, now: Instant): Transiti
         : proceed(state, 'nothing_to_do', now)
     case 'failed':
       return event.attempt === state.attempts
-        ? failed(state, event.failure, now)
+        ? failed(state, event, now)
         : proceed(state, 'nothing_to_do', now)
     case 'checked':
       return event.attempt === state.attempts
@@ -165,11 +166,11 @@ function accepted(state: RoundTrip, sent: Sent, now: Instant): Transition {
   return { ...step, effects: [...step.effects, { kind: 'look', budgetMs: lookMs }] }
 }
 
-function failed(state: RoundTrip, failure: Failure, now: Instant): Transition {
+function failed(state: RoundTrip, { failure, isLast }: FailedAttempt, now: Instant): Transition {
   const next: RoundTrip = { ...state, failure: failureToReport(state, failure) }
   // A verified reply outweighs a failed SMTP session.
   if (next.back !== null) return endReturned(next, next.back, now)
-  if (failure.permanent) return endFailed(next, failure, now)
+  if (failure.permanent || isLast) return endFailed(next, failure, now)
   const elapsedMs = now.monotonicMs - state.startedAt.monotonicMs
   const offsetMs = retryOffsetsMs(state.course.timeoutMs).find((offset) => offset > elapsedMs)
   const retryAtMs = offsetMs === undefined ? null : state.startedAt.monotonicMs + offsetMs

@@ -11,16 +11,13 @@ import type { Logger } from '../../common/log.ts'
 import { instantNow, type Runtime } from '../../common/runtime.ts'
 import type { ClockReading } from '../clock.ts'
 import type { Spool } from '../link/spool.ts'
-import { FollowUpAllowance } from '../schedule/follow-up.ts'
+import { FollowUps } from '../schedule/follow-ups.ts'
 import { Heap } from '../schedule/heap.ts'
-import { SharedFollowUps } from '../schedule/shared-follow-ups.ts'
-import { SpentFollowUps } from '../schedule/spent-follow-ups.ts'
 import { type AfterCommit, type Store, storeRetryMs } from '../store.ts'
 import type { AskMx } from './ask-mx.ts'
 import type { Journal } from './journal.ts'
 import { begin, nextWakeAt, step } from './round-trip.ts'
 import type {
-  Failure,
   Instant,
   Refusal,
   RoundTrip,
@@ -85,9 +82,7 @@ const isRoutine = ({ order, state }: RunningTest): boolean =>
   state.ending?.outcome === 'ok'
 
 export class RunningTests {
-  readonly followUps = new FollowUpAllowance()
-  readonly #shared = new SharedFollowUps()
-  readonly #spent = new SpentFollowUps()
+  readonly followUps: FollowUps
   readonly #options: RunningTestsOptions
   readonly #tests = new Map<string, RunningTest>()
   readonly #countsByMonitor = new Map<string, number>()
@@ -101,6 +96,12 @@ export class RunningTests {
 
   constructor(options: RunningTestsOptions) {
     this.#options = options
+    this.followUps = new FollowUps({
+      start: options.followUp,
+      isRunning: (id) => this.#tests.has(id),
+      dispatch: (id, event) => this.dispatch(id, event),
+      isForwardMailboxInTrouble: () => options.forwardMailbox?.isInTrouble() ?? false,
+    })
   }
 
   running(kind: 'test' | 'route'): number {
@@ -276,7 +277,7 @@ export class RunningTests {
       if (effect.kind === 'send') this.#send(test, effect.attempt, effect.budgetMs)
       if (effect.kind === 'look') this.#look(test, effect.budgetMs)
       if (effect.kind === 'ask_mx') this.#askMx(test)
-      if (effect.kind === 'follow_up') this.#followUp(test)
+      if (effect.kind === 'follow_up') this.followUps.due(test, this.#now().monotonicMs)
       if (effect.kind === 'check_network') void this.#checkNetwork(test, effect.isAwaited)
       if (effect.kind === 'check_mailbox') void this.#checkMailbox(test, effect.sinceMs)
       if (effect.kind === 'self_check')
@@ -308,23 +309,6 @@ export class RunningTests {
     })
   }
 
-  #followUp({ order, state }: RunningTest): void {
-    // It could not count, and would double the load on a mailbox that is throttled.
-    if (state.course.forwarded && this.#options.forwardMailbox?.isInTrouble()) return
-    if (order.kind !== 'test' || !this.followUps.take(order.plan.monitor_id)) return
-    const send = () => {
-      if (!this.#tests.has(this.#options.followUp(order)))
-        this.dispatch(order.id, { kind: 'follow_up_ended' })
-    }
-    const sendLate = () => {
-      this.dispatch(order.id, { kind: 'follow_up_sent' })
-      send()
-    }
-    const address = state.sent?.detail.address
-    const nowMs = this.#now().monotonicMs
-    if (address === undefined || !this.#shared.share(address, order.id, nowMs, sendLate)) send()
-  }
-
   #send({ order, state }: RunningTest, attempt: number, budgetMs: number): void {
     const abort = new AbortController()
     const done = this.#options.runner
@@ -334,23 +318,10 @@ export class RunningTests {
         // Ignore the failure of a session that we aborted ourselves. A message that may have gone out still
         // counts.
         if (abort.signal.aborted && outcome.kind === 'failed') return
-        if (outcome.kind === 'failed' && this.#givesUp(order, outcome.failure))
-          this.dispatch(order.id, { ...outcome, failure: { ...outcome.failure, permanent: true }, attempt })
-        else this.dispatch(order.id, { ...outcome, attempt })
+        const isLast = outcome.kind === 'failed' && this.followUps.givesUp(order, outcome.failure)
+        this.dispatch(order.id, { ...outcome, attempt, ...(isLast && { isLast }) })
       })
     this.#dialogues.set(order.id, { abort, done, isWait: false })
-  }
-
-  #givesUp(order: TestOrder, { outcome, detail: { address } }: Failure): boolean {
-    if (order.kind !== 'test' || order.cause !== 'follow_up' || !this.#tests.has(order.id)) return false
-    const isSpent =
-      !this.#tests.has(order.firstTestId ?? '') && this.followUps.awaitsPass(order.plan.monitor_id)
-    return (
-      isSpent &&
-      outcome === 'unreachable' &&
-      address !== undefined &&
-      !this.#spent.mayRetry(address, order.id)
-    )
   }
 
   #look({ order, state }: RunningTest, budgetMs: number): void {
@@ -377,13 +348,8 @@ export class RunningTests {
     this.#tests.delete(order.id)
     if (order.kind !== 'control') this.#places[order.kind].delete(shareKeyOf(order), order.id)
     this.#dialogues.get(order.id)?.abort.abort()
-    if (order.kind !== 'test') return
-    this.#countFor(order, -1)
-    this.#spent.ended(order.id)
-    if (state.back !== null) this.followUps.passed(order.plan.monitor_id)
-    if (order.cause === 'follow_up') this.dispatch(order.firstTestId ?? '', { kind: 'follow_up_ended' })
-    const answeredMs = state.back !== null && isMailOrder(order) ? state.startedAt.monotonicMs : null
-    this.#shared.ended(state.sent?.detail.address ?? '', order.id, answeredMs)
+    if (order.kind === 'test') this.#countFor(order, -1)
+    this.followUps.ended({ order, state })
   }
 
   #countFor({ plan: { monitor_id } }: MonitorOrder, change: number): void {

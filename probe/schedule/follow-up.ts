@@ -29,29 +29,3 @@ export function shortDeadlineOf(state: RoundTrip): number {
     return Number.POSITIVE_INFINITY
   return Math.max(markOf(state, 'timeoutS'), followUp.startedMs + course.followUp.waitS * 1000)
 }
-
-/**
- * More follow-ups would only fill the server's queue and use up the relay's quota. Beyond this limit, each
- * test is in effect a follow-up of the unanswered ones, so it ends at the short timeout without its own.
- */
-const inARowMax = 3
-
-/** Counts each monitor's follow-ups since its last passing test. */
-export class FollowUpAllowance {
-  readonly #sent = new Map<string, number>()
-
-  take(monitorId: string): boolean {
-    const sent = this.#sent.get(monitorId) ?? 0
-    if (sent < inARowMax) this.#sent.set(monitorId, sent + 1)
-    return sent < inARowMax
-  }
-
-  /** No test of the monitor has passed since its last follow-up was sent. */
-  awaitsPass(monitorId: string): boolean {
-    return this.#sent.has(monitorId)
-  }
-
-  passed(monitorId: string): void {
-    this.#sent.delete(monitorId)
-  }
-}
