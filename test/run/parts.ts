@@ -47,6 +47,10 @@ export const fastProjects = ['--project=pure', '--project=flow']
 
 const versions = Object.keys(releases)
 
+/** Each takes over four minutes. Started late, it would keep the gate waiting while the cores are idle. */
+const longCases = ['outages', 'responder-hosting', 'forwards', 'wizard', 'one-host', 'survival', 'domains']
+const gateCases = [...new Set([...longCases, ...casesIn('cases')])]
+
 /** Several run at once, and start in this order. */
 export const gate: readonly Run[] = [
   { part: 'test', args: [], minutes: 60, isBusy: true },
@@ -55,10 +59,10 @@ export const gate: readonly Run[] = [
   // These files mostly wait, so a third worker saves minutes.
   { part: 'vitest', args: ['--project=slow', '--maxWorkers=3'], minutes: 60, isBusy: true },
   { part: 'bench', args: ['--tiny'], minutes: 60, packages: Object.values(peerPackages).flat() },
-  { part: 'upgrade', args: versions.slice(-1), minutes: 20 },
-  ...casesIn('cases').map(
+  ...gateCases.map(
     (name): Run => ({ part: 'system', args: [name], minutes: 30, packages: packagesOfCases([name]) }),
   ),
+  { part: 'upgrade', args: versions.slice(-1), minutes: 20 },
   { part: 'shell', args: [], minutes: 10, packages: [['shellcheck', '/usr/bin/shellcheck']] },
 ]
 
