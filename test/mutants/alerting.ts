@@ -8,6 +8,11 @@ const untold = {
 }
 const untrue = { file, test: 'the last written message to each person matches the real state in time' }
 const excess = { file, test: 'the number of messages per person is bounded' }
+/** Few random histories have a recovery that is still queued when the next outage begins. */
+const outdated = {
+  file: 'test/flow/alerting/evaluate-notifications.slow.test.ts',
+  test: 'the end of an incident > is not reported to anyone who has since been alerted to a new outage',
+}
 
 type Row = [name: string, file: string, find: string, replace: string, why: string]
 const caught = (caughtBy: Mutant['caughtBy'], rows: Row[]): Mutant[] =>
@@ -109,18 +114,20 @@ export const alertingMutants: Mutant[] = [
       'An alert that may have arrived gets its recovery.',
     ],
     [
-      'stale-recovery-sent',
-      'alerting/updates',
-      'for (const { message_id } of queued) out.cancelled.add(message_id)',
-      '',
-      'A queued message that is no longer true is withdrawn.',
-    ],
-    [
       'mail-system-no-group',
       'alerting/groups',
       '[monitor_id, mail_system_id, server, server_name]',
       '[monitor_id, server, server_name]',
       'A mail system is one group.',
+    ],
+  ]),
+  ...caught(outdated, [
+    [
+      'stale-recovery-sent',
+      'alerting/updates',
+      'for (const { message_id } of queued) out.cancelled.add(message_id)',
+      '',
+      'A queued message that is no longer true is withdrawn.',
     ],
   ]),
   ...caught(excess, [
