@@ -8,7 +8,7 @@ const untold = {
 }
 const untrue = { file, test: 'the last written message to each person matches the real state in time' }
 const excess = { file, test: 'the number of messages per person is bounded' }
-/** Few random histories have a recovery that is still queued when the next outage begins. */
+/** The random histories miss a recovery that is still queued when the next outage begins. */
 const outdated = {
   file: 'test/flow/alerting/evaluate-notifications.slow.test.ts',
   test: 'the end of an incident > is not reported to anyone who has since been alerted to a new outage',
