@@ -1,5 +1,6 @@
 /** Adds, changes and deletes monitors, and reads their settings. */
 
+import { dayMs } from '../../../common/durations.ts'
 import { isService } from '../../../common/monitor-types/kinds.ts'
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import type { MonitorIdentifiers } from '../../core/access/identifiers.ts'
@@ -27,8 +28,9 @@ export async function insertMonitors(sql: Sql, monitors: StoredMonitor[]): Promi
   const state = initialMonitorState(nowMs)
   // Settings that are left out get the defaults of their columns.
   const columns = sql`${sql(Object.keys(monitors[0] ?? {}))}`
-  // Forwards that are added together would otherwise reach their one mailbox in the same second, for good.
-  const offset = sql`case when kind = 'forward' then floor(random() * 86400000) else 0 end * interval '1 ms'`
+  // Monitors that are added together would otherwise reach a shared server in the same second, for good.
+  // Those of one mail system stay together, so that one alert has them all. No interval exceeds a day.
+  const offset = sql`abs(hashtext(coalesce(mail_system_id, id)::text) % ${dayMs}) * interval '1 ms'`
   await sql`
     with added as (
       insert into monitors (epoch_at, ${columns})

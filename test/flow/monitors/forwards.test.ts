@@ -114,24 +114,6 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('the 
     expect(systems.filter(({ steps }: Json) => steps.join().includes(forward_address))).toHaveLength(14)
   })
 
-  test('forwards that are added together are tested at different times', async () => {
-    const { api } = await start()
-    const monitors = Array.from({ length: 50 }, (_, at) => ({
-      ...forward,
-      external_id: `${at}`,
-      name: `Mail ${at}`,
-    }))
-    await api.operator('POST', '/v1/customers/onboard', {
-      external_id: 'b',
-      name: 'B',
-      service_level: 'standard',
-      monitors,
-    })
-    const minutes =
-      await api.admin`select distinct floor(extract(epoch from epoch_at) / 60)::bigint % 20 from monitors`
-    expect(minutes.length).toBeGreaterThan(8)
-  })
-
   test('a new address must be confirmed, and makes the monitors pending', async () => {
     const { api, monitor } = await start()
     await api.operator('PUT', path, mailboxOf('first'))

@@ -151,7 +151,7 @@ async function createMonitor(): Promise<Json> {
       verify_tls: false,
       auth: { user: 'scout', password },
     },
-    period_s: 3600,
+    period_s: 86_400,
     timeout_s: 20,
     slow_s: 10,
     retest_wait_s: 1,

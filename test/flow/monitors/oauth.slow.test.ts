@@ -124,7 +124,7 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)(
         name: 'IMAP',
         kind: 'imap',
         target: targetOf(auth),
-        period_s: 3600,
+        period_s: 86_400,
         slow_s: 8,
       })
     /** The result with this number, counted from 1. */

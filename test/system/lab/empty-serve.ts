@@ -50,7 +50,7 @@ export async function startEmptyServe(lab: Lab, host: Host, settings: Record<str
   const contact = await make('contacts', { name: 'Anna', methods: [{ kind: 'sms', address: anna.phone }] })
   const steps = [{ after_s: 0, contact_ids: [contact.id] }]
   const policy = await make('escalation-policies', { name: 'Anna', steps })
-  const monitors = () => api.list<Monitor & { kind: string; created_at: string }>('/v1/monitors')
+  const monitors = () => api.list<Monitor & { kind: string }>('/v1/monitors')
   const awaitAllUp = (withinMs = patiently.withinMs) =>
     until(
       'all monitors to pass',

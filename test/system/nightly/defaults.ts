@@ -1,6 +1,6 @@
 /**
  * One host with the wizard's defaults and real timings: what must alert, and what must not. Each scenario has
- * its own installation and mail server. They take ten minutes side by side, so this runs only when named.
+ * its own installation and mail server. They take 15 minutes side by side, so this runs only when named.
  */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
@@ -20,7 +20,7 @@ const names = ['restart', 'relayed', 'cached', 'twice', 'first', 'second', 'grey
 type Name = (typeof names)[number]
 const alertMsMax = 3 * minuteMs
 
-describe("one host with the wizard's defaults", { concurrency: true, timeout: 18 * minuteMs }, () => {
+describe("one host with the wizard's defaults", { concurrency: true, timeout: 24 * minuteMs }, () => {
   const servers = new Map<Name, MailProvider>()
   const serverOf = (name: Name) => servers.get(name) ?? assert.fail(name)
   const hostOf = (name: Name) => lab.host(`at-${name}`)
@@ -53,23 +53,33 @@ describe("one host with the wizard's defaults", { concurrency: true, timeout: 18
   const noDown = (served: EmptyServe, forMs: number) =>
     never('a DOWN', () => served.texts(/DOWN/).length > 0, forMs)
 
-  /** All monitors of the wizard are created together, and so is their schedule. */
-  async function untilJustBeforeTests(served: EmptyServe, minute: number): Promise<void> {
-    const [monitor] = await served.monitors()
-    const atMs = Date.parse(monitor?.created_at ?? '') + minute * minuteMs - 2000
-    await until('the next tests', () => Date.now() >= atMs, { withinMs: minute * minuteMs })
+  /** Returns the time of the slowest monitor's next scheduled test. The others share its schedule. */
+  async function awaitScheduledTests(served: EmptyServe): Promise<number> {
+    const [slowest] = (await served.monitors()).toSorted((a, b) => b.period_s - a.period_s)
+    assert.ok(slowest)
+    const sinceMs = Date.now()
+    const slotMs = async () =>
+      (await served.results(slowest.id))
+        .map(({ slot_at }) => Date.parse(slot_at ?? ''))
+        .find((atMs) => atMs > sinceMs)
+    const withinMs = slowest.period_s * 1000 + minuteMs
+    return await until('a scheduled test', slotMs, { withinMs, everyMs: 1000 })
   }
+
+  const untilJustBefore = (atMs: number) =>
+    until('the next tests', () => Date.now() >= atMs - 2000, { withinMs: 5 * minuteMs })
 
   test('a restart of a minute alerts nobody', async (t) => {
     const server = serverOf('restart')
     const served = await serve(t, 'restart', direct('restart'))
     await served.runWizard(server, withMail)
+    const testedMs = await awaitScheduledTests(served)
     // The second one also meets the test messages.
     for (const [minute, service] of [
       [2, server.dovecot],
       [5, server],
     ] as const) {
-      await untilJustBeforeTests(served, minute)
+      await untilJustBefore(testedMs + minute * minuteMs)
       await service.stop()
       await noDown(served, minuteMs)
       await service.start()
@@ -86,7 +96,7 @@ describe("one host with the wizard's defaults", { concurrency: true, timeout: 18
   async function loseUplink(served: EmptyServe, name: Name): Promise<void> {
     await served.runWizard(serverOf(name), withMail)
     // So late that the test messages of minute 5 reach their short timeout without an uplink.
-    await untilJustBeforeTests(served, 3.25)
+    await untilJustBefore((await awaitScheduledTests(served)) + 3.25 * minuteMs)
     const reconnect = lab.network.faults.isolate(hostOf(name))
     await noDown(served, 5 * minuteMs)
     reconnect()
@@ -173,7 +183,7 @@ describe("one host with the wizard's defaults", { concurrency: true, timeout: 18
   async function watchPort25(served: EmptyServe, { domain, hostname }: MailProvider): Promise<void> {
     await served.add(domain, [{ kind: 'smtp', target: { host: hostname } }])
     await served.awaitAllUp()
-    await untilJustBeforeTests(served, 1.2)
+    await awaitScheduledTests(served)
   }
 
   test('alerts go on after every clock but that of the database is set back', async (t) => {

@@ -1,6 +1,6 @@
 /**
  * The Quick preset with real timings, and Postfix with its default retry times, directly and through a relay.
- * It takes a quarter of an hour, so it runs only when named.
+ * It takes 20 minutes, so it runs only when named.
  */
 import assert from 'node:assert/strict'
 import { after, before, describe, type TestContext, test } from 'node:test'
@@ -40,7 +40,7 @@ async function withCustomer(api: Api): Promise<Installation> {
   return { api, customer_id: id, config: await fetchResponderConfig(api, id) }
 }
 
-describe('Quick', { concurrency: true, timeout: 25 * minuteMs }, () => {
+describe('Quick', { concurrency: true, timeout: 30 * minuteMs }, () => {
   const hosts = new Map<Name, MailHost>()
   let direct: Installation | undefined
   let relayed: Installation | undefined
@@ -58,7 +58,7 @@ describe('Quick', { concurrency: true, timeout: 25 * minuteMs }, () => {
   })
   after(() => stop())
 
-  /** Resolves after the first pass, with the time of the next scheduled test. */
+  /** Resolves after a scheduled test, with the time of the next. */
   async function watch(name: Name, vantages: number) {
     const on = hosts.get(name)
     const installation = name.startsWith('r') ? relayed : direct
@@ -73,7 +73,7 @@ describe('Quick', { concurrency: true, timeout: 25 * minuteMs }, () => {
     )
     on.setForward('scout', `"|env MAILSCOUT_RESPONDER_CONFIG=${file} ${lab.userNode} ${bundle}"`)
     const make = (what: string, body: object) =>
-      api.post<{ id: string; created_at: string; period_s: number }>(`/v1/${what}`, {
+      api.post<{ id: string; period_s: number }>(`/v1/${what}`, {
         customer_id,
         name,
         ...body,
@@ -82,14 +82,18 @@ describe('Quick', { concurrency: true, timeout: 25 * minuteMs }, () => {
     const contact = await make('contacts', { methods: [{ kind: 'sms', address: phone }] })
     const policy = await make('escalation-policies', { steps: [{ after_s: 0, contact_ids: [contact.id] }] })
     const settings = { kind: 'roundtrip', target: { address }, vantages, preset: 'quick' }
-    const { id, created_at, period_s } = await make('monitors', {
+    const { id, period_s } = await make('monitors', {
       ...settings,
       escalation_policy_id: policy.id,
     })
     const watched = new Watched({ api, sms: lab.sms, id, user: name, address, on, phones: [phone] })
     const passes = async () => (await watched.results()).filter(({ outcome }) => outcome === 'ok').length
     await watched.until('the first passes', 90_000, async () => (await passes()) >= vantages)
-    return { watched, on, slotMs: Date.parse(created_at) + (period_s * 1000) / vantages }
+    const stepMs = (period_s * 1000) / vantages
+    const isScheduled = ({ cause }: Result) => cause === 'slot'
+    const known = await watched.results()
+    const { slot_at } = await watched.awaitResult('a scheduled test', known, stepMs + minuteMs, isScheduled)
+    return { watched, on, slotMs: Date.parse(slot_at ?? '') + stepMs }
   }
 
   const untilTime = (atMs: number) => until('its time', () => Date.now() >= atMs, { withinMs: 15 * minuteMs })
