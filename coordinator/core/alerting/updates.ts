@@ -5,6 +5,7 @@
 import { minuteMs } from '../../../common/durations.ts'
 import type { NotificationKind } from '../notifications/alert.ts'
 import type { Context } from './context.ts'
+import { awaitsEndOfDelay, currentDelay } from './delay.ts'
 import { type Addressee, owedNotifications, takeDue } from './due.ts'
 import type { Entry, Subject } from './inputs.ts'
 import { alertKindOf, believesDown, has, mayHaveArrived } from './notified.ts'
@@ -93,10 +94,11 @@ function nextMessage(
   // A server's services recover one after another, so a partial recovery waits for the rest.
   const settledMs =
     recoveries.reduce((ms, { subject }) => Math.min(ms, subject.end?.at_ms ?? ms), out.nowMs) + updateEveryMs
+  const recoveryMs = down.length === 0 ? delaysSettledMs(members) : Math.max(spacedMs, settledMs)
   const dueMs: [NotificationKind, number][] = [
     // A single outage follows the timing of its policy, without the spacing of updates.
     ['down', down.length <= 1 ? 0 : spacedMs],
-    ['resolved', down.length === 0 || replacesQueued ? 0 : Math.max(spacedMs, settledMs)],
+    ['resolved', replacesQueued ? 0 : recoveryMs],
     ['past', spacedMs],
     ['reminder', spacedMs],
     ['acknowledged', 0],
@@ -133,6 +135,17 @@ function nextMessage(
     }
   }
   return null
+}
+
+/** A backlog clears for one domain after another, so the UP that follows a SLOW waits for the others. */
+function delaysSettledMs(members: readonly Member[]): number {
+  const recovered = members.filter(({ subject }) => subject.end !== null)
+  const isDelayed = recovered.some(({ subject }) => currentDelay(subject)?.state === 'ongoing')
+  if (!isDelayed || recovered.some(({ entries }) => believesDown(entries))) return 0
+  const firstOverMs = recovered
+    .filter(({ subject, entries }) => awaitsEndOfDelay(subject, entries))
+    .reduce((ms, { subject }) => Math.min(ms, subject.progress.delay_over_ms ?? ms), Number.POSITIVE_INFINITY)
+  return firstOverMs + updateEveryMs
 }
 
 /** Unreported failures from the time of a reported outage are named in its recovery, to save a message. */

@@ -10,10 +10,13 @@ beforeAll(async () => {
 })
 afterAll(() => api?.stop())
 
+const quick = { follow_up: true }
+const detail = { short_timeout_s: 180, relay: 'smtp.relay.example' }
+const timedOut = { outcome: 'timeout', cause: 'open', agoS: 181, tookS: 180, detail } as const
+
 async function delayed() {
-  const monitor = await WatchedMonitor.create(api, { regions: ['eu'], settings: { follow_up: true } })
-  const detail = { short_timeout_s: 180, relay: 'smtp.relay.example' }
-  const overdue = monitor.result({ outcome: 'timeout', cause: 'open', agoS: 181, tookS: 180, detail })
+  const monitor = await WatchedMonitor.create(api, { regions: ['eu'], settings: quick })
+  const overdue = monitor.result(timedOut)
   /** Evaluates the monitor, and delivers the messages that are due. */
   const news = async () => {
     await monitor.evaluate()
@@ -72,4 +75,30 @@ test('while all mail is four minutes late, the recovery says SLOW, and UP follow
   expect(await news()).toMatch(/^UP /)
   await monitor.passTime(300)
   expect(await news()).toBe('')
+})
+
+test('the delays of a group end in one UP, or one every five minutes', async () => {
+  const { monitor: first, news } = await delayed()
+  const others: WatchedMonitor[] = []
+  for (let count = 0; count < 3; count++)
+    others.push(await WatchedMonitor.create(api, { beside: first, regions: ['eu'], settings: quick }))
+  for (const other of others) await other.report('eu', [timedOut])
+  await news()
+  await api.admin`update incidents set server = '192.0.2.25', server_name = 'mx.host.example'
+    where customer_id = ${first.customerId}`
+  await first.passTime(300)
+  await news()
+  for (const monitor of [first, ...others]) await passTwice(monitor, 'slow', 240_000)
+  expect(await news()).toMatch(/^SLOW 4 monitors/)
+  await first.passTime(3600)
+  const newsAfterDelayOf = async (monitor: WatchedMonitor | undefined) => {
+    await passTwice(monitor ?? expect.unreachable(), 'ok', 1000, 60)
+    await api.admin`update alert_reviews set due_at = now() where customer_id = ${first.customerId}`
+    return await news()
+  }
+  expect([await newsAfterDelayOf(first), await newsAfterDelayOf(others[0])]).toEqual(['', ''])
+  await first.passTime(300)
+  expect(await news()).toMatch(/^UP 2 monitors/)
+  expect(await newsAfterDelayOf(others[1])).toBe('')
+  expect(await newsAfterDelayOf(others[2])).toMatch(/^UP 2 monitors/)
 })
