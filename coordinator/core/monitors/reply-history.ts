@@ -2,7 +2,11 @@
 import { overdueSMin, timesFor } from '../../../common/follow-up.ts'
 import type { ResultDetail } from '../../../common/wire/results.ts'
 
-export type Reply = { rtt_ms: number } & Pick<ResultDetail, 'mailbox_wait_ms' | 'login_delay_s'>
+export type Reply = Pick<ResultDetail, 'mailbox_wait_ms' | 'login_delay_s'> & {
+  rtt_ms: number
+  /** It was slow, and its test started during an incident. */
+  is_of_backlog?: true
+}
 
 /** The newest passes of scheduled tests, and the newest of any kind. */
 export type ReplyHistory = { scheduled: readonly Reply[]; newest: readonly Reply[] }
@@ -23,8 +27,9 @@ export function overdueSOf({ scheduled, newest }: ReplyHistory): number {
     newest.length === 0 ? 0 : Math.min(...newest.map(secondsOf)),
   )
   // One deferred message is chance. With two in so few, a message and its follow-up would soon both be
-  // deferred.
-  const deferredS = slowestFirst[1] ?? 0
+  // deferred. Nor is it chance after an outage, when the next message may wait in the same backlog.
+  const backlog = newest.filter(({ is_of_backlog }) => is_of_backlog)
+  const deferredS = Math.max(slowestFirst[1] ?? 0, ...backlog.map(secondsOf))
   let overdueS = overdueSMin
   while (overdueS < 2 * usualS || timesFor(overdueS).timeoutS <= deferredS) overdueS *= 2
   return overdueS

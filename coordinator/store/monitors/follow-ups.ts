@@ -12,13 +12,18 @@ export async function readReplyHistories(
 ): Promise<(monitor: OfMonitor) => ReplyHistory> {
   const generation = sql`(select target_generation from monitors where id = w.monitor_id)`
   const passed = sql`${isPassed(sql, 'r')} and r.rtt_ms is not null and ${ofTarget(sql, sql`r`, generation)}`
+  const isOfBacklog = sql`case when r.outcome = 'slow' then (
+    select nullif(resolved_at is null or resolved_at > r.started_at, false) from incidents
+    where customer_id = w.customer_id and monitor_id = w.monitor_id and opened_at <= r.started_at
+    order by opened_at desc limit 1) end`
   const read = (count: number, where: Part) => {
-    const columns = sql`id, started_at, rtt_ms, detail`
+    const columns = sql`id, started_at, outcome, rtt_ms, detail`
     const first = { order: sql`started_at desc, id desc`, count, columns }
     return rowsFor(
       monitors,
       () => sql<{ place: number; reply: Reply }[]>`
         select w.place, jsonb_strip_nulls(jsonb_build_object('rtt_ms', rtt_ms,
+          'is_of_backlog', ${isOfBacklog},
           'mailbox_wait_ms', detail->'mailbox_wait_ms', 'login_delay_s', detail->'login_delay_s')) as reply
         from ${monitorTable(sql, monitors)} cross join lateral (
           select * from ${resultsOfMonitor(sql, monitorOfRow(sql), where, first)} r
