@@ -331,12 +331,13 @@ describe('sending', () => {
     const { monitor, sending } = await down()
     const mute = gateway('mute', 'GATEWAY_OUTCOME_UNKNOWN')
     const deaf = gateway('deaf', 'GATEWAY_OUTCOME_UNKNOWN')
-    const askedAtS: number[] = []
-    for (let atS = 0; atS <= 6 * 3600; atS += 15) {
-      if ((await send(sending(mute, deaf))) > 0) askedAtS.push(atS)
-      await monitor.passTime(15)
+    const triesAfter = async (seconds: number) => {
+      await monitor.passTime(seconds)
+      return await send(sending(mute, deaf))
     }
-    expect(askedAtS).toEqual([0, 15, 45, 105, 225, 465, 945, 1905, 3825, 7425, 11_025, 14_625, 18_225])
+    expect(await triesAfter(0)).toBe(1)
+    for (const waitS of [15, 30, 60, 120, 240, 480, 960, 1920, 3600, 3600, 3600, 3600])
+      expect([await triesAfter(waitS - 14), await triesAfter(14)], `after ${waitS} s`).toEqual([0, 1])
     expect(await monitor.pages()).toMatchObject([{ state: 'pending' }])
     const [{ id } = {}] = await monitor.incidents()
     await monitor.acknowledge(String(id), 'Ann')
