@@ -4,8 +4,8 @@ import type { ResultDetail } from '../../../common/wire/results.ts'
 
 export type Reply = Pick<ResultDetail, 'mailbox_wait_ms' | 'login_delay_s'> & {
   rtt_ms: number
-  /** It was slow, and its test started during an incident. */
-  is_of_backlog?: true
+  /** It was slow, and its test started during an incident. Only the newest replies have this. */
+  is_of_backlog?: boolean
 }
 
 /** The newest passes of scheduled tests, and the newest of any kind. */

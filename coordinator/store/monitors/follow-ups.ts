@@ -13,17 +13,17 @@ export async function readReplyHistories(
   const generation = sql`(select target_generation from monitors where id = w.monitor_id)`
   const passed = sql`${isPassed(sql, 'r')} and r.rtt_ms is not null and ${ofTarget(sql, sql`r`, generation)}`
   const isOfBacklog = sql`case when r.outcome = 'slow' then (
-    select nullif(resolved_at is null or resolved_at > r.started_at, false) from incidents
+    select resolved_at is null or resolved_at > r.started_at from incidents
     where customer_id = w.customer_id and monitor_id = w.monitor_id and opened_at <= r.started_at
     order by opened_at desc limit 1) end`
-  const read = (count: number, where: Part) => {
+  const read = (count: number, where: Part, backlog: Part) => {
     const columns = sql`id, started_at, outcome, rtt_ms, detail`
     const first = { order: sql`started_at desc, id desc`, count, columns }
     return rowsFor(
       monitors,
       () => sql<{ place: number; reply: Reply }[]>`
         select w.place, jsonb_strip_nulls(jsonb_build_object('rtt_ms', rtt_ms,
-          'is_of_backlog', ${isOfBacklog},
+          'is_of_backlog', ${backlog},
           'mailbox_wait_ms', detail->'mailbox_wait_ms', 'login_delay_s', detail->'login_delay_s')) as reply
         from ${monitorTable(sql, monitors)} cross join lateral (
           select * from ${resultsOfMonitor(sql, monitorOfRow(sql), where, first)} r
@@ -31,8 +31,8 @@ export async function readReplyHistories(
     )
   }
   const [scheduledOf, newestOf] = await Promise.all([
-    read(repliesRead.scheduled, sql`${passed} and r.cause = 'slot'`),
-    read(repliesRead.newest, passed),
+    read(repliesRead.scheduled, sql`${passed} and r.cause = 'slot'`, sql`null`),
+    read(repliesRead.newest, passed, isOfBacklog),
   ])
   return (monitor) => ({
     scheduled: scheduledOf(monitor).map(({ reply }) => reply),
