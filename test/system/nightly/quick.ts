@@ -1,6 +1,6 @@
 /**
  * The Quick preset with real timings, and Postfix with its default retry times, directly and through a relay.
- * It takes 20 minutes, so it runs only when named.
+ * It takes 17 minutes, so it runs only when named.
  */
 import assert from 'node:assert/strict'
 import { after, before, describe, type TestContext, test } from 'node:test'
