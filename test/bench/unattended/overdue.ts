@@ -10,6 +10,8 @@ const olderThan = (table: string, column: string, days: number, condition = 'tru
   `select from ${table} where ${condition} and ${column} < now() - interval '${days} days'`
 const weeks = `select to_date(right(relname, 8), 'YYYYMMDD') as until from pg_class
   where relkind = 'r' and relname ~ 'results_until_[0-9]{8}$'`
+const wasReplaced = `exists (select from probe_certificates
+  where probe_id = c.probe_id and not_after > c.not_after and not_before < now() - interval '1 day')`
 
 /** Each query finds rows if its problem exists. */
 const problems: Record<string, string> = {
@@ -23,7 +25,8 @@ const problems: Record<string, string> = {
   'ended assignments are older than 11 days': olderThan('assignments', 'withdrawn_at', 12),
   'closed warnings are older than 90 days': olderThan('findings', 'closed_at', 91),
   'expired sessions are kept': olderThan('sessions', 'expires_at', 1),
-  'expired probe certificates are kept': olderThan('probe_certificates', 'not_after', 2),
+  // A probe's last one stays. After a jump, the tidying up may run before the renewal.
+  'expired probe certificates are kept': olderThan('probe_certificates c', 'not_after', 2, wasReplaced),
   'a probe has no certificate for the next week': `select from probes p where enrolled_at is not null
     and not exists (
       select from probe_certificates where probe_id = p.id and not_after > now() + interval '6 days')`,
