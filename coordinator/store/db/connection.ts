@@ -5,6 +5,7 @@
  * - deadlines.ts: it waits forever on a connection that has gone silent.
  * - transaction.ts: it ends the process when a transaction loses its connection.
  * - driver.ts: it can send other callers' statements into an open transaction.
+ * - row-gap.ts: after a statement that failed midway, it misplaces the rows of the next.
  * - pool.ts: it cannot be made to drop its connections.
  *
  * How values look in rows and parameters:

@@ -54,14 +54,15 @@ export class Deadlines {
   }
 }
 
-type Query = Promise<unknown> & Request & { handler: (query: Query) => void }
+export type Query = Promise<unknown> &
+  Request & { handler(query: Query): void; resolve(answer: unknown): void }
 
 /**
  * Calls `onSent` when a postgres.js query is sent, with a promise of its outcome. Calling the query's own
  * `then` would send it, and many queries are only fragments of others. Non-query values are returned
  * unchanged.
  */
-export function whenSent<T>(value: T, onSent: (request: Request, outcome: Promise<unknown>) => void): T {
+export function whenSent<T>(value: T, onSent: (query: Query, outcome: Promise<unknown>) => void): T {
   if (!(value instanceof Promise)) return value
   const query = value as unknown as Query
   const send = query.handler
