@@ -3,8 +3,9 @@ import { dayMs } from '../../../common/durations.ts'
 import { teamId } from '../../core/access/team.ts'
 import type { Suspect } from '../../core/safety-net/silence.ts'
 import { teamPolicyOf } from '../access/team.ts'
+import { preferIndexes } from '../db/batch.ts'
 import { clockCorrection } from '../db/clock.ts'
-import type { Part, Sql } from '../db/connection.ts'
+import type { Part, Sql, SqlPool } from '../db/connection.ts'
 import { outcomesOf, resultsOf } from '../history/result-rows.ts'
 import { domainMxOf } from '../incidents/servers.ts'
 import type { MonitorKey } from '../monitors/pauses.ts'
@@ -15,42 +16,53 @@ const monitorsAtOnce = 2000
 /** Longer than any interval with its time to alert. */
 const recentMs = 2 * dayMs
 
+const readByIndex = <Rows>(pool: SqlPool, read: (sql: Sql) => PromiseLike<Rows>): Promise<Rows> =>
+  pool.begin(async (sql) => (await Promise.all([preferIndexes(sql), read(sql)]))[1])
+
 /**
  * The running monitors whose last pass is longer ago than the gap between their tests plus `quietMs`, in
  * batches, without reported outages. For a healthy monitor it reads one index entry, which is most of the
  * safety net's work.
  */
 export async function* listQuietMonitors(
-  sql: Sql,
+  pool: SqlPool,
   quietMs: number,
   nowMs: number,
 ): AsyncGenerator<MonitorKey[]> {
-  const location = { customer_id: sql`m.customer_id`, monitor_id: sql`m.id`, probe_id: sql`a.probe_id` }
-  const from = sql`now() - (m.period_s / m.vantages + ${quietMs / 1000}::float8) * interval '1 second'`
-  const passed = sql`r.started_at between ${from} and now() + interval '1 minute'`
   const first = '00000000-0000-0000-0000-000000000000'
   for (let after: MonitorKey | undefined = { customer_id: first, id: first }; after !== undefined; ) {
-    // The last one is always returned, for the next batch to go on from.
-    const rows: (MonitorKey & { is_quiet: boolean; place: number })[] = await sql`
-      select * from (
-        select customer_id, id, (row_number() over (order by customer_id, id))::int as place,
-          deleted_at is null and pause is null and not exists (
-            select from assignments a
-            cross join lateral ${outcomesOf(sql, location, nowMs - recentMs, passed)} r
-            where a.customer_id = m.customer_id and a.monitor_id = m.id and a.withdrawn_at is null
-              and r.outcome in ('ok', 'slow') offset 0) and not ${isReported(sql)} as is_quiet
-        from (
-          select * from monitors where (customer_id, id) > (${after.customer_id}::uuid, ${after.id}::uuid)
-          order by customer_id, id limit ${monitorsAtOnce}) m) checked
-      where is_quiet or place = ${monitorsAtOnce}`
+    const from: MonitorKey = after
+    const rows = await readByIndex(pool, (sql) => quietAfter(sql, from, quietMs, nowMs))
     const quiet = rows.filter(({ is_quiet }) => is_quiet)
     if (quiet.length > 0) yield quiet
     after = rows.find(({ place }) => place === monitorsAtOnce)
   }
 }
 
+/** The last monitor of a full batch is always returned, for the next batch to go on from. */
+function quietAfter(sql: Sql, after: MonitorKey, quietMs: number, nowMs: number) {
+  const location = { customer_id: sql`m.customer_id`, monitor_id: sql`m.id`, probe_id: sql`a.probe_id` }
+  const from = sql`now() - (m.period_s / m.vantages + ${quietMs / 1000}::float8) * interval '1 second'`
+  const passed = sql`r.started_at between ${from} and now() + interval '1 minute'`
+  return sql<(MonitorKey & { is_quiet: boolean; place: number })[]>`
+    select * from (
+      select customer_id, id, (row_number() over (order by customer_id, id))::int as place,
+        deleted_at is null and pause is null and not exists (
+          select from assignments a
+          cross join lateral ${outcomesOf(sql, location, nowMs - recentMs, passed)} r
+          where a.customer_id = m.customer_id and a.monitor_id = m.id and a.withdrawn_at is null
+            and r.outcome in ('ok', 'slow') offset 0) and not ${isReported(sql)} as is_quiet
+      from (
+        select * from monitors where (customer_id, id) > (${after.customer_id}::uuid, ${after.id}::uuid)
+        order by customer_id, id limit ${monitorsAtOnce}) m) checked
+    where is_quiet or place = ${monitorsAtOnce}`
+}
+
 /** Leaves out monitors that are pending. One that has passed is not, whatever its status says. */
-export function readSuspects(sql: Sql, monitors: readonly MonitorKey[], nowMs: number) {
+export const readSuspects = (pool: SqlPool, monitors: readonly MonitorKey[], nowMs: number) =>
+  readByIndex(pool, (sql) => suspectsAmong(sql, monitors, nowMs))
+
+function suspectsAmong(sql: Sql, monitors: readonly MonitorKey[], nowMs: number) {
   const failureOf = (alias: string) => sql`json_build_object(
     'at_ms', extract(epoch from ${sql(alias)}.at) * 1000, 'outcome', ${sql(alias)}.outcome,
     'response', coalesce(${sql(alias)}.detail->>'dsn_words', ${sql(alias)}.detail->>'server_words', ''),
