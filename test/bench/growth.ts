@@ -22,6 +22,7 @@ const warmUpMs = sized(10_000, 0)
 const busyS = sized(30, 1)
 const askingMs = sized(10_000, 500)
 const waitSMax = 900
+const holdEveryMs = 10_000
 
 export async function benchGrowth(): Promise<Row[]> {
   const rows: Row[] = []
@@ -29,7 +30,11 @@ export async function benchGrowth(): Promise<Row[]> {
   for (const [n, monitors] of sizes.entries()) {
     const startedMs = runtime.monotonicMs()
     const coordinator = await startCoordinator()
-    const figures = await measure(coordinator, monitors).finally(coordinator.stop)
+    const holding = setInterval(() => void holdSafetyNet(coordinator.admin), holdEveryMs)
+    const figures = await measure(coordinator, monitors).finally(() => {
+      clearInterval(holding)
+      return coordinator.stop()
+    })
     console.error('growth:', { monitors, ...figures, wholeS: secondsSince(startedMs) })
     if (monitors === groupSize)
       assigning.push(
@@ -52,6 +57,12 @@ export async function benchGrowth(): Promise<Row[]> {
   }
   return [...rows, ...assigning]
 }
+
+/**
+ * As if another coordinator had made the check. These monitors have no past results, so it would examine every
+ * one of them as silent. The row `safety-net` measures it with healthy ones.
+ */
+const holdSafetyNet = (sql: Sql) => sql`update fleet set silence_checked_at = now()`.execute()
 
 const rounded = (value: number) => Math.round(value * 10) / 10
 const secondsSince = (startedMs: number) => rounded((runtime.monotonicMs() - startedMs) / 1000)

@@ -3,6 +3,7 @@
  * same run. It goes on after a row that cannot run.
  */
 
+import { spawnSync } from 'node:child_process'
 import { setTimeout as pause } from 'node:timers/promises'
 import { noteFailed, refusesSkips } from '../support/ci-reporter.ts'
 import { benchAggregateReports } from './aggregate-reports.ts'
@@ -71,6 +72,7 @@ const benches = { ...usual, ...onlyWhenNamed }
 
 const args = process.argv.slice(2)
 const asJson = args.includes('--json')
+const flags = args.filter((word) => word.startsWith('--'))
 const wanted = args.filter((word) => !word.startsWith('--'))
 const unknown = wanted.filter((word) => benches[word] === undefined)
 if (unknown.length > 0) {
@@ -82,14 +84,15 @@ const failed: string[] = []
 for (const [name, bench] of Object.entries(benches)) {
   if (wanted.length > 0 ? !wanted.includes(name) : name in onlyWhenNamed) continue
   try {
-    await measure(name, bench)
+    if (isTiny || wanted.length === 1) await measure(name, bench)
+    else measureApart(name)
   } catch (error) {
     console.error(`${name}:`, error)
     failed.push(name)
   }
 }
 if (failed.length === 0) process.exit(0)
-noteFailed([...args.filter((word) => word.startsWith('--')), ...failed])
+noteFailed([...flags, ...failed])
 console.error(`These rows could not run: ${failed.join(', ')}`)
 process.exit(1)
 
@@ -100,6 +103,14 @@ async function measure(name: string, bench: Bench): Promise<void> {
   if (typeof found === 'string') console.error(`${name}: skipped: ${found}`)
   else if (isTiny) console.log(`${name}: ran in ${Math.round((performance.now() - startedMs) / 1000)} s`)
   else print([found].flat(), asJson)
+}
+
+/** In its own process, so that no row pays for the heap or the timers that an earlier one has left. */
+function measureApart(name: string): void {
+  const { status, signal } = spawnSync(process.execPath, [import.meta.filename, ...flags, name], {
+    stdio: 'inherit',
+  })
+  if (status !== 0) throw new Error(`its process ended with ${signal ?? `exit status ${status}`}`)
 }
 
 /** So that a row that hangs is named, and the others still run. */

@@ -74,6 +74,7 @@ export class SimulatedProbe {
   readonly #failing = new Set<string>()
   #chunks = new Map<string, Timetable[] | undefined>()
   #installation = ''
+  #closeReason: string | null = null
   #selfCheckedMs = 0
   #servers: ReadonlyMap<string, string> | null = null
 
@@ -84,7 +85,10 @@ export class SimulatedProbe {
       this.send({ type: 'hello', probe_id: self.id, nonce: 'n'.repeat(32), version, boot_id: 'boot' }),
     )
     this.connected = new Promise((resolve, reject) => {
-      this.#socket.on('close', (_, why) => reject(new Error(`closed: ${why}`)))
+      this.#socket.on('close', (code, why) => {
+        this.#closeReason = `${code} ${why}`
+        reject(new Error(`closed: ${why}`))
+      })
       this.#socket.on('message', (text) => {
         const frame = JSON.parse(String(text)) as CoordinatorFrame
         void this.#receive(frame)
@@ -94,7 +98,7 @@ export class SimulatedProbe {
   }
 
   get assignments(): number {
-    if (this.#socket.readyState === WebSocket.CLOSED) throw new Error('a probe was cut off')
+    if (this.#closeReason !== null) throw new Error(`a probe was cut off: ${this.#closeReason}`)
     return [...this.#chunks.values()].reduce((sum, chunk) => sum + (chunk?.length ?? 0), 0)
   }
 
