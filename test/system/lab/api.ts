@@ -86,8 +86,8 @@ export class Api {
   }
 
   /** Throws with the server's own explanation if the call fails. */
-  async get<T>(path: string): Promise<T> {
-    return await this.#must<T>('GET', path)
+  async get<T>(path: string, call: Pick<HttpCall, 'timeoutMs'> = {}): Promise<T> {
+    return await this.#must<T>('GET', path, undefined, call)
   }
 
   async post<T>(path: string, body: unknown): Promise<T> {
@@ -121,8 +121,8 @@ export class Api {
     }
   }
 
-  async #must<T>(method: string, path: string, body?: unknown): Promise<T> {
-    const answer = await this.call(path, { method, ...(body === undefined ? {} : { body }) })
+  async #must<T>(method: string, path: string, body?: unknown, call: HttpCall = {}): Promise<T> {
+    const answer = await this.call(path, { ...call, method, ...(body === undefined ? {} : { body }) })
     if (answer.status >= 300)
       throw new Error(`${method} ${path} was answered ${answer.status}: ${answer.text.slice(0, 500)}`)
     return answer.json as T

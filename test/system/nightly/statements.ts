@@ -111,6 +111,8 @@ describe('statements about an outage', { concurrency: true, timeout: 35 * minute
     const day = (ms: number) => new Date(ms).toISOString().slice(0, 10)
     const report = await api.get<Listed & { merged_down_s: number }>(
       `/v1/reports/${customer_id}?first_day=${day(beganMs - outageMs)}`,
+      // The first report starts a worker process, which takes many seconds on cores that other cases share.
+      { timeoutMs: minuteMs },
     )
     const status = await api.get<Listed>(new URL(page.json_url).pathname)
     for (const { incidents } of [report, status])
