@@ -112,9 +112,16 @@ function unmarkedDuplicates({ sms, pages, monitors }: History): string[] {
   const rang = sms.filter((one) => one.sent && !isRepeat(one))
   const byText = Map.groupBy(rang, ({ to, text }) => `${to}: ${text}`)
   const byPage = Map.groupBy(rang, ({ pageId }) => `page ${pageId}`)
+  const placeOf = ({ incidentId, kind, step, round, to }: SeenNotification) =>
+    `${incidentId} ${kind} ${step} ${round} ${to}`
+  // A queued message that has become untrue is withdrawn, and written again once it is true.
+  const isRewritten = (page: SeenNotification) =>
+    page.state === 'cancelled' &&
+    !sms.some(({ pageId, sent }) => sent && pageId === page.id) &&
+    pages.some((other) => placeOf(other) === placeOf(page) && other.writtenMs > page.writtenMs)
   const byPlace = Map.groupBy(
-    pages,
-    ({ incidentId, kind, step, round, to }) => `${incidentId} ${kind} ${step} ${round} ${to}`,
+    pages.filter((page) => !isRewritten(page)),
+    placeOf,
   )
   const often = (groups: Map<string, readonly unknown[]>, allowed: number) =>
     [...groups].flatMap(([what, same]) => (same.length > allowed ? [`${what}: ${same.length} times`] : []))
@@ -246,9 +253,14 @@ function missingAllClears({ incidents, pages, sms, endedMs }: History): string[]
   const ofIncident = Map.groupBy(pages, ({ incidentId }) => incidentId)
   return incidents.flatMap((incident) => {
     if (incident.resolvedMs === null) return []
-    // One recovery notification covers a series of flaps, once the monitor is steady.
-    const series = incident.flapping
-      ? incidents.filter((one) => one.monitorId === incident.monitorId && one.openedMs >= incident.openedMs)
+    // One recovery notification covers a series of flaps, once the monitor is steady. The series includes
+    // the incident before it, if that one's recovery was still waiting for the next update.
+    const dueMs = incident.resolvedMs + updateEveryMs
+    const onwards = incidents.filter(
+      (one) => one.monitorId === incident.monitorId && one.openedMs >= incident.openedMs,
+    )
+    const series = onwards.some(({ flapping, openedMs }) => flapping && openedMs < dueMs)
+      ? onwards
       : [incident]
     const mayWait = ({ flapping, resolvedMs }: SeenIncident) =>
       flapping && endedMs < (resolvedMs ?? endedMs) + steadyAfterMs + updateEveryMs

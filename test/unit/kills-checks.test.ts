@@ -244,6 +244,26 @@ describe('notifications', () => {
     ).toEqual(faults)
   })
 
+  test.each([
+    ['before the gateway took it is no duplicate', false, false],
+    ['although the gateway took it is a duplicate', true, true],
+  ])('a notification that is withdrawn and written again %s', (_when, sent, isFault) => {
+    const withdrawn = { ...notification('withdrawn', 'resolved', phone, 149_000), state: 'cancelled' }
+    const tried = { ...sms('withdrawn', phone, 'UP 2 monitors', 149_100), sent }
+    const faults = spoiled({ pages: [...well.pages, withdrawn], sms: [...well.sms, tried] })
+    expect(faults.includes('an unmarked SMS came twice')).toBe(isFault)
+  })
+
+  test.each([
+    ['before the recovery was due takes it over', 160_000, false],
+    ['after the recovery was due does not excuse it', 460_000, true],
+  ])('a flap that begins %s', (_when, openedMs, isFault) => {
+    const flap = { ...incident, id: 'flap', flapping: true, openedMs, resolvedMs: null, events: [] }
+    const pages = well.pages.filter(({ kind }) => kind !== 'resolved')
+    const faults = spoiled({ incidents: [incident, flap], pages, endedMs: 500_000 })
+    expect(faults.includes('an all-clear is missing')).toBe(isFault)
+  })
+
   test('a missing recovery notification to an alerted phone is reported', () => {
     expect(spoiled({ pages: well.pages.filter(({ id }) => id !== 'clear too') })).toEqual([
       'an all-clear is missing',
