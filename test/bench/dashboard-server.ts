@@ -8,7 +8,7 @@ import { hourMs } from '../../common/durations.ts'
 import { silentLogger } from '../../common/log.ts'
 import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
 import { keptMs } from '../../coordinator/core/history/history.ts'
-import { connect, type DatabaseAddress } from '../../coordinator/store/db/connection.ts'
+import { connect, type DatabaseAddress, type Sql } from '../../coordinator/store/db/connection.ts'
 import { startEmbeddedPostgres } from '../../coordinator/store/embedded/embedded.ts'
 import { buildWeb } from '../../scripts/build-web.ts'
 import { secretKeysOf, testSetup } from '../support/coordinator/api.ts'
@@ -56,7 +56,7 @@ type WithServer = <T>(
 
 const basics = { logger: silentLogger, runtime: systemRuntime }
 
-/** The database is that of `release`. Filling it takes ten minutes, and 20 GB. */
+/** The database is that of `release`. Filling it takes minutes, and 20 GB. */
 export async function withLargeDatabase<T>(release: Version, use: (withServer: WithServer) => Promise<T>) {
   const folder = mkdtempSync(join(tmpdir(), 'mailscout-bench-'))
   // Otherwise, when run as root, the database would be created elsewhere and left behind.
@@ -136,7 +136,7 @@ async function fill(address: DatabaseAddress) {
   await owner`select add_result_week(now() - n * interval '1 week') from generate_series(1, 13) n`
   await addLargeInstallation(owner, size)
   await addSetUp(owner)
-  await addMadeUpYear(owner, keptMs.hour / hourMs)
+  await loadRollups(owner)
   const subjects = await owner<Filled['subjects']>`
     select id as incident, monitor_id as monitor, customer_id as customer from incidents order by random()`
   // As autovacuum would do within minutes.
@@ -144,4 +144,16 @@ async function fill(address: DatabaseAddress) {
   await owner`checkpoint`
   await owner.end()
   return subjects
+}
+
+/**
+ * Only reads are measured, so the load skips the write-ahead log and builds the index last. Its pages stay half
+ * empty, as page splits leave them in an index that has grown row by row.
+ */
+async function loadRollups(owner: Sql): Promise<void> {
+  await owner`alter table rollups set unlogged, drop constraint rollups_pkey`
+  await addMadeUpYear(owner, keptMs.hour / hourMs)
+  await owner`set maintenance_work_mem = '1GB'`
+  await owner`
+    alter table rollups add primary key (customer_id, monitor_id, period, start_at) with (fillfactor = 50)`
 }
