@@ -13,7 +13,9 @@ const monitorsPerCustomer = sized(25, 2)
 const usualMonitors = sized(10_000, 12)
 /** The tiny size is too small for a hold, which `mass-outage` waits for already. */
 const hugeMonitors = sized(100_000, 8)
-const waitSMax = 1200
+const waitSMax = 1800
+/** Low enough for slow cores, because the moment of the failure is fixed before the assignments are made. */
+const assignedPerS = 750
 const sinceFailure = 'after the failure'
 
 const sizeOf = (monitors: number) => ({ monitors, customers: monitors / monitorsPerCustomer })
@@ -92,7 +94,7 @@ async function failAll(scene: Scene, { isOneServer = false, others = [] as numbe
   const otherIds = await addUnrelated(scene, others.length)
   const monitors = await admin<{ id: string; server: number }[]>`
     select id, dense_rank() over (order by customer_id) as server from monitors`
-  const leadS = 8 + monitors.length / 1500 - Math.min(0, ...others)
+  const leadS = 8 + monitors.length / assignedPerS - Math.min(0, ...others)
   const failedMs = Date.now() + Math.round(leadS) * 1000
   await admin`update monitors set epoch_at = ${failedMs}`
   for (const [n, id] of otherIds.entries())
