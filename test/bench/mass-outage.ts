@@ -7,7 +7,7 @@ import { holdMs } from '../../coordinator/core/alerting/mass-outage-hold.ts'
 import { only } from '../../coordinator/store/db/listing.ts'
 import { countOpenIncidents, type Scene, until, withScene } from './outage-scene.ts'
 import { againstGoal, besideRelease, median, type Row } from './report.ts'
-import { sized } from './size.ts'
+import { isTiny, sized } from './size.ts'
 
 const monitorsPerCustomer = sized(25, 2)
 const usualMonitors = sized(10_000, 12)
@@ -69,16 +69,20 @@ export async function benchProviderOutage(): Promise<Row[]> {
   })
 }
 
-/** `huge-outage`: ten times as many as in `mass-outage`. */
+/**
+ * `huge-outage`: ten times as many as in `mass-outage`. The same outage on 0.5.0 doubles the time of this
+ * longest row, so it runs only with `--beside-release`.
+ */
 export async function benchHugeOutage(): Promise<Row[]> {
   const size = sizeOf(hugeMonitors)
-  const released = await withScene({ ...size, release: '0.5' }, (scene) => failAll(scene))
+  const isCompared = isTiny || process.argv.includes('--beside-release')
+  const released = isCompared ? await withScene({ ...size, release: '0.5' }, failAll) : null
   return await withScene(size, async (scene) => {
     const { firstS, lastS } = await failAll(scene)
     const waitsS = await awaitAlertWaits(scene)
     console.error('huge-outage:', { firstS, lastS, released, medianWaitS: median(waitsS) })
     return [
-      besideRelease('huge-outage', lastS, released.lastS, 1, 's'),
+      ...(released === null ? [] : [besideRelease('huge-outage', lastS, released.lastS, 1, 's')]),
       againstGoal('huge-outage-alerts', Math.max(...waitsS), 60, 's', 'after the confirmation or the hold'),
       againstGoal('huge-outage-memory', scene.peakMb(), 1000, 'MB', 'at the peak'),
     ]
