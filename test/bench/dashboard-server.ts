@@ -147,8 +147,8 @@ async function fill(address: DatabaseAddress) {
 }
 
 /**
- * Only reads are measured, so the load skips the write-ahead log and builds the index last. Its pages stay half
- * empty, as page splits leave them in an index that has grown row by row.
+ * Only reads are measured, so the load skips the write-ahead log and builds the index last. Its pages stay
+ * half empty, as page splits leave them in an index that has grown row by row.
  */
 async function loadRollups(owner: Sql): Promise<void> {
   await owner`alter table rollups set unlogged, drop constraint rollups_pkey`
