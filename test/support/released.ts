@@ -9,6 +9,7 @@ export const releases = {
   '0.3': '3b47252a',
   '0.4': '7580bae1',
   '0.5': 'fb7c4a3f',
+  '0.6': '11daa4b4',
 }
 
 export function checkOutRelease(version: keyof typeof releases, folder: string): string {
