@@ -42,6 +42,8 @@ export const capabilities = [
   'more_evidence',
   // `forward_mailbox` in a manifest, and `forward_mailbox_problem` in a health report.
   'forwards',
+  // `peers` in a manifest, `peer_check` in a result's detail, and `peer_checks` in a health report.
+  'peer_checks',
 ] as const
 export type Capability = (typeof capabilities)[number]
 export type Capabilities = readonly Capability[]

@@ -6,6 +6,7 @@ import { TokenAnswer, TokenRequest } from './access-token.ts'
 import { Assignment, ForwardMailbox, Job, Reference } from './assignment.ts'
 import { DomainCheckRequest, DomainCheckResults, MessageSample } from './deliverability.ts'
 import { DiscoveryRequest, DiscoveryResult } from './discovery.ts'
+import { Peer, peersMax } from './peers.ts'
 import { BootId, Health, LateReturn, Overdue, RouteTest, SelfCheck, TestResult } from './results.ts'
 import { Base64Url, MailAddress, Nonce, PublicKeyX, strict, Thumbprint, TimeMs, Uuid } from './schema.ts'
 
@@ -21,6 +22,8 @@ export const Manifest = strict({
   references: Type.Array(Reference, { maxItems: referencesMax }),
   /** Capability `forwards`. */
   forward_mailbox: Type.Optional(ForwardMailbox),
+  /** Capability `peer_checks`. */
+  peers: Type.Optional(Type.Array(Peer, { maxItems: peersMax })),
 })
 export type Manifest = Static<typeof Manifest>
 

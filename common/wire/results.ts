@@ -4,6 +4,7 @@ import { type Static, Type } from 'typebox'
 import { responseCharsMax } from '../limits.ts'
 import type { ReasonCode } from '../reason-codes.ts'
 import { Hops } from './hops.ts'
+import { PeerCheck, PeerChecks } from './peers.ts'
 import {
   DurationMs,
   HostName,
@@ -138,6 +139,8 @@ export const ResultDetail = strict({
   short_timeout_s: Type.Optional(Type.Integer({ minimum: 1, maximum: 7 * 86_400 })),
   /** The probe has ruled out its own network as the cause of this failure. Capability `control_lookup`. */
   network_ok: Type.Optional(Type.Boolean()),
+  /** Whether the step that failed worked with another probe meanwhile. Capability `peer_checks`. */
+  peer_check: Type.Optional(PeerCheck),
   /** Evidence for the diagnosis, which never affects the outcome. Capability `mx_answer`. */
   mx_answer: Type.Optional(MxAnswer),
   /** Instead of `mx_answer`, if the MX accepts the recipient. From here on: capability `more_evidence`. */
@@ -300,5 +303,7 @@ export const Health = strict({
   relay_per_hour: Type.Optional(RelayPerHour),
   /** Null if it works. Omitted while the probe does not use the forward mailbox. Capability `forwards`. */
   forward_mailbox_problem: Type.Optional(nullable(Type.String({ maxLength: 300 }))),
+  /** Capability `peer_checks`. */
+  peer_checks: Type.Optional(PeerChecks),
 })
 export type Health = Static<typeof Health>

@@ -15,6 +15,7 @@ import type { Assignment, ForwardMailbox, Reference } from '../../common/wire/as
 import type { Manifest } from '../../common/wire/documents.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { sha256 } from '../../common/wire/keys.ts'
+import type { Peer } from '../../common/wire/peers.ts'
 import { type OpenOptions, open } from '../../common/wire/seal.ts'
 import type { Store } from '../store.ts'
 import { type AssignmentStore, createAssignmentStore } from './assignment-store.ts'
@@ -25,6 +26,7 @@ export type CurrentAssignments = {
   readonly assignments: readonly Assignment[]
   readonly references: readonly Reference[]
   readonly forwardMailbox?: ForwardMailbox | undefined
+  readonly peers?: readonly Peer[] | undefined
   /** Unix time in ms, or 0 if the probe has never had assignments. */
   readonly validUntilMs: number
 }
@@ -195,6 +197,7 @@ export class AssignmentBook implements AssignmentSet {
       assignments: next.manifest.page_hashes.flatMap((hash) => this.#chunks.get(hash) ?? []),
       references: next.manifest.references,
       forwardMailbox: next.manifest.forward_mailbox,
+      peers: next.manifest.peers,
       validUntilMs: next.manifest.valid_until,
     }
     this.#watchExpiry()

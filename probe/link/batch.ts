@@ -73,6 +73,7 @@ const detailOfCapability: Partial<Record<Capability, readonly (keyof ResultDetai
   follow_ups: ['short_timeout_s'],
   service_routes: ['key_type'],
   control_lookup: ['network_ok'],
+  peer_checks: ['peer_check'],
   mx_answer: ['mx_answer'],
   more_evidence: ['preferred_mx', 'mx_accepts', 'dsn_host', 'dsn_recipient'],
   reason_codes: ['reason_code', 'relay_per_hour'],
@@ -90,7 +91,15 @@ export function withDetailFor<T extends { detail: ResultDetail }>(shared: Capabi
 
 export const healthFor = (
   { capabilities }: Receiver,
-  { abilities, sending, relay_per_hour, inbox_source, forward_mailbox_problem, ...health }: Health,
+  {
+    abilities,
+    sending,
+    relay_per_hour,
+    inbox_source,
+    forward_mailbox_problem,
+    peer_checks,
+    ...health
+  }: Health,
 ): Health => ({
   ...health,
   ...(abilities !== undefined && capabilities.includes('abilities') && { abilities }),
@@ -99,6 +108,7 @@ export const healthFor = (
   ...(inbox_source !== undefined && capabilities.includes('inbox_source') && { inbox_source }),
   ...(forward_mailbox_problem !== undefined &&
     capabilities.includes('forwards') && { forward_mailbox_problem }),
+  ...(peer_checks !== undefined && capabilities.includes('peer_checks') && { peer_checks }),
 })
 
 const asOf01 = ({ results, controls, routes, ...body }: SortedRecords['body']): SortedRecords['body'] => ({

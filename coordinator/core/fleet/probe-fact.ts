@@ -1,3 +1,4 @@
+import type { PeerChecks } from '../../../common/wire/peers.ts'
 import type { Reach } from '../../../common/wire/results.ts'
 import type { ReferenceSelfCheck } from '../time-to-alert/time-to-alert.ts'
 
@@ -28,6 +29,8 @@ export type ProbeFact = {
   /** The customer whose test it last skipped at its relay cap, if that was within an hour. */
   relay_cap: { customer: { id: string; name: string }; per_hour: number } | null
   clock_offset_ms: number | null
+  /** Absent for a probe before 0.7. */
+  peer_checks?: PeerChecks | undefined
   /** Its latest self-checks, newest first. */
   selfChecks: readonly (ReferenceSelfCheck & { outcome: string; reached?: readonly Reach[] | null })[]
   /** By mail domain, when the last reply arrived. */

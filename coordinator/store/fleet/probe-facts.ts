@@ -50,6 +50,7 @@ export async function readProbeFacts(sql: Sql, hasBlocklists: boolean): Promise<
     inbox_ok: health?.inbox_ok ?? true,
     inbox_detail: health?.inbox_detail ?? '',
     forward_mailbox_problem: health?.forward_mailbox_problem,
+    peer_checks: health?.peer_checks,
     selfChecks: selfChecks.map((selfCheck) => ({
       ...selfCheck,
       domain: domainOf(selfCheck.reference),
