@@ -4,8 +4,12 @@ import { errorMessage } from '../common/errors.ts'
 import type { Logger } from '../common/log.ts'
 import type { Runtime } from '../common/runtime.ts'
 
-export type LookUp = (name: string) => Promise<unknown>
-type Options = { runtime: Runtime; lookUp: LookUp; logger: Pick<Logger, 'warn' | 'info'> }
+export type LookUp = (name: string) => PromiseLike<unknown>
+type Options = {
+  runtime: Pick<Runtime, 'monotonicMs' | 'setTimer' | 'randomBytes'>
+  lookUp: LookUp
+  logger: Pick<Logger, 'warn' | 'info'>
+}
 
 /**
  * A resolver can deny names in the root and in most signed zones from its cache (RFC 8198), and reserved
@@ -34,13 +38,13 @@ export class ControlLookups {
    * Whether a new look-up works, and no fault has lasted beyond `sinceMs`. The former alone is not enough:
    * the uplink may have returned a moment ago.
    */
-  async workedSince(sinceMs: number): Promise<boolean> {
-    if (this.#worksSinceMs === null) return false
-    await new Promise<void>((resolve) => {
-      this.#waiting.push(resolve)
-      if (!this.#isBusy) void this.#run()
-    })
-    return this.#worksSinceMs !== null && this.#worksSinceMs <= sinceMs
+  workedSince(sinceMs: number, answer: (worked: boolean) => void): void {
+    if (this.#worksSinceMs === null) {
+      answer(false)
+      return
+    }
+    this.#waiting.push(() => answer(this.#worksSinceMs !== null && this.#worksSinceMs <= sinceMs))
+    if (!this.#isBusy) this.#run()
   }
 
   stop(): void {
@@ -48,33 +52,29 @@ export class ControlLookups {
     this.#cancelPause()
   }
 
-  async #run(): Promise<void> {
+  #run(): void {
+    const { runtime, lookUp } = this.#options
     this.#isBusy = true
     const served = this.#waiting.splice(0)
-    const works = await this.#lookUp()
-    if (!works) served.push(...this.#waiting.splice(0))
-    for (const resolve of served) resolve()
-    if (this.#isStopped) return
-    this.#cancelPause = this.#options.runtime.setTimer(works ? pauseMs : retryMs, () => {
-      this.#isBusy = false
-      if (!works || this.#waiting.length > 0) void this.#run()
-    })
+    void lookUp(`mailscout-${Buffer.from(runtime.randomBytes(8)).toString('hex')}.${zone}`).then(
+      () => this.#ended(served, null),
+      (error: unknown) => this.#ended(served, isNegativeAnswer(error) ? null : errorMessage(error)),
+    )
   }
 
-  async #lookUp(): Promise<boolean> {
-    const { runtime, lookUp, logger } = this.#options
-    try {
-      await lookUp(`mailscout-${Buffer.from(runtime.randomBytes(8)).toString('hex')}.${zone}`)
-    } catch (error) {
-      if (!isNegativeAnswer(error)) {
-        if (this.#worksSinceMs !== null)
-          logger.warn(`this probe has no working DNS or uplink: ${errorMessage(error)}`)
-        this.#worksSinceMs = null
-        return false
-      }
-    }
-    if (this.#worksSinceMs === null) logger.info("this probe's DNS and uplink work again")
-    this.#worksSinceMs ??= runtime.monotonicMs()
-    return true
+  #ended(served: (() => void)[], problem: string | null): void {
+    const { runtime, logger } = this.#options
+    const works = problem === null
+    if (works && this.#worksSinceMs === null) logger.info("this probe's DNS and uplink work again")
+    if (!works && this.#worksSinceMs !== null)
+      logger.warn(`this probe has no working DNS or uplink: ${problem}`)
+    this.#worksSinceMs = works ? (this.#worksSinceMs ?? runtime.monotonicMs()) : null
+    if (!works) served.push(...this.#waiting.splice(0))
+    for (const answer of served) answer()
+    if (this.#isStopped) return
+    this.#cancelPause = runtime.setTimer(works ? pauseMs : retryMs, () => {
+      this.#isBusy = false
+      if (!works || this.#waiting.length > 0) this.#run()
+    })
   }
 }

@@ -1,4 +1,5 @@
 import { setImmediate } from 'node:timers/promises'
+import { isDeepStrictEqual } from 'node:util'
 import { KeyedLimiter } from '../../common/keyed-limiter.ts'
 import { manifestValidMs } from '../../common/limits.ts'
 import { wireVersion } from '../../common/wire/frames.ts'
@@ -8,6 +9,7 @@ import type { Spots } from '../store/db/announce.ts'
 import { versionManifest } from '../store/fleet/assignment-buckets.ts'
 import { chunksOn, currentBuckets, hashesOn } from './assignment-chunks.ts'
 import type { HubContext, Session } from './context.ts'
+import { currentPeers } from './peers.ts'
 
 /** A session's manifests are built in order, because each reuses the previous buckets. */
 const manifests = new KeyedLimiter<Session>({ runningPerKeyMax: 1 })
@@ -20,6 +22,12 @@ export function sendManifest(context: HubContext, session: Session, changed?: Sp
   return manifests.run(session, () => makeManifest(context, session, changed))
 }
 
+/** Nothing announces that another probe has fallen silent, so the peers are compared at each heartbeat. */
+export async function sendChangedPeers(context: HubContext, session: Session): Promise<void> {
+  if (session.peers !== undefined && !isDeepStrictEqual(session.peers, await currentPeers(context, session)))
+    await sendManifest(context, session, [])
+}
+
 async function makeManifest(
   context: HubContext,
   session: Session,
@@ -30,11 +38,13 @@ async function makeManifest(
   const references = [...settings.references]
   const page_hashes = hashesOn(buckets)
   const forward_mailbox = session.capabilities.includes('forwards') ? settings.forwardMailbox : null
+  const peers = await currentPeers(context, session)
   const hash = sha256(
-    JSON.stringify([page_hashes, references, ...(forward_mailbox ? [forward_mailbox] : [])]),
+    JSON.stringify([page_hashes, references, ...(forward_mailbox ? [forward_mailbox] : []), ...peers]),
   )
   const version = await versionManifest(database.system, session.probe.id, hash)
   session.buckets = buckets
+  session.peers = peers
   if (changed !== undefined && version === session.manifestVersion) return
   session.manifestVersion = version
   const nowMs = runtime.wallMs()
@@ -46,6 +56,7 @@ async function makeManifest(
       page_hashes,
       references,
       ...(forward_mailbox && { forward_mailbox }),
+      ...(peers.length > 0 && { peers }),
     },
     {
       key: keys.signing,

@@ -1,6 +1,7 @@
 import type { WebSocket } from 'ws'
 import type { Capabilities } from '../../common/wire/capabilities.ts'
 import type { CoordinatorFrame } from '../../common/wire/frames.ts'
+import type { Peer } from '../../common/wire/peers.ts'
 import type { DatabaseContext } from '../flow/context.ts'
 import type { MonitorTokens } from '../flow/monitors/access-tokens.ts'
 import type { ReadSecretKeys } from '../keys/secret-keys.ts'
@@ -27,6 +28,8 @@ export type Session = {
   /** The buckets of the last manifest. The probe requests the chunks that it lacks. */
   buckets: readonly Bucket[]
   manifestVersion: number
+  /** Those of the last manifest. */
+  peers?: readonly Peer[]
   /** Recently sent jobs with their expiry, so that none is sent twice before the probe responds. */
   jobsSent?: Map<string, number>
   /** Jobs that the probe has accepted, until that is stored. */

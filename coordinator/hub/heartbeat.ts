@@ -3,7 +3,7 @@ import { heartbeatMs, linkSilenceMsMax, manifestRenewMs } from '../../common/lim
 import { wireVersion } from '../../common/wire/frames.ts'
 import { coordinatorCertificateMs } from '../keys/signing-keys.ts'
 import { touchSessions } from '../store/fleet/probe-link.ts'
-import { sendManifest } from './assignments.ts'
+import { sendChangedPeers, sendManifest } from './assignments.ts'
 import { closeCodes } from './close-codes.ts'
 import type { HubContext, Session } from './context.ts'
 import { currentCertificate } from './handshake.ts'
@@ -56,7 +56,7 @@ async function beat(context: HubContext, due: ProbeSocket[], nowMs: number): Pro
     else if (Math.abs(wallMs - socket.renewedWallMs) > manifestRenewMs) {
       socket.renewedWallMs = wallMs
       renewals.push(renew(context, session))
-    }
+    } else renewals.push(sendChangedPeers(context, session))
   }
   await Promise.all(renewals)
 }

@@ -26,6 +26,8 @@ export type MailAccessOptions = {
   store: Store
   passwordOf: CheckerOptions['passwordOf']
   sign?: Sign
+  /** A server has accepted a test's connection on port 25. */
+  onPort25Answer?: () => void
   onFoundLate?: (testId: string) => void
 }
 
@@ -79,7 +81,10 @@ export function mailAccess(options: MailAccessOptions): MailAccess {
       relay,
       sign,
       onFoundLate: options.onFoundLate,
-      notePort25: port25.note,
+      notePort25(address, what) {
+        port25.note(address, what)
+        if (what === 'answered') options.onPort25Answer?.()
+      },
     }),
     findRoutes: createRouteCheck({ runtime, resolver }),
     findServer: createFindServer({ runtime, resolver }),

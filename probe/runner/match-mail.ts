@@ -35,6 +35,7 @@ export const mailOutcomes = [
   'duplicate',
   'auto_reply',
   'unknown_test',
+  'peer',
   'foreign',
 ] as const
 export type MailOutcome = (typeof mailOutcomes)[number]
@@ -92,6 +93,8 @@ export type MatcherOptions = {
   trusted: { rootX: string; probeX: string }
   /** Where forwards go: the forward mailbox, if there is one, and for `accept_echo` the return address. */
   ownAddresses?: () => { forward: string | undefined; return: string }
+  /** Gets the messages that belong to no test, and returns whether it was one from a peer. */
+  takeFromPeer?: (raw: Buffer) => boolean
   onOutcome: (outcome: MailOutcome) => void
   onRecord: () => void
   /** Called once a message from the customer's server has been recorded for this test. Must not throw. */
@@ -106,6 +109,10 @@ export function createMatcher(options: MatcherOptions): OnMail {
     tests.underWay(tid)?.state.course.forwarded ?? options.lateCopies.awaitsForward(tid)
   return async (mail) => {
     const arrival = readArrival(mail, trusted, awaitsForward)
+    if (arrival.tid === undefined && options.takeFromPeer?.(mail.raw)) {
+      onOutcome('peer')
+      return 'recorded'
+    }
     if ('outcome' in arrival) {
       onOutcome(arrival.outcome)
       // An out-of-office reply to one of our tests has no effect, but we should delete it.

@@ -2,6 +2,7 @@
  * Decides whether a failure may be that of the probe's own resolver or uplink, where no reference server can
  * show it. A control look-up then decides (probe/control-lookups.ts). Pure.
  */
+import type { PeerStep } from '../../common/monitor-types/peer-steps.ts'
 import { scopeOf } from '../../common/smtp/address-policy.ts'
 import { ownNetworkStage } from '../../common/wire/results.ts'
 import { bounded } from './failed-attempt.ts'
@@ -24,6 +25,18 @@ const isSilenceOnSite = ({ detail: { address }, silent }: Seen): boolean =>
   silent === true && address !== undefined && scopeOf(address) === 'site'
 
 export const needsLookup = (seen: Seen): boolean => dependsOnUplink(seen) || isSilenceOnSite(seen)
+
+/** The step that failed, if it is among those that a peer can check for this test. */
+export function failedPeerStep(
+  { outcome, detail }: Seen,
+  steps: readonly PeerStep[] = [],
+): PeerStep | undefined {
+  const hasFailed: Record<PeerStep, boolean> = {
+    port_25: outcome === 'unreachable' && (detail.port ?? 25) === 25,
+    inbox: outcome === 'timeout' && (detail.direction ?? 'outgoing') === 'outgoing',
+  }
+  return steps.find((step) => hasFailed[step])
+}
 
 /** Marks a failure to get through as the server's. A lost reply is not marked: the inbox may be at fault. */
 export const withWorkingNetwork = (ending: Ending): Ending =>

@@ -1,5 +1,6 @@
 /** The last steps of round-trip.ts. A failure that may be the probe's own is held before it is reported. */
 
+import type { PeerCheck } from '../../common/wire/peers.ts'
 import { isFailure } from '../../common/wire/results.ts'
 import { shortDeadlineOf } from '../schedule/follow-up.ts'
 import { withDirection } from './directions.ts'
@@ -9,7 +10,7 @@ import {
   mailboxHoldEndOf,
   wasRefusedByMailbox,
 } from './forward-failure.ts'
-import { needsLookup, withoutWorkingNetwork, withWorkingNetwork } from './network-failure.ts'
+import { failedPeerStep, needsLookup, withoutWorkingNetwork, withWorkingNetwork } from './network-failure.ts'
 import {
   confirmedEnding,
   holdEndOf,
@@ -70,7 +71,7 @@ function reportOrAwaitRelay(state: RoundTrip, ending: Ending): Transition {
 
 function reportOrLookUp(state: RoundTrip, ending: Ending): Transition {
   if (!state.course.checksNetwork) return report(state, ending)
-  if (!needsLookup(ending)) return report(state, withWorkingNetwork(ending))
+  if (!needsLookup(ending)) return reportOrAskPeers(state, withWorkingNetwork(ending))
   return {
     state: { ...state, phase: 'held', retryAtMs: null, held: ending, awaitsLookup: true },
     effects: [{ kind: 'check_network', isAwaited: true }],
@@ -83,14 +84,40 @@ function whileLookingUp(state: RoundTrip, held: Ending, event: TestEvent, now: I
     const resumed = event.sameBoot ? 'same_boot' : 'new_boot'
     return report({ ...state, resumed }, withoutWorkingNetwork({ ...held, finishedAt: now }))
   }
-  if (event.kind === 'network_checked' && event.worked) return report(state, withWorkingNetwork(held))
+  if (event.kind === 'network_checked' && event.worked)
+    return reportOrAskPeers(state, withWorkingNetwork(held))
   if (event.kind === 'network_checked' || now.monotonicMs >= holdEndOf(held))
-    return report(state, withoutWorkingNetwork(held))
+    return reportOrAskPeers(state, withoutWorkingNetwork(held))
+  return { state, effects: [], reason: 'nothing_to_do' }
+}
+
+function reportOrAskPeers(state: RoundTrip, ending: Ending): Transition {
+  const step = failedPeerStep(ending, state.course.peerSteps)
+  if (step === undefined) return report(state, ending)
+  return {
+    state: { ...state, phase: 'held', retryAtMs: null, held: ending, awaitsPeers: true },
+    effects: [{ kind: 'check_peers', step, sinceMs: selfCheckSinceMs(state, ending) }],
+    reason: 'failure_held',
+  }
+}
+
+/** Whatever the peers do, the outcome stays, because a peer that does not answer may be at fault itself. */
+function whileAskingPeers(state: RoundTrip, held: Ending, event: TestEvent, now: Instant): Transition {
+  const checked = (peer_check: PeerCheck): Ending => ({ ...held, detail: { ...held.detail, peer_check } })
+  if (event.kind === 'peers_checked') return report(state, event.check ? checked(event.check) : held)
+  if (event.kind === 'resume') {
+    const resumed = event.sameBoot ? 'same_boot' : 'new_boot'
+    return report({ ...state, resumed }, { ...checked('unanswered'), finishedAt: now })
+  }
+  // A reply that arrives together with the peer's was most likely stuck in the same place.
+  if (event.kind === 'returned' || event.kind === 'echo' || now.monotonicMs >= holdEndOf(held))
+    return report(state, checked('unanswered'))
   return { state, effects: [], reason: 'nothing_to_do' }
 }
 
 export function whileHeld(before: RoundTrip, held: Ending, event: TestEvent, now: Instant): Transition {
   if (before.awaitsMailbox) return whileAwaitingMailbox(before, held, event, now)
+  if (before.awaitsPeers) return whileAskingPeers(before, held, event, now)
   if (before.awaitsLookup) return whileLookingUp(before, held, event, now)
   const ending = { ...held, finishedAt: now }
   if (event.kind === 'resume') {

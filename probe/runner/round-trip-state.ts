@@ -1,5 +1,7 @@
 import type { FollowUpTimes } from '../../common/follow-up.ts'
+import type { PeerStep } from '../../common/monitor-types/peer-steps.ts'
 import type { Instant } from '../../common/runtime.ts'
+import type { PeerCheck } from '../../common/wire/peers.ts'
 import type { MxAnswer, Outcome, Reach, ResultDetail, Stage } from '../../common/wire/results.ts'
 
 export type { Instant } from '../../common/runtime.ts'
@@ -27,6 +29,8 @@ export type RoundTripRules = {
   followUp?: FollowUpTimes
   /** There is no reference server, so a failure may need a control look-up (network-failure.ts). */
   checksNetwork?: true
+  /** The steps that the probe then checks against its peers if they fail (probe/peers). */
+  peerSteps?: readonly PeerStep[]
 }
 
 /** A session that ended in acceptance, or broke off after the final dot. The message must not be resent. */
@@ -100,9 +104,10 @@ export type RoundTrip = {
   readonly mxAnswer?: MxAnswer | 'accepts'
   /** `startedMs` is monotonic. `ended`: the follow-up has its own result, or could not be sent. */
   readonly followUp?: { readonly startedMs: number; readonly ended?: true }
-  /** A failure that is waiting for a self-check through the relay, or else for what the next two name. */
+  /** A failure that is waiting for a self-check through the relay, or else for what the next three name. */
   readonly held?: Ending
   readonly awaitsLookup?: true
+  readonly awaitsPeers?: true
   readonly awaitsMailbox?: boolean
   readonly ending: Ending | null
 }
@@ -123,6 +128,8 @@ export type TestEvent =
   | { kind: 'control_ended'; startedMs: number; returned: boolean }
   /** `worked`: control look-ups show no fault of the probe's network since the test started. */
   | { kind: 'network_checked'; worked: boolean }
+  /** `check` is undefined if no peer could be tried. */
+  | { kind: 'peers_checked'; check: PeerCheck | undefined }
   | { kind: 'mailbox_checked'; worked: boolean }
   | { kind: 'follow_up_ended' }
   /** The follow-up was sent later than it was due (schedule/shared-follow-ups.ts). */
@@ -147,6 +154,8 @@ export type TestEffect =
   | { kind: 'self_check'; sinceMs: number }
   /** Make a control look-up. If it `isAwaited`, answer with `network_checked`. */
   | { kind: 'check_network'; isAwaited: boolean }
+  /** Answer with `peers_checked`, by a round that started at or after `sinceMs`. */
+  | { kind: 'check_peers'; step: PeerStep; sinceMs: number }
   /** Answer with `mailbox_checked`, by a control message that started at or after `sinceMs`. */
   | { kind: 'check_mailbox'; sinceMs: number }
   | { kind: 'report_result'; ending: Ending }

@@ -117,6 +117,7 @@ export function step(state: RoundTrip, event: TestEvent, now: Instant): Transiti
       return proceed({ ...state, notice: event.detail }, 'delay_noted', now)
     case 'follow_up_ended':
     case 'network_checked':
+    case 'peers_checked':
     case 'mailbox_checked':
     case 'timer':
       return timer(state, now)

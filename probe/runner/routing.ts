@@ -1,7 +1,9 @@
 /** How this probe sends its messages: directly, through its relay, or not at all. */
 
+import { usesInbox } from '../../common/monitor-types/peer-steps.ts'
 import { isRelayable, isReturnAddress } from '../../common/wire/abilities.ts'
 import type { Reference } from '../../common/wire/assignment.ts'
+import type { CurrentAssignments } from '../link/assignments.ts'
 import { Allowance } from '../relay/allowance.ts'
 import type { RelayConfig } from '../relay/setting.ts'
 import type { Refusal } from './round-trip-state.ts'
@@ -13,6 +15,8 @@ import {
   shareKeyOf,
 } from './test-order.ts'
 
+type Given = Pick<CurrentAssignments, 'references' | 'peers'>
+
 export type Routing = {
   /** Returns the order as it should be run, with a reason if it cannot be. */
   test(order: MonitorOrder, nowMs: number): { order: MonitorOrder; refusal?: Refusal }
@@ -22,7 +26,7 @@ export type Routing = {
   /** Whether self-checks also run while there is nothing to test. */
   readonly controlsWhenIdle: boolean
   /** Whether to grant this test's request for a self-check. */
-  grantsControl(test: RunningTest, given: readonly Reference[], nowMs: number): boolean
+  grantsControl(test: RunningTest, given: Given, nowMs: number): boolean
 }
 
 export const direct: Routing = {
@@ -64,12 +68,14 @@ function relayed({ host: relay, perHour }: RelayConfig, returnAddress: string): 
     control: (order) => ({ ...order, relay }),
     references: () => [{ address: returnAddress }],
     controlsWhenIdle: false,
-    grantsControl({ order, state }, given, nowMs) {
+    grantsControl({ order, state }, { references, peers = [] }, nowMs) {
       if (order.kind !== 'test') return false
       if (order.relay !== undefined) return true
-      // For tests that are not relayed, the coordinator expects self-checks only if it has reference servers.
+      // Without reference servers, other tests need them only to show a quorum that the inbox works.
+      const awaitsReply = state.sent !== null && usesInbox(order.plan)
+      const isExpected = references.length > 0 || (peers.length > 0 && awaitsReply)
       const isInTrouble = state.phase === 'over' || state.told.slow
-      return given.length > 0 && isInTrouble && allowance.take(shareKeyOf(order), { isRoutine: false }, nowMs)
+      return isExpected && isInTrouble && allowance.take(shareKeyOf(order), { isRoutine: false }, nowMs)
     },
   }
 }

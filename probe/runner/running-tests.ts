@@ -16,6 +16,7 @@ import { Heap } from '../schedule/heap.ts'
 import { type AfterCommit, type Store, storeRetryMs } from '../store.ts'
 import type { AskMx } from './ask-mx.ts'
 import type { Journal } from './journal.ts'
+import type { OwnChecks } from './own-checks.ts'
 import { begin, nextWakeAt, step } from './round-trip.ts'
 import type {
   Instant,
@@ -54,8 +55,8 @@ export type RunningTestsOptions = {
   /** Called once a test has ended and no longer counts as running. */
   afterEnd?: (test: RunningTest) => void
   onControlWanted: (sinceMs: number, testTimeoutMs: number, test: RunningTest) => void
-  /** `areWanted`: whether a test that starts now relies on them. */
-  controlLookups?: { areWanted(): boolean; workedSince(sinceMs: number): Promise<boolean> }
+  /** Absent where only reference servers are used. */
+  ownChecks?: OwnChecks
   /** `workedFor` never rejects. */
   forwardMailbox?: { isInTrouble(): boolean; workedFor(test: RoundTrip, sinceMs: number): Promise<boolean> }
   askMx?: AskMx
@@ -278,22 +279,15 @@ export class RunningTests {
       if (effect.kind === 'look') this.#look(test, effect.budgetMs)
       if (effect.kind === 'ask_mx') this.#askMx(test)
       if (effect.kind === 'follow_up') this.followUps.due(test, this.#now().monotonicMs)
-      if (effect.kind === 'check_network') void this.#checkNetwork(test, effect.isAwaited)
       if (effect.kind === 'check_mailbox') void this.#checkMailbox(test, effect.sinceMs)
       if (effect.kind === 'self_check')
         this.#options.onControlWanted(effect.sinceMs, test.state.course.timeoutMs, test)
+      this.#options.ownChecks?.perform(test, effect, (event) => this.dispatch(test.order.id, event))
     }
   }
 
   #rulesOf(order: TestOrder): RoundTripRules {
-    const rules = roundTripRulesOf(order)
-    const checksNetwork = order.kind === 'test' && this.#options.controlLookups?.areWanted()
-    return checksNetwork ? { ...rules, checksNetwork } : rules
-  }
-
-  async #checkNetwork({ order, state }: RunningTest, isAwaited: boolean): Promise<void> {
-    const worked = await this.#options.controlLookups?.workedSince(state.startedAt.monotonicMs)
-    if (isAwaited) this.dispatch(order.id, { kind: 'network_checked', worked: worked === true })
+    return { ...roundTripRulesOf(order), ...this.#options.ownChecks?.rulesFor(order) }
   }
 
   async #checkMailbox({ order, state }: RunningTest, sinceMs: number): Promise<void> {
@@ -318,6 +312,7 @@ export class RunningTests {
         // Ignore the failure of a session that we aborted ourselves. A message that may have gone out still
         // counts.
         if (abort.signal.aborted && outcome.kind === 'failed') return
+        if (outcome.kind === 'failed') this.#options.ownChecks?.attemptFailed(order, outcome.failure)
         const isLast = outcome.kind === 'failed' && this.followUps.givesUp(order, outcome.failure)
         this.dispatch(order.id, { ...outcome, attempt, ...(isLast && { isLast }) })
       })
@@ -350,6 +345,7 @@ export class RunningTests {
     this.#dialogues.get(order.id)?.abort.abort()
     if (order.kind === 'test') this.#countFor(order, -1)
     this.followUps.ended({ order, state })
+    this.#options.ownChecks?.testEnded({ order, state })
   }
 
   #countFor({ plan: { monitor_id } }: MonitorOrder, change: number): void {

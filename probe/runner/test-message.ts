@@ -26,14 +26,16 @@ export function testMessage(
   const { returnAddress } = identity
   const isOutgoing = outgoingFrom !== undefined
   const [from, to] = isOutgoing ? [outgoingFrom, returnAddress] : [returnAddress, targetOf(order).address]
+  const peerMessage = order.kind === 'control' ? order.peerMessage : undefined
   // Servers drop a second message with the same Message-ID, and both directions may be at one provider.
-  const messageId = testMessageId(isOutgoing ? `${order.id}.out` : order.id, from)
+  const isSecond = isOutgoing || peerMessage === 'peer_reply'
+  const messageId = testMessageId(isSecond ? `${order.id}.out` : order.id, from)
   const token = mintToken({
     certificate: identity.certificate(),
     probeKey: identity.keyPair.privateKey,
     claims: {
       tid: order.id,
-      mon: order.kind === 'control' ? 'control' : order.plan.monitor_id,
+      mon: order.kind === 'control' ? (peerMessage ?? 'control') : order.plan.monitor_id,
       prb: identity.probeId,
       rcpt: recipientHash(to),
       ret: returnAddress,
@@ -42,7 +44,8 @@ export function testMessage(
       ...tokenWindow(order, startedAt),
     },
   })
-  const inMailbox = isMailboxOrder(order) || isMailboxControl(order) || to === returnAddress
+  const inMailbox =
+    isMailboxOrder(order) || isMailboxControl(order) || to === returnAddress || peerMessage !== undefined
   const destination = inMailbox ? 'mailbox' : isForwardOrder(order) ? 'forward' : 'responder'
   return buildTestMail({ token, from, to, messageId, dateMs: startedAt.wallMs, tid: order.id, destination })
 }

@@ -51,7 +51,11 @@ export type SelfCheckOrder = {
   relay?: string
   /** It says nothing about the probe's health, and is not reported (probe/forwards). */
   isToForwardMailbox?: true
+  /** It goes to another probe, and is neither in the journal nor reported (probe/peers). */
+  peerMessage?: PeerMessage
 }
+
+export type PeerMessage = 'peer_request' | 'peer_reply'
 
 /** Tests one route to the target, without fallback. It never counts towards the quorum and has no re-test. */
 export type RouteOrder = {

@@ -20,6 +20,7 @@ import type { OnMail } from '../inbox/inbox.ts'
 import type { AssignmentSet } from '../link/assignments.ts'
 import type { Spool } from '../link/spool.ts'
 import { machineTimeServers } from '../machine-time-servers.ts'
+import { createPeers, type Peers } from '../peers/peers.ts'
 import type { RouteCheck } from '../runner/find-routes.ts'
 import type { FindServer } from '../runner/find-server.ts'
 import { followJobs, type ReportProgress } from '../runner/job-progress.ts'
@@ -27,6 +28,7 @@ import { createJournal } from '../runner/journal.ts'
 import { LateCopies } from '../runner/late-copies.ts'
 import { type MailAccess, type MailAccessOptions, mailAccess } from '../runner/mail-access.ts'
 import { createMatcher, type MailOutcome, type MatcherOptions, noteFoundLate } from '../runner/match-mail.ts'
+import { createOwnChecks } from '../runner/own-checks.ts'
 import { createRouting } from '../runner/routing.ts'
 import type { Runner } from '../runner/runner.ts'
 import { RunningTests } from '../runner/running-tests.ts'
@@ -81,6 +83,7 @@ export class Tester {
   readonly #sequences: Sequences
   readonly #selfChecks = new SelfCheckRounds()
   readonly #lookups: ControlLookups
+  readonly #peers: Peers
   readonly #forwards: Forwards
   readonly #lateCopies = new LateCopies()
   readonly #clock: Clock
@@ -96,7 +99,11 @@ export class Tester {
   constructor(options: TesterOptions) {
     const { runtime, config, identity, store, spool, assignments, logger } = options
     const { testsMax, reportProgress: report } = options
-    this.#access = mailAccess({ ...options, onFoundLate: (testId) => noteFoundLate(matching, testId) })
+    this.#access = mailAccess({
+      ...options,
+      onFoundLate: (testId) => noteFoundLate(matching, testId),
+      onPort25Answer: () => this.#peers.checker.serverAnswered(),
+    })
     const { runner, findRoutes, findServer, lookUp } = { ...this.#access, ...options }
     const routing = createRouting(identity.returnAddress, config.relay)
     const journal = createJournal({ store, bootId: runtime.bootId })
@@ -109,6 +116,7 @@ export class Tester {
     const timeServers = config.ntpServers ?? machineTimeServers(logger)
     this.#clock = createClock({ runtime, servers: timeServers, logger })
     this.#lookups = new ControlLookups({ runtime, lookUp, logger })
+    this.#peers = createPeers({ ...this.#access, ...options, routing })
     const trusted = { rootX: identity.rootX, probeX: identity.keyPair.x }
     const inbox = config.inbox?.kind === 'imap' ? config.inbox : undefined
     this.#forwards = new Forwards({
@@ -134,15 +142,17 @@ export class Tester {
           turns.answered(sent?.detail.address ?? '', startedAt.monotonicMs)
       },
       onControlWanted: (sinceMs, testTimeoutMs, test) => {
-        if (routing.grantsControl(test, assignments.current().references, runtime.monotonicMs()))
+        if (routing.grantsControl(test, assignments.current(), runtime.monotonicMs()))
           this.#selfChecks.request(sinceMs, testTimeoutMs)
         if (test.state.course.forwarded && test.state.phase === 'out') this.#forwards.requestControl(sinceMs)
       },
       forwardMailbox: this.#forwards,
-      controlLookups: {
-        areWanted: () => assignments.current().references.length === 0,
-        workedSince: (sinceMs) => this.#lookups.workedSince(sinceMs),
-      },
+      ownChecks: createOwnChecks({
+        lookups: this.#lookups,
+        peers: this.#peers.checker,
+        hasReferences: () =>
+          assignments.current().references.length > 0 && isReturnAddress(identity.returnAddress),
+      }),
       followUp: (first) => {
         const id = uuidv7(runtime)
         this.#scheduler.begin(followUpOrder(id, first))
@@ -188,6 +198,7 @@ export class Tester {
       tests,
       trusted,
       ownAddresses: () => ({ forward: this.#forwards.address, return: identity.returnAddress }),
+      takeFromPeer: this.#peers.receive,
       onOutcome: (outcome) => {
         this.#mails[outcome] = (this.#mails[outcome] ?? 0) + 1
       },
@@ -202,6 +213,7 @@ export class Tester {
   start(): void {
     const { runtime } = this.#options
     this.#sequences.load(runtime.bootId, instantNow(runtime))
+    this.#peers.start()
     this.#tests.resume()
     this.#started.resolve()
     this.#forwards.start()
@@ -217,6 +229,7 @@ export class Tester {
     this.#progress?.stop()
     this.#access.port25.stop()
     await Promise.all([this.#forwards.stop(), this.#tests.stop(stopMsMax)])
+    this.#peers.stop()
   }
 
   /**
@@ -255,7 +268,12 @@ export class Tester {
 
   health(): Pick<
     Health,
-    'tests_running' | 'clock_offset_ms' | 'clock_error_ms' | 'relay_per_hour' | 'forward_mailbox_problem'
+    | 'tests_running'
+    | 'clock_offset_ms'
+    | 'clock_error_ms'
+    | 'relay_per_hour'
+    | 'forward_mailbox_problem'
+    | 'peer_checks'
   > {
     const reading = this.#clock.reading()
     const { relay } = this.#options.config
@@ -265,6 +283,7 @@ export class Tester {
       clock_error_ms: reading?.errorMs ?? null,
       ...(relay && { relay_per_hour: relay.perHour }),
       ...this.#forwards.health(),
+      peer_checks: this.#peers.health(),
     }
   }
 

@@ -178,7 +178,7 @@ test('the core has no I/O: it imports itself, pure parts of common, a hash and t
     /^common\/(certificate-warning|domains|durations|follow-up|limits|reason-codes|timetable|errors)\.ts/.test(
       target,
     ) ||
-    /^common\/wire\/(abilities|assignment|deliverability|discovery|hops|knows|relay-cap|results)\.ts/.test(
+    /^common\/wire\/(abilities|assignment|deliverability|discovery|hops|knows|peers|relay-cap|results)\.ts/.test(
       target,
     ) ||
     target === 'common/wire/server-report.ts' ||

@@ -104,7 +104,7 @@ function requiredEvidence({ outcome, stage }: Pick<OwnTest, 'outcome' | 'stage'>
 }
 
 /** Whether the probe must have reached another server before its failure counts. */
-export const needsCorroboration = (test: OwnTest): boolean =>
+export const needsCorroboration = (test: Pick<OwnTest, 'outcome' | 'stage'>): boolean =>
   needsSelfCheck(test) && requiredEvidence(test) !== 'none'
 
 /** Stages from common/smtp/client.ts. Until EHLO is answered, it may not be a mail server. */

@@ -3,11 +3,13 @@
  * number of statements does not depend on the number of monitors, and neither does any monitor's evidence.
  */
 import { followUpTimes } from '../../../common/follow-up.ts'
+import { isReturnAddress } from '../../../common/wire/abilities.ts'
 import { mailSystemOf } from '../../core/evaluation/contradiction.ts'
 import type { Evidence, LocationEvidence } from '../../core/evaluation/evidence.ts'
 import { mayBeGreylisted } from '../../core/evaluation/greylisting.ts'
 import { testsNeededSinceMs } from '../../core/evaluation/long-outage.ts'
 import { type TestFact, verdictOf } from '../../core/evaluation/verdict.ts'
+import { withFleetProof } from '../../core/fleet/fleet-proof.ts'
 import { seemsOwnFault, withoutOlderIncidents } from '../../core/fleet/probe-health.ts'
 import { healthOf } from '../../core/fleet/service-health.ts'
 import { countFor } from '../../core/fleet/system-counts.ts'
@@ -119,7 +121,7 @@ function factsOfProbe(location: LocationRow): Omit<LocationEvidence, 'tests' | '
 
 function factOf(
   row: TestRow,
-  { monitor, inbox_ok }: LocationRow,
+  { monitor, inbox_ok, return_domain }: LocationRow,
   record: HealthRecord,
   withoutReferences: boolean,
 ): TestFact {
@@ -131,7 +133,13 @@ function factOf(
     port: row.port ?? monitor.port,
     address,
   }
-  const health = healthOf(row, record, target)
+  let health = healthOf(row, record, target)
+  if (withoutReferences && seemsOwnFault(row, health, record, target, inbox_ok)) health.doubted = true
+  // A probe without a return address can use no reference server.
+  if (withoutReferences || !isReturnAddress(return_domain)) {
+    const tested = { kind: monitor.kind, target: monitor.target, quorum: monitor.rules.quorum }
+    health = withFleetProof(health, row, row, tested)
+  }
   // Built field by field, because this runs for every test of every evaluation.
   const test: TestFact = {
     id: row.id,
@@ -142,14 +150,14 @@ function factOf(
     finished_ms: row.finished_ms,
     outcome: row.outcome,
     stage: row.stage,
-    doubted: health.doubted || (withoutReferences && seemsOwnFault(row, health, record, target, inbox_ok)),
+    doubted: health.doubted,
     proved: health.proved,
     proved_since: health.proved_since,
   }
   if (health.port_suspect) test.port_suspect = true
   if (login_skipped || login_delay_s) Object.assign(test, { login_skipped, login_delay_s })
   if (row.is_short) test.followed_up = true
-  if (row.is_network_ok) test.network_ok = true
+  if (row.network_ok) test.network_ok = true
   if (mayBeGreylisted(test, row.response)) test.maybe_greylisted = true
   if (withoutReferences) test.reported_ms = row.reported_ms
   return test

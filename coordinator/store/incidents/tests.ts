@@ -2,6 +2,7 @@
 import { passSufficesBeforeMs } from '../../core/evaluation/long-outage.ts'
 import { decisionWindowMs } from '../../core/evaluation/replay.ts'
 import type { TestFact } from '../../core/evaluation/verdict.ts'
+import type { OwnChecks } from '../../core/fleet/fleet-proof.ts'
 import type { OwnTest } from '../../core/fleet/probe-health.ts'
 import { type Column, monitorOfRow, monitorTable, rowsFor } from '../db/batch.ts'
 import { clockCorrection } from '../db/clock.ts'
@@ -18,12 +19,12 @@ export type TestRow = Pick<
   'id' | 'cause' | 'attempt' | 'first_test_id' | 'started_ms' | 'finished_ms'
 > &
   Required<Pick<TestFact, 'login_skipped' | 'login_delay_s' | 'reported_ms'>> &
+  OwnChecks &
   OwnTest & {
     /** Set if the result names the port itself. */
     port: number | null
     address: string | null
     is_short: boolean
-    is_network_ok: boolean
     response: string
   }
 type Placed = TestRow & { place: number }
@@ -191,7 +192,9 @@ function testColumns(sql: Sql): Part {
     r.finished_uptime_ms, ${failedStage(sql)} as stage, detail->>'mx' as mx, (detail->>'port')::int as port,
     r.ingested_at as reported_ms, detail->>'login_skipped' as login_skipped,
     (detail->>'login_delay_s')::int as login_delay_s, detail->>'address' as address,
-    detail ? 'short_timeout_s' as is_short, detail @> '{"network_ok": true}' as is_network_ok,
+    detail ? 'short_timeout_s' as is_short, detail @> '{"network_ok": true}' as network_ok,
+    detail->>'peer_check' as peer_check, detail->>'reason_code' as reason_code,
+    detail->>'direction' as direction,
     case when r.outcome in ('deferred', 'blocked') then coalesce(detail->>'server_words', '') else '' end
       as response`
 }

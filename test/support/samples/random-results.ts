@@ -86,6 +86,7 @@ function randomDetail(random: Random): ResultDetail {
     dsn_host: text(),
     dsn_recipient: text(),
     network_ok: true,
+    peer_check: 'passed',
     short_timeout_s: 180,
     dsn_status: text(),
     dsn_words: text(),

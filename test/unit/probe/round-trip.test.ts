@@ -103,6 +103,8 @@ function said(effect: Transition['effects'][number]): string {
       return 'overdue'
     case 'check_network':
       return 'check network'
+    case 'check_peers':
+      return 'check peers'
     case 'check_mailbox':
       return 'check mailbox'
     case 'follow_up':

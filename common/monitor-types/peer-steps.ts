@@ -1,0 +1,26 @@
+/** The steps of a test that only another server can show to work. A control look-up covers the rest. */
+
+import { isRelayable } from '../wire/abilities.ts'
+import type { TestPlan } from '../wire/assignment.ts'
+import { sendsMail } from './kinds.ts'
+
+export type PeerStep = 'port_25' | 'inbox'
+type Plan = Pick<TestPlan, 'kind' | 'target'>
+
+/** The port of the test's first connection, if the probe makes that itself. */
+export const firstPortOf = ({ kind, target }: Plan): number => target.port ?? (kind === 'outgoing' ? 587 : 25)
+
+/** Whether the test waits for a message at the probe's return address. */
+export const usesInbox = ({ kind, target }: Plan): boolean =>
+  kind === 'roundtrip' || kind === 'outgoing' || 'submission' in target
+
+/** A probe with a relay checks its inbox alone, with a control message to itself. */
+export function peerStepsOf(plan: Plan, hasRelay: boolean): PeerStep[] {
+  const { kind, target } = plan
+  const isRelayed = hasRelay && sendsMail(kind) && isRelayable(target)
+  const connects = !isRelayed && !('dns_only' in target && target.dns_only)
+  const steps: PeerStep[] = []
+  if (connects && firstPortOf(plan) === 25) steps.push('port_25')
+  if (!hasRelay && usesInbox(plan)) steps.push('inbox')
+  return steps
+}

@@ -1,0 +1,46 @@
+/**
+ * What a failed test itself shows about its probe's health, where no reference server can: the probe has
+ * checked the failed step against a peer, by a control look-up or with a control message, or got an answer.
+ */
+import { firstPortOf } from '../../../common/monitor-types/peer-steps.ts'
+import type { TestPlan } from '../../../common/wire/assignment.ts'
+import type { ResultDetail } from '../../../common/wire/results.ts'
+import { type HealthEvidence, needsCorroboration, type OwnTest } from './probe-health.ts'
+
+/** From the result's detail. */
+export type OwnChecks = {
+  [Name in 'peer_check' | 'network_ok' | 'reason_code' | 'direction' | 'port']?:
+    | ResultDetail[Name]
+    | null
+    | undefined
+}
+type Failed = Pick<OwnTest, 'outcome' | 'stage'>
+type Tested = Pick<TestPlan, 'kind' | 'target'> & { quorum: number }
+type Health = HealthEvidence & { port_suspect?: true }
+
+const proven = { doubted: false, proved: true, proved_since: true }
+
+/** `health`: what the probe's other tests show. It stands where the test has no proof of its own. */
+export function withFleetProof(health: Health, test: Failed, checks: OwnChecks, monitor: Tested): Health {
+  if (!needsCorroboration(test)) return health
+  if (checks.peer_check === 'passed') return proven
+  // A later pass elsewhere may only show that the probe has been repaired.
+  if (checks.peer_check === 'stopped') return { ...health, proved: false, proved_since: false }
+  // The rest is enough only if another location has to agree. Otherwise a re-test is needed (counting.ts).
+  if (monitor.quorum === 1) return health
+  if (hasCheckedPath(test, checks, monitor)) return { ...health, ...proven }
+  // DNS or the server has answered, so only the probe's other tests can speak against it.
+  const isAnswer = test.outcome === 'dns' || test.outcome === 'tls'
+  return isAnswer ? { ...health, proved: true, proved_since: true } : health
+}
+
+function hasCheckedPath({ outcome }: Failed, checks: OwnChecks, monitor: Tested): boolean {
+  const { network_ok, peer_check, reason_code, direction, port } = checks
+  // The probe has read the mailbox in which the message is missing. That of forwards gets control messages.
+  if (outcome === 'timeout')
+    return monitor.kind === 'forward' || (monitor.kind === 'mailbox' && direction !== 'outgoing')
+  if (!network_ok) return false
+  if (outcome === 'dns' || (port ?? firstPortOf(monitor)) !== 25) return true
+  // Providers block port 25 by dropping packets. Where no peer can tell, a refusal is taken as the server's.
+  return !peer_check && reason_code === 'connection_refused'
+}

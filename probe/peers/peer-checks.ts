@@ -1,0 +1,123 @@
+/**
+ * A probe without a reference server checks itself against probes at other locations. A session with a peer's
+ * MX shows that port 25 is open, and a peer's reply to a message shows that the inbox works. This decides
+ * when to do either. It uses callbacks instead of promises, so that the simulator can run it.
+ */
+import { hourMs, minuteMs } from '../../common/durations.ts'
+import { selfCheckIntervalMsMin } from '../../common/limits.ts'
+import { type PeerStep, peerStepsOf } from '../../common/monitor-types/peer-steps.ts'
+import type { Runtime } from '../../common/runtime.ts'
+import type { TestPlan } from '../../common/wire/assignment.ts'
+import type { Peer, PeerCheck } from '../../common/wire/peers.ts'
+import type { RunningTest } from '../runner/test-order.ts'
+import type { AskPeer, Need } from './ask-peers.ts'
+import { type Answer, CheckRounds } from './check-rounds.ts'
+
+type Options = {
+  runtime: Pick<Runtime, 'monotonicMs' | 'setTimer'>
+  openSession: AskPeer
+  exchangeMessages: AskPeer
+  /** `relay`: it also sends through that account. */
+  inbox: 'none' | 'listener' | 'mailbox' | 'relay'
+}
+
+/** By then its outage is confirmed, and a monitor that stays down must leave messages for the others. */
+const pressingFailuresMax = 4
+
+const allUseAccounts = (peers: readonly Peer[]): boolean => peers.every(({ uses_account }) => uses_account)
+
+function sessionPauseMs(peers: readonly Peer[], failures: number): number {
+  if (failures > 0) return Math.min(5 * minuteMs, selfCheckIntervalMsMin * failures)
+  return allUseAccounts(peers) ? hourMs : 5 * minuteMs
+}
+
+function messagePauseMs(peers: readonly Peer[], failures: number): number {
+  const usualMs = allUseAccounts(peers) ? 6 * hourMs : hourMs
+  return failures > 0 ? Math.min(usualMs, selfCheckIntervalMsMin * 2 ** failures) : usualMs
+}
+
+export class PeerChecker {
+  readonly #options: Options
+  readonly #rounds: Record<PeerStep, CheckRounds>
+  /** By monitor, the tests that got no reply since the last one that did. */
+  readonly #timeouts = new Map<string, number>()
+  #hasPeers = false
+
+  constructor(options: Options) {
+    const { runtime, openSession, exchangeMessages } = options
+    this.#options = options
+    this.#rounds = {
+      port_25: new CheckRounds({ runtime, ask: openSession, headStartMs: 2000, pauseMs: sessionPauseMs }),
+      inbox: new CheckRounds({
+        runtime,
+        ask: exchangeMessages,
+        headStartMs: 15_000,
+        pauseMs: messagePauseMs,
+      }),
+    }
+  }
+
+  /** Sessions go on beside reference servers, because they also show whose port or MX is broken. */
+  setPeers(peers: readonly Peer[], { hasReferences }: { hasReferences: boolean }): void {
+    const { inbox } = this.#options
+    const needsMessages = !hasReferences && (inbox === 'listener' || inbox === 'mailbox')
+    this.#hasPeers = peers.length > 0
+    this.#rounds.port_25.setPeers(peers)
+    this.#rounds.inbox.setPeers(
+      peers
+        .filter(({ answers_messages }) => needsMessages && answers_messages)
+        // The reply lands in our own account.
+        .map((peer) => (inbox === 'mailbox' ? { ...peer, uses_account: true } : peer)),
+    )
+  }
+
+  stop(): void {
+    this.setPeers([], { hasReferences: false })
+  }
+
+  stepsOf(plan: TestPlan): PeerStep[] {
+    return this.#hasPeers ? peerStepsOf(plan, this.#options.inbox === 'relay') : []
+  }
+
+  latest(): Record<PeerStep, PeerCheck | null> {
+    return { port_25: this.#rounds.port_25.latest(), inbox: this.#rounds.inbox.latest() }
+  }
+
+  /** Checks at once, because by the end of the test a fault of our own may be over. */
+  connectionFailed(): void {
+    this.#rounds.port_25.request(this.#options.runtime.monotonicMs(), 'failure')
+  }
+
+  serverAnswered(): void {
+    this.#rounds.port_25.noteSuccess()
+  }
+
+  /** Messages go out at the times of a self-check. An account is used only if the test is about to fail. */
+  selfCheckDue(test: RunningTest, sinceMs: number): void {
+    const { course, phase, told, followUp } = test.state
+    if (!course.peerSteps?.includes('inbox') || phase === 'over') return
+    const isFailing = phase === 'out' && (told.control || followUp !== undefined)
+    this.#rounds.inbox.request(sinceMs, isFailing ? this.#needOf(test) : 'precaution')
+  }
+
+  workedFor(test: RunningTest, { step, sinceMs }: { step: PeerStep; sinceMs: number }, answer: Answer): void {
+    const testStartedMs = test.state.startedAt.monotonicMs
+    const need = step === 'inbox' ? this.#needOf(test) : 'failure'
+    this.#rounds[step].workedDuring({ testStartedMs, sinceMs, need }, answer)
+  }
+
+  testEnded({ order, state }: RunningTest): void {
+    if (order.kind !== 'test' || !state.course.peerSteps?.includes('inbox')) return
+    const { monitor_id } = order.plan
+    if (state.back !== null) {
+      this.#timeouts.delete(monitor_id)
+      this.#rounds.inbox.noteSuccess()
+    } else if (state.ending?.outcome === 'timeout')
+      this.#timeouts.set(monitor_id, (this.#timeouts.get(monitor_id) ?? 0) + 1)
+  }
+
+  #needOf({ order }: RunningTest): Need {
+    const timeouts = order.kind === 'test' ? (this.#timeouts.get(order.plan.monitor_id) ?? 0) : 0
+    return timeouts < pressingFailuresMax ? 'failure' : 'routine'
+  }
+}

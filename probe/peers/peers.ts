@@ -1,0 +1,71 @@
+/** Connects the peer checks to the network, the inbox and the manifest. */
+import { setMaxListeners } from 'node:events'
+import type { Runtime } from '../../common/runtime.ts'
+import { isReturnAddress } from '../../common/wire/abilities.ts'
+import type { PeerChecks } from '../../common/wire/peers.ts'
+import type { ProbeConfig } from '../config.ts'
+import type { AssignmentSet } from '../link/assignments.ts'
+import type { Identity } from '../link/identity.ts'
+import type { MailAccess } from '../runner/mail-access.ts'
+import type { Routing } from '../runner/routing.ts'
+import type { Store } from '../store.ts'
+import { dailyBound } from './daily-bound.ts'
+import { PeerMessages } from './messages.ts'
+import { PeerChecker } from './peer-checks.ts'
+import { PeerSessions } from './sessions.ts'
+
+type Options = Pick<MailAccess, 'resolver' | 'policy' | 'port25' | 'runner'> & {
+  runtime: Runtime
+  config: Partial<Pick<ProbeConfig, 'inbox' | 'relay'>>
+  identity: Pick<Identity, 'returnAddress' | 'rootX'>
+  store: Store
+  routing: Routing
+  assignments: AssignmentSet
+}
+
+export type Peers = {
+  checker: PeerChecker
+  receive(raw: Buffer): boolean
+  health(): PeerChecks
+  start(): void
+  stop(): void
+}
+
+export function createPeers(options: Options): Peers {
+  const { runtime, identity, store, assignments } = options
+  const stopping = new AbortController()
+  const { signal } = stopping
+  // Each open session listens to it.
+  setMaxListeners(0, signal)
+  const sessions = new PeerSessions({ ...options, signal, sender: identity.returnAddress })
+  const messages = new PeerMessages({ ...options, signal, mayUseAccount: dailyBound(store, runtime) })
+  const checker = new PeerChecker({
+    runtime,
+    openSession: sessions.open,
+    exchangeMessages: messages.exchange,
+    inbox: inboxOf(options),
+  })
+  const takePeers = () => {
+    const { peers = [], references } = assignments.current()
+    checker.setPeers(peers, { hasReferences: references.length > 0 })
+  }
+  return {
+    checker,
+    receive: (raw) => messages.receive(raw),
+    health: () => ({ ...checker.latest(), peers: sessions.report(assignments.current().peers ?? []) }),
+    start() {
+      signal.addEventListener('abort', assignments.onChange(takePeers))
+      takePeers()
+    },
+    stop() {
+      checker.stop()
+      stopping.abort()
+    },
+  }
+}
+
+function inboxOf({ identity, config }: Options) {
+  if (!isReturnAddress(identity.returnAddress)) return 'none'
+  if (config.relay !== undefined) return 'relay'
+  return config.inbox?.kind === 'imap' ? 'mailbox' : 'listener'
+}

@@ -1,0 +1,37 @@
+/** Runs the control look-ups and peer checks that tests need where the probe has no reference server. */
+import type { ControlLookups } from '../control-lookups.ts'
+import type { PeerChecker } from '../peers/peer-checks.ts'
+import { failedPeerStep } from './network-failure.ts'
+import type { Failure, RoundTripRules, TestEffect, TestEvent } from './round-trip-state.ts'
+import type { RunningTest, TestOrder } from './test-order.ts'
+
+export type OwnChecks = {
+  /** What a test that starts now relies on. */
+  rulesFor(order: TestOrder): Pick<RoundTripRules, 'checksNetwork' | 'peerSteps'>
+  /** Ignores the effects that are not its own. `answer` may be called at once. */
+  perform(test: RunningTest, effect: TestEffect, answer: (event: TestEvent) => void): void
+  attemptFailed(order: TestOrder, failure: Failure): void
+  testEnded(test: RunningTest): void
+}
+
+type Options = { lookups: ControlLookups; peers: PeerChecker; hasReferences: () => boolean }
+
+export const createOwnChecks = ({ lookups, peers, hasReferences }: Options): OwnChecks => ({
+  rulesFor(order) {
+    if (order.kind !== 'test' || hasReferences()) return {}
+    return { checksNetwork: true, peerSteps: peers.stepsOf(order.plan) }
+  },
+  perform(test, effect, answer) {
+    if (effect.kind === 'self_check') peers.selfCheckDue(test, effect.sinceMs)
+    if (effect.kind === 'check_peers')
+      peers.workedFor(test, effect, (check) => answer({ kind: 'peers_checked', check }))
+    if (effect.kind === 'check_network')
+      lookups.workedSince(test.state.startedAt.monotonicMs, (worked) => {
+        if (effect.isAwaited) answer({ kind: 'network_checked', worked })
+      })
+  },
+  attemptFailed(order, failure) {
+    if (order.kind === 'test' && failedPeerStep(failure, peers.stepsOf(order.plan))) peers.connectionFailed()
+  },
+  testEnded: (test) => peers.testEnded(test),
+})
