@@ -172,7 +172,7 @@ export const confirmationMutants: Mutant[] = [
     why: 'An offline location is not asked.',
     caughtBy: {
       file: transcripts,
-      test: 'unconfirmed > the operator is paged at the deadline, and the customer never',
+      test: 'unconfirmed > the last location is not enough for down',
     },
   },
   {
@@ -240,7 +240,7 @@ export const confirmationMutants: Mutant[] = [
     why: 'A confirmation with missing votes ends at its deadline, and the operator is alerted.',
     caughtBy: {
       file: transcripts,
-      test: 'unconfirmed > the operator is paged at the deadline, and the customer never',
+      test: 'unconfirmed > one that fails, and could be agreed with by the lost one, stays unconfirmed',
     },
   },
   {
@@ -339,7 +339,7 @@ export const confirmationMutants: Mutant[] = [
   {
     name: 'silence-since-it-was-noticed',
     file: 'coordinator/core/evaluation/steady-state.ts',
-    find: 'Math.min(reported[rules.quorum - 1] ?? nowMs, nowMs)',
+    find: 'Math.min(Math.max(...reportedMs), nowMs)',
     replace: 'nowMs',
     why: 'A silence began with the last result, not when it was noticed.',
     caughtBy: {
@@ -383,8 +383,8 @@ export const confirmationMutants: Mutant[] = [
   {
     name: 'lost-vantage-waited-for',
     file: 'coordinator/core/evaluation/confirmation.ts',
-    find: "inTime === 'open' && nowMs >= deadlineMs ? decideWithoutAbsent",
-    replace: "inTime === 'open' && nowMs < 0 ? decideWithoutAbsent",
+    find: 'allHaveVoted || nowMs >= deadlineMs',
+    replace: 'allHaveVoted',
     why: 'At the deadline, a passing quorum does not need the offline locations.',
     caughtBy: { file: transcripts, test: 'unconfirmed > a quorum that passes without a lost vantage is up' },
   },
@@ -456,7 +456,7 @@ export const incidentMutants: Mutant[] = [
   },
   {
     name: 'one-pass-of-one-vantage-ends',
-    file: 'coordinator/core/evaluation/incident.ts',
+    file: 'coordinator/core/evaluation/second-pass.ts',
     find: "return vote === 'pass' && previous !== undefined && isPass(previous.outcome)",
     replace: "return vote === 'pass' && previous !== null",
     why: 'A single location needs two passes in a row.',

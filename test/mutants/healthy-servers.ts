@@ -39,7 +39,7 @@ export const healthyServerMutants: Mutant[] = [
   },
   {
     name: 'new-sender-gets-no-time',
-    file: 'coordinator/core/evaluation/steady-state.ts',
+    file: 'coordinator/core/evaluation/presence.ts',
     find: 'admittedByMs(location), ',
     replace: '',
     why: 'A new location is greylisted at first.',

@@ -13,6 +13,7 @@ import { newLocationMutants } from './new-locations.ts'
 import { commitMutants, notificationMutants, unconfirmedMutants } from './notifications.ts'
 import { phoneMutants } from './phones.ts'
 import { probeMutants } from './probe.ts'
+import { remainingLocationMutants } from './remaining-locations.ts'
 import { rotaMutants } from './rotas.ts'
 import { routeMutants } from './routes.ts'
 import { quorumMutants, verdictMutants } from './votes.ts'
@@ -37,6 +38,7 @@ export const mutants: Mutant[] = [
   ...mailLossMutants,
   ...rotaMutants,
   ...newLocationMutants,
+  ...remainingLocationMutants,
   ...followUpMutants,
   ...healthyServerMutants,
 ]

@@ -134,17 +134,13 @@ describe('a confirmation round', () => {
 
 describe('a test that was not run', () => {
   const failing = location('eu', lostTwice)
-  const suspected = evaluate(
-    up,
-    defaultRules,
-    evidence([failing, location('us', []), location('ap', [])]),
-    nowMs,
-  ).state
+  const awaited = location('ap', [], { assigned_ms: nowMs })
+  const suspected = evaluate(up, defaultRules, evidence([failing, location('us', []), awaited]), nowMs).state
   const asksUs = (test: TestFact, afterS: number) =>
     evaluate(
       suspected,
       defaultRules,
-      evidence([failing, location('us', [test]), location('ap', [])]),
+      evidence([failing, location('us', [test]), awaited]),
       nowMs + afterS * 1000,
     ).effects.some((effect) => effect.kind === 'ask' && effect.probe_id === 'us')
 
@@ -154,7 +150,7 @@ describe('a test that was not run', () => {
   })
 
   test('is requested again only once, so that the new request has time to finish', () => {
-    const news = evidence([failing, location('us', [ended('not_run', -1, -5, 'job')]), location('ap', [])])
+    const news = evidence([failing, location('us', [ended('not_run', -1, -5, 'job')]), awaited])
     const asked: number[] = []
     let state = suspected
     for (let afterS = 6; afterS <= 600; afterS += 1) {

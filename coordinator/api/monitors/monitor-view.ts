@@ -81,6 +81,7 @@ export function showMonitor(
     watched_since: isoOrNull(watched_since),
     decision_since: isoTime(decision_since),
     verdicts: locations.map(showVerdict),
+    working_vantages: pause === null ? locations.filter(isTesting).length : 0,
     open_warnings: warnings.filter(({ muted_ms }) => muted_ms === null).length,
     notices: warnings.flatMap((warning) => showMonitorWarnings(warning, situation)),
     messages_per_day: volumeOf(use),
@@ -98,6 +99,9 @@ export function showMonitor(
     detection_bound_lacks: alertTime.lacks,
   }
 }
+
+const isTesting = ({ lost, verdict, reason }: EvaluatedLocation): boolean =>
+  !lost && verdict !== 'abstain' && reason !== 'stale'
 
 function showVerdict({
   test,

@@ -120,8 +120,8 @@ export const Monitor = Type.Object({
     oneOf(...decisions),
     'The status, evaluated from the results of all locations. `pending`: no test has passed yet. ' +
       '`suspected`: a test failed and the other locations are checking. `partial`: tests fail from some ' +
-      'locations only, and nobody is alerted. `unconfirmed`: the status cannot be determined, because too ' +
-      'few probes are healthy or its evaluation fails',
+      'locations only, and nobody is alerted. `unconfirmed`: the status cannot be determined, because no ' +
+      'probe can test it, its failures lack a quorum, or its evaluation fails',
     'up',
   ),
   decision_reason: field(
@@ -151,6 +151,12 @@ export const Monitor = Type.Object({
     examples: [null],
   }),
   verdicts: Type.Array(Verdict, { description: 'The latest result from each location' }),
+  working_vantages: field(
+    Int,
+    'How many locations test it now. It is below `vantages` while a location has no probe, is offline, or ' +
+      'has no recent result that counts. Below `quorum`, an outage is reported as MAYBE DOWN',
+    3,
+  ),
   open_warnings: field(Int, 'The number of its open warnings that are not muted', 0),
   notices: Type.Array(MonitorWarning, {
     description:

@@ -1,9 +1,9 @@
 /** Decides which locations get an unscheduled test during a confirmation, and when to evaluate again. */
 
 import { undetectedSkewMs } from '../fleet/probe-clock.ts'
-import type { Confirmation, Effect, Location, MonitorRules } from './evidence.ts'
+import type { Confirmation, Effect, Location, Moment, MonitorRules } from './evidence.ts'
 import { isExtra, selfCheckWaitMs, type TestFact } from './verdict.ts'
-import { beganToFail, type CastVote, retestsOnItsOwn, testsSince } from './votes.ts'
+import { beganToFail, type CastVote, isGone, retestsOnItsOwn, testsSince } from './votes.ts'
 
 /** The time allowed for a result to arrive after the test's timeout. */
 export const reportGraceMs = 15_000
@@ -36,9 +36,9 @@ export function requestMissingVotes(
   confirmation: Confirmation,
   votes: readonly CastVote[],
   waiting: Waiting,
-  rules: MonitorRules,
-  nowMs: number,
+  moment: Moment,
 ): { confirmation: Confirmation; effects: Effect[]; wakeMs: number } {
+  const { rules, nowMs } = moment
   const failingMs = votes.flatMap(
     ({ location }) => beganToFail(location, confirmation.since_ms)?.started_ms ?? [],
   )
@@ -51,7 +51,7 @@ export function requestMissingVotes(
     waiting.incidentOpen ? nowMs + rules.open_period_s * 1000 : neverMs,
     waiting.deadlineMs,
     waiting.holdEndsMs ?? neverMs,
-    ...votes.flatMap((cast) => [askMs(cast), voteMayChangeMs(cast, round)]),
+    ...votes.flatMap((cast) => [askMs(cast), voteMayChangeMs(cast, round, moment)]),
   ]
   return {
     confirmation: { ...confirmation, asked },
@@ -175,10 +175,12 @@ function notRunAskMs(
 }
 
 /** When a vote may change without a new result: the probe may go offline, or its self-check may time out. */
-function voteMayChangeMs({ vote, reason, test }: CastVote, { incidentOpen, nowMs }: RoundContext): number {
+function voteMayChangeMs(cast: CastVote, { incidentOpen, nowMs }: RoundContext, moment: Moment): number {
+  const { vote, reason, test } = cast
   const selfCheckMs =
     reason === 'awaiting_proof' && test !== null ? test.finished_ms + selfCheckWaitMs : neverMs
-  const offlineMs = vote === 'missing' && !incidentOpen ? nowMs + probeRecheckMs : neverMs
+  const isAwaited = vote === 'missing' && !(incidentOpen && isGone(cast, moment))
+  const offlineMs = isAwaited ? nowMs + probeRecheckMs : neverMs
   return Math.min(selfCheckMs, offlineMs)
 }
 

@@ -1,7 +1,7 @@
 /** Confirms a suspected outage. A failing test starts it, and the votes or its deadline end it. */
 import { requestMissingVotes, resultWaitMs } from './confirmation-jobs.ts'
 import { otherRounds, roundMs } from './confirmation-round.ts'
-import { isBeyondConfirmation, isSeenByQuorum } from './corroboration.ts'
+import { isBeyondConfirmation, isSeenByQuorum, stillFails } from './corroboration.ts'
 import type {
   Confirmation,
   Effect,
@@ -15,6 +15,7 @@ import { greylistingHoldMs } from './greylisting.ts'
 import { hedge } from './hedge.ts'
 import { openEffect, outageAsKnown, withCorroboration } from './incident-opening.ts'
 import { decide, type Quorum } from './quorum.ts'
+import { awaitingSecondPass, requestSecondPass } from './second-pass.ts'
 import { lastPassMs, settleUpTo } from './settled.ts'
 import { assignSubstitutes } from './substitutes.ts'
 import {
@@ -23,10 +24,11 @@ import {
   decideWithoutAbsent,
   decisiveVotes,
   hardFailureLasted,
-  hasTooFewLocations,
   holdMs,
   rejectionsInsufficient,
+  remainingOf,
   tallyVotes,
+  tooFewRemain,
   viewOf,
 } from './votes.ts'
 
@@ -42,7 +44,8 @@ export function evaluateConfirmation(
   const others = otherRounds(state, substituted.confirmation, substituted.moment).map(resultOf)
   const down = [first, ...others].find(({ isDown }) => isDown)
   if (down !== undefined) return declareDown(state, down, moment)
-  if (isSettled(first.result)) {
+  const awaited = state.incident === null ? [] : awaitingSecondPass(first.votes, first.round.since_ms, rules)
+  if (isSettled(first.result) && awaited.length === 0) {
     const open = others.findLast(({ result }) => !isSettled(result))
     if (open === undefined) return settle(state, first.votes, first.result, moment)
     // The first round is decided. Continue with the one about failures that began later.
@@ -55,10 +58,11 @@ export function evaluateConfirmation(
     (cast): CastVote => (isFinal && cast.vote === 'fail' ? { ...cast, final: true } : cast),
   )
   const unconfirmed = (nowMs >= deadlineMs || isFinal) && state.incident === null
-  const open = unconfirmed ? newIncident('unconfirmed', round.since_ms, nowMs) : state.incident
+  const recovering = requestSecondPass(state.incident, isSettled(first.result) ? awaited : [], nowMs)
+  const open = unconfirmed ? newIncident('unconfirmed', round.since_ms, nowMs) : recovering.incident
   // Even if an incident is already open, wait for the round's deadline: a first failure must not alert.
-  const isDue = nowMs >= deadlineMs || state.incident?.witnessed === true
-  const witnessed = isFinal || (isDue && isSeenByQuorum(votes, rules.quorum))
+  const isSeen = nowMs >= deadlineMs && isSeenByQuorum(votes, rules.quorum)
+  const witnessed = isFinal || isSeen || (state.incident?.witnessed === true && stillFails(votes))
   const since = witnessed && state.reason === 'too_few_witnesses' ? { since_ms: round.since_ms } : {}
   const { incident, effects: corroborating } = withCorroboration(open, unconfirmed, votes, {
     witnessed,
@@ -67,7 +71,7 @@ export function evaluateConfirmation(
   // Another round may cover failures that began earlier, whose hold ends sooner.
   const holdEndsMs = held ? Math.min(...[first, ...others].flatMap(holdEndsOf(rules))) : null
   const waiting = { deadlineMs, holdEndsMs, incidentOpen: incident !== null }
-  const asking = requestMissingVotes(round, votes, waiting, rules, nowMs)
+  const asking = requestMissingVotes(round, votes, waiting, substituted.moment)
   const hedging = hedge(asking.confirmation.asked, moment)
   const opening = unconfirmed ? [openEffect('unconfirmed', round, moment, votes, witnessed)] : []
   const next = {
@@ -78,7 +82,11 @@ export function evaluateConfirmation(
   }
   return {
     state: withStatus(next, ...interimStatus(next, votes, held), nowMs),
-    effects: [...opening, ...corroborating, ...substituted.effects, ...asking.effects, ...hedging.effects],
+    effects: [
+      ...opening,
+      ...corroborating,
+      ...[substituted, recovering, asking, hedging].flatMap(({ effects }) => effects),
+    ],
     wake_ms: asking.wakeMs,
     votes: votes.map(viewOf),
   }
@@ -109,10 +117,13 @@ export function evaluateRound(round: Confirmation, moment: Moment): RoundResult 
     evidence.observing_since_ms + resultWaitMs(rules),
   )
   const inTime = decide(tallyVotes(votes), rules.quorum)
-  const result = inTime === 'open' && nowMs >= deadlineMs ? decideWithoutAbsent(votes, rules.quorum) : inTime
+  const remaining = remainingOf(votes, moment)
+  const allHaveVoted =
+    tooFewRemain(votes, moment) && remaining.length > 0 && remaining.every(({ vote }) => vote !== 'missing')
+  const isOver = allHaveVoted || nowMs >= deadlineMs
+  const result = inTime === 'open' && isOver ? decideWithoutAbsent(votes, rules.quorum) : inTime
   // The hold for hard failures also applies if there are too few locations for a quorum.
-  const allFail =
-    hasTooFewLocations(rules, evidence) && votes.length > 0 && votes.every(({ vote }) => vote === 'fail')
+  const allFail = allHaveVoted && remaining.every(({ vote }) => vote === 'fail')
   const decisive = decisiveVotes(votes, rules.quorum)
   const held = (result === 'down' || allFail) && !hardFailureLasted(decisive, round.since_ms, rules)
   const awaitsRetest = nowMs < deadlineMs && isRetestAwaited(votes, round)

@@ -3,13 +3,15 @@ import type { Moment } from './evidence.ts'
 import { type Ballot, tally } from './quorum.ts'
 import {
   type CastVote,
+  failingRun,
   hasLasted,
-  hasTooFewLocations,
   isAbsent,
   isRejection,
   isRetestOf,
+  remainingOf,
   sawFailure,
   testsSince,
+  tooFewRemain,
 } from './votes.ts'
 
 /** A quorum of independent locations saw a failure, with or without a self-check, and none saw a pass. */
@@ -24,20 +26,26 @@ export function isSeenByQuorum(votes: readonly CastVote[], quorum: number): bool
   return failing >= quorum && passing === 0
 }
 
+/** A location that leaves or returns takes nothing back of what the others have seen. */
+export const stillFails = (votes: readonly CastVote[]): boolean =>
+  votes.some(sawFailure) && !votes.some(({ vote }) => vote === 'pass')
+
 /**
- * No further vote can confirm the outage, because there are too few locations for the quorum or the only
- * probe is rejected, and every location with a usable result has failed twice and for long enough.
+ * No further vote can confirm the outage, because too few locations remain for the quorum or the only
+ * probe is rejected, and every location with a usable result has failed twice in a row and for long enough.
  */
 export function isBeyondConfirmation(votes: readonly CastVote[], sinceMs: number, moment: Moment): boolean {
-  const { rules, evidence } = moment
-  const usable = votes.filter((cast) => !isAbsent(cast) && (cast.vote !== 'abstain' || sawFailure(cast)))
+  const { rules } = moment
+  const usable = remainingOf(votes, moment).filter(
+    (cast) => !isAbsent(cast) && (cast.vote !== 'abstain' || sawFailure(cast)),
+  )
   const isLoneRejection = usable.length === 1 && usable.every(isRejection) && rules.quorum === 1
-  if (!isLoneRejection && !hasTooFewLocations(rules, evidence)) return false
+  if (!isLoneRejection && !tooFewRemain(votes, moment)) return false
   // A probe that passed its self-check for the first failure gets time to pass it for the second.
   const failedTwice = ({ location, test }: CastVote): boolean =>
     test !== null &&
     sawFailure(test) &&
-    testsSince(location, sinceMs).some(
+    testsSince(location, Math.max(sinceMs, failingRun(location).passBefore?.started_ms ?? 0)).some(
       (first) =>
         (first === test ? test.followed_up : isRetestOf(test, first, rules)) &&
         (first.reason === 'probe_unproven' || (first.reason === 'failed' && test.verdict !== 'waiting')),

@@ -13,17 +13,40 @@ import type { Span } from '../time/spans.ts'
 import { firstPassSince } from './blocked.ts'
 import type { Evidence, Location, LocationEvidence, Moment, MonitorRules, MonitorState } from './evidence.ts'
 import { independentCount } from './failure-domain.ts'
+import { isOffline } from './presence.ts'
 import type { Circumstances, TestFact } from './verdict.ts'
 import { isKnownSender, isPass, isProven, isRejectedWidely, verdictOf } from './verdict.ts'
-import { hasTooFewLocations, sawFailure } from './votes.ts'
+import { castVote, isGone, sawFailure } from './votes.ts'
 
 type Known = Pick<MonitorState, 'blocked' | 'incident'>
 
 export function applyVerdicts(state: Known, rules: MonitorRules, evidence: Evidence, nowMs: number): Moment {
+  const waivingAt = (isWaived: Waiver) => withAllVerdicts(state, rules, evidence, nowMs, isWaived)
+  if (!evidence.without_references) return waivingAt(() => false)
+  // Without a reference server, a re-test replaces the self-check if no other location has to agree, or can.
+  if (rules.quorum === 1) return waivingAt(() => true)
+  const strict = waivingAt(() => false)
+  const voters = strict.evidence.locations.filter((location) => mayVoteFail(location, strict))
+  if (independentCount(voters) >= rules.quorum) return strict
+  return waivingAt(({ probe_id }) => voters.some((voter) => voter.probe_id === probe_id))
+}
+
+type Waiver = (location: LocationEvidence) => boolean
+
+/** Includes a location that left after it had failed, so that no waived self-check completes a quorum. */
+function mayVoteFail(location: Location, moment: Moment): boolean {
+  const cast = castVote(location, 0, moment)
+  return cast.vote === 'pass' ? !isOffline(location, moment) : !isGone(cast, moment)
+}
+
+function withAllVerdicts(
+  state: Known,
+  rules: MonitorRules,
+  evidence: Evidence,
+  nowMs: number,
+  waivesSelfCheck: Waiver,
+): Moment {
   const rejections = rejectionPeriods(state, evidence)
-  // Without a reference server, a re-test replaces the self-check if no other location has to agree.
-  const waivesSelfCheck =
-    evidence.without_references && (rules.quorum === 1 || hasTooFewLocations(rules, evidence))
   const port_confirmed = independentCount(evidence.locations.filter(hasProvenOutage)) >= 2
   const withVerdicts = (
     location: LocationEvidence,
@@ -35,9 +58,9 @@ export function applyVerdicts(state: Known, rules: MonitorRules, evidence: Evide
         (at) => test.started_ms >= at.start_ms && test.started_ms < at.end_ms,
       )
       const self_check_waived =
-        Boolean(waivesSelfCheck) && !isProven(test) && !wasCutOff(location, test, evidence)
+        waivesSelfCheck(location) && !isProven(test) && !wasCutOff(location, test, evidence)
       // Otherwise servers that fail together would each cast doubt on the other's failure.
-      const network_confirmed = Boolean(waivesSelfCheck && test.network_ok)
+      const network_confirmed = waivesSelfCheck(location) && test.network_ok === true
       const circumstances = {
         rejects_all,
         self_check_waived,

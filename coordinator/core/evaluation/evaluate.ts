@@ -28,6 +28,7 @@ import {
   reportPastOutages,
   withDelayedResults,
 } from './past-outage.ts'
+import { withAbsences } from './presence.ts'
 import { rewound } from './rewind.ts'
 import { evaluateSteadyState } from './steady-state.ts'
 import { isPass } from './verdict.ts'
@@ -64,12 +65,14 @@ export const isSteadilyUp = ({
   hedge,
   late,
   blocked,
+  unusable,
 }: MonitorState): boolean =>
   decision === 'up' &&
   suspicion === null &&
   incident === null &&
   hedge === null &&
   late === null &&
+  unusable === undefined &&
   Object.keys(blocked).length === 0
 
 /** One evaluation step can trigger another (down → the incident's first step). This bounds the loop. */
@@ -98,7 +101,7 @@ export function evaluate(
   )
   const all = {
     ...evaluation,
-    state: { ...evaluation.state, blocked },
+    state: withAbsences({ ...evaluation.state, blocked }, moment),
     effects: [...evaluation.effects, ...effects],
   }
   const awaiting_proof = moment.evidence.locations.flatMap(({ probe_id, tests }) =>
@@ -196,7 +199,7 @@ export function resolveByHand(state: MonitorState, nowMs: number): MonitorState 
 }
 
 /** A paused monitor is not evaluated, even if results still arrive. */
-export const paused = (state: MonitorState, nowMs: number): MonitorState => ({
+export const paused = ({ unusable: _, ...state }: MonitorState, nowMs: number): MonitorState => ({
   ...(state.watched ? resolveByHand(state, nowMs) : state),
   blocked: {},
   reason: 'paused',

@@ -27,7 +27,7 @@ export type LocationEvidence<Test = TestFact> = {
   domain: FailureDomain
   /** The probe is currently assigned to the monitor. Otherwise it is a substitute for an offline one. */
   planned: boolean
-  /** The probe is offline: its link has been silent for more than a minute. */
+  /** The probe's link has been silent for more than a minute, or it can run no test. */
   lost: boolean
   assigned_ms: number
   /** Newest first: every test since the confirmation or incident began, and always the newest one. */
@@ -112,6 +112,10 @@ export type MonitorState = {
   blocked: Record<string, { since_ms: number; test_id: string; passed_elsewhere?: true }>
   /** By probe, the failed login that it was asked to retry after another location's success (logins.ts). */
   login_retries?: Record<string, LoginRetry>
+  /** How many assigned locations do not work, if any. Open dashboards are told when this changes. */
+  absent?: number
+  /** The connected probes that leave it without a quorum, for the operator's fault (presence.ts). */
+  unusable?: string[]
   /** Set when failures have arrived late and more may follow (past-outage.ts). */
   late: DelayedResults | null
   /** The root key was replaced by this one, and no test has passed since. */

@@ -3,17 +3,11 @@
 import { withStatus } from './confirmation.ts'
 import type { Effect, Evaluation, Moment, MonitorRules, MonitorState, OpenIncident } from './evidence.ts'
 import { independentCount } from './failure-domain.ts'
+import { isOffline, isWorking } from './presence.ts'
+import { hasPassedTwice } from './second-pass.ts'
 import { lastPassMs, settleUpTo } from './settled.ts'
-import { isPass, staleAfterMs } from './verdict.ts'
-import {
-  type CastVote,
-  isAbsent,
-  retestsOnItsOwn,
-  tallyVotes,
-  testsSince,
-  viewOf,
-  votesSince,
-} from './votes.ts'
+import { isPass } from './verdict.ts'
+import { type CastVote, retestsOnItsOwn, tallyVotes, testsSince, viewOf, votesSince } from './votes.ts'
 
 /** On a sign of recovery the other locations are asked at once, but not more often than this. */
 const recoveryAskMs = 10_000
@@ -48,16 +42,15 @@ export function evaluateIncident(state: MonitorState, incident: OpenIncident, mo
 }
 
 /**
- * Recovery does not wait for a location that has been offline until its last result is stale, or that the
- * target keeps from testing. Otherwise an incident with one location left would stay open forever.
+ * Recovery does not wait for a location that no longer works, or that the target keeps from testing.
+ * Otherwise an incident with one location left would stay open forever.
  */
-function isUnavailable(vote: CastVote, { rules, evidence, nowMs }: Moment): boolean {
+function isUnavailable(vote: CastVote, moment: Moment): boolean {
   if (vote.reason === 'sender_blocked' || vote.reason === 'never_passed_greylisting') return true
   // The responder may ignore this location, so its tests would still time out after the outage.
   if (vote.location.unanswered) return true
-  const { tests, assigned_ms } = vote.location
-  const reportedMs = Math.max(tests[0]?.finished_ms ?? 0, assigned_ms, evidence.observing_since_ms)
-  return isAbsent(vote) && nowMs > reportedMs + staleAfterMs(rules)
+  if (vote.vote === 'pass') return false
+  return vote.vote === 'fail' ? isOffline(vote.location, moment) : !isWorking(vote.location, moment)
 }
 
 /**
@@ -68,10 +61,7 @@ export function recovered(votes: CastVote[], openedMs: number, rules: MonitorRul
   const { failing, passing } = tallyVotes(votes.map(withEarlierFailure))
   if (passing === 0 || failing >= rules.quorum) return false
   if (independentVoteCount(votes) > 1) return passing >= 2
-  return votes.some(({ location, vote }) => {
-    const previous = testsSince(location, openedMs)[1]
-    return vote === 'pass' && previous !== undefined && isPass(previous.outcome)
-  })
+  return votes.some((vote) => hasPassedTwice(vote, openedMs))
 }
 
 /**

@@ -4,6 +4,7 @@
  * resolved in one commit, with one notification.
  */
 
+import { dayMs, hourMs } from '../../../common/durations.ts'
 import { evaluateRound, isSettled } from './confirmation.ts'
 import { probeRecheckMs, resultWaitMs } from './confirmation-jobs.ts'
 import { pastConfirmation } from './confirmation-round.ts'
@@ -84,13 +85,19 @@ const ongoingSinceMs = ({ incident }: MonitorState): number =>
  * A location that is offline, or has reconnected without a recent result, may still send delayed results.
  * They may belong to a known outage, or to one that no other location saw.
  */
-export const mayReportMore = ({ late }: MonitorState, { rules, evidence, nowMs }: Moment): boolean =>
+export const mayReportMore = ({ late }: MonitorState, moment: Moment): boolean =>
   late !== null &&
-  (hasOfflineLocation(evidence) ||
-    plannedOf(evidence).some(({ tests: [newest] }) => newest !== undefined && isStale(newest, rules, nowMs)))
+  awaitedLocations(late, moment).some(
+    ({ lost, tests: [newest] }) =>
+      lost || (newest !== undefined && isStale(newest, moment.rules, moment.nowMs)),
+  )
 
-const hasOfflineLocation = ({ locations }: Evidence): boolean =>
-  locations.some(({ planned, lost }) => planned && lost)
+/** A probe that has been silent for a day may never return, so it gets only an hour more than the others. */
+const awaitedLocations = ({ seen_ms }: DelayedResults, { evidence, nowMs }: Moment): LocationEvidence[] =>
+  plannedOf(evidence).filter(
+    ({ tests: [newest], assigned_ms }) =>
+      nowMs < Math.max(seen_ms + hourMs, (newest?.finished_ms ?? assigned_ms) + dayMs),
+  )
 
 /**
  * Finds the first moment at which the unsettled failures would have made a quorum, or null. Tests before
@@ -254,7 +261,7 @@ export function evaluateDelayedResults(
   const next = withDelayedResults(reported, moment)
   if (next.late === null) return { state: next, effects, wake_ms: null }
   const isAwaited = ongoing === null && findPastOutage(next, rules, evidence) !== null
-  if (isAwaited || hasOfflineLocation(evidence) || nowMs < deadlineMs)
+  if (isAwaited || awaitedLocations(late, moment).some(({ lost }) => lost) || nowMs < deadlineMs)
     return { state: next, effects, wake_ms: Math.max(deadlineMs, nowMs + probeRecheckMs) }
   const settled =
     ongoing === null ? settleKnown(next, evidence) : settleUpTo(ongoing.since_ms - 1, next, evidence)

@@ -1,26 +1,26 @@
 /**
- * Evaluates a monitor without an open confirmation, from the latest verdicts. It also checks that enough
- * independent locations still report, because missing results do not mean that mail works.
+ * Evaluates a monitor without an open confirmation, from the latest verdicts. It also checks that some
+ * location still reports, because missing results do not mean that mail works.
  */
-import { batchAgeMsMax, clockToleranceMs } from '../../../common/limits.ts'
 import { newIncident, withStatus } from './confirmation.ts'
 import { isSeenByQuorum } from './corroboration.ts'
 import type {
   Effect,
   Evaluation,
-  Evidence,
   Location,
   Moment,
-  MonitorRules,
   MonitorState,
+  OpenIncident,
+  VoteView,
 } from './evidence.ts'
 import { independentLocations } from './failure-domain.ts'
-import { greylistingHoldMs } from './greylisting.ts'
 import { hedge } from './hedge.ts'
 import { lastGoodMs, withCorroboration } from './incident-opening.ts'
 import { evaluateDelayedResults } from './past-outage.ts'
-import { currentUntilMs, latestVerdict, staleAfterMs, type Verdict } from './verdict.ts'
-import { castVote, plannedOf, viewOf } from './votes.ts'
+import { abstains, freshUntilMs, isOffline, lastUsableResultMs } from './presence.ts'
+import { awaitingSecondPass, requestSecondPass } from './second-pass.ts'
+import { latestVerdict, staleAfterMs, type Verdict } from './verdict.ts'
+import { castVote, plannedOf, viewOf, votesSince } from './votes.ts'
 
 export function evaluateSteadyState(state: MonitorState, moment: Moment): Evaluation {
   const { rules, evidence, nowMs } = moment
@@ -30,9 +30,15 @@ export function evaluateSteadyState(state: MonitorState, moment: Moment): Evalua
   // person has resolved such an incident. An open incident ends only when results arrive again.
   const graceFromMs =
     state.incident === null ? Math.max(evidence.observing_since_ms, state.settled_all_ms) : null
-  const independent = currentIndependentLocations(graceFromMs, moment)
-  const staleMs = quorumIsFreshUntil(independent, rules, evidence, graceFromMs)
-  if (nowMs > staleMs) return evaluateMissingResults(next, independent.length, hedging.effects, moment)
+  const independent = currentIndependentLocations(state, graceFromMs, moment)
+  const vacantUntilMs = graceFromMs === null ? 0 : graceFromMs + staleAfterMs(rules)
+  const untilMs = independent.length === 0 ? [vacantUntilMs] : independent.map((one) => one.freshUntilMs)
+  const freshMs = untilMs.filter((atMs) => nowMs <= atMs).toSorted((a, b) => b - a)
+  if (freshMs.length === 0) return evaluateMissingResults(next, independent.length, hedging.effects, moment)
+  const waiting = state.incident && awaitSecondPass(next, state.incident, hedging.effects, moment)
+  if (waiting) return waiting
+  // Look again when the quorum would be lost or, without one, the next location.
+  const staleMs = Math.min(...freshMs.slice(0, rules.quorum))
 
   const delayed = evaluateDelayedResults(next, moment)
   // The reason explains why the status was set, so it is kept while the status is unchanged.
@@ -54,31 +60,26 @@ export function evaluateSteadyState(state: MonitorState, moment: Moment): Evalua
     ).length
   // After a manual resolve, all locations may still be failing. The next failing test starts a confirmation.
   if (count('fail') > 0 && count('pass', 'slow') > 0) return decided('partial', 'some_vantages_pass')
-  if (count('slow') >= rules.quorum) return decided('slow', 'mail_is_slow')
+  if (count('slow') >= Math.min(rules.quorum, freshMs.length)) return decided('slow', 'mail_is_slow')
   return decided('up', 'all_well')
 }
 
-type IndependentLocation = { verdicts: Set<Verdict>; freshUntilMs: number }
-
-/**
- * Until when a quorum of independent locations has fresh results. If there are too few locations, no outage
- * could be confirmed, and vacancies are tolerated for `staleAfterMs` after the last assignment. The quorum
- * itself is never lowered.
- */
-function quorumIsFreshUntil(
-  independent: readonly IndependentLocation[],
-  rules: MonitorRules,
-  evidence: Evidence,
-  graceFromMs: number | null,
-): number {
-  const assigned = plannedOf(evidence).map(({ assigned_ms }) => assigned_ms)
-  const filledUntilMs = graceFromMs === null ? 0 : Math.max(graceFromMs, ...assigned) + staleAfterMs(rules)
-  const vacant = Array.from({ length: Math.max(0, rules.quorum - independent.length) }, () => filledUntilMs)
-  const untilMs = [...independent.map(({ freshUntilMs }) => freshUntilMs), ...vacant].toSorted(
-    (a, b) => b - a,
-  )
-  return untilMs[rules.quorum - 1] ?? filledUntilMs
+/** Null if the incident can end. */
+function awaitSecondPass(
+  state: MonitorState,
+  open: OpenIncident,
+  asking: Effect[],
+  moment: Moment,
+): Evaluation | null {
+  const { rules, nowMs } = moment
+  const awaited = awaitingSecondPass(votesSince(open.since_ms, moment), open.since_ms, rules)
+  if (awaited.length === 0) return null
+  const { incident, effects } = requestSecondPass(open, awaited, nowMs)
+  const wake_ms = nowMs + rules.open_period_s * 1000
+  return { state: { ...state, incident }, effects: [...asking, ...effects], wake_ms, votes: [] }
 }
+
+type IndependentLocation = { verdicts: Set<Verdict>; freshUntilMs: number }
 
 function byIndependentLocation(planned: readonly Location[]): Location[][] {
   const group = independentLocations(planned.map((location) => location.domain))
@@ -87,55 +88,23 @@ function byIndependentLocation(planned: readonly Location[]): Location[][] {
 
 /** For each assigned independent location: its latest verdicts, and until when one of them is fresh. */
 function currentIndependentLocations(
+  { decision }: MonitorState,
   graceFromMs: number | null,
-  { rules, evidence, nowMs }: Moment,
+  moment: Moment,
 ): IndependentLocation[] {
-  const reportedMs = (location: Location): number => {
-    const resultMs = agesFromMs(location, rules)
-    if (graceFromMs === null) return resultMs
-    return Math.max(resultMs, startsByMs(location, evidence), admittedByMs(location), graceFromMs)
+  const { rules, evidence, nowMs } = moment
+  const verdictOf = (location: Location): Verdict => {
+    const { verdict } = latestVerdict(location.tests[0] ?? null, rules, nowMs)
+    // An offline probe cannot report that its failure has ended, so that makes no monitor `partial`.
+    return verdict === 'fail' && decision !== 'partial' && isOffline(location, moment) ? 'no_data' : verdict
   }
   return byIndependentLocation(plannedOf(evidence)).map((locations) => ({
-    verdicts: new Set(
-      locations.map((location) => latestVerdict(location.tests[0] ?? null, rules, nowMs).verdict),
-    ),
-    freshUntilMs: Math.max(...locations.map(reportedMs)) + staleAfterMs(rules),
+    verdicts: new Set(locations.map(verdictOf)),
+    freshUntilMs: Math.max(...locations.map((location) => freshUntilMs(location, graceFromMs, moment))),
   }))
 }
 
-/** When a server that greylists this location as a new sender should let it pass. */
-function admittedByMs({ assigned_ms, address_since_ms, tests: [newest] }: Location): number {
-  if (newest?.reason !== 'never_passed_greylisting') return 0
-  return Math.max(assigned_ms, address_since_ms ?? 0) + greylistingHoldMs(newest)
-}
-
-/** A probe's clock can be this far behind without its results being rejected. */
-const clockLagMsMax = batchAgeMsMax + clockToleranceMs
-
-/**
- * From when a location's first test is expected. A replacement probe follows its own clock, whose lag is
- * unknown until its first result.
- */
-function startsByMs({ assigned_ms, lost, tests }: Location, evidence: Evidence): number {
-  const isReplacement = plannedOf(evidence).some((other) => other.assigned_ms < assigned_ms)
-  const hasTested = (tests[0]?.finished_ms ?? 0) >= assigned_ms
-  return isReplacement && !lost && !hasTested ? assigned_ms + clockLagMsMax : assigned_ms
-}
-
-/**
- * The time from which a location's last usable result ages. A test that abstains is not usable, but a single
- * one is tolerated: the location gets one more interval, counted from its last passing test.
- */
-const agesFromMs = (location: Location, rules: MonitorRules): number =>
-  (lastUsableResultMs(location) ?? 0) + (abstains(location) ? rules.period_s * 1000 : 0)
-
-/** The end of the newest test or, if that abstains, the start of the last passing one. Or null. */
-const lastUsableResultMs = (location: Location): number | null =>
-  (abstains(location) ? location.passed_ms : location.tests.slice(0, 1).map(currentUntilMs)[0]) ?? null
-
-const abstains = ({ tests }: Location): boolean => tests[0]?.verdict === 'abstain'
-
-/** Too few locations have usable results. The monitor becomes `unconfirmed`, and the operator is alerted. */
+/** No location has usable results. The monitor becomes `unconfirmed`, and the operator is alerted. */
 function evaluateMissingResults(
   state: MonitorState,
   independentCount: number,
@@ -145,21 +114,18 @@ function evaluateMissingResults(
   const { rules, evidence, nowMs } = moment
   const planned = plannedOf(evidence)
   const tooFew = independentCount < rules.quorum
-  // Show the operator the locations that abstain or, if there are too few locations, all of them.
-  const shown = planned.filter((location) => tooFew || abstains(location))
-  const cast = (locations: readonly Location[]) =>
-    locations.map((location) => castVote(location, 0, { rules, nowMs }))
-  const votes = cast(shown).map(viewOf)
+  const cast = planned.map((location) => castVote(location, 0, moment))
+  const votes = cast.map((vote) => (abstains(vote.location) ? viewOf(vote) : silentVote(vote.location)))
   const wake_ms = nowMs + rules.open_period_s * 1000
-  const reason = votes.length > 0 ? 'tests_say_nothing' : 'no_fresh_results'
+  const reason = planned.some(abstains) ? 'tests_say_nothing' : 'no_fresh_results'
   const unconfirmed = withStatus(state, 'unconfirmed', tooFew ? 'too_few_witnesses' : reason, nowMs)
-  const witnessed = isSeenByQuorum(cast(planned), rules.quorum)
+  const witnessed = isSeenByQuorum(cast, rules.quorum)
   if (state.incident !== null) {
-    const { incident, effects } = withCorroboration(state.incident, false, cast(planned), { witnessed })
+    const { incident, effects } = withCorroboration(state.incident, false, cast, { witnessed })
     return { state: { ...unconfirmed, incident }, effects: [...effects, ...asking], wake_ms, votes }
   }
   // The previous status was based on results, so the gap cannot have begun before it.
-  const since_ms = Math.max(missingSinceMs(planned, rules, nowMs), state.decision_since_ms)
+  const since_ms = Math.max(missingSinceMs(planned, nowMs), state.decision_since_ms)
   const known = { since_ms, last_good_ms: lastGoodMs(moment, since_ms), witnessed, votes }
   return {
     state: { ...unconfirmed, incident: { ...newIncident('unconfirmed', since_ms, nowMs), witnessed } },
@@ -169,14 +135,17 @@ function evaluateMissingResults(
   }
 }
 
-/**
- * Since when fewer than a quorum of independent locations have had usable results. A location without any
- * counts from its assignment.
- */
-function missingSinceMs(planned: readonly Location[], rules: MonitorRules, nowMs: number): number {
-  const reportedMs = (location: Location): number => lastUsableResultMs(location) ?? location.assigned_ms
-  const reported = byIndependentLocation(planned)
-    .map((locations) => Math.max(...locations.map(reportedMs)))
-    .toSorted((a, b) => b - a)
-  return Math.min(reported[rules.quorum - 1] ?? nowMs, nowMs)
+const silentVote = ({ probe_id, region, tests }: Location): VoteView => ({
+  probe_id,
+  region,
+  vote: 'missing',
+  reason: tests.length === 0 ? 'no_test_yet' : 'stale',
+  outcome: null,
+  test_id: null,
+})
+
+/** The time of the last usable result. A location without any counts from its assignment. */
+function missingSinceMs(planned: readonly Location[], nowMs: number): number {
+  const reportedMs = planned.map((location) => lastUsableResultMs(location) ?? location.assigned_ms)
+  return planned.length === 0 ? nowMs : Math.min(Math.max(...reportedMs), nowMs)
 }

@@ -14,6 +14,7 @@ import type {
 } from './evidence.ts'
 import { independentCount } from './failure-domain.ts'
 import { greylistingHoldMs } from './greylisting.ts'
+import { abstains, isOffline, isWorking } from './presence.ts'
 import { type Ballot, decide, type Quorum, quorumFails, type Tally, tally } from './quorum.ts'
 import {
   currentUntilMs,
@@ -95,24 +96,25 @@ export const isRetestOf = (test: TestFact, earlier: TestFact, rules: MonitorRule
  * offline location only until that location reports again.
  *
  * In mode `seed`, the location that failed first needs a re-test. So does any location whose self-check was
- * waived, and every location if there are too few for a quorum.
+ * waived, and every location if too few remain for a quorum.
  */
 export function confirmationVotes(confirmation: Confirmation, moment: Moment): CastVote[] {
   const { rules, evidence } = moment
   const substitutes = new Set(Object.values(confirmation.substitutes))
-  const isAlone = hasTooFewLocations(rules, evidence)
-  return evidence.locations
+  const cast = (location: Location, isAlone: boolean): CastVote => {
+    const isFirst = effectiveMode(rules) === 'seed' && location.probe_id === confirmation.first_probe_id
+    return castVote(
+      location,
+      confirmation.since_ms,
+      moment,
+      (test) => isFirst || isAlone || !!test.self_check_waived,
+    )
+  }
+  const votes = evidence.locations
     .filter((location) => location.planned || substitutes.has(location.probe_id))
-    .map((location) => {
-      const isFirst = effectiveMode(rules) === 'seed' && location.probe_id === confirmation.first_probe_id
-      return castVote(
-        location,
-        confirmation.since_ms,
-        moment,
-        (test) => isFirst || isAlone || !!test.self_check_waived,
-      )
-    })
+    .map((location) => cast(location, false))
     .filter((vote) => !isAbsent(vote) || confirmation.substitutes[vote.probe_id] === undefined)
+  return tooFewRemain(votes, moment) ? votes.map(({ location }) => cast(location, true)) : votes
 }
 
 /** The locations that are assigned to the monitor, without substitutes. */
@@ -123,8 +125,24 @@ export const plannedOf = <T>({ locations }: Evidence<T>): LocationEvidence<T>[] 
 export const votesSince = (sinceMs: number, moment: Moment): CastVote[] =>
   plannedOf(moment.evidence).map((location) => castVote(location, sinceMs, moment))
 
-export const hasTooFewLocations = (rules: MonitorRules, evidence: Evidence): boolean =>
-  independentCount(plannedOf(evidence)) < rules.quorum
+/**
+ * The location has no vote, and none can be expected. One whose failures only lack a self-check is not gone:
+ * the same fault of ours may affect all probes, and must not leave the decision to the last of them.
+ */
+export function isGone({ vote, location }: CastVote, moment: Moment): boolean {
+  if (vote === 'pass' || vote === 'fail' || isWorking(location, moment)) return false
+  const [newest] = location.tests
+  const isUnproven =
+    newest !== undefined && sawFailure(newest) && !isStale(newest, moment.rules, moment.nowMs)
+  return !isUnproven || isOffline(location, moment)
+}
+
+export const remainingOf = (votes: readonly CastVote[], moment: Moment): CastVote[] =>
+  votes.filter((vote) => !isGone(vote, moment))
+
+/** No quorum can come about, because too few locations are assigned or too many are gone. */
+export const tooFewRemain = (votes: readonly CastVote[], moment: Moment): boolean =>
+  independentCount(remainingOf(votes, moment).map(({ location }) => location)) < moment.rules.quorum
 
 /** A location's failures since its last pass, newest first, and that pass if it is known. */
 export function failingRun({ tests }: Location): { failures: TestFact[]; passBefore: TestFact | null } {
@@ -162,18 +180,20 @@ export const sawFailure = ({ reason }: Pick<VoteView, 'reason'>): boolean =>
 export const tallyVotes = (votes: readonly CastVote[]): Tally =>
   tally(votes.map((vote): Ballot => ({ domain: vote.location.domain, vote: vote.vote })))
 
+/** Its failure awaits a re-test, or a self-check that its probe has not already failed. */
+const isAboutToFail = (cast: CastVote): boolean =>
+  !cast.location.lost && sawFailure(cast) && !abstains(cast.location)
+
 /**
- * The decision at the deadline, without waiting for offline locations. The others decide if they are enough
- * for a quorum, and if none fails or the missing votes could not make the result `down`. Otherwise it stays
- * open.
+ * The decision without the votes that have stayed out. The others decide if none of them fails, or if the
+ * missing votes could not make the result `down`. Otherwise it stays open.
  */
 export function decideWithoutAbsent(votes: readonly CastVote[], quorum: number): Quorum {
-  const present = votes.filter((vote) => !isAbsent(vote))
-  const { failing, passing } = tallyVotes(present)
-  if (failing + passing < quorum) return 'open'
-  const atWorst = tallyVotes(votes.map((vote) => (isAbsent(vote) ? { ...vote, vote: 'fail' } : vote)))
-  if (failing > 0 && decide(atWorst, quorum) === 'down') return 'open'
-  return decide(tallyVotes(present), quorum)
+  const staysOut = (cast: CastVote) => cast.vote === 'missing' && !isAboutToFail(cast)
+  const present = tallyVotes(votes.filter((vote) => !staysOut(vote)))
+  const atWorst = tallyVotes(votes.map((vote) => (staysOut(vote) ? { ...vote, vote: 'fail' } : vote)))
+  if (present.failing > 0 && decide(atWorst, quorum) === 'down') return 'open'
+  return decide(present, quorum)
 }
 
 /** A service check fails at once with these outcomes, whereas a test message is retried until its timeout. */

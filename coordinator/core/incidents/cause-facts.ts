@@ -59,6 +59,9 @@ export type CauseFacts = {
   late_ms?: number | undefined
   /** The regions that pass. */
   passing?: readonly string[] | undefined
+  /** If there is no quorum: the names of the probes without a result, and of those whose result abstains. */
+  silent?: readonly string[] | undefined
+  uncounted?: readonly string[] | undefined
   finding?: Explanation | undefined
 }
 

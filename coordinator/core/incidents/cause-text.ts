@@ -9,9 +9,17 @@ import { vanishedText } from './unknown-address.ts'
 
 /** `knownHost`: a server that the surrounding text has already named. */
 export function causeText(facts: CauseFacts, knownHost?: string): string {
-  const text = explained(facts, knownHost)
+  const text = [explained(facts, knownHost), ...missingVotes(facts)].join('; ')
   return facts.doubt === undefined ? text : `${doubts[facts.doubt]}: ${text}`
 }
+
+const probesNamed = (names: readonly string[]): string =>
+  `${names.length === 1 ? 'probe' : 'probes'} ${names.join(', ')}`
+
+const missingVotes = ({ code, silent, uncounted }: CauseFacts): string[] => [
+  ...(uncounted ? [`not counted: ${probesNamed(uncounted)}`] : []),
+  ...(silent && code !== 'no_results' ? [`no results from ${probesNamed(silent)}`] : []),
+]
 
 /** For an SMS that has no room for what a reporter has seen. Undefined for any other cause. */
 export const briefCauseText = ({ finding }: CauseFacts): string | undefined =>
@@ -54,7 +62,7 @@ const directions = { incoming: 'incoming', outgoing: 'outgoing', both: 'both dir
 
 /** The order is event, server response, host, so that truncation removes the host name first. */
 const sentences: Record<CauseCode, (facts: CauseFacts, knownHost?: string) => string> = {
-  no_results: () => 'no results from any probe',
+  no_results: ({ silent }) => `no results from ${silent ? probesNamed(silent) : 'any probe'}`,
   too_few_passing: ({ passing = [] }) =>
     `only ${passing.join(', ')} reporting, too few for a quorum: add a location`,
   mail_returns: () => 'mail returns',

@@ -7,6 +7,7 @@ import {
   type ResultDetail,
 } from '../../../common/wire/results.ts'
 import type { VoteView } from '../evaluation/evidence.ts'
+import { isPass } from '../evaluation/verdict.ts'
 import { releasedCauseFacts } from '../text/released-wording.ts'
 import type { CauseCode, CauseFacts, Doubt } from './cause-facts.ts'
 import { causeText, hasSentence } from './cause-text.ts'
@@ -38,7 +39,11 @@ export const causeFactsOf = ({ facts, text }: Cause): CauseFacts =>
   facts !== undefined && hasSentence(facts) ? facts : releasedCauseFacts(text)
 
 /** For messages that state the doubt themselves. */
-export const withoutDoubt = (cause: Cause): CauseFacts => ({ ...causeFactsOf(cause), doubt: undefined })
+export const withoutDoubt = (cause: Cause): CauseFacts => ({
+  ...causeFactsOf(cause),
+  doubt: undefined,
+  uncounted: undefined,
+})
 
 export const isRelayCap = (cause: Cause): boolean => causeFactsOf(cause).code === 'relay_cap'
 
@@ -54,7 +59,7 @@ export const publicCause = ({ outcome, place, text }: Cause): Pick<Cause, 'outco
  * uses those that do not count.
  */
 export function leadingFailures(votes: readonly VoteView[]): VoteView[] {
-  const others = votes.filter((vote) => vote.outcome !== null && vote.vote !== 'pass')
+  const others = votes.filter((vote) => vote.outcome !== null && !isPass(vote.outcome))
   const counted = others.filter((vote) => vote.vote === 'fail')
   const failing = counted.length > 0 ? counted : others
   const alike = (outcome: Outcome | null) => failing.filter((vote) => vote.outcome === outcome)
@@ -100,6 +105,26 @@ export function describeCause(
   const doubt = failure.stage === 'our_side' ? undefined : isLeftOut ? 'not_in_forward' : doubts[vote.reason]
   return worded(outcome, 'our_side', { ...facts, doubt })
 }
+
+/**
+ * Names the probes whose votes are lacking. A customer knows them from the monitor's verdicts, but is not
+ * told what is wrong with them. `names` is keyed by probe id.
+ */
+export function withMissingVotes(
+  cause: Cause,
+  votes: readonly VoteView[],
+  names: ReadonlyMap<string, string>,
+): Cause {
+  const namesOf = (some: readonly VoteView[]) =>
+    some.length === 0 ? undefined : some.map(({ probe_id, region }) => names.get(probe_id) ?? region)
+  const silent = namesOf(votes.filter(({ reason }) => reason === 'no_test_yet' || reason === 'stale'))
+  // A sole location's cause is already about that probe.
+  const uncounted = namesOf(votes.filter(({ vote }) => vote === 'abstain' && votes.length > 1))
+  return worded(cause.outcome, cause.place, { ...causeFactsOf(cause), silent, uncounted })
+}
+
+export const lacksQuorum = (votes: readonly VoteView[], quorum: number): boolean =>
+  new Set(votes.flatMap(({ vote, region }) => (vote === 'fail' ? region : []))).size < quorum
 
 /** The cause of a single test, outside any incident. */
 export function causeOfTest(test: TestEvidence, timeoutS: number): Cause {

@@ -47,6 +47,7 @@ export type Silence = {
   extra_ms: number
   /** Its time to alert may be stated again now, but did not apply throughout. */
   was_unconfirmed: boolean
+  period_s: number
 }
 
 /** As documented in docs/internals/evaluation-rules.md. */
@@ -72,7 +73,7 @@ export function silencesOf(
       runningMs,
       chosenUntilMs(suspect, windows, since_ms, nowMs),
     )
-    if (from_ms <= nowMs) silences.push({ kind, since_ms, from_ms, extra_ms, was_unconfirmed })
+    if (from_ms <= nowMs) silences.push({ kind, since_ms, from_ms, extra_ms, was_unconfirmed, period_s })
   }
   if (failures !== null && !suspect.is_accounted_for)
     add('failing', failures.first.at_ms, Math.max(waitMsOf(failures.first), waitMsOf(failures.newest)))
@@ -86,14 +87,16 @@ export function silencesOf(
 export type StatedTime = { now_s: number | null; contract_s: number }
 
 export function deadlineMs(
-  { kind, from_ms, extra_ms, was_unconfirmed }: Silence,
+  { kind, from_ms, extra_ms, was_unconfirmed, period_s }: Silence,
   stated: StatedTime,
   marginMs: number,
 ): number {
   if (kind === 'no_results') return from_ms + extra_ms + marginMs
   const limitMs = (stated.now_s ?? stated.contract_s) * 1000 + marginMs
   const isStated = stated.now_s !== null && !was_unconfirmed
-  return from_ms + extra_ms + (isStated ? limitMs : Math.max(limitMs, withoutStatedTimeMs))
+  // The only location that works may pass a whole interval after another has failed.
+  const unstatedMs = Math.max(limitMs, withoutStatedTimeMs, period_s * 1000 + marginMs)
+  return from_ms + extra_ms + (isStated ? limitMs : unstatedMs)
 }
 
 export const checkIntervalMs = (marginMs: number): number => Math.min(5 * minuteMs, marginMs / 3)

@@ -1,6 +1,13 @@
 import type { VoteView } from '../../core/evaluation/evidence.ts'
 import { legRunOf, readLegs, windowMs } from '../../core/history/legs.ts'
-import { type Cause, clearestFailure, describeCause, leadingFailures } from '../../core/incidents/cause.ts'
+import {
+  type Cause,
+  clearestFailure,
+  describeCause,
+  lacksQuorum,
+  leadingFailures,
+  withMissingVotes,
+} from '../../core/incidents/cause.ts'
 import { type Delay, delayOf } from '../../core/incidents/delay.ts'
 import { type CauseEvidence, explainCause, otherMonitors } from '../../core/incidents/explain.ts'
 import { ownCustomerId } from '../../core/operations/built-in.ts'
@@ -9,6 +16,7 @@ import { type DatedEvidence, readTestEvidence } from '../../store/history/result
 import type { ClaimedMonitor } from '../../store/incidents/evaluation.ts'
 import { readIncidents } from '../../store/incidents/incident-log.ts'
 import { readMembers } from '../../store/incidents/mail-systems.ts'
+import { readProbeNames } from '../../store/incidents/probe-names.ts'
 import { readReporters } from '../../store/incidents/reported-tests.ts'
 import { readLastPasses } from '../../store/incidents/servers.ts'
 import type { Transaction } from '../context.ts'
@@ -35,7 +43,10 @@ export async function findCauses<T extends Voted & { before?: Cause | undefined 
   const viaBackup = sending.filter(({ voted }) =>
     [...voted.tests.values()].some(({ detail }) => detail.preferred_mx),
   )
-  const [reportersOf, lastPassOf, membersOf] = await Promise.all([
+  const isUnconfirmed = ({ votes, monitor }: Voted) => lacksQuorum(votes, monitor.rules.quorum)
+  const probeIds = all.filter(isUnconfirmed).flatMap(({ votes }) => votes.map(({ probe_id }) => probe_id))
+  const [names, reportersOf, lastPassOf, membersOf] = await Promise.all([
+    readProbeNames(tx.sql, probeIds),
     readReporters(tx.sql, sending),
     readLastPasses(tx.sql, viaBackup),
     readMembers(
@@ -48,7 +59,8 @@ export async function findCauses<T extends Voted & { before?: Cause | undefined 
     const { monitor, votes, tests, before } = voted
     const { kind, target, port, now_ms, mail_system_id, system_name } = monitor
     const passing = new Set(votes.flatMap(({ vote, region }) => (vote === 'pass' ? [region] : [])))
-    const plain = describeCause(failures, tests, monitor.rules.timeout_s, [...passing])
+    const described = describeCause(failures, tests, monitor.rules.timeout_s, [...passing])
+    const plain = isUnconfirmed(voted) ? withMissingVotes(described, votes, names) : described
     const { vote, test, failure } = clearestFailure(failures, tests) ?? {}
     if (!vote || !test || !failure) return { ...voted, cause: plain }
     const members = port === null && mail_system_id !== null ? membersOf(mail_system_id) : []

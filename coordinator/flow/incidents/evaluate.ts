@@ -62,7 +62,9 @@ export async function evaluateMonitors(tx: Transaction, claimed: readonly OfMoni
   if (mail_system_ids.length > 0) await testEarly(tx, { mail_system_ids })
   await announceDecisions(
     tx,
-    all.filter(({ monitor, state }) => state.decision !== monitor.decision),
+    all.filter(
+      ({ monitor, state }) => state.decision !== monitor.decision || state.absent !== monitor.state.absent,
+    ),
   )
 }
 
@@ -110,6 +112,7 @@ async function announceDecisions({ sql, logger }: Transaction, changed: readonly
   )
   for (const evaluated of changed) {
     const { monitor, state } = evaluated
+    if (state.decision === monitor.decision) continue
     logger.info(
       {
         monitor: monitor.monitor_id,

@@ -4,6 +4,7 @@ import { isService } from '../../../common/monitor-types/kinds.ts'
 import { amount, several } from '../../core/text/numbers.ts'
 import type { Monitor, MonitorCertificate } from '../api/resources.ts'
 import { modeNames, targetName, tlsNote } from './kinds.ts'
+import { locationsNow } from './locations.ts'
 import { seconds, timeOf } from './time.ts'
 
 export type Fact = { term: string; value: string; note: string | null }
@@ -16,8 +17,6 @@ const modes: Record<Monitor['mode'], string> = {
 
 export function monitorFacts(monitor: Monitor, nowMs: number): Fact[] {
   const { kind, target } = monitor
-  const locations = monitor.vantages === 1 ? '1 location' : `each of ${monitor.vantages} locations`
-  const spacingS = monitor.vantages > 1 ? Math.round(monitor.period_s / monitor.vantages) : null
   return [
     {
       term: 'Target',
@@ -27,11 +26,7 @@ export function monitorFacts(monitor: Monitor, nowMs: number): Fact[] {
     ...serviceFacts(monitor),
     ...mailboxFacts(monitor),
     ...outgoingFacts(monitor),
-    {
-      term: 'Interval',
-      value: `every ${seconds(monitor.period_s)} from ${locations}`,
-      note: spacingS === null ? null : `staggered: one test every ${seconds(spacingS)}`,
-    },
+    intervalFact(monitor),
     ...(isService(kind) ? [] : [volumeFact(monitor)]),
     {
       term: 'Latency threshold',
@@ -172,6 +167,23 @@ function serviceFacts({ kind, target }: Monitor): Fact[] {
     ...loginFacts(target),
     ...limits,
   ]
+}
+
+function intervalFact(monitor: Monitor): Fact {
+  const { vantages, period_s } = monitor
+  const working = locationsNow(monitor)
+  const every = `every ${seconds(period_s)}`
+  if (working < vantages)
+    return {
+      term: 'Interval',
+      value: `${every} from ${working} of ${several(vantages, 'location')}`,
+      note: null,
+    }
+  return {
+    term: 'Interval',
+    value: `${every} from ${vantages === 1 ? '1 location' : `each of ${vantages} locations`}`,
+    note: vantages === 1 ? null : `staggered: one test every ${seconds(Math.round(period_s / vantages))}`,
+  }
 }
 
 const connectionNote = (target: Monitor['target']): string =>

@@ -87,8 +87,11 @@ function missingLocations({ vantages, verdicts }: Monitor): string {
   return `only ${verdicts.length} of ${vantages} locations have a probe`
 }
 
-function tooFewLocations({ vantages, quorum, verdicts }: Monitor): string {
-  const consequence = 'A failed test or missing results are reported as unconfirmed.'
+function tooFewLocations({ vantages, quorum, verdicts, working_vantages }: Monitor): string {
+  const consequence =
+    vantages > 1 && working_vantages > 0
+      ? 'Two failed tests at each remaining one are reported as MAYBE DOWN.'
+      : 'A failed test or missing results are reported as unconfirmed.'
   if (vantages === 1)
     return `the location ${verdicts.length === 0 ? 'has no probe' : 'is not working'}. ${consequence}`
   return `fewer than the required ${quorum} independent locations are working. ${consequence}`

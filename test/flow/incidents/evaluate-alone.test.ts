@@ -58,14 +58,14 @@ test('one probe for a quorum of two: MAYBE DOWN after the second failure', async
   expect(await toCustomer(monitor)).toEqual([expect.stringMatching(/^MAYBE DOWN .*connection refused by mx/)])
 })
 
-test('also if an incident about missing locations was already open, and it counts from the start of the outage', async () => {
+test('also after an incident about missing results, and it counts from the start of the outage', async () => {
   const monitor = await alone({ vantages: 3, quorum: 2 })
   await own.admin`update assignments set assigned_at = now() - interval '1 day'`
-  await tell(monitor, 'eu', { outcome: 'slow', agoS: 900 })
+  await tell(monitor, 'eu', { outcome: 'slow', agoS: 9000 })
   expect((await monitor.state()).state.reason).toBe('too_few_witnesses')
   await failsTwice(monitor, stopped)
   expect(await toCustomer(monitor)).toEqual([expect.stringMatching(/^MAYBE DOWN /)])
-  expect(await monitor.incidents()).toMatchObject([{ since_at: monitor.startMs - 200_000 }])
+  expect(await monitor.incidents()).toMatchObject([{}, { since_at: monitor.startMs - 200_000 }])
 })
 
 test('a quorum of one without a reference server: a plain DOWN', async () => {

@@ -58,28 +58,24 @@ describe('locations without usable results', () => {
     await passed(7700)
     for (const region of ['eu', 'us']) await monitor.report(region, [other('not_run', 10)])
     expect(await evaluated()).toBe('up, 0 pages')
+    expect((await monitor.state()).state.unusable).toBeUndefined()
   })
 
-  test('once silent, alert the operator with the reason, and not the customer', async () => {
+  test('once silent, are noted, and the monitor stays up while another passes', async () => {
     await passed(8000)
     // One location still passes, so the rejections are about the addresses of the others.
     for (const region of ['eu', 'us']) await monitor.report(region, [blocked(7900), blocked(10)])
     await monitor.report('ap', [other('ok', 100)])
-    expect(await evaluated()).toBe('unconfirmed, 1 pages')
-    const [notification] = await monitor.pages()
-    expect(notification).toMatchObject({ recipient: 'operator', kind: 'unconfirmed' })
-    expect(notification?.text).toMatch(/our probe is blocked: 554 5\.7\.1 Client host .* blocked using zen/)
+    expect(await evaluated()).toBe('up, 0 pages')
+    expect((await monitor.state()).state.unusable).toEqual([monitor.probe('eu').id, monitor.probe('us').id])
   })
 
-  test('with fewer independent locations than the quorum, the operator is told which are left and what to do', async () => {
+  test('with fewer independent locations than the quorum, a passing monitor stays up', async () => {
     await passed(1500)
     await api.admin`
       update assignments set withdrawn_at = now()
       where monitor_id = ${monitor.id} and probe_id <> ${monitor.probe('eu').id}`
-    expect(await evaluated()).toBe('unconfirmed, 1 pages')
-    expect((await monitor.pages())[0]?.text).toMatch(
-      /too few healthy probes: only eu reporting, too few for a quorum: add a location/,
-    )
+    expect(await evaluated()).toBe('up, 0 pages')
   })
 
   test('a shorter interval makes no location silent until it has been assigned', async () => {

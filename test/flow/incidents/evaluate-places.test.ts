@@ -128,10 +128,10 @@ test('our_side', async () => {
   const monitor = await watchedFor(1)
   await monitor.becomeUnconfirmed(() => api.admin`update probes set contradicted = 50, monitors_held = 50`)
   const told = await toldOf(monitor)
-  const text = 'probe may be faulty: mail accepted, not back in 10 min'
-  const sms = expect.stringMatching(
-    /^UNCONFIRMED Acme since .*, too few healthy probes: probe may be faulty: mail accepted, /,
+  const text = expect.stringMatching(
+    /^probe may be faulty: mail accepted, .*; not counted: probe eu .*; no results from probes ap .*, us /,
   )
+  const sms = expect.stringMatching(/^UNCONFIRMED Acme .*: probe may be faulty: mail accepted, /)
   expect(told).toEqual({ kind: 'unconfirmed', outcome: 'timeout', place: 'our_side', text, sms })
 })
 

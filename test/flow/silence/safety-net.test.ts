@@ -182,8 +182,11 @@ test('one pass during a reported outage needs no further message', async () => {
 
 test('an outage that begins under an old UNCONFIRMED is reported after an hour', async () => {
   const { story, server, pass } = await begin()
-  Object.assign(story.probes[1] ?? {}, { isOnline: false })
+  for (const probe of story.probes) probe.isOnline = false
   expect((await story.pass(90, 5)).join()).toMatch(/operator: UNCONFIRMED.*Acme: NOT WATCHED/)
+  story.work.disabled.add('judge')
+  for (const probe of story.probes) probe.isOnline = true
+  await story.pass(5, 5)
   server.isUp = false
   expect(await pass(60)).toEqual([])
   expect(await pass(10)).toEqual([expect.stringContaining('status unconfirmed')])

@@ -84,6 +84,7 @@ export const sampleMonitor = (given: Partial<Monitor> = {}): Monitor => ({
   warnings: [],
   detection_bound_s: 1660,
   detection_bound_now_s: 1660,
+  working_vantages: 3,
   evaluation_delay_s: 0,
   ...given,
 })

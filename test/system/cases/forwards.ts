@@ -132,7 +132,10 @@ describe('forwards', () => {
         return later.length >= 6
       })
       const { kind, cause } = await watched.awaitIncident(withinMs)
-      assert.deepEqual([kind, cause.text], ['unconfirmed', 'our forward mailbox may be at fault'])
+      assert.deepEqual(
+        [kind, cause.text.split(';')[0]],
+        ['unconfirmed', 'our forward mailbox may be at fault'],
+      )
       assert.equal(texts(watched).length, 2, texts(watched).join('\n'))
     })
     const problem = await until(

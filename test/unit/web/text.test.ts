@@ -326,7 +326,7 @@ describe('a monitor and its parts', () => {
     const tooFew: Partial<Monitor> = { detection_bound_now_s: null, detection_bound_lacks: ['vantages'] }
     expect(timeToAlertSentence(sampleMonitor(tooFew))).toBe(
       'There is no maximum time to alert right now: fewer than the required 2 independent locations are ' +
-        'working. A failed test or missing results are reported as unconfirmed. Once all 3 locations ' +
+        'working. Two failed tests at each remaining one are reported as MAYBE DOWN. Once all 3 locations ' +
         'are healthy, the maximum time to alert is 27 min 40 s.',
     )
     expect(timeToAlertSentence(sampleMonitor({ vantages: 1, quorum: 1, ...tooFew }))).toBe(

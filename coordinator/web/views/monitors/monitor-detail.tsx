@@ -17,9 +17,10 @@ import { incidentsOf, showsCustomers } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
 import { monitorFacts, relayCaution } from '../../text/configuration.ts'
 import { targetName } from '../../text/kinds.ts'
+import { fewerLocationsMark } from '../../text/locations.ts'
 import { moment } from '../../text/time.ts'
 import { noAlertsMark, timeToAlertExceptions, timeToAlertSentence } from '../../text/time-to-alert.ts'
-import { statusMark, statusOf } from '../../text/verdicts.ts'
+import { type Mark as MarkText, statusMark, statusOf } from '../../text/verdicts.ts'
 import { DeliverabilityPanel } from '../domains/deliverability-panel.tsx'
 import { EscalationPanel } from '../incidents/escalation.tsx'
 import { IncidentCard } from '../incidents/incident-card.tsx'
@@ -67,7 +68,8 @@ function SummaryTab({ monitor }: { monitor: Monitor }) {
         <ForwardPanel monitor={monitor} title="Set up the forward" />
       )}
       <PauseNotice monitor={monitor} />
-      <NoAlertsNotice monitor={monitor} />
+      <MarkNotice mark={noAlertsMark(monitor)} />
+      <MarkNotice mark={fewerLocationsMark(monitor)} />
       <SettingWarnings warnings={monitor.warnings} />
       <MonitorWarnings monitor={monitor} />
       <MonitorFigures monitor={monitor} />
@@ -134,8 +136,7 @@ function PauseNotice({ monitor: { pause } }: { monitor: Monitor }) {
   )
 }
 
-function NoAlertsNotice({ monitor }: { monitor: Monitor }) {
-  const mark = noAlertsMark(monitor)
+function MarkNotice({ mark }: { mark: MarkText | null }) {
   return mark === null ? null : (
     <p class={`notice tone-${mark.tone}`} role="note">
       <StateShape shape={mark.shape} />

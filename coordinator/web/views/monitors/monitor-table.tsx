@@ -15,6 +15,7 @@ import { showsCustomers } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
 import { availabilityText, uptimeFigure, uptimeOf } from '../../text/availability.ts'
 import { targetName } from '../../text/kinds.ts'
+import { fewerLocationsMark } from '../../text/locations.ts'
 import { maintenanceMark } from '../../text/maintenance.ts'
 import { noAlertsMark } from '../../text/time-to-alert.ts'
 import { statusMark, statusOf } from '../../text/verdicts.ts'
@@ -122,6 +123,7 @@ function GroupCell({
 function Cells({ monitor, summary }: { monitor: Monitor; summary: Summary | undefined }) {
   const latency = latencyOf(monitor)
   const noAlerts = noAlertsMark(monitor)
+  const fewerLocations = fewerLocationsMark(monitor)
   const uptime = summary?.uptime
   const detail = uptime && availabilityText(uptime)
   return (
@@ -135,6 +137,7 @@ function Cells({ monitor, summary }: { monitor: Monitor; summary: Summary | unde
         </a>
         {monitor.maintenance !== null && <InMaintenance monitor={monitor} />}
         {noAlerts !== null && <Mark mark={{ ...noAlerts, word: 'No alerts', meaning: noAlerts.word }} />}
+        {fewerLocations !== null && <Mark mark={fewerLocations} />}
         {monitor.open_warnings > 0 && <Mark mark={warningsMark(monitor)} />}
       </th>
       <td class="of-tests">
