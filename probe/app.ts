@@ -5,6 +5,7 @@
  *
  * To lose nothing on shutdown, it stops the inbox, then the tests, and then sends the last results.
  */
+
 import { constants, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { requireAccess } from '../common/data-files.ts'
@@ -18,6 +19,7 @@ import { Deliverability } from './deliverability/deliverability.ts'
 import { runDiscovery } from './discovery/discoverer.ts'
 import { createInbox } from './inbox/create-inbox.ts'
 import type { Inbox } from './inbox/inbox.ts'
+import { watchReturnDomain } from './inbox/return-domain.ts'
 import { type Coordination, createCoordination } from './link/coordination.ts'
 import { identify } from './link/identify.ts'
 import { serveLocalStatus } from './local-status.ts'
@@ -26,6 +28,7 @@ import { OwnSending } from './sending/sending.ts'
 import { readStatus } from './status.ts'
 import { startStatusServer } from './status-server.ts'
 import { openStore, setAsideDamagedStore } from './store.ts'
+import { Traffic } from './traffic.ts'
 import { version } from './version.ts'
 
 /** How long shutdown waits for the last results to be sent, once the tests have ended. */
@@ -113,14 +116,21 @@ async function startParts(options: ProbeOptions): Promise<RunningProbe> {
     onReply: (order, mail) => deliverability.noteReply(order, mail),
     logger,
   })
-  const inbox = createInbox(options, store, tester.receive)
+  const traffic = new Traffic(store, runtime)
+  const inbox = createInbox(options, store, traffic.watching(tester.receive))
 
   await openInbox(inbox)
   tester.onRecord((isRoutine) => coordination.wake(isRoutine))
   tester.start()
   void sending.start()
+  const returnDomain = watchReturnDomain(config, runtime)
   coordination.start({
-    health: () => ({ ...healthOf(tester, inbox, coordination), sending: sending.report() }),
+    health: () => ({
+      ...healthOf(tester, inbox, coordination),
+      sending: sending.report(),
+      traffic: traffic.report(),
+      ...returnDomain.report(),
+    }),
     onJob: (job, startBeforeMs) => tester.startJob(job, startBeforeMs),
     discover: (request, signal) =>
       runDiscovery(request, signal, {
@@ -145,6 +155,7 @@ async function startParts(options: ProbeOptions): Promise<RunningProbe> {
       logger.info('the probe is stopping')
       deliverability.stop()
       sending.stop()
+      returnDomain.stop()
       await coordination.stopTakingJobs()
       await inbox.stop()
       await tester.stop()
@@ -172,6 +183,7 @@ async function openInbox(inbox: Inbox): Promise<void> {
 
 function healthOf(tester: Tester, inbox: Inbox, coordination: Coordination): Health {
   const { ok, source, detail } = inbox.state()
+  const storage_problem = coordination.storageProblem()
   return {
     version,
     inbox_ok: ok,
@@ -180,5 +192,6 @@ function healthOf(tester: Tester, inbox: Inbox, coordination: Coordination): Hea
     spool_depth: coordination.spool.depth(),
     ...tester.health(),
     abilities: tester.abilities(),
+    ...(storage_problem && { storage_problem }),
   }
 }

@@ -2,7 +2,7 @@
  * Tracks whether outbound port 25 works, which many hosting providers block by dropping packets. The state is
  * learned from the connections that tests make, without contacting any other server.
  */
-import { dayMs, hourMs, minuteMs } from '../common/durations.ts'
+import { dayMs, minuteMs, secondMs } from '../common/durations.ts'
 import type { Runtime } from '../common/runtime.ts'
 import type { NotePort25 } from '../common/smtp/try-hosts.ts'
 import type { Abilities } from '../common/wire/results.ts'
@@ -13,6 +13,8 @@ export type Port25Record = { answeredMs: number; silent: string[] }
 
 const silentMin = 2
 const silentMax = 3
+/** Answers are not saved once per test, but often enough for traffic.ts. */
+const saveEveryMs = 10 * secondMs
 const retryMs = 10 * minuteMs
 
 /**
@@ -58,8 +60,7 @@ export class Port25 {
     const { answeredMs, silent } = this.#record
     const nowMs = this.#options.runtime.wallMs()
     if (what === 'answered') {
-      // Write once an hour, not once per test.
-      if (nowMs - answeredMs > hourMs) this.#save({ answeredMs: nowMs, silent: [] })
+      if (Math.abs(nowMs - answeredMs) > saveEveryMs) this.#save({ answeredMs: nowMs, silent: [] })
     } else if (this.state() !== 'open' && !silent.includes(address))
       this.#save({ answeredMs, silent: [...silent, address].slice(-silentMax) })
   }

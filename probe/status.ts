@@ -30,7 +30,9 @@ export function readStatus({
   const { ok, detail } = inbox.state()
   const trouble = coordination.trouble()
   const { relay_problem: relayProblem } = tester.abilities()
+  const storage = coordination.storageProblem()
   const reasons = [
+    storage && `the disk is ${storage}: no tests run until DATA_DIR can be written`,
     trouble === undefined ? undefined : `the coordinator: ${trouble}`,
     ok ? undefined : `the inbox: ${detail}`,
     relayProblem ?? undefined,

@@ -31,6 +31,8 @@ export type Store = {
    * By default the commit survives a power failure. Waiting for the disk is 90% of its cost.
    */
   transaction<T>(work: (afterCommit: AfterCommit) => T, through?: Durability): T
+  /** How many transactions have failed since the start. */
+  failures(): number
   close(): void
 }
 
@@ -99,6 +101,7 @@ function checkVersion(database: DatabaseSync, path: string): void {
 function createStore(database: DatabaseSync): Store {
   const actions: (() => void)[] = []
   const afterCommit: AfterCommit = (action) => void actions.push(action)
+  let failures = 0
   return {
     database,
     transaction(work, through = 'power') {
@@ -109,9 +112,11 @@ function createStore(database: DatabaseSync): Store {
         return value
       } catch (error) {
         actions.length = 0
+        failures += 1
         throw error
       }
     },
+    failures: () => failures,
     close: () => database.close(),
   }
 }

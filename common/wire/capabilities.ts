@@ -44,6 +44,8 @@ export const capabilities = [
   'forwards',
   // `peers` in a manifest, `peer_check` in a result's detail, and `peer_checks` in a health report.
   'peer_checks',
+  // `storage_problem`, `traffic` and `return_domain_missing_s` in a health report.
+  'impairments',
 ] as const
 export type Capability = (typeof capabilities)[number]
 export type Capabilities = readonly Capability[]

@@ -254,7 +254,7 @@ export const SelfCheck = strict({
 })
 export type SelfCheck = Static<typeof SelfCheck>
 
-/** What a probe can do. abilities.ts derives which tests it can run. */
+/** What a probe can do. The coordinator derives which tests it can run. */
 export const Abilities = strict({
   /** It has a return address and an inbox. */
   return_mail: Type.Boolean(),
@@ -285,6 +285,11 @@ export const InboxSource = Type.Union([
 ])
 export type InboxSource = Static<typeof InboxSource>
 
+const Seconds = Type.Integer({ minimum: 0 })
+
+export const StorageProblem = literals('full', 'failing')
+export type StorageProblem = Static<typeof StorageProblem>
+
 export const Health = strict({
   version: Type.String({ maxLength: 40 }),
   inbox_ok: Type.Boolean(),
@@ -305,5 +310,11 @@ export const Health = strict({
   forward_mailbox_problem: Type.Optional(nullable(Type.String({ maxLength: 300 }))),
   /** Capability `peer_checks`. */
   peer_checks: Type.Optional(PeerChecks),
+  /** It cannot record tests, and so runs none. This and the next two need the capability `impairments`. */
+  storage_problem: Type.Optional(StorageProblem),
+  /** When its inbox last got a message of ours, and any server last answered it on port 25. Null: never. */
+  traffic: Type.Optional(strict({ mail_ago_s: nullable(Seconds), port_25_ago_s: nullable(Seconds) })),
+  /** For how long its resolver has said that its return domain has no mail server. */
+  return_domain_missing_s: Type.Optional(Seconds),
 })
 export type Health = Static<typeof Health>

@@ -38,7 +38,7 @@ export function createAssignmentStore(store: Store): AssignmentStore {
     },
     chunks: () => selectChunks.all().map((row) => ({ hash: String(row.hash), jws: String(row.jws) })),
     saveChunk(hash, jws) {
-      insertChunk.run(hash, jws)
+      store.transaction(() => insertChunk.run(hash, jws))
     },
     forgetChunk(hash) {
       deleteChunk.run(hash)

@@ -98,6 +98,9 @@ export const healthFor = (
     inbox_source,
     forward_mailbox_problem,
     peer_checks,
+    storage_problem,
+    traffic,
+    return_domain_missing_s,
     ...health
   }: Health,
 ): Health => ({
@@ -109,6 +112,11 @@ export const healthFor = (
   ...(forward_mailbox_problem !== undefined &&
     capabilities.includes('forwards') && { forward_mailbox_problem }),
   ...(peer_checks !== undefined && capabilities.includes('peer_checks') && { peer_checks }),
+  ...(capabilities.includes('impairments') && {
+    ...(storage_problem !== undefined && { storage_problem }),
+    ...(traffic !== undefined && { traffic }),
+    ...(return_domain_missing_s !== undefined && { return_domain_missing_s }),
+  }),
 })
 
 const asOf01 = ({ results, controls, routes, ...body }: SortedRecords['body']): SortedRecords['body'] => ({

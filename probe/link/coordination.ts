@@ -13,6 +13,7 @@ import type { MessageSample } from '../../common/wire/deliverability.ts'
 import { wireVersion } from '../../common/wire/frames.ts'
 import { knowsFieldsOf02 } from '../../common/wire/knows.ts'
 import type { Health, Progress } from '../../common/wire/results.ts'
+import { createStorageCheck, type StorageCheck } from '../storage-check.ts'
 import type { Store } from '../store.ts'
 import { AccessTokens } from './access-tokens.ts'
 import { AssignmentBook, type AssignmentSet } from './assignments.ts'
@@ -54,6 +55,7 @@ export type Coordination = {
   isConnected(): boolean
   /** A local problem that prevents any session until the operator fixes it, if one is known. */
   trouble(): string | undefined
+  storageProblem: StorageCheck
   assignmentsVersion(): number
   counts(): ReturnType<Reporter['counts']>
   /** Call before the tests are stopped, or a job would be acknowledged and never run. */
@@ -167,7 +169,8 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     secrets.opened(coordinatorVersion)
     tokens.opened(capabilities.includes('connect_options'))
   }
-  const handlers = { opened, closed, frame }
+  const storageProblem = createStorageCheck(store, runtime)
+  const handlers = { opened, closed, frame, canStore: () => storageProblem() === undefined }
   const link = new Link({ runtime, coordinators, proxies, identity, keys, version, logger, handlers })
 
   return {
@@ -187,6 +190,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     wake: (isRoutine) => reporter.wake(isRoutine),
     isConnected: () => link.isOpen(),
     trouble: () => link.trouble(),
+    storageProblem,
     assignmentsVersion: () => assignments.version(),
     counts: () => reporter.counts(),
     stopTakingJobs: () => intake.close(),

@@ -49,8 +49,8 @@ export function createCoordinatorKeys(options: {
   root: Root
   logger: Logger
 }): CoordinatorKeys {
-  const { root, logger } = options
-  const { database } = options.store
+  const { store, root, logger } = options
+  const { database } = store
   database.exec(`
     CREATE TABLE IF NOT EXISTS coordinator_keys (
       kid TEXT PRIMARY KEY,
@@ -71,8 +71,9 @@ export function createCoordinatorKeys(options: {
   return {
     async admit(certificate, nowMs) {
       const key = await verifyCoordinatorCertificate(certificate, root, nowMs)
-      remember.run(key.kid, certificate, key.endsMs)
+      // First, so that a session can open while the disk is full.
       hold(key)
+      store.transaction(() => remember.run(key.kid, certificate, key.endsMs))
       return key
     },
     trustedAt: (atMs) => (kid) => {

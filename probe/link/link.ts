@@ -5,12 +5,13 @@
  *   plan ─► dial ─► session (session.ts) ─► open: exchange frames ─► end ─► plan …
  */
 
-import { type ErrorCode, isMailscoutError, type MailscoutError } from '../../common/errors.ts'
+import { type ErrorCode, errorMessage, isMailscoutError, type MailscoutError } from '../../common/errors.ts'
 import type { Proxies } from '../../common/http/proxies.ts'
 import type { Logger } from '../../common/log.ts'
 import { type Runtime, randomFraction } from '../../common/runtime.ts'
 import type { Capabilities } from '../../common/wire/capabilities.ts'
 import { type ProbeFrame, readCoordinatorFrame, wireVersion, writeFrame } from '../../common/wire/frames.ts'
+import { storageProblemOf } from '../storage-check.ts'
 import type { CoordinatorKeys } from './coordinator-keys.ts'
 import type { Identity } from './identity.ts'
 import { type Attempts, afterEnd, firstAttempt, isRefusal, planAttempt } from './reconnect.ts'
@@ -26,6 +27,7 @@ import { dial, type Socket } from './socket.ts'
 
 /** The timeout from starting to connect until the `welcome` frame. */
 const handshakeMsMax = 15_000
+const storageRetryMs = 5000
 
 export type LinkHandlers = {
   /** A session has opened, and its `welcome` frame follows. `version` is the coordinator's, if sent. */
@@ -33,6 +35,7 @@ export type LinkHandlers = {
   closed(): void
   /** One frame of an open session. If this throws a coded error, the coordinator is sent an error frame. */
   frame(frame: Delivery): Promise<void>
+  canStore(): boolean
 }
 
 export type LinkOptions = {
@@ -63,6 +66,7 @@ export class Link {
   #cancelTimer = (): void => {}
   /** The frames that are being handled. One may outlast its session. */
   readonly #receiving = new Set<Promise<void>>()
+  #cancelCatchUp: (() => void) | undefined
   #stopped = false
   #trouble: string | undefined
 
@@ -100,6 +104,7 @@ export class Link {
   async stop(): Promise<void> {
     this.#stopped = true
     this.#cancelTimer()
+    this.#cancelCatchUp?.()
     this.#session?.socket.close('the probe is stopping')
     await Promise.allSettled(this.#receiving)
   }
@@ -139,11 +144,29 @@ export class Link {
     try {
       await handled
     } catch (error) {
-      if (!isMailscoutError(error)) throw error
-      this.#refuse(session, error)
+      if (isMailscoutError(error)) this.#refuse(session, error)
+      else this.#surviveDisk(error)
     } finally {
       this.#receiving.delete(handled)
     }
+  }
+
+  /** The session stays open, so that the coordinator hears of the disk. Throws any other error. */
+  #surviveDisk(error: unknown): void {
+    if (storageProblemOf(error) === undefined) throw error
+    if (this.#cancelCatchUp !== undefined || this.#stopped) return
+    this.#options.logger.error(`what the coordinator sends cannot be stored: ${errorMessage(error)}`)
+    this.#planCatchUp()
+  }
+
+  /** A new session repeats all that was not stored: certificates, assignments, jobs and acknowledgements. */
+  #planCatchUp(): void {
+    const { runtime, handlers } = this.#options
+    this.#cancelCatchUp = runtime.setTimer(storageRetryMs, () => {
+      if (!handlers.canStore()) return this.#planCatchUp()
+      this.#cancelCatchUp = undefined
+      this.restart('the disk can be written again')
+    })
   }
 
   async #handle(session: Session, text: string): Promise<void> {
@@ -158,7 +181,9 @@ export class Link {
     session.end = frame.type === 'error' && endsSession(frame.code) ? codeNamed(frame.code) : 'LINK_LOST'
     const next = await step(session.state, frame, identity, runtime.wallMs())
     if (next.coordinatorCertificate !== undefined)
-      await keys.admit(next.coordinatorCertificate, runtime.wallMs())
+      await keys
+        .admit(next.coordinatorCertificate, runtime.wallMs())
+        .catch((error: unknown) => this.#surviveDisk(error))
     if (this.#session !== session) return
     this.#apply(session, next)
     if (next.deliver !== undefined) await handlers.frame(next.deliver)

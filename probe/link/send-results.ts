@@ -107,7 +107,6 @@ export class Reporter {
     if (batch === undefined) return
     this.#inFlight.delete(ack.batch_id)
     batch.cancelTimeout()
-    this.#options.spool.settle(batch.seqs)
     this.#counts.acknowledged += batch.seqs.length - ack.refused.length
     this.#counts.refused += ack.refused.length
     for (const { id, code, detail } of ack.refused) {
@@ -116,8 +115,13 @@ export class Reporter {
         `the coordinator rejected a record, which will not be sent again: ${detail}`,
       )
     }
-    this.#reportIdle()
-    void this.#pump()
+    try {
+      this.#options.spool.settle(batch.seqs)
+    } finally {
+      // Health reports must go on while the disk is full.
+      this.#reportIdle()
+      void this.#pump()
+    }
   }
 
   /** Resolves when everything has been acknowledged, or when there is no session. */
