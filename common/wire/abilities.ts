@@ -1,7 +1,5 @@
-/** Which tests a probe can run. It imports no schema, because `mailscout check` loads it. */
-import { sendsMail } from '../monitor-types/kinds.ts'
+/** What tests need of a probe. It imports no schema, because `mailscout check` loads it. */
 import type { TargetOf, TestPlan } from './assignment.ts'
-import type { Abilities } from './results.ts'
 
 /**
  * Enrollment and the probe certificate need an address. A probe that receives no mail enrolls with one in
@@ -29,33 +27,4 @@ export function needsVersion03(target: TestPlan['target'] | Part): boolean {
   const { ca, legacy_tls, auth, mailbox, submission } = target as Part
   if ([ca, legacy_tls, auth?.oauth, submission].some((member) => member !== undefined)) return true
   return mailbox !== undefined && needsVersion03(mailbox)
-}
-
-export type KnownAbilities = Pick<Abilities, 'return_mail' | 'relay' | 'port_25'>
-type Plan = Pick<TestPlan, 'kind' | 'target'>
-
-/**
- * `unlikely`: the test needs port 25, which seems to be blocked. `abilities` is null for a probe that reports
- * none, which is the case before 0.3.
- */
-export function canRun(abilities: KnownAbilities | null, { kind, target }: Plan): 'yes' | 'unlikely' | 'no' {
-  if (abilities === null) return needsVersion03(target) ? 'no' : 'yes'
-  if (sendsMail(kind) && !abilities.return_mail) return 'no'
-  if (sendsMail(kind) && abilities.relay !== null && isRelayable(target)) return 'yes'
-  if ('dns_only' in target && target.dns_only) return 'yes'
-  return abilities.port_25 === 'blocked' && (target.port ?? 25) === 25 ? 'unlikely' : 'yes'
-}
-
-/**
- * The probes that can run the test. A blocked port is only a guess, so such probes are still used if there
- * are no others: a wrong guess must not leave a monitor untested.
- */
-export function ableToRun<T extends { abilities?: KnownAbilities | null }>(
-  probes: readonly T[],
-  plan: Plan,
-): T[] {
-  const those = (answer: string) =>
-    probes.filter(({ abilities = null }) => canRun(abilities, plan) === answer)
-  const able = those('yes')
-  return able.length > 0 ? able : those('unlikely')
 }

@@ -6,6 +6,8 @@ import type { Probe } from '../contract/fleet/probes.ts'
 import type { Place, Result } from '../contract/history/results.ts'
 import type { Notification } from '../contract/notifications/notifications.ts'
 import { failsWidely } from '../core/evaluation/verdict.ts'
+import { impairmentText, remedies } from '../core/fleet/impairment-text.ts'
+import { has } from '../core/fleet/impairments.ts'
 import { showHops } from '../core/history/hops.ts'
 import type { Legs } from '../core/history/legs.ts'
 import { classify } from '../core/incidents/failure-table.ts'
@@ -73,7 +75,7 @@ export const showProbe = (row: ProbeRow): Probe => ({
   state: stateOf(row),
   drained_until: isoOrNull(row.drained_until),
   health: row.health,
-  abilities: row.health?.abilities ?? null,
+  ...showFitness(row),
   clock_offset_ms: row.clock_offset_ms,
   fails_widely: failsWidely(row),
   ...showQuotas(row),
@@ -82,6 +84,16 @@ export const showProbe = (row: ProbeRow): Probe => ({
   etag: etagOf([row.name, row.region, row.asn, row.provider]),
   created_at: isoTime(row.created_at),
 })
+
+function showFitness(row: ProbeRow): Pick<Probe, 'abilities' | 'impairments'> {
+  const abilities = row.health?.abilities ?? null
+  const details = { ...row.health, clock_offset_ms: row.clock_offset_ms }
+  const codes = row.retired_at === null && row.enrolled_at !== null ? row.impairments : []
+  return {
+    abilities: abilities && has(row, 'port_25_blocked') ? { ...abilities, port_25: 'blocked' } : abilities,
+    impairments: codes.map((code) => ({ code, text: impairmentText(code, details), remedy: remedies[code] })),
+  }
+}
 
 function showQuotas({ health, ...row }: ProbeRow): Pick<Probe, 'messages_per_day' | 'warnings'> {
   const probe = {

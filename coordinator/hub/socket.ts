@@ -2,10 +2,12 @@
  * One connection to a probe. Reads its frames in order and rejects bad ones. There may be thousands of
  * connections, so they have no closures or timers of their own.
  */
+
 import { type RawData, WebSocket } from 'ws'
 import { errorMessage, isMailscoutError } from '../../common/errors.ts'
 import { KeyedLimiter } from '../../common/keyed-limiter.ts'
 import { type CoordinatorFrame, readProbeFrame, wireVersion, writeFrame } from '../../common/wire/frames.ts'
+import { noteDisplaced } from '../store/fleet/impairments.ts'
 import { sendManifest } from './assignments.ts'
 import { closeCodes } from './close-codes.ts'
 import type { LinkContext, Session } from './context.ts'
@@ -53,6 +55,7 @@ export class ProbeSocket extends WebSocket implements Connection {
   override emit(event: string | symbol, ...values: unknown[]): boolean {
     if (event === 'message') this.#read(values[0] as RawData, values[1] === true)
     if (event === 'pong') this.#noteActivity()
+    if (event === 'close' && values[0] === closeCodes.superseded) this.#noteDisplaced()
     if (event === 'close') this.#leave()
     if (event !== 'error') return super.emit(event, ...values)
     this.#open.context.logger.debug({ reason: errorMessage(values[0]) }, 'probe link')
@@ -78,6 +81,20 @@ export class ProbeSocket extends WebSocket implements Connection {
 
   #noteActivity(): void {
     this.lastReceivedMs = this.#open.context.runtime.monotonicMs()
+  }
+
+  /**
+   * Only a running process that still uses this session echoes our close code (RFC 6455 §5.5.1), so the newer
+   * session is another's. A boot id could not show that, because a cloned machine may have the same.
+   */
+  #noteDisplaced(): void {
+    if (this.session === null) return
+    const { database, logger } = this.#open.context
+    const { id, name } = this.session.probe
+    logger.warn({ probe: id, name }, 'another process has connected as this probe')
+    noteDisplaced(database.system, id).catch((error: unknown) =>
+      logger.error({ err: error }, `probe link: ${errorMessage(error)}`),
+    )
   }
 
   #leave(): void {

@@ -1139,7 +1139,14 @@ create table probes (
   relay_capped jsonb,
   needs_new_token boolean not null default false,
   drained_at timestamptz,
-  drained_until timestamptz
+  drained_until timestamptz,
+  impairments text[] not null default '{}',
+  impairments_seen jsonb not null default '{}',
+  recovered_at timestamptz,
+  health_at timestamptz,
+  clock_rejected boolean not null default false,
+  displaced_at timestamptz,
+  ran_twice_at timestamptz
 );
 grant select, insert, update, delete on probes to mailscout_app;
 

@@ -707,6 +707,13 @@ export type Tables = {
     needs_new_token: boolean
     drained_at: number | null
     drained_until: number | null
+    impairments: string[]
+    impairments_seen: unknown
+    recovered_at: number | null
+    health_at: number | null
+    clock_rejected: boolean
+    displaced_at: number | null
+    ran_twice_at: number | null
   }
   queue_samples: {
     reporter_id: string

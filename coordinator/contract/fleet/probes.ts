@@ -1,4 +1,5 @@
 import { type Static, Type } from 'typebox'
+import { impairmentCodes } from '../../core/fleet/impairments.ts'
 import { SettingWarning } from '../monitors/monitor-warnings.ts'
 import { nameSchemas } from '../names.ts'
 import {
@@ -44,9 +45,16 @@ const ProbeAbilities = Type.Object({
   relay_problem: field(orNull(Text), 'What went wrong at the last use of the relay; null if nothing', null),
   port_25: field(
     oneOf('open', 'blocked', 'unknown'),
-    'Whether it can connect to port 25. `blocked`: several servers timed out, and none answered for a day',
+    'Whether it can connect to port 25. `blocked`: other probes show that, or several servers timed ' +
+      'out and none answered for a day',
     'open',
   ),
+})
+
+const ProbeImpairment = Type.Object({
+  code: field(oneOf(...impairmentCodes), 'What is wrong. More may be added', 'disk_full'),
+  text: field(Text, 'The same in words', 'Its disk is full.'),
+  remedy: field(Text, 'What to do', 'Free some space in its DATA_DIR.'),
 })
 
 export const Probe = Type.Object({
@@ -85,6 +93,10 @@ export const Probe = Type.Object({
     'The correction to add to its clock, in milliseconds (negative if the clock is ahead); null if unknown',
     -1.8,
   ),
+  impairments: Type.Array(ProbeImpairment, {
+    description: 'What keeps it from running some or all tests, even if it is connected',
+    examples: [[]],
+  }),
   fails_widely: field(
     Truth,
     'Whether its tests fail for many mail servers that pass from other regions. If so, its failures do not ' +
@@ -147,6 +159,7 @@ nameSchemas({
   ProbeChange,
   ProbeHealth,
   ProbeAbilities,
+  ProbeImpairment,
   NewEnrollment: TokenRequest,
   ProbeEnrollment: Enrolling,
 })

@@ -41,7 +41,7 @@ export const phaseMs = (periodS: number, index: number, count: number): number =
 const rendezvousWeight = (monitorId: string, probeId: string): string =>
   createHash('sha256').update(`${monitorId} ${probeId}`).digest('hex')
 
-/** `healthy`: it is online. `drained`: it is about to be serviced, and may go offline at any time. */
+/** `healthy`: it is online and can test. `drained`: it is being serviced, and may go offline any time. */
 export type ProbeState = { healthy: boolean; drained?: boolean }
 
 export const isInService = ({ healthy, drained }: ProbeState): boolean => healthy && !drained

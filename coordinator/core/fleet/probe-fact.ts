@@ -1,6 +1,7 @@
 import type { PeerChecks } from '../../../common/wire/peers.ts'
 import type { Reach } from '../../../common/wire/results.ts'
 import type { ReferenceSelfCheck } from '../time-to-alert/time-to-alert.ts'
+import { disabling, has, type Impairment, ofInbox } from './impairments.ts'
 
 /** A probe that has not been retired. */
 export type ProbeFact = {
@@ -17,7 +18,10 @@ export type ProbeFact = {
   drained: boolean
   /** It enrolled under a root key that has been replaced since. */
   needs_new_token: boolean
-  inbox_ok: boolean
+  /** As found now, including those that have not settled. */
+  impairments: readonly Impairment[]
+  /** One has ended so recently that the failures it caused may still be reported. */
+  is_recovering: boolean
   inbox_detail: string
   /** Null if the forward mailbox works for it, and absent if it does not use that. */
   forward_mailbox_problem?: string | null | undefined
@@ -36,3 +40,10 @@ export type ProbeFact = {
   /** By mail domain, when the last reply arrived. */
   returned_ms: Readonly<Record<string, number>>
 }
+
+export const cannotReceive = (probe: ProbeFact): boolean =>
+  has(probe, ...ofInbox) && probe.return_domain !== null
+
+/** If so, a message that it misses says nothing about the other end. */
+export const cannotSend = (probe: ProbeFact): boolean =>
+  has(probe, ...disabling, 'runs_twice', probe.abilities?.relay ? 'relay_failing' : 'port_25_blocked')

@@ -1,20 +1,21 @@
 /** What a monitor still needs before it can use the locations that were added after it. */
-import { canRun, type KnownAbilities } from '../../../common/wire/abilities.ts'
+
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import { knowsPlan } from '../../../common/wire/knows.ts'
 import { type FailureDomain, independentLocations } from '../evaluation/failure-domain.ts'
+import { canRun, type Fitness } from './can-run.ts'
 
-export type RolloutLocation = FailureDomain & {
-  probe_id: string
-  name: string
-  version: string
-  abilities: KnownAbilities | null
-  /** A test of the monitor has passed from there. */
-  passed: boolean
-  /** The responder is not known to answer it (core/evaluation/counting.ts). */
-  unanswered: boolean
-  last_outcome: string | null
-}
+export type RolloutLocation = FailureDomain &
+  Fitness & {
+    probe_id: string
+    name: string
+    version: string
+    /** A test of the monitor has passed from there. */
+    passed: boolean
+    /** The responder is not known to answer it (core/evaluation/counting.ts). */
+    unanswered: boolean
+    last_outcome: string | null
+  }
 
 export type RolloutMonitor = Pick<TestPlan, 'kind' | 'target'> & {
   accept_echo?: boolean
@@ -42,7 +43,7 @@ const locationsWanted = 3
  */
 export function nextStep(monitor: RolloutMonitor): RolloutStep {
   const able = monitor.locations.filter(
-    ({ version, abilities }) => knowsPlan(version, monitor) && canRun(abilities, monitor) === 'yes',
+    (probe) => knowsPlan(probe.version, monitor) && canRun(probe, monitor) === 'yes',
   )
   const unanswered = able.filter((location) => location.unanswered)
   // A forward lacks addresses instead, which the monitor itself names.

@@ -4,18 +4,18 @@
  */
 
 import { firstSlotFrom } from '../../../common/timetable.ts'
-import { ableToRun, canRun, type KnownAbilities } from '../../../common/wire/abilities.ts'
 import type { Assignment, TestPlan } from '../../../common/wire/assignment.ts'
 import { knowsPlan } from '../../../common/wire/knows.ts'
 import { type FailureDomain, independentCount } from '../evaluation/failure-domain.ts'
-import { type Contender, type Handover, handOver, passes, type TrackRecord } from './handover.ts'
+import { ableToRun, canRun, type Fitness, runsNothing } from './can-run.ts'
+import { type Contender, type Handover, handOver, type TrackRecord } from './handover.ts'
 import { isInService, type ProbeState, phaseMs } from './placement.ts'
 
 export type ProbeCandidate = {
   probe_id: string
   version: string
-  abilities?: KnownAbilities | null
-} & ProbeState &
+} & Fitness &
+  ProbeState &
   FailureDomain
 
 /** An assignment without an end. */
@@ -132,13 +132,17 @@ export function chooseHolders(
   records?: TrackRecords,
 ): Handover {
   const compatible = probes.filter(({ version }) => knowsPlan(version, plan))
-  const able = new Set(ableToRun(compatible, plan))
+  // An impaired probe is better than one that is offline.
+  const online = compatible.filter(({ healthy }) => healthy)
+  const able = new Set([...ableToRun(compatible, plan), ...ableToRun(online, plan)])
   const contenders = compatible.flatMap((probe): Contender[] => {
-    const { probe_id, healthy, drained = false, version: _, abilities = null, ...domain } = probe
+    const { probe_id, healthy, drained = false, region, asn, return_domain, relay = null } = probe
+    const domain = { region, asn, return_domain, relay }
     const record = records?.get(probe_id) ?? noRecord
-    // A blocked port is only a guess, and need not apply to a server in the probe's own network.
-    const is_unsuited = !able.has(probe)
-    if (is_unsuited && !(passes(record) && canRun(abilities, plan) === 'unlikely')) return []
+    if (canRun(probe, plan) === 'no') return []
+    // One that runs nothing counts as offline. Any other that has passed stays until a replacement has too.
+    const is_unsuited = !able.has(probe) && !runsNothing(probe)
+    if (is_unsuited && record.passed_ms === 0) return []
     return [{ probe_id, healthy, drained, domain, is_unsuited, ...record }]
   })
   // After the number of locations changes, two holders may round to one position. The first keeps it.

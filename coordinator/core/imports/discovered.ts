@@ -2,21 +2,57 @@
 
 import { discoveriesPerProbeMax } from '../../../common/limits.ts'
 import { isService, type ServiceKind } from '../../../common/monitor-types/kinds.ts'
+import type { DiscoveryResult } from '../../../common/wire/discovery.ts'
 import type { Discoverer } from '../discovery/admission.ts'
 import type { Advice, Proposal } from '../discovery/proposal.ts'
+import { answers } from '../discovery/services.ts'
 import type { ServerCheck } from './monitor-names.ts'
-import type { RowMonitor } from './rows.ts'
+import type { RowMonitor, RowRequest } from './rows.ts'
 
 /** Leaves capacity for users who add a monitor during the import. */
 export const importDiscoveriesPerProbe = discoveriesPerProbeMax - 2
 
-/** One probe id for each free discovery slot, spread evenly. A probe without port 25 would miss every MX. */
-export function freeDiscoverySlots(probes: readonly Discoverer[]): string[] {
+/** A probe without port 25 would miss every MX. */
+function suited(probes: readonly Discoverer[]): readonly Discoverer[] {
   const open = probes.filter(({ port_25_blocked }) => !port_25_blocked)
-  return Array.from({ length: importDiscoveriesPerProbe }, (_, slot) =>
-    (open.length > 0 ? open : probes).filter(({ running }) => running <= slot).map(({ id }) => id),
-  ).flat()
+  return open.length > 0 ? open : probes
 }
+
+/** One probe id for each free discovery slot, spread evenly. */
+export const freeDiscoverySlots = (probes: readonly Discoverer[]): string[] =>
+  Array.from({ length: importDiscoveriesPerProbe }, (_, slot) =>
+    suited(probes)
+      .filter(({ running }) => running <= slot)
+      .map(({ id }) => id),
+  ).flat()
+
+const hasUntried = (probes: readonly Discoverer[], tried: readonly string[]): boolean =>
+  suited(probes).some(({ id }) => !tried.includes(id))
+
+/** Leaves out a row that must wait for a probe which has not tried it yet. */
+export function allotSlots<Row extends { request: RowRequest }>(
+  rows: readonly Row[],
+  probes: readonly Discoverer[],
+): { row: Row; probe_id: string }[] {
+  const slots = freeDiscoverySlots(probes)
+  return rows.flatMap((row) => {
+    const tried = row.request.discover?.tried ?? []
+    const index = slots.findIndex((id) => !tried.includes(id) || !hasUntried(probes, tried))
+    return index < 0 ? [] : slots.splice(index, 1).map((probe_id) => ({ row, probe_id }))
+  })
+}
+
+const probesPerDomainMax = 3
+
+/** If no MX answers, the probe's own port or resolver may have broken before anybody could know. */
+export const needsAnotherProbe = (
+  { services }: DiscoveryResult,
+  tried: readonly string[],
+  probes: readonly Discoverer[],
+): boolean =>
+  !services.some((service) => service.role === 'mx' && answers(service)) &&
+  tried.length < probesPerDomainMax &&
+  hasUntried(probes, tried)
 
 /** Chooses only servers that responded with a trusted certificate, because nobody reviews each proposal. */
 export function chooseProposals(

@@ -39,8 +39,8 @@ export type RowRequest = {
   delivery_test?: DeliveryChoice
   /** Null if the discovery could not tell. */
   stack?: Stack | null
-  /** If `types` is empty, the recommended monitors are created. */
-  discover?: { domain: string; types: ServiceKind[]; is_repeated?: boolean }
+  /** If `types` is empty, the recommended monitors are created. `tried`: the probes that reached no MX. */
+  discover?: { domain: string; types: ServiceKind[]; is_repeated?: boolean; tried?: string[] }
   /** What the discovery found and did not choose. */
   left_out?: string[]
   warnings?: string[]

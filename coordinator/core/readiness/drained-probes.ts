@@ -37,7 +37,7 @@ function afterService(facts: ReadinessFacts): ReadinessFacts {
 const working = (probe: ProbeFact): ProbeFact => ({
   ...probe,
   state: 'connected',
-  inbox_ok: true,
+  impairments: [],
   clock_offset_ms: null,
   abilities: probe.abilities && { ...probe.abilities, relay_problem: null },
 })

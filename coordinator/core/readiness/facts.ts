@@ -19,6 +19,8 @@ export type ReadinessFacts = InstallationEvidence & {
   root_key: string
   /** The round trips that have had no reply since the root key was replaced. */
   outdated_responders: Some<Named>
+  /** By probe id, how many monitors would lose their quorum without it. */
+  quorum_risks: ReadonlyMap<string, number>
   relay_loads: readonly RelayLoad[]
   /** The value of MAILSCOUT_RETURN_DOMAINS. */
   return_domains: readonly string[]

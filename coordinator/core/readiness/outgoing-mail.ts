@@ -1,5 +1,6 @@
 /** Whether the probes can send test messages, and whether the built-in one runs at all. */
 
+import { lacksPort25 } from '../fleet/can-run.ts'
 import type { ProbeFact } from '../fleet/probe-fact.ts'
 import { builtInProbeId } from '../operations/built-in.ts'
 import { relayProblemOf } from '../warnings/kinds/probe/relay.ts'
@@ -15,9 +16,7 @@ export function outgoingMail(facts: ReadinessFacts): ReadinessItem {
   if (online.length === 0) return item(id, title, 'ok', 'No probe is connected.')
   const failing = online.filter(relayProblemOf)
   if (failing.length > 0) return failingRelays(failing, online)
-  const blocked = online.filter(
-    ({ abilities }) => abilities?.port_25 === 'blocked' && abilities.relay === null,
-  )
+  const blocked = online.filter((probe) => lacksPort25(probe) && !probe.abilities?.relay)
   const unable = online.filter(({ return_domain }) => return_domain === null)
   const isNeeded = facts.monitors.sending > 0
   if (blocked.length > 0) {
@@ -27,7 +26,9 @@ export function outgoingMail(facts: ReadinessFacts): ReadinessItem {
       steps: [...relaySteps(blocked), step('Or ask the hosting provider to open outbound port 25.')],
       concerns: concerning(blocked),
     }
-    if (!isNeeded) return suggestion(id, title, warning, more)
+    // A probe for service checks sends no messages anyway.
+    const isHarmless = blocked.every((probe) => unable.includes(probe)) && unable.length < online.length
+    if (!isNeeded || isHarmless) return suggestion(id, title, warning, more)
     const hasOthers = online.some((probe) => !blocked.includes(probe) && !unable.includes(probe))
     return item(id, title, hasOthers ? 'warning' : 'failing', warning, more)
   }

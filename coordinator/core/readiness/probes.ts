@@ -1,9 +1,11 @@
 /** Readiness items about probes: whether an outage can be detected and confirmed. */
+
 import { formatDuration, minuteMs, secondMs } from '../../../common/durations.ts'
 import { type FailureDomain, independentLocations, shareFailureDomain } from '../evaluation/failure-domain.ts'
-import type { ProbeFact } from '../fleet/probe-fact.ts'
+import { impairmentText, remedies } from '../fleet/impairment-text.ts'
+import { disabling, has, impairmentAmong, ofInbox } from '../fleet/impairments.ts'
+import { cannotReceive, type ProbeFact } from '../fleet/probe-fact.ts'
 import { builtInProbeId } from '../operations/built-in.ts'
-import { cannotReceive } from '../warnings/kinds/probe/inbox.ts'
 import { isOffline } from '../warnings/kinds/probe/offline.ts'
 import { call, ownInbox, probeCommand, probeRecords, withKey } from './commands.ts'
 import type { ReadinessFacts } from './facts.ts'
@@ -32,8 +34,14 @@ export const concerning = (probes: readonly ProbeFact[]) => ({
 
 export const connected = ({ probes }: ReadinessFacts): ProbeFact[] =>
   probes.filter(({ state }) => state === 'connected')
+/** The probes whose self-checks say something about the other end: they have no fault of their own. */
 export const receiving = (facts: ReadinessFacts): ProbeFact[] =>
-  connected(facts).filter(({ return_domain }) => return_domain !== null)
+  connected(facts).filter(
+    (probe) =>
+      probe.return_domain !== null &&
+      !has(probe, ...disabling, ...ofInbox, 'runs_twice') &&
+      (probe.abilities?.relay || !has(probe, 'port_25_blocked')),
+  )
 const domainOf = ({ region, asn, return_domain, id, abilities }: ProbeFact): FailureDomain => ({
   region,
   asn,
@@ -168,14 +176,21 @@ export function inboxes(facts: ReadinessFacts): ReadinessItem {
   const failing = connected(facts).filter(cannotReceive)
   const title = 'Probe inboxes'
   if (connected(facts).length === 0) return item('inboxes', title, 'ok', 'No probe is connected.')
-  if (receiving(facts).length === 0) return item('inboxes', title, 'ok', 'No connected probe has an inbox.')
+  if (connected(facts).every(({ return_domain }) => return_domain === null))
+    return item('inboxes', title, 'ok', 'No connected probe has an inbox.')
   if (failing.length === 0) return item('inboxes', title, 'ok', 'Every connected probe can receive mail.')
-  const why = failing
-    .slice(0, shown)
-    .map(({ name, inbox_detail }) => `${name}${inbox_detail === '' ? '' : ` (${inbox_detail})`}`)
+  const fromOutside = (probe: ProbeFact) =>
+    impairmentAmong(probe, ['return_domain_missing', 'inbox_unreachable'])
+  const why = failing.slice(0, shown).map((probe) => {
+    const code = fromOutside(probe)
+    const detail = code ? impairmentText(code, probe) : probe.inbox_detail
+    return `${probe.name}${detail === '' ? '' : ` (${detail})`}`
+  })
+  const codes = new Set(failing.flatMap((probe) => fromOutside(probe) ?? []))
   return item('inboxes', title, 'failing', `Cannot receive mail: ${some(why, failing.length)}.`, {
     consequence: 'They do not see replies, so their results do not count.',
     steps: [
+      ...[...codes].map((code) => step(remedies[code])),
       ...(failing.some(({ id }) => id === builtInProbeId)
         ? [step('For the built-in probe, test the account under Settings > Account for test messages.')]
         : []),

@@ -15,6 +15,7 @@ import { evaluationLag } from './evaluation-lag.ts'
 import type { ReadinessFacts } from './facts.ts'
 import { forwardMailbox } from './forward-mailbox.ts'
 import { heartbeat } from './heartbeat.ts'
+import { impairedProbes } from './impaired-probes.ts'
 import type { ReadinessItem, Status } from './item.ts'
 import { listedProbes } from './listed-probes.ts'
 import { offlineProbes } from './offline-probes.ts'
@@ -34,6 +35,7 @@ import { monitors, passwords, publicAddress, settingNames } from './setup.ts'
 import { severeWarnings } from './severe-warnings.ts'
 import { unreportedOutages } from './silent-monitors.ts'
 import { contacts, operatorPhone, silentPolicies, smsGateways, smsPerDay } from './sms.ts'
+import { spareLocations } from './spare-locations.ts'
 import { unreachedAlerts } from './unreached.ts'
 
 export type Readiness = { status: Status; items: ReadinessItem[] }
@@ -49,6 +51,8 @@ const items: readonly ((facts: ReadinessFacts) => ReadinessItem | null)[] = [
   builtInProbe,
   independentProbes,
   offlineProbes,
+  impairedProbes,
+  spareLocations,
   outgoingMail,
   relayCaps,
   references,

@@ -77,7 +77,13 @@ export function composeSms(given: Alert, linkRoom = 0): SmsText {
       return compose([word, nameOf(alert), ': ', causeOf({ cause: alert.text })])
     }
     case 'fault':
-      return compose(['MAILSCOUT FAULT ', named(alert.name), ': ', causeOf({ cause: alert.text })])
+      // What is wrong and what that costs are worth more than the end of a long name.
+      return compose([
+        'MAILSCOUT FAULT ',
+        named(alert.name),
+        ': ',
+        { ...causeOf({ cause: alert.text }), keeps: [24, 80] },
+      ])
     case 'fault_over':
       return compose(['MAILSCOUT FAULT OVER ', named(alert.name)])
     case 'self_down':

@@ -1,10 +1,12 @@
 /** What the kinds of warning look at, for each type of subject. */
+
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { Trends } from '../aggregate-reports/trends.ts'
 import type { Location, Tally } from '../domains/tally.ts'
 import type { SeenBlock } from '../evaluation/blocked.ts'
 import type { AwaitedRootKey } from '../evaluation/evidence.ts'
 import type { ProbeFact } from '../fleet/probe-fact.ts'
+import type { QuorumLoss } from '../fleet/quorum-loss.ts'
 import type { Loss } from '../loss/review.ts'
 import type { SeenCertificate } from '../monitors/certificates.ts'
 import type { CheckedRoute } from '../monitors/mail-routes.ts'
@@ -67,7 +69,16 @@ export type MonitorEvidence = Situation & {
 
 export const isMailArriving = (decision: string | null): boolean => decision === 'up' || decision === 'slow'
 
-export type ProbeEvidence = Pick<InstallationEvidence, 'now_ms' | 'built_in'> & { probe: ProbeFact }
+/** What the probes' faults mean for the monitors. */
+export type FleetImpact = {
+  quorum_losses: ReadonlyMap<string, readonly QuorumLoss[]>
+  /** A probe's port 25 is blocked, and a monitor uses that port. */
+  misses_port_25: boolean
+}
+
+/** Readiness leaves out the impact. */
+export type ProbeEvidence = Partial<FleetImpact> &
+  Pick<InstallationEvidence, 'now_ms' | 'built_in'> & { probe: ProbeFact }
 
 /** `owner`: the name of its contact, or "the operator", whose `contact_id` is null. */
 export type NamedDestination = {

@@ -4,11 +4,11 @@ import { type OwnKind, seenNow, type Timing } from './kind.ts'
 
 /**
  * `key` tells several faults of one subject apart. `text` says what is wrong. It is null if that cannot be
- * told now, which neither opens nor ends the fault.
+ * told now, which neither opens nor ends the fault. `within_ms` shortens its delay.
  */
-export type Sighting = { key?: string; name: string; text: string | null }
+export type Sighting = { key?: string; name: string; text: string | null; within_ms?: number }
 
-export type FaultFacts = { key: string; name: string; text: string }
+export type FaultFacts = { key: string; name: string; text: string; within_ms?: number }
 
 /** The delays keep it from flapping. They rely on a review every few seconds. */
 const timing: Timing = {
@@ -31,12 +31,13 @@ export const fault = <Evidence extends { now_ms: number }>({
 }): OwnKind<FaultFacts, Evidence> => ({
   ...words,
   observe: (evidence) =>
-    find(evidence).flatMap(({ key = '', name, text }) =>
-      text === null ? [] : seenNow({ key, name, text }, evidence.now_ms, key),
+    find(evidence).flatMap(({ key = '', text, ...more }) =>
+      text === null ? [] : seenNow({ key, text, ...more }, evidence.now_ms, key),
     ),
   isOver: (facts, evidence) => !find(evidence).some(({ key = '' }) => key === facts.key),
   describe: ({ text }) => text,
   nameOf: ({ name }) => name,
   timing: { ...timing, opensAfterMs },
+  opensWithinMs: ({ within_ms }) => within_ms,
   recipients: 'operator',
 })

@@ -55,6 +55,8 @@ export type Kind<Facts, Evidence = MonitorEvidence> = {
   /** A severe warning can escalate like an outage. */
   isSevere?(urgency: Urgency): boolean
   timing?: Timing
+  /** For a condition that cannot wait as long as `timing` says. */
+  opensWithinMs?(facts: Facts): number | undefined
   /** By default, it is sent to the owner of its subject. */
   recipients?: 'operator'
 }

@@ -26,9 +26,11 @@ import { routeFailing } from './kinds/monitor/route-failing.ts'
 import { senderBlocked } from './kinds/monitor/sender-blocked.ts'
 import { senderFailing } from './kinds/monitor/sender-failing.ts'
 import { tlsFailing } from './kinds/monitor/tls-failing.ts'
+import { probeDuplicate } from './kinds/probe/duplicate.ts'
 import { inboxFailing } from './kinds/probe/inbox.ts'
 import { probeListed } from './kinds/probe/listed.ts'
 import { probeOffline } from './kinds/probe/offline.ts'
+import { port25Blocked } from './kinds/probe/port-25.ts'
 import { probeRejected } from './kinds/probe/rejected.ts'
 import { relayFailing } from './kinds/probe/relay.ts'
 import { relayCapped } from './kinds/probe/relay-capped.ts'
@@ -66,6 +68,8 @@ const bySubject = {
     probe: probeOffline,
     inbox: inboxFailing,
     relay: relayFailing,
+    port_25: port25Blocked,
+    probe_duplicate: probeDuplicate,
     probe_rejected: probeRejected,
     probe_listed: probeListed,
     relay_capped: relayCapped,

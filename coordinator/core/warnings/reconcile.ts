@@ -113,7 +113,9 @@ function begun<S extends SubjectType>(
 /** For a warning whose condition is seen now. `since_ms` may be by a probe's clock, and lie ahead. */
 function afterDelay<W extends Warning>(warning: W, nowMs: number): W {
   if (warning.pending_seen_ms === null) return warning
-  return Math.max(0, nowMs - warning.since_ms) < timingOf(warning.kind).opensAfterMs
+  const { opensAfterMs } = timingOf(warning.kind)
+  const withinMs = kindOf(warning.kind).opensWithinMs?.(warning.facts) ?? opensAfterMs
+  return Math.max(0, nowMs - warning.since_ms) < Math.min(opensAfterMs, withinMs)
     ? { ...warning, pending_seen_ms: nowMs }
     : { ...warning, pending_seen_ms: null, opened_ms: nowMs }
 }

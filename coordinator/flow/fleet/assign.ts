@@ -1,4 +1,5 @@
 /** Assigns monitors to probes (core/fleet/succession.ts), in batches. */
+
 import { jobStartMsMax } from '../../../common/limits.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { type MonitorToAssign, succession } from '../../core/fleet/succession.ts'
@@ -22,6 +23,7 @@ import { readTrackRecords } from '../../store/fleet/track-records.ts'
 import { insertJobs, type NewJob } from '../../store/incidents/evaluation.ts'
 import type { DatabaseContext, Transaction } from '../context.ts'
 import type { Queue } from '../queues/queue.ts'
+import { reviewImpairments } from './health.ts'
 
 /** Large enough to amortize the commit, and small enough that locks are held only briefly. */
 const monitorsAtOnce = 500
@@ -123,8 +125,9 @@ async function announceAssignments(sql: Sql, changed: readonly AssignmentChange[
     })
 }
 
-/** Marks monitors for reassignment if they have too few locations, or an offline one that can be replaced. */
+/** Marks monitors for reassignment if they have too few locations, or a faulty one that can be replaced. */
 export async function reviewAssignments({ database: { system } }: DatabaseContext): Promise<void> {
+  await reviewImpairments(system)
   const waiting = (await reassignShort(system)) + (await reassignFromOfflineProbes(system))
   if (waiting > 0) await announce(system, 'assign')
   await system.begin(async (sql) => announceAssignments(sql, await withdrawEnded(sql)))

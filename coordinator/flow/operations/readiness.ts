@@ -46,6 +46,7 @@ import {
   readNewest,
 } from '../../store/operations/readiness.ts'
 import { nameOutdatedResponders } from '../../store/operations/root-keys.ts'
+import { readQuorumRisks } from '../fleet/quorum-loss.ts'
 import type { HeavyWork, TaskContext } from '../heavy-work.ts'
 import type { SetupFacts } from '../monitors/installation.ts'
 import { errorOfSecrets } from '../monitors/secrets.ts'
@@ -165,6 +166,7 @@ async function readFacts({
     lacks_forward_mailbox: settings.forwardMailbox === null && (await countForwards(sql)) > 0,
     forward_load: await readForwardLoad(sql, settings.forwardMailbox),
     loaded_probes,
+    quorum_risks: await readQuorumRisks(sql),
     relay_loads: await listRelayLoads(sql, null),
     unusable_blocklists: zones.length === 0 ? [] : unusableLists(zones, await sampleBlocklistTallies(sql)),
     long_pending: await nameLongPending(sql),

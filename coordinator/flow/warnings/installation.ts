@@ -22,6 +22,7 @@ import {
   lockInstallation,
 } from '../../store/warnings/warnings.ts'
 import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
+import { readFleetImpact } from '../fleet/quorum-loss.ts'
 import type { SetupFacts } from '../monitors/installation.ts'
 import { applyReview, type Review } from './apply.ts'
 import type { Subject } from './send.ts'
@@ -84,6 +85,7 @@ async function ofProbes(
   tx: Transaction,
   { probes, built_in, now_ms }: InstallationEvidence,
 ): Promise<Review[]> {
+  const impact = await readFleetImpact(tx.sql, probes)
   const knownOf = Map.groupBy(
     await installationWarningsToReview(tx.sql, 'probe'),
     ({ subject_id }) => subject_id,
@@ -94,7 +96,7 @@ async function ofProbes(
     const warnings =
       probe === undefined
         ? withoutSubject(known, 'probe_retired', now_ms)
-        : reconcile('probe', known, { probe, built_in, now_ms }, () => uuidv7(tx.runtime))
+        : reconcile('probe', known, { ...impact, probe, built_in, now_ms }, () => uuidv7(tx.runtime))
     return { subject: subjectOf(id, now_ms), known, warnings }
   })
 }

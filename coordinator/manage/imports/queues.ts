@@ -5,9 +5,15 @@
 
 import { isMailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
+import type { Discoverer } from '../../core/discovery/admission.ts'
 import { propose } from '../../core/discovery/propose.ts'
 import { stackOf } from '../../core/discovery/stacks.ts'
-import { chooseProposals, freeDiscoverySlots } from '../../core/imports/discovered.ts'
+import {
+  allotSlots,
+  chooseProposals,
+  freeDiscoverySlots,
+  needsAnotherProbe,
+} from '../../core/imports/discovered.ts'
 import { namedAfter } from '../../core/imports/monitor-names.ts'
 import type { RowOutcome } from '../../core/imports/rows.ts'
 import { ambiguousName } from '../../core/text/field-errors.ts'
@@ -58,12 +64,9 @@ export const importLookUpQueue = (): Queue<LookUp> => ({
   title: 'Import',
   async claim(sql, selection) {
     const { probes } = await lockDiscoveryLoad(sql, null)
-    const places = freeDiscoverySlots(probes)
-    const rows =
-      probes.length === 0
-        ? await claimAbandonedRows(sql, selection)
-        : await claimQueuedRows(sql, selection, places.length)
-    return rows.map((row, index) => ({ row, probe_id: places[index] ?? null }))
+    if (probes.length === 0)
+      return (await claimAbandonedRows(sql, selection)).map((row) => ({ row, probe_id: null }))
+    return allotSlots(await claimQueuedRows(sql, selection, freeDiscoverySlots(probes).length), probes)
   },
   keyOf: ({ row }) => keyOfRow(row),
   handle: oneByOne(askProbe),
@@ -86,7 +89,8 @@ export const importProposalQueue = (): Queue<DiscoveredRow> => ({
   keyOf: keyOfRow,
   async handle({ sql }, rows) {
     const fleet = await readFleetAbilities(sql)
-    for (const row of rows) await takeResult(sql, row, fleet)
+    const { probes } = await lockDiscoveryLoad(sql, null)
+    for (const row of rows) await takeResult(sql, row, fleet, probes)
   },
 })
 
@@ -94,17 +98,21 @@ async function takeResult(
   sql: Sql,
   { report, probe_id, ...row }: DiscoveredRow,
   fleet: Parameters<typeof propose>[1],
+  discoverers: readonly Discoverer[],
 ): Promise<void> {
   const { request, outcome } = row
-  const { domain: subject = '', types = [], is_repeated } = request.discover ?? {}
+  const { domain: subject = '', types = [], is_repeated, tried = [] } = request.discover ?? {}
   if (report === null || probe_id === null || report.refusal !== undefined) {
     // Retry once, because a restart of the probe or the coordinator can lose a report.
-    const again = { ...request, discover: { domain: subject, types, is_repeated: true } }
+    const again = { ...request, discover: { domain: subject, types, tried, is_repeated: true } }
     if (is_repeated)
       await fail(sql, row, report?.refusal ?? 'The probe did not answer. Import the row again.')
     else await advanceRow(sql, row, { state: 'queued', outcome, request: again })
     return
   }
+  const discover = { domain: subject, types, tried: [...tried, probe_id] }
+  if (needsAnotherProbe(report, discover.tried, discoverers))
+    return await advanceRow(sql, row, { state: 'queued', outcome, request: { ...request, discover } })
   const { ofDomain, checks, left_out } = chooseProposals(propose({ subject, probe_id, report }, fleet), types)
   const monitors = [...request.monitors, ...ofDomain, ...namedAfter(subject, checks)]
   if (monitors.length === 0)

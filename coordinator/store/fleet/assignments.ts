@@ -7,7 +7,8 @@ import { planColumns } from '../monitors/monitor-columns.ts'
 import type { DueRows, Selection } from '../queues/due-rows.ts'
 import { monitorName } from '../queues/names.ts'
 import type { Tables } from '../tables.ts'
-import { isConnected, isDrained, isLost, knownAbilitiesOf, relayOf } from './probes.ts'
+import { isDisabled } from './impairments.ts'
+import { fitnessColumns, isConnected, isDrained, isLost, relayOf } from './probes.ts'
 
 type DueMonitor = MonitorToAssign & { assign_at: number }
 
@@ -62,11 +63,11 @@ export async function setAssigned(
     where m.id = any(${rows.map(({ monitor_id }) => monitor_id)}::uuid[]) and m.id = r.monitor_id`
 }
 
-/** Every probe that has enrolled and is not retired; healthy means connected within the last minute. */
+/** Every probe that has enrolled and is not retired; healthy: seen within a minute, and able to test. */
 const candidates = (sql: Sql) => sql`(
   select id as probe_id, version, region, asn, split_part(return_address, '@', 2) as return_domain,
-    ${relayOf(sql)} as relay, ${knownAbilitiesOf(sql)} as abilities,
-    coalesce(last_seen_at > now() - interval '60 seconds', false) as healthy,
+    ${relayOf(sql)} as relay, ${fitnessColumns(sql)},
+    coalesce(last_seen_at > now() - interval '60 seconds', false) and not ${isDisabled(sql)} as healthy,
     ${isDrained(sql)} as drained
   from probes p where enrolled_at is not null and retired_at is null) c`
 

@@ -1,14 +1,16 @@
 import { domainOf } from '../../../common/mail/headers.ts'
 import { isReturnAddress } from '../../../common/wire/abilities.ts'
 import type { Health, Outcome, Reach } from '../../../common/wire/results.ts'
+import { findImpairments } from '../../core/fleet/find-impairments.ts'
 import type { ProbeFact } from '../../core/fleet/probe-fact.ts'
 import { cameBack } from '../../core/fleet/probe-health.ts'
 import type { Sql } from '../db/connection.ts'
+import { readConditions } from './impairments.ts'
 import { isConnected, isDrained } from './probes.ts'
 
 /** `hasBlocklists`: any is switched on. Otherwise the last listings of the probes are outdated. */
 export async function readProbeFacts(sql: Sql, hasBlocklists: boolean): Promise<ProbeFact[]> {
-  type Row = Omit<ProbeFact, 'selfChecks' | 'returned_ms' | 'inbox_ok' | 'inbox_detail' | 'abilities'> & {
+  type Row = Omit<ProbeFact, 'selfChecks' | 'returned_ms' | 'impairments' | 'inbox_detail' | 'abilities'> & {
     health: Health | null
     selfChecks: { reference: string; outcome: Outcome; reached: Reach[] | null }[]
     returned_ms: Record<string, number>
@@ -16,7 +18,7 @@ export async function readProbeFacts(sql: Sql, hasBlocklists: boolean): Promise<
   const rows = await sql<Row[]>`
     select p.id, p.name, p.region, p.asn, lower(split_part(p.return_address, '@', 2)) as return_domain,
       p.health, p.clock_offset_ms, p.rejected_by, p.monitors_held, p.needs_new_token,
-      ${isDrained(sql)} as drained,
+      ${isDrained(sql)} as drained, (p.recovered_at > now() - interval '10 minutes') is true as is_recovering,
       (select string_agg(tally#>>'{problem,seen,detail}', ' ')
         from domains d, jsonb_array_elements(d.tallies) tally
         where ${hasBlocklists} and d.probe_id = p.id and d.is_bad) as listings,
@@ -42,12 +44,13 @@ export async function readProbeFacts(sql: Sql, hasBlocklists: boolean): Promise<
     from probes p
     where p.retired_at is null
     order by p.region, p.name`
+  const impairments = findImpairments(await readConditions(sql))
   return rows.map(({ health, selfChecks, ...row }) => ({
     ...row,
     return_domain:
       row.return_domain !== null && isReturnAddress(row.return_domain) ? row.return_domain : null,
     abilities: health?.abilities ?? null,
-    inbox_ok: health?.inbox_ok ?? true,
+    impairments: impairments.get(row.id) ?? [],
     inbox_detail: health?.inbox_detail ?? '',
     forward_mailbox_problem: health?.forward_mailbox_problem,
     peer_checks: health?.peer_checks,

@@ -80,7 +80,7 @@ export async function openSession(
   await sql`
     update probes set session_id = ${session.id}, coordinator_id = ${session.coordinatorId},
       version = ${session.version}, capabilities = ${[...session.capabilities]}::text[],
-      connected_at = now(), last_seen_at = now()
+      connected_at = now(), last_seen_at = now(), clock_rejected = false
     where id = ${probeId}`
 }
 
@@ -97,6 +97,19 @@ export async function touchSessions(
   return new Set(rows.map(({ id }) => id))
 }
 
+/** Probes whose silence may be our doing: no coordinator has run for long, or theirs has just died. */
+export async function listReconnecting(sql: Sql): Promise<Set<string>> {
+  const isRunning = sql`c.seen_at > now() - interval '10 seconds'`
+  const rows = await sql<{ id: string }[]>`
+    select id from probes p
+    where not exists (
+        select from coordinators c where ${isRunning} and started_at < now() - interval '1 minute')
+      or exists (
+        select from coordinators c
+        where c.id = p.coordinator_id and not ${isRunning} and c.seen_at > now() - interval '90 seconds')`
+  return new Set(rows.map(({ id }) => id))
+}
+
 /** Returns whether the probe's abilities or its relay have changed. */
 export async function saveHealth(sql: Sql, probeId: string, health: Health): Promise<boolean> {
   const abilities = sql`jsonb_strip_nulls(jsonb_build_object(
@@ -106,7 +119,7 @@ export async function saveHealth(sql: Sql, probeId: string, health: Health): Pro
   const [row] = await sql<{ changed: boolean }[]>`
     with before as (select ${abilities} as skills from probes p where id = ${probeId})
     update probes p set health = ${sql.json(health)}, clock_offset_ms = ${health.clock_offset_ms},
-      version = ${health.version}, last_seen_at = now()
+      version = ${health.version}, last_seen_at = now(), health_at = now()
     where id = ${probeId}
     returning ${abilities} <> (select skills from before) as changed`
   return row?.changed === true
@@ -114,7 +127,7 @@ export async function saveHealth(sql: Sql, probeId: string, health: Health): Pro
 
 /** Stores the clock offset of a probe whose session was rejected because of it. */
 export async function noteClock(sql: Sql, probeId: string, offsetMs: number): Promise<void> {
-  await sql`update probes set clock_offset_ms = ${offsetMs} where id = ${probeId}`
+  await sql`update probes set clock_offset_ms = ${offsetMs}, clock_rejected = true where id = ${probeId}`
 }
 
 export type JobToSend = Pick<

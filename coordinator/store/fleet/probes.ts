@@ -2,6 +2,7 @@
 
 import { noReturnDomain } from '../../../common/wire/abilities.ts'
 import type { Health } from '../../../common/wire/results.ts'
+import type { Impairment } from '../../core/fleet/impairments.ts'
 import type { LoadedProbe, ProbeLoad } from '../../core/quotas/probe-quota.ts'
 import { inboxSourceOf, releasedMailboxDetail } from '../../core/text/released-wording.ts'
 import type { Part, Sql } from '../db/connection.ts'
@@ -28,7 +29,10 @@ export type ProbeRow = Pick<
   | 'version'
   | 'created_at'
 > &
-  Narrowed<Tables['probes'], { health: Health | null }> & { connected: boolean; load: ProbeLoad | null }
+  Narrowed<Tables['probes'], { health: Health | null; impairments: Impairment[] }> & {
+    connected: boolean
+    load: ProbeLoad | null
+  }
 
 /** `probes p` has been silent for more than a minute. */
 export const isLost = (sql: Sql): Part => sql`coalesce(p.last_seen_at < now() - interval '60 seconds', true)`
@@ -38,8 +42,9 @@ export const isConnected = (sql: Sql): Part => sql`last_seen_at > now() - interv
 
 export const isDrained = (sql: Sql): Part => sql`(drained_until > now() and retired_at is null) is true`
 
-/** The abilities of `probes p`; null if it reports none. */
-export const knownAbilitiesOf = (sql: Sql): Part => sql`((p.health->'abilities') - 'relay_problem')`
+/** The columns of a `Fitness` (core/fleet/can-run.ts) for `probes p`. */
+export const fitnessColumns = (sql: Sql): Part =>
+  sql`(p.health->'abilities') - 'relay_problem' as abilities, p.impairments`
 export const relayOf = (sql: Sql): Part => sql`p.health#>>'{abilities,relay}'`
 
 /**
@@ -93,7 +98,7 @@ export async function listProbeAccounts<More = unknown>(sql: Sql, more = sql``) 
 
 const columns = (sql: Sql) => sql`
   id, name, region, asn, provider, return_address, enrolled_at, retired_at,
-  coalesce(${isConnected(sql)}, false) as connected, health, clock_offset_ms,
+  coalesce(${isConnected(sql)}, false) as connected, health, impairments, clock_offset_ms,
   contradicted, monitors_held, last_seen_at, version, created_at, ${loadOf(sql)} as load,
   case when ${isDrained(sql)} then drained_until end as drained_until`
 
@@ -148,7 +153,8 @@ export async function forgetProbeKey(sql: Sql, id: string): Promise<void> {
   await sql`delete from probe_certificates where probe_id = ${id}`
   await sql`
     update probes set public_key = null, key_id = null, enrolled_at = null, session_id = null,
-      coordinator_id = null, last_seen_at = null, connected_at = null
+      coordinator_id = null, last_seen_at = null, connected_at = null, clock_rejected = false,
+      displaced_at = null, ran_twice_at = null
     where id = ${id}`
 }
 

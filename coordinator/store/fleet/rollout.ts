@@ -4,7 +4,7 @@ import type { Sql } from '../db/connection.ts'
 import { locationOf, newestResults } from '../history/result-rows.ts'
 import { isCurrent, isUnanswered, lastPassOf } from '../incidents/unanswered.ts'
 import type { Tables } from '../tables.ts'
-import { isConnected, knownAbilitiesOf, relayOf } from './probes.ts'
+import { fitnessColumns, isConnected, relayOf } from './probes.ts'
 
 export type RolloutRow = RolloutMonitor & Pick<Tables['monitors'], 'id' | 'customer_id' | 'name'>
 
@@ -22,7 +22,7 @@ export function readRollout(sql: Sql, scope: RolloutScope, named: readonly strin
     select m.id, m.customer_id, m.name, m.kind, m.target, m.accept_echo, m.quorum, m.vantages_max, coalesce((
       select json_agg(location order by name) from (
         select p.id as probe_id, p.name, p.version, p.region, p.asn, ${relayOf(sql)} as relay,
-          lower(split_part(p.return_address, '@', 2)) as return_domain, ${knownAbilitiesOf(sql)} as abilities,
+          lower(split_part(p.return_address, '@', 2)) as return_domain, ${fitnessColumns(sql)},
           ${lastPassOf(sql, 'p')} is not null as passed, ${isUnanswered(sql, named)} as unanswered,
           (select outcome from ${newestResults(sql, locationOf(sql, 'm', 'p'), 1, isCurrent(sql, 'p'))} r)
             as last_outcome

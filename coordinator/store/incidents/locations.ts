@@ -1,18 +1,20 @@
 /** The probes that vote on monitors, and those that could stand in for them. Each probe is read once. */
-import { canRun, type KnownAbilities } from '../../../common/wire/abilities.ts'
+
 import { knowsPlan } from '../../../common/wire/knows.ts'
 import type { Evidence } from '../../core/evaluation/evidence.ts'
 import type { FailureDomain } from '../../core/evaluation/failure-domain.ts'
+import { canRun, type Fitness, runsNothing } from '../../core/fleet/can-run.ts'
 import type { CountsByCustomer } from '../../core/fleet/system-counts.ts'
 import { monitorTable, type OfMonitor, rowsFor } from '../db/batch.ts'
 import type { Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
-import { isConnected, isDrained, isLost, knownAbilitiesOf, relayOf } from '../fleet/probes.ts'
+import { fitnessColumns, isConnected, isDrained, isLost, relayOf } from '../fleet/probes.ts'
 import type { Tables } from '../tables.ts'
 import type { ClaimedMonitor } from './evaluation.ts'
 
 type ProbeRow = Pick<Tables['probes'], 'region' | 'asn' | 'contradicted' | 'rejected_by' | 'monitors_held'> &
-  Narrowed<Tables['probes'], { counts_by_customer: CountsByCustomer }> & {
+  Narrowed<Tables['probes'], { counts_by_customer: CountsByCustomer }> &
+  Fitness & {
     probe_id: string
     return_domain: string
     relay: string | null
@@ -41,7 +43,8 @@ export async function loadLocations(
     select p.id as probe_id, p.region, p.asn, split_part(p.return_address, '@', 2) as return_domain,
       ${relayOf(sql)} as relay, ${isLost(sql)} as lost, p.connected_at as connected_ms,
       p.return_address_since as address_since_ms, p.contradicted, p.rejected_by, p.counts_by_customer,
-      p.monitors_held, coalesce((p.health->>'inbox_ok')::boolean, true) as inbox_ok, now() as now_ms
+      p.monitors_held, coalesce((p.health->>'inbox_ok')::boolean, true) as inbox_ok, now() as now_ms,
+      ${fitnessColumns(sql)}
     from probes p where p.id = any(${[...new Set(monitors.flatMap(probeIdsOf))]}::uuid[])
     order by p.region, p.id`
   const locationsOf = (monitor: ClaimedMonitor): LocationRow[] => {
@@ -52,6 +55,7 @@ export async function loadLocations(
         const assignment = assignmentsOf(monitor).find(({ probe_id }) => probe_id === probe.probe_id)
         return {
           ...probe,
+          lost: probe.lost || runsNothing(probe),
           monitor,
           customer_id: monitor.customer_id,
           monitor_id: monitor.monitor_id,
@@ -100,10 +104,8 @@ export async function loadPools(
   locationsOf: (monitor: ClaimedMonitor) => readonly LocationRow[],
 ): Promise<(monitor: ClaimedMonitor) => Evidence['pool']> {
   if (monitors.length === 0) return () => []
-  const probes = await sql<
-    ({ probe_id: string; version: string; abilities: KnownAbilities | null } & FailureDomain)[]
-  >`
-    select p.id as probe_id, version, ${knownAbilitiesOf(sql)} as abilities, ${relayOf(sql)} as relay, region,
+  const probes = await sql<({ probe_id: string; version: string } & Fitness & FailureDomain)[]>`
+    select p.id as probe_id, version, ${fitnessColumns(sql)}, ${relayOf(sql)} as relay, region,
       asn, split_part(return_address, '@', 2) as return_domain
     from probes p
     where retired_at is null and ${isConnected(sql)} and (health->>'inbox_ok')::boolean
@@ -113,7 +115,7 @@ export async function loadPools(
     (monitors.includes(monitor) ? probes : [])
       .filter((probe) => !locationsOf(monitor).some(({ probe_id }) => probe_id === probe.probe_id))
       .slice(0, poolSizeMax)
-      .filter((probe) => knowsPlan(probe.version, monitor) && canRun(probe.abilities, monitor) === 'yes')
+      .filter((probe) => knowsPlan(probe.version, monitor) && canRun(probe, monitor) === 'yes')
       .map(({ probe_id, region, asn, return_domain, relay }) => ({
         probe_id,
         domain: { region, asn, return_domain, ...(relay ? { relay } : {}) },

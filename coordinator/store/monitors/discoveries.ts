@@ -1,4 +1,5 @@
 /** Discoveries are requested through the API, and sent by the coordinator that holds the probe's session. */
+
 import {
   type DiscoveryRequest,
   type DiscoveryResult,
@@ -6,10 +7,11 @@ import {
 } from '../../../common/wire/discovery.ts'
 import type { CustomerLoad, Discoverer } from '../../core/discovery/admission.ts'
 import type { FleetProbe } from '../../core/discovery/fleet.ts'
+import { type Fitness, lacksPort25, runsNothing } from '../../core/fleet/can-run.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, only, type Whose } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
-import { isConnected } from '../fleet/probes.ts'
+import { fitnessColumns, isConnected } from '../fleet/probes.ts'
 import type { Tables } from '../tables.ts'
 
 export type DiscoveryRow = Pick<
@@ -42,12 +44,16 @@ export async function lockDiscoveryLoad(
   const load = await sql<CustomerLoad[]>`
     select count(*) filter (where ${isRunning(sql)})::int as running, count(*)::int as last_hour
     from discoveries where ${isCustomers} and not for_import and created_at > now() - interval '1 hour'`
-  const probes = await sql<Discoverer[]>`
-    select id, coalesce(health->'abilities'->>'port_25' = 'blocked', false) as port_25_blocked,
+  const rows = await sql<(Fitness & { id: string; running: number })[]>`
+    select id, ${fitnessColumns(sql)},
       (select count(*)::int from discoveries where probe_id = p.id and ${isRunning(sql)}) as running
     from probes p
     where ${canDiscover(sql)}
     order by last_seen_at desc`
+  // A look-up writes nothing, so a probe with a full disk is still better than none.
+  const probes = rows
+    .filter((probe) => !runsNothing(probe) || rows.every(runsNothing))
+    .map((probe) => ({ id: probe.id, running: probe.running, port_25_blocked: lacksPort25(probe) }))
   return { load: only(load), probes }
 }
 
@@ -89,10 +95,16 @@ export async function saveDiscoveryResult(sql: Sql, probeId: string, report: Dis
 }
 
 /** A probe that reports no abilities is an older version, which has an inbox and sends on port 25. */
-export const readFleetAbilities = (sql: Sql): Promise<FleetProbe[]> =>
-  sql<FleetProbe[]>`
-    select id, version, coalesce((health->'abilities'->>'return_mail')::boolean, true) as returns_mail,
-      health->'abilities'->>'relay' is not null as has_relay,
-      coalesce(health->'abilities'->>'port_25' = 'open', false) as port_25_open,
-      coalesce(health->'abilities'->>'port_25' = 'blocked', false) as port_25_blocked
-    from probes where enrolled_at is not null and retired_at is null`
+export async function readFleetAbilities(sql: Sql): Promise<FleetProbe[]> {
+  const rows = await sql<(Fitness & { id: string; version: string })[]>`
+    select id, version, ${fitnessColumns(sql)} from probes p
+    where enrolled_at is not null and retired_at is null`
+  return rows.map(({ id, version, ...probe }) => ({
+    id,
+    version,
+    returns_mail: probe.abilities?.return_mail ?? true,
+    has_relay: Boolean(probe.abilities?.relay),
+    port_25_open: probe.abilities?.port_25 === 'open' && !lacksPort25(probe),
+    port_25_blocked: lacksPort25(probe),
+  }))
+}

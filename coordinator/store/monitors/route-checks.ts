@@ -1,6 +1,7 @@
 import type { MonitorStatus } from '../../core/evaluation/evidence.ts'
 import { nextRouteCheckMs, type RouteCheckCase } from '../../core/monitors/route-checks.ts'
 import type { Sql } from '../db/connection.ts'
+import { isDisabled } from '../fleet/impairments.ts'
 import { isLost, relayOf } from '../fleet/probes.ts'
 import type { DueRows, Selection } from '../queues/due-rows.ts'
 import { monitorName } from '../queues/names.ts'
@@ -38,10 +39,11 @@ export async function claimDueRouteChecks(sql: Sql, { isDue }: Selection): Promi
         from assignments a
         join probes p on p.id = a.probe_id
         where a.customer_id = due.customer_id and a.monitor_id = due.monitor_id and a.last_slot is null
-          and a.withdrawn_at is null and p.retired_at is null
+          and a.withdrawn_at is null and p.retired_at is null and not ${isDisabled(sql)}
           and case when m.kind <> 'roundtrip' then 'service_routes' = any(p.capabilities)
             -- A route check is never relayed, and a probe with a relay usually lacks port 25.
             else (${relayOf(sql)} is null or p.health#>>'{abilities,port_25}' = 'open')
+              and 'port_25_blocked' <> all(p.impairments)
               and p.health#>>'{abilities,port_25}' is distinct from 'blocked' end) as vantages
     from due
     join monitors m on m.customer_id = due.customer_id and m.id = due.monitor_id

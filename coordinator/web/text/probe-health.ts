@@ -1,5 +1,7 @@
 /** Text for a probe's self-reported health (`Health` in common/wire/results.ts) and its clock. */
+
 import { minuteMs, secondMs } from '../../../common/durations.ts'
+import { disabling, has, ofInbox } from '../../core/fleet/impairments.ts'
 import { amount, several } from '../../core/text/numbers.ts'
 import type { Probe } from '../api/resources.ts'
 import { clockOffset, timeOf } from './time.ts'
@@ -19,6 +21,18 @@ export function healthText({ state, health }: Pick<Probe, 'state' | 'health'>): 
   const lastReport = reported(health)
   // The last report is out of date, but may help to explain why the probe is offline.
   return state === 'lost' ? { tone: 'idle', text: `${lastReport.text} (before it went offline)` } : lastReport
+}
+
+/** What is wrong and what to do. A blocked port is left out for a probe that sends no mail through it. */
+export function impairmentsText({
+  abilities,
+  impairments,
+}: Pick<Probe, 'abilities' | 'impairments'>): string {
+  const sendsDirectly = abilities?.return_mail && abilities.relay === null
+  return impairments
+    .filter(({ code }) => code !== 'port_25_blocked' || sendsDirectly)
+    .map(({ text, remedy }) => `${text.replace(/\.?$/, '.')} ${remedy}`)
+    .join(' ')
 }
 
 function reported(health: NonNullable<Probe['health']>): { tone: Tone; text: string } {
@@ -50,7 +64,14 @@ export function clockText(probe: Pick<Probe, 'state' | 'clock_offset_ms'>): { to
 }
 
 /** Which tests it can run. A probe that reports no abilities is an older one, which runs them all. */
-export function abilityText({ abilities }: Pick<Probe, 'abilities'>): { tone: Tone; text: string } {
+export function abilityText({ abilities, impairments }: Pick<Probe, 'abilities' | 'impairments'>): {
+  tone: Tone
+  text: string
+} {
+  const probe = { impairments: impairments.map(({ code }) => code) }
+  if (has(probe, ...disabling)) return { tone: 'bad', text: 'no tests' }
+  if (has(probe, 'runs_twice')) return { tone: 'bad', text: 'service checks only' }
+  if (has(probe, ...ofInbox)) return { tone: 'bad', text: 'only tests that need no reply' }
   if (abilities === null) return { tone: 'good', text: 'all tests' }
   const { return_mail, relay, relay_problem, port_25 } = abilities
   const tests = !return_mail

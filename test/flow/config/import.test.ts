@@ -335,3 +335,22 @@ test('the preview names each cause once that would keep the delivery tests from 
   ])
   await api.admin`update probes set health = null`
 })
+
+test('a domain whose MX is silent for one probe is looked up by another before it is refused', async () => {
+  const other = await addProbe(api.admin, 'us')
+  await api.admin`
+    update probes set health = '{"abilities": {"port_25": "open"}}', retired_at = null, capabilities = '{discovery}',
+      last_seen_at = now() + interval '1 hour'
+    where id in (${probeId}, ${other.id})`
+  const names = ['one', 'two', 'three', 'four', 'five', 'six', 'dead']
+  const { id } = await upload(`Customer;Domain\n${names.map((name) => `${name};${name}.example`).join('\n')}`)
+  while (await step())
+    for (const asked of [probeId, other.id])
+      for (const { id, subject } of await readDiscoveriesToSend(api.admin, asked)) {
+        const state = asked === probeId || subject === 'dead.example' ? 'timeout' : 'ok'
+        const services = [service('mx', `mx.${subject}`, 25, 'opportunistic', state)]
+        await saveDiscoveryResult(api.admin, asked, { id, services, private_addresses: [], notes: [] })
+      }
+  const { rows } = await settled(id)
+  expect(rows.map(({ state }: Json) => state)).toEqual([...Array(6).fill('ready'), 'failed'])
+})

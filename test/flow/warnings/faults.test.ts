@@ -134,6 +134,7 @@ test('a silent reference server is a fault, unless the relays explain it', () =>
     const probes = readyFacts.probes.map((probe) => ({
       ...probe,
       abilities: { relay: 'smtp.relay.example', relay_problem, port_25: 'blocked' },
+      impairments: relay_problem === null ? [] : ['relay_failing' as const],
       selfChecks: probe.selfChecks.map((selfCheck) => ({ ...selfCheck, returned: false })),
     }))
     return referenceSilent.observe({ ...readyFacts, probes })

@@ -178,6 +178,7 @@ export const sampleProbe = (given: Partial<Probe> = {}): Probe => ({
   drained_until: null,
   health: null,
   abilities: null,
+  impairments: [],
   clock_offset_ms: 2,
   fails_widely: false,
   messages_per_day: { relay: null, return_mailbox: null },

@@ -50,6 +50,7 @@ export const bareFacts: ReadinessFacts = {
   untested: { count: 0, first: [] },
   silent_monitors: [],
   sms_overages: [],
+  quorum_risks: new Map(),
   relay_loads: [],
 }
 
@@ -71,7 +72,8 @@ export const probeFact = (region: string, changes: Partial<ProbeFact> = {}): Pro
   abilities: null,
   state: 'connected',
   needs_new_token: false,
-  inbox_ok: true,
+  impairments: [],
+  is_recovering: false,
   inbox_detail: '',
   rejected_by: 0,
   listings: null,

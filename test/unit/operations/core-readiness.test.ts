@@ -216,7 +216,12 @@ describe('the readiness list', () => {
     ],
     [
       'an inbox that fails',
-      { probes: [probeFact('eu', { inbox_ok: false, inbox_detail: 'login refused' }), probeFact('us')] },
+      {
+        probes: [
+          probeFact('eu', { impairments: ['inbox_failing'], inbox_detail: 'login refused' }),
+          probeFact('us'),
+        ],
+      },
       'inboxes',
       'failing',
       'Cannot receive mail: eu-1 (login refused).',

@@ -1,14 +1,23 @@
 import type { Probe } from '../../api/resources.ts'
 import { Age } from '../../parts/time.tsx'
-import { abilityText, clockText, healthText, probeVolumeText } from '../../text/probe-health.ts'
+import {
+  abilityText,
+  clockText,
+  healthText,
+  impairmentsText,
+  probeVolumeText,
+} from '../../text/probe-health.ts'
 
-const healthOf = (probe: Probe) =>
-  probe.fails_widely
+function healthOf(probe: Probe) {
+  const text = impairmentsText(probe)
+  if (text !== '') return { tone: 'bad', text }
+  return probe.fails_widely
     ? {
         tone: 'bad',
         text: 'fails for many domains that are up from other locations, so its failures do not count',
       }
     : healthText(probe)
+}
 
 /** Only what is wrong, for the list of probes. */
 export function ProbeProblems({ probe }: { probe: Probe }) {

@@ -1,5 +1,6 @@
 /** The probes cannot read the forward mailbox, or their control messages do not reach it. */
-import type { ProbeFact } from '../../../fleet/probe-fact.ts'
+import { has } from '../../../fleet/impairments.ts'
+import { cannotSend, type ProbeFact } from '../../../fleet/probe-fact.ts'
 import type { InstallationEvidence } from '../../evidence.ts'
 import { fault } from '../../fault.ts'
 
@@ -9,10 +10,16 @@ export const readersOf = (probes: readonly ProbeFact[]): ProbeFact[] =>
     ({ state, forward_mailbox_problem }) => state === 'connected' && forward_mailbox_problem !== undefined,
   )
 
+const reportsProblem = ({ forward_mailbox_problem }: ProbeFact): boolean => forward_mailbox_problem !== null
+
+/** Many servers reject a sender whose domain does not exist. */
+const mayBeTheCause = (probe: ProbeFact): boolean =>
+  cannotSend(probe) || has(probe, 'return_domain_missing') || probe.is_recovering
+
 /** One text for all probes, because the cause is usually the same. */
 export function forwardMailboxProblem(probes: readonly ProbeFact[]): string | null {
   const readers = readersOf(probes)
-  const failing = readers.filter(({ forward_mailbox_problem }) => forward_mailbox_problem !== null)
+  const failing = readers.filter((probe) => reportsProblem(probe) && !mayBeTheCause(probe))
   const [first] = failing
   if (first === undefined) return null
   const others = failing.length > 1 ? ` and ${failing.length - 1} more` : ''
@@ -27,6 +34,8 @@ export const forwardMailboxFailing = fault<InstallationEvidence>({
     'missing forwards do not count.',
   find({ probes }) {
     const text = forwardMailboxProblem(probes)
-    return text === null ? [] : [{ name: 'Forward mailbox', text }]
+    const readers = readersOf(probes)
+    const isUnknown = readers.length > 0 && readers.every(reportsProblem)
+    return text === null && !isUnknown ? [] : [{ name: 'Forward mailbox', text }]
   },
 })

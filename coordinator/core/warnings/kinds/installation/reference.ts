@@ -1,7 +1,7 @@
 /** A reference server replies to no probe that works. */
+import { cannotReceive, cannotSend } from '../../../fleet/probe-fact.ts'
 import type { InstallationEvidence } from '../../evidence.ts'
 import { fault } from '../../fault.ts'
-import { relayProblemOf } from '../probe/relay.ts'
 
 export const referenceSilent = fault<InstallationEvidence>({
   title: 'Reference server silent',
@@ -9,7 +9,7 @@ export const referenceSilent = fault<InstallationEvidence>({
   find: ({ references, probes }) =>
     references.flatMap(({ address }) => {
       const newest = probes
-        .filter((probe) => probe.state === 'connected' && probe.inbox_ok && relayProblemOf(probe) === null)
+        .filter((probe) => probe.state === 'connected' && !cannotReceive(probe) && !cannotSend(probe))
         .flatMap(({ selfChecks }) => selfChecks.filter(({ reference }) => reference === address).slice(0, 2))
       if (newest.some(({ returned }) => returned)) return []
       const text = newest.length < 2 ? null : 'It replies to no probe.'

@@ -1,11 +1,9 @@
 /** A probe cannot receive replies. */
-import type { ProbeFact } from '../../../fleet/probe-fact.ts'
+import { impairmentAmong, ofInbox } from '../../../fleet/impairments.ts'
 import type { ProbeEvidence } from '../../evidence.ts'
 import { fault } from '../../fault.ts'
-import { absenceOf, unlessDrained } from './offline.ts'
-
-export const cannotReceive = ({ inbox_ok, return_domain }: ProbeFact): boolean =>
-  !inbox_ok && return_domain !== null
+import { impairmentSighting } from '../../probe-sighting.ts'
+import { hidesItsParts } from './offline.ts'
 
 export const inboxFailing = fault<ProbeEvidence>({
   title: 'Probe inbox failing',
@@ -13,8 +11,8 @@ export const inboxFailing = fault<ProbeEvidence>({
   find(evidence) {
     const { probe } = evidence
     const name = `Inbox of ${probe.name}`
-    if (absenceOf(evidence) !== null) return [{ name, text: null }]
-    const text = `It cannot receive mail${probe.inbox_detail === '' ? '.' : `: ${probe.inbox_detail}`}`
-    return cannotReceive(probe) ? [{ name, text: unlessDrained(probe, text) }] : []
+    if (hidesItsParts(evidence)) return [{ name, text: null }]
+    const code = impairmentAmong(probe, ofInbox)
+    return code && probe.return_domain !== null ? [impairmentSighting(evidence, name, code)] : []
   },
 })

@@ -1,9 +1,11 @@
 /** A probe cannot send through its relay. */
-import type { ProbeFact } from '../../../fleet/probe-fact.ts'
+
+import { has } from '../../../fleet/impairments.ts'
+import { cannotReceive, type ProbeFact } from '../../../fleet/probe-fact.ts'
 import type { ProbeEvidence } from '../../evidence.ts'
 import { fault } from '../../fault.ts'
-import { cannotReceive } from './inbox.ts'
-import { absenceOf, unlessDrained } from './offline.ts'
+import { impairmentSighting } from '../../probe-sighting.ts'
+import { hidesItsParts } from './offline.ts'
 
 export const relayProblemOf = ({ abilities }: ProbeFact): string | null => abilities?.relay_problem || null
 
@@ -14,8 +16,7 @@ export const relayFailing = fault<ProbeEvidence>({
     const { probe } = evidence
     const name = `Relay of ${probe.name}`
     // Without an inbox, the relay's self-checks are lost too.
-    if (absenceOf(evidence) !== null || cannotReceive(probe)) return [{ name, text: null }]
-    const problem = relayProblemOf(probe)
-    return problem === null ? [] : [{ name, text: unlessDrained(probe, problem) }]
+    if (hidesItsParts(evidence) || cannotReceive(probe)) return [{ name, text: null }]
+    return has(probe, 'relay_failing') ? [impairmentSighting(evidence, name, 'relay_failing')] : []
   },
 })

@@ -1,0 +1,50 @@
+/** Which tests a probe can run now, by how it is set up and what is wrong with it (impairments.ts). */
+import { sendsMail } from '../../../common/monitor-types/kinds.ts'
+import { isRelayable, needsVersion03 } from '../../../common/wire/abilities.ts'
+import type { TestPlan } from '../../../common/wire/assignment.ts'
+import type { Abilities } from '../../../common/wire/results.ts'
+import { disabling, has, type Impaired, type Impairment, ofInbox } from './impairments.ts'
+
+type KnownAbilities = Pick<Abilities, 'return_mail' | 'relay' | 'port_25'>
+/** A probe before 0.3 reports no abilities. */
+export type Fitness = Impaired & { abilities?: KnownAbilities | null }
+export type Test = Pick<TestPlan, 'kind' | 'target'>
+
+export const runsNothing = (probe: Impaired): boolean => has(probe, ...disabling)
+
+/** Includes the probe's own guess from servers that time out, which steers placement but is no fault. */
+export const lacksPort25 = (probe: Impaired & { abilities?: { port_25: string } | null }): boolean =>
+  has(probe, 'port_25_blocked') || probe.abilities?.port_25 === 'blocked'
+
+function needsPort25({ abilities }: Fitness, { kind, target }: Test): boolean {
+  if (sendsMail(kind) && abilities?.relay && isRelayable(target)) return false
+  return !('dns_only' in target && target.dns_only) && (target.port ?? 25) === 25
+}
+
+const needsInbox = ({ kind, target }: Test): boolean =>
+  kind === 'roundtrip' || kind === 'outgoing' || 'submission' in target
+
+/** What keeps it from this test. A failing relay does not, because only using it shows the repair. */
+export function obstaclesTo(probe: Fitness, test: Test): Impairment[] {
+  const relevant: Impairment[] = [...disabling]
+  // Each copy takes some of the other's mail.
+  if (sendsMail(test.kind)) relevant.push('runs_twice')
+  if (needsInbox(test)) relevant.push(...ofInbox)
+  if (needsPort25(probe, test)) relevant.push('port_25_blocked')
+  return relevant.filter((code) => has(probe, code))
+}
+
+/** `no`: it is not set up for such tests. `unlikely`: it is, but something that they need seems broken. */
+export function canRun(probe: Fitness, test: Test): 'yes' | 'unlikely' | 'no' {
+  const { abilities } = probe
+  if (abilities ? sendsMail(test.kind) && !abilities.return_mail : needsVersion03(test.target)) return 'no'
+  const isHindered = obstaclesTo(probe, test).length > 0 || (lacksPort25(probe) && needsPort25(probe, test))
+  return isHindered ? 'unlikely' : 'yes'
+}
+
+/** Unlikely probes are used if there are no others: a wrong diagnosis must not leave a monitor untested. */
+export function ableToRun<T extends Fitness>(probes: readonly T[], test: Test): T[] {
+  const those = (answer: string) => probes.filter((probe) => canRun(probe, test) === answer)
+  const able = those('yes')
+  return able.length > 0 ? able : those('unlikely')
+}

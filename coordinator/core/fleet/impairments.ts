@@ -1,0 +1,64 @@
+/**
+ * What can be wrong with a probe. find-impairments.ts decides, can-run.ts derives the tests that it can still
+ * run, and impairment-text.ts has the words.
+ */
+import { secondMs } from '../../../common/durations.ts'
+import type { Health } from '../../../common/wire/results.ts'
+
+/** These stop every test. */
+export const disabling = ['clock_wrong', 'disk_full', 'disk_failing'] as const
+export const ofInbox = ['inbox_failing', 'return_domain_missing', 'inbox_unreachable'] as const
+export const impairmentCodes = [
+  ...disabling,
+  'runs_twice',
+  ...ofInbox,
+  'relay_failing',
+  'port_25_blocked',
+] as const
+export type Impairment = (typeof impairmentCodes)[number]
+
+export type Impaired = { impairments?: readonly Impairment[] }
+
+/** The first of these that the probe has. */
+export const impairmentAmong = ({ impairments }: Impaired, codes: readonly Impairment[]) =>
+  codes.find((code) => impairments?.includes(code))
+
+export const has = (probe: Impaired, ...codes: Impairment[]): boolean =>
+  impairmentAmong(probe, codes) !== undefined
+
+/** Times are by the database's clock, and 0 means never. */
+export type ProbeCondition = {
+  id: string
+  /** Those that have settled so far. */
+  impairments: readonly Impairment[]
+  is_connected: boolean
+  connected_ms: number
+  health: Partial<Health> | null
+  health_ms: number
+  /** Its latest attempt to connect was rejected because of its clock. */
+  clock_rejected: boolean
+  runs_twice: boolean
+  /** The starts of its newest test or self-check that got no reply, and that got no connection to port 25. */
+  no_reply_ms: number
+  no_connection_ms: number
+}
+
+/** Since when each has been found without a break. */
+export type ImpairmentsSeen = Partial<Record<Impairment, number>>
+
+/** Longer than the time between two health reports, so that a mailbox that reconnects moves no monitors. */
+const settlesMs = 40 * secondMs
+const certain: readonly Impairment[] = [...disabling, 'runs_twice']
+
+/** `impairments`: those that have lasted long enough to act on. */
+export function settle(
+  found: readonly Impairment[],
+  before: ImpairmentsSeen,
+  nowMs: number,
+): { seen: ImpairmentsSeen; impairments: Impairment[] } {
+  const sinceMs = (code: Impairment) => Math.min(before[code] ?? nowMs, nowMs)
+  return {
+    seen: Object.fromEntries(found.map((code) => [code, sinceMs(code)])),
+    impairments: found.filter((code) => certain.includes(code) || nowMs - sinceMs(code) >= settlesMs),
+  }
+}

@@ -1,0 +1,48 @@
+/** The text and the urgency of a fault of a probe, which depend on what it costs the monitors. */
+import { minuteMs } from '../../../common/durations.ts'
+import { impairmentText, remedies } from '../fleet/impairment-text.ts'
+import type { Impairment } from '../fleet/impairments.ts'
+import type { Cause, QuorumLoss } from '../fleet/quorum-loss.ts'
+import { several } from '../text/numbers.ts'
+import type { ProbeEvidence } from './evidence.ts'
+import type { Sighting } from './fault.ts'
+
+export const lossesBy = ({ probe, quorum_losses }: ProbeEvidence, ...causes: Cause[]): QuorumLoss[] =>
+  (quorum_losses?.get(probe.id) ?? []).filter(({ cause }) => causes.includes(cause))
+
+/** An SMS is cut at the end, so a reason that quotes another program, and has no remedy, comes last. */
+type Words = { reason: string; remedy?: string } | { quoting: string }
+
+export function sighting(
+  { probe }: ProbeEvidence,
+  name: string,
+  words: Words,
+  losses: readonly QuorumLoss[],
+): Sighting {
+  // A drain opens no fault, and ends none that the operator already knows of.
+  if (probe.drained) return { name, text: null }
+  const count = losses.reduce((sum, { monitors }) => sum + monitors, 0)
+  const cost = count > 0 && `${several(count, 'monitor')} lost ${count === 1 ? 'its' : 'their'} quorum.`
+  const sentences = 'quoting' in words ? [cost, words.quoting] : [words.reason, cost, words.remedy]
+  const text = sentences.filter(Boolean).join(' ')
+  if (count === 0) return { name, text }
+  // A test may have been due just as the probe failed. The operator hears before its result is overdue.
+  const timeoutMs = Math.min(...losses.map(({ timeout_s }) => timeout_s * 1000))
+  return { name, text, within_ms: Math.max(0, timeoutMs - minuteMs) }
+}
+
+export function impairmentSighting(
+  evidence: ProbeEvidence,
+  name: string,
+  code: Impairment,
+  losses = lossesBy(evidence, code),
+): Sighting {
+  const reason = impairmentText(code, evidence.probe)
+  const isQuoting = code === 'inbox_failing' || code === 'relay_failing'
+  return sighting(
+    evidence,
+    name,
+    isQuoting ? { quoting: reason } : { reason, remedy: remedies[code] },
+    losses,
+  )
+}

@@ -1,0 +1,92 @@
+/** Who is blamed when probes cannot reach each other. */
+
+import { expect, test } from 'vitest'
+import { dayMs } from '../../../common/durations.ts'
+import type { PeerCheck, PeerMx } from '../../../common/wire/peers.ts'
+import type { Health } from '../../../common/wire/results.ts'
+import { findImpairments } from '../../../coordinator/core/fleet/find-impairments.ts'
+import { type ProbeCondition, settle } from '../../../coordinator/core/fleet/impairments.ts'
+
+const nowMs = 100 * dayMs
+
+type More = Partial<ProbeCondition & NonNullable<Health['traffic']>> & { check?: PeerCheck }
+
+/** What it sees of its peers has been so for a minute. */
+function probe(id: string, peers: Record<string, PeerMx>, more: More = {}): ProbeCondition {
+  const { mail_ago_s = null, port_25_ago_s = null, check = 'unanswered', health, ...rest } = more
+  return {
+    id,
+    impairments: [],
+    is_connected: true,
+    connected_ms: nowMs - dayMs,
+    health_ms: nowMs,
+    clock_rejected: false,
+    runs_twice: false,
+    no_reply_ms: 0,
+    no_connection_ms: 0,
+    health: {
+      traffic: { mail_ago_s, port_25_ago_s },
+      peer_checks: {
+        port_25: Object.values(peers).includes('answered') ? 'passed' : check,
+        inbox: null,
+        peers: Object.entries(peers).map(([probe_id, mx]) => ({ probe_id, mx, for_s: 60 })),
+      },
+      ...health,
+    },
+    ...rest,
+  }
+}
+
+const a = (more?: More) => probe('a', { b: 'silent' }, more)
+const b = (more?: More) => probe('b', { a: 'answered' }, more)
+const c = probe('c', { b: 'answered' })
+const workingA = a({ port_25_ago_s: 5 })
+const cutOff: More = { check: 'stopped', no_connection_ms: nowMs }
+const noDomain = { return_domain_missing_s: 60 }
+
+test.each<[string, ProbeCondition[], string[]]>([
+  ['a silent peer alone', [a({ check: 'stopped' }), b()], []],
+  ["customers' failures alone", [probe('a', {}, { no_connection_ms: nowMs, no_reply_ms: nowMs })], []],
+  ['a silent peer that another reaches', [a(), b(), c], ['a port_25_blocked']],
+  ['the same while other servers answer', [workingA, b(), c], []],
+  ['a peer that has just started', [a(), b({ connected_ms: nowMs - 10_000 }), c], []],
+  [
+    'a known block after all have reconnected',
+    [a({ impairments: ['port_25_blocked'] }), b({ connected_ms: nowMs }), c],
+    ['a port_25_blocked'],
+  ],
+  ['a peer that is offline', [a(cutOff), b({ is_connected: false })], []],
+  [
+    'a peer that fell silent and still gets mail',
+    [a({ check: 'stopped' }), b({ mail_ago_s: 5 })],
+    ['a port_25_blocked'],
+  ],
+  [
+    'a cut at all probes',
+    [a(cutOff), probe('b', { a: 'silent' }, cutOff)],
+    ['a port_25_blocked', 'b port_25_blocked'],
+  ],
+  ['an MX that a working port cannot reach', [workingA, b()], ['b inbox_unreachable']],
+  ['the same while mail arrives', [workingA, b({ mail_ago_s: 5, no_reply_ms: nowMs })], []],
+  ['the same while no mail is missed', [workingA, b({ mail_ago_s: 3600 })], []],
+  [
+    'the same once mail is missed',
+    [workingA, b({ mail_ago_s: 3600, no_reply_ms: nowMs })],
+    ['b inbox_unreachable'],
+  ],
+  ['the same for a released probe', [workingA, { ...b(), health: {} }, probe('c', { a: 'answered' })], []],
+  ['a fleet without MX records', [probe('a', { b: 'not_found' }), probe('b', { a: 'not_found' })], []],
+  ['a sole probe without DNS records', [probe('a', {}, { health: noDomain })], ['a return_domain_missing']],
+  ['the same with split DNS', [probe('a', {}, { health: noDomain, mail_ago_s: 5 })], []],
+  ['a copy that takes the mail', [workingA, b({ runs_twice: true })], ['b runs_twice']],
+])('%s', (_, fleet, expected) => {
+  const found = [...findImpairments(fleet)].flatMap(([id, codes]) => codes.map((code) => `${id} ${code}`))
+  expect(found).toEqual(expected)
+})
+
+test('a mailbox that is still connecting moves no monitors', () => {
+  const { seen, impairments } = settle(['inbox_failing'], {}, nowMs)
+  expect(impairments).toEqual([])
+  expect(settle(['inbox_failing'], seen, nowMs + 40_000).impairments).toEqual(['inbox_failing'])
+  expect(settle([], seen, nowMs + 40_000)).toEqual({ seen: {}, impairments: [] })
+})
