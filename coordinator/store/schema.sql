@@ -839,6 +839,7 @@ create index monitor_states_due_by_urgency on monitor_states ((decision in ('sus
   'unconfirmed')), judge_at) where judge_at is not null;
 create index monitor_states_not_up on monitor_states (customer_id, monitor_id)
   where decision <> 'up' or decision_reason = 'paused';
+create index monitor_states_unusable on monitor_states (customer_id, monitor_id) where state ? 'unusable';
 alter table monitor_states enable row level security, force row level security;
 create policy customer on monitor_states using (customer_matches(customer_id))
   with check (customer_matches(customer_id));

@@ -20,7 +20,7 @@ export type ProbeFact = {
   needs_new_token: boolean
   /** As found now, including those that have not settled. */
   impairments: readonly Impairment[]
-  /** One has ended so recently that the failures it caused may still be reported. */
+  /** One of them, or an absence, has ended so recently that the failures it caused may still be reported. */
   is_recovering: boolean
   inbox_detail: string
   /** Null if the forward mailbox works for it, and absent if it does not use that. */

@@ -69,9 +69,13 @@ export type MonitorEvidence = Situation & {
 
 export const isMailArriving = (decision: string | null): boolean => decision === 'up' || decision === 'slow'
 
+/** The monitors that lack a quorum without a probe's results, except those that have an incident anyway. */
+export type MissingResults = { monitors: number }
+
 /** What the probes' faults mean for the monitors. */
 export type FleetImpact = {
   quorum_losses: ReadonlyMap<string, readonly QuorumLoss[]>
+  missing_results: ReadonlyMap<string, MissingResults>
   /** A probe's port 25 is blocked, and a monitor uses that port. */
   misses_port_25: boolean
 }

@@ -34,6 +34,7 @@ import { port25Blocked } from './kinds/probe/port-25.ts'
 import { probeRejected } from './kinds/probe/rejected.ts'
 import { relayFailing } from './kinds/probe/relay.ts'
 import { relayCapped } from './kinds/probe/relay-capped.ts'
+import { resultsMissing } from './kinds/probe/results.ts'
 import { queuePiling } from './kinds/reporter/queue-piling.ts'
 import { reporterSilent } from './kinds/reporter/reporter-silent.ts'
 import { spoolFull } from './kinds/reporter/spool-full.ts'
@@ -70,6 +71,7 @@ const bySubject = {
     relay: relayFailing,
     port_25: port25Blocked,
     probe_duplicate: probeDuplicate,
+    probe_results: resultsMissing,
     probe_rejected: probeRejected,
     probe_listed: probeListed,
     relay_capped: relayCapped,

@@ -10,6 +10,14 @@ import type { Sighting } from './fault.ts'
 export const lossesBy = ({ probe, quorum_losses }: ProbeEvidence, ...causes: Cause[]): QuorumLoss[] =>
   (quorum_losses?.get(probe.id) ?? []).filter(({ cause }) => causes.includes(cause))
 
+type Loss = Omit<QuorumLoss, 'cause'>
+
+/** What evaluation has seen, where `lossesBy` predicts. These results are overdue already. */
+export function overdueLosses({ probe, missing_results }: ProbeEvidence): Loss[] {
+  const monitors = missing_results?.get(probe.id)?.monitors ?? 0
+  return monitors === 0 ? [] : [{ monitors, timeout_s: 0 }]
+}
+
 /** An SMS is cut at the end, so a reason that quotes another program, and has no remedy, comes last. */
 type Words = { reason: string; remedy?: string } | { quoting: string }
 
@@ -17,7 +25,7 @@ export function sighting(
   { probe }: ProbeEvidence,
   name: string,
   words: Words,
-  losses: readonly QuorumLoss[],
+  losses: readonly Loss[],
 ): Sighting {
   // A drain opens no fault, and ends none that the operator already knows of.
   if (probe.drained) return { name, text: null }
@@ -35,8 +43,9 @@ export function impairmentSighting(
   evidence: ProbeEvidence,
   name: string,
   code: Impairment,
-  losses = lossesBy(evidence, code),
+  predicted = lossesBy(evidence, code),
 ): Sighting {
+  const losses = predicted.length > 0 ? predicted : overdueLosses(evidence)
   const reason = impairmentText(code, evidence.probe)
   const isQuoting = code === 'inbox_failing' || code === 'relay_failing'
   return sighting(

@@ -4,6 +4,7 @@ import { knowsPlan } from '../../../common/wire/knows.ts'
 import type { Evidence } from '../../core/evaluation/evidence.ts'
 import type { FailureDomain } from '../../core/evaluation/failure-domain.ts'
 import { canRun, type Fitness, runsNothing } from '../../core/fleet/can-run.ts'
+import { has, ofInbox } from '../../core/fleet/impairments.ts'
 import type { CountsByCustomer } from '../../core/fleet/system-counts.ts'
 import { monitorTable, type OfMonitor, rowsFor } from '../db/batch.ts'
 import type { Sql } from '../db/connection.ts'
@@ -56,6 +57,7 @@ export async function loadLocations(
         return {
           ...probe,
           lost: probe.lost || runsNothing(probe),
+          inbox_ok: probe.inbox_ok && !has(probe, ...ofInbox, 'runs_twice'),
           monitor,
           customer_id: monitor.customer_id,
           monitor_id: monitor.monitor_id,

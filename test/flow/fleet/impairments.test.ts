@@ -216,3 +216,22 @@ test('readiness names the probes that a quorum depends on, until there is a spar
   await after(10)
   expect(await readiness('spare_locations')).toMatchObject({ status: 'ok', suggestion: false })
 })
+
+test.each([
+  [{}, 'Results of eu: It is connected, but has no usable results. 1 monitor lost its quorum.'],
+  [
+    { abilities: { ...abilities, relay: 'relay.example', relay_problem: '535 wrong password' } },
+    'Relay of eu: 1 monitor lost its quorum. 535 wrong password',
+  ],
+])('a probe without results that reports %j is one fault', async (report, text) => {
+  const laterS = 3 * 3600
+  await after(laterS, laterS)
+  reports.eu = report
+  expect(await monitor.report('us', [{ outcome: 'ok', cause: 'open', attempt: 2, agoS: -laterS }])).toEqual(
+    [],
+  )
+  await own.admin`update monitor_states set judge_at = now() where monitor_id = ${monitor.id}`
+  await monitor.evaluate()
+  expect(await after(10)).toEqual([`MAILSCOUT FAULT ${text}`])
+  expect(await after(420)).toEqual([])
+})
