@@ -1,8 +1,9 @@
 /** Stores what probes report, each record once. */
 import type { LateReturn, Overdue, Reach, SelfCheck } from '../../../common/wire/results.ts'
 import { isPass } from '../../core/evaluation/verdict.ts'
-import { referenceAnswers, sameMomentMs } from '../../core/fleet/probe-health.ts'
+import { sameMomentMs } from '../../core/fleet/probe-health.ts'
 import type { GivenJob, HeldAssignment } from '../../core/ingest/admission.ts'
+import { referenceStateAfter } from '../../core/ingest/reference-state.ts'
 import { arrayOf } from '../db/arrays.ts'
 import type { Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
@@ -112,15 +113,20 @@ export async function insertSelfChecks(sql: Sql, probeId: string, selfChecks: Se
           and started_uptime_ms between ${started_uptime_ms - sameMomentMs}
             and ${started_uptime_ms + sameMomentMs}
         limit 2)`
-    const [told] = await sql<Pick<Tables['control_trips'], 'beside'>[]>`
+    const [told] = await sql<{ beside: string[]; previous: typeof outcome | null }[]>`
       insert into control_trips (probe_id, id, reference, started_at, returned_at, outcome, rtt_ms, boot_id,
         started_uptime_ms, beside, reached, dead)
       values (${probeId}, ${id}, ${reference}, ${started_at}, ${returned_at}, ${outcome}, ${rtt_ms},
         ${boot_id}, ${started_uptime_ms}, ${beside}, ${reached},
         not exists (select from reference_answers a where a.reference = ${reference} and a.answers))
       on conflict do nothing
-      returning beside`
-    const answers = told === undefined ? null : referenceAnswers({ outcome, beside: told.beside })
+      returning beside, case when beside <> '{}' then (
+        select c.outcome from control_trips c
+        where c.probe_id = ${probeId} and c.boot_id = ${boot_id} and c.reference = ${reference}
+          and c.started_uptime_ms < ${started_uptime_ms}
+        order by c.started_uptime_ms desc limit 1) end as previous`
+    const answers =
+      told === undefined ? null : referenceStateAfter({ outcome, beside: told.beside }, told.previous)
     if (answers !== null) await noteReference(sql, reference, answers)
   }
 }
