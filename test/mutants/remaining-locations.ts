@@ -67,8 +67,8 @@ export const remainingLocationMutants: Mutant[] = [
   {
     name: 'last-location-needs-proof',
     file: fileOf('counting'),
-    find: 'if (independentCount(voters) >= rules.quorum) return strict',
-    replace: 'return strict',
+    find: 'if (independentCount(voters) !== 1) return moment',
+    replace: 'return moment',
     why: 'The last probe has no peer to prove its health.',
     caughtBy: story('without a reference the remaining location relies on its re-test'),
   },

@@ -27,6 +27,7 @@ export type Surroundings = {
   epochMs: number
   busy: boolean
   withoutReferences?: boolean
+  lostProbe?: string | undefined
   /** When the coordinator last had contact with the probe. */
   lastSeenMs: (probeId: string) => number
   connectedMs: (probeId: string) => number

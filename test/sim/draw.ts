@@ -41,8 +41,11 @@ function drawSlowness(random: Random, roomS: number): WorldSetting['slowness'] {
   return random.chance(0.5) ? { delayMs: waitMs, pollMs: 0 } : { delayMs: 0, pollMs: waitMs }
 }
 
-export function drawSetting(random: Random, { quick }: Pick<Weather, 'quick'> = {}): WorldSetting {
-  const vantages = random.pick([1, 2, 3, 3, 4, 4, 5, 8])
+export function drawSetting(
+  random: Random,
+  { quick, lost, noReferences }: Omit<Weather, 'outages'> = {},
+): WorldSetting {
+  const vantages = random.pick(lost || noReferences ? [2, 2, 2, 3, 3, 3, 4, 5] : [1, 2, 3, 3, 4, 4, 5, 8])
   const quorum = vantages === 1 ? 1 : random.chance(0.75) ? 2 : Math.min(3, vantages)
   const mode = random.pick<MonitorRules['mode']>(['seed', 'fast', 'hedged'])
   const classic = random.pick(timings)
@@ -54,14 +57,15 @@ export function drawSetting(random: Random, { quick }: Pick<Weather, 'quick'> = 
   return {
     startMs,
     rules,
-    probes: drawProbes(random, rules, random.pick([0, 0, 1, 2])),
+    probes: drawProbes(random, rules, lost ? 0 : random.pick([0, 0, 1, 2])),
+    ...(lost && { lostProbe: random.pick(regions.slice(0, vantages)) }),
     responder: {
       driftPpm: random.chance(0.7) ? random.between(-0.5, 0.5) : random.between(-50, 50),
       aheadMs: random.chance(0.7)
         ? random.between(-2, 2) * secondMs
         : sign(random) * random.spread(secondMs, 3 * dayMs),
     },
-    references: random.pick([1, 2, 3]),
+    references: noReferences ? 0 : random.pick([1, 2, 3]),
     greylistMs: random.chance(0.3) ? random.between(30 * secondMs, rules.timeout_s * 500) : null,
     ...(slowness && { slowness }),
     busy: random.chance(0.3),
@@ -130,6 +134,9 @@ export type Weather = {
   away?: boolean
   /** The monitor has the preset Quick. */
   quick?: boolean
+  /** One location's probe stays lost, and there is no spare. */
+  lost?: boolean
+  noReferences?: boolean
 }
 
 /** The faults of a problem period that begins at `atMs`: one, often with simultaneous others. */
@@ -139,6 +146,19 @@ export function drawTroubles(
   atMs: number,
   weather: Weather,
 ): Trouble[] {
+  return drawPeriod(random, setting, atMs, weather).flatMap((trouble) =>
+    trouble.kind === 'references' && setting.references === 0 ? drawCut(random, setting, trouble) : trouble,
+  )
+}
+
+/** Takes the place of failing reference servers: port 25 or the resolver fails, at one probe or at all. */
+function drawCut(random: Random, { probes }: WorldSetting, { fromMs, toMs }: Trouble): Trouble[] {
+  const kind = random.pick(['port', 'port', 'resolver'] as const)
+  const affected = random.chance(0.5) ? probes : [random.pick(probes)]
+  return affected.map(({ id }) => ({ kind, probe: id, fromMs, toMs }))
+}
+
+function drawPeriod(random: Random, setting: WorldSetting, atMs: number, weather: Weather): Trouble[] {
   const away = random.stream('away')
   if (weather.outages && weather.away === true && away.chance(awayShare))
     return drawAway(away, setting, atMs, weather)

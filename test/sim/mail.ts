@@ -78,7 +78,7 @@ const dialogueFaults: Partial<Record<MailFault, { failure: Failure; hangs: boole
   tls: { failure: failing('tls', false), hangs: false },
   auth: { failure: failing('auth', false), hangs: false },
   dns_missing: { failure: failing('dns', true), hangs: false },
-  dns_silent: { failure: failing('dns', false), hangs: true },
+  dns_silent: { failure: { ...failing('dns', false), silent: true }, hangs: true },
 }
 
 export const usualWaitMs = ({ slowness }: Pick<WorldSetting, 'slowness'>, random: Random): number =>

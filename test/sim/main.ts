@@ -1,5 +1,6 @@
 /**
- * npm run sim -- --seeds N --years Y [--seed S] [--no-outages] [--away] [--quick] [--log] [--json]
+ * npm run sim -- --seeds N --years Y [--seed S] [--no-outages] [--away] [--quick] [--lost] [--no-references]
+ *   [--log] [--json]
  *
  * Runs N seeds starting at S, each for Y years of one monitor, skipping healthy periods. Exits with 1 on any
  * violation, and prints each failing seed with the command that replays it.
@@ -19,6 +20,8 @@ const { values } = parseArgs({
     'no-outages': { type: 'boolean', default: false },
     away: { type: 'boolean', default: false },
     quick: { type: 'boolean', default: false },
+    lost: { type: 'boolean', default: false },
+    'no-references': { type: 'boolean', default: false },
     log: { type: 'boolean', default: false },
     json: { type: 'boolean', default: false },
   },
@@ -31,7 +34,16 @@ if (!(years > 0)) stop(`--years must be a number above 0, not ${values.years}`)
 const first = values.seed === undefined ? randomBytes(6).readUIntBE(0, 6) : values.seed
 const firstSeed = BigInt(first)
 const commit = commitOf()
-const weather = { outages: !values['no-outages'], away: values.away, quick: values.quick }
+const weather = {
+  outages: !values['no-outages'],
+  away: values.away,
+  quick: values.quick,
+  lost: values.lost,
+  noReferences: values['no-references'],
+}
+const flags = (['no-outages', 'away', 'quick', 'lost', 'no-references'] as const)
+  .map((name) => (values[name] ? ` --${name}` : ''))
+  .join('')
 const totals = emptyTotals(firstSeed, commit)
 const say = (line: string) => process.stderr.write(`${line}\n`)
 
@@ -44,7 +56,6 @@ for (let index = 0; index < seeds; index++) {
   addRun(totals, report)
   for (const { kind, atMs, what } of report.violations.filter(isError)) {
     say(`seed ${seed}, commit ${commit}: ${kind} at ${new Date(atMs).toISOString()}: ${what}`)
-    const flags = `${weather.outages ? '' : ' --no-outages'}${weather.away ? ' --away' : ''}${weather.quick ? ' --quick' : ''}`
     say(`  replay: npm run sim -- --seed ${seed} --seeds 1 --years ${years}${flags} --log`)
   }
 }

@@ -1,6 +1,7 @@
 /** The notifications that were sent, in the form that the oracle reads. */
 
 import type { Effect, VoteView } from '../../coordinator/core/evaluation/evidence.ts'
+import { sawFailure } from '../../coordinator/core/evaluation/votes.ts'
 import type { OutageEnd } from '../../coordinator/core/history/outage-end.ts'
 
 /** `witnesses`: the locations whose tests it was read from. */
@@ -19,6 +20,8 @@ export type Notification = {
   endedMs?: number
   /** For an unconfirmed incident, when a quorum of independent locations had failed, or null. */
   corroboratedMs?: number | null
+  /** Set if the customer got MAYBE DOWN without a wait for the operator. */
+  maybeDown?: { atMs: number; votes: VoteView[] } | undefined
 }
 
 /** The effects of an evaluation, other than test requests. */
@@ -42,6 +45,12 @@ export function carryOut(told: Told, effect: EvaluatedEffect, votes: VoteView[],
 const stillGoodMs = (knownMs: number | null | undefined, sinceMs: number): number | null =>
   typeof knownMs === 'number' && knownMs < sinceMs ? knownMs : null
 
+/** As coordinator/core/alerting/holds.ts decides. */
+function maybeDownBy(all: VoteView[], atMs: number): Notification['maybeDown'] {
+  const votes = all.filter(sawFailure)
+  return votes.length > 0 && votes.every(({ final }) => final) ? { atMs, votes } : undefined
+}
+
 function tell({ pages }: Told, effect: AlertingEffect, votes: VoteView[], atMs: number): string {
   if (effect.kind === 'resolve_incident') {
     for (const notification of pages) notification.resolvedMs ??= atMs
@@ -62,7 +71,10 @@ function tell({ pages }: Told, effect: AlertingEffect, votes: VoteView[], atMs: 
   }
   if (effect.kind === 'corroborate_incident') {
     const open = pages.findLast((notification) => notification.resolvedMs === null)
-    if (open !== undefined && effect.witnessed) open.corroboratedMs ??= atMs
+    if (open !== undefined && effect.witnessed) {
+      open.corroboratedMs ??= atMs
+      open.maybeDown ??= maybeDownBy(effect.votes, atMs)
+    }
     return effect.witnessed ? 'a quorum has seen it' : 'mail passes again for some'
   }
   const open = pages.findLast((notification) => notification.resolvedMs === null)
@@ -80,6 +92,7 @@ function tell({ pages }: Told, effect: AlertingEffect, votes: VoteView[], atMs: 
     votes: told,
     resolvedMs: null,
     corroboratedMs,
+    maybeDown: maybeDownBy(told, atMs),
   })
   const said = effect.votes.map(({ probe_id, vote, outcome }) => `${probe_id} ${vote} ${outcome ?? ''}`)
   return `PAGE ${kind}: ${said.join(', ')}`

@@ -234,7 +234,10 @@ function notificationFaults(
   total: readonly Span[],
 ): Account['violations'] {
   const faults: Account['violations'] = []
-  const blinded = troubles.some((trouble) => trouble.kind !== 'mail' && trouble.kind !== 'brownout')
+  // few-locations.ts checks the incidents of a monitor with a lost probe.
+  const blinded =
+    setting.lostProbe !== undefined ||
+    troubles.some((trouble) => trouble.kind !== 'mail' && trouble.kind !== 'brownout')
   const blurred = union(
     troubles.filter(
       (trouble) =>

@@ -27,6 +27,7 @@ import { MemoryDisk, openDisk, type SpoolRecord } from './journal.ts'
 import { type CrashPoint, Life } from './life.ts'
 import { MachineClock } from './machine-clock.ts'
 import { type Carried, type CustomerMail, type Homecoming, type MailWorld, queueRetryMs } from './mail.ts'
+import { type PeerNetwork, SimOwnChecks } from './own-checks.ts'
 import { type Receiver, receive } from './receive.ts'
 import type { ProbeSetting } from './setting.ts'
 
@@ -34,6 +35,7 @@ export type ProbeSurroundings = {
   events: Events
   mail: MailWorld
   references: readonly Reference[]
+  network: PeerNetwork
   /** Whether the probe can currently send, and receive, mail. */
   uplinkWorks: (probeId: string) => boolean
   inboxWorks: (probeId: string) => boolean
@@ -58,8 +60,11 @@ type Process = Receiver & {
   timetable: Timetable
   sequences: Sequences
   controls: SelfCheckRounds
+  ownChecks: SimOwnChecks | undefined
 }
 
+/** Never contacted. Only failures at a public address depend on the uplink. */
+const publicAddress = '93.184.216.34'
 const mailWaitsMsMax = 86_400_000
 /** As in probe/schedule/scheduler.ts: the longest sleep before the wall clock is read again. */
 const sleepMsMax = 10_000
@@ -152,6 +157,7 @@ export class SimProbe {
 
   /** Skips the due slots, which the caller accounts for as passed. */
   passOver(): void {
+    this.#process?.ownChecks?.renew()
     this.#process?.timetable.due(this.#wallMs())
     for (const { plan } of this.assignments) this.#process?.trips.followUps.passed(plan.monitor_id)
     this.#sleep()
@@ -177,7 +183,9 @@ export class SimProbe {
       life.pass('recorded')
       this.#around.onRecord(this)
     }
+    const ownChecks = this.#around.references.length === 0 ? this.#newOwnChecks(life) : undefined
     const trips: RunningTests = new RunningTests({
+      ...(ownChecks && { ownChecks }),
       ...opened,
       runtime: {
         bootId: this.disk.bootId,
@@ -202,7 +210,18 @@ export class SimProbe {
       onChange: () => this.#sleep(),
       logger: { error: unexpected } as unknown as Logger,
     })
-    return { ...opened, life, recorded, timetable: new Timetable(), sequences, controls, trips }
+    return { ...opened, life, recorded, timetable: new Timetable(), sequences, controls, trips, ownChecks }
+  }
+
+  #newOwnChecks(life: Life): SimOwnChecks {
+    const setTimer = (delayMs: number, run: () => void) => {
+      let isCancelled = false
+      this.#around.events.after(delayMs, () => isCancelled || life.isOver || life.live(run))
+      return () => {
+        isCancelled = true
+      }
+    }
+    return new SimOwnChecks(this.id, { monotonicMs: () => this.uptimeMs, setTimer }, this.#around.network)
   }
 
   #work(): void {
@@ -285,6 +304,8 @@ export class SimProbe {
   ): void {
     const { ending, startedAt } = state
     this.#around.note(() => `${this.id} ends ${order.id} ${ending?.outcome}`)
+    if (ending?.detail.peer_check)
+      this.#around.note(() => `${this.id} peer check ${ending.detail.peer_check}`)
     if (order.kind === 'control') afterCommit(() => controls.ended(order.id, state.back !== null))
     if (ending === null || order.kind !== 'test') return
     const { id, cause, attempt, plan } = order
@@ -294,20 +315,24 @@ export class SimProbe {
 
   /** A crash ends the SMTP dialogue, but a message that was already handed over is still delivered. */
   #send(life: Life, order: TestOrder, begunAt: Instant, budgetMs: number): PromiseLike<SendingOutcome> {
-    const { events, mail, uplinkWorks } = this.#around
+    const { events, mail, network } = this.#around
     this.#around.onMail(this.id, order)
-    const reaches = uplinkWorks(this.id)
+    const reaches = network.sends(this.id)
     const carried: Carried =
       order.kind === 'control'
         ? mail.toReference(events.nowMs, budgetMs, reaches)
         : mail.toCustomer(this.#mailOf(order, begunAt), events.nowMs, budgetMs, reaches)
+    if (carried.failure === null) this.#process?.ownChecks?.serverAnswered()
     if (carried.fault) this.#around.onMailFault(order.id)
     for (const home of carried.back) events.at(home.atMs, () => this.#arrive(order, home))
     life.pass('sent')
     const startedAt = this.#now()
     const outcome = (): SendingOutcome =>
       carried.failure === null
-        ? { kind: 'sent', sent: { startedAt, at: this.#now(), stages: [], detail: {} } }
+        ? {
+            kind: 'sent',
+            sent: { startedAt, at: this.#now(), stages: [], detail: { address: publicAddress } },
+          }
         : { kind: 'failed', failure: carried.failure }
     return atEvent((done) => events.at(carried.endsMs, () => life.isOver || done(outcome())))
   }

@@ -10,19 +10,22 @@ import type { Evidence, LocationEvidence, MonitorState } from '../../coordinator
 import { passSufficesBeforeMs, testsNeededSinceMs } from '../../coordinator/core/evaluation/long-outage.ts'
 import { isDelayedResult } from '../../coordinator/core/evaluation/past-outage.ts'
 import { isPass, isPossibleFailure, type TestFact } from '../../coordinator/core/evaluation/verdict.ts'
+import { type OwnChecks, withFleetProof } from '../../coordinator/core/fleet/fleet-proof.ts'
 import { estimateOffsetMs } from '../../coordinator/core/fleet/probe-clock.ts'
 import {
   healthDuring,
   type NewestReturn,
   needsSelfCheck,
   type OtherFailure,
-  referenceAnswers,
+  type OwnTest,
   type SelfCheck,
   sameMomentMs,
+  seemsOwnFault,
 } from '../../coordinator/core/fleet/probe-health.ts'
 import type { TimedTest } from '../../coordinator/core/history/outage-end.ts'
 import type { TestEvidence } from '../../coordinator/core/incidents/failure-table.ts'
 import { admit } from '../../coordinator/core/ingest/admission.ts'
+import { referenceStateAfter } from '../../coordinator/core/ingest/reference-state.ts'
 import type { LateReturnRow } from '../../coordinator/store/incidents/late-returns.ts'
 import type { SimBatch, SimJob, Surroundings } from './coordination.ts'
 import type { SpoolRecord } from './journal.ts'
@@ -102,6 +105,7 @@ export class Results {
       known.ids.clear()
     }
     for (const { probeId, assignment } of seats.all) {
+      if (probeId === this.#around.lostProbe) continue
       const known = this.#knownOf(probeId)
       const probe = this.#around.probes.find(({ id }) => id === probeId)
       const wallMs = probe?.clock.wallMs(nowMs) ?? nowMs
@@ -244,14 +248,13 @@ export class Results {
     )
 
   #location(probe: SimProbe, seats: Seats, sinceMs: number, endsAtPass: boolean): LocationEvidence {
-    const { events, plan, rules, lastSeenMs, connectedMs } = this.#around
+    const { events, rules, lastSeenMs, connectedMs } = this.#around
     const nowMs = events.nowMs
     const seat = seats.of(probe.id)
     const known = this.#knownOf(probe.id)
     const toldSinceMs = nowMs - (rules.timeout_s + 60) * 1000
     const { passedMs } = known
-    const domain = domainOfTarget(plan.target)
-    if (known.healthChanged) known.tests.prove((own) => healthDuring(own, known, { domain, system: domain }))
+    if (known.healthChanged) known.tests.prove((own) => this.#healthOf(own, known))
     known.healthChanged = false
     const lacksMs = this.#lackMs(probe, wholeSecond(probe.clock.wallMs(nowMs)))
     const overdue = known.overdue.filter(
@@ -282,6 +285,16 @@ export class Results {
     }
   }
 
+  #healthOf(own: OwnTest & OwnChecks, known: Known) {
+    const { plan, rules, withoutReferences } = this.#around
+    const domain = domainOfTarget(plan.target)
+    const target = { domain, system: domain }
+    const health = healthDuring(own, known, target)
+    if (!withoutReferences) return health
+    const doubted = health.doubted || seemsOwnFault(own, health, known, target, true)
+    return withFleetProof({ ...health, doubted }, own, own, { ...plan, quorum: rules.quorum })
+  }
+
   #addResult(
     probe: SimProbe,
     result: TestResult,
@@ -304,8 +317,8 @@ export class Results {
       result
     const started_ms = result.started_at + rightMs
     const finished_ms = result.finished_at + rightMs
-    const { stage = null, mx = null } = result.detail
-    const own = { outcome, stage, mx, boot_id, started_uptime_ms, finished_uptime_ms }
+    const { stage = null, mx = null, peer_check, network_ok } = result.detail
+    const own = { outcome, stage, mx, peer_check, network_ok, boot_id, started_uptime_ms, finished_uptime_ms }
     const fact = {
       id,
       cause,
@@ -316,6 +329,8 @@ export class Results {
       outcome,
       stage,
       ...unproved,
+      ...(network_ok && { network_ok: true as const }),
+      ...(this.#around.withoutReferences && { reported_ms: this.#around.events.nowMs }),
       ...(result.detail.short_timeout_s && { followed_up: true as const }),
     }
     const acceptedMs = result.sent_at === null ? null : result.sent_at + rightMs
@@ -383,7 +398,13 @@ export class Results {
       ...told,
       dead: this.#dead.has(reference),
     })
-    const answers = referenceAnswers(told)
+    const previous = known.selfChecks.findLast(
+      (other) =>
+        other.reference === reference &&
+        other.boot_id === boot_id &&
+        other.started_uptime_ms < started_uptime_ms,
+    )
+    const answers = referenceStateAfter(told, previous?.outcome ?? null)
     if (answers === true) this.#dead.delete(reference)
     if (answers === false) this.#dead.add(reference)
     if (isPass(outcome)) noteReturn(known, { domain, boot_id, started_uptime_ms, reached: null })

@@ -2,6 +2,7 @@
 
 import { dayMs, hourMs } from '../../common/durations.ts'
 import { drawSetting, drawTroubles, type Weather } from './draw.ts'
+import { evaluateFewLocations, type FewCounts } from './few-locations.ts'
 import type { Notification } from './notifications.ts'
 import { type Account, evaluateHistory, type OutageAccount } from './oracle.ts'
 import {
@@ -58,6 +59,7 @@ export type RunReport = {
   events: number
   outages: Account['outages']
   pages: { down: number; past: number; unconfirmed: number }
+  maybeDown: FewCounts
   lossWarnings: number
   /** The remote clock estimator, in separate simulations from the same seed. */
   clock: ClockReport
@@ -95,6 +97,7 @@ function beginReport(
     events: 0,
     outages: [],
     pages: { down: 0, past: 0, unconfirmed: 0 },
+    maybeDown: { due: 0, unprovable: 0 },
     lossWarnings: 0,
     clock,
     starts: emptyStartCounts(),
@@ -151,6 +154,21 @@ function accountForPast(
   report.violations.push(...violations)
 }
 
+function accountForFew(report: RunReport, world: World, troubles: readonly Trouble[]): void {
+  const { setting, pages, watches, remaining, failedMails } = world
+  const { counts, violations } = evaluateFewLocations({
+    setting,
+    troubles,
+    pages,
+    watches,
+    remaining,
+    failedMails,
+  })
+  report.maybeDown.due += counts.due
+  report.maybeDown.unprovable += counts.unprovable
+  report.violations.push(...violations)
+}
+
 /**
  * A warning needs a fault that loses mail. One of its messages may be the probe's own loss, because nothing
  * shows an inbox fault that ends between the reply and the self-checks that were sent with it.
@@ -192,6 +210,7 @@ export function simulate({ seed, years, weather, log }: RunOptions): RunReport {
       failedMails: world.failedMails,
     })
     accountForRanges(report, world, troubles, world.pages)
+    accountForFew(report, world, troubles)
     accountForPast(report, world, troubles, account.outages)
     report.violations.push(...stampFaultsIn(world, troubles))
     report.violations.push(...falseLossWarnings(world, troubles))

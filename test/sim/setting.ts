@@ -42,7 +42,10 @@ export type WorldSetting = {
   probes: ProbeSetting[]
   /** The clock of the machine on which the responder runs. */
   responder: { driftPpm: number; aheadMs: number }
+  /** With none, the probes check themselves against each other. */
   references: number
+  /** An assigned probe that has stopped for good. */
+  lostProbe?: string
   /**
    * How long a server defers mail if it has not seen (sender, address, recipient) before; null: it does not
    * greylist.
@@ -96,6 +99,8 @@ export type Trouble = { fromMs: number; toMs: number } & (
   | { kind: 'crash'; probe: string; reboot: boolean; at?: CrashPoint }
   /** The probe has no network. */
   | { kind: 'uplink'; probe: string }
+  /** Its outgoing port 25 is dropped, or its resolver is silent. It stays connected. */
+  | { kind: 'port' | 'resolver'; probe: string }
   /** The link is cut, or only the direction from the coordinator to the probe. */
   | { kind: 'link'; probe: string; direction: 'both' | 'orders' }
   /** Replies to the probe are held or lost before they reach it. */

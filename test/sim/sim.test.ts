@@ -72,3 +72,28 @@ describe('one seed', () => {
     expect(new Set(firsts).size).toBe(64)
   })
 })
+
+describe.each([
+  ['a probe that stays lost', { lost: true }],
+  ['no reference server', { noReferences: true }],
+  ['a lost probe and no reference server', { lost: true, noReferences: true }],
+])('fleets with %s', (_, fleet) => {
+  test('report outages in time, and nothing else', () => {
+    const totals = emptyTotals(0n, 'test')
+    for (let seed = 0n; seed < 16n; seed++) {
+      const weather = { outages: true, away: true, quick: seed % 2n === 0n, ...fleet }
+      const report = simulate({ seed, years, weather })
+      addRun(totals, report)
+      expect(report.violations.filter(isError), `seed ${seed}`).toEqual([])
+    }
+    expect('lost' in fleet ? totals.maybe_down.due : totals.outages.start).toBeGreaterThan(3)
+  })
+})
+
+test.each([
+  ['an inbox that breaks just after a self-check has left causes no alert', 1030n, 0.4, {}],
+  ['a broken inbox beside a lost probe is no lost mail', 11n, 0.5, { lost: true, noReferences: true }],
+])('%s', (_, seed, years, fleet) => {
+  const report = simulate({ seed, years, weather: { outages: true, away: true, quick: true, ...fleet } })
+  expect(report.violations.filter(isError)).toEqual([])
+})

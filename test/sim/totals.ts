@@ -1,5 +1,6 @@
 /** The totals of many runs, as one object for the final report. */
 
+import type { FewCounts } from './few-locations.ts'
 import { crashPoints } from './life.ts'
 import type { OutageAccount } from './oracle.ts'
 import { addEndCounts, type EndCounts, emptyEndCounts } from './outage-end.ts'
@@ -30,6 +31,7 @@ export type Totals = {
   coincidences: number
   /** The same during a brownout. */
   brownout_pages: number
+  maybe_down: FewCounts
   /** Warnings about lost mail. A false one is among `other_violations`. */
   loss_warnings: number
   pages: { down: number; past: number; unconfirmed: number }
@@ -80,6 +82,7 @@ export const emptyTotals = (first: bigint, commit: string): Totals => ({
   outages: { start: 0, start_fewer_vantages: 0, later: 0, optional: 0 },
   coincidences: 0,
   brownout_pages: 0,
+  maybe_down: { due: 0, unprovable: 0 },
   loss_warnings: 0,
   pages: { down: 0, past: 0, unconfirmed: 0 },
   clock_bounds_checked: 0,
@@ -105,6 +108,8 @@ export function addRun(totals: Totals, report: RunReport): void {
   totals.seeds.count += 1
   totals.stretches += report.stretches
   totals.loss_warnings += report.lossWarnings
+  totals.maybe_down.due += report.maybeDown.due
+  totals.maybe_down.unprovable += report.maybeDown.unprovable
   totals.events += report.events
   totals.pages.down += report.pages.down
   totals.pages.past += report.pages.past

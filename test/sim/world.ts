@@ -7,6 +7,7 @@
 import { selfCheckIntervalMsMin } from '../../common/limits.ts'
 import { slotStartMs } from '../../common/timetable.ts'
 import type { VoteView } from '../../coordinator/core/evaluation/evidence.ts'
+import { peersOf } from '../../coordinator/core/fleet/peers.ts'
 import type { SimBatch, SimJob } from './coordination.ts'
 import { SimCoordinator } from './coordinator.ts'
 import { Events } from './events.ts'
@@ -15,6 +16,7 @@ import type { CrashPoint } from './life.ts'
 import { Links } from './links.ts'
 import { MailWorld } from './mail.ts'
 import { carryOut, type EvaluatedEffect, type Notification, type StatedEnd } from './notifications.ts'
+import type { PeerNetwork } from './own-checks.ts'
 import { SimProbe } from './probe.ts'
 import { ProbeCrashes } from './probe-crashes.ts'
 import { ProbePromises } from './probe-promises.ts'
@@ -43,6 +45,8 @@ export class World {
   readonly coordinator: SimCoordinator
   readonly pages: Notification[] = []
   readonly watches: Watch[] = []
+  /** The healthy locations while all other probes are offline. */
+  readonly remaining: Watch[] = []
   readonly failedMails = new Set<string>()
   readonly returned: Returned[] = []
   readonly tests = new KnownTests()
@@ -64,6 +68,7 @@ export class World {
     this.mail = new MailWorld(setting, random.stream('mail'), () => this.#troubles)
     const turns = random.stream('self-checks')
     const note = (line: () => string) => this.#note(line)
+    const network = this.#network()
     this.probes = setting.probes.map(
       (probe) =>
         new SimProbe(probe, {
@@ -72,6 +77,7 @@ export class World {
           references: Array.from({ length: setting.references }, (_, index) => ({
             address: `echo@reference-${index + 1}.example`,
           })),
+          network,
           uplinkWorks: (id) => !this.#has('uplink', id),
           inboxWorks: (id) => !this.#has('inbox', id),
           inboxLoses: (id) => this.#has('inbox', id, { loses: true }),
@@ -113,9 +119,11 @@ export class World {
         epochMs: setting.startMs + firstSlotMs - setting.rules.period_s * 1000 * 1000,
         busy: setting.busy,
         withoutReferences: setting.references === 0,
+        lostProbe: setting.lostProbe,
         lastSeenMs: (id) => this.#links.lastSeenMs(id),
         connectedMs: this.#links.connectedMs,
-        sideWorks: (id, atMs) => !this.#has('uplink', id, { atMs }) && !this.#has('inbox', id, { atMs }),
+        sideWorks: (id, atMs) =>
+          !(['uplink', 'inbox', 'port', 'resolver'] as const).some((kind) => this.#has(kind, id, { atMs })),
         evaluationMs: () => this.#lasting(setting.pace.judging),
         onEffect: (effect, votes, end) => this.#carryOut(effect, votes, end),
         onJob: (job) => this.#links.send(job.probeId, () => this.#startJob(job)),
@@ -132,7 +140,35 @@ export class World {
       probe.takeAssignments(this.coordinator.seats.assignmentsOf(probe.id))
     }
     for (const probe of this.probes.slice(0, setting.rules.vantages)) this.mail.knows(probe.id)
+    if (setting.lostProbe !== undefined) {
+      this.#probe(setting.lostProbe)?.crash(false)
+      this.#links.refresh(this.probes)
+    }
     this.#watch()
+  }
+
+  #network(): PeerNetwork {
+    const { probes, lostProbe, pace } = this.setting
+    const fleet = probes.map(({ id, domain }) => ({
+      ...domain,
+      probe_id: id,
+      address: `rt@${domain.return_domain}`,
+      has_relay: false,
+      uses_account: false,
+      knows_peer_checks: true,
+      lost: id === lostProbe,
+    }))
+    const resolves = (id: string) => !this.#has('uplink', id) && !this.#has('resolver', id)
+    const isReachable = (id: string) => this.#probe(id)?.isUp === true && !this.#has('uplink', id)
+    return {
+      peersOf: (id) => peersOf(id, fleet),
+      resolves,
+      sends: (id) => resolves(id) && !this.#has('port', id),
+      accepts: (id) =>
+        isReachable(id) && (!this.#has('inbox', id) || this.#has('inbox', id, { loses: true })),
+      receives: (id) => isReachable(id) && !this.#has('inbox', id),
+      dialogueMs: () => this.#lasting(pace.dialogue),
+    }
   }
 
   /** No test is running, and no outage is suspected. */
@@ -140,7 +176,9 @@ export class World {
     return (
       this.coordinator.isUp &&
       this.coordinator.isSettled &&
-      this.probes.every((probe) => probe.isIdle && this.#links.isConnected(probe))
+      this.probes.every(
+        (probe) => probe.id === this.setting.lostProbe || (probe.isIdle && this.#links.isConnected(probe)),
+      )
     )
   }
 
@@ -157,6 +195,7 @@ export class World {
     this.#forgetTests()
     this.pages.length = 0
     this.watches.length = 0
+    this.remaining.length = 0
     this.failedMails.clear()
     this.mail.responder.forget()
     this.returned.length = 0
@@ -215,7 +254,8 @@ export class World {
     const stillDown = this.#troubles.some(
       (other) => other !== trouble && isSameKind(other, trouble) && isActive(other, this.events.nowMs),
     )
-    if (trouble.kind === 'crash' && !stillDown) this.#probe(trouble.probe)?.start()
+    if (trouble.kind === 'crash' && !stillDown && trouble.probe !== this.setting.lostProbe)
+      this.#probe(trouble.probe)?.start()
     if (trouble.kind === 'coordinator' && !stillDown) this.coordinator.start()
     if (trouble.kind === 'clock') {
       this.#probe(trouble.probe)?.jumpClock(null)
@@ -309,6 +349,13 @@ export class World {
     })
     const healthy = seeing.filter(({ probeId }) => !isImpaired(this.setting, this.#troubles, probeId, nowMs))
     addWatch(this.watches, { fromMs: nowMs, coordinating: this.coordinator.isUp, healthy, seeing })
+    const othersAreOffline =
+      this.probes.filter((probe) => this.#links.isConnected(probe)).length === healthy.length
+    addWatch(this.remaining, {
+      fromMs: nowMs,
+      coordinating: this.coordinator.isUp,
+      healthy: othersAreOffline ? healthy : [],
+    })
   }
 
   #has(

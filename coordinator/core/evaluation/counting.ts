@@ -16,19 +16,29 @@ import { independentCount } from './failure-domain.ts'
 import { isOffline } from './presence.ts'
 import type { Circumstances, TestFact } from './verdict.ts'
 import { isKnownSender, isPass, isProven, isRejectedWidely, verdictOf } from './verdict.ts'
-import { castVote, isGone, sawFailure } from './votes.ts'
+import { castVote, isGone, plannedOf, sawFailure } from './votes.ts'
 
 type Known = Pick<MonitorState, 'blocked' | 'incident'>
 
 export function applyVerdicts(state: Known, rules: MonitorRules, evidence: Evidence, nowMs: number): Moment {
-  const waivingAt = (isWaived: Waiver) => withAllVerdicts(state, rules, evidence, nowMs, isWaived)
-  if (!evidence.without_references) return waivingAt(() => false)
-  // Without a reference server, a re-test replaces the self-check if no other location has to agree, or can.
-  if (rules.quorum === 1) return waivingAt(() => true)
-  const strict = waivingAt(() => false)
-  const voters = strict.evidence.locations.filter((location) => mayVoteFail(location, strict))
-  if (independentCount(voters) >= rules.quorum) return strict
-  return waivingAt(({ probe_id }) => voters.some((voter) => voter.probe_id === probe_id))
+  // Without a reference server, a re-test replaces the self-check if no other location has to agree.
+  const isWaived =
+    evidence.without_references === true &&
+    (rules.quorum === 1 || independentCount(plannedOf(evidence)) < rules.quorum)
+  return withAllVerdicts(state, rules, evidence, nowMs, () => isWaived)
+}
+
+/**
+ * The last location that remains has no peer to check itself against, so its re-test must do too. That is
+ * enough for MAYBE DOWN, but not for a past outage or a warning about lost mail.
+ */
+export function waiveForLastLocation(state: Known, moment: Moment): Moment {
+  const { rules, evidence, nowMs } = moment
+  if (!evidence.without_references || rules.quorum === 1) return moment
+  const voters = evidence.locations.filter((location) => mayVoteFail(location, moment))
+  if (independentCount(voters) !== 1) return moment
+  const isVoter: Waiver = ({ probe_id }) => voters.some((voter) => voter.probe_id === probe_id)
+  return withAllVerdicts(state, rules, evidence, nowMs, isVoter)
 }
 
 type Waiver = (location: LocationEvidence) => boolean
@@ -68,7 +78,8 @@ function withAllVerdicts(
         network_confirmed,
         ...more(test),
       }
-      return { ...test, self_check_waived, ...verdictOf(test, location, nowMs, circumstances) }
+      // This runs for every test of every evaluation, and adding fields to a spread is slow.
+      return Object.assign({}, test, { self_check_waived }, verdictOf(test, location, nowMs, circumstances))
     }),
   })
   const answered = evidence.locations.filter(({ unanswered }) => !unanswered).map((one) => withVerdicts(one))

@@ -9,7 +9,7 @@
 import { findBlocked } from './blocked.ts'
 import { evaluateConfirmation, withStatus } from './confirmation.ts'
 import { openConfirmation } from './confirmation-round.ts'
-import { applyVerdicts } from './counting.ts'
+import { applyVerdicts, waiveForLastLocation } from './counting.ts'
 import type {
   Confirmation,
   Evaluation,
@@ -89,7 +89,8 @@ export function evaluate(
   if (isPaused(state)) return { state, effects: [], wake_ms: null, votes: [], awaiting_proof: [] }
   const real = withoutSkippedLogins(rules, evidence)
   const { blocked, effects } = findBlocked(state.blocked, real)
-  const moment = applyVerdicts({ ...state, blocked }, rules, real, nowMs)
+  const known = { ...state, blocked }
+  const moment = waiveForLastLocation(known, applyVerdicts(known, rules, real, nowMs))
   const [first, ...others] = evaluateSteps(state, moment)
   const evaluation = others.reduce(
     (before, next) => ({
