@@ -104,4 +104,12 @@ export const remainingLocationMutants: Mutant[] = [
     why: 'An offline probe cannot report a recovery.',
     caughtBy: story('recovery does not wait for a probe that was lost a moment ago'),
   },
+  {
+    name: 'unproven-failure-opens-incident',
+    file: fileOf('confirmation'),
+    find: ' && !mayBeProbeFault(votes)',
+    replace: '',
+    why: 'One broken probe must not open an incident for every monitor.',
+    caughtBy: story('unproven failures beside a passing location open no incident'),
+  },
 ]

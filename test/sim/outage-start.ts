@@ -175,7 +175,7 @@ const wasBlocked = (
 const isIll = (troubles: readonly Trouble[], { probeId, beganMs }: KnownTest, timeoutMs: number): boolean =>
   troubles.some(
     (trouble) =>
-      ['crash', 'uplink', 'inbox'].includes(trouble.kind) &&
+      ['crash', 'uplink', 'inbox', 'port', 'resolver'].includes(trouble.kind) &&
       'probe' in trouble &&
       trouble.probe === probeId &&
       trouble.fromMs <= beganMs + timeoutMs &&

@@ -192,11 +192,13 @@ export function simulate({ seed, years, weather, log }: RunOptions): RunReport {
   const world = new World(setting, random, { probesDie: true, ...(log === undefined ? {} : { log }) })
   const pacing = random.stream('pacing')
   const endMs = setting.startMs + years * yearMs
+  // The backlog of a lost probe is awaited for a day, so nothing would come to rest before.
+  const earliestMs = setting.startMs + (setting.lostProbe === undefined ? 0 : dayMs)
   const report = beginReport({ seed, years, log }, random, setting)
   log?.(`seed ${seed}: ${JSON.stringify(setting.rules)}, ${setting.probes.length} probes`)
 
   for (;;) {
-    const atMs = nextStretchMs(world, pacing)
+    const atMs = Math.max(nextStretchMs(world, pacing), earliestMs)
     if (atMs > endMs) break
     world.fold(atMs - leadMs)
     const troubles = drawTroubles(random.stream(`stretch ${report.stretches}`), setting, atMs, weather)

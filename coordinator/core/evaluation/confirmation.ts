@@ -57,7 +57,7 @@ export function evaluateConfirmation(
   const votes = first.votes.map(
     (cast): CastVote => (isFinal && cast.vote === 'fail' ? { ...cast, final: true } : cast),
   )
-  const unconfirmed = (nowMs >= deadlineMs || isFinal) && state.incident === null
+  const unconfirmed = (nowMs >= deadlineMs || isFinal) && state.incident === null && !mayBeProbeFault(votes)
   const recovering = requestSecondPass(state.incident, isSettled(first.result) ? awaited : [], nowMs)
   const open = unconfirmed ? newIncident('unconfirmed', round.since_ms, nowMs) : recovering.incident
   // Even if an incident is already open, wait for the round's deadline: a first failure must not alert.
@@ -90,6 +90,12 @@ export function evaluateConfirmation(
     wake_ms: asking.wakeMs,
     votes: votes.map(viewOf),
   }
+}
+
+/** A location passes, and the only failures still await their self-checks. That is over within a minute. */
+function mayBeProbeFault(votes: readonly CastVote[]): boolean {
+  const { passing, failing } = tallyVotes(votes)
+  return passing > 0 && failing === 0 && votes.some(({ reason }) => reason === 'awaiting_proof')
 }
 
 export const isSettled = (result: Quorum): result is 'up' | 'partial' =>

@@ -95,6 +95,7 @@ function currentIndependentLocations(
   const { rules, evidence, nowMs } = moment
   const verdictOf = (location: Location): Verdict => {
     const { verdict } = latestVerdict(location.tests[0] ?? null, rules, nowMs)
+    if (verdict === 'fail' && abstains(location)) return 'abstain'
     // An offline probe cannot report that its failure has ended, so that makes no monitor `partial`.
     return verdict === 'fail' && decision !== 'partial' && isOffline(location, moment) ? 'no_data' : verdict
   }
