@@ -384,8 +384,8 @@ export const confirmationMutants: Mutant[] = [
     name: 'lost-vantage-waited-for',
     file: 'coordinator/core/evaluation/confirmation.ts',
     find: 'allHaveVoted || nowMs >= deadlineMs',
-    replace: 'allHaveVoted',
-    why: 'At the deadline, a passing quorum does not need the offline locations.',
+    replace: 'false',
+    why: 'A passing quorum does not need the offline locations.',
     caughtBy: { file: transcripts, test: 'unconfirmed > a quorum that passes without a lost vantage is up' },
   },
   {

@@ -112,4 +112,12 @@ export const remainingLocationMutants: Mutant[] = [
     why: 'One broken probe must not open an incident for every monitor.',
     caughtBy: story('unproven failures beside a passing location open no incident'),
   },
+  {
+    name: 'lost-probe-keeps-confirmation-open',
+    file: fileOf('confirmation'),
+    find: 'allHaveVoted || nowMs >= deadlineMs',
+    replace: 'nowMs >= deadlineMs',
+    why: 'Votes from before an outage must not delay its quorum.',
+    caughtBy: story('a lost location keeps no confirmation open'),
+  },
 ]

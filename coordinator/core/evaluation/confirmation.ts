@@ -28,7 +28,6 @@ import {
   rejectionsInsufficient,
   remainingOf,
   tallyVotes,
-  tooFewRemain,
   viewOf,
 } from './votes.ts'
 
@@ -124,8 +123,7 @@ export function evaluateRound(round: Confirmation, moment: Moment): RoundResult 
   )
   const inTime = decide(tallyVotes(votes), rules.quorum)
   const remaining = remainingOf(votes, moment)
-  const allHaveVoted =
-    tooFewRemain(votes, moment) && remaining.length > 0 && remaining.every(({ vote }) => vote !== 'missing')
+  const allHaveVoted = remaining.length > 0 && remaining.every(({ vote }) => vote !== 'missing')
   const isOver = allHaveVoted || nowMs >= deadlineMs
   const result = inTime === 'open' && isOver ? decideWithoutAbsent(votes, rules.quorum) : inTime
   // The hold for hard failures also applies if there are too few locations for a quorum.
