@@ -283,7 +283,9 @@ describe('the faults of a hundred seeds', () => {
   const drawn = (outages: boolean): Trouble[] =>
     Array.from({ length: 100 }, (_, seed) => {
       const random = new Random(BigInt(seed))
-      const setting = drawSetting(random.stream('setting'))
+      const setting = drawSetting(random.stream('setting'), {
+        noReferences: random.stream('fleet').chance(0.5),
+      })
       return Array.from({ length: 20 }, () =>
         drawTroubles(random, setting, setting.startMs + hourMs, { outages }),
       ).flat()
@@ -298,6 +300,8 @@ describe('the faults of a hundred seeds', () => {
     greylist_forgotten: true,
     crash: true,
     uplink: true,
+    port: true,
+    resolver: true,
     link: true,
     inbox: true,
     clock: true,
