@@ -7,23 +7,32 @@ import type { Need } from './ask-peers.ts'
 /** A message may go while the day's count is below this, so most are kept for new failures. */
 const countsMax: Record<Need, number> = { precaution: 0, routine: 30, failure: 100 }
 
-/** Returns a function that counts a message, or returns false if it must not be sent. */
-export function dailyBound({ database }: Store, runtime: Pick<Runtime, 'wallMs'>): (need: Need) => boolean {
+export type DailyBound = {
+  /** Counts a message, or returns false if it must not be sent. */
+  take(need: Need): boolean
+  isUsedUp(): boolean
+}
+
+export function dailyBound({ database }: Store, runtime: Pick<Runtime, 'wallMs'>): DailyBound {
   database.exec(
     'CREATE TABLE IF NOT EXISTS peer_messages (id INTEGER PRIMARY KEY, day INTEGER, sent INTEGER)',
   )
-  const select = database.prepare('SELECT sent FROM peer_messages WHERE day = ?')
   const replace = database.prepare('INSERT OR REPLACE INTO peer_messages (id, day, sent) VALUES (1, ?, ?)')
-  return (need) => {
-    const day = Math.floor(runtime.wallMs() / dayMs)
-    try {
-      const sent = Number(select.get(day)?.sent ?? 0)
-      if (sent >= countsMax[need]) return false
-      replace.run(day, sent + 1)
+  const row = database.prepare('SELECT day, sent FROM peer_messages').get()
+  let count = { day: Number(row?.day), sent: Number(row?.sent) }
+  const today = () => Math.floor(runtime.wallMs() / dayMs)
+  const sentToday = () => (count.day === today() ? count.sent : 0)
+  return {
+    take(need) {
+      if (sentToday() >= countsMax[need]) return false
+      count = { day: today(), sent: sentToday() + 1 }
+      try {
+        replace.run(count.day, count.sent)
+      } catch {
+        // A probe with a full disk can still answer its peers, and counts in memory meanwhile.
+      }
       return true
-    } catch {
-      // With a full disk, the bound could not be kept.
-      return false
-    }
+    },
+    isUsedUp: () => sentToday() >= countsMax.failure,
   }
 }

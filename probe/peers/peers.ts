@@ -38,7 +38,8 @@ export function createPeers(options: Options): Peers {
   // Each open session listens to it.
   setMaxListeners(0, signal)
   const sessions = new PeerSessions({ ...options, signal, sender: identity.returnAddress })
-  const messages = new PeerMessages({ ...options, signal, mayUseAccount: dailyBound(store, runtime) })
+  const bound = dailyBound(store, runtime)
+  const messages = new PeerMessages({ ...options, signal, mayUseAccount: bound.take })
   const checker = new PeerChecker({
     runtime,
     openSession: sessions.open,
@@ -52,7 +53,17 @@ export function createPeers(options: Options): Peers {
   return {
     checker,
     receive: (raw) => messages.receive(raw),
-    health: () => ({ ...checker.latest(), peers: sessions.report(assignments.current().peers ?? []) }),
+    health() {
+      const { peers = [] } = assignments.current()
+      const { port_25, inbox } = checker.latest()
+      const needsAccount = inboxOf(options) !== 'listener' || peers.every(({ uses_account }) => uses_account)
+      // The stated time to alert must not rely on a check that cannot be made again today.
+      return {
+        port_25,
+        inbox: needsAccount && bound.isUsedUp() ? null : inbox,
+        peers: sessions.report(peers),
+      }
+    },
     start() {
       signal.addEventListener('abort', assignments.onChange(takePeers))
       takePeers()

@@ -1,0 +1,84 @@
+/** What a probe concludes from its peers' answers, and how often it asks them. */
+import { expect, test } from 'vitest'
+import type { Peer, PeerCheck } from '../../../common/wire/peers.ts'
+import type { AskPeer } from '../../../probe/peers/ask-peers.ts'
+import { CheckRounds } from '../../../probe/peers/check-rounds.ts'
+import { FakeRuntime } from '../../support/fake-runtime.ts'
+
+const peer = (probe_id: string, uses_account = false): Peer => ({
+  probe_id,
+  address: `rt@${probe_id}.example`,
+  uses_account,
+  answers_messages: true,
+})
+
+/** Those in `silent` time out after 10 s. */
+async function probeWith(peers: Peer[], silentAtFirst: string[] = []) {
+  const runtime = new FakeRuntime()
+  const silent = new Set(silentAtFirst)
+  const asked: string[] = []
+  const ask: AskPeer = ({ probe_id }, _need, done) => {
+    asked.push(probe_id)
+    if (silent.has(probe_id)) runtime.setTimer(10_000, () => done('silent'))
+    else runtime.setTimer(100, () => done('answered'))
+  }
+  const pauseMs = (_: unknown, failures: number) => (failures > 0 ? 7000 : 3_600_000)
+  const rounds = new CheckRounds({ runtime, ask, headStartMs: 2000, pauseMs })
+  const wait = (seconds: number) => runtime.advanceAsync(seconds * 1000)
+  rounds.setPeers(peers)
+  await wait(60)
+  asked.length = 0
+  async function checksOfTests(tookS: number, count = 1): Promise<(PeerCheck | undefined)[]> {
+    const checks: (PeerCheck | undefined)[] = []
+    const sinceMs = runtime.monotonicMs() - tookS * 1000
+    for (let index = 0; index < count; index++)
+      rounds.workedDuring({ testStartedMs: sinceMs, sinceMs, need: 'failure' }, (check) => checks.push(check))
+    await wait(13)
+    return checks
+  }
+  return { rounds, silent, asked, wait, checksOfTests }
+}
+
+test('a thousand failures share one round, which spares the accounts', async () => {
+  const { asked, checksOfTests } = await probeWith([peer('us'), peer('ap', true)])
+  expect(await checksOfTests(1, 1000)).toEqual(Array(1000).fill('passed'))
+  expect(asked).toEqual(['us'])
+})
+
+test('one peer that answers is enough, and it is asked first the next time', async () => {
+  const { asked, silent, checksOfTests } = await probeWith([peer('us', true), peer('ap', true)])
+  silent.add('us')
+  expect([...(await checksOfTests(1)), ...(await checksOfTests(1))]).toEqual(['passed', 'passed'])
+  expect(asked).toEqual(['us', 'ap', 'ap'])
+})
+
+test('without peers there is no check, and peers that have never answered say nothing', async () => {
+  expect(await (await probeWith([])).checksOfTests(1)).toEqual([undefined])
+  expect(await (await probeWith([peer('us')], ['us'])).checksOfTests(1)).toEqual(['unanswered'])
+})
+
+test('a test during which the port opens again has no proof, but the next one has', async () => {
+  const { silent, wait, checksOfTests } = await probeWith([peer('us')])
+  silent.add('us')
+  expect(await checksOfTests(1)).toEqual(['stopped'])
+  silent.clear()
+  await wait(20)
+  expect(await checksOfTests(25)).toEqual(['stopped'])
+  expect(await checksOfTests(5)).toEqual(['passed'])
+})
+
+test('a peer that stays silent while another server answers is at fault itself', async () => {
+  const { rounds, silent, wait, checksOfTests } = await probeWith([peer('us')])
+  silent.add('us')
+  await checksOfTests(1)
+  rounds.noteSuccess()
+  await wait(20)
+  expect(await checksOfTests(1)).toEqual(['unanswered'])
+})
+
+test('a peer that is retired is no longer asked', async () => {
+  const { rounds, asked, wait } = await probeWith([peer('us')], ['us'])
+  rounds.setPeers([])
+  await wait(600)
+  expect([asked, rounds.latest()]).toEqual([[], null])
+})
