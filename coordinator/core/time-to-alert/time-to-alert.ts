@@ -37,6 +37,8 @@ export type ReferenceSelfCheck = { reference: string; domain: string; returned: 
 export type TimedLocation = CurrentLocation & {
   /** Newest first. */
   selfChecks: readonly ReferenceSelfCheck[]
+  /** It needs no reference server for this monitor, because of its peers, its relay or control look-ups. */
+  checks_itself: boolean
   contradicted: number
   monitors_held: number
 }
@@ -126,8 +128,7 @@ const unlessProven = (
   installation: Installation,
   isWaived: boolean,
 ): TimedLocation =>
-  // A probe with a relay checks itself by sending a message to its own address.
-  (isWaived || location.domain.relay != null || canSelfCheck(location.selfChecks, domain, installation)) &&
+  (isWaived || location.checks_itself || canSelfCheck(location.selfChecks, domain, installation)) &&
   !failsWidely(location)
     ? location
     : { ...location, lost: true }

@@ -1,6 +1,9 @@
 /** The maximum time to alert that a monitor states now, and the verdicts on which that rests. */
+import { sendsMail } from '../../../common/monitor-types/kinds.ts'
+import { isRelayable, isReturnAddress } from '../../../common/wire/abilities.ts'
 import { domainOfTarget } from '../../core/evaluation/contradiction.ts'
 import { latestVerdict, verdictOf } from '../../core/evaluation/verdict.ts'
+import { withFleetProof } from '../../core/fleet/fleet-proof.ts'
 import type { Timing } from '../../core/time-to-alert/detection-bound.ts'
 import {
   type Installation,
@@ -9,12 +12,16 @@ import {
   type TimeToAlert,
   timeToAlert,
 } from '../../core/time-to-alert/time-to-alert.ts'
+import { uncheckedSteps } from '../../core/time-to-alert/unchecked-steps.ts'
 import type { LatestTest } from '../../store/monitors/latest-tests.ts'
 import type { MonitorRow } from '../../store/monitors/monitor-rows.ts'
 
 export type EvaluatedLocation = LatestTest & ReturnType<typeof latestVerdict>
 
-type Shown = Pick<MonitorRow, 'target' | 'overdue_s' | 'latest' | 'now_ms' | 'decision' | 'pause' | 'steps'>
+type Shown = Pick<
+  MonitorRow,
+  'kind' | 'target' | 'overdue_s' | 'latest' | 'now_ms' | 'decision' | 'pause' | 'steps'
+>
 
 export function statedTimeToAlert(
   monitor: Timing & Shown,
@@ -25,7 +32,8 @@ export function statedTimeToAlert(
     self_check_waived: isSelfCheckWaived(monitor, installation),
     port_confirmed: decision === 'down',
   }
-  const locations = latest.map(({ test, ...location }) => {
+  const locations = latest.map((location) => {
+    const test = location.test && { ...location.test, ...ownProofOf(location, monitor, installation) }
     const network_confirmed = known.self_check_waived && location.detail?.network_ok === true
     const withVerdict = test && {
       ...test,
@@ -41,10 +49,33 @@ export function statedTimeToAlert(
     paused: monitor.pause !== null,
     overdue_s: latest.every(({ follows_up }) => follows_up) ? monitor.overdue_s : null,
   }
+  const timed = locations.map((location) => ({
+    ...timedLocation(location),
+    checks_itself: checksItself(location, monitor, installation),
+  }))
   return {
     locations,
-    alertTime: timeToAlert(watched, locations.map(timedLocation), monitor.steps, installation),
+    alertTime: timeToAlert(watched, timed, monitor.steps, installation),
   }
+}
+
+/** A probe without a return address can use none. */
+const hasReferences = ({ domain }: LatestTest, { references }: Installation): boolean =>
+  references.length > 0 && isReturnAddress(domain.return_domain)
+
+function ownProofOf(location: LatestTest, monitor: Timing & Shown, installation: Installation) {
+  const { test, detail } = location
+  if (test === null || hasReferences(location, installation)) return {}
+  return withFleetProof(test, { outcome: test.outcome, stage: test.stage ?? null }, detail ?? {}, monitor)
+}
+
+function checksItself(location: LatestTest, monitor: Timing & Shown, installation: Installation): boolean {
+  const hasRelay = location.domain.relay != null
+  // A probe with a relay sends a control message to its own address.
+  if (hasReferences(location, installation)) return hasRelay
+  if (hasRelay && sendsMail(monitor.kind) && isRelayable(monitor.target)) return true
+  const isChecked = uncheckedSteps(monitor, hasRelay, location.peer_checks).length === 0
+  return monitor.quorum > 1 && location.looks_up && isChecked
 }
 
 /**
@@ -58,7 +89,7 @@ function timedLocation({
   verdict,
   reason,
   ...location
-}: EvaluatedLocation): TimedLocation {
+}: EvaluatedLocation): Omit<TimedLocation, 'checks_itself'> {
   const start_ms = phase_ms + Math.round((clock_offset_ms ?? 0) / 1000) * 1000
   return { ...location, start_ms, verdict: reason === 'awaiting_proof' ? 'abstain' : verdict }
 }

@@ -1,5 +1,6 @@
 /** The newest test from each location of a monitor. */
 
+import type { PeerChecks } from '../../../common/wire/peers.ts'
 import type { ResultDetail } from '../../../common/wire/results.ts'
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import { domainOfTarget, mailSystemOf } from '../../core/evaluation/contradiction.ts'
@@ -32,6 +33,9 @@ export type LatestTest = Pick<Tables['assignments'], 'probe_id' | 'phase_ms'> &
     lost: boolean
     /** Its probe is new enough for follow-up tests. */
     follows_up: boolean
+    /** Its probe is new enough for control look-ups. */
+    looks_up: boolean
+    peer_checks: Omit<PeerChecks, 'peers'> | null
     test: (TestFact & { maybe_ignored: boolean }) | null
     detail: ResultDetail | null
     rtt_ms: number | null
@@ -62,6 +66,8 @@ export async function readLatestTests(
   const read = (some: readonly MonitorKey[], earlier: Part, among = sql`true`) => sql<LatestTestColumns[]>`
     select a.monitor_id, a.probe_id, a.phase_ms, p.name as probe_name, p.region, p.asn,
       ${relayOf(sql)} as relay, coalesce('follow_ups' = any(p.capabilities), false) as follows_up,
+      coalesce('control_lookup' = any(p.capabilities), false) as looks_up,
+      (p.health->'peer_checks') - 'peers' as peer_checks,
       case when m.kind = 'outgoing' or m.kind = 'roundtrip' and m.accept_echo then p.return_address end
         as return_address,
       split_part(p.return_address, '@', 2) as return_domain, p.retired_at is not null
@@ -117,6 +123,8 @@ export function latestTestOf(
     clock_offset_ms: row.clock_offset_ms,
     lost: row.lost,
     follows_up: row.follows_up,
+    looks_up: row.looks_up,
+    peer_checks: row.peer_checks,
     overdue_ms: row.overdue_ms,
     rtt_ms: row.rtt_ms,
     detail,

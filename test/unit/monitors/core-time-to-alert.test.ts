@@ -25,6 +25,7 @@ const location = (region: string, changes: Partial<TimedLocation> = {}): TimedLo
   lost: false,
   verdict: 'pass',
   selfChecks: [trip(reference)],
+  checks_itself: false,
   contradicted: 0,
   monitors_held: 1,
   ...changes,
