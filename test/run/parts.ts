@@ -48,7 +48,17 @@ export const fastProjects = ['--project=pure', '--project=flow']
 const versions = Object.keys(releases)
 
 /** Each takes over four minutes. Started late, it would keep the gate waiting while the cores are idle. */
-const longCases = ['outages', 'responder-hosting', 'forwards', 'wizard', 'one-host', 'survival', 'domains']
+const longCases = [
+  'fleet-relays',
+  'fleet-inboxes',
+  'outages',
+  'responder-hosting',
+  'forwards',
+  'wizard',
+  'one-host',
+  'survival',
+  'domains',
+]
 const gateCases = [...new Set([...longCases, ...casesIn('cases')])]
 
 /** Several run at once, and start in this order. */

@@ -24,6 +24,7 @@ export type Monitor = {
   notices: { kind: string; text: string }[]
   routes: { mx: string; family: string; standing: string; tested_at: string }[]
   detection_bound_s: number
+  detection_bound_now_s: number | null
   forward_address: string | null
 }
 
