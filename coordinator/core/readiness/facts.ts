@@ -8,6 +8,7 @@ import type { GatewayName, OperatorSmsTest, StuckNotifications } from '../sms/de
 import type { InstallationEvidence } from '../warnings/evidence.ts'
 import type { Named, Some } from './item.ts'
 import type { OnCallGap } from './on-call.ts'
+import type { QuorumPlan } from './peer-checks.ts'
 
 export type ReadinessFacts = InstallationEvidence & {
   public_url: string
@@ -41,6 +42,8 @@ export type ReadinessFacts = InstallationEvidence & {
   operator_tests: readonly (OperatorSmsTest & { id: string; state: string })[]
   stuck: StuckNotifications | null
   unusable_blocklists: readonly string[]
+  /** Empty if there are reference servers. */
+  quorum_plans: readonly QuorumPlan[]
   watched_domains: number
   evaluation_lag_s: number
   monitors: {

@@ -7,6 +7,7 @@ import {
   ago,
   item,
   listed,
+  plural,
   type ReadinessItem,
   type ReadinessStep,
   type Status,
@@ -14,7 +15,8 @@ import {
   suggestion,
 } from './item.ts'
 import { isLone } from './lone.ts'
-import { concerning, names, receiving, shown } from './probes.ts'
+import { findProofGaps } from './peer-checks.ts'
+import { concerning, connected, names, receiving, shown } from './probes.ts'
 import { domainsToPin } from './return-domains.ts'
 
 const installationOf = ({ references, watched_domains }: ReadinessFacts) => ({
@@ -22,35 +24,22 @@ const installationOf = ({ references, watched_domains }: ReadinessFacts) => ({
   watched_domains,
 })
 
+const title = 'Reference servers'
+
 export function references(facts: ReadinessFacts): ReadinessItem {
-  const title = 'Reference servers'
+  if (facts.references.length === 0) return withoutReferences(facts)
   const effect = 'Probes cannot run a self-check after a failed test, so outages stay unconfirmed.'
-  if (facts.references.length === 0) {
-    if (isLone(facts) && facts.monitors.quorum_max <= 1)
-      return item('references', 'Self-checks', 'ok', 'On a single host they need no set-up.')
-    const many = facts.watched_domains >= selfCheckDomainsMin
-    // With a quorum of one, two failed tests count without a self-check (core/evaluation/counting.ts).
-    if (facts.monitors.quorum_max === 1 ? !many : facts.monitors.count === 0 && facts.built_in !== null)
-      return suggestion('references', title, 'None is configured. With one location it is optional.', {
-        consequence: "A fault in a probe's own network may be reported as an outage.",
-        steps: newReference(facts),
-      })
-    const warning = many
-      ? 'None is configured, so probe self-checks rely on the monitored mail alone.'
-      : 'None is configured, and too few domains are monitored to use their mail for probe self-checks.'
-    return item('references', title, many ? 'warning' : 'failing', warning, {
-      consequence: many ? 'If many domains fail at once, no outage can be confirmed.' : effect,
-      steps: newReference(facts),
-    })
-  }
-  const online = receiving(facts)
-  if (online.length === 0)
+  if (connected(facts).length === 0)
     return item('references', title, 'warning', 'No probe is connected to test them.', {
       consequence: effect,
       steps: [step('Connect a probe. It tests every reference server immediately.')],
     })
+  // A probe with a relay sends its self-checks to its own address.
+  const online = receiving(facts).filter(({ abilities }) => !abilities?.relay)
+  if (online.length === 0)
+    return item('references', title, 'ok', 'Not in use: no healthy probe sends test messages directly.')
   const silent = facts.references.flatMap((reference) => referenceProblem(facts, online, reference) ?? [])
-  if (silent.length === 0) return workingReferences(title, `${lastReturns(facts, online)}.`, online)
+  if (silent.length === 0) return workingReferences(`${lastReturns(facts, online)}.`, online)
   const again = step(
     'The self-check is repeated with the next test of any monitor, or within 2 minutes if there is none.',
   )
@@ -85,13 +74,61 @@ export function references(facts: ReadinessFacts): ReadinessItem {
   })
 }
 
+/** It asks for a reference server only where one would change what is reported. */
+function withoutReferences(facts: ReadinessFacts): ReadinessItem {
+  const { quorum_max } = facts.monitors
+  if (isLone(facts) && quorum_max <= 1)
+    return item('references', 'Self-checks', 'ok', 'On a single host they need no set-up.')
+  // With a quorum of one, two failed tests count without a self-check (core/evaluation/counting.ts).
+  if (quorum_max === 1)
+    return suggestion('references', title, 'None is configured. With one location it is optional.', {
+      consequence: "A fault in a probe's own network may be reported as an outage.",
+      steps: newReference(facts),
+    })
+  const gaps = findProofGaps(facts.quorum_plans, connected(facts))
+  if (gaps.monitors === 0)
+    return item('references', 'Self-checks', 'ok', 'The probes need no reference server for these monitors.')
+  const { port_25, inbox } = gaps.probes
+  const unproven = [...new Set([...port_25, ...inbox])]
+  const findings = [
+    ...(port_25.length > 0 ? [`${names(port_25)} cannot reach another probe's mail server on port 25.`] : []),
+    ...(inbox.length > 0 ? [`No other probe answers messages from ${names(inbox)}.`] : []),
+  ]
+  const many = facts.watched_domains >= selfCheckDomainsMin
+  const when = many ? 'If many domains fail at once, an' : 'An'
+  return item('references', 'Self-checks', many ? 'warning' : 'failing', findings.join(' '), {
+    consequence: `${when} outage may stay unconfirmed for ${plural(gaps.monitors, 'monitor')}.`,
+    steps: proofSteps(facts, unproven),
+    concerns: concerning(unproven),
+  })
+}
+
+function proofSteps(facts: ReadinessFacts, unproven: readonly ProbeFact[]): ReadinessStep[] {
+  const outdated = connected(facts).filter(({ peer_checks }) => peer_checks === undefined)
+  const advice =
+    receiving(facts).length < 2
+      ? 'Give two probes a return address, with their own inbox or a relay. The others then check themselves ' +
+        'against those.'
+      : 'Check that each return domain has an MX record, and that the probes may connect to it on port 25. ' +
+        'A new probe needs a minute to find the others.'
+  // Only a probe with a return address can use a reference server.
+  const canUseOne = unproven.some(({ return_domain }) => return_domain !== null)
+  return [
+    ...(outdated.length > 0
+      ? [step(`Upgrade ${names(outdated)}: probes check each other from 0.7 on.`)]
+      : []),
+    step(canUseOne ? `${advice} Or add a reference server, as follows.` : advice),
+    ...(canUseOne ? newReference(facts) : []),
+  ]
+}
+
 const provableSteps = [
   { reach: 'lookup', what: 'DNS', remedy: 'Give a reference server by its name, not by an IP address.' },
   { reach: 'verified_tls', what: 'TLS', remedy: 'Give a reference server a certificate that clients trust.' },
 ] as const
 
 /** A self-check proves only the steps that it takes. */
-function workingReferences(title: string, warning: string, online: readonly ProbeFact[]): ReadinessItem {
+function workingReferences(warning: string, online: readonly ProbeFact[]): ReadinessItem {
   const unproven = provableSteps.filter(({ reach }) =>
     online.some(
       ({ selfChecks }) => !selfChecks.some(({ reached, returned }) => reached?.includes(reach) ?? returned),

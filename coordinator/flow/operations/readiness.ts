@@ -23,6 +23,7 @@ import type { Database } from '../../store/db/database.ts'
 import { sampleBlocklistTallies } from '../../store/domains/domains.ts'
 import { listLoadedProbes } from '../../store/fleet/probes.ts'
 import { listRelayLoads } from '../../store/fleet/relay-caps.ts'
+import { listQuorumPlans } from '../../store/operations/quorum-plans.ts'
 import { readEvaluationLagS } from '../../store/incidents/evaluation-queue.ts'
 import { countForwards, readForwardLoad } from '../../store/monitors/forwards.ts'
 import { listBusyMailboxes } from '../../store/monitors/volumes.ts'
@@ -148,6 +149,7 @@ async function readFacts({
     operator_tests,
     stuck,
     watched_domains,
+    quorum_plans: settings.references.length === 0 ? await listQuorumPlans(sql) : [],
     ...phones,
     ...(await readDestinationFacts(sql, settings)),
     evaluation_lag_s: await readEvaluationLagS(sql),

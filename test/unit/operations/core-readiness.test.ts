@@ -39,7 +39,6 @@ describe('the readiness list', () => {
     expect(statuses(bareFacts)).toEqual({
       public_url: 'warning',
       independent_probes: 'failing',
-      references: 'failing',
       sms_gateways: 'failing',
       operator_phone: 'failing',
       monitors: 'warning',
@@ -129,13 +128,6 @@ describe('the readiness list', () => {
       'references',
       'warning',
       'scout@reference.example has not replied to eu-1 and us-1 yet.',
-    ],
-    [
-      'no reference, and many customers',
-      { references: [], watched_domains: 10 },
-      'references',
-      'warning',
-      'None is configured, so probe self-checks rely on the monitored mail alone.',
     ],
     [
       'a gateway that refuses',
@@ -287,7 +279,7 @@ describe('the readiness list', () => {
     expect(codeOf(facts, 'monitors').join('\n')).toContain('"customer_id":"c-17"')
     expect(codeOf(facts, 'sms_gateways').join()).toContain('MAILSCOUT_SMS_GATEWAYS=')
     const responder =
-      codeOf({ ...readyFacts, references: [] }, 'references').find((code) => code.startsWith('{')) ?? ''
+      codeOf({ ...readyFacts, references: [], monitors: { ...readyFacts.monitors, quorum_max: 1 } }, 'references').find((code) => code.startsWith('{')) ?? ''
     expect(JSON.parse(responder)).toMatchObject({
       root_keys: [readyFacts.root_key],
       return_domains: ['eu.probe.example', 'us.probe.example'],

@@ -149,9 +149,7 @@ function Ready({ steps, onRaise }: { steps: Step[]; onRaise: (() => void) | unde
     <>
       <h3>Ready for a quorum of two</h3>
       <p>
-        Two locations must then see an outage before anybody is alerted. History is kept. Without a{' '}
-        <a href={settingsHref('references')}>reference server</a>, some outages may be reported as “maybe
-        down”.
+        Two locations must then see an outage before anybody is alerted. History is kept.
       </p>
       <ul class="rows">
         {steps.map(({ id, name, vantages }) => (

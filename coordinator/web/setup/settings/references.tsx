@@ -7,7 +7,7 @@ export const references: Section = {
   title: 'Reference servers',
   about:
     'Mail servers of your own that run the responder. After a failed test, a probe tests one of them to ' +
-    'rule out a fault on its own side.',
+    'rule out a fault on its own side. Without any, the probes check themselves against each other.',
   blank: () => [{}],
   isForProviders: true,
   value: ({ references }) => references.map(({ address }) => address).join(', '),

@@ -1,0 +1,48 @@
+/** Finds where probes without a reference server cannot check themselves well enough for a quorum. */
+import type { PeerStep } from '../../../common/monitor-types/peer-steps.ts'
+import { canRun, type Fitness } from '../fleet/can-run.ts'
+import type { TestPlan } from '../../../common/wire/assignment.ts'
+import type { ProbeFact } from '../fleet/probe-fact.ts'
+import { uncheckedSteps } from '../time-to-alert/unchecked-steps.ts'
+
+/** Stands for this many `monitors`, which need the same of a probe. */
+export type QuorumPlan = Pick<TestPlan, 'kind' | 'target'> & {
+  vantages: number
+  quorum: number
+  monitors: number
+}
+
+export type ProofGaps = { monitors: number; probes: Record<PeerStep, ProbeFact[]> }
+
+/** It assumes the worst choice of locations. Having too few of them is another item's concern. */
+export function findProofGaps(plans: readonly QuorumPlan[], online: readonly ProbeFact[]): ProofGaps {
+  const gaps = plans.flatMap((plan) => {
+    const able = online.filter((probe) => canRun(fitnessOf(probe), plan) === 'yes').map((probe) => ({
+      probe,
+      steps: uncheckedSteps(plan, Boolean(probe.abilities?.relay), probe.peer_checks),
+    }))
+    const unproven = able.filter(({ steps }) => steps.length > 0)
+    const spare = Math.min(plan.vantages, able.length) - plan.quorum
+    return spare >= 0 && unproven.length > spare ? { monitors: plan.monitors, unproven } : []
+  })
+  const lacking = (step: PeerStep) => [
+    ...new Set(
+      gaps.flatMap(({ unproven }) =>
+        unproven.flatMap(({ probe, steps }) => (steps.includes(step) ? probe : [])),
+      ),
+    ),
+  ]
+  return {
+    monitors: gaps.reduce((sum, { monitors }) => sum + monitors, 0),
+    probes: { port_25: lacking('port_25'), inbox: lacking('inbox') },
+  }
+}
+
+const fitnessOf = ({ abilities, return_domain, impairments }: ProbeFact): Fitness => ({
+  impairments,
+  abilities: {
+    return_mail: return_domain !== null,
+    relay: abilities?.relay ?? null,
+    port_25: abilities?.port_25 === 'blocked' ? 'blocked' : 'unknown',
+  },
+})
