@@ -14,13 +14,16 @@ export const firstPortOf = ({ kind, target }: Plan): number => target.port ?? (k
 export const usesInbox = ({ kind, target }: Plan): boolean =>
   kind === 'roundtrip' || kind === 'outgoing' || 'submission' in target
 
+export function usesPort25(plan: Plan, hasRelay: boolean): boolean {
+  const { kind, target } = plan
+  if (hasRelay && sendsMail(kind) && isRelayable(target)) return false
+  return !('dns_only' in target && target.dns_only) && firstPortOf(plan) === 25
+}
+
 /** A probe with a relay checks its inbox alone, with a control message to itself. */
 export function peerStepsOf(plan: Plan, hasRelay: boolean): PeerStep[] {
-  const { kind, target } = plan
-  const isRelayed = hasRelay && sendsMail(kind) && isRelayable(target)
-  const connects = !isRelayed && !('dns_only' in target && target.dns_only)
   const steps: PeerStep[] = []
-  if (connects && firstPortOf(plan) === 25) steps.push('port_25')
+  if (usesPort25(plan, hasRelay)) steps.push('port_25')
   if (!hasRelay && usesInbox(plan)) steps.push('inbox')
   return steps
 }

@@ -51,6 +51,7 @@ const versions = Object.keys(releases)
 const longCases = [
   'fleet-relays',
   'fleet-inboxes',
+  'impaired-probes',
   'outages',
   'responder-hosting',
   'forwards',

@@ -64,8 +64,8 @@ export function registerProbes(app: ApiServer, context: ApiContext): void {
     summary: 'Retire a probe permanently',
     description:
       'Its results are kept, and others take over its monitors at once. Enroll its replacement first: ' +
-      'a monitor that is left with fewer independent locations than its quorum becomes `unconfirmed` ' +
-      '(`too_few_witnesses`), and the operator is alerted.',
+      'a monitor that is left with fewer independent locations than its quorum reports an outage as ' +
+      'MAYBE DOWN instead of DOWN.',
     response: { 200: Probe },
   }
   routes.route('DELETE', '/:id', retirement, async (request, reply) =>

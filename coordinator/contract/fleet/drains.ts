@@ -42,7 +42,7 @@ export const Drain = Type.Object({
     {
       description:
         'The monitors of this and other drained probes that have fewer independent locations than their ' +
-        'quorum while those are offline. They become `unconfirmed`, and the operator is alerted',
+        'quorum while those are offline. They then report an outage as MAYBE DOWN',
     },
   ),
 })

@@ -1,6 +1,7 @@
 /** Which tests a probe can run now, by how it is set up and what is wrong with it (impairments.ts). */
 import { sendsMail } from '../../../common/monitor-types/kinds.ts'
-import { isRelayable, needsVersion03 } from '../../../common/wire/abilities.ts'
+import { usesInbox, usesPort25 } from '../../../common/monitor-types/peer-steps.ts'
+import { needsVersion03 } from '../../../common/wire/abilities.ts'
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import type { Abilities } from '../../../common/wire/results.ts'
 import { disabling, has, type Impaired, type Impairment, ofInbox } from './impairments.ts'
@@ -16,20 +17,15 @@ export const runsNothing = (probe: Impaired): boolean => has(probe, ...disabling
 export const lacksPort25 = (probe: Impaired & { abilities?: { port_25: string } | null }): boolean =>
   has(probe, 'port_25_blocked') || probe.abilities?.port_25 === 'blocked'
 
-function needsPort25({ abilities }: Fitness, { kind, target }: Test): boolean {
-  if (sendsMail(kind) && abilities?.relay && isRelayable(target)) return false
-  return !('dns_only' in target && target.dns_only) && (target.port ?? 25) === 25
-}
-
-const needsInbox = ({ kind, target }: Test): boolean =>
-  kind === 'roundtrip' || kind === 'outgoing' || 'submission' in target
+const needsPort25 = ({ abilities }: Fitness, test: Test): boolean =>
+  usesPort25(test, Boolean(abilities?.relay))
 
 /** What keeps it from this test. A failing relay does not, because only using it shows the repair. */
 export function obstaclesTo(probe: Fitness, test: Test): Impairment[] {
   const relevant: Impairment[] = [...disabling]
   // Each copy takes some of the other's mail.
   if (sendsMail(test.kind)) relevant.push('runs_twice')
-  if (needsInbox(test)) relevant.push(...ofInbox)
+  if (usesInbox(test)) relevant.push(...ofInbox)
   if (needsPort25(probe, test)) relevant.push('port_25_blocked')
   return relevant.filter((code) => has(probe, code))
 }

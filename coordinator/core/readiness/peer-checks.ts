@@ -1,7 +1,7 @@
 /** Finds where probes without a reference server cannot check themselves well enough for a quorum. */
 import type { PeerStep } from '../../../common/monitor-types/peer-steps.ts'
-import { canRun, type Fitness } from '../fleet/can-run.ts'
 import type { TestPlan } from '../../../common/wire/assignment.ts'
+import { canRun, type Fitness } from '../fleet/can-run.ts'
 import type { ProbeFact } from '../fleet/probe-fact.ts'
 import { uncheckedSteps } from '../time-to-alert/unchecked-steps.ts'
 
@@ -17,10 +17,12 @@ export type ProofGaps = { monitors: number; probes: Record<PeerStep, ProbeFact[]
 /** It assumes the worst choice of locations. Having too few of them is another item's concern. */
 export function findProofGaps(plans: readonly QuorumPlan[], online: readonly ProbeFact[]): ProofGaps {
   const gaps = plans.flatMap((plan) => {
-    const able = online.filter((probe) => canRun(fitnessOf(probe), plan) === 'yes').map((probe) => ({
-      probe,
-      steps: uncheckedSteps(plan, Boolean(probe.abilities?.relay), probe.peer_checks),
-    }))
+    const able = online
+      .filter((probe) => canRun(fitnessOf(probe), plan) === 'yes')
+      .map((probe) => ({
+        probe,
+        steps: uncheckedSteps(plan, Boolean(probe.abilities?.relay), probe.peer_checks),
+      }))
     const unproven = able.filter(({ steps }) => steps.length > 0)
     const spare = Math.min(plan.vantages, able.length) - plan.quorum
     return spare >= 0 && unproven.length > spare ? { monitors: plan.monitors, unproven } : []

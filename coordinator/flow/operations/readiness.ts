@@ -23,7 +23,6 @@ import type { Database } from '../../store/db/database.ts'
 import { sampleBlocklistTallies } from '../../store/domains/domains.ts'
 import { listLoadedProbes } from '../../store/fleet/probes.ts'
 import { listRelayLoads } from '../../store/fleet/relay-caps.ts'
-import { listQuorumPlans } from '../../store/operations/quorum-plans.ts'
 import { readEvaluationLagS } from '../../store/incidents/evaluation-queue.ts'
 import { countForwards, readForwardLoad } from '../../store/monitors/forwards.ts'
 import { listBusyMailboxes } from '../../store/monitors/volumes.ts'
@@ -34,6 +33,7 @@ import {
   listOperatorTests,
   readStuckNotifications,
 } from '../../store/notifications/sms-way.ts'
+import { listQuorumPlans } from '../../store/operations/quorum-plans.ts'
 import {
   listOtherMethods,
   listPhones,

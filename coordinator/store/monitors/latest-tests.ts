@@ -12,6 +12,7 @@ import { type CountsByCustomer, countFor } from '../../core/fleet/system-counts.
 import type { ReferenceSelfCheck } from '../../core/time-to-alert/time-to-alert.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import type { HealthRecord } from '../fleet/health-evidence.ts'
+import { isDisabled } from '../fleet/impairments.ts'
 import { isLost, relayOf } from '../fleet/probes.ts'
 import { locationOf, newestResults, startedSince } from '../history/result-rows.ts'
 import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
@@ -29,7 +30,7 @@ export type LatestTest = Pick<Tables['assignments'], 'probe_id' | 'phase_ms'> &
     domain: FailureDomain
     /** The known offset of the probe's wall clock, by which it starts scheduled tests. */
     clock_offset_ms: Tables['probes']['clock_offset_ms']
-    /** Retired, or silent for more than a minute. */
+    /** Retired, silent for more than a minute, or unable to run any test. */
     lost: boolean
     /** Its probe is new enough for follow-up tests. */
     follows_up: boolean
@@ -71,7 +72,8 @@ export async function readLatestTests(
       case when m.kind = 'outgoing' or m.kind = 'roundtrip' and m.accept_echo then p.return_address end
         as return_address,
       split_part(p.return_address, '@', 2) as return_domain, p.retired_at is not null
-      or ${isLost(sql)} as lost, p.clock_offset_ms, p.return_address_since as address_since_ms,
+      or ${isLost(sql)} or ${isDisabled(sql)} as lost,
+      p.clock_offset_ms, p.return_address_since as address_since_ms,
       p.contradicted, p.monitors_held, r.id, r.cause, r.attempt, r.first_test_id, r.started_at as started_ms,
       r.finished_at as finished_ms, r.outcome, r.rtt_ms, r.boot_id, r.started_uptime_ms, r.finished_uptime_ms,
       r.detail, ${failedStage(sql)} as stage, r.detail->>'mx' as mx, p.counts_by_customer,

@@ -279,7 +279,10 @@ describe('the readiness list', () => {
     expect(codeOf(facts, 'monitors').join('\n')).toContain('"customer_id":"c-17"')
     expect(codeOf(facts, 'sms_gateways').join()).toContain('MAILSCOUT_SMS_GATEWAYS=')
     const responder =
-      codeOf({ ...readyFacts, references: [], monitors: { ...readyFacts.monitors, quorum_max: 1 } }, 'references').find((code) => code.startsWith('{')) ?? ''
+      codeOf(
+        { ...readyFacts, references: [], monitors: { ...readyFacts.monitors, quorum_max: 1 } },
+        'references',
+      ).find((code) => code.startsWith('{')) ?? ''
     expect(JSON.parse(responder)).toMatchObject({
       root_keys: [readyFacts.root_key],
       return_domains: ['eu.probe.example', 'us.probe.example'],

@@ -91,7 +91,7 @@ function Effect({ probe }: { probe: Probe }) {
             <>
               <p class="tone-warn strong">
                 While the drained probes are offline, {several(count, 'monitor')} cannot confirm an outage.
-                Such monitors become unconfirmed, which alerts you.
+                Such monitors report an outage only as “maybe down”.
               </p>
               <ul class="rows">
                 {data.map(({ id, name, locations, quorum }) => (

@@ -4,7 +4,7 @@ import { inUnicode } from '../../../core/text/international-domains.ts'
 import { several } from '../../../core/text/numbers.ts'
 import type { Api } from '../../api/client.ts'
 import type { Outcome, Rollout } from '../../api/resources.ts'
-import { monitorHref, settingsHref, withQuery } from '../../links.ts'
+import { monitorHref, withQuery } from '../../links.ts'
 import { CopyBlock } from '../../parts/copy.tsx'
 import { ActionError, Failure, Panel } from '../../parts/panel.tsx'
 import { useAction, useLoad, useNow } from '../../state/hooks.ts'
@@ -148,9 +148,7 @@ function Ready({ steps, onRaise }: { steps: Step[]; onRaise: (() => void) | unde
   return (
     <>
       <h3>Ready for a quorum of two</h3>
-      <p>
-        Two locations must then see an outage before anybody is alerted. History is kept.
-      </p>
+      <p>Two locations must then see an outage before anybody is alerted. History is kept.</p>
       <ul class="rows">
         {steps.map(({ id, name, vantages }) => (
           <li key={id}>
