@@ -9,7 +9,7 @@ import type { Impairment } from './impairments.ts'
 import type { ProbeCandidate } from './succession.ts'
 
 /** `kind` and `target` are those of one member, and `timeout_s` is the shortest. */
-export type MonitorGroup = Test & { quorum: number; monitors: number; timeout_s: number }
+export type MonitorGroup = Test & { vantages: number; quorum: number; monitors: number; timeout_s: number }
 
 export type Cause = Impairment | 'offline'
 export type QuorumLoss = Pick<MonitorGroup, 'monitors' | 'timeout_s'> & { cause: Cause }

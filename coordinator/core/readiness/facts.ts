@@ -1,4 +1,5 @@
 import type { UnreachedIncident } from '../alerting/unreached.ts'
+import type { MonitorGroup } from '../fleet/quorum-loss.ts'
 import type { ChannelKind } from '../notifications/channels.ts'
 import type { ForwardLoad } from '../quotas/forward-quota.ts'
 import type { MailboxUse } from '../quotas/monitor-quota.ts'
@@ -8,7 +9,6 @@ import type { GatewayName, OperatorSmsTest, StuckNotifications } from '../sms/de
 import type { InstallationEvidence } from '../warnings/evidence.ts'
 import type { Named, Some } from './item.ts'
 import type { OnCallGap } from './on-call.ts'
-import type { QuorumPlan } from './peer-checks.ts'
 
 export type ReadinessFacts = InstallationEvidence & {
   public_url: string
@@ -42,8 +42,8 @@ export type ReadinessFacts = InstallationEvidence & {
   operator_tests: readonly (OperatorSmsTest & { id: string; state: string })[]
   stuck: StuckNotifications | null
   unusable_blocklists: readonly string[]
-  /** Empty if there are reference servers. */
-  quorum_plans: readonly QuorumPlan[]
+  /** The monitors with a quorum above 1. Empty if there are reference servers. */
+  quorum_groups: readonly MonitorGroup[]
   watched_domains: number
   evaluation_lag_s: number
   monitors: {

@@ -1,31 +1,24 @@
 /** Finds where probes without a reference server cannot check themselves well enough for a quorum. */
 import type { PeerStep } from '../../../common/monitor-types/peer-steps.ts'
-import type { TestPlan } from '../../../common/wire/assignment.ts'
 import { canRun, type Fitness } from '../fleet/can-run.ts'
 import type { ProbeFact } from '../fleet/probe-fact.ts'
+import type { MonitorGroup } from '../fleet/quorum-loss.ts'
 import { uncheckedSteps } from '../time-to-alert/unchecked-steps.ts'
-
-/** Stands for this many `monitors`, which need the same of a probe. */
-export type QuorumPlan = Pick<TestPlan, 'kind' | 'target'> & {
-  vantages: number
-  quorum: number
-  monitors: number
-}
 
 export type ProofGaps = { monitors: number; probes: Record<PeerStep, ProbeFact[]> }
 
 /** It assumes the worst choice of locations. Having too few of them is another item's concern. */
-export function findProofGaps(plans: readonly QuorumPlan[], online: readonly ProbeFact[]): ProofGaps {
-  const gaps = plans.flatMap((plan) => {
+export function findProofGaps(groups: readonly MonitorGroup[], online: readonly ProbeFact[]): ProofGaps {
+  const gaps = groups.flatMap((group) => {
     const able = online
-      .filter((probe) => canRun(fitnessOf(probe), plan) === 'yes')
+      .filter((probe) => canRun(fitnessOf(probe), group) === 'yes')
       .map((probe) => ({
         probe,
-        steps: uncheckedSteps(plan, Boolean(probe.abilities?.relay), probe.peer_checks),
+        steps: uncheckedSteps(group, Boolean(probe.abilities?.relay), probe.peer_checks),
       }))
     const unproven = able.filter(({ steps }) => steps.length > 0)
-    const spare = Math.min(plan.vantages, able.length) - plan.quorum
-    return spare >= 0 && unproven.length > spare ? { monitors: plan.monitors, unproven } : []
+    const spare = Math.min(group.vantages, able.length) - group.quorum
+    return spare >= 0 && unproven.length > spare ? { monitors: group.monitors, unproven } : []
   })
   const lacking = (step: PeerStep) => [
     ...new Set(

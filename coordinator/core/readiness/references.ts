@@ -85,7 +85,7 @@ function withoutReferences(facts: ReadinessFacts): ReadinessItem {
       consequence: "A fault in a probe's own network may be reported as an outage.",
       steps: newReference(facts),
     })
-  const gaps = findProofGaps(facts.quorum_plans, connected(facts))
+  const gaps = findProofGaps(facts.quorum_groups, connected(facts))
   if (gaps.monitors === 0)
     return item('references', 'Self-checks', 'ok', 'The probes need no reference server for these monitors.')
   const { port_25, inbox } = gaps.probes
@@ -107,8 +107,8 @@ function proofSteps(facts: ReadinessFacts, unproven: readonly ProbeFact[]): Read
   const outdated = connected(facts).filter(({ peer_checks }) => peer_checks === undefined)
   const advice =
     receiving(facts).length < 2
-      ? 'Give two probes a return address, with their own inbox or a relay. The others then check themselves ' +
-        'against those.'
+      ? 'Give two probes a return address, with their own inbox or a relay. The others then check ' +
+        'themselves against those.'
       : 'Check that each return domain has an MX record, and that the probes may connect to it on port 25. ' +
         'A new probe needs a minute to find the others.'
   // Only a probe with a return address can use a reference server.

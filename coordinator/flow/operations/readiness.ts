@@ -21,6 +21,7 @@ import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Database } from '../../store/db/database.ts'
 import { sampleBlocklistTallies } from '../../store/domains/domains.ts'
+import { readMonitorGroups } from '../../store/fleet/monitor-groups.ts'
 import { listLoadedProbes } from '../../store/fleet/probes.ts'
 import { listRelayLoads } from '../../store/fleet/relay-caps.ts'
 import { readEvaluationLagS } from '../../store/incidents/evaluation-queue.ts'
@@ -33,7 +34,6 @@ import {
   listOperatorTests,
   readStuckNotifications,
 } from '../../store/notifications/sms-way.ts'
-import { listQuorumPlans } from '../../store/operations/quorum-plans.ts'
 import {
   listOtherMethods,
   listPhones,
@@ -149,7 +149,7 @@ async function readFacts({
     operator_tests,
     stuck,
     watched_domains,
-    quorum_plans: settings.references.length === 0 ? await listQuorumPlans(sql) : [],
+    quorum_groups: settings.references.length === 0 ? await readMonitorGroups(sql, 2) : [],
     ...phones,
     ...(await readDestinationFacts(sql, settings)),
     evaluation_lag_s: await readEvaluationLagS(sql),

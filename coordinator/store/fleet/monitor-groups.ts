@@ -9,12 +9,13 @@ const usesPort25 = (sql: Sql): Part =>
 export const readMonitorGroups = (sql: Sql, quorumMin: number): Promise<MonitorGroup[]> => sql<
   MonitorGroup[]
 >`
-  select kind, quorum, monitors, timeout_s, (select target from monitors where id = member::uuid) as target
+  select kind, vantages, quorum, monitors, timeout_s,
+    (select target from monitors where id = member::uuid) as target
   from (
-    select kind, quorum, count(*)::int as monitors, min(timeout_s) as timeout_s,
+    select kind, vantages, quorum, count(*)::int as monitors, min(timeout_s) as timeout_s,
       min(id::text collate "C") as member
     from monitors where ${isActive(sql)} and quorum >= ${quorumMin}
-    group by kind, quorum, ${usesPort25(sql)}, target ? 'host', target ? 'submission') groups`
+    group by kind, vantages, quorum, ${usesPort25(sql)}, target ? 'host', target ? 'submission') groups`
 
 export const isPort25Used = async (sql: Sql): Promise<boolean> =>
   (await sql`select from monitors where ${isActive(sql)} and ${usesPort25(sql)} limit 1`).length > 0

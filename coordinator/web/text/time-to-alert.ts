@@ -71,7 +71,7 @@ function noAlertsSentence(lacks: readonly Lack[]): string | null {
 }
 
 const selfCheckFailing =
-  'too few probes pass their self-check, because no reference server replies to them. ' +
+  'too few probes pass their self-check, because no other probe or reference server replies to them. ' +
   'A failed test could be a probe problem, so it counts as unconfirmed.'
 
 const onceHealthy = ({ vantages }: Monitor): string =>

@@ -40,7 +40,7 @@ export const bareFacts: ReadinessFacts = {
   operator_tests: [],
   stuck: null,
   probes: [],
-  quorum_plans: [],
+  quorum_groups: [],
   watched_domains: 0,
   evaluation_lag_s: 0,
   failing_work: [],

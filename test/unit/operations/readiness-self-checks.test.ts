@@ -1,7 +1,7 @@
 /** Readiness asks for a reference server only where one would change what is reported. */
 import { expect, test } from 'vitest'
 import type { ProbeFact } from '../../../coordinator/core/fleet/probe-fact.ts'
-import type { QuorumPlan } from '../../../coordinator/core/readiness/peer-checks.ts'
+import type { MonitorGroup } from '../../../coordinator/core/fleet/quorum-loss.ts'
 import { references } from '../../../coordinator/core/readiness/references.ts'
 import { probeFact, readyFacts } from '../../support/samples/readiness-samples.ts'
 
@@ -18,27 +18,31 @@ const relay: Probe = {
 const released: Probe = {}
 const fleetOf = (probes: Probe[]) => probes.map((probe, index) => probeFact('abc'.charAt(index), probe))
 
-const two = { vantages: 3, quorum: 2, monitors: 4 }
-const roundTrips: QuorumPlan = { ...two, kind: 'roundtrip', target: { address: 'scout@acme.example' } }
-const smtp: QuorumPlan = { ...two, kind: 'smtp', target: { host: 'mx.acme.example', port: 25, tls: 'none' } }
-const imap: QuorumPlan = {
+const two = { vantages: 3, quorum: 2, monitors: 4, timeout_s: 600 }
+const roundTrips: MonitorGroup = { ...two, kind: 'roundtrip', target: { address: 'scout@acme.example' } }
+const smtp: MonitorGroup = {
+  ...two,
+  kind: 'smtp',
+  target: { host: 'mx.acme.example', port: 25, tls: 'none' },
+}
+const imap: MonitorGroup = {
   ...two,
   kind: 'imap',
   target: { host: 'acme.example', port: 993, tls: 'implicit' },
 }
 
-function withoutReference(plan: QuorumPlan, probes: Probe[], watched_domains = 1) {
+function withoutReference(plan: MonitorGroup, probes: Probe[], watched_domains = 1) {
   const facts = {
     ...readyFacts,
     references: [],
     probes: fleetOf(probes),
-    quorum_plans: [plan],
+    quorum_groups: [plan],
     watched_domains,
   }
   return references(facts)
 }
 
-test.each<[string, QuorumPlan, Probe[]]>([
+test.each<[string, MonitorGroup, Probe[]]>([
   ['three own inboxes', roundTrips, [own, own, own]],
   ['two relays without port 25', roundTrips, [relay, relay]],
   ['a quorum that does not need the released probe', roundTrips, [own, own, released]],
@@ -48,7 +52,7 @@ test.each<[string, QuorumPlan, Probe[]]>([
   expect(withoutReference(plan, probes)).toMatchObject({ status: 'ok', suggestion: false })
 })
 
-test.each<[string, QuorumPlan, Probe[], RegExp]>([
+test.each<[string, MonitorGroup, Probe[], RegExp]>([
   ['probes that get no reply', roundTrips, [own, unanswered], /messages from b-1.*MX record.*REFERENCES/],
   ['released probes', roundTrips, [released, released], /Upgrade a-1 and b-1/],
   ['SMTP checks without any MX', smtp, [serviceOnly, serviceOnly], /a return address(?!.*REFERENCES)/],
