@@ -14,6 +14,9 @@ export class Traffic {
 
   constructor({ database }: Store, runtime: Pick<Runtime, 'wallMs'>) {
     database.exec('CREATE TABLE IF NOT EXISTS last_mail (one INTEGER PRIMARY KEY, at_ms INTEGER NOT NULL)')
+    // After an upgrade, the journal's last pass stands in until the next message.
+    database.exec(`
+      INSERT OR IGNORE INTO last_mail SELECT 1, coalesce(max(ended_at), 0) FROM tests WHERE returned = 1`)
     this.#database = database
     this.#runtime = runtime
     this.#mailMs = Number(database.prepare('SELECT at_ms FROM last_mail').get()?.at_ms ?? 0)

@@ -9,9 +9,9 @@ import { type PeerStep, peerStepsOf } from '../../common/monitor-types/peer-step
 import type { Runtime } from '../../common/runtime.ts'
 import type { TestPlan } from '../../common/wire/assignment.ts'
 import type { Peer, PeerCheck } from '../../common/wire/peers.ts'
-import type { RunningTest } from '../runner/test-order.ts'
+import type { RunningTest, TestOrder } from '../runner/test-order.ts'
 import type { AskPeer, Need } from './ask-peers.ts'
-import { type Answer, CheckRounds } from './check-rounds.ts'
+import { type Answer, CheckRounds, type Question } from './check-rounds.ts'
 
 type Options = {
   runtime: Pick<Runtime, 'monotonicMs' | 'setTimer'>
@@ -39,9 +39,9 @@ function messagePauseMs(peers: readonly Peer[], failures: number): number {
 export class PeerChecker {
   readonly #options: Options
   readonly #rounds: Record<PeerStep, CheckRounds>
-  /** By monitor, the tests that got no reply since the last one that did. */
-  readonly #timeouts = new Map<string, number>()
-  #hasPeers = false
+  /** By monitor, the tests without a connection or a reply since its last pass. */
+  readonly #failures = new Map<string, number>()
+  #peers: readonly Peer[] = []
 
   constructor(options: Options) {
     const { runtime, openSession, exchangeMessages } = options
@@ -61,7 +61,7 @@ export class PeerChecker {
   setPeers(peers: readonly Peer[], { hasReferences }: { hasReferences: boolean }): void {
     const { inbox } = this.#options
     const needsMessages = !hasReferences && (inbox === 'listener' || inbox === 'mailbox')
-    this.#hasPeers = peers.length > 0
+    this.#peers = peers
     this.#rounds.port_25.setPeers(peers)
     this.#rounds.inbox.setPeers(
       peers
@@ -76,7 +76,7 @@ export class PeerChecker {
   }
 
   stepsOf(plan: TestPlan): PeerStep[] {
-    return this.#hasPeers ? peerStepsOf(plan, this.#options.inbox === 'relay') : []
+    return this.#peers.length > 0 ? peerStepsOf(plan, this.#options.inbox === 'relay') : []
   }
 
   latest(): Record<PeerStep, PeerCheck | null> {
@@ -84,8 +84,8 @@ export class PeerChecker {
   }
 
   /** Checks at once, because by the end of the test a fault of our own may be over. */
-  connectionFailed(): void {
-    this.#rounds.port_25.request(this.#options.runtime.monotonicMs(), 'failure')
+  connectionFailed(order: TestOrder): void {
+    this.#rounds.port_25.request(this.#sessionSinceMs(order, this.#options.runtime.monotonicMs()), 'failure')
   }
 
   serverAnswered(): void {
@@ -97,27 +97,36 @@ export class PeerChecker {
     const { course, phase, told, followUp } = test.state
     if (!course.peerSteps?.includes('inbox') || phase === 'over') return
     const isFailing = phase === 'out' && (told.control || followUp !== undefined)
-    this.#rounds.inbox.request(sinceMs, isFailing ? this.#needOf(test) : 'precaution')
+    this.#rounds.inbox.request(sinceMs, isFailing ? this.#needOf(test.order) : 'precaution')
   }
 
   workedFor(test: RunningTest, { step, sinceMs }: { step: PeerStep; sinceMs: number }, answer: Answer): void {
     const testStartedMs = test.state.startedAt.monotonicMs
-    const need = step === 'inbox' ? this.#needOf(test) : 'failure'
-    this.#rounds[step].workedDuring({ testStartedMs, sinceMs, need }, answer)
+    const question: Question =
+      step === 'inbox'
+        ? { testStartedMs, sinceMs, need: this.#needOf(test.order) }
+        : { testStartedMs, sinceMs: this.#sessionSinceMs(test.order, sinceMs), need: 'failure' }
+    this.#rounds[step].workedDuring(question, answer)
   }
 
-  testEnded({ order, state }: RunningTest): void {
-    if (order.kind !== 'test' || !state.course.peerSteps?.includes('inbox')) return
+  testEnded({ order, state: { back, course, ending } }: RunningTest): void {
+    if (order.kind !== 'test' || this.#peers.length === 0) return
     const { monitor_id } = order.plan
-    if (state.back !== null) {
-      this.#timeouts.delete(monitor_id)
-      this.#rounds.inbox.noteSuccess()
-    } else if (state.ending?.outcome === 'timeout')
-      this.#timeouts.set(monitor_id, (this.#timeouts.get(monitor_id) ?? 0) + 1)
+    if (back !== null) this.#failures.delete(monitor_id)
+    else if (ending?.outcome === 'timeout' || ending?.outcome === 'unreachable')
+      this.#failures.set(monitor_id, (this.#failures.get(monitor_id) ?? 0) + 1)
+    if (back !== null && course.peerSteps?.includes('inbox')) this.#rounds.inbox.noteSuccess()
   }
 
-  #needOf({ order }: RunningTest): Need {
-    const timeouts = order.kind === 'test' ? (this.#timeouts.get(order.plan.monitor_id) ?? 0) : 0
-    return timeouts < pressingFailuresMax ? 'failure' : 'routine'
+  #needOf(order: TestOrder): Need {
+    const failures = order.kind === 'test' ? (this.#failures.get(order.plan.monitor_id) ?? 0) : 0
+    return failures < pressingFailuresMax ? 'failure' : 'routine'
+  }
+
+  /** A provider may block a client that connects all day and sends nothing. */
+  #sessionSinceMs(order: TestOrder, sinceMs: number): number {
+    return allUseAccounts(this.#peers) && this.#needOf(order) === 'routine'
+      ? sinceMs - 15 * minuteMs
+      : sinceMs
   }
 }

@@ -1,5 +1,6 @@
 /** Connects the peer checks to the network, the inbox and the manifest. */
 import { setMaxListeners } from 'node:events'
+import { minuteMs } from '../../common/durations.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { isReturnAddress } from '../../common/wire/abilities.ts'
 import type { PeerChecks } from '../../common/wire/peers.ts'
@@ -50,6 +51,11 @@ export function createPeers(options: Options): Peers {
     const { peers = [], references } = assignments.current()
     checker.setPeers(peers, { hasReferences: references.length > 0 })
   }
+  let cancelLookUp = (): void => {}
+  const keepLookingUp = () => {
+    void sessions.lookUpMissing(assignments.current().peers ?? [])
+    cancelLookUp = runtime.setTimer(5 * minuteMs, keepLookingUp)
+  }
   return {
     checker,
     receive: (raw) => messages.receive(raw),
@@ -67,9 +73,11 @@ export function createPeers(options: Options): Peers {
     start() {
       signal.addEventListener('abort', assignments.onChange(takePeers))
       takePeers()
+      keepLookingUp()
     },
     stop() {
       checker.stop()
+      cancelLookUp()
       stopping.abort()
     },
   }

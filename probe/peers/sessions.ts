@@ -10,10 +10,13 @@ import type { MailAccess } from '../runner/mail-access.ts'
 import { lacksRoute } from '../runner/own-network.ts'
 import type { AskPeer } from './ask-peers.ts'
 
-type Options = Pick<MailAccess, 'resolver' | 'policy' | 'port25'> & {
+type Options = Pick<MailAccess, 'resolver' | 'policy'> & {
+  port25: Pick<MailAccess['port25'], 'note'>
   runtime: Runtime
   sender: string
   signal: AbortSignal
+  /** Default: 25. */
+  port?: number
 }
 
 /** Postscreen makes a new client wait 6 s for the greeting. */
@@ -29,12 +32,13 @@ export class PeerSessions {
   }
 
   readonly open: AskPeer = ({ address }, _need, done) =>
-    void this.#try(domainOf(address)).then((mx) => {
-      if (mx === undefined) this.#seen.delete(address)
-      else if (mx !== this.#seen.get(address)?.mx)
-        this.#seen.set(address, { mx, sinceMs: this.#options.runtime.monotonicMs() })
-      done(mx === 'answered' || mx === 'silent' ? mx : 'not_tried')
-    })
+    void this.#check(address).then((mx) => done(mx === 'answered' || mx === 'silent' ? mx : 'not_tried'))
+
+  /** A round ends at its first answer, so it may never come back to a peer whose records were missing. */
+  async lookUpMissing(peers: readonly Peer[]): Promise<void> {
+    for (const { address } of peers)
+      if (this.#seen.get(address)?.mx === 'not_found') await this.#check(address)
+  }
 
   report(peers: readonly Peer[]): PeerChecks['peers'] {
     const nowMs = this.#options.runtime.monotonicMs()
@@ -44,12 +48,20 @@ export class PeerSessions {
     })
   }
 
+  async #check(address: string): Promise<PeerMx | undefined> {
+    const mx = await this.#try(domainOf(address))
+    if (mx === undefined) this.#seen.delete(address)
+    else if (mx !== this.#seen.get(address)?.mx)
+      this.#seen.set(address, { mx, sinceMs: this.#options.runtime.monotonicMs() })
+    return mx
+  }
+
   /** Undefined if DNS gives no answer, or this probe may not or cannot use the addresses. Never rejects. */
   async #try(domain: string): Promise<PeerMx | undefined> {
-    const { runtime, resolver, policy, port25, sender, signal } = this.#options
+    const { runtime, resolver, policy, port25, sender, signal, port = smtpPort } = this.#options
     try {
       const { address } = await runCheck(
-        { kind: 'smtp', target: { domain, implicit_mx: true, port: smtpPort, tls: 'none' } },
+        { kind: 'smtp', target: { domain, implicit_mx: true, port, tls: 'none' } },
         {
           runtime,
           resolver,
@@ -57,16 +69,17 @@ export class PeerSessions {
           sender,
           deadlineMs,
           login: undefined,
-          admit: (candidate, port) => checkTarget(candidate, port, policy),
+          admit: (candidate) => checkTarget(candidate, port, policy),
           lacksRoute,
         },
       )
       port25.note(address, 'answered')
       return 'answered'
     } catch (error) {
-      const { outcome, permanent } = failureOf(error)
+      const { outcome, permanent, detail } = failureOf(error)
       if (outcome === 'dns') return permanent ? 'not_found' : undefined
-      return outcome === 'not_run' ? undefined : 'silent'
+      // A rejection may be the provider's or an intercepting firewall's, so it shows nothing either way.
+      return outcome === 'not_run' || detail.server_words !== undefined ? undefined : 'silent'
     }
   }
 }

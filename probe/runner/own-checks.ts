@@ -31,7 +31,8 @@ export const createOwnChecks = ({ lookups, peers, hasReferences }: Options): Own
       })
   },
   attemptFailed(order, failure) {
-    if (order.kind === 'test' && failedPeerStep(failure, peers.stepsOf(order.plan))) peers.connectionFailed()
+    if (order.kind === 'test' && failedPeerStep(failure, peers.stepsOf(order.plan)))
+      peers.connectionFailed(order)
   },
   testEnded: (test) => peers.testEnded(test),
 })

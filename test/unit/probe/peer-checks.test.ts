@@ -1,9 +1,14 @@
 /** What a probe concludes from its peers' answers, and how often it asks them. */
 import { expect, test } from 'vitest'
+import { instantNow } from '../../../common/runtime.ts'
 import type { Peer, PeerCheck } from '../../../common/wire/peers.ts'
 import type { AskPeer } from '../../../probe/peers/ask-peers.ts'
 import { CheckRounds } from '../../../probe/peers/check-rounds.ts'
+import { PeerChecker } from '../../../probe/peers/peer-checks.ts'
+import { begin } from '../../../probe/runner/round-trip.ts'
+import { jobOrder, roundTripRulesOf } from '../../../probe/runner/test-order.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
+import { testPlan, uuidOf } from '../../support/probe/plans.ts'
 
 const peer = (probe_id: string, uses_account = false): Peer => ({
   probe_id,
@@ -81,4 +86,30 @@ test('a peer that is retired is no longer asked', async () => {
   rounds.setPeers([])
   await wait(600)
   expect([asked, rounds.latest()]).toEqual([[], null])
+})
+
+test("a server that stays down costs a provider's MX four sessions an hour", () => {
+  const runtime = new FakeRuntime()
+  let sessions = 0
+  const openSession: AskPeer = (_peer, _need, done) => {
+    sessions += 1
+    done('answered')
+  }
+  const checker = new PeerChecker({ runtime, openSession, exchangeMessages: () => {}, inbox: 'none' })
+  checker.setPeers([peer('us', true)], { hasReferences: false })
+  const order = jobOrder(uuidOf(1), { id: uuidOf(2), cause: 'open', plan: testPlan() })
+  const checks = new Set<PeerCheck | undefined>()
+  for (let minute = 0; minute < 24 * 60; minute++) {
+    const now = instantNow(runtime)
+    const { state } = begin(roundTripRulesOf(order), now)
+    checker.connectionFailed(order)
+    checker.workedFor({ order, state }, { step: 'port_25', sinceMs: now.monotonicMs }, (one) =>
+      checks.add(one),
+    )
+    runtime.advance(60_000)
+    const ending = { outcome: 'unreachable', finishedAt: now, hard: false, detail: {} } as const
+    checker.testEnded({ order, state: { ...state, ending } })
+  }
+  expect([...checks]).toEqual(['passed'])
+  expect(sessions).toBeLessThanOrEqual(100)
 })

@@ -1,0 +1,25 @@
+import { expect, onTestFinished, test } from 'vitest'
+import { instantNow } from '../../../common/runtime.ts'
+import { createJournal } from '../../../probe/runner/journal.ts'
+import { begin } from '../../../probe/runner/round-trip.ts'
+import { jobOrder, roundTripRulesOf } from '../../../probe/runner/test-order.ts'
+import { openStore } from '../../../probe/store.ts'
+import { Traffic } from '../../../probe/traffic.ts'
+import { FakeRuntime } from '../../support/fake-runtime.ts'
+import { testPlan, uuidOf } from '../../support/probe/plans.ts'
+
+test.each([
+  [true, 600],
+  [false, null],
+])('the last test before an upgrade got a reply is %s: mail arrived %s s ago', (returned, expected) => {
+  const runtime = new FakeRuntime()
+  const store = openStore(':memory:')
+  onTestFinished(() => store.close())
+  store.database.exec('CREATE TABLE port_25 (id INTEGER PRIMARY KEY, json TEXT NOT NULL)')
+  const journal = createJournal({ store, bootId: runtime.bootId })
+  const order = jobOrder(uuidOf(1), { id: uuidOf(2), cause: 'open', plan: testPlan() })
+  journal.begin({ order, state: begin(roundTripRulesOf(order), instantNow(runtime)).state })
+  journal.end(order.id, returned, runtime.wallMs())
+  runtime.advance(600_000)
+  expect(new Traffic(store, runtime).report().mail_ago_s).toBe(expected)
+})
