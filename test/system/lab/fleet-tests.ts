@@ -65,7 +65,9 @@ export function testFleet(sendings: Record<string, Sending>, cutsOfOne: [string,
 
     test('readiness is green, and every monitor states its time to alert', async () => {
       await Promise.all(monitors.map(statedMs))
-      const { status, items } = await fleet.api.get<Readiness>('/v1/readiness')
+      // The first request starts a worker process, which can take longer than a request may.
+      const read = () => fleet.api.get<Readiness>('/v1/readiness')
+      const { status, items } = await until('readiness', read, { withinMs: recoveryMs })
       assert.deepEqual(
         items.filter((item) => item.status !== 'ok'),
         [],
