@@ -38,6 +38,8 @@ export type LocationEvidence<Test = TestFact> = {
   slot_started_ms: number | null
   /** When the probe last reconnected, or null if unknown. */
   connected_ms: number | null
+  /** It has just reconnected without having been offline, as behind a proxy that limits connections. */
+  only_reconnected?: true
   passed_ms: number | null
   address_since_ms: number | null
   /** The responder is not known to answer its return domain. */

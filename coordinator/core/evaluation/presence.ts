@@ -11,7 +11,7 @@ const reconnectMs = 60_000
 /** The coordinator or another probe has only just returned, so this one may be next. */
 function mayBeReturning({ probe_id }: Location, { evidence, nowMs }: Moment): boolean {
   const othersMs = evidence.locations.map((other) =>
-    other.probe_id === probe_id ? 0 : (other.connected_ms ?? 0),
+    other.probe_id === probe_id || other.only_reconnected ? 0 : (other.connected_ms ?? 0),
   )
   return nowMs < Math.max(evidence.observing_since_ms, ...othersMs) + reconnectMs
 }
@@ -46,10 +46,14 @@ function unusableProbes(before: readonly string[], moment: Moment): string[] {
     before.includes(location.probe_id)
       ? moment.nowMs <= freshUntilMs(location, null, moment)
       : isCurrent(location, moment)
-  const unusable = connected.filter((location) => !isUsable(location))
+  const unusable = connected.filter((location) => !isUsable(location) && !isTurnedAway(location))
   if (unusable.length === 0 || independentCount(connected.filter(isUsable)) >= moment.rules.quorum) return []
   return unusable.map(({ probe_id }) => probe_id)
 }
+
+/** That is the doing of one server, which gets its own warning. */
+const isTurnedAway = ({ tests: [newest] }: Location): boolean =>
+  newest?.reason === 'sender_blocked' || newest?.reason === 'responder_not_updated'
 
 /**
  * Until when the location's last usable result is fresh. With `graceFromMs`, it has as long for a result

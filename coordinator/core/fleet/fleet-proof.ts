@@ -3,6 +3,7 @@
  * checked the failed step against a peer, by a control look-up or with a control message, or got an answer.
  */
 import { firstPortOf } from '../../../common/monitor-types/peer-steps.ts'
+import { isReturnAddress } from '../../../common/wire/abilities.ts'
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import type { ResultDetail } from '../../../common/wire/results.ts'
 import { type HealthEvidence, needsCorroboration, type OwnTest } from './probe-health.ts'
@@ -30,17 +31,31 @@ export function withFleetProof(health: Health, test: Failed, checks: OwnChecks, 
   if (monitor.quorum === 1) return health
   if (hasCheckedPath(test, checks, monitor)) return { ...health, ...proven }
   // DNS or the server has answered, so only the probe's other tests can speak against it.
-  const isAnswer = test.outcome === 'dns' || test.outcome === 'tls'
+  const isAnswer = test.outcome === 'dns' || test.outcome === 'tls' || isRefusal(checks)
   return isAnswer ? { ...health, proved: true, proved_since: true } : health
 }
 
 function hasCheckedPath({ outcome }: Failed, checks: OwnChecks, monitor: Tested): boolean {
-  const { network_ok, peer_check, reason_code, direction, port } = checks
+  const { network_ok, direction, port } = checks
   // The probe has read the mailbox in which the message is missing. That of forwards gets control messages.
   if (outcome === 'timeout')
     return monitor.kind === 'forward' || (monitor.kind === 'mailbox' && direction !== 'outgoing')
   if (!network_ok) return false
-  if (outcome === 'dns' || (port ?? firstPortOf(monitor)) !== 25) return true
-  // Providers block port 25 by dropping packets. Where no peer can tell, a refusal is taken as the server's.
-  return !peer_check && reason_code === 'connection_refused'
+  return outcome === 'dns' || (port ?? firstPortOf(monitor)) !== 25
+}
+
+/** Providers block port 25 by dropping packets. Where no peer can tell, a refusal is taken as an answer. */
+const isRefusal = ({ network_ok, peer_check, reason_code }: OwnChecks): boolean =>
+  network_ok === true && !peer_check && reason_code === 'connection_refused'
+
+/**
+ * Whether the probe makes the checks that `withFleetProof` relies on. One without a return address can use no
+ * reference server, but before 0.7 it then made no control look-ups either.
+ */
+export function makesOwnChecks(
+  probe: { return_domain: string; capabilities: readonly string[] | null },
+  hasReferences: boolean,
+): boolean {
+  if (hasReferences && isReturnAddress(probe.return_domain)) return false
+  return probe.capabilities?.includes(hasReferences ? 'peer_checks' : 'control_lookup') ?? false
 }

@@ -1,9 +1,9 @@
 /** The maximum time to alert that a monitor states now, and the verdicts on which that rests. */
 import { sendsMail } from '../../../common/monitor-types/kinds.ts'
-import { isRelayable, isReturnAddress } from '../../../common/wire/abilities.ts'
+import { isRelayable } from '../../../common/wire/abilities.ts'
 import { domainOfTarget } from '../../core/evaluation/contradiction.ts'
 import { latestVerdict, verdictOf } from '../../core/evaluation/verdict.ts'
-import { withFleetProof } from '../../core/fleet/fleet-proof.ts'
+import { makesOwnChecks, withFleetProof } from '../../core/fleet/fleet-proof.ts'
 import type { Timing } from '../../core/time-to-alert/detection-bound.ts'
 import {
   type Installation,
@@ -59,23 +59,22 @@ export function statedTimeToAlert(
   }
 }
 
-/** A probe without a return address can use none. */
-const hasReferences = ({ domain }: LatestTest, { references }: Installation): boolean =>
-  references.length > 0 && isReturnAddress(domain.return_domain)
+const hasOwnChecks = ({ domain, capabilities }: LatestTest, { references }: Installation): boolean =>
+  makesOwnChecks({ return_domain: domain.return_domain, capabilities }, references.length > 0)
 
 function ownProofOf(location: LatestTest, monitor: Timing & Shown, installation: Installation) {
   const { test, detail } = location
-  if (test === null || hasReferences(location, installation)) return {}
+  if (test === null || !hasOwnChecks(location, installation)) return {}
   return withFleetProof(test, { outcome: test.outcome, stage: test.stage ?? null }, detail ?? {}, monitor)
 }
 
 function checksItself(location: LatestTest, monitor: Timing & Shown, installation: Installation): boolean {
   const hasRelay = location.domain.relay != null
   // A probe with a relay sends a control message to its own address.
-  if (hasReferences(location, installation)) return hasRelay
+  if (hasRelay && installation.references.length > 0) return true
   if (hasRelay && sendsMail(monitor.kind) && isRelayable(monitor.target)) return true
   const isChecked = uncheckedSteps(monitor, hasRelay, location.peer_checks).length === 0
-  return monitor.quorum > 1 && location.looks_up && isChecked
+  return monitor.quorum > 1 && hasOwnChecks(location, installation) && isChecked
 }
 
 /**

@@ -120,7 +120,7 @@ export async function saveHealth(sql: Sql, probeId: string, health: Health): Pro
   const [row] = await sql<{ changed: boolean }[]>`
     with before as (select ${abilities} as skills from probes p where id = ${probeId})
     update probes p set health = ${sql.json(health)}, clock_offset_ms = ${health.clock_offset_ms},
-      version = ${health.version}, last_seen_at = now(), health_at = now()
+      version = ${health.version}, last_seen_at = now(), health_at = now(), clock_rejected = false
     where id = ${probeId}
     returning ${abilities} <> (select skills from before) as changed`
   return row?.changed === true

@@ -3,13 +3,13 @@
  * number of statements does not depend on the number of monitors, and neither does any monitor's evidence.
  */
 import { followUpTimes } from '../../../common/follow-up.ts'
-import { isReturnAddress } from '../../../common/wire/abilities.ts'
 import { mailSystemOf } from '../../core/evaluation/contradiction.ts'
 import type { Evidence, LocationEvidence } from '../../core/evaluation/evidence.ts'
 import { mayBeGreylisted } from '../../core/evaluation/greylisting.ts'
 import { testsNeededSinceMs } from '../../core/evaluation/long-outage.ts'
 import { type TestFact, verdictOf } from '../../core/evaluation/verdict.ts'
-import { withFleetProof } from '../../core/fleet/fleet-proof.ts'
+import { makesOwnChecks, withFleetProof } from '../../core/fleet/fleet-proof.ts'
+import { has } from '../../core/fleet/impairments.ts'
 import { seemsOwnFault, withoutOlderIncidents } from '../../core/fleet/probe-health.ts'
 import { healthOf } from '../../core/fleet/service-health.ts'
 import { countFor } from '../../core/fleet/system-counts.ts'
@@ -112,6 +112,7 @@ function factsOfProbe(location: LocationRow): Omit<LocationEvidence, 'tests' | '
     assigned_ms: location.assigned_ms,
     slot_started_ms: location.slot_started_ms,
     connected_ms: location.connected_ms,
+    ...(location.only_reconnected && { only_reconnected: true }),
     address_since_ms: location.address_since_ms,
     monitors_held: location.monitors_held,
     contradicted: countFor(customer_id, location.contradicted, counts.contradicted),
@@ -121,10 +122,11 @@ function factsOfProbe(location: LocationRow): Omit<LocationEvidence, 'tests' | '
 
 function factOf(
   row: TestRow,
-  { monitor, inbox_ok, return_domain }: LocationRow,
+  location: LocationRow,
   record: HealthRecord,
   withoutReferences: boolean,
 ): TestFact {
+  const { monitor, inbox_ok } = location
   const { target_domain: domain } = monitor
   const { mx, address, login_skipped, login_delay_s } = row
   const target = {
@@ -135,8 +137,7 @@ function factOf(
   }
   let health = healthOf(row, record, target)
   if (withoutReferences && seemsOwnFault(row, health, record, target, inbox_ok)) health.doubted = true
-  // A probe without a return address can use no reference server.
-  if (withoutReferences || !isReturnAddress(return_domain)) {
+  if (makesOwnChecks(location, !withoutReferences)) {
     const tested = { kind: monitor.kind, target: monitor.target, quorum: monitor.rules.quorum }
     health = withFleetProof(health, row, row, tested)
   }
@@ -157,7 +158,9 @@ function factOf(
   if (health.port_suspect) test.port_suspect = true
   if (login_skipped || login_delay_s) Object.assign(test, { login_skipped, login_delay_s })
   if (row.is_short) test.followed_up = true
-  if (row.network_ok) test.network_ok = true
+  // Peers that are known to run have stopped answering, so not even a second test makes this count.
+  if (row.peer_check === 'stopped' && has(location, 'port_25_blocked')) test.doubted = true
+  else if (row.network_ok) test.network_ok = true
   if (mayBeGreylisted(test, row.response)) test.maybe_greylisted = true
   if (withoutReferences) test.reported_ms = row.reported_ms
   return test

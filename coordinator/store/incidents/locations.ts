@@ -21,6 +21,8 @@ type ProbeRow = Pick<Tables['probes'], 'region' | 'asn' | 'contradicted' | 'reje
     relay: string | null
     lost: boolean
     connected_ms: number | null
+    only_reconnected: boolean
+    capabilities: string[] | null
     address_since_ms: number | null
     inbox_ok: boolean
     now_ms: number
@@ -45,7 +47,9 @@ export async function loadLocations(
       ${relayOf(sql)} as relay, ${isLost(sql)} as lost, p.connected_at as connected_ms,
       p.return_address_since as address_since_ms, p.contradicted, p.rejected_by, p.counts_by_customer,
       p.monitors_held, coalesce((p.health->>'inbox_ok')::boolean, true) as inbox_ok, now() as now_ms,
-      ${fitnessColumns(sql)}
+      (p.connected_at > now() - interval '1 minute' and p.enrolled_at < now() - interval '1 minute'
+        and (p.recovered_at > now() - interval '1 minute') is not true) is true as only_reconnected,
+      p.capabilities, ${fitnessColumns(sql)}
     from probes p where p.id = any(${[...new Set(monitors.flatMap(probeIdsOf))]}::uuid[])
     order by p.region, p.id`
   const locationsOf = (monitor: ClaimedMonitor): LocationRow[] => {

@@ -34,8 +34,8 @@ export type LatestTest = Pick<Tables['assignments'], 'probe_id' | 'phase_ms'> &
     lost: boolean
     /** Its probe is new enough for follow-up tests. */
     follows_up: boolean
-    /** Its probe is new enough for control look-ups. */
-    looks_up: boolean
+    /** Only those for self-checks, because a page of monitors has hundreds of locations. */
+    capabilities: string[]
     peer_checks: Omit<PeerChecks, 'peers'> | null
     test: (TestFact & { maybe_ignored: boolean }) | null
     detail: ResultDetail | null
@@ -67,7 +67,8 @@ export async function readLatestTests(
   const read = (some: readonly MonitorKey[], earlier: Part, among = sql`true`) => sql<LatestTestColumns[]>`
     select a.monitor_id, a.probe_id, a.phase_ms, p.name as probe_name, p.region, p.asn,
       ${relayOf(sql)} as relay, coalesce('follow_ups' = any(p.capabilities), false) as follows_up,
-      coalesce('control_lookup' = any(p.capabilities), false) as looks_up,
+      array(select c from unnest('{control_lookup,peer_checks}'::text[]) c where c = any(p.capabilities))
+        as capabilities,
       (p.health->'peer_checks') - 'peers' as peer_checks,
       case when m.kind = 'outgoing' or m.kind = 'roundtrip' and m.accept_echo then p.return_address end
         as return_address,
@@ -125,7 +126,7 @@ export function latestTestOf(
     clock_offset_ms: row.clock_offset_ms,
     lost: row.lost,
     follows_up: row.follows_up,
-    looks_up: row.looks_up,
+    capabilities: row.capabilities,
     peer_checks: row.peer_checks,
     overdue_ms: row.overdue_ms,
     rtt_ms: row.rtt_ms,

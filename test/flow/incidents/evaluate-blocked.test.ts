@@ -63,8 +63,8 @@ describe('locations without usable results', () => {
 
   test('once silent, are noted, and the monitor stays up while another passes', async () => {
     await passed(8000)
-    // One location still passes, so the rejections are about the addresses of the others.
-    for (const region of ['eu', 'us']) await monitor.report(region, [blocked(7900), blocked(10)])
+    for (const region of ['eu', 'us'])
+      await monitor.report(region, [other('not_run', 7900), other('not_run', 10)])
     await monitor.report('ap', [other('ok', 100)])
     expect(await evaluated()).toBe('up, 0 pages')
     expect((await monitor.state()).state.unusable).toEqual([monitor.probe('eu').id, monitor.probe('us').id])

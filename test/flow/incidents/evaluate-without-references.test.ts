@@ -1,5 +1,6 @@
 /** Three locations with a quorum of two, one monitor and no reference server. */
 import { afterEach, beforeEach, expect, test } from 'vitest'
+import { capabilities } from '../../../common/wire/capabilities.ts'
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import { testSettings } from '../../support/coordinator/settings.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
@@ -21,9 +22,16 @@ const monitors = {
 const silent = { stage: 'connect', mx: host, network_ok: true } as const
 const refused = { ...silent, reason_code: 'connection_refused' } as const
 
-async function failing(settings: object, outcome: Outcome, detail: ResultDetail): Promise<WatchedMonitor> {
+async function failing(
+  settings: object,
+  outcome: Outcome,
+  detail: ResultDetail,
+  probes: object = {},
+): Promise<WatchedMonitor> {
   const monitor = await WatchedMonitor.create(own, { regions, settings })
   monitor.context.settings = testSettings({ operatorPhone: '+61400000000', references: [] })
+  await own.admin`update probes set ${own.admin({ capabilities: [...capabilities], ...probes })}`
+  await own.admin`update probes set connected_at = now() - interval '1 day'`
   const results = [
     { outcome: 'ok' as const, agoS: 250 },
     ...[200, 5].map((agoS) => ({ outcome, detail, agoS })),
@@ -80,3 +88,18 @@ test.each([
   await monitor.evaluate()
   expect(await isDown(monitor)).toBe(expected)
 })
+
+test('a DNS failure may be a dead resolver if the probe is too old for control look-ups', async () => {
+  expect(await isDown(await failing({}, 'dns', {}, { capabilities: ['abilities'] }))).toBe(false)
+})
+
+test.each([
+  [[], true],
+  [['port_25_blocked'], false],
+])(
+  'a quorum of one, peers that have stopped, and the impairments %j: down is %s',
+  async (impairments, expected) => {
+    const detail = { ...silent, peer_check: 'stopped' } as const
+    expect(await isDown(await failing({ quorum: 1 }, 'unreachable', detail, { impairments }))).toBe(expected)
+  },
+)

@@ -1,7 +1,10 @@
 /** A lost probe opens no incidents, and hides no outage. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { takeHealth } from '../../../coordinator/flow/fleet/health.ts'
+import { noteClock } from '../../../coordinator/store/fleet/probe-link.ts'
 import { type Host, startHost } from '../../support/clocked/host.ts'
 import { Story } from '../../support/clocked/story.ts'
+import { healthy } from '../../support/probe/probe-parts.ts'
 
 let host: Host
 beforeAll(async () => {
@@ -87,4 +90,33 @@ test('an incident that 0.6 kept open beside a passing location ends', async () =
   story.isRunning = true
   expect(toCustomer(await story.pass(1))).toEqual([])
   expect(await shown()).toMatchObject({ decision: 'up', incident_id: null })
+})
+
+test('the last probe alerts even if a proxy makes it reconnect every half minute', async () => {
+  const { story, eu, server } = await begin(1)
+  await story.pass(10)
+  server.isUp = false
+  const messages: string[] = []
+  for (let count = 0; count < 16; count++) {
+    await story.admin`update probes set connected_at = now() where id = ${eu.id}`
+    messages.push(...(await story.pass(0.5, 0.5)))
+  }
+  expect(toCustomer(messages)).toEqual([expect.stringContaining('MAYBE DOWN M0')])
+})
+
+test('one server that rejects a probe is no fault of that probe', async () => {
+  const { story, us, server } = await begin(2)
+  us.isOnline = true
+  server.allows = ['eu']
+  server.failure = { outcome: 'blocked', detail: { server_words: '554 5.7.1 blocked' } }
+  expect((await story.pass(20)).join()).not.toContain('FAULT')
+})
+
+test('a snapshot with an old clock that tries to connect does not disable the original', async () => {
+  const { story, us } = await begin(1)
+  us.isOnline = true
+  await noteClock(story.admin, us.id, 86_400_000)
+  await takeHealth(story.admin, us.id, healthy)
+  await story.pass(4)
+  expect((await story.ask('GET', `probes/${us.id}`)).impairments).toEqual([])
 })
