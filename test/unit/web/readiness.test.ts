@@ -30,7 +30,7 @@ it('the headline says whether an alert would reach a phone', () => {
   expect(headline({ ...readyFacts, probes: [probeFact('eu')] })).toBe(
     'Not ready: 1 problem could prevent alerts',
   )
-  expect(headline(bareFacts)).toBe('Not ready: 4 problems could prevent alerts')
+  expect(headline(bareFacts)).toBe('Not ready: 3 problems could prevent alerts')
 })
 
 it.each<[string, Partial<SmsTest>, string]>([
