@@ -1,7 +1,3 @@
-import { testFleet } from '../lab/fleet-tests.ts'
+import { ownInboxes, testFleet } from '../lab/fleet-tests.ts'
 
-testFleet({ ams: 'own inbox', nyc: 'own inbox', syd: 'own inbox' }, [
-  ['ams', 'uplink'],
-  ['nyc', 'resolver'],
-  ['syd', 'port 25'],
-])
+testFleet(ownInboxes, [{ ams: 'uplink', nyc: 'resolver', syd: 'port 25' }])

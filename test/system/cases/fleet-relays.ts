@@ -1,10 +1,3 @@
-import { testFleet } from '../lab/fleet-tests.ts'
+import { testFleet, twoRelays } from '../lab/fleet-tests.ts'
 
-testFleet({ ams: 'own inbox', nyc: 'relay', syd: 'relay' }, [
-  ['ams', 'uplink'],
-  ['nyc', 'resolver'],
-  ['ams', 'port 25'],
-  ['syd', 'uplink'],
-  ['ams', 'resolver'],
-  ['nyc', 'port 25'],
-])
+testFleet(twoRelays, [{ ams: 'port 25', nyc: 'resolver', syd: 'uplink' }])

@@ -21,8 +21,13 @@ const recoveryMs = 240_000
 
 type Readiness = { status: string; items: { id: string; status: string; finding: string }[] }
 
-/** `cutsOfOne`: what is cut at which location, one after the other. */
-export function testFleet(sendings: Record<string, Sending>, cutsOfOne: [string, keyof typeof cuts][]): void {
+export const ownInboxes = { ams: 'own inbox', nyc: 'own inbox', syd: 'own inbox' } as const
+export const twoRelays = { ams: 'own inbox', nyc: 'relay', syd: 'relay' } as const
+
+/** What is cut at which location. */
+type Cuts = Record<string, keyof typeof cuts>
+
+export function testFleet(sendings: Record<string, Sending>, rounds: Cuts[]): void {
   let fleet: Fleet
   let stopped: MailHost
   let monitors: Watched[]
@@ -75,9 +80,13 @@ export function testFleet(sendings: Record<string, Sending>, cutsOfOne: [string,
       assert.equal(status, 'ok')
     })
 
-    for (const [name, what] of cutsOfOne)
-      test(`cutting the ${what} of ${name} (${sendings[name]}) gives no DOWN`, () =>
-        expectNoDown(fleet.locations.filter((one) => one.name === name).map(cuts[what]), twoFailuresMs))
+    for (const round of rounds.map((one) => Object.entries(one)))
+      test(`cutting ${round.map(([name, what]) => `${name}'s ${what}`).join(', ')} gives no DOWN`, () => {
+        const undos = round.flatMap(([name, what]) =>
+          fleet.locations.filter((one) => one.name === name).map(cuts[what]),
+        )
+        return expectNoDown(undos, twoFailuresMs)
+      })
 
     test('cutting port 25 at all locations gives no DOWN', async () => {
       const forMs = Math.max(...(await Promise.all(monitors.map(statedMs))))
