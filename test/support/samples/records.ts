@@ -11,8 +11,7 @@ import { newIncident } from '../../../coordinator/core/evaluation/confirmation.t
 import { initialMonitorState } from '../../../coordinator/core/evaluation/evaluate.ts'
 import type { Sql } from '../../../coordinator/store/db/connection.ts'
 import { insertAssignments } from '../../../coordinator/store/fleet/assignments.ts'
-import { openSession, saveEnrolment } from '../../../coordinator/store/fleet/probe-link.ts'
-import { insertProbe } from '../../../coordinator/store/fleet/probes.ts'
+import { saveEnrolment } from '../../../coordinator/store/fleet/probe-link.ts'
 import { insertResults } from '../../../coordinator/store/history/insert-results.ts'
 import { insertIncidentEvents, insertIncidents } from '../../../coordinator/store/incidents/incident-log.ts'
 import { insertNotifications } from '../../../coordinator/store/notifications/outbox.ts'
@@ -32,9 +31,12 @@ export async function addProbe(
 ): Promise<{ id: string; region: string }> {
   const id = newId()
   const { x, kid } = createKeyPair()
-  await insertProbe(sql, { id, name, region, asn: null, provider: null })
+  // Not by the store's functions, because the benchmark also fills the database of an earlier release.
+  await sql`
+    insert into probes (id, name, region, session_id, coordinator_id, capabilities, connected_at,
+      last_seen_at)
+    values (${id}, ${name}, ${region}, ${newId()}, ${newId()}, '{}', now(), now())`
   await saveEnrolment(sql, { id, x, kid, returnAddress: `rt@${region}.probe.example`, version: '1.0.0' })
-  await openSession(sql, id, { id: newId(), coordinatorId: newId(), version: '1.0.0', capabilities: [] })
   return { id, region }
 }
 
