@@ -49,9 +49,6 @@ const versions = Object.keys(releases)
 
 /** Each takes over four minutes. Started late, it would keep the gate waiting while the cores are idle. */
 const longCases = [
-  'fleet-relays',
-  'fleet-inboxes',
-  'impaired-probes',
   'outages',
   'responder-hosting',
   'forwards',
@@ -59,6 +56,9 @@ const longCases = [
   'one-host',
   'survival',
   'domains',
+  'fleet-relays',
+  'fleet-inboxes',
+  'impaired-probes',
 ]
 const gateCases = [...new Set([...longCases, ...casesIn('cases')])]
 

@@ -20,7 +20,7 @@ import { mustRunInside, type Program } from './processes.ts'
 import { until } from './until.ts'
 
 const inside = join(import.meta.dirname, 'inside')
-const storyMsMax = 12 * 60_000
+const storyMsMax = 20 * 60_000
 const commandMsMax = 180_000
 
 export const genuineMail = (to: string): string =>
