@@ -377,7 +377,7 @@ describe('a monitor and its parts', () => {
     const monitor = sampleMonitor({ detection_bound_now_s: null, detection_bound_lacks: ['proof'] })
     expect(timeToAlertSentence(monitor)).toContain(
       'There is no maximum time to alert right now: too few probes pass their self-check, because no ' +
-        'reference server replies to them.',
+        'other probe or reference server replies to them.',
     )
   })
   it('explains a result by the server response, and a late reply', () => {
