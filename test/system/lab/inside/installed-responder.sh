@@ -78,6 +78,8 @@ END
     sed -i "/^MAILER_DEFINITIONS/i FEATURE(\`smrsh')dnl" /etc/mail/sendmail.mc
     (cd /etc/mail && m4 sendmail.mc >sendmail.cf)
     grep -q '^Mprog.*smrsh' /etc/mail/sendmail.cf
+    # Sendmail stops running its queue at a load average of 8 for each core, which the other tests can cause.
+    printf 'O QueueLA=999\nO RefuseLA=999\n' | tee -a /etc/mail/submit.cf >>/etc/mail/sendmail.cf
     sendmail -bd
     retry() { sendmail -Ac -q || true; sendmail -Am -q || true; }
     ;;
