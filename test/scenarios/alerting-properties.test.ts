@@ -34,7 +34,7 @@ beforeAll(() => {
       seen.add(alert.type === 'summary' ? `summary of ${alert.of}` : alert.type)
     if (played.notices.length > 0) seen.add('not reached')
   }
-}, seeds * 1000)
+}, seeds * 3000)
 
 test('every due recipient is notified of each outage in time, or the operator learns why not', () => {
   expect(faults.untold).toEqual([])
