@@ -128,7 +128,7 @@ async function startParts(options: ProbeOptions): Promise<RunningProbe> {
     health: () => ({
       ...healthOf(tester, inbox, coordination),
       sending: sending.report(),
-      traffic: traffic.report(),
+      traffic: traffic.report(tester.port25AnsweredMs()),
       ...returnDomain.report(),
     }),
     onJob: (job, startBeforeMs) => tester.startJob(job, startBeforeMs),

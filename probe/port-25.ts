@@ -2,7 +2,7 @@
  * Tracks whether outbound port 25 works, which many hosting providers block by dropping packets. The state is
  * learned from the connections that tests make, without contacting any other server.
  */
-import { dayMs, minuteMs, secondMs } from '../common/durations.ts'
+import { dayMs, hourMs, minuteMs } from '../common/durations.ts'
 import type { Runtime } from '../common/runtime.ts'
 import type { NotePort25 } from '../common/smtp/try-hosts.ts'
 import type { Abilities } from '../common/wire/results.ts'
@@ -13,8 +13,6 @@ export type Port25Record = { answeredMs: number; silent: string[] }
 
 const silentMin = 2
 const silentMax = 3
-/** Answers are not saved once per test, but often enough for traffic.ts. */
-const saveEveryMs = 10 * secondMs
 const retryMs = 10 * minuteMs
 
 /**
@@ -42,6 +40,7 @@ export class Port25 {
   readonly #options: Options
   readonly #stopping = new AbortController()
   #record: Port25Record
+  #answeredMs: number
   #cancelRetry = (): void => {}
 
   constructor(options: Options) {
@@ -49,6 +48,7 @@ export class Port25 {
     database.exec('CREATE TABLE IF NOT EXISTS port_25 (id INTEGER PRIMARY KEY, json TEXT NOT NULL)')
     this.#options = options
     this.#record = readPort25(database)
+    this.#answeredMs = this.#record.answeredMs
     this.#planRetry()
   }
 
@@ -56,11 +56,18 @@ export class Port25 {
     return port25Of(this.#record, this.#options.runtime.wallMs())
   }
 
+  /** When a server last answered, or 0. After a restart, this may be up to an hour too early. */
+  answeredMs(): number {
+    return this.#answeredMs
+  }
+
   readonly note: NotePort25 = (address, what) => {
     const { answeredMs, silent } = this.#record
     const nowMs = this.#options.runtime.wallMs()
     if (what === 'answered') {
-      if (Math.abs(nowMs - answeredMs) > saveEveryMs) this.#save({ answeredMs: nowMs, silent: [] })
+      this.#answeredMs = nowMs
+      // Write once an hour, not once per test.
+      if (Math.abs(nowMs - answeredMs) > hourMs) this.#save({ answeredMs: nowMs, silent: [] })
     } else if (this.state() !== 'open' && !silent.includes(address))
       this.#save({ answeredMs, silent: [...silent, address].slice(-silentMax) })
   }

@@ -3,7 +3,6 @@ import { minuteMs } from '../common/durations.ts'
 import type { Runtime } from '../common/runtime.ts'
 import type { Health } from '../common/wire/results.ts'
 import type { OnMail } from './inbox/inbox.ts'
-import { readPort25 } from './port-25.ts'
 import type { Store } from './store.ts'
 
 export class Traffic {
@@ -16,7 +15,8 @@ export class Traffic {
     database.exec('CREATE TABLE IF NOT EXISTS last_mail (one INTEGER PRIMARY KEY, at_ms INTEGER NOT NULL)')
     // After an upgrade, the journal's last pass stands in until the next message.
     database.exec(`
-      INSERT OR IGNORE INTO last_mail SELECT 1, coalesce(max(ended_at), 0) FROM tests WHERE returned = 1`)
+      INSERT INTO last_mail SELECT 1, (SELECT coalesce(max(ended_at), 0) FROM tests WHERE returned = 1)
+      WHERE NOT EXISTS (SELECT 1 FROM last_mail)`)
     this.#database = database
     this.#runtime = runtime
     this.#mailMs = Number(database.prepare('SELECT at_ms FROM last_mail').get()?.at_ms ?? 0)
@@ -31,10 +31,10 @@ export class Traffic {
     }
   }
 
-  report(): NonNullable<Health['traffic']> {
+  report(port25AnsweredMs: number): NonNullable<Health['traffic']> {
     const agoS = (atMs: number) =>
       atMs === 0 ? null : Math.max(0, Math.floor((this.#runtime.wallMs() - atMs) / 1000))
-    return { mail_ago_s: agoS(this.#mailMs), port_25_ago_s: agoS(readPort25(this.#database).answeredMs) }
+    return { mail_ago_s: agoS(this.#mailMs), port_25_ago_s: agoS(port25AnsweredMs) }
   }
 
   #noteMail(): void {

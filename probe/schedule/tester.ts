@@ -300,6 +300,10 @@ export class Tester {
   /** For other parts of the probe that connect to port 25. */
   readonly notePort25: NotePort25 = (address, what) => this.#access.port25.note(address, what)
 
+  port25AnsweredMs(): number {
+    return this.#access.port25.answeredMs()
+  }
+
   counts(): TesterCounts {
     return { ...this.#scheduler.counts(), mails: this.#mails }
   }

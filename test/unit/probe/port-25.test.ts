@@ -40,3 +40,13 @@ test('an outage of all monitored servers is not mistaken for a blocked port on i
   outage()
   expect(port.state()).toBe('blocked')
 })
+
+test('every answer is reported, but only one an hour is written to disk', () => {
+  const { runtime, start } = setUp()
+  const port = start()
+  const firstMs = runtime.wallMs()
+  port.note('192.0.2.1', 'answered')
+  runtime.advance(59 * minuteMs)
+  port.note('192.0.2.1', 'answered')
+  expect([port.answeredMs(), start().answeredMs()]).toEqual([runtime.wallMs(), firstMs])
+})
