@@ -79,45 +79,35 @@ const detailOfCapability: Partial<Record<Capability, readonly (keyof ResultDetai
   reason_codes: ['reason_code', 'relay_per_hour'],
 }
 
-export function withDetailFor<T extends { detail: ResultDetail }>(shared: Capabilities, report: T): T {
-  const unknown = capabilities.flatMap((name) =>
-    shared.includes(name) ? [] : (detailOfCapability[name] ?? []),
-  )
-  if (unknown.length === 0) return report
-  const detail = { ...report.detail }
-  for (const name of unknown) delete detail[name]
-  return { ...report, detail }
+const healthOfCapability: Partial<Record<Capability, readonly (keyof Health)[]>> = {
+  abilities: ['abilities'],
+  deliverability: ['sending'],
+  relay_cap: ['relay_per_hour'],
+  inbox_source: ['inbox_source'],
+  forwards: ['forward_mailbox_problem'],
+  peer_checks: ['peer_checks'],
+  impairments: ['storage_problem', 'traffic', 'return_domain_missing_s'],
 }
 
-export const healthFor = (
-  { capabilities }: Receiver,
-  {
-    abilities,
-    sending,
-    relay_per_hour,
-    inbox_source,
-    forward_mailbox_problem,
-    peer_checks,
-    storage_problem,
-    traffic,
-    return_domain_missing_s,
-    ...health
-  }: Health,
-): Health => ({
-  ...health,
-  ...(abilities !== undefined && capabilities.includes('abilities') && { abilities }),
-  ...(sending !== undefined && capabilities.includes('deliverability') && { sending }),
-  ...(relay_per_hour !== undefined && capabilities.includes('relay_cap') && { relay_per_hour }),
-  ...(inbox_source !== undefined && capabilities.includes('inbox_source') && { inbox_source }),
-  ...(forward_mailbox_problem !== undefined &&
-    capabilities.includes('forwards') && { forward_mailbox_problem }),
-  ...(peer_checks !== undefined && capabilities.includes('peer_checks') && { peer_checks }),
-  ...(capabilities.includes('impairments') && {
-    ...(storage_problem !== undefined && { storage_problem }),
-    ...(traffic !== undefined && { traffic }),
-    ...(return_domain_missing_s !== undefined && { return_domain_missing_s }),
-  }),
+function withKnownFields<T extends object>(
+  shared: Capabilities,
+  fieldsOf: Partial<Record<Capability, readonly (keyof T)[]>>,
+  value: T,
+): T {
+  const unknown = capabilities.flatMap((name) => (shared.includes(name) ? [] : (fieldsOf[name] ?? [])))
+  if (unknown.length === 0) return value
+  const known = { ...value }
+  for (const name of unknown) delete known[name]
+  return known
+}
+
+export const withDetailFor = <T extends { detail: ResultDetail }>(shared: Capabilities, report: T): T => ({
+  ...report,
+  detail: withKnownFields(shared, detailOfCapability, report.detail),
 })
+
+export const healthFor = ({ capabilities }: Receiver, health: Health): Health =>
+  withKnownFields(capabilities, healthOfCapability, health)
 
 const asOf01 = ({ results, controls, routes, ...body }: SortedRecords['body']): SortedRecords['body'] => ({
   ...body,
