@@ -14,9 +14,12 @@ export const firstPortOf = ({ kind, target }: Plan): number => target.port ?? (k
 export const usesInbox = ({ kind, target }: Plan): boolean =>
   kind === 'roundtrip' || kind === 'outgoing' || 'submission' in target
 
+export const usesRelay = ({ kind, target }: Plan, hasRelay: boolean): boolean =>
+  hasRelay && sendsMail(kind) && isRelayable(target)
+
 export function usesPort25(plan: Plan, hasRelay: boolean): boolean {
-  const { kind, target } = plan
-  if (hasRelay && sendsMail(kind) && isRelayable(target)) return false
+  const { target } = plan
+  if (usesRelay(plan, hasRelay)) return false
   return !('dns_only' in target && target.dns_only) && firstPortOf(plan) === 25
 }
 

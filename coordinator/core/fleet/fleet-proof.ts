@@ -6,6 +6,7 @@ import { firstPortOf } from '../../../common/monitor-types/peer-steps.ts'
 import { isReturnAddress } from '../../../common/wire/abilities.ts'
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import type { ResultDetail } from '../../../common/wire/results.ts'
+import { has, type Impaired } from './impairments.ts'
 import { type HealthEvidence, needsCorroboration, type OwnTest } from './probe-health.ts'
 
 /** From the result's detail. */
@@ -34,6 +35,10 @@ export function withFleetProof(health: Health, test: Failed, checks: OwnChecks, 
   const isAnswer = test.outcome === 'dns' || test.outcome === 'tls' || isRefusal(checks)
   return isAnswer ? { ...health, proved: true, proved_since: true } : health
 }
+
+/** Peers that are known to run have stopped answering, so not even a second test makes the failure count. */
+export const isBehindOwnBlock = ({ peer_check }: OwnChecks, probe: Impaired): boolean =>
+  peer_check === 'stopped' && has(probe, 'port_25_blocked')
 
 function hasCheckedPath({ outcome }: Failed, checks: OwnChecks, monitor: Tested): boolean {
   const { network_ok, direction, port } = checks

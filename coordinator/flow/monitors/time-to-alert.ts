@@ -1,9 +1,7 @@
 /** The maximum time to alert that a monitor states now, and the verdicts on which that rests. */
-import { sendsMail } from '../../../common/monitor-types/kinds.ts'
-import { isRelayable } from '../../../common/wire/abilities.ts'
 import { domainOfTarget } from '../../core/evaluation/contradiction.ts'
 import { latestVerdict, verdictOf } from '../../core/evaluation/verdict.ts'
-import { makesOwnChecks, withFleetProof } from '../../core/fleet/fleet-proof.ts'
+import { isBehindOwnBlock, makesOwnChecks, withFleetProof } from '../../core/fleet/fleet-proof.ts'
 import type { Timing } from '../../core/time-to-alert/detection-bound.ts'
 import {
   type Installation,
@@ -12,7 +10,7 @@ import {
   type TimeToAlert,
   timeToAlert,
 } from '../../core/time-to-alert/time-to-alert.ts'
-import { uncheckedSteps } from '../../core/time-to-alert/unchecked-steps.ts'
+import { checksItself } from '../../core/time-to-alert/unchecked-steps.ts'
 import type { LatestTest } from '../../store/monitors/latest-tests.ts'
 import type { MonitorRow } from '../../store/monitors/monitor-rows.ts'
 
@@ -35,9 +33,10 @@ export function statedTimeToAlert(
   const locations = latest.map((location) => {
     const test = location.test && { ...location.test, ...ownProofOf(location, monitor, installation) }
     const network_confirmed = known.self_check_waived && location.detail?.network_ok === true
+    const unsupported = isBehindOwnBlock(location.detail ?? {}, location)
     const withVerdict = test && {
       ...test,
-      ...verdictOf(test, location, now_ms, { ...known, network_confirmed, ...test }),
+      ...verdictOf(test, location, now_ms, { ...known, network_confirmed, unsupported, ...test }),
     }
     return { ...location, test, ...latestVerdict(withVerdict, monitor, now_ms) }
   })
@@ -51,7 +50,7 @@ export function statedTimeToAlert(
   }
   const timed = locations.map((location) => ({
     ...timedLocation(location),
-    checks_itself: checksItself(location, monitor, installation),
+    checks_itself: checksItself(monitor, probeOf(location, installation), installation.references.length > 0),
   }))
   return {
     locations,
@@ -68,14 +67,11 @@ function ownProofOf(location: LatestTest, monitor: Timing & Shown, installation:
   return withFleetProof(test, { outcome: test.outcome, stage: test.stage ?? null }, detail ?? {}, monitor)
 }
 
-function checksItself(location: LatestTest, monitor: Timing & Shown, installation: Installation): boolean {
-  const hasRelay = location.domain.relay != null
-  // A probe with a relay sends a control message to its own address.
-  if (hasRelay && installation.references.length > 0) return true
-  if (hasRelay && sendsMail(monitor.kind) && isRelayable(monitor.target)) return true
-  const isChecked = uncheckedSteps(monitor, hasRelay, location.peer_checks).length === 0
-  return monitor.quorum > 1 && hasOwnChecks(location, installation) && isChecked
-}
+const probeOf = (location: LatestTest, installation: Installation) => ({
+  hasRelay: location.domain.relay != null,
+  makesOwnChecks: hasOwnChecks(location, installation),
+  checks: location.peer_checks,
+})
 
 /**
  * Tests are scheduled by the probe's clock, so its offset is added, rounded to seconds. `detectionBudgetS`

@@ -8,8 +8,7 @@ import type { Evidence, LocationEvidence } from '../../core/evaluation/evidence.
 import { mayBeGreylisted } from '../../core/evaluation/greylisting.ts'
 import { testsNeededSinceMs } from '../../core/evaluation/long-outage.ts'
 import { type TestFact, verdictOf } from '../../core/evaluation/verdict.ts'
-import { makesOwnChecks, withFleetProof } from '../../core/fleet/fleet-proof.ts'
-import { has } from '../../core/fleet/impairments.ts'
+import { isBehindOwnBlock, makesOwnChecks, withFleetProof } from '../../core/fleet/fleet-proof.ts'
 import { seemsOwnFault, withoutOlderIncidents } from '../../core/fleet/probe-health.ts'
 import { healthOf } from '../../core/fleet/service-health.ts'
 import { countFor } from '../../core/fleet/system-counts.ts'
@@ -158,8 +157,7 @@ function factOf(
   if (health.port_suspect) test.port_suspect = true
   if (login_skipped || login_delay_s) Object.assign(test, { login_skipped, login_delay_s })
   if (row.is_short) test.followed_up = true
-  // Peers that are known to run have stopped answering, so not even a second test makes this count.
-  if (row.peer_check === 'stopped' && has(location, 'port_25_blocked')) test.doubted = true
+  if (isBehindOwnBlock(row, location)) test.doubted = true
   else if (row.network_ok) test.network_ok = true
   if (mayBeGreylisted(test, row.response)) test.maybe_greylisted = true
   if (withoutReferences) test.reported_ms = row.reported_ms

@@ -6,6 +6,7 @@ import type { MonitorSettings } from '../../contract/monitors/monitor-settings.t
 import { domainOfTarget, mailSystemOf } from '../../core/evaluation/contradiction.ts'
 import type { FailureDomain } from '../../core/evaluation/failure-domain.ts'
 import type { TestFact } from '../../core/evaluation/verdict.ts'
+import type { Impairment } from '../../core/fleet/impairments.ts'
 import type { OwnTest } from '../../core/fleet/probe-health.ts'
 import { healthOf } from '../../core/fleet/service-health.ts'
 import { type CountsByCustomer, countFor } from '../../core/fleet/system-counts.ts'
@@ -37,6 +38,7 @@ export type LatestTest = Pick<Tables['assignments'], 'probe_id' | 'phase_ms'> &
     /** Only those for self-checks, because a page of monitors has hundreds of locations. */
     capabilities: string[]
     peer_checks: Omit<PeerChecks, 'peers'> | null
+    impairments: Impairment[]
     test: (TestFact & { maybe_ignored: boolean }) | null
     detail: ResultDetail | null
     rtt_ms: number | null
@@ -69,7 +71,7 @@ export async function readLatestTests(
       ${relayOf(sql)} as relay, coalesce('follow_ups' = any(p.capabilities), false) as follows_up,
       array(select c from unnest('{control_lookup,peer_checks}'::text[]) c where c = any(p.capabilities))
         as capabilities,
-      (p.health->'peer_checks') - 'peers' as peer_checks,
+      (p.health->'peer_checks') - 'peers' as peer_checks, p.impairments,
       case when m.kind = 'outgoing' or m.kind = 'roundtrip' and m.accept_echo then p.return_address end
         as return_address,
       split_part(p.return_address, '@', 2) as return_domain, p.retired_at is not null
@@ -128,6 +130,7 @@ export function latestTestOf(
     follows_up: row.follows_up,
     capabilities: row.capabilities,
     peer_checks: row.peer_checks,
+    impairments: row.impairments,
     overdue_ms: row.overdue_ms,
     rtt_ms: row.rtt_ms,
     detail,

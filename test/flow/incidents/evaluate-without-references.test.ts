@@ -2,6 +2,9 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { capabilities } from '../../../common/wire/capabilities.ts'
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
+import { createInstallation } from '../../../coordinator/flow/monitors/installation.ts'
+import { statedTimeToAlert } from '../../../coordinator/flow/monitors/time-to-alert.ts'
+import { findMonitors } from '../../../coordinator/store/monitors/monitor-rows.ts'
 import { testSettings } from '../../support/coordinator/settings.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
@@ -100,6 +103,12 @@ test.each([
   'a quorum of one, peers that have stopped, and the impairments %j: down is %s',
   async (impairments, expected) => {
     const detail = { ...silent, peer_check: 'stopped' } as const
-    expect(await isDown(await failing({ quorum: 1 }, 'unreachable', detail, { impairments }))).toBe(expected)
+    const monitor = await failing({ quorum: 1 }, 'unreachable', detail, { impairments })
+    expect(await isDown(monitor)).toBe(expected)
+    const setup = { publicUrl: '', returnDomains: [], isDemo: false, unread: [] }
+    const installation = await createInstallation(monitor.context, setup)()
+    const rows = await findMonitors(monitor.sql, null, [monitor.id])
+    const shown = rows.flatMap((row) => statedTimeToAlert(row, installation).locations)
+    expect(shown.map(({ reason }) => reason === 'failed')).toEqual(regions.map(() => expected))
   },
 )
