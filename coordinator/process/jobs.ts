@@ -5,18 +5,20 @@ import { reportUnreached } from '../flow/alerting/unreached.ts'
 import { reviewListedProbes } from '../flow/domains/listed-probes.ts'
 import { reviewAssignments } from '../flow/fleet/assign.ts'
 import { reviewFleet } from '../flow/fleet/fleet.ts'
+import type { HeavyWork } from '../flow/heavy-work.ts'
 import { rotateWeeks } from '../flow/history/history.ts'
 import { queueMonthlyTests } from '../flow/notifications/monthly-tests.ts'
 import { followClock } from '../flow/operations/clock-step.ts'
+import { retryReadiness } from '../flow/operations/readiness.ts'
 import type { Job } from '../flow/queues/jobs.ts'
 import type { Queue } from '../flow/queues/queue.ts'
 import { type SafetyNetContext, safetyNet } from '../flow/safety-net/check.ts'
-import { reviewInstallation } from '../flow/warnings/installation.ts'
+import { installationReview } from '../flow/warnings/installation.ts'
 import { involveTeam } from '../store/alerting/reviews.ts'
 import { tidyUp } from '../store/db/housekeeping.ts'
 import { expediteChecksForIncidents } from '../store/domains/schedule.ts'
 
-export type JobContext = SafetyNetContext & { retentionDays: number | null }
+export type JobContext = SafetyNetContext & { retentionDays: number | null; heavyWork: HeavyWork }
 
 export function declareJobs(context: JobContext, queues: readonly Queue[]): Job[] {
   const { database, logger, retentionDays } = context
@@ -34,7 +36,12 @@ export function declareJobs(context: JobContext, queues: readonly Queue[]): Job[
       everyMs: checkIntervalMs(context.silenceMarginMs),
       run: safetyNet(context),
     },
-    review('reporting faults of the installation', () => reviewInstallation(context)),
+    review('reporting faults of the installation', installationReview(context)),
+    {
+      name: 'repeating failed readiness checks',
+      everyMs: minuteMs,
+      run: () => retryReadiness(context, context.heavyWork),
+    },
     {
       name: 'queuing monthly tests',
       everyMs: 5 * minuteMs,

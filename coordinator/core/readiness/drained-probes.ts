@@ -2,6 +2,7 @@
 
 import type { ProbeFact } from '../fleet/probe-fact.ts'
 import { builtInProbeId } from '../operations/built-in.ts'
+import { isRead, withFacts } from '../operations/partial-facts.ts'
 import type { ReadinessFacts } from './facts.ts'
 import { type ReadinessItem, severity } from './item.ts'
 import { names } from './probes.ts'
@@ -11,7 +12,7 @@ export function excusingDrains(
   facts: ReadinessFacts,
 ): ReadinessItem | null {
   const found = evaluate(facts)
-  const drained = facts.probes.filter((probe) => probe.drained)
+  const drained = isRead(facts, 'probes') ? facts.probes.filter((probe) => probe.drained) : []
   if (found === null || drained.length === 0) return found
   const status = evaluate(afterService(facts))?.status ?? 'ok'
   if (severity[status] >= severity[found.status]) return found
@@ -24,14 +25,12 @@ export function excusingDrains(
 /** The facts as they will be once the drained probes work again. */
 function afterService(facts: ReadinessFacts): ReadinessFacts {
   const isBuiltInDrained = facts.probes.some(({ id, drained }) => drained && id === builtInProbeId)
-  return {
-    ...facts,
+  const served = withFacts(facts, {
     probes: facts.probes.map((probe) => (probe.drained ? working(probe) : probe)),
-    built_in:
-      isBuiltInDrained && facts.built_in?.state === 'failed'
-        ? { state: 'running', problem: null }
-        : facts.built_in,
-  }
+  })
+  return isBuiltInDrained && facts.built_in?.state === 'failed'
+    ? withFacts(served, { built_in: { state: 'running', problem: null } as const })
+    : served
 }
 
 const working = (probe: ProbeFact): ProbeFact => ({

@@ -3,6 +3,7 @@
  * works through it. An item that is not ok says what is wrong, what that means for an outage, and what to do.
  */
 
+import { causesAmong, type PartFailure } from '../operations/partial-facts.ts'
 import { backgroundWork } from './background-work.ts'
 import { dailyBackups } from './backups.ts'
 import { blocklists } from './blocklists.ts'
@@ -16,6 +17,7 @@ import type { ReadinessFacts } from './facts.ts'
 import { forwardMailbox } from './forward-mailbox.ts'
 import { heartbeat } from './heartbeat.ts'
 import { impairedProbes } from './impaired-probes.ts'
+import { incompleteChecks } from './incomplete.ts'
 import type { ReadinessItem, Status } from './item.ts'
 import { listedProbes } from './listed-probes.ts'
 import { offlineProbes } from './offline-probes.ts'
@@ -83,10 +85,24 @@ const items: readonly ((facts: ReadinessFacts) => ReadinessItem | null)[] = [
   diskSpace,
 ]
 
-export function evaluateReadiness(facts: ReadinessFacts): Readiness {
-  const evaluated = items.flatMap((evaluate) => excusingDrains(evaluate, facts) ?? [])
+/** `ofSources`: why some of the facts are unread. `failures` has those, and the items that have thrown. */
+export function evaluateReadiness(
+  facts: ReadinessFacts,
+  ofSources: readonly PartFailure[] = [],
+): Readiness & { failures: PartFailure[] } {
+  const thrown = [...ofSources]
+  const checked = items.map((evaluate) => {
+    try {
+      return excusingDrains(evaluate, facts)
+    } catch (error) {
+      thrown.push({ key: evaluate.name, title: `Readiness check ${evaluate.name}`, error })
+      return null
+    }
+  })
+  const failures = causesAmong(thrown)
+  const evaluated = [incompleteChecks(failures), ...checked].filter((item) => item !== null)
   const worst = (['failing', 'warning'] as const).find((status) =>
     evaluated.some((item) => item.status === status),
   )
-  return { status: worst ?? 'ok', items: evaluated }
+  return { status: worst ?? 'ok', items: evaluated, failures }
 }

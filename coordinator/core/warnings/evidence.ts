@@ -135,7 +135,7 @@ export type InstallationEvidence = {
   references: readonly { address: string; domain: string }[]
   replica: { problem: string | null } | null
   /** Only with an offline root key: when the last certificate ends. Without `probe`, the coordinator's. */
-  offline_certificates?: readonly { probe?: { id: string; name: string }; until_ms: number }[]
+  offline_certificates?: readonly { probe?: { id: string; name: string }; until_ms: number }[] | undefined
   /** `is_shared`: the installation has several customers. */
   report_mailbox?:
     | ({ problem: string | null; is_shared: boolean } & Record<

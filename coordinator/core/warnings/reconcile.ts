@@ -20,10 +20,11 @@ export function reconcile<S extends SubjectType>(
   known: readonly Warning<S>[],
   evidence: EvidenceBySubject[S],
   newId: () => string,
+  kinds: readonly WarningKind<S>[] = kindsAbout(subject),
 ): Warning<S>[] {
   const { now_ms } = evidence
   const followed = known.filter((warning) => isFollowed(warning, now_ms))
-  const observed = kindsAbout(subject).flatMap((kind) => {
+  const observed = kinds.flatMap((kind) => {
     const ofKind = followed.filter((warning) => warning.kind === kind)
     const open = ofKind.flatMap(({ closed_ms, facts }) => (closed_ms === null ? [facts] : []))
     return kindOf<S>(kind)

@@ -1,17 +1,15 @@
 /** Loads what core/fleet/quorum-loss.ts needs. A fleet with locations to spare reads no monitor. */
 
-import { has } from '../../core/fleet/impairments.ts'
-import type { ProbeFact } from '../../core/fleet/probe-fact.ts'
 import { assuredLocations, isFaultless, quorumLosses, quorumRisks } from '../../core/fleet/quorum-loss.ts'
+import type { ReadinessFacts } from '../../core/readiness/facts.ts'
 import type { FleetImpact } from '../../core/warnings/evidence.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { readCandidates } from '../../store/fleet/assignments.ts'
-import { readMissingResults } from '../../store/fleet/missing-results.ts'
-import { isPort25Used, readMonitorGroups } from '../../store/fleet/monitor-groups.ts'
+import { readMonitorGroups } from '../../store/fleet/monitor-groups.ts'
 import { listReconnecting } from '../../store/fleet/probe-link.ts'
 import { version } from '../../version.ts'
 
-export async function readFleetImpact(sql: Sql, facts: readonly ProbeFact[]): Promise<FleetImpact> {
+export async function readQuorumLosses(sql: Sql): Promise<FleetImpact['quorum_losses']> {
   const reconnecting = await listReconnecting(sql)
   const probes = (await readCandidates(sql)).probes.map((probe) =>
     reconnecting.has(probe.probe_id) ? { ...probe, healthy: true } : probe,
@@ -19,14 +17,16 @@ export async function readFleetImpact(sql: Sql, facts: readonly ProbeFact[]): Pr
   const groups = probes.every(isFaultless)
     ? []
     : await readMonitorGroups(sql, assuredLocations(probes, version) + 1)
-  return {
-    quorum_losses: quorumLosses(probes, groups),
-    missing_results: await readMissingResults(sql),
-    misses_port_25: facts.some((probe) => has(probe, 'port_25_blocked')) && (await isPort25Used(sql)),
-  }
+  return quorumLosses(probes, groups)
 }
 
-export async function readQuorumRisks(sql: Sql): Promise<Map<string, number>> {
+type QuorumFacts = Pick<ReadinessFacts, 'quorum_groups' | 'quorum_risks'>
+
+/** Both come from one reading of the groups, which scans the monitors. */
+export async function readQuorumFacts(sql: Sql, hasReferences: boolean): Promise<QuorumFacts> {
   const { probes } = await readCandidates(sql)
-  return quorumRisks(probes, await readMonitorGroups(sql, assuredLocations(probes, version)))
+  const assured = assuredLocations(probes, version)
+  const groups = await readMonitorGroups(sql, hasReferences ? assured : Math.min(assured, 2))
+  const from = (quorumMin: number) => groups.filter(({ quorum }) => quorum >= quorumMin)
+  return { quorum_groups: hasReferences ? [] : from(2), quorum_risks: quorumRisks(probes, from(assured)) }
 }

@@ -3,70 +3,70 @@
  * some of the evidence, such as the state of its backups, is known only to one of them.
  */
 
-import { domainOf } from '../../../common/mail/headers.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { teamId } from '../../core/access/team.ts'
-import type { InstallationEvidence } from '../../core/warnings/evidence.ts'
-import { reconcile, withoutSubject } from '../../core/warnings/reconcile.ts'
-import { readMailboxState } from '../../store/aggregate-reports/mailbox.ts'
+import { causesAmong, type PartFailure, withFacts } from '../../core/operations/partial-facts.ts'
+import { reconcileEachKind } from '../../core/warnings/each-kind.ts'
+import type { FleetImpact, InstallationEvidence } from '../../core/warnings/evidence.ts'
+import type { WarningKind } from '../../core/warnings/kinds.ts'
+import { withoutSubject } from '../../core/warnings/reconcile.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
-import { readDiskUse } from '../../store/embedded/disk-use.ts'
-import { readProbeFacts } from '../../store/fleet/probe-facts.ts'
-import { listSmsOverages } from '../../store/notifications/sms-allowance.ts'
-import { listCertificateEnds } from '../../store/operations/root-keys.ts'
-import { forgetExpiredFailures, listFailingWork } from '../../store/queues/failures.ts'
-import { listSilentMonitors } from '../../store/safety-net/silent-monitors.ts'
+import { forgetExpiredFailures } from '../../store/queues/failures.ts'
 import {
   announceWarnings,
   installationWarningsToReview,
   lockInstallation,
 } from '../../store/warnings/warnings.ts'
 import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
-import { readFleetImpact } from '../fleet/quorum-loss.ts'
 import type { SetupFacts } from '../monitors/installation.ts'
+import { readSources } from '../operations/sources.ts'
+import { failingPartsOf } from '../queues/failing-parts.ts'
 import { applyReview, type Review } from './apply.ts'
+import { impactSources, installationSources } from './installation-sources.ts'
 import type { Subject } from './send.ts'
 
-type Context = Pick<DatabaseContext, 'database' | 'settings'> & { setup: SetupFacts }
+type Context = DatabaseContext & { setup: SetupFacts }
+type PartialReview = Review & { failures: PartFailure[] }
 
-export async function readInstallationEvidence({
-  database,
-  settings,
-  setup,
-}: Context): Promise<InstallationEvidence> {
-  const { system } = database
-  const until_ms = setup.certifiedUntilMs
-  return {
-    now_ms: await database.nowMs(),
-    probes: await readProbeFacts(system, settings.blocklists.length > 0),
-    built_in: setup.builtIn?.status ?? null,
-    references: settings.references.map(({ address }) => ({ address, domain: domainOf(address) })),
-    replica: setup.replica ?? null,
-    ...(until_ms !== undefined && {
-      offline_certificates: [{ until_ms }, ...(await listCertificateEnds(system))],
-    }),
-    report_mailbox: await readMailboxState(system),
-    backups: setup.backups ?? null,
-    disk: setup.embedded === undefined ? null : await readDiskUse(system, setup.embedded),
-    failing_work: await listFailingWork(system),
-    silent_monitors: await listSilentMonitors(system),
-    sms_overages: await listSmsOverages(system),
+/** The operator hears of all other failures through these, so without them the review itself has failed. */
+const vitalKinds: readonly string[] = ['background_work', 'silence'] satisfies WarningKind[]
+
+/** Returns the review, which remembers the parts that have failed in this process. */
+export function installationReview(context: Context): () => Promise<void> {
+  const sql = context.database.system
+  const noteFailures = failingPartsOf(context, 'installation warnings')
+  return async () => {
+    const { facts, failures } = await readSources(installationSources, { ...context, sql })
+    // In this order and apart, because the first tells the operator if the second keeps failing.
+    failures.push(
+      ...(await review(context, (tx, now_ms) => ofInstallation(tx, withFacts(facts, { now_ms })))),
+    )
+    const impact = await readSources(impactSources, { ...context, sql, installation: facts })
+    failures.push(...impact.failures)
+    try {
+      const all = withFacts(facts, impact.facts)
+      failures.push(...(await review(context, (tx, now_ms) => ofProbes(tx, withFacts(all, { now_ms })))))
+    } catch (error) {
+      failures.push({ key: 'probes', title: 'Reporting faults of the probes', error })
+    }
+    await forgetExpiredFailures(sql)
+    await noteFailures(causesAmong(failures))
+    const vital = failures.find(({ key }) => vitalKinds.includes(key))
+    if (vital) throw vital.error
   }
 }
 
-export async function reviewInstallation(context: DatabaseContext & Context): Promise<void> {
-  await forgetExpiredFailures(context.database.system)
-  const read = await readInstallationEvidence(context)
-  // In this order and apart, because the first tells the operator if the second keeps failing.
-  for (const reviewsOf of [ofInstallation, ofProbes])
-    await inTransaction(context, async (tx) => {
-      await lockInstallation(tx.sql)
-      // Another coordinator may have stored a later time meanwhile.
-      const evidence = { ...read, now_ms: await databaseNowMs(tx.sql) }
-      for (const review of await reviewsOf(tx, evidence))
-        await announceWarnings(tx.sql, (await applyReview(tx, review)).changed)
-    })
-}
+export const reviewInstallation = (context: Context): Promise<void> => installationReview(context)()
+
+/** Returns the failures of single kinds. */
+const review = (context: Context, reviewsOf: (tx: Transaction, nowMs: number) => Promise<PartialReview[]>) =>
+  inTransaction(context, async (tx) => {
+    await lockInstallation(tx.sql)
+    // The time is read under the lock, because another coordinator may have stored a later one meanwhile.
+    const reviews = await reviewsOf(tx, await databaseNowMs(tx.sql))
+    for (const one of reviews) await announceWarnings(tx.sql, (await applyReview(tx, one)).changed)
+    return reviews.flatMap(({ failures }) => failures)
+  })
 
 const subjectOf = (id: string | null, now_ms: number): Subject => ({
   type: id === null ? 'installation' : 'probe',
@@ -75,17 +75,17 @@ const subjectOf = (id: string | null, now_ms: number): Subject => ({
   situation: { now_ms, mail_arrives: false },
 })
 
-async function ofInstallation(tx: Transaction, evidence: InstallationEvidence): Promise<Review[]> {
+async function ofInstallation(tx: Transaction, evidence: InstallationEvidence): Promise<PartialReview[]> {
   const known = await installationWarningsToReview(tx.sql, 'installation')
-  const warnings = reconcile('installation', known, evidence, () => uuidv7(tx.runtime))
-  return [{ subject: subjectOf(null, evidence.now_ms), known, warnings }]
+  const reconciled = reconcileEachKind('installation', known, evidence, () => uuidv7(tx.runtime))
+  return [{ subject: subjectOf(null, evidence.now_ms), ...reconciled }]
 }
 
 async function ofProbes(
   tx: Transaction,
-  { probes, built_in, now_ms }: InstallationEvidence,
-): Promise<Review[]> {
-  const impact = await readFleetImpact(tx.sql, probes)
+  evidence: InstallationEvidence & FleetImpact,
+): Promise<PartialReview[]> {
+  const { probes, now_ms } = evidence
   const knownOf = Map.groupBy(
     await installationWarningsToReview(tx.sql, 'probe'),
     ({ subject_id }) => subject_id,
@@ -93,10 +93,10 @@ async function ofProbes(
   return [...new Set([...probes.map(({ id }) => id), ...knownOf.keys()])].map((id) => {
     const known = knownOf.get(id) ?? []
     const probe = probes.find((one) => one.id === id)
-    const warnings =
+    const reconciled =
       probe === undefined
-        ? withoutSubject(known, 'probe_retired', now_ms)
-        : reconcile('probe', known, { ...impact, probe, built_in, now_ms }, () => uuidv7(tx.runtime))
-    return { subject: subjectOf(id, now_ms), known, warnings }
+        ? { known, warnings: withoutSubject(known, 'probe_retired', now_ms), failures: [] }
+        : reconcileEachKind('probe', known, withFacts(evidence, { probe }), () => uuidv7(tx.runtime))
+    return { subject: subjectOf(id, now_ms), ...reconciled }
   })
 }

@@ -44,6 +44,11 @@ export async function forgetFailures(sql: Sql, queue: string, items: readonly st
   await sql`delete from failed_items where queue = ${queue} and item = any(${[...items]}::text[])`
 }
 
+export async function listFailedItems(sql: Sql, queue: string): Promise<string[]> {
+  const rows = await sql<{ item: string }[]>`select item from failed_items where queue = ${queue}`
+  return rows.map(({ item }) => item)
+}
+
 /** Their items were deleted, or are no longer due. */
 export async function forgetExpiredFailures(sql: Sql): Promise<void> {
   await sql`delete from failed_items where expires_at < now()`

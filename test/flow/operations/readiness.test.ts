@@ -99,7 +99,7 @@ test('readiness is only for the operator, and is also in the metrics', async () 
   expect((await (await api.customer('Beta')).ask('GET', '/v1/readiness')).status).toBe(403)
   const secretKeys = secretKeysOf('any key')
   const context = {
-    database: api.database,
+    ...api.context,
     settings: testSettings(),
     rootKey: 'x',
     secretKeys,
@@ -149,6 +149,7 @@ test('a probe outside the configured return domains is reported with the monitor
   await api.admin`update assignments set withdrawn_at = now() where monitor_id = ${monitor.id}`
   await addAssignment(api.admin, monitor, probe.id)
   const { items } = await readReadiness({
+    ...api.context,
     database: api.database,
     settings: testSettings(),
     rootKey: 'x',

@@ -1,7 +1,8 @@
 /** Runs every queue on a database of its own, with a fast poll. */
 import { expect, onTestFinished } from 'vitest'
+import { systemRuntime } from '../../../common/runtime.ts'
 import { startRunner } from '../../../coordinator/flow/queues/runner.ts'
-import { reviewInstallation } from '../../../coordinator/flow/warnings/installation.ts'
+import { installationReview } from '../../../coordinator/flow/warnings/installation.ts'
 import { declareQueues, type QueueContext } from '../../../coordinator/process/queues.ts'
 import { queueContextOf } from '../../support/coordinator/all-queues.ts'
 import { contextOf } from '../../support/coordinator/queues.ts'
@@ -63,11 +64,13 @@ export async function startScene() {
     },
     /** Lets six minutes pass for the faults, and expects these messages to have reached the operator. */
     async expectFaults(kind: 'fault' | 'fault_over', names: string[]): Promise<void> {
-      await reviewInstallation(context)
+      // On the fast clock, a busy machine would exceed the time limit of a source.
+      const review = installationReview({ ...context, runtime: systemRuntime })
+      await review()
       await admin`
         update findings set since = since - interval '6 minutes', gone_at = gone_at - interval '6 minutes'
         where kind = 'background_work'`
-      await reviewInstallation(context)
+      await review()
       await expect.poll(() => faults(kind)).toEqual(names)
     },
   }
