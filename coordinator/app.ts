@@ -20,7 +20,7 @@ import { BuiltInProbe } from './built-in/supervisor.ts'
 import { CallbackUrls } from './channels/callback-urls.ts'
 import { createGateways, defaultGateways } from './channels/sms/gateways/config.ts'
 import type { CoordinatorConfig } from './config.ts'
-import { type Problem, stalledWorker } from './core/operations/self-monitoring.ts'
+import type { Problem } from './core/operations/self-monitoring.ts'
 import type { DatabaseContext } from './flow/context.ts'
 import { logUnreadableSecrets } from './flow/monitors/secrets.ts'
 import { Precedence } from './flow/queues/precedence.ts'
@@ -236,8 +236,7 @@ async function startOnce(
     if (backups) stops.push(backups.start())
     const findProblem = (): Problem | null => {
       const kind = database.problem()
-      const nowMs = runtime.monotonicMs()
-      return kind === null ? stalledWorker(workers.progress(), nowMs) : { kind, since_ms: nowMs }
+      return kind === null ? workers.findProblem() : { kind, since_ms: runtime.monotonicMs() }
     }
     return { stop, findProblem, signInToken, publicUrl: publicUrl() }
   } catch (error) {

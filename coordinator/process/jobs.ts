@@ -35,8 +35,12 @@ export function declareJobs(context: JobContext, queues: readonly Queue[]): Job[
       name: 'looking for silent monitors',
       everyMs: checkIntervalMs(context.silenceMarginMs),
       run: safetyNet(context),
+      ifStopped: 'safety_net_stopped',
     },
-    review('reporting faults of the installation', installationReview(context)),
+    {
+      ...review('reporting faults of the installation', installationReview(context)),
+      ifStopped: 'faults_stopped',
+    },
     {
       name: 'repeating failed readiness checks',
       everyMs: minuteMs,

@@ -1,6 +1,7 @@
 /** Starts a coordinator's queues and jobs. */
 import type { Stop } from '../background.ts'
-import { startJob } from '../flow/queues/jobs.ts'
+import { type Problem, stalledWorker } from '../core/operations/self-monitoring.ts'
+import { SupervisedJob } from '../flow/queues/jobs.ts'
 import { startRunner } from '../flow/queues/runner.ts'
 import type { DueRows } from '../store/queues/due-rows.ts'
 import { declareJobs, type JobContext } from './jobs.ts'
@@ -8,8 +9,8 @@ import { declareQueues, type QueueContext } from './queues.ts'
 
 export type Workers = {
   dueRows: readonly DueRows[]
-  /** When each worker that an alert depends on last made progress, by the monotonic clock. */
-  progress(): Record<string, number>
+  /** A queue that alerts wait for has stalled, or a job that reports failures has stopped completing. */
+  findProblem(): Problem | null
   stop: Stop
 }
 
@@ -17,13 +18,15 @@ export async function startWorkers(context: Omit<QueueContext, 'signal'> & JobCo
   const stopping = new AbortController()
   const queues = declareQueues({ ...context, signal: stopping.signal })
   const runner = await startRunner(context, queues)
-  const stopJobs = declareJobs(context, queues).map((job) => startJob(context, job))
+  const jobs = declareJobs(context, queues).map((job) => new SupervisedJob(context, job))
+  const stopJobs = jobs.map((job) => job.start())
   return {
     dueRows: queues.map(({ rows }) => rows),
-    progress() {
+    findProblem() {
       const nowMs = context.runtime.monotonicMs()
       const stalled = Object.entries(runner.stalledMs())
-      return Object.fromEntries(stalled.map(([worker, stalledMs]) => [worker, nowMs - stalledMs]))
+      const progress = Object.fromEntries(stalled.map(([worker, stalledMs]) => [worker, nowMs - stalledMs]))
+      return stalledWorker(progress, nowMs) ?? jobs.find(({ problem }) => problem !== null)?.problem ?? null
     },
     async stop() {
       const stopped = Promise.all([runner.stop(), ...stopJobs.map((stop) => stop())])

@@ -539,7 +539,8 @@ create table fleet (
   recount_at timestamptz,
   held_customer_id uuid,
   has_passed boolean,
-  silence_checked_at timestamptz
+  silence_checked_at timestamptz,
+  silence_checks bigint not null default 0
 );
 grant select, insert, update, delete on fleet to mailscout_app;
 

@@ -341,6 +341,7 @@ export type Tables = {
     held_customer_id: string | null
     has_passed: boolean | null
     silence_checked_at: number | null
+    silence_checks: number
   }
   full_results: {
     customer_id: string

@@ -62,7 +62,8 @@ export async function benchGrowth(): Promise<Row[]> {
  * As if another coordinator had made the check. These monitors have no past results, so it would examine every
  * one of them as silent. The row `safety-net` measures it with healthy ones.
  */
-const holdSafetyNet = (sql: Sql) => sql`update fleet set silence_checked_at = now()`.execute()
+const holdSafetyNet = (sql: Sql) =>
+  sql`update fleet set silence_checked_at = now(), silence_checks = silence_checks + 1`.execute()
 
 const rounded = (value: number) => Math.round(value * 10) / 10
 const secondsSince = (startedMs: number) => rounded((runtime.monotonicMs() - startedMs) / 1000)

@@ -4,7 +4,7 @@ import { formatDuration } from '../../../common/durations.ts'
 import { delayText } from '../incidents/delay.ts'
 import { whereText } from '../incidents/where-text.ts'
 import { cutEnd, tidy } from '../sms/room.ts'
-import { causeOfProblem } from '../sms/self-alert-text.ts'
+import { causeOfProblem, effectOfProblem } from '../sms/self-alert-text.ts'
 import { outageDuration } from '../text/uptime.ts'
 import { hasKeyword, wordingOf } from '../warnings/alerts.ts'
 import { ownKindOf } from '../warnings/kinds.ts'
@@ -136,7 +136,7 @@ function draftOf(alert: Alert): Draft {
       return [
         'alert',
         `MAILSCOUT DOWN: ${alert.host}`,
-        { cause: `${causeOfProblem(alert.problem)}. It cannot send alerts.`, ...since(alert) },
+        { cause: `${causeOfProblem(alert.problem)}. ${effectOfProblem(alert.problem)}.`, ...since(alert) },
       ]
     case 'self_up':
       return [

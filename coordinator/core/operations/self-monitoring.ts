@@ -5,9 +5,13 @@
 
 export type DatabaseProblem = 'unavailable' | 'read_only' | 'disk_full' | 'wrong_session'
 
+/** Alerts still go out, but nobody would hear if they stopped. */
+export const guardProblems = ['safety_net_stopped', 'faults_stopped'] as const
+export type GuardProblem = (typeof guardProblems)[number]
+
 /** `since_ms`: when it began, which may be before it was noticed. */
 export type Problem = { since_ms: number } & (
-  | { kind: DatabaseProblem | 'not_started' | 'database_stopped' | 'blocked' }
+  | { kind: DatabaseProblem | GuardProblem | 'not_started' | 'database_stopped' | 'blocked' }
   | { kind: 'stalled'; worker: string }
 )
 

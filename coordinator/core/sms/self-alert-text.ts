@@ -1,7 +1,7 @@
 /** The SMS that a coordinator sends the operator about itself. Times are wall-clock times. */
 import { formatDuration } from '../../../common/durations.ts'
 import { shortTime } from '../notifications/short-time.ts'
-import type { Problem } from '../operations/self-monitoring.ts'
+import { guardProblems, type Problem } from '../operations/self-monitoring.ts'
 import { compose, nameOf, type SmsText, timed } from './fit-text.ts'
 
 const causes: Record<Exclude<Problem['kind'], 'stalled'>, string> = {
@@ -12,14 +12,19 @@ const causes: Record<Exclude<Problem['kind'], 'stalled'>, string> = {
   not_started: 'it cannot start',
   database_stopped: 'its embedded database has stopped',
   blocked: 'its process hangs',
+  safety_net_stopped: 'its safety net has stopped',
+  faults_stopped: 'it cannot report faults',
 }
 
 export const causeOfProblem = (problem: Problem): string =>
   problem.kind === 'stalled' ? `its ${problem.worker} worker is stalled` : causes[problem.kind]
 
+export const effectOfProblem = ({ kind }: Problem): string =>
+  guardProblems.some((one) => one === kind) ? 'An outage may go unreported' : 'It cannot send alerts'
+
 export function selfAlertText(host: string, problem: Problem, sinceMs: number): SmsText {
   const when = timed(` since ${shortTime(sinceMs)}`)
-  const what = `: ${causeOfProblem(problem)}. It cannot send alerts`
+  const what = `: ${causeOfProblem(problem)}. ${effectOfProblem(problem)}`
   return compose(['MAILSCOUT DOWN ', nameOf({ monitor_name: host }), when, what])
 }
 

@@ -20,7 +20,6 @@ import { windowsBetween } from '../../store/monitors/maintenance.ts'
 import { findMonitors } from '../../store/monitors/monitor-rows.ts'
 import type { MonitorKey } from '../../store/monitors/pauses.ts'
 import {
-  claimCheck,
   listSilentIds,
   readWindowServers,
   type SilentMonitor,
@@ -30,6 +29,7 @@ import { listQuietMonitors, readSuspects } from '../../store/safety-net/suspects
 import type { DatabaseContext } from '../context.ts'
 import { createInstallation, type SetupFacts } from '../monitors/installation.ts'
 import { statedTimeToAlert } from '../monitors/time-to-alert.ts'
+import { sharedCheck } from './shared-check.ts'
 
 /** `silenceMarginMs`: how much longer than its time to alert a monitor may fail in silence. */
 export type SafetyNetContext = DatabaseContext & { setup: SetupFacts; silenceMarginMs: number }
@@ -41,19 +41,18 @@ const unknownTime: StatedTime = { now_s: null, contract_s: 0 }
 const statedAtOnce = 500
 
 /** Returns the check. Of several coordinators, only one makes it in each interval. */
-export function safetyNet(context: SafetyNetContext): () => Promise<void> {
+export function safetyNet(context: SafetyNetContext) {
   const { database, logger, silenceMarginMs: marginMs } = context
   const readStatedTimes = statedTimesOf(context)
-  return async () => {
-    const sql = database.system
-    const claimed = await claimCheck(sql, checkIntervalMs(marginMs))
-    if (claimed === undefined) return
+  const sql = database.system
+  return sharedCheck(sql, checkIntervalMs(marginMs), async (claimed, onProgress) => {
     const { now_ms } = claimed
     const known = await listSilentIds(sql)
     const ended = new Set(known)
     const found: (SilentMonitor & { deadline_ms: number })[] = []
     const horizonMs = now_ms + togetherMs(marginMs)
     for await (const monitors of listQuietMonitors(sql, marginMs - togetherMs(marginMs), now_ms)) {
+      onProgress()
       const silent = await readSilences(context, monitors, claimed)
       // Once found, a monitor stays so until somebody knows, even if a restart begins its time anew.
       for (const { id } of silent) ended.delete(id)
@@ -77,7 +76,7 @@ export function safetyNet(context: SafetyNetContext): () => Promise<void> {
         { monitor: overdue.monitor_id, reason: overdue.text, count: found.length },
         silenceLogMessage,
       )
-  }
+  })
 }
 
 async function readSilences(

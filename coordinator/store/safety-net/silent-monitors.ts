@@ -1,8 +1,9 @@
 /** What the safety net has found, and whose turn it is to check. */
 import type { SilentMonitors } from '../../core/warnings/evidence.ts'
 import type { Sql } from '../db/connection.ts'
+import { only } from '../db/listing.ts'
 
-/** `running_ms`: since when a coordinator has been running. Undefined if another has made this check. */
+/** `running_ms`: since when a coordinator has been running. Undefined if another has claimed this check. */
 export async function claimCheck(sql: Sql, intervalMs: number) {
   const [claimed] = await sql<{ now_ms: number; running_ms: number }[]>`
     update fleet set silence_checked_at = now()
@@ -12,6 +13,16 @@ export async function claimCheck(sql: Sql, intervalMs: number) {
       select coalesce(min(started_at), now()) from coordinators where seen_at > now() - interval '10 seconds')
       as running_ms`
   return claimed
+}
+
+export const countCompletedChecks = async (sql: Sql): Promise<number> =>
+  only(await sql<{ count: number }[]>`select silence_checks as count from fleet`).count
+
+/** Returns the new count. */
+export async function completeCheck(sql: Sql): Promise<number> {
+  const rows = await sql<{ count: number }[]>`
+    update fleet set silence_checks = silence_checks + 1 returning silence_checks as count`
+  return only(rows).count
 }
 
 export async function listSilentIds(sql: Sql): Promise<Set<string>> {

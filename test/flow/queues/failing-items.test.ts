@@ -2,7 +2,7 @@
 import { expect, onTestFinished, test } from 'vitest'
 import type { HeavyWork } from '../../../coordinator/flow/heavy-work.ts'
 import { readOwnReadiness } from '../../../coordinator/flow/operations/readiness.ts'
-import { startJob } from '../../../coordinator/flow/queues/jobs.ts'
+import { SupervisedJob } from '../../../coordinator/flow/queues/jobs.ts'
 import { createMetrics } from '../../../coordinator/process/metrics.ts'
 import { declareQueues } from '../../../coordinator/process/queues.ts'
 import { openEscalations, reviewAfterEdit } from '../../../coordinator/store/alerting/reviews.ts'
@@ -213,7 +213,7 @@ test('a job that keeps throwing is a fault too', async () => {
     if (isBroken) throw new Error('planted')
   }
   await scene.run()
-  const stop = startJob(scene.context, { name: 'tidying up', everyMs: 1000, run })
+  const stop = new SupervisedJob(scene.context, { name: 'tidying up', everyMs: 1000, run }).start()
   onTestFinished(stop)
   await scene.failTwice()
   await scene.expectFaults('fault', ['Tidying up'])
