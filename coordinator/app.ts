@@ -22,6 +22,7 @@ import { createGateways, defaultGateways } from './channels/sms/gateways/config.
 import type { CoordinatorConfig } from './config.ts'
 import type { Problem } from './core/operations/self-monitoring.ts'
 import type { DatabaseContext } from './flow/context.ts'
+import { StepLimits } from './flow/ingest/step-limits.ts'
 import { logUnreadableSecrets } from './flow/monitors/secrets.ts'
 import { Precedence } from './flow/queues/precedence.ts'
 import { KeyFollower } from './keys/key-follower.ts'
@@ -205,7 +206,8 @@ async function startOnce(
     const publicUrl = () => settings.publicUrl ?? config.publicUrl
     const callbackUrls = new CallbackUrls(publicUrl, keys.callbackKey)
     const precedence = new Precedence(runtime)
-    const context = { ...createContext(options, database, settings), callbackUrls, precedence }
+    const stepLimits = new StepLimits(runtime)
+    const context = { ...createContext(options, database, settings), callbackUrls, precedence, stepLimits }
     stops.push(await followSettings(settings, context))
     stops.push(await startHeartbeat(context))
     const managing = { ...context, keys, secretKeys, settings }

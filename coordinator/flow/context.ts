@@ -4,6 +4,7 @@ import type { CallbackUrls } from '../channels/callback-urls.ts'
 import type { LiveSettings } from '../channels/live-settings.ts'
 import type { Sql } from '../store/db/connection.ts'
 import type { Database } from '../store/db/database.ts'
+import type { StepLimits } from './ingest/step-limits.ts'
 import type { Precedence } from './queues/precedence.ts'
 
 export type DatabaseContext = {
@@ -23,6 +24,8 @@ export type DatabaseContext = {
   returnDomains?: readonly string[]
   /** Shared by the hub, the evaluation and the alerting engine of one process. */
   precedence?: Precedence
+  /** Shared by all batches of results that one process takes. */
+  stepLimits?: StepLimits
 }
 
 export type Transaction = DatabaseContext & { sql: Sql }

@@ -7,6 +7,7 @@ import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { knowsFieldsOf02 } from '../../common/wire/knows.ts'
 import { open } from '../../common/wire/seal.ts'
 import { takeHealth } from '../flow/fleet/health.ts'
+import { withoutHoldingUp } from '../flow/ingest/after-ingest.ts'
 import { withClockKnown } from '../flow/ingest/ingest.ts'
 import { ingestOrSetAside } from '../flow/ingest/set-aside.ts'
 import { announce } from '../store/db/announce.ts'
@@ -139,6 +140,9 @@ async function receiveBatch(
     throw new MailscoutError('DOCUMENT_REPLAYED', 'The signed batch is not the one that the frame names')
   const batch = await withClockKnown(context.database.system, body, issuedAtMs)
   const refused = await ingestOrSetAside(context, probe, batch)
-  await takeHealth(context.database.system, probe.id, batch.health)
+  // The next batch brings a newer report, so this one needs no retry.
+  await withoutHoldingUp(context, { key: probe.id, title: `Storing the health of ${probe.name}` }, () =>
+    takeHealth(context.database.system, probe.id, batch.health),
+  )
   session.socket.sendFrame({ v: wireVersion, type: 'ack', batch_id: frame.id, refused })
 }

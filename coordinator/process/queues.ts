@@ -9,6 +9,7 @@ import type { HeavyWork } from '../flow/heavy-work.ts'
 import { rollupQueue, staleRollupQueue } from '../flow/history/history.ts'
 import { evaluationQueue } from '../flow/incidents/evaluation-queue.ts'
 import { diagnosisQueue } from '../flow/incidents/review-diagnoses.ts'
+import { followUpQueue } from '../flow/ingest/follow-up-queue.ts'
 import { type LossContext, lossQueue } from '../flow/loss/review.ts'
 import type { SetupFacts } from '../flow/monitors/installation.ts'
 import { pauseQueue } from '../flow/monitors/pause.ts'
@@ -42,6 +43,7 @@ export const declareQueues = (context: QueueContext): Queue[] => [
   alertingQueue({ ...context, heavyWork: context.alertWork }),
   notificationQueue(context),
   receiptQueue(),
+  followUpQueue(context),
   diagnosisQueue(context),
   routeCheckQueue(),
   pauseQueue(),

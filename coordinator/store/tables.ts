@@ -343,6 +343,16 @@ export type Tables = {
     silence_checked_at: number | null
     silence_checks: number
   }
+  follow_ups: {
+    customer_id: string
+    monitor_id: string
+    step: string
+    entries: unknown
+    revision: string
+    since_at: number
+    added_at: number
+    due_at: number
+  }
   full_results: {
     customer_id: string
     id: string

@@ -1,6 +1,6 @@
 /**
- * Decides when a job has stopped completing. It counts runs rather than time, so that neither the start, nor a
- * suspended machine, nor a database outage looks like a failure.
+ * Decides when a job has stopped completing. It counts runs rather than time, so that neither the start, nor
+ * a suspended machine, nor a database outage looks like a failure.
  */
 import { minuteMs } from '../../../common/durations.ts'
 
@@ -12,7 +12,7 @@ export type JobWatch = { misses: number; stopped_ms: number | null }
 
 export const workingJob: JobWatch = { misses: 0, stopped_ms: null }
 
-/** A run hangs if it has made no progress for this long. No statement or file call may take nearly as long. */
+/** A run hangs if it has made no progress for this long. No statement or file call takes nearly as long. */
 export const hangsAfterMs = 5 * minuteMs
 
 /** Two are no fault: one coordinator is killed in its turn, and the next is still at work. */

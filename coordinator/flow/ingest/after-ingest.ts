@@ -1,58 +1,55 @@
 /**
  * What follows the commit of a batch of results, before it is acknowledged. It is outside the transaction,
- * because commits with NOTIFY wait for each other. If it fails, the probe resends the batch.
+ * because commits with NOTIFY wait for each other. A probe reports in order, so nothing here may keep the
+ * batch from being acknowledged: a step that fails is left to a queue (follow-up-queue.ts).
  */
-import type { ResultBatch } from '../../../common/wire/documents.ts'
+import { reportFailure } from '../../background.ts'
 import type { BatchSender, Rejection } from '../../core/ingest/admission.ts'
-import { suggestsWarning } from '../../core/warnings/kinds.ts'
-import { announce, announceAll, announceResults } from '../../store/db/announce.ts'
-import type { OfMonitor } from '../../store/db/batch.ts'
-import { wakeForTrials } from '../../store/fleet/track-records.ts'
-import type { AdmittedResult } from '../../store/history/compact-form.ts'
-import { deleteMissingMessages } from '../../store/loss/messages.ts'
-import { requestLossReviews } from '../../store/loss/states.ts'
-import { requestReviews } from '../../store/warnings/reviews.ts'
+import { entriesOf, type Records } from '../../core/ingest/follow-ups.ts'
+import type { PartFailure } from '../../core/operations/partial-facts.ts'
+import { isDatabaseUnavailable } from '../../store/db/errors.ts'
+import { saveFollowUps } from '../../store/ingest/follow-ups.ts'
 import type { DatabaseContext } from '../context.ts'
-import { noteRelayCaps } from '../fleet/relay-caps.ts'
-import { noteJunkReturns } from '../monitors/junk-returns.ts'
-import { ingestRouteTests } from '../monitors/route-tests.ts'
+import { noteFailure } from '../queues/failing-parts.ts'
+import { StepLimits } from './step-limits.ts'
+import { stepsAfterIngest } from './steps.ts'
 
-type Stored = {
-  /** `target_domain` is null for a result of an earlier target. */
-  admitted: (AdmittedResult & { target_domain: string | null; isTrial: boolean })[]
-  lates: (OfMonitor & Parameters<typeof deleteMissingMessages>[1][number])[]
-  overdues: readonly OfMonitor[]
-}
+const work = 'after ingest'
 
-/** Returns the rejected records. */
+/** Returns the rejected records. It throws only if the database is unavailable: the probe then resends. */
 export async function afterIngest(
   context: DatabaseContext,
   probe: BatchSender,
-  batch: ResultBatch,
-  { admitted, lates, overdues }: Stored,
+  records: Records,
 ): Promise<Rejection[]> {
-  const { system } = context.database
-  await announceResults(system, admitted)
-  await announceAll(
-    system,
-    'live',
-    overdues.map(({ customer_id, monitor_id: id }) => ({ kind: 'monitor', customer_id, id })),
-  )
-  const tried = admitted.flatMap(({ isTrial, monitor_id }) => (isTrial ? monitor_id : []))
-  if ((await wakeForTrials(system, tried)) > 0) await announce(system, 'assign')
-  const ofPresentTarget = admitted.filter(({ target_domain, isTrial }) => target_domain !== null && !isTrial)
-  await noteJunkReturns(context, probe, ofPresentTarget)
-  await noteRelayCaps(context, probe.id, admitted)
-  await requestLossReviews(system, [
-    ...ofPresentTarget.filter(({ outcome }) => outcome === 'timeout'),
-    ...lates,
-  ])
-  // After the request, which waits for any review that has not seen these replies.
-  await deleteMissingMessages(system, lates)
-  // Must follow `noteJunkReturns`, because the review reads what it stores.
-  const suspected = ofPresentTarget.filter((result) =>
-    suggestsWarning(result, result.finished_at + (result.clock_offset_ms ?? 0)),
-  )
-  await requestReviews(system, { ifOpen: ofPresentTarget.map(({ monitor_id }) => monitor_id), suspected })
-  return await ingestRouteTests(context, probe, batch)
+  const { database, logger, runtime, stepLimits = new StepLimits(runtime) } = context
+  const refused: Rejection[] = []
+  for (const { name, takes, run } of stepsAfterIngest) {
+    if (takes.every((kind) => records[kind].length === 0)) continue
+    try {
+      refused.push(...(await stepLimits.run(name, async () => (await run(context, records, probe)) ?? [])))
+    } catch (error) {
+      reportFailure(logger, work, error, { step: name, probe: probe.id })
+      await withoutHoldingUp(context, { key: name, title: `Keeping results for a retry, ${name}` }, () =>
+        saveFollowUps(database.system, name, entriesOf(probe, records, takes)),
+      )
+    }
+  }
+  return refused
+}
+
+/** For work before the acknowledgement that the queue cannot repeat. If it keeps failing, it is a fault. */
+export async function withoutHoldingUp(
+  context: DatabaseContext,
+  part: Omit<PartFailure, 'error'>,
+  run: () => Promise<void>,
+): Promise<void> {
+  try {
+    await run()
+  } catch (error) {
+    if (isDatabaseUnavailable(error)) throw error
+    await noteFailure(context, work, { ...part, error }).catch((next: unknown) =>
+      reportFailure(context.logger, work, next),
+    )
+  }
 }

@@ -124,7 +124,11 @@ export async function ingestBatch(
     if (marked > 0) await announce(sql, 'judge')
     return notes
   })
-  refused.push(...(await afterIngest(context, probe, batch, { admitted, lates, overdues })))
+  const routes = (batch.routes ?? []).map((test) => ({
+    ...test,
+    clock_offset_ms: test.clock_offset_ms ?? batch.health.clock_offset_ms,
+  }))
+  refused.push(...(await afterIngest(context, probe, { results: admitted, lates, overdues, routes })))
   for (const refusal of refused) context.logger.warn({ probe: probe.id, ...refusal }, 'a record was rejected')
   return refused
 }

@@ -6,7 +6,6 @@
  */
 
 import type { Logger } from '../../../common/log.ts'
-import type { ResultBatch } from '../../../common/wire/documents.ts'
 import type { RouteTest } from '../../../common/wire/results.ts'
 import { isPass } from '../../core/evaluation/verdict.ts'
 import type { BatchSender, Rejection } from '../../core/ingest/admission.ts'
@@ -36,12 +35,12 @@ type Change = { test: RouteTestRow; before: RouteStatus; after: RouteStatus }
 export async function ingestRouteTests(
   { database, logger }: { database: Database; logger: Logger },
   probe: BatchSender,
-  { routes: reported = [], health }: Pick<ResultBatch, 'routes' | 'health'>,
+  reported: readonly RouteTest[],
 ): Promise<Rejection[]> {
   if (reported.length === 0) return []
   const refused: Rejection[] = []
   const changes = await database.system.begin(async (sql) => {
-    const tests = await admitTests(sql, probe, reported, health.clock_offset_ms ?? 0, refused)
+    const tests = await admitTests(sql, probe, reported, refused)
     const isNew = await insertRouteTests(sql, tests)
     const changed: Change[] = []
     for (const test of oneOfEachRoute(tests.filter(({ id }) => isNew.has(id))))
@@ -64,7 +63,6 @@ async function admitTests(
   sql: Sql,
   probe: BatchSender,
   tests: readonly RouteTest[],
-  clockOffsetMs: number,
   refused: Rejection[],
 ): Promise<RouteTestRow[]> {
   const jobs = await findGivenJobs(sql, probe.id, [...new Set(tests.map(({ job_id }) => job_id))])
@@ -79,7 +77,7 @@ async function admitTests(
     if (admission.target_domain === null) return []
     const { id, monitor_id, job_id, route, outcome, rtt_ms, detail } = test
     const tookMs = test.finished_at - test.started_at
-    const started_at = Math.min(test.started_at + (test.clock_offset_ms ?? clockOffsetMs), nowMs - tookMs)
+    const started_at = Math.min(test.started_at + (test.clock_offset_ms ?? 0), nowMs - tookMs)
     const { customer_id } = admission
     const mx = route.mx.toLowerCase()
     return [

@@ -12,8 +12,8 @@ export type Sources<Context, Facts> = { [Key in keyof Required<Facts>]: Source<C
 /** Longer than the timeouts of locks and file calls, whose errors say more. */
 export const sourceMsMax = 15_000
 /**
- * Sources are read one after the other, to leave the connections to alerts. A slow one is overtaken after this
- * time, because a fault opens only if it is seen at least once a minute.
+ * Sources are read one after the other, to leave the connections to alerts. A slow one is overtaken after
+ * this time, because a fault opens only if it is seen at least once a minute.
  */
 const headStartMs = 500
 

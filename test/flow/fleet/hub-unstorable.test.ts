@@ -162,6 +162,17 @@ test('a record that the database rejects is set aside and counted, and the other
   ])
 })
 
+test("a batch is acknowledged although the probe's health cannot be stored", async () => {
+  await own.admin.unsafe(`
+    create function refuse() returns trigger language plpgsql as $$ begin raise 'planted'; end $$;
+    create trigger planted before update of health on probes execute function refuse()`)
+  expect(await report({ results: [failure({ reason: 'a' })] })).toEqual([])
+  await own.admin`drop trigger planted on probes`
+  expect(await own.admin`select name from failed_items`).toEqual([
+    { name: expect.stringContaining('Storing the health of') },
+  ])
+})
+
 test('a failure of the database itself sets nothing aside: the batch is not acknowledged', async () => {
   const before = context.counts.setAside
   await own.admin`alter table control_trips rename to hidden_trips`

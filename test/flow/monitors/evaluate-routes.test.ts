@@ -11,7 +11,7 @@ import { deleteMonitor } from '../../../coordinator/store/monitors/monitors.ts'
 import { leaveTarget } from '../../../coordinator/store/monitors/targets.ts'
 import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { orderRouteChecks } from '../../support/coordinator/queues.ts'
-import { healthy, recordingLogger } from '../../support/probe/probe-parts.ts'
+import { recordingLogger } from '../../support/probe/probe-parts.ts'
 import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
@@ -204,7 +204,7 @@ describe('the result of a route check', () => {
     for (const outcome of ['ok', 'refused', 'refused', 'timeout', 'ok', 'ok'] as const) {
       const order = await routeCheck()
       const routes = [routeTest(order?.id ?? '', { outcome, agoS: 30 })]
-      await ingestRouteTests(context, monitor.probe(order?.region ?? ''), { routes, health: healthy })
+      await ingestRouteTests(context, monitor.probe(order?.region ?? ''), routes)
     }
     expect(lines.map(({ msg }) => msg)).toEqual([
       'a per-MX check is failing',

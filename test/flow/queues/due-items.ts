@@ -85,6 +85,15 @@ export const addItemTo: Record<string, AddItem> = {
     await sql`update pages set gateway = 'kannel', receipt_due_at = now() where incident_id = ${added.id}`
     return added
   },
+  async 'follow-ups'(sql, monitor, name) {
+    await sql`
+      insert into follow_ups (customer_id, monitor_id, step, entries)
+      values (${monitor.customerId}, ${monitor.id}, 'lost mail', '[]')`
+    return {
+      row: `old.monitor_id = '${monitor.id}'`,
+      name: `Processing results for ${name} (${name}), lost mail`,
+    }
+  },
   async diagnoses(sql, monitor, name) {
     await sql`update incidents set diagnose_at = now() where id = ${await addIncident(sql, monitor)}`
     return ofMonitor(monitor, 'Diagnosis', name)
