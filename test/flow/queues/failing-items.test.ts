@@ -5,6 +5,7 @@ import { readOwnReadiness } from '../../../coordinator/flow/operations/readiness
 import { SupervisedJob } from '../../../coordinator/flow/queues/jobs.ts'
 import { createMetrics } from '../../../coordinator/process/metrics.ts'
 import { declareQueues } from '../../../coordinator/process/queues.ts'
+import { startWorkers } from '../../../coordinator/process/workers.ts'
 import { openEscalations, reviewAfterEdit } from '../../../coordinator/store/alerting/reviews.ts'
 import { readEvaluationLagS } from '../../../coordinator/store/incidents/evaluation-queue.ts'
 import { saveFailure } from '../../../coordinator/store/queues/failures.ts'
@@ -222,4 +223,16 @@ test('a job that keeps throwing is a fault too', async () => {
   ])
   isBroken = false
   await expect.poll(scene.failures).toEqual([])
+})
+
+test('the watchdog hears of a safety net that throws after its claim, and of its recovery', async () => {
+  const { admin, context } = await startScene()
+  await admin`alter table fleet add constraint planted check (silence_checks = 0)`
+  const workers = await startWorkers({ ...context, retentionDays: null, silenceMarginMs: 6000 })
+  onTestFinished(workers.stop)
+  await expect.poll(workers.findProblem).toMatchObject({ kind: 'safety_net_stopped' })
+  await admin`alter table fleet drop constraint planted`
+  // The database's clock is not the fast one, so the next interval is begun here.
+  const afterInterval = () => admin`update fleet set silence_checked_at = null`.then(workers.findProblem)
+  await expect.poll(afterInterval).toBeNull()
 })
