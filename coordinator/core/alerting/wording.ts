@@ -44,7 +44,13 @@ function endOf(subject: IncidentSubject, type: 'resolved' | 'confirmed_ok'): Inc
   const facts = { ...factsOf(subject, votes), resolved_ms, ...(delay && { delay }) }
   return by === 'resolved' ? { type, ...facts } : { type: 'closed', ...facts, by }
 }
-export const unconfirmedEnd = (subject: IncidentSubject): IncidentAlert => endOf(subject, 'confirmed_ok')
+
+export function unconfirmedEnd(subject: IncidentSubject): IncidentAlert {
+  const failing_regions = regionsOf(subject.end?.votes.filter(sawFailure) ?? [])
+  // An incident that lacked only results ends without votes.
+  const isPartial = failing_regions.length > 0 || subject.incident.monitor_status === 'partial'
+  return { ...endOf(subject, 'confirmed_ok'), ...(isPartial && { is_partial: true, failing_regions }) }
+}
 
 function incidentAlert(subject: IncidentSubject, kind: Line['kind'], nowMs: number): IncidentAlert {
   const { incident, acknowledged, end } = subject

@@ -43,6 +43,8 @@ export type NotificationFacts = OfCustomer &
     passing_regions: string[]
     /** The monitor has only one location, so texts do not name it. */
     has_one_location?: true
+    /** At the end of an unconfirmed incident: some locations still fail. */
+    is_partial?: true
     flapping: boolean
     /** While flapping: the earliest time of the recovery notification, even if tests pass from now on. */
     up_from_ms?: number

@@ -271,6 +271,16 @@ function incidentDraft(alert: IncidentAlert): Draft {
         },
       ]
     case 'confirmed_ok':
+      if (alert.is_partial)
+        return [
+          'warning',
+          'CONFIRMED OK',
+          {
+            status: 'There is no outage, but tests still fail from some locations.',
+            failing_from: seen.failing_from,
+            passing_from: passing,
+          },
+        ]
       return ['recovery', 'CONFIRMED OK', { status: 'Enough probes are reporting, and tests pass.' }]
     case 'closed':
       return ['info', 'CLOSED', { reason: closings[alert.by], ...lasted(alert.resolved_ms) }]

@@ -211,13 +211,13 @@ export function notWatchedText(
 export function unconfirmedResolvedText(facts: NotificationFacts & { resolved_ms: number }): SmsText {
   const what = facts.is_service ? 'the service is up' : 'mail is working'
   const when = timed(` at ${shortTime(facts.resolved_ms, facts.time_zone)}`)
-  return compose([
-    'CONFIRMED OK ',
-    nameOf(facts),
-    when,
-    `: enough probes are reporting, ${what}`,
-    codeOf(facts),
-  ])
+  const status = facts.is_partial
+    ? [
+        ': no outage, but tests still fail from ',
+        causeOf({ cause: facts.failing_regions.join(', ') || 'some locations' }),
+      ]
+    : [`: enough probes are reporting, ${what}`]
+  return compose(['CONFIRMED OK ', nameOf(facts), when, ...status, codeOf(facts)])
 }
 
 /** In full, and in fewer letters. */
