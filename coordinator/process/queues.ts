@@ -22,6 +22,7 @@ import type { Queue } from '../flow/queues/queue.ts'
 import { destinationQueue } from '../flow/warnings/destinations.ts'
 import { warningQueue } from '../flow/warnings/monitors.ts'
 import { reporterQueue } from '../flow/warnings/reporters.ts'
+import { summaryQueue } from '../flow/warnings/summaries.ts'
 import { importLookUpQueue, importProposalQueue, importQueue } from '../manage/imports/queues.ts'
 import { reportMailQueue, reportScheduleQueue } from '../monthly-reports/queues.ts'
 import type { InstallationSettings } from '../settings/installation-settings.ts'
@@ -50,6 +51,7 @@ export const declareQueues = (context: QueueContext): Queue[] => [
   serverWindowQueue(),
   customerActionQueue(),
   warningQueue(),
+  summaryQueue(),
   reporterQueue(),
   destinationQueue(),
   lossQueue(context),

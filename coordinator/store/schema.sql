@@ -514,6 +514,7 @@ create index findings_by_destination on findings (destination_id) where destinat
 create index findings_by_id on findings (id);
 create index findings_by_monitor on findings (monitor_id, id);
 create index findings_by_reporter on findings (reporter_id, id) where reporter_id is not null;
+create index findings_escalating on findings (customer_id, kind) where escalates and closed_at is null;
 create index findings_notified on findings (customer_id, kind, key) where notified;
 create index findings_notified_by_server on findings using gin ((facts -> 'servers')) where notified;
 create index findings_of_installation on findings (closed_at)
@@ -595,6 +596,30 @@ create index results_by_vantage on full_results (customer_id, monitor_id, probe_
 alter table full_results enable row level security, force row level security;
 create policy customer on full_results using (customer_matches(customer_id));
 grant select, insert on full_results to mailscout_app;
+
+create table gathered_warnings (
+  customer_id uuid not null,
+  id uuid not null,
+  about_id uuid not null,
+  finding_id uuid not null,
+  contact_method_id uuid not null,
+  channel text not null,
+  address text not null,
+  alert jsonb not null,
+  is_severe boolean not null,
+  needs_allowance boolean not null,
+  gathered_at timestamptz not null default now(),
+  due_at timestamptz,
+  message_id uuid,
+  primary key (finding_id, address),
+  foreign key (about_id, finding_id) references findings(customer_id, id) on delete cascade
+);
+create index gathered_warnings_by_message on gathered_warnings (message_id) where message_id is not null;
+create index gathered_warnings_due on gathered_warnings (due_at) where due_at is not null;
+create index gathered_warnings_waiting on gathered_warnings (customer_id, address) where due_at is not null;
+alter table gathered_warnings enable row level security, force row level security;
+create policy customer on gathered_warnings using (customer_matches(customer_id));
+grant select, insert, update, delete on gathered_warnings to mailscout_app;
 
 create table history (
   id boolean default true primary key check (id),

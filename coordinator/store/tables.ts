@@ -380,6 +380,21 @@ export type Tables = {
     started_uptime_ms: number | null
     finished_uptime_ms: number | null
   }
+  gathered_warnings: {
+    customer_id: string
+    id: string
+    about_id: string
+    finding_id: string
+    contact_method_id: string
+    channel: string
+    address: string
+    alert: unknown
+    is_severe: boolean
+    needs_allowance: boolean
+    gathered_at: number
+    due_at: number | null
+    message_id: string | null
+  }
   history: {
     id: boolean
     rolled_up_until: number

@@ -270,6 +270,7 @@ test('only the engine, the warning sender and the exceptions of ARCHITECTURE.md 
     'coordinator/flow/notifications/monthly-tests.ts',
     'coordinator/flow/notifications/write-notifications.ts',
     'coordinator/flow/warnings/send.ts',
+    'coordinator/flow/warnings/summaries.ts',
     'coordinator/store/notifications/outbox.ts',
   ])
 })

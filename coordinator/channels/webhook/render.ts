@@ -80,6 +80,7 @@ function subjectOf({ alert, incident, monitor }: OutgoingMessage) {
         monitor: { id: alert.monitor_id, name: alert.monitor_name, ...identifiersIn(monitor) },
       }),
       warning: { id, kind, urgency, text, since: isoTime(alert.since_ms) },
+      ...(alert.summary && { summary: alert.summary }),
     }
   }
   if ('fault_id' in alert) {

@@ -3,12 +3,25 @@
 import { type TSchema, Type } from 'typebox'
 import { urgencies } from '../../core/monitors/certificates.ts'
 import { faultKinds } from '../../core/warnings/kinds.ts'
+import { namedMax } from '../../core/warnings/summary.ts'
 import { Diagnosis } from '../incidents/diagnosis.ts'
 import { outageFigures } from '../incidents/incidents.ts'
 import { shownIdentifiers } from '../labels.ts'
 import { nameSchemas } from '../names.ts'
 import { ReporterId } from '../reporters/reporters.ts'
-import { at, CustomerId, field, Id, IncidentId, MonitorId, oneOf, orNull, Text, Time } from '../schemas.ts'
+import {
+  at,
+  CustomerId,
+  field,
+  Id,
+  IncidentId,
+  Int,
+  MonitorId,
+  oneOf,
+  orNull,
+  Text,
+  Time,
+} from '../schemas.ts'
 import { Warning } from '../warnings/warnings.ts'
 
 const WebhookCustomer = Type.Object({
@@ -83,6 +96,21 @@ const WebhookWarning = Type.Object(
   { description: 'The warning' },
 )
 
+const WebhookSummarized = Type.Object({
+  id: Warning.properties.id,
+  kind: Warning.properties.kind,
+  monitor_id: field(MonitorId, 'The id of its monitor'),
+  name: field(Text, "The monitor's name. For the team, it includes that of the customer", 'Acme mail'),
+})
+
+const WebhookSummary = Type.Object(
+  {
+    count: field(Int, 'How many warnings the event stands for', 60),
+    warnings: Type.Array(WebhookSummarized, { description: `The first ${namedMax} of them` }),
+  },
+  { description: 'Set if several warnings opened together. `monitor` and `warning` are then the first' },
+)
+
 const WebhookFault = Type.Object(
   {
     id: field(Id, 'The id of the fault'),
@@ -134,7 +162,7 @@ const incidents = eventsAbout(
 )
 
 const warnings = eventsAbout(
-  { monitor: WebhookMonitor, warning: WebhookWarning },
+  { monitor: WebhookMonitor, warning: WebhookWarning, summary: Type.Optional(WebhookSummary) },
   {
     'warning.opened': 'A monitor has a new warning',
     'warning.escalated': 'A later step or round sends a warning again',
@@ -205,5 +233,7 @@ nameSchemas({
   WebhookReporter,
   WebhookIncident,
   WebhookWarning,
+  WebhookSummary,
+  WebhookSummarized,
   WebhookFault,
 })

@@ -91,6 +91,8 @@ export type WarningAlert = OfCustomer & {
   since_ms: number
   /** The warning escalates through the policy's steps, as urgently as an outage. */
   escalates?: true
+  /** The message stands for `count` warnings. The first few are listed, beginning with this one. */
+  summary?: { count: number; warnings: { id: string; kind: string; monitor_id: string; name: string }[] }
 } & WarningSubject
 
 /** `text` lists the first few names. */

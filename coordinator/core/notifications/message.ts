@@ -8,6 +8,7 @@ import { causeOfProblem, effectOfProblem } from '../sms/self-alert-text.ts'
 import { outageDuration } from '../text/uptime.ts'
 import { hasKeyword, wordingOf } from '../warnings/alerts.ts'
 import { ownKindOf } from '../warnings/kinds.ts'
+import { andMore, summaryList } from '../warnings/summary.ts'
 import {
   type Alert,
   closings,
@@ -63,9 +64,10 @@ function draftOf(alert: Alert): Draft {
     case 'warning':
       return [
         alert.escalates ? 'alert' : 'warning',
-        `WARNING: ${alert.monitor_name}`,
+        `WARNING: ${alert.monitor_name}${andMore(alert)}`,
         {
           warning: alert.text,
+          monitors: summaryList(alert),
           ...since(alert),
           escalation: alert.escalates && 'To stop it, acknowledge the warning in the dashboard.',
         },
@@ -73,7 +75,11 @@ function draftOf(alert: Alert): Draft {
     case 'summary':
       return summaryDraft(alert)
     case 'warning_cleared':
-      return ['recovery', `CLEARED: ${alert.monitor_name}`, { cleared: alert.text }]
+      return [
+        'recovery',
+        `CLEARED: ${alert.monitor_name}${andMore(alert)}`,
+        { cleared: alert.text, monitors: summaryList(alert) },
+      ]
     case 'unreached':
       return [
         alert.is_urgent ? 'alert' : 'warning',

@@ -4,6 +4,7 @@ import type { Alert, Monitors, SummaryAlert } from '../notifications/alert.ts'
 import { fullNameOf, headlineOf, unreachedSubject } from '../notifications/summary.ts'
 import { releasedCauseFacts, releasedSms } from '../text/released-wording.ts'
 import { hasKeyword, wordingOf } from '../warnings/alerts.ts'
+import { andMore } from '../warnings/summary.ts'
 import { causeOf, codeOf, codeToAcknowledge, compose, nameOf, type Piece, type SmsText } from './fit-text.ts'
 import { tidy } from './room.ts'
 import { selfAlertText, selfRecoveryText } from './self-alert-text.ts'
@@ -74,7 +75,7 @@ export function composeSms(given: Alert, linkRoom = 0): SmsText {
     case 'warning':
     case 'warning_cleared': {
       const word = alert.type === 'warning' ? 'WARNING ' : 'CLEARED '
-      return compose([word, nameOf(alert), ': ', causeOf({ cause: alert.text })])
+      return compose([word, nameOf(alert), `${andMore(alert)}: `, causeOf({ cause: alert.text })])
     }
     case 'fault':
       // What is wrong and what that costs are worth more than the end of a long name.

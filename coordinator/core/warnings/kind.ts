@@ -52,6 +52,8 @@ export type Kind<Facts, Evidence = MonitorEvidence> = {
   spansMonitors?: true
   /** Warnings that share one of these servers are sent once per destination. Stored as `facts.servers`. */
   serversOf?(facts: Facts): string[]
+  /** Those that open together are one message to each destination (summary.ts). Only for monitors. */
+  isSummarized?: true
   /** A severe warning can escalate like an outage. */
   isSevere?(urgency: Urgency): boolean
   timing?: Timing

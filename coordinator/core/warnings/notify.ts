@@ -13,7 +13,7 @@ export const sendsWarnings = (setting: WarningChannels, channel: ChannelKind): b
   setting === 'all_channels' || (setting === 'free_channels' && !isPaid(channel))
 
 /** A severe warning can escalate like an outage. It opens no incident, so it does not affect uptime. */
-const isSevere = ({ kind, urgency, closed_ms }: Warning): boolean =>
+export const isSevere = ({ kind, urgency, closed_ms }: Warning): boolean =>
   kindOf(kind).isSevere?.(urgency) === true && closed_ms === null
 
 export type WarningSettings = { warnings: WarningChannels; severe_warnings_by_sms: boolean }
@@ -37,6 +37,15 @@ export const needsSms = (
 
 export const escalatesBy = (policy: { escalate_warnings: boolean } | null, warning: Warning): boolean =>
   policy?.escalate_warnings === true && isSevere(warning)
+
+/** Whether the first step gets the warning on this channel. It does if another escalates in its place. */
+export function isSentBy(
+  policy: WarningSettings & { escalate_warnings: boolean },
+  warning: Warning,
+  channel: ChannelKind,
+): boolean {
+  return escalatesBy(policy, warning) || sendsWarnings(policy.warnings, channel)
+}
 
 /** Recheck every five minutes, because a maintenance window can be ended early. */
 const afterMaintenanceMs = ({ ends_ms }: Maintenance, nowMs: number): number =>

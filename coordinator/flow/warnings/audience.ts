@@ -9,7 +9,11 @@ import type { Transaction } from '../context.ts'
 import { operatorsOf } from '../notifications/operators.ts'
 
 /** `owner_id`: the customer or the team that the message is filed under. Null for the operator alone. */
-export type Recipient = Destination & { owner_id: string | null }
+export type Recipient = Destination & {
+  owner_id: string | null
+  /** An SMS that must stay within the owner's daily allowance. */
+  needs_allowance?: true
+}
 
 export type Audience = {
   /** Who is to get the opening now. */

@@ -5,7 +5,6 @@
  */
 
 import { uuidv7 } from '../../../common/runtime.ts'
-import { escalatesBy } from '../../core/warnings/notify.ts'
 import { reconcile, reviewTimes } from '../../core/warnings/reconcile.ts'
 import type { Warning } from '../../core/warnings/warning.ts'
 import { loadReviewedMonitors, type ReviewedMonitor } from '../../store/warnings/evidence.ts'
@@ -19,7 +18,7 @@ import { announceWarnings, warningsToReview } from '../../store/warnings/warning
 import type { Transaction } from '../context.ts'
 import type { Queue } from '../queues/queue.ts'
 import { applyReview } from './apply.ts'
-import { escalate, policyAudience } from './policy-audience.ts'
+import { escalate, policyAudience, shouldEscalate } from './policy-audience.ts'
 import type { Subject } from './send.ts'
 
 /** Large enough to amortize the commit, and small enough that an edit to a monitor does not wait long. */
@@ -60,7 +59,9 @@ async function review(tx: Transaction, monitor: ReviewedMonitor, known: Warning<
   const { sql, runtime } = tx
   const { customer_id, monitor_id, name, evidence, policy, now_ms } = monitor
   const reconciled = evidence === null ? known : reconcile('monitor', known, evidence, () => uuidv7(runtime))
-  const warnings = reconciled.map((warning) => ({ ...warning, escalates: escalatesBy(policy, warning) }))
+  const warnings: Warning[] = []
+  for (const warning of reconciled)
+    warnings.push({ ...warning, escalates: await shouldEscalate(sql, monitor, warning) })
   const subject: Subject = {
     type: 'monitor',
     id: monitor_id,

@@ -3,16 +3,17 @@
 import { channelsWithoutAccount } from '../../channels/live-settings.ts'
 import { Recipients } from '../../core/alerting/recipients.ts'
 import { kindOf } from '../../core/warnings/kinds.ts'
-import { needsSms, sendsWarnings } from '../../core/warnings/notify.ts'
+import { escalatesBy, isSentBy, needsSms } from '../../core/warnings/notify.ts'
 import type { Warning } from '../../core/warnings/warning.ts'
 import { openWarningEscalation } from '../../store/alerting/reviews.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { smsLeftForWarnings } from '../../store/notifications/sms-allowance.ts'
 import type { ReviewedMonitor, ReviewedPolicy } from '../../store/warnings/evidence.ts'
-import { isSentForOtherMonitor } from '../../store/warnings/notifications.ts'
+import { isOtherEscalating, isSentForOtherMonitor } from '../../store/warnings/notifications.ts'
 import {
   isOpenForOtherMonitor,
   isServerSentByPolicy,
+  lockSharedWarnings,
   readWarnedAddresses,
   type ServerWarning,
 } from '../../store/warnings/same-server.ts'
@@ -34,6 +35,18 @@ export const policyAudience = (tx: Transaction, monitor: ReviewedMonitor, warnin
     )
   },
 })
+
+/** Of summarized warnings that open together, only the first does. The others are sent as a summary. */
+export async function shouldEscalate(
+  sql: Sql,
+  { policy }: ReviewedMonitor,
+  warning: Warning,
+): Promise<boolean> {
+  if (policy === null || !escalatesBy(policy, warning)) return false
+  if (warning.escalates || !kindOf(warning.kind).isSummarized) return true
+  await lockSharedWarnings(sql)
+  return !(await isOtherEscalating(sql, warning, policy))
+}
 
 /** The engine sends the opening. The sender sends the end, to those whom the engine has reached. */
 export async function escalate(
@@ -58,7 +71,7 @@ async function recipientsOf({ sql, settings }: Transaction, monitor: ReviewedMon
   const first = new Recipients({ ...(await readPeople(sql, owner_id, [policy])), now_ms })
     .first(policy)
     .map((recipient) => ({ ...recipient, owner_id }))
-  const chosen = first.filter(({ channel }) => sendsWarnings(policy.warnings, channel))
+  const chosen = first.filter(({ channel }) => isSentBy(policy, warning, channel))
   const phones = needsSms(policy, warning, chosen, channelsWithoutAccount(settings))
     ? first.filter(({ channel }) => channel === 'sms')
     : []
@@ -67,6 +80,9 @@ async function recipientsOf({ sql, settings }: Transaction, monitor: ReviewedMon
   const warned = shared === null ? new Set() : await readWarnedAddresses(sql, shared)
   const isNew = ({ address }: { address: string }) => !warned.has(address)
   if (!phones.some(isNew)) return phones.length > 0 ? [] : chosen.filter(isNew)
+  // The allowance is checked once for the whole summary.
+  if (kindOf(warning.kind).isSummarized)
+    return phones.filter(isNew).map((phone) => ({ ...phone, needs_allowance: true as const }))
   // Without any SMS left, the warning stays unsent, and is tried again with its hourly review.
   return phones.filter(isNew).slice(0, await smsLeftForWarnings(sql, owner_id))
 }

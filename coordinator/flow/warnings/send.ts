@@ -1,10 +1,13 @@
 /** The one sender of warnings: their opening, unless the alerting engine escalates them, and their end. */
 import { minuteMs } from '../../../common/durations.ts'
+import { uuidv7 } from '../../../common/runtime.ts'
 import { alertOf, type NamedSubject } from '../../core/warnings/alerts.ts'
 import type { Situation } from '../../core/warnings/evidence.ts'
 import { kindOf, ownKindOf } from '../../core/warnings/kinds.ts'
-import { whatIsDue } from '../../core/warnings/notify.ts'
+import { isSevere, whatIsDue } from '../../core/warnings/notify.ts'
+import { endOfSummary } from '../../core/warnings/summary.ts'
 import type { Warning } from '../../core/warnings/warning.ts'
+import { insertGathered, leaveSummaries } from '../../store/warnings/gathered.ts'
 import { setNotified } from '../../store/warnings/warnings.ts'
 import type { Transaction } from '../context.ts'
 import { logIncidentEvent } from '../incidents/incident-log.ts'
@@ -44,10 +47,51 @@ export async function sendWarning(tx: Transaction, subject: Subject, warning: Wa
   const isSkipped = due.action === 'skip_clearing'
   const recipients = isSkipped ? [] : await (opens ? audience.toWarn() : warnedOf(tx, warning))
   if (opens && recipients.length === 0 && audience.asked !== 'once') return {}
-  await write(tx, subject, warning, recipients)
+  if (!kindOf(warning.kind).isSummarized) await write(tx, subject, warning, recipients)
+  else if (opens) await gather(tx, subject, warning, recipients)
+  else await writeSummarizedEnd(tx, subject, warning, recipients)
   if (warning.notified === opens) return {}
   await setNotified(tx.sql, warning.id, opens)
   return { is_changed: true }
+}
+
+function alertFor(ownerId: string | null, subject: Subject, warning: Warning) {
+  const { customer, situation } = subject
+  const alert = alertOf(warning, subject, situation)
+  return customer !== undefined && customer.id !== ownerId ? { ...alert, customer } : alert
+}
+
+/** Leaves the opening to summaries.ts. */
+async function gather(tx: Transaction, subject: Subject, warning: Warning, recipients: Recipient[]) {
+  const rows = recipients.map(({ owner_id, needs_allowance = false, ...destination }) => ({
+    ...destination,
+    id: uuidv7(tx.runtime),
+    customer_id: owner_id,
+    about_id: subject.owner_id,
+    finding_id: warning.id,
+    alert: alertFor(owner_id, subject, warning),
+    is_severe: isSevere(warning),
+    needs_allowance,
+  }))
+  await insertGathered(tx.sql, warning.id, rows)
+}
+
+/** A summary has one end, with the last of its warnings. */
+async function writeSummarizedEnd(
+  tx: Transaction,
+  subject: Subject,
+  warning: Warning,
+  recipients: Recipient[],
+) {
+  const summaries = await leaveSummaries(tx.sql, warning.id)
+  const warnedAlone = recipients.filter((to) => !summaries.some(({ address }) => address === to.address))
+  await write(tx, subject, warning, warnedAlone)
+  for (const { address, opening, is_last } of summaries) {
+    const to = recipients.find((one) => one.address === address)
+    if (to === undefined || !is_last) continue
+    const alert = endOfSummary(opening)
+    await writeNotifications(tx, { customer_id: to.owner_id, id: null }, { kind: alert.type, alert }, [to])
+  }
 }
 
 async function write(
@@ -56,14 +100,12 @@ async function write(
   warning: Warning,
   recipients: Recipient[],
 ): Promise<void> {
-  const { customer, situation } = subject
-  const plain = alertOf(warning, subject, situation)
+  const { situation } = subject
   const concerned =
     warning.closed_ms === null ? ownKindOf(warning.kind)?.concerns?.(warning.facts) : undefined
   const incidentId = concerned?.incident_id ?? null
   for (const [owner_id, to] of Map.groupBy(recipients, (one) => one.owner_id)) {
-    const isOthers = customer !== undefined && customer.id !== owner_id
-    const alert = isOthers ? { ...plain, customer } : plain
+    const alert = alertFor(owner_id, subject, warning)
     const scope = { customer_id: owner_id, id: incidentId, finding_id: warning.id }
     await writeNotifications(tx, scope, { kind: alert.type, alert }, to)
     if (owner_id === null || incidentId === null) continue

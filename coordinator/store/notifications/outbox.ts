@@ -78,6 +78,17 @@ export async function carryNotifications(
   await announceNotifications(sql, added)
 }
 
+/** Logs a summary that has just been inserted for each of its other warnings. */
+export async function mergeGatheredWarnings(sql: Sql, messageId: string): Promise<void> {
+  await sql`
+    insert into pages (id, about_id, finding_id, merged_into, customer_id, kind, step, round, recipient,
+      contact_method_id, channel, address, text, created_at, due_at)
+    select g.id, g.about_id, g.finding_id, p.id, p.customer_id, p.kind, p.step, p.round, p.recipient,
+      p.contact_method_id, p.channel, p.address, p.text, p.created_at, p.due_at
+    from pages p join gathered_warnings g on g.message_id = p.id and g.finding_id <> p.finding_id
+    where p.id = ${messageId}`
+}
+
 export type ClaimedNotification = NewNotification &
   Pick<Tables['pages'], 'attempts'> &
   Narrowed<

@@ -53,6 +53,7 @@ function timesInUse(sql: Sql): TimeColumns[] {
       columns: ['since', 'pending_seen_at', 'gone_at'],
       where: sql`closed_at is null and coalesce(pending_seen_at, gone_at) is not null`,
     },
+    { table: 'gathered_warnings', columns: ['gathered_at'] },
     { table: 'fleet', columns: ['since_at', 'seen_at'] },
     { table: 'incidents', columns: ['last_good_at', 'since_at'], where: sql`resolved_at is null` },
     {

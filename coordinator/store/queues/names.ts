@@ -18,7 +18,7 @@ export const monitorName = nameIn('monitors')
 
 /** The address of a row in `table`, with the name of its customer if it has one. */
 export const addressIn =
-  (table: 'pages' | 'destination_states') =>
+  (table: 'pages' | 'destination_states' | 'contact_methods') =>
   (sql: Sql, id: Id): Part =>
     sql`(
     select concat(address, ' (' || ${customerName(sql, sql`named.customer_id`)} || ')')

@@ -1,6 +1,8 @@
+import { teamId } from '../../core/access/team.ts'
 import type { Destination } from '../../core/alerting/inputs.ts'
 import { keywordKinds } from '../../core/warnings/kinds.ts'
 import type { Opening } from '../../core/warnings/notify.ts'
+import { escalatesOnceMs } from '../../core/warnings/summary.ts'
 import type { Warning } from '../../core/warnings/warning.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
@@ -41,9 +43,11 @@ export const readOperatorOpenings = (sql: Sql, { id }: OfWarning) =>
 
 /** Cancels queued notifications. Returns true if somebody may already have been notified of the warning. */
 export async function cancelNotifications(sql: Sql, warning: OfWarning): Promise<boolean> {
+  // A summary is still needed for its other warnings.
   await sql`
     update pages set state = 'cancelled'
-    where finding_id = ${warning.id} and state = 'pending'`
+    where finding_id = ${warning.id} and state = 'pending' and merged_into is null
+      and facts->'summary' is null`
   return (await sql`select from ${openings(sql, warning)} limit 1`).length > 0
 }
 
@@ -58,6 +62,22 @@ export async function isSentForOtherMonitor(
     where f.customer_id = ${customer_id} and f.kind = ${kind} and f.key = ${key} and f.notified
       and f.monitor_id <> ${monitor_id}
       and coalesce(m.escalation_policy_id, ${teamPolicyOf(sql)}) = ${policyId}
+    limit 1`
+  return rows.length > 0
+}
+
+/** True if another warning of this kind, which opened at about the same time, escalates by the policy. */
+export async function isOtherEscalating(
+  sql: Sql,
+  { id, kind, opened_ms }: Warning,
+  policy: { id: string; customer_id: string },
+): Promise<boolean> {
+  const rows = await sql`
+    select from findings f join monitors m on m.customer_id = f.customer_id and m.id = f.monitor_id
+    where f.kind = ${kind} and f.escalates and f.closed_at is null and f.id <> ${id}
+      and ${policy.customer_id === teamId ? sql`true` : sql`f.customer_id = ${policy.customer_id}`}
+      and f.opened_at between ${opened_ms - escalatesOnceMs} and ${opened_ms + escalatesOnceMs}
+      and coalesce(m.escalation_policy_id, ${teamPolicyOf(sql)}) = ${policy.id}
     limit 1`
   return rows.length > 0
 }

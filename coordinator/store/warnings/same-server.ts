@@ -15,7 +15,7 @@ const others = (sql: Sql, { id, kind, servers, owner_id }: ServerWarning): Part 
     and ${owner_id === teamId ? sql`m.escalation_policy_id is null` : sql`f.customer_id = ${owner_id}`}`
 
 /** Keeps two coordinators from both sending the first warning. With one lock for all, none can deadlock. */
-async function lockServerWarnings(sql: Sql): Promise<void> {
+export async function lockSharedWarnings(sql: Sql): Promise<void> {
   await sql`select pg_advisory_xact_lock(hashtext('server warnings'))`
 }
 
@@ -24,11 +24,15 @@ async function lockServerWarnings(sql: Sql): Promise<void> {
  * an hour, or a broken destination would get one for each monitor.
  */
 export async function readWarnedAddresses(sql: Sql, warning: ServerWarning): Promise<Set<string>> {
-  await lockServerWarnings(sql)
+  await lockSharedWarnings(sql)
   const rows = await sql<Pick<Tables['pages'], 'address'>[]>`
-    select distinct address from pages
-    where finding_id = any(array(select f.id from ${others(sql, warning)} and f.notified))
-      and customer_id = ${warning.owner_id}
+    with sent as (select f.id from ${others(sql, warning)} and f.notified)
+    select address from gathered_warnings
+    where finding_id = any(array(select id from sent)) and customer_id = ${warning.owner_id}
+      and due_at is not null
+    union
+    select address from pages
+    where finding_id = any(array(select id from sent)) and customer_id = ${warning.owner_id}
       and (${isOpening(sql)} or state = 'failed' and created_at > now() - interval '1 hour')`
   return new Set(rows.map(({ address }) => address))
 }
@@ -38,7 +42,7 @@ export async function isServerSentByPolicy(
   warning: ServerWarning,
   policyId: string,
 ): Promise<boolean> {
-  await lockServerWarnings(sql)
+  await lockSharedWarnings(sql)
   const rows = await sql`
     select from ${others(sql, warning)} and f.notified
       and coalesce(m.escalation_policy_id, ${teamPolicyOf(sql)}) = ${policyId}

@@ -127,6 +127,23 @@ export const addItemTo: Record<string, AddItem> = {
     await sql`insert into finding_reviews (customer_id, monitor_id) values (${monitor.customerId}, ${monitor.id})`
     return ofMonitor(monitor, 'Review of warnings', name)
   },
+  async 'warning summaries'(sql, { customerId, id, contactId }, name) {
+    await sql`
+      with warning as (
+        insert into findings (customer_id, id, monitor_id, kind, key, urgency, facts, since, opened_at, flapping,
+          notified, closed_at, close_reason)
+        values (${customerId}, ${newId()}, ${id}, 'near_limit', '', 'normal', '{}', now(), now(), false, false,
+          now(), 'cleared')
+        returning id),
+      method as (
+        insert into contact_methods (customer_id, id, contact_id, kind, address)
+        values (${customerId}, ${newId()}, ${contactId}, 'ntfy', 'topic') returning *)
+      insert into gathered_warnings (customer_id, id, about_id, finding_id, contact_method_id, channel, address,
+        alert, is_severe, needs_allowance, due_at)
+      select customer_id, ${newId()}, customer_id, warning.id, method.id, kind, address, '{}', false, false, now()
+      from warning, method`
+    return { row: `old.customer_id = '${customerId}'`, name: `Summary of warnings for topic (${name})` }
+  },
   async reporters(sql, { customerId }, name) {
     const id = newId()
     await sql`insert into reporters (id, customer_id, name, review_at) values (${id}, ${customerId}, 'mx', now())`

@@ -162,7 +162,7 @@ test('the API filters, paginates, mutes and unmutes', async () => {
 test('the migration finds conditions that existed before it', async () => {
   const { monitor, report, findings } = await watchService(api)
   await report(withCertificate(10))
-  await api.admin`drop table findings, finding_reviews`
+  await api.admin`drop table findings, finding_reviews cascade`
   await api.admin`alter table escalation_policies drop column escalate_warnings`
   for (const name of ['0041-findings', '0049-escalating-warnings']) {
     const path = `../../../coordinator/store/migrations/${name}.sql`
