@@ -872,6 +872,7 @@ create table monitor_states (
   returned_late boolean not null default false,
   blocked uuid[] not null default '{}',
   failures jsonb not null default '[]',
+  failing_locations jsonb,
   primary key (customer_id, monitor_id),
   foreign key (customer_id, monitor_id) references monitors(customer_id, id)
 );
@@ -1063,6 +1064,7 @@ create table pending_spans (
   monitor_id uuid not null,
   start_at timestamptz not null,
   end_at timestamptz,
+  is_restart boolean not null default false,
   primary key (customer_id, monitor_id, start_at),
   foreign key (customer_id, monitor_id) references monitors(customer_id, id)
 );

@@ -550,6 +550,7 @@ export type Tables = {
     returned_late: boolean
     blocked: string[]
     failures: unknown
+    failing_locations: unknown
   }
   monitors: {
     customer_id: string
@@ -648,6 +649,7 @@ export type Tables = {
     monitor_id: string
     start_at: number
     end_at: number | null
+    is_restart: boolean
   }
   period_changes: {
     customer_id: string

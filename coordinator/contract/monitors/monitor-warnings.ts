@@ -19,14 +19,17 @@ export const MonitorWarning = Type.Object({
       "the monitor's domain fails (see `/domains`). `mail_loss`: the server keeps losing some of the " +
       'messages that it accepts. `responder_outdated`: the root key was replaced, and the responder has ' +
       'not replied under the new one. `sender_failing`, `tls_failing`: DMARC or TLS reports show a new ' +
-      'failure. `reports_stopped`: they no longer arrive',
+      'failure. `reports_stopped`: they no longer arrive. `mail_rejected`: the server now and then ' +
+      'rejects or bounces a message. `location_failing`: some locations have been failing for an hour ' +
+      'while others pass. `failing_since_edit`: the monitor worked, but no test has passed since its ' +
+      'target was changed. `never_passed`: a new monitor is still pending after a day',
     'route_failing',
   ),
   urgency: field(
     oneOf(...urgencies),
     'How urgent it is. An expiring certificate is `high` for its last 3 days and `highest` on its last ' +
       'day. A deliverability problem is `high` if it is severe: large providers reject mail because of it. ' +
-      'Lost mail is always `high`',
+      '`mail_loss`, `mail_rejected` and `failing_since_edit` are always `high`',
     'normal',
   ),
   probe_id: ProbeId,

@@ -6,7 +6,7 @@ import { minuteMs } from '../../../common/durations.ts'
 import type { SentMessage } from './messages.ts'
 
 export const messagesConsidered = 150
-const runsMin = 3
+export const runsMin = 3
 /** The first finds heavy loss quickly, and the second light loss at all. */
 const thresholds = [
   { runs: runsMin, amongMessages: 20 },

@@ -116,7 +116,7 @@ const countOf = (messages: readonly SentMessage[]): LossCount => ({
 /** A domain may have any number of addresses over time. */
 const serversMax = 20
 
-function lossIn(messages: readonly SentMessage[], since_ms: number, known: Loss | null): Loss | null {
+export function lossIn(messages: readonly SentMessage[], since_ms: number, known: Loss | null): Loss | null {
   const last = messages.findLast(isLost)
   if (last === undefined || last.sent_ms === known?.last_ms) return known
   const counted = messages.slice(0, messages.indexOf(last) + 1)

@@ -1,5 +1,6 @@
 /** What the kinds of warning look at, for each type of subject. */
 
+import type { TestPlan } from '../../../common/wire/assignment.ts'
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { Trends } from '../aggregate-reports/trends.ts'
 import type { Location, Tally } from '../domains/tally.ts'
@@ -7,8 +8,10 @@ import type { SeenBlock } from '../evaluation/blocked.ts'
 import type { AwaitedRootKey } from '../evaluation/evidence.ts'
 import type { ProbeFact } from '../fleet/probe-fact.ts'
 import type { QuorumLoss } from '../fleet/quorum-loss.ts'
+import type { OfferedMail } from '../loss/rejections.ts'
 import type { Loss } from '../loss/review.ts'
 import type { SeenCertificate } from '../monitors/certificates.ts'
+import type { FailingLocations } from '../monitors/failing-locations.ts'
 import type { CheckedRoute } from '../monitors/mail-routes.ts'
 import type { ChannelKind } from '../notifications/channels.ts'
 import type { BuiltInStatus } from '../operations/built-in.ts'
@@ -50,9 +53,25 @@ export type AggregateReportEvidence = {
   listened_ms: number | null
 }
 
+/** A monitor whose present target has not passed a test yet. */
+export type Pending = {
+  monitor_id: string
+  /** Since when it has been running without a pass. Further edits do not move this. */
+  since_ms: number
+  /** With any cause but `new`, it has worked before. */
+  cause: 'new' | 'edit' | 'forward_mailbox'
+  time_to_alert_ms: number
+}
+
 /** What is known about one monitor's present target. */
 export type MonitorEvidence = Situation & {
   is_service?: boolean
+  /** For wording a failed test. */
+  settings?: Pick<TestPlan, 'kind' | 'timeout_s'>
+  pending?: Pending | undefined
+  failing_locations?: FailingLocations | null
+  /** The probes that have an open fault. */
+  troubled_probes?: readonly string[]
   tests: readonly (Location & TestOutcome & { finished_ms: number })[]
   certificates: readonly SeenCertificate[]
   routes: readonly CheckedRoute[]
@@ -60,6 +79,8 @@ export type MonitorEvidence = Situation & {
   junk: readonly JunkLocation[]
   /** Set while the server keeps losing mail. */
   loss?: Loss | undefined
+  /** Set if the server has recently rejected several messages, and the monitor has no incident. */
+  offered?: OfferedMail | undefined
   awaited_root_key?: AwaitedRootKey | null
   /** The checks of its domain and of its own messages; null if it sends no mail. */
   domain: { name: string; tallies: readonly Tally[] } | null

@@ -56,6 +56,10 @@ export type Kind<Facts, Evidence = MonitorEvidence> = {
   isSummarized?: true
   /** A severe warning can escalate like an outage. */
   isSevere?(urgency: Urgency): boolean
+  /** It is sent by neither SMS nor voice, whatever the policy says. */
+  isNeverPaid?: true
+  /** It lasts until the monitor's first pass, so neither a failed test nor another target changes it. */
+  awaitsPass?: true
   timing?: Timing
   /** For a condition that cannot wait as long as `timing` says. */
   opensWithinMs?(facts: Facts): number | undefined

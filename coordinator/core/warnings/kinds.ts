@@ -16,9 +16,13 @@ import { silentMonitors } from './kinds/installation/silence.ts'
 import { smsExceeded } from './kinds/installation/sms-exceeded.ts'
 import { certificateExpires } from './kinds/monitor/certificate-expires.ts'
 import { deliverabilityKinds } from './kinds/monitor/deliverability.ts'
+import { failingSinceEdit } from './kinds/monitor/failing-since-edit.ts'
 import { filedAsJunk } from './kinds/monitor/filed-as-junk.ts'
+import { locationFailing } from './kinds/monitor/location-failing.ts'
 import { mailLoss } from './kinds/monitor/mail-loss.ts'
+import { mailRejected } from './kinds/monitor/mail-rejected.ts'
 import { nearLimit } from './kinds/monitor/near-limit.ts'
+import { neverPassed } from './kinds/monitor/never-passed.ts'
 import { oauthRejected } from './kinds/monitor/oauth-rejected.ts'
 import { reportsStopped } from './kinds/monitor/reports-stopped.ts'
 import { responderOutdated } from './kinds/monitor/responder-outdated.ts'
@@ -47,7 +51,11 @@ type KindAbout<S extends SubjectType> = S extends OwnSubject
 const bySubject = {
   // In the order of a monitor's `notices`.
   monitor: {
+    failing_since_edit: failingSinceEdit,
+    never_passed: neverPassed,
     mail_loss: mailLoss,
+    mail_rejected: mailRejected,
+    location_failing: locationFailing,
     sender_blocked: senderBlocked,
     filed_as_junk: filedAsJunk,
     route_failing: routeFailing,
@@ -134,6 +142,8 @@ export const timingOf = (name: WarningKind): Timing => kindOf(name).timing ?? us
 /** The kinds that are sent as MAILSCOUT FAULT, and those that have a keyword of their own. */
 export const faultKinds = warningKinds.filter((name) => ownKindOf(name) && !ownKindOf(name)?.wording)
 export const keywordKinds = warningKinds.filter((name) => ownKindOf(name)?.wording)
+
+export const kindsAwaitingPass = warningKinds.filter((name) => kindOf(name).awaitsPass)
 
 const ofMonitors: Kind<object>[] = Object.values(bySubject.monitor)
 

@@ -44,6 +44,7 @@ export function isSentBy(
   warning: Warning,
   channel: ChannelKind,
 ): boolean {
+  if (kindOf(warning.kind).isNeverPaid && isPaid(channel)) return false
   return escalatesBy(policy, warning) || sendsWarnings(policy.warnings, channel)
 }
 

@@ -4,10 +4,13 @@
  *   claim and lock ─► read all votes ─► core decides on each ─► incidents and jobs ─► commit
  */
 
+import { sendsMail } from '../../../common/monitor-types/kinds.ts'
 import { evaluate, isSteadilyUp } from '../../core/evaluation/evaluate.ts'
 import type { Evaluation, VoteView } from '../../core/evaluation/evidence.ts'
 import { steadilyDownUntilMs } from '../../core/evaluation/long-outage.ts'
 import { isPass } from '../../core/evaluation/verdict.ts'
+import { hasPassAfterRejection } from '../../core/loss/rejections.ts'
+import { followFailingLocations } from '../../core/monitors/failing-locations.ts'
 import { announceAll } from '../../store/db/announce.ts'
 import type { OfMonitor } from '../../store/db/batch.ts'
 import { readMonitors, type SavedEvaluation, saveEvaluations } from '../../store/incidents/evaluation.ts'
@@ -71,11 +74,20 @@ export async function evaluateMonitors(tx: Transaction, claimed: readonly OfMoni
 function toSave(evaluated: Evaluated, incidentId: string | null): SavedEvaluation {
   const { monitor, evidence, state, awaiting_proof, wake_ms } = evaluated
   const downUntilMs = steadilyDownUntilMs(state, monitor.rules, evidence, monitor.now_ms)
+  const failingLocations = followFailingLocations(
+    monitor.failing_locations,
+    state,
+    monitor.rules,
+    evidence,
+    monitor.now_ms,
+  )
   return {
     monitor,
     state,
     incidentId,
-    quiet: downUntilMs !== null || isSteadilyUp(state),
+    quiet: downUntilMs !== null || (isSteadilyUp(state) && failingLocations === null),
+    failingLocations,
+    suggestsWarning: sendsMail(monitor.kind) && incidentId === null && hasPassAfterRejection(evidence),
     awaitingSelfCheck: awaiting_proof,
     evaluateAtMs: downUntilMs ?? wake_ms,
   }

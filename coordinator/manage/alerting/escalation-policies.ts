@@ -20,7 +20,7 @@ import {
 import { reviewAfterEdit } from '../../store/alerting/reviews.ts'
 import { lockSchedules } from '../../store/alerting/schedules.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import { requestReviews } from '../../store/warnings/reviews.ts'
+import { requestReviewsOfOpen } from '../../store/warnings/reviews.ts'
 import { takeExternalId } from '../access/identifiers.ts'
 import { withinLimits } from '../access/limits.ts'
 import { requireOwner } from '../access/team.ts'
@@ -82,7 +82,7 @@ export async function changePolicy(
   await replaceEscalationPolicy(sql, policy)
   const monitorIds = await monitorIdsWithPolicy(sql, policy.customer_id, id)
   await reviewAfterEdit(sql, policy.customer_id)
-  await requestReviews(sql, { ifOpen: monitorIds })
+  await requestReviewsOfOpen(sql, monitorIds)
   await audit(tx, actor, 'escalation_policy.change', policy, change)
   return found(await findEscalationPolicy(tx.sql, policy.customer_id, policy.id), 'escalation policy')
 }

@@ -5,6 +5,7 @@ import { type MonitorSettings, settingsOf } from '../../contract/monitors/monito
 import { isPaused } from '../../core/evaluation/evaluate.ts'
 import type { MonitorRules, MonitorState } from '../../core/evaluation/evidence.ts'
 import { delayedAfterMs } from '../../core/evaluation/past-outage.ts'
+import type { FailingLocations } from '../../core/monitors/failing-locations.ts'
 import { monitorTable, type OfMonitor } from '../db/batch.ts'
 import type { Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
@@ -25,7 +26,7 @@ export type ClaimedMonitor = Pick<
 > &
   Pick<Tables['monitors'], 'name' | 'mail_system_id' | 'generation'> &
   Pick<TestPlan, 'kind' | 'target'> &
-  Narrowed<Tables['monitor_states'], { state: MonitorState }> & {
+  Narrowed<Tables['monitor_states'], { state: MonitorState; failing_locations: FailingLocations | null }> & {
     system_name: string | null
     target_domain: string
     /** The port of the tested service. Null for monitors that send a message. */
@@ -64,7 +65,7 @@ export async function readMonitors(sql: Sql, monitors: readonly OfMonitor[]): Pr
     select s.customer_id, s.monitor_id, ${targetDomain(sql)} as target_domain,
       ${servicePort(sql, sql`m.kind`, sql`m.target`)} as port, m.generation, m.target_generation, s.state,
       s.decision, s.incident_id, s.returned_late, (select clock_timestamp()) as now_ms,
-      ${systemName(sql)} as system_name,
+      ${systemName(sql)} as system_name, s.failing_locations,
       -- Results that waited long for evaluation count as delayed, like those that waited for a coordinator.
       least(s.late_since, case when s.judge_at < now() - ${delayedAfterMs} * interval '1 millisecond'
         then s.judge_at - m.timeout_s * interval '1 second' end) as late_since_ms,
@@ -85,6 +86,9 @@ export type SavedEvaluation = {
   quiet: boolean
   /** While it is down: how each location fails (core/incidents/failure-change.ts). */
   failures?: string[]
+  failingLocations?: FailingLocations | null
+  /** Its tests call for a review of its warnings. */
+  suggestsWarning?: boolean
   awaitingSelfCheck: string[]
   evaluateAtMs: number | null
 }
@@ -92,21 +96,22 @@ export type SavedEvaluation = {
 /** Saves the states for the next evaluation, and the columns that other code queries. */
 export async function saveEvaluations(sql: Sql, all: readonly SavedEvaluation[]): Promise<void> {
   const rows = all.map(
-    ({ monitor, state, incidentId, quiet, failures, awaitingSelfCheck, evaluateAtMs }) => ({
+    ({ monitor, state, incidentId, quiet, failures, failingLocations, awaitingSelfCheck, evaluateAtMs }) => ({
       customer_id: monitor.customer_id,
       monitor_id: monitor.monitor_id,
       state,
       incident_id: incidentId,
       quiet,
       failures: failures ?? [],
+      failing_locations: failingLocations ?? null,
       awaiting_proof: awaitingSelfCheck,
       blocked: Object.keys(state.blocked),
       evaluate_ms: evaluateAtMs,
       late_since_ms: state.late === null ? null : monitor.late_since_ms,
     }),
   )
-  const monitorsWhere = (test: (before: MonitorState, now: MonitorState) => boolean) =>
-    all.flatMap(({ monitor, state }) => (test(monitor.state, state) ? monitor : []))
+  const monitorsWhere = (test: (saved: SavedEvaluation) => boolean) =>
+    all.filter(test).map(({ monitor }) => monitor)
   await sql`
     update monitor_states s set state = e.state, decision = e.state->>'decision',
       decision_reason = e.state->>'reason',
@@ -114,24 +119,34 @@ export async function saveEvaluations(sql: Sql, all: readonly SavedEvaluation[])
       incident_id = e.incident_id, quiet = e.quiet, awaiting_proof = e.awaiting_proof, blocked = e.blocked,
       judge_at = to_timestamp(e.evaluate_ms / 1000), judged_at = now(), returned_late = false,
       late_since = to_timestamp(e.late_since_ms / 1000), failures = e.failures,
+      failing_locations = e.failing_locations,
       watched_since = coalesce(watched_since, case when (e.state->>'watched')::boolean then now() end)
     from jsonb_to_recordset(${sql.json(rows)}) as e (customer_id uuid, monitor_id uuid, state jsonb,
       incident_id uuid, quiet boolean, awaiting_proof uuid[], blocked uuid[], evaluate_ms float8,
-      late_since_ms float8, failures jsonb)
+      late_since_ms float8, failures jsonb, failing_locations jsonb)
     where s.customer_id = e.customer_id and s.monitor_id = e.monitor_id`
   await endPending(
     sql,
-    monitorsWhere((before, now) => now.watched && !before.watched),
+    monitorsWhere(({ monitor, state }) => state.watched && !monitor.state.watched),
   )
-  await requestReviews(sql, {
-    ifOpen: [],
-    suspected: monitorsWhere(
-      (before, now) => !isDeepStrictEqual(shownAsWarnings(now), shownAsWarnings(before)),
-    ),
-  })
+  await requestReviews(sql, { ifOpen: [], suspected: monitorsWhere(needsWarningReview) })
 }
 
-const shownAsWarnings = (state: MonitorState) => ({
+const needsWarningReview = ({
+  monitor,
+  state,
+  failingLocations,
+  suggestsWarning,
+}: SavedEvaluation): boolean =>
+  suggestsWarning ||
+  !isDeepStrictEqual(
+    shownAsWarnings(state, failingLocations),
+    shownAsWarnings(monitor.state, monitor.failing_locations),
+  )
+
+const shownAsWarnings = (state: MonitorState, failing?: FailingLocations | null) => ({
+  pending_since_ms: state.watched || isPaused(state) ? null : state.decision_since_ms,
+  failing: failing?.lasting ?? [],
   blocked: state.blocked,
   awaited_root_key: isPaused(state) ? undefined : state.awaited_root_key,
 })

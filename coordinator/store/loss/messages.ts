@@ -1,5 +1,5 @@
-/** The messages that a monitor's server has accepted, and what became of them. */
-import type { ResultDetail } from '../../../common/wire/results.ts'
+/** The messages that a monitor has sent, and what became of them. */
+import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { SentMessage } from '../../core/loss/messages.ts'
 import { type Contacted, serverOf } from '../../core/monitors/servers.ts'
 import { clockCorrection } from '../db/clock.ts'
@@ -11,24 +11,26 @@ import { domainMxOf } from '../incidents/servers.ts'
 import { ofTarget } from '../monitors/monitor-columns.ts'
 import type { OfMonitor } from '../warnings/reviews.ts'
 
-export type StoredMessage = SentMessage & { detail: ResultDetail }
+export type StoredMessage = SentMessage & { outcome: Outcome; detail: ResultDetail }
 
-/** The newest `count` to the present target, oldest first. */
+/** The newest `count` to the present target that passed or had one of these `failures`, oldest first. */
 export async function readSentMessages(
   sql: Sql,
   { customer_id, monitor_id, target_generation }: ClaimedMonitor,
   count: number,
+  failures: readonly Outcome[] = ['timeout'],
 ): Promise<StoredMessage[]> {
-  const accepted = sql`r.outcome in ('ok', 'slow', 'timeout')
+  const wanted = sql`r.outcome = any(${['ok', 'slow', ...failures]}::text[])
     and ${ofTarget(sql, sql`r`, sql`${target_generation}`)}`
   const [rows, targets] = await Promise.all([
     sql<Omit<StoredMessage, 'mx' | 'server' | 'server_name'>[]>`
-      select r.id as test_id, r.probe_id, r.region, r.detail, coalesce(r.rtt_ms, late.rtt_ms) as rtt_ms,
+      select r.id as test_id, r.probe_id, r.region, r.outcome, r.detail,
+        coalesce(r.rtt_ms, late.rtt_ms) as rtt_ms,
         least(r.started_at + ${clockCorrection(sql, 'r')}, r.ingested_at) as sent_ms,
-        case when r.outcome <> 'timeout' or late.rtt_ms is not null then 'arrived' else coalesce((
+        case when r.outcome in ('ok', 'slow') or late.rtt_ms is not null then 'arrived' else coalesce((
           select status from missing_messages where customer_id = r.customer_id and test_id = r.id),
           'unverified') end as status
-      from ${latestOfMonitor(sql, { customer_id, id: monitor_id }, count, accepted)} r
+      from ${latestOfMonitor(sql, { customer_id, id: monitor_id }, count, wanted)} r
       left join lateral (
         select rtt_ms from late_returns
         where r.outcome = 'timeout' and customer_id = r.customer_id and test_id = r.id offset 0) late on true

@@ -5,12 +5,14 @@ import { isService } from '../../../common/monitor-types/kinds.ts'
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import type { MonitorIdentifiers } from '../../core/access/identifiers.ts'
 import { initialMonitorState, type Mode } from '../../core/evaluation/evaluate.ts'
+import { setupMsMax } from '../../core/warnings/kinds/monitor/never-passed.ts'
 import { databaseNowMs } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
 import { linkDomains, unlinkDomain } from '../domains/links.ts'
 import type { Tables } from '../tables.ts'
+import { scheduleReviews } from '../warnings/reviews.ts'
 import { closeWarnings } from '../warnings/warnings.ts'
 import { identifierColumns, settingColumns } from './monitor-columns.ts'
 import { endPause, type MonitorKey } from './pauses.ts'
@@ -40,6 +42,10 @@ export async function insertMonitors(sql: Sql, monitors: StoredMonitor[]): Promi
     insert into monitor_states (customer_id, monitor_id, state, decision, decision_reason, decision_since)
     select customer_id, id, ${sql.json(state)}, ${state.decision}, ${state.reason}, ${state.decision_since_ms}
     from added`
+  await scheduleReviews(
+    sql,
+    monitors.map(({ customer_id, id }) => ({ customer_id, monitor_id: id, due_ms: nowMs + setupMsMax })),
+  )
   await insertRouteChecks(
     sql,
     monitors.filter(({ kind }) => kind === 'roundtrip' || isService(kind)),

@@ -21,10 +21,10 @@ export async function restartMonitors(sql: Sql, kind: Kind): Promise<RestartedSt
   await sql`delete from overdues where monitor_id in ${monitors}`
   // With NOT EXISTS, a table that was empty would be scanned once for each row that is added to it.
   await sql`
-    insert into pending_spans (customer_id, monitor_id, start_at)
-    select customer_id, monitor_id, now() from monitor_states
+    insert into pending_spans (customer_id, monitor_id, start_at, is_restart)
+    select customer_id, monitor_id, now(), true from monitor_states
     where monitor_id in ${monitors} and watched_since is not null
-    except select customer_id, monitor_id, now() from pending_spans where end_at is null`
+    except select customer_id, monitor_id, now(), true from pending_spans where end_at is null`
   return await sql<RestartedState[]>`
     select customer_id, monitor_id, incident_id, state from monitor_states
     where monitor_id in ${monitors} for update`
@@ -41,7 +41,8 @@ export async function savePendingStates(
         decision_reason = given.state->>'reason',
         decision_since = to_timestamp((given.state->>'decision_since_ms')::float8 / 1000),
         blocked = array(select jsonb_object_keys(given.state->'blocked')::uuid), incident_id = null,
-        quiet = false, awaiting_proof = '{}', judge_at = null, late_since = null, returned_late = false
+        quiet = false, awaiting_proof = '{}', judge_at = null, late_since = null, returned_late = false,
+        failing_locations = null
       from jsonb_to_recordset(${sql.json(monitors)}) as given (customer_id uuid, monitor_id uuid, state jsonb)
       where s.customer_id = given.customer_id and s.monitor_id = given.monitor_id
       returning s.customer_id, s.monitor_id)

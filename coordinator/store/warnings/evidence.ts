@@ -1,18 +1,22 @@
 /** Loads what a review needs, for many monitors in a fixed number of statements. */
 
-import { isService } from '../../../common/monitor-types/kinds.ts'
+import { isService, sendsMail } from '../../../common/monitor-types/kinds.ts'
 import type { EscalationPolicy } from '../../core/alerting/escalation.ts'
 import type { AwaitedRootKey, MonitorState } from '../../core/evaluation/evidence.ts'
 import { certificatesSeen } from '../../core/monitors/certificates.ts'
+import type { FailingLocations } from '../../core/monitors/failing-locations.ts'
 import type { Maintenance } from '../../core/monitors/maintenance.ts'
 import { isMailArriving, type MonitorEvidence } from '../../core/warnings/evidence.ts'
+import { faultKinds } from '../../core/warnings/kinds.ts'
 import type { WarningSettings } from '../../core/warnings/notify.ts'
+import { isOpen } from '../../core/warnings/reconcile.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import { reportsOfMonitors } from '../aggregate-reports/reviews.ts'
 import type { Sql } from '../db/connection.ts'
 import { domainsOfMonitors } from '../domains/links.ts'
 import { locationOf, newestResults } from '../history/result-rows.ts'
 import { isBackedOff } from '../history/results.ts'
+import { offeredMailOfMonitors } from '../loss/rejections.ts'
 import { lossOfMonitors } from '../loss/states.ts'
 import { blocksOfMonitors } from '../monitors/blocks.ts'
 import { junkOfMonitors } from '../monitors/junk-returns.ts'
@@ -20,7 +24,9 @@ import { routesOfMonitors } from '../monitors/mail-routes.ts'
 import { readMaintenanceOf } from '../monitors/maintenance.ts'
 import { ofTarget } from '../monitors/monitor-columns.ts'
 import type { Tables } from '../tables.ts'
+import { pendingOfMonitors } from './pending.ts'
 import type { OfMonitor } from './reviews.ts'
+import { installationWarningsToReview } from './warnings.ts'
 
 export type ReviewedPolicy = EscalationPolicy &
   Pick<Tables['escalation_policies'], 'escalate_warnings' | 'id' | 'customer_id' | keyof WarningSettings>
@@ -37,12 +43,14 @@ export type ReviewedMonitor = OfMonitor & {
 }
 
 type Row = OfMonitor &
-  Pick<Tables['monitors'], 'id' | 'name' | 'kind'> & {
+  Pick<Tables['monitors'], 'id' | 'name' | 'kind' | 'timeout_s'> & {
     customer_name: string
     policy: ReviewedMonitor['policy']
     port: number | null
     is_tested: boolean
     decision: string | null
+    has_incident: boolean
+    failing_locations: FailingLocations | null
     blocked: MonitorState['blocked']
     awaited_root_key: AwaitedRootKey | null
     now_ms: number
@@ -51,7 +59,8 @@ type Row = OfMonitor &
 export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Promise<ReviewedMonitor[]> {
   const monitors = await sql<Row[]>`
     select m.customer_id, m.id, m.id as monitor_id, m.name, m.kind, (m.target->>'port')::int as port,
-      m.deleted_at is null and m.pause is null as is_tested, s.decision,
+      m.deleted_at is null and m.pause is null as is_tested, s.decision, m.timeout_s,
+      s.incident_id is not null as has_incident, s.failing_locations,
       coalesce(s.state->'blocked', '{}') as blocked, s.state->'awaited_root_key' as awaited_root_key,
       clock_timestamp() as now_ms, (
         select jsonb_build_object('id', id, 'customer_id', customer_id, 'warnings', warnings, 'steps', steps,
@@ -74,12 +83,23 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
     lossOfMonitors(sql, monitorIds),
     reportsOfMonitors(sql, monitorIds),
   ])
+  const tested = monitors.filter(({ is_tested }) => is_tested)
+  const [pending, offered, troubled_probes] = await Promise.all([
+    pendingOfMonitors(sql, tested.filter(isPending)),
+    offeredMailOfMonitors(sql, tested.filter(isDeliveringMail)),
+    tested.some(({ failing_locations }) => failing_locations !== null) ? listTroubledProbes(sql) : [],
+  ])
   return monitors.map((monitor) => {
     const { customer_id, monitor_id, name, customer_name, policy, kind, port, is_tested, now_ms } = monitor
     const latest = { tests: tests.get(monitor_id) ?? [], routes: routes.get(monitor_id) ?? [] }
     const evidence = {
       ...latest,
       is_service: isService(kind),
+      settings: { kind, timeout_s: monitor.timeout_s },
+      pending: pending.get(monitor_id),
+      failing_locations: monitor.failing_locations,
+      troubled_probes,
+      offered: offered.get(monitor_id),
       certificates: certificatesSeen(latest, port),
       blocks: blocks.get(monitor_id) ?? [],
       junk: junk.get(monitor_id) ?? [],
@@ -102,6 +122,16 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
       evidence: is_tested ? evidence : null,
     }
   })
+}
+
+const isPending = ({ decision }: Row): boolean => decision === 'pending'
+const isDeliveringMail = (row: Row): boolean => sendsMail(row.kind) && !isPending(row) && !row.has_incident
+
+async function listTroubledProbes(sql: Sql): Promise<string[]> {
+  const warnings = await installationWarningsToReview(sql, 'probe')
+  return warnings
+    .filter((warning) => isOpen(warning) && faultKinds.includes(warning.kind))
+    .flatMap(({ subject_id }) => subject_id ?? [])
 }
 
 async function latestTests(sql: Sql, monitorIds: string[]) {

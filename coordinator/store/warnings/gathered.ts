@@ -63,11 +63,10 @@ const waitsFor = (sql: Sql, { customer_id, address }: DueSummary): Part =>
 const itsWarning = (sql: Sql, condition: Part): Part =>
   sql`(select ${condition} from findings f where f.customer_id = g.about_id and f.id = g.finding_id)`
 
-/** Drops those that have closed or been muted while they waited. */
+/** Drops those that have closed or been muted while they waited. One that flaps would reopen unsent. */
 export async function dropOutdated(sql: Sql, to: DueSummary): Promise<void> {
-  await sql`
-    delete from gathered_warnings g
-    where ${waitsFor(sql, to)} and ${itsWarning(sql, sql`coalesce(f.closed_at, f.muted_at) is not null`)}`
+  const isOutdated = sql`f.muted_at is not null or f.closed_at is not null and not f.flapping`
+  await sql`delete from gathered_warnings g where ${waitsFor(sql, to)} and ${itsWarning(sql, isOutdated)}`
 }
 
 export async function readWaiting(sql: Sql, to: DueSummary) {

@@ -74,7 +74,7 @@ export async function isOtherEscalating(
 ): Promise<boolean> {
   const rows = await sql`
     select from findings f join monitors m on m.customer_id = f.customer_id and m.id = f.monitor_id
-    where f.kind = ${kind} and f.escalates and f.closed_at is null and f.id <> ${id}
+    where f.kind = ${kind} and f.escalates and f.closed_at is null and f.notified and f.id <> ${id}
       and ${policy.customer_id === teamId ? sql`true` : sql`f.customer_id = ${policy.customer_id}`}
       and f.opened_at between ${opened_ms - escalatesOnceMs} and ${opened_ms + escalatesOnceMs}
       and coalesce(m.escalation_policy_id, ${teamPolicyOf(sql)}) = ${policy.id}

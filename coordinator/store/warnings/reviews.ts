@@ -1,4 +1,6 @@
 /** The queue of monitors whose warnings must be reviewed. A monitor with nothing to report has no row. */
+
+import { kindsAwaitingPass } from '../../core/warnings/kinds.ts'
 import type { Sql } from '../db/connection.ts'
 import type { DueRows, Selection } from '../queues/due-rows.ts'
 import { monitorName } from '../queues/names.ts'
@@ -22,8 +24,8 @@ export async function requestReview(sql: Sql, { customer_id, monitor_id }: OfMon
 }
 
 /**
- * Requests a review of the `suspected` monitors, and of those in `ifOpen` that have an open warning. For
- * healthy monitors it only reads one small index.
+ * Requests a review of the `suspected` monitors, and of those in `ifOpen` that have an open warning which a
+ * result can change. For healthy monitors it only reads one small index.
  */
 export async function requestReviews(
   sql: Sql,
@@ -34,9 +36,18 @@ export async function requestReviews(
     insert into finding_reviews (customer_id, monitor_id)
     select customer_id, monitor_id from findings
     where monitor_id = any(${`{${ifOpen.join(',')}}`}::uuid[]) and closed_at is null
+      and kind <> all(${kindsAwaitingPass}::text[])
     union
     select * from unnest(${suspected.map(({ customer_id }) => customer_id)}::uuid[],
       ${idsOf(suspected)}::uuid[])`
+}
+
+/** For a change in who is notified, which concerns open warnings of any kind. */
+export async function requestReviewsOfOpen(sql: Sql, monitorIds: readonly string[]): Promise<void> {
+  await sql`
+    insert into finding_reviews (customer_id, monitor_id)
+    select distinct customer_id, monitor_id from findings
+    where monitor_id = any(${[...monitorIds]}::uuid[]) and closed_at is null`
 }
 
 /**

@@ -2,7 +2,13 @@
 
 import { storable } from '../../../common/storable.ts'
 import type { SubjectType } from '../../core/warnings/evidence.ts'
-import { kindsAbout, subjectOf, timingOf, warningKinds } from '../../core/warnings/kinds.ts'
+import {
+  kindsAbout,
+  kindsAwaitingPass,
+  subjectOf,
+  timingOf,
+  warningKinds,
+} from '../../core/warnings/kinds.ts'
 import type { CloseReason, Warning } from '../../core/warnings/warning.ts'
 import { reviewSubjects } from '../alerting/reviews.ts'
 import { announceAll, type Channels } from '../db/announce.ts'
@@ -136,16 +142,17 @@ export async function closeWarningsOf(
   reason: CloseReason,
 ): Promise<number> {
   if (ids.length === 0) return 0
+  const kept = reason === 'target_changed' ? kindsAwaitingPass : []
   const closed = await sql<Announced[]>`
     update findings f set closed_at = now(), close_reason = ${reason}
     where ${sql(subjectColumns[subject])} = any(${[...ids]}::uuid[]) and closed_at is null
-      and ${isAbout(sql, [subject])}
+      and ${isAbout(sql, [subject])} and f.kind <> all(${kept}::text[])
     returning customer_id, id, kind, ${subjectId(sql)}`
   await announceWarnings(sql, closed)
   return closed.length
 }
 
-/** Closes all open warnings of a monitor, and asks for the review. */
+/** Closes the open warnings of a monitor, and asks for the review. */
 export async function closeWarnings(sql: Sql, monitor: OfMonitor, reason: CloseReason): Promise<void> {
   await settleLosses(sql, monitor)
   if ((await closeWarningsOf(sql, 'monitor', [monitor.monitor_id], reason)) > 0)

@@ -72,7 +72,8 @@ describe('a warning', () => {
     expect(await findings()).toMatchObject([{ state: 'closed', close_reason }])
     await monitor.reviewWarnings()
     expect(await findings()).toMatchObject([{ state: 'closed', close_reason }])
-    expect(await reviewsOf(monitor)).toEqual([])
+    // With a new target it is pending, which gets a warning in time.
+    expect(await reviewsOf(monitor)).toHaveLength(close_reason === 'target_changed' ? 1 : 0)
   })
 
   test('is removed 90 days after it closed, and with its customer', async () => {
@@ -92,6 +93,8 @@ describe('a warning', () => {
 describe('the review', () => {
   test('is not requested by healthy results, and is scheduled for when a certificate needs it', async () => {
     const { monitor, report, see, findings } = await watchService(api)
+    // A new monitor has a review scheduled, in case it never passes.
+    await monitor.reviewWarnings('forced')
     await report(withCertificate(60))
     expect(await reviewsOf(monitor)).toEqual([])
     const detail = withCertificate(22)

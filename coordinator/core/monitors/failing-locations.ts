@@ -1,0 +1,59 @@
+/**
+ * Follows the locations that fail while the monitor is not down. The status cannot show how long that has
+ * lasted: with a failure that lacks its self-check, it alternates between `up` and `suspected`.
+ */
+import { hourMs } from '../../../common/durations.ts'
+import { applyVerdicts } from '../evaluation/counting.ts'
+import { isPaused } from '../evaluation/evaluate.ts'
+import type { Evidence, Location, Moment, MonitorRules, MonitorState } from '../evaluation/evidence.ts'
+import { withoutSkippedLogins } from '../evaluation/logins.ts'
+import { isOffline } from '../evaluation/presence.ts'
+import { isPass } from '../evaluation/verdict.ts'
+import { isStale, plannedOf, sawFailure } from '../evaluation/votes.ts'
+
+/** `is_proven`: its probe has passed the self-check. Otherwise nothing speaks for or against the probe. */
+export type FailingLocation = { probe_id: string; is_proven: boolean }
+
+export type FailingLocations = {
+  /** Since then, some location has always been failing. */
+  since_ms: number
+  /** Those that fail now. Empty until that has lasted long enough for a warning. */
+  lasting: FailingLocation[]
+}
+
+const warnAfterMs = hourMs
+
+const passes = ({ tests: [newest] }: Evidence['locations'][number]): boolean =>
+  newest !== undefined && isPass(newest.outcome)
+
+/** `state` is the result of evaluating `evidence`. */
+export function followFailingLocations(
+  before: FailingLocations | null,
+  state: MonitorState,
+  rules: MonitorRules,
+  evidence: Evidence,
+  nowMs: number,
+): FailingLocations | null {
+  if (!state.watched || isPaused(state) || state.decision === 'down') return null
+  if (plannedOf(evidence).every(passes)) return null
+  const moment = applyVerdicts(state, rules, withoutSkippedLogins(rules, evidence), nowMs)
+  const locations = plannedOf(moment.evidence).filter((location) => !isOffline(location, moment))
+  const failing = locations.flatMap((location) => failureOf(location, moment) ?? [])
+  if (failing.length === 0) return null
+  // While no location passes, this may be the start of an outage.
+  if (!locations.some(passes)) return before
+  const startMs = before?.since_ms ?? (state.decision === 'partial' ? state.decision_since_ms : nowMs)
+  const since_ms = Math.min(startMs, nowMs)
+  return { since_ms, lasting: nowMs - since_ms >= warnAfterMs ? failing : [] }
+}
+
+/** Null if the location passes, or if something points to its probe. */
+function failureOf({ probe_id, tests }: Location, { rules, nowMs }: Moment): FailingLocation | null {
+  const ran = tests.filter(({ outcome }) => outcome !== 'not_run')
+  const [newest] = ran
+  if (newest === undefined || isStale(newest, rules, nowMs)) return null
+  // The newest failure often still awaits its self-check.
+  const test = ran.find(({ verdict }) => verdict !== 'waiting') ?? newest
+  if (test.verdict === 'fail') return { probe_id, is_proven: true }
+  return sawFailure(test) && !test.doubted && !test.port_suspect ? { probe_id, is_proven: false } : null
+}

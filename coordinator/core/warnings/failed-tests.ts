@@ -1,0 +1,35 @@
+/** How a monitor's locations fail at present, for the warnings that quote it. */
+import { isService } from '../../../common/monitor-types/kinds.ts'
+import { isPass } from '../evaluation/verdict.ts'
+import { causeFactsOf, causeOfTest } from '../incidents/cause.ts'
+import type { CauseFacts } from '../incidents/cause-facts.ts'
+import { causeText } from '../incidents/cause-text.ts'
+import type { Location, MonitorEvidence } from './evidence.ts'
+import type { LocalWarning } from './kind.ts'
+
+export type FailedTest = Location & { cause: CauseFacts }
+
+/** Newest first. */
+export function failedTests({ tests, settings }: MonitorEvidence): FailedTest[] {
+  if (settings === undefined) return []
+  const { kind, timeout_s } = settings
+  const service = isService(kind) ? kind.toUpperCase() : kind === 'mailbox' ? kind : null
+  return tests
+    .filter(({ outcome }) => !isPass(outcome))
+    .toSorted((a, b) => b.finished_ms - a.finished_ms)
+    .map(({ probe_id, region, outcome, detail }) => ({
+      probe_id,
+      region,
+      cause: causeFactsOf(causeOfTest({ service, outcome, detail, late: null }, timeout_s)),
+    }))
+}
+
+/** For the middle of a text, so it has no full stop. */
+export const newestFailure = ([newest]: readonly FailedTest[]): string =>
+  newest === undefined ? 'no probe has reported a result' : causeText(newest.cause).replace(/\.$/, '')
+
+/** Describes the warning once for each location, by that location's failure alone. */
+export const byFailure =
+  <Facts extends { failures: FailedTest[] }>(describe: (facts: Facts) => string) =>
+  (facts: Facts): LocalWarning[] =>
+    facts.failures.map((failure) => ({ ...failure, text: describe({ ...facts, failures: [failure] }) }))
