@@ -170,3 +170,29 @@ test('conditions of several kinds that are older than the upgrade give one messa
   const sent = (await story.pass(10, 5)).filter((line) => line.includes('WARNING'))
   expect(sent).toEqual(sms('WARNING Mail 1 and 1 more'))
 })
+
+test('a location that keeps failing without a self-check is named too, with that doubt', async () => {
+  const { story, server, warnings } = await begin({ regions: ['eu', 'us', 'ap'] })
+  for (const probe of story.probes) {
+    const batchOf = probe.batchOf.bind(probe)
+    probe.batchOf = (results) => ({ ...batchOf(results), controls: [] })
+  }
+  server.allows = ['eu', 'ap']
+  await story.pass(80, 10)
+  expect(await warnings()).toMatchObject([
+    { regions: ['us'], text: expect.stringContaining('No self-check') },
+  ])
+})
+
+test('rejections that each re-test hides are sent once for all monitors of the server', async () => {
+  const settings = { kind: 'roundtrip', target: { address: 'scout@mail.example' }, period_s: 600 }
+  const { story, server, warnings } = await begin({ count: 2, settings })
+  server.failure = { outcome: 'refused', detail: { stage: 'rcpt', server_words: '550 No such user' } }
+  const sent = []
+  for (const isUp of [false, true, false, true, false, true, true]) {
+    server.isUp = isUp
+    sent.push(...(await story.pass(10, 10)))
+  }
+  expect(await warnings()).toMatchObject([{ kind: 'mail_rejected' }, { kind: 'mail_rejected' }])
+  expect(sent).toEqual([expect.stringMatching(/WARNING Mail \d: 3 of .* 550 No such user/)])
+})

@@ -34,7 +34,8 @@ test('what 0.5 has sent is not sent again, and its end goes to the same destinat
   const story = await upgraded()
   expect(await openKinds(story)).toEqual(releasedProblems.toSorted())
   expect([...(await story.until(14 * 60)), ...(await story.until(50 * 3600, 25 * 3600))]).toEqual([])
-  expect(await openKinds(story)).toEqual(releasedProblems.toSorted())
+  // Its monitor has now been pending for more than a day.
+  expect(await openKinds(story)).toEqual([...releasedProblems, 'never_passed'].toSorted())
 
   for (const name of releasedProblems) if (!name.startsWith('destination')) await endProblem(story, name)
   // Their addresses have the port of another run, so no test message would reach them.
@@ -59,7 +60,7 @@ test('what 0.5 has sent is not sent again, and its end goes to the same destinat
     'operator: MAILSCOUT FAULT OVER Relay of ap-1',
     'operator: MAILSCOUT FAULT OVER Report mailbox',
   ])
-  expect(await openKinds(story)).toEqual([])
+  expect(await openKinds(story)).toEqual(['never_passed'])
 })
 
 test("what 0.5 had not sent to the operator yet is sent, and a destination's warning stays unsent", async () => {
