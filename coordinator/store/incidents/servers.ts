@@ -3,14 +3,9 @@ import type { VoteView } from '../../core/evaluation/evidence.ts'
 import { type Contacted, type Server, serverOf } from '../../core/monitors/servers.ts'
 import { keyTable, monitorOfRow, monitorTable, type OfMonitor, rowsFor } from '../db/batch.ts'
 import type { Sql } from '../db/connection.ts'
+import { domainMxOf } from '../domains/domain-mx.ts'
 import { resultById, resultsOfMonitor } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
-
-/** The MX records of the domain of `monitors m`, as last checked. */
-export const domainMxOf = (sql: Sql) => sql`(
-  select jsonb_path_query_first(d.records, '$[*] ? (@.kind == "mx").values')
-  from domain_monitors l join domains d on d.id = l.domain_id
-  where l.customer_id = m.customer_id and l.monitor_id = m.id)`
 
 type Voted = { customer_id: string; vantages: readonly VoteView[] }
 

@@ -1,9 +1,9 @@
 /** Finds the monitors that use a server, by their settings, their domain's MX records and their tests. */
 import { dayMs } from '../../../common/durations.ts'
 import type { Part, Sql } from '../db/connection.ts'
+import { domainMxOf } from '../domains/domain-mx.ts'
 import { newestResults } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
-import { domainMxOf } from '../incidents/servers.ts'
 import { ofTarget } from './monitor-columns.ts'
 
 /** Even a monitor with the longest interval has a test this recent. */
