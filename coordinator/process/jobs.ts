@@ -12,13 +12,15 @@ import { followClock } from '../flow/operations/clock-step.ts'
 import { retryReadiness } from '../flow/operations/readiness.ts'
 import type { Job } from '../flow/queues/jobs.ts'
 import type { Queue } from '../flow/queues/queue.ts'
+import type { DatabaseContext } from '../flow/context.ts'
+import type { SetupFacts } from '../flow/monitors/installation.ts'
 import { type SafetyNetContext, safetyNet } from '../flow/safety-net/check.ts'
 import { installationReview } from '../flow/warnings/installation.ts'
 import { involveTeam } from '../store/alerting/reviews.ts'
 import { tidyUp } from '../store/db/housekeeping.ts'
 import { expediteChecksForIncidents } from '../store/domains/schedule.ts'
 
-export type JobContext = SafetyNetContext & { retentionDays: number | null; heavyWork: HeavyWork }
+export type JobContext = DatabaseContext & SafetyNetContext & { setup: SetupFacts; retentionDays: number | null; heavyWork: HeavyWork }
 
 export function declareJobs(context: JobContext, queues: readonly Queue[]): Job[] {
   const { database, logger, retentionDays } = context

@@ -139,11 +139,13 @@ test('the dashboard imports only the core and the contract', () => {
   expect(foreign.map(show)).toEqual([])
 })
 
-test('the safety net imports nothing from evaluation or alerting', () => {
-  const shared = imports.filter(
-    ({ file, target }) => file.includes('/safety-net/') && /\/(evaluation|alerting)\//.test(target),
-  )
-  expect(shared.map(show)).toEqual([])
+/** docs/internals/alerting.md says what it shares. */
+test('the safety net, and all that it imports, uses no rule of evaluation or alerting', () => {
+  const reached = new Set(sources.filter((file) => file.includes('/safety-net/')))
+  const loadedBy = (file: string) => (importsOf.get(file) ?? []).filter(({ isType }) => !isType)
+  for (const file of reached) for (const { target } of loadedBy(file)) reached.add(target)
+  const isRule = ({ target }: Import) => /\/(evaluation|alerting|time-to-alert|incidents)\b/.test(target)
+  expect([...reached].flatMap(loadedBy).filter(isRule).map(show)).toEqual([])
 })
 
 test('nothing that the dashboard bundles needs a Node module', () => {

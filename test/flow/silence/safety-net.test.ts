@@ -48,7 +48,7 @@ test.each([
   expect(statedMinutes).toBeLessThan(10)
   expect(await pass(25)).toEqual([])
   expect(await pass(60)).toEqual([
-    `35 operator: MAILSCOUT FAULT Acme: IMAP 0: No alert after 25 min of failures (refused: * BYE disk full). Last decision: ${reason}.`,
+    `35 operator: MAILSCOUT FAULT Acme: IMAP 0: No alert after 30 min without a pass (refused: * BYE disk full). Last decision: ${reason}.`,
   ])
   const { items } = await story.ask('GET', 'readiness')
   expect(items.find(({ id }: Json) => id === 'silent_monitors')).toMatchObject({ status: 'failing' })
@@ -65,7 +65,7 @@ test('a monitor that stays pending after its first pass is watched too', async (
   await story.onboard('Acme', [{ name: 'IMAP', target: { host: 'mail.example' }, vantages: 1 }])
   await story.pass(5, 5)
   story.serverOf('mail.example').isUp = false
-  expect(await story.pass(60, 5)).toEqual([])
+  expect(await story.pass(25, 5)).toEqual([])
   expect(await story.pass(5, 5)).toEqual([expect.stringContaining('status pending')])
 })
 
@@ -73,7 +73,7 @@ test('a monitor that shows as up without results is reported', async () => {
   const { story, pass } = await begin()
   story.work.disabled.add('judge')
   for (const probe of story.probes) probe.isOnline = false
-  expect(await pass(40)).toEqual([expect.stringContaining('Shown as up, but no result for 30 min')])
+  expect(await pass(40)).toEqual([expect.stringContaining('30 min without a pass (no results)')])
 })
 
 test('many monitors make one message, a later one gets its own, and a restart changes nothing', async () => {
@@ -223,4 +223,67 @@ test.each<[string, number, (begun: Begun) => unknown]>([
   // Or NOT WATCHED would tell the customer after an hour.
   begun.story.work.disabled.add('escalate')
   expect([told.includes('MAILSCOUT FAULT'), await begun.pass(30)]).toEqual([false, []])
+})
+
+test('a BLIND from before the last pass is no message', async () => {
+  const { story, server, pass } = await begin(6)
+  for (const probe of story.probes) probe.isOnline = false
+  expect((await story.pass(20, 5)).join()).toContain('operator: BLIND')
+  story.work.disabled.add('judge').add('escalate')
+  Object.assign(story.probes[0] ?? {}, { isOnline: true })
+  await pass(10)
+  server.isUp = false
+  expect(await pass(35)).toEqual([expect.stringMatching(/IMAP \d and 1 other: .*BYE disk full/)])
+})
+
+test('a monitor that was pointed at a dead server is watched, whatever was sent before', async () => {
+  const { story, server, path, pass } = await begin()
+  server.isUp = false
+  expect((await story.pass(15, 5)).join()).toContain('Acme: DOWN')
+  story.work.disabled.add('findings').add('escalate')
+  story.serverOf('dead.example').isUp = false
+  await story.ask('PATCH', path, { target: { host: 'dead.example' } })
+  expect(await pass(25)).toEqual([])
+  expect(await pass(10)).toEqual([expect.stringContaining('status pending')])
+})
+
+test('a monitor that has never passed is not watched', async () => {
+  const { story, pass } = await begin()
+  story.serverOf('dead.example').isUp = false
+  await story.onboard('Bolt', [{ name: 'IMAP new', target: { host: 'dead.example' }, vantages: 2 }])
+  expect(await pass(40)).toEqual([])
+})
+
+test.each<[string, (begun: Begun) => void]>([
+  [
+    'stop',
+    ({ story }) => {
+      for (const probe of story.probes) probe.isOnline = false
+    },
+  ],
+  [
+    'do not count',
+    ({ server }) => Object.assign(server, { isUp: false, failure: { outcome: 'not_run', detail: {} } }),
+  ],
+])('tests that %s have the same limit, and the status does not matter', async (_, arrange) => {
+  const begun = await begin()
+  begun.story.work.disabled.add('judge')
+  await begun.story.admin`update monitor_states set decision = 'suspected'`
+  arrange(begun)
+  expect(await begun.pass(25)).toEqual([])
+  expect(await begun.pass(5)).toEqual([expect.stringContaining('status suspected')])
+})
+
+test('a first step without a destination adds the delay of the second', async () => {
+  const { story, server, ids, pass } = await begin()
+  const path = `escalation-policies/${ids.policy}`
+  const { external_id: _, ...bob } = story.contact('Bob')
+  const { id } = await story.ask('POST', 'contacts', { customer_id: ids.customer_id, ...bob })
+  const [first] = (await story.ask('GET', path)).steps
+  await story.ask('PATCH', path, { steps: [first, { after_s: 1200, contact_ids: [id] }] })
+  await story.admin`delete from contact_methods where contact_id <> ${id}`
+  story.work.disabled.add('escalate')
+  server.isUp = false
+  expect(await pass(45)).toEqual([])
+  expect(await pass(5)).toHaveLength(1)
 })

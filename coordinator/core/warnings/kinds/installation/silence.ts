@@ -1,4 +1,4 @@
-/** The safety net has found monitors that fail, or have no results, and nobody has been told. */
+/** The safety net has found monitors that have stopped passing, and nobody has been told. */
 import { several } from '../../../text/numbers.ts'
 import type { InstallationEvidence } from '../../evidence.ts'
 import { fault } from '../../fault.ts'

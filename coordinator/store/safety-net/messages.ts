@@ -1,0 +1,73 @@
+/** Whether anybody has been told about the monitor `m`. Only delivered messages count. */
+import { lookBackMs } from '../../core/safety-net/silence.ts'
+import type { Part, Sql } from '../db/connection.ts'
+import { ofMonitor } from './parts.ts'
+
+const isDelivered = (sql: Sql): Part => sql`n.state = 'accepted' and n.delivery is distinct from 'failed'`
+
+/**
+ * Its open incident has been alerted or acknowledged. A single pass does not end that. An alert that was sent
+ * for an earlier flap does not count.
+ */
+export const isReported = (sql: Sql): Part => sql`exists (
+  select from incidents i
+  where ${ofMonitor(sql, 'i')} and i.resolved_at is null and (
+    i.kind = 'down' and exists (
+      select from escalations e where e.subject_id = i.id and e.acknowledged_at is not null offset 0)
+    or exists (
+      select from pages n
+      where n.incident_id = i.id and n.kind in ('down', 'reminder') and ${isDelivered(sql)}
+        and n.accepted_at >= i.opened_at offset 0))
+  offset 0)`
+
+/** An earlier message has said that it cannot be tested properly, and that has not ended. */
+export const wasDoubted = (sql: Sql): Part => sql`(
+  exists (
+    select from incidents i join pages n on n.incident_id = i.id
+    where ${ofMonitor(sql, 'i')} and i.resolved_at is null and i.kind = 'unconfirmed'
+      and n.kind = 'unconfirmed' and ${isDelivered(sql)}
+    offset 0)
+  or ${isCapReported(sql, sql`'epoch'`)})`
+
+const isCapReported = (sql: Sql, since: Part): Part => sql`exists (
+  select from findings f join pages n on n.finding_id = f.id
+  where f.monitor_id is null and f.reporter_id is null and f.destination_id is null
+    and f.closed_at is null and f.kind = 'relay_capped' and n.kind = 'relay_capped'
+    and ${isDelivered(sql)} and n.accepted_at > ${since}
+    and (
+      select r.outcome = 'not_run' from full_results r
+      where ${ofMonitor(sql, 'r')} and r.probe_id = f.probe_id order by started_at desc limit 1)
+  offset 0)`
+
+/** When the operator's newest delivered message of these kinds was sent, if it meets the condition. */
+const newestToOperator = (sql: Sql, kinds: string[], condition = sql`true`): Part => sql`(
+  select case when ${condition} then n.accepted_at end from pages n
+  where n.recipient = 'operator' and n.kind = any(${kinds}::text[]) and ${isDelivered(sql)}
+  order by n.created_at desc, n.id desc limit 1)`
+
+/**
+ * Since then, somebody has got a message that covers the monitor, or has acknowledged one. A message about an
+ * incident that a person has closed does not count. Nor does one about an incident that ended long ago,
+ * because a pass of that time may not have been found.
+ */
+export function isKnown(sql: Sql, since: Part): Part {
+  const open = sql`${ofMonitor(sql, 'i')} and i.resolved_at is null`
+  return sql`(
+    ${newestToOperator(sql, ['blind', 'blind_resolved'])} > ${since}
+      and exists (select from incidents i where ${open} and i.kind = 'unconfirmed' offset 0)
+    or exists (
+      select from incidents i join pages n on n.incident_id = i.id
+      where ${ofMonitor(sql, 'i')} and not i.closed
+        and coalesce(i.resolved_at, now()) >= greatest(${since}, now() - ${lookBackMs} * interval '1 ms')
+        and n.kind in ('down', 'reminder', 'unconfirmed') and ${isDelivered(sql)}
+        and n.accepted_at > ${since}
+      offset 0)
+    or exists (
+      select from incidents i left join escalations e on e.subject_id = i.id
+      where ${open} and greatest(e.acknowledged_at, i.put_off_at) >= ${since} offset 0)
+    or exists (
+      select from incidents i join escalations e on e.subject_id = i.id
+      where ${open} and ${newestToOperator(sql, ['unreached', 'unreached_over'], sql`n.kind = 'unreached'`)}
+        >= to_timestamp((e.progress#>>'{unreached,since_ms}')::float8 / 1000) offset 0)
+    or ${isCapReported(sql, since)}) is true`
+}
