@@ -11,7 +11,8 @@ const recipientStages = ['rcpt', 'data', 'accept']
 
 /**
  * Greylisting has no code of its own, so any deferral of a recipient or message may be greylisting unless it
- * names another cause.
+ * names another cause. It is meant for strangers, so after a login it has to be named.
  */
-export const fitsGreylisting = (deferral: string, stage: string): boolean =>
-  namesGreylisting(deferral) || (recipientStages.includes(stage) && !serverError.test(deferral))
+export const fitsGreylisting = (deferral: string, stage: string, isAfterLogin = false): boolean =>
+  namesGreylisting(deferral) ||
+  (!isAfterLogin && recipientStages.includes(stage) && !serverError.test(deferral))

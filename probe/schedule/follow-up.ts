@@ -7,8 +7,11 @@ import type { FollowUpTimes } from '../../common/follow-up.ts'
 import { fitsGreylisting } from '../../common/greylisting.ts'
 import type { Failure, RoundTrip } from '../runner/round-trip-state.ts'
 
-const mayBeGreylisting = ({ outcome, detail: { server_words = '', stage = 'rcpt' } }: Failure): boolean =>
-  outcome === 'deferred' ? fitsGreylisting(server_words, stage) : outcome === 'blocked'
+function mayBeGreylisting({ outcome, stages, detail }: Failure): boolean {
+  if (outcome !== 'deferred') return outcome === 'blocked'
+  const isAfterLogin = stages.some(({ name }) => name === 'auth')
+  return fitsGreylisting(detail.server_words ?? '', detail.stage ?? 'rcpt', isAfterLogin)
+}
 
 /** A follow-up time on the monotonic clock. After greylisting, these count from the message's acceptance. */
 function markOf({ course, startedAt, failure, sent, resumed }: RoundTrip, name: keyof FollowUpTimes): number {

@@ -43,6 +43,8 @@ export type TestFact = {
   network_ok?: true
   /** The server's response fits greylisting (greylisting.ts). */
   maybe_greylisted?: true
+  /** The server knew the user, so it does not matter whether it knows this location. */
+  deferred_after_login?: true
   /** When a coordinator received the result. Only known, and needed, if there is no reference server. */
   reported_ms?: number
   /** These three are explained in logins.ts. */
@@ -113,7 +115,8 @@ export function verdictOf(
   if (test.outcome === 'not_run') return { verdict: 'abstain', reason: 'not_run' }
   if (test.outcome === 'blocked' && (!rejects_all || isRejectedWidely(context)))
     return { verdict: 'abstain', reason: 'sender_blocked' }
-  if (test.outcome === 'deferred' && test.stage !== 'auth' && !isKnownSender(test.started_ms, context))
+  const isAboutUser = test.stage === 'auth' || test.deferred_after_login
+  if (test.outcome === 'deferred' && !isAboutUser && !isKnownSender(test.started_ms, context))
     return { verdict: 'abstain', reason: 'never_passed_greylisting' }
   if (maybe_ignored) return { verdict: 'abstain', reason: 'responder_not_updated' }
   if (failsWidely(context)) return { verdict: 'abstain', reason: 'fails_widely' }

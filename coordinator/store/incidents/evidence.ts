@@ -5,7 +5,7 @@
 import { followUpTimes } from '../../../common/follow-up.ts'
 import { mailSystemOf } from '../../core/evaluation/contradiction.ts'
 import type { Evidence, LocationEvidence } from '../../core/evaluation/evidence.ts'
-import { mayBeGreylisted } from '../../core/evaluation/greylisting.ts'
+import { deferralOf } from '../../core/evaluation/greylisting.ts'
 import { testsNeededSinceMs } from '../../core/evaluation/long-outage.ts'
 import { type TestFact, verdictOf } from '../../core/evaluation/verdict.ts'
 import { isBehindOwnBlock, makesOwnChecks, withFleetProof } from '../../core/fleet/fleet-proof.ts'
@@ -159,7 +159,7 @@ function factOf(
   if (row.is_short) test.followed_up = true
   if (isBehindOwnBlock(row, location)) test.doubted = true
   else if (row.network_ok) test.network_ok = true
-  if (mayBeGreylisted(test, row.response)) test.maybe_greylisted = true
+  Object.assign(test, deferralOf(row, row.response, monitor.target))
   if (withoutReferences) test.reported_ms = row.reported_ms
   return test
 }

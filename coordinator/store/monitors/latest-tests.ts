@@ -5,6 +5,7 @@ import type { ResultDetail } from '../../../common/wire/results.ts'
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import { domainOfTarget, mailSystemOf } from '../../core/evaluation/contradiction.ts'
 import type { FailureDomain } from '../../core/evaluation/failure-domain.ts'
+import { deferralOf } from '../../core/evaluation/greylisting.ts'
 import type { TestFact } from '../../core/evaluation/verdict.ts'
 import type { Impairment } from '../../core/fleet/impairments.ts'
 import type { OwnTest } from '../../core/fleet/probe-health.ts'
@@ -154,6 +155,7 @@ export function latestTestOf(
     stage: row.stage,
     login_skipped: detail?.login_skipped ?? null,
     maybe_ignored,
+    ...(detail && deferralOf({ ...detail, outcome: row.outcome }, detail.server_words ?? '', target)),
     ...healthOf(row, recordOf(probe_id, [row]), { domain, system, port: row.port }),
     ...(skipped_until_ms ? { skipped_until_ms } : {}),
   }

@@ -148,6 +148,11 @@ describe('a test with a follow-up', () => {
     detail: { server_words, stage },
   })
 
+  const afterLogin = (response: string): Failure => ({
+    ...deferred(response, 'accept'),
+    stages: [{ name: 'auth', ms: 1 }],
+  })
+
   it.each<[string, Moment[], string[]]>([
     ['ends early if both go unanswered', [[1, 'accepted']], ['1:30 follow-up', '3:00 timeout']],
     [
@@ -179,6 +184,12 @@ describe('a test with a follow-up', () => {
       [[1, deferred('451 4.7.1 Service unavailable', 'mail')]],
       ['1:30 follow-up', '3:00 deferred'],
     ],
+    [
+      'does not wait after a login',
+      [[1, afterLogin('451 4.7.1 Ratelimit')]],
+      ['1:30 follow-up', '3:00 deferred'],
+    ],
+    ['waits after a login if greylisting is named', [[1, afterLogin('450 Greylisted')]], ['10:00 deferred']],
     ['waits out what may be greylisting', [[1, deferred('451 Try again later')]], ['10:00 deferred']],
     [
       'does not wait for a full disk',
