@@ -46,6 +46,8 @@ export const capabilities = [
   'peer_checks',
   // `storage_problem`, `traffic` and `return_domain_missing_s` in a health report.
   'impairments',
+  // `attempts` in a batch.
+  'attempts',
 ] as const
 export type Capability = (typeof capabilities)[number]
 export type Capabilities = readonly Capability[]

@@ -7,7 +7,16 @@ import { Assignment, ForwardMailbox, Job, Reference } from './assignment.ts'
 import { DomainCheckRequest, DomainCheckResults, MessageSample } from './deliverability.ts'
 import { DiscoveryRequest, DiscoveryResult } from './discovery.ts'
 import { Peer, peersMax } from './peers.ts'
-import { BootId, Health, LateReturn, Overdue, RouteTest, SelfCheck, TestResult } from './results.ts'
+import {
+  AttemptNote,
+  BootId,
+  Health,
+  LateReturn,
+  Overdue,
+  RouteTest,
+  SelfCheck,
+  TestResult,
+} from './results.ts'
 import { Base64Url, MailAddress, Nonce, PublicKeyX, strict, Thumbprint, TimeMs, Uuid } from './schema.ts'
 
 /** One chunk of a probe's assignments. The same content gives the same bytes, so its hash identifies it. */
@@ -53,6 +62,8 @@ export const ResultBatch = strict({
   controls: Type.Array(SelfCheck, { maxItems: resultsPerBatchMax }),
   /** Omitted if empty, because a coordinator that requests no route checks does not know this field. */
   routes: Type.Optional(Type.Array(RouteTest, { maxItems: resultsPerBatchMax })),
+  /** Oldest first. Capability `attempts`. */
+  attempts: Type.Optional(Type.Array(AttemptNote, { maxItems: resultsPerBatchMax })),
 })
 export type ResultBatch = Static<typeof ResultBatch>
 

@@ -229,6 +229,15 @@ export type RouteTest = Static<typeof RouteTest>
 export const Overdue = strict({ test_id: Uuid, monitor_id: Uuid, started_at: TimeMs, at: TimeMs })
 export type Overdue = Static<typeof Overdue>
 
+/** Why a test that is still running cannot send its message, or null once that has ended. It never votes. */
+export const AttemptNote = strict({
+  test_id: Uuid,
+  monitor_id: Uuid,
+  started_at: TimeMs,
+  failure: nullable(strict({ outcome: Outcome, detail: ResultDetail })),
+})
+export type AttemptNote = Static<typeof AttemptNote>
+
 /** A reply that arrived after its test had ended. It is a separate record, and the result is unchanged. */
 export const LateReturn = strict({
   test_id: Uuid,

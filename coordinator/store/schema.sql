@@ -454,6 +454,19 @@ create policy customer on evaluation_requests using (customer_matches(customer_i
   with check (customer_matches(customer_id));
 grant select, insert, update, delete on evaluation_requests to mailscout_app;
 
+create table failed_attempts (
+  customer_id uuid not null,
+  monitor_id uuid not null,
+  probe_id uuid not null,
+  test_id uuid not null,
+  started_at timestamptz not null,
+  failure jsonb not null,
+  primary key (customer_id, monitor_id, probe_id, test_id)
+);
+alter table failed_attempts enable row level security, force row level security;
+create policy customer on failed_attempts using (customer_matches(customer_id));
+grant select, insert, update, delete on failed_attempts to mailscout_app;
+
 create table failed_items (
   queue text not null,
   item text not null,

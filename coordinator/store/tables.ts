@@ -287,6 +287,14 @@ export type Tables = {
     customer_id: string
     monitor_id: string
   }
+  failed_attempts: {
+    customer_id: string
+    monitor_id: string
+    probe_id: string
+    test_id: string
+    started_at: number
+    failure: unknown
+  }
   failed_items: {
     queue: string
     item: string

@@ -4,6 +4,7 @@ import { type Capabilities, type Capability, capabilities } from '../../common/w
 import type { ResultBatch } from '../../common/wire/documents.ts'
 import { knowsFieldsOf02 } from '../../common/wire/knows.ts'
 import {
+  AttemptNote,
   type Health,
   LateReturn,
   Overdue,
@@ -16,7 +17,7 @@ import { checker } from '../../common/wire/schema.ts'
 import type { SpooledRecord } from './spool.ts'
 
 export type SortedRecords = {
-  body: Pick<ResultBatch, 'results' | 'overdues' | 'lates' | 'controls' | 'routes'>
+  body: Pick<ResultBatch, 'results' | 'overdues' | 'lates' | 'controls' | 'routes' | 'attempts'>
   /** The sequence numbers of the records in `body`. */
   seqs: number[]
   malformed: { seq: number; id: string; why: string }[]
@@ -24,6 +25,7 @@ export type SortedRecords = {
 
 const checkResult = checker(TestResult, 'RESULT_MALFORMED')
 const checkOverdue = checker(Overdue, 'RESULT_MALFORMED')
+const checkAttempt = checker(AttemptNote, 'RESULT_MALFORMED')
 const checkLate = checker(LateReturn, 'RESULT_MALFORMED')
 const checkControl = checker(SelfCheck, 'RESULT_MALFORMED')
 const checkRoute = checker(RouteTest, 'RESULT_MALFORMED')
@@ -51,7 +53,7 @@ export type Receiver = { version: string | undefined; capabilities: Capabilities
 /** Omits the fields that this coordinator does not know, because it would reject the whole batch. */
 export function understoodBy(
   { version, capabilities }: Receiver,
-  body: SortedRecords['body'],
+  { attempts, ...body }: SortedRecords['body'],
 ): SortedRecords['body'] {
   const known = knowsFieldsOf02(version) ? body : asOf01(body)
   // During a rolling upgrade, an older coordinator may receive the result of a newer one's plan.
@@ -59,8 +61,13 @@ export function understoodBy(
     result.cause !== 'follow_up' || capabilities.includes('follow_ups')
       ? result
       : { ...result, cause: result.job_id === null ? 'open' : 'job' }
+  const withKnownFailure = ({ failure, ...note }: AttemptNote): AttemptNote => ({
+    ...note,
+    failure: failure && withDetailFor(capabilities, failure),
+  })
   return {
     ...known,
+    ...(attempts && capabilities.includes('attempts') && { attempts: attempts.map(withKnownFailure) }),
     results: known.results.map((result) => withDetailFor(capabilities, withCause(result))),
     ...(known.routes && { routes: known.routes.map((test) => withDetailFor(capabilities, test)) }),
   }
@@ -129,6 +136,9 @@ function add(body: SortedRecords['body'], record: SpooledRecord): void {
       return
     case 'overdue':
       body.overdues.push(checkOverdue(value))
+      return
+    case 'attempt':
+      body.attempts = [...(body.attempts ?? []), checkAttempt(value)]
       return
     case 'late':
       body.lates.push(checkLate(value))

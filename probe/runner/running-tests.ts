@@ -10,11 +10,12 @@ import { FairShare } from '../../common/fair-share.ts'
 import type { Logger } from '../../common/log.ts'
 import { instantNow, type Runtime } from '../../common/runtime.ts'
 import type { ClockReading } from '../clock.ts'
-import type { Spool } from '../link/spool.ts'
+import type { Spool, SpoolRecord } from '../link/spool.ts'
 import { FollowUps } from '../schedule/follow-ups.ts'
 import { Heap } from '../schedule/heap.ts'
 import { type AfterCommit, type Store, storeRetryMs } from '../store.ts'
 import type { AskMx } from './ask-mx.ts'
+import { attemptNoteOf } from './attempt-note.ts'
 import type { Journal } from './journal.ts'
 import type { OwnChecks } from './own-checks.ts'
 import { begin, nextWakeAt, step } from './round-trip.ts'
@@ -205,11 +206,12 @@ export class RunningTests {
     const test = this.#tests.get(id)
     if (test === undefined) return
     const next = step(test.state, event, this.#now())
-    if (next.state !== test.state) this.#write(test, next)
+    const note = attemptNoteOf(test.order, test.state, next.state)
+    if (next.state !== test.state) this.#write(test, next, note)
     if (next.state.phase === 'over') this.#remove(test)
     else this.#schedule(test)
     this.#perform(test, next.effects)
-    if (next.effects.some(({ kind }) => kind === 'report_result' || kind === 'report_overdue'))
+    if (note || next.effects.some(({ kind }) => kind === 'report_result' || kind === 'report_overdue'))
       this.#options.onRecord(isRoutine(test))
     if (next.state.phase === 'over') this.#options.afterEnd?.(test)
     this.#options.onChange()
@@ -253,7 +255,7 @@ export class RunningTests {
   }
 
   /** The in-memory state changes only once the new state is durable. */
-  #write(test: RunningTest, next: Transition): void {
+  #write(test: RunningTest, next: Transition, note?: SpoolRecord): void {
     const { store, journal, spool, clock, onEnd, runtime } = this.#options
     const { order } = test
     // After a power failure, a test without a reply counts as not run anyway, so its progress needs no fsync.
@@ -265,6 +267,7 @@ export class RunningTests {
       if (order.kind === 'test' && next.effects.some(({ kind }) => kind === 'report_overdue')) {
         spool.put({ kind: 'overdue', id: order.id, body: overdueOf(order, next.state, this.#now().wallMs) })
       }
+      if (note !== undefined) spool.put(note)
       if (next.state.phase !== 'over') return journal.save(order.id, next.state)
       const ended = { order, state: next.state }
       if (!isMailboxControl(order)) spool.put(recordOf(ended, clock(), runtime.bootId))

@@ -24,10 +24,11 @@ import { etagOf } from '../etag.ts'
 import { isoOrNull } from '../views.ts'
 import { showMonitorWarnings } from '../warnings/warning-view.ts'
 import { showCertificates } from './monitor-certificates.ts'
+import { showCurrentFailure } from './monitor-failure.ts'
 import { showRoute } from './monitor-routes.ts'
 
-export function showMonitor(
-  {
+export function showMonitor(monitor: MonitorRow, installation: Installation): Monitor {
+  const {
     latest,
     relay_loads,
     warnings,
@@ -43,15 +44,12 @@ export function showMonitor(
     resume_at,
     effective_team_policy_id,
     forward_tag,
+    failed_attempts: _,
+    suspected_ms: __,
     ...row
-  }: MonitorRow,
-  installation: Installation,
-): Monitor {
+  } = monitor
   const situation = { now_ms, mail_arrives: isMailArriving(decision) }
-  const { locations, alertTime } = statedTimeToAlert(
-    { ...row, latest, now_ms, decision, pause, steps },
-    installation,
-  )
+  const { locations, alertTime } = statedTimeToAlert(monitor, installation)
   const mx = [...routes.map(({ mx }) => mx), ...latest.flatMap(({ detail }) => detail?.mx ?? [])]
   const use = mailboxUseOf(row, { mx, routes: routes.length })
   const isRelayed = sendsMail(row.kind) && isRelayable(row.target) && pause === null
@@ -81,6 +79,7 @@ export function showMonitor(
     watched_since: isoOrNull(watched_since),
     decision_since: isoTime(decision_since),
     verdicts: locations.map(showVerdict),
+    current_failure: showCurrentFailure(monitor, locations, installation),
     working_vantages: pause === null ? locations.filter(isTesting).length : 0,
     open_warnings: warnings.filter(({ muted_ms }) => muted_ms === null).length,
     notices: warnings.flatMap((warning) => showMonitorWarnings(warning, situation)),

@@ -73,6 +73,20 @@ const Pause = Type.Object({
   suspended: field(Type.Boolean(), "Whether it runs again once its customer's suspension is lifted", false),
 })
 
+const CurrentFailure = Type.Object({
+  since: field(Time, 'When the first failing test started', at('16:09:20.310')),
+  outcome: field(Text, 'How the newest attempt ended, as in a result', 'deferred'),
+  text: field(Text, "The cause, with the server's response", 'incoming mail deferred: 450 4.2.0 Greylisted'),
+  regions: field(Type.Array(Text), 'The regions of the locations that see a failure', ['us-east-1']),
+  greylisting: field(Type.Boolean(), 'Whether it may be greylisting, which is waited out', true),
+  alerts_at: field(
+    orNull(Time),
+    'The latest time of the alert, if the failure lasts and a quorum confirms it. Null in maintenance, if ' +
+      'too many locations have passed since, or if no time to alert can be stated',
+    at('16:30:20.310'),
+  ),
+})
+
 const Recovery = Type.Object({
   since: field(Time, 'When tests started passing again', at('16:09:20.310')),
   closes_at: field(Time, 'When the incident will be resolved if tests keep passing', at('16:39:20.310')),
@@ -151,6 +165,12 @@ export const Monitor = Type.Object({
     examples: [null],
   }),
   verdicts: Type.Array(Verdict, { description: 'The latest result from each location' }),
+  current_failure: Type.Union([CurrentFailure, Type.Null()], {
+    description:
+      'Set while a test retries a message that is deferred or refused, and while a failure is being ' +
+      'confirmed. Null otherwise, and once an incident is open',
+    examples: [null],
+  }),
   working_vantages: field(
     Int,
     'How many locations test it now. It is below `vantages` while a location has no probe, is offline, or ' +

@@ -58,6 +58,13 @@ export function boundS(timing: Timing, active: readonly ActiveLocation[]): numbe
   return largestGapS(timing, sorted) + Math.max(confirmed, timing.hard_confirm_s) + detectionBudgetS
 }
 
+/** The part of the maximum that passes before the first test of an outage starts. */
+export const firstTestWaitS = (timing: Timing, active: readonly ActiveLocation[]): number =>
+  largestGapS(
+    timing,
+    active.toSorted((a, b) => a.start_ms - b.start_ms),
+  )
+
 /** The locations that could report an outage now: connected, with a latest verdict that counts. */
 export function activeLocations(locations: readonly CurrentLocation[]): ActiveLocation[] {
   const groups = independentLocations(locations.map(({ domain }) => domain))

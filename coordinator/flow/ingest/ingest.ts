@@ -16,7 +16,7 @@ import { estimateOffsetMs } from '../../core/fleet/probe-clock.ts'
 import { locationFailureKey } from '../../core/incidents/failure-change.ts'
 import { admit, type BatchSender, type Rejection, type ServicePort } from '../../core/ingest/admission.ts'
 import { withReasonCode } from '../../core/text/released-wording.ts'
-import { announce } from '../../store/db/announce.ts'
+import { announce, announceAll } from '../../store/db/announce.ts'
 import { preferIndexes } from '../../store/db/batch.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
@@ -36,6 +36,7 @@ import {
   recordGreetings,
   recordHealthEvidence,
 } from '../../store/ingest/ingest.ts'
+import { saveAttempts } from '../../store/monitors/failed-attempts.ts'
 import type { DatabaseContext } from '../context.ts'
 import { afterIngest } from './after-ingest.ts'
 
@@ -165,9 +166,10 @@ async function admitResults(
 const isAboutPast = ({ outcome, finished_at, clock_offset_ms }: TestResult, nowMs: number): boolean =>
   isPossibleFailure(outcome) && isDelayedResult(finished_at + (clock_offset_ms ?? 0), nowMs)
 
-/** Stores late replies and overdue messages. Returns them, and in `returned` the replies that are new. */
+/** Stores late replies, overdue messages and failed attempts. `returned`: the replies that are new. */
 async function writeNotes(sql: Sql, probe: BatchSender, batch: ResultBatch, refused: Rejection[]) {
-  const monitorIds = unique([...batch.lates, ...batch.overdues].map((note) => note.monitor_id))
+  const { attempts = [] } = batch
+  const monitorIds = unique([...batch.lates, ...batch.overdues, ...attempts].map((note) => note.monitor_id))
   const owners = await findMonitorOwners(sql, probe.id, monitorIds)
   const owned = <T extends { monitor_id: string; test_id: string }>(notes: T[]) =>
     notes.flatMap((note) => {
@@ -184,6 +186,13 @@ async function writeNotes(sql: Sql, probe: BatchSender, batch: ResultBatch, refu
   const returned = await insertLateReturns(sql, probe.id, lates)
   const overdues = owned(batch.overdues)
   await insertOverdues(sql, probe.id, overdues)
+  const ownAttempts = owned(attempts)
+  await saveAttempts(sql, probe.id, ownAttempts)
+  await announceAll(
+    sql,
+    'live',
+    ownAttempts.map(({ customer_id, monitor_id: id }) => ({ kind: 'monitor', customer_id, id })),
+  )
   return { overdues, lates, returned }
 }
 

@@ -12,7 +12,7 @@ import { ingestBatch } from './ingest.ts'
 type Context = DatabaseContext & { counts: { setAside: number } }
 
 /** Self-checks come first, because the failures that depend on them are evaluated on commit. */
-const kinds = ['controls', 'results', 'overdues', 'lates', 'routes'] as const
+const kinds = ['controls', 'results', 'overdues', 'lates', 'routes', 'attempts'] as const
 type BatchRecord = NonNullable<ResultBatch[(typeof kinds)[number]]>[number]
 
 /** Bisects a rejected batch until the bad record is isolated. A record that is stored twice counts once. */

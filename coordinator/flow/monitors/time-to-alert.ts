@@ -2,7 +2,7 @@
 import { domainOfTarget } from '../../core/evaluation/contradiction.ts'
 import { latestVerdict, verdictOf } from '../../core/evaluation/verdict.ts'
 import { isBehindOwnBlock, makesOwnChecks, withFleetProof } from '../../core/fleet/fleet-proof.ts'
-import type { Timing } from '../../core/time-to-alert/detection-bound.ts'
+import { activeLocations, firstTestWaitS, type Timing } from '../../core/time-to-alert/detection-bound.ts'
 import {
   type Installation,
   isSelfCheckWaived,
@@ -40,6 +40,30 @@ export function statedTimeToAlert(
     }
     return { ...location, test, ...latestVerdict(withVerdict, monitor, now_ms) }
   })
+  return { locations, alertTime: timeWith(monitor, locations, installation).alertTime }
+}
+
+/** The longest time from the start of a failing test to the alert, or null if none can be stated. */
+export function timeAfterFailureS(
+  monitor: Timing & Shown,
+  locations: readonly EvaluatedLocation[],
+  installation: Installation,
+): number | null {
+  // These count as failures if the outage is real.
+  const assumed = locations.map((one): EvaluatedLocation => {
+    const mayCount = one.reason === 'awaiting_proof' || one.reason === 'sender_blocked'
+    return mayCount ? { ...one, verdict: 'fail', reason: 'failed' } : one
+  })
+  const { alertTime, timed } = timeWith(monitor, assumed, installation)
+  return alertTime.now_s === null ? null : alertTime.now_s - firstTestWaitS(monitor, activeLocations(timed))
+}
+
+function timeWith(
+  monitor: Timing & Shown,
+  locations: readonly EvaluatedLocation[],
+  installation: Installation,
+) {
+  const { latest, decision } = monitor
   // Nobody is alerted before the first reply has arrived.
   const watched = {
     ...monitor,
@@ -52,10 +76,7 @@ export function statedTimeToAlert(
     ...timedLocation(location),
     checks_itself: checksItself(monitor, probeOf(location, installation), installation.references.length > 0),
   }))
-  return {
-    locations,
-    alertTime: timeToAlert(watched, timed, monitor.steps, installation),
-  }
+  return { timed, alertTime: timeToAlert(watched, timed, monitor.steps, installation) }
 }
 
 const hasOwnChecks = ({ domain, capabilities }: LatestTest, { references }: Installation): boolean =>

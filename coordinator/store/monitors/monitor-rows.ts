@@ -3,6 +3,7 @@
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import type { MonitorIdentifiers } from '../../core/access/identifiers.ts'
 import type { Labels } from '../../core/access/labels.ts'
+import type { FailedAttempt } from '../../core/monitors/current-failure.ts'
 import type { CheckedRoute } from '../../core/monitors/mail-routes.ts'
 import type { Maintenance } from '../../core/monitors/maintenance.ts'
 import type { RelayLoad } from '../../core/quotas/relay-cap.ts'
@@ -16,6 +17,7 @@ import { listRelayLoads } from '../fleet/relay-caps.ts'
 import { readUnanswered } from '../incidents/unanswered.ts'
 import type { Tables } from '../tables.ts'
 import { observedWarnings } from '../warnings/rows.ts'
+import { failedAttemptsOf } from './failed-attempts.ts'
 import { hasResult, type LatestTest, latestTestOf, readLatestTests } from './latest-tests.ts'
 import { routesOfMonitors } from './mail-routes.ts'
 import { readMaintained, readMaintenanceOf } from './maintenance.ts'
@@ -60,6 +62,9 @@ export type MonitorRow = MonitorSettings &
     /** While set, no alerts are sent. */
     maintenance: Maintenance | null
     latest: LatestTest[]
+    failed_attempts: FailedAttempt[]
+    /** The start of the first failed test, while a failure is being confirmed. */
+    suspected_ms: number | null
     /** The customer's load at each probe that has a relay. */
     relay_loads: RelayLoad[]
     /** The open warnings that the latest tests still show. */
@@ -135,6 +140,8 @@ const bareMonitors = (sql: Sql) => sql`
       and (select flapping from incidents where customer_id = s.customer_id and id = s.incident_id)
       then 'flapping' else s.decision_reason end as decision_reason,
     m.team_policy_id, ${teamPolicyOf(sql)} as effective_team_policy_id,
+    ${failedAttemptsOf(sql)} as failed_attempts,
+    case when s.decision = 'suspected' then (s.state#>>'{suspicion,since_ms}')::float8 end as suspected_ms,
     m.pause, m.resume_at, clock_timestamp() as now_ms
   from monitors m join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id`
 

@@ -67,3 +67,12 @@ export function Badge({ mark }: { mark: MarkText }) {
     </span>
   )
 }
+
+export function MarkNotice({ mark }: { mark: MarkText | null }) {
+  return mark === null ? null : (
+    <p class={`notice tone-${mark.tone}`} role="note">
+      <StateShape shape={mark.shape} />
+      {mark.word}. {mark.meaning}
+    </p>
+  )
+}

@@ -68,7 +68,8 @@ function stepsSeenBy(monitor: Monitor, failureOf: (monitor: Monitor) => Failure 
   const [first] = suspects
   if (failure === undefined || first === undefined) {
     const rest = isPassing(monitor) ? 'working' : 'unknown'
-    if (!monitor.verdicts.some(({ overdue_since }) => overdue_since !== null)) return all(rest)
+    const isOverdue = monitor.verdicts.some(({ overdue_since }) => overdue_since !== null)
+    if (!isOverdue && !monitor.current_failure) return all(rest)
     return names.map((name) => ({ name, state: isDelivery(name) ? 'awaited' : rest, monitor }))
   }
   const state = suspects.length > 1 ? 'suspect' : monitor.decision === 'down' ? 'failed' : 'failing'

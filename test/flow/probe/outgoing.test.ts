@@ -1,6 +1,6 @@
 /** A test of outgoing mail alone, over real sockets. */
 import { expect, test } from 'vitest'
-import { TestResult } from '../../../common/wire/results.ts'
+import { AttemptNote, TestResult } from '../../../common/wire/results.ts'
 import { checker } from '../../../common/wire/schema.ts'
 import { bounceOf } from '../../support/probe/customer-mail.ts'
 import { loopbackProbe } from '../../support/probe/loopback-probe.ts'
@@ -15,7 +15,7 @@ const assignments = { assignments: [], references: [], validUntilMs: Number.MAX_
 type SmartHost = Partial<Parameters<typeof submissionServer>[0]>
 
 /** The user name is no address, as at a sending service. */
-async function run(smartHost: SmartHost = {}, timeout_s = 600) {
+async function run(smartHost: SmartHost = {}, timeout_s = 600, rules: object = {}) {
   const probe = loopbackProbe()
   const server = await submissionServer({ password: 'key', portFor: probe.inboxPort, ...smartHost })
   const tester = await probe.start({
@@ -25,11 +25,11 @@ async function run(smartHost: SmartHost = {}, timeout_s = 600) {
   })
   const auth = { user: 'apikey', secret: uuidOf(1) }
   const target = { address: sender, host: '127.0.0.1', port: server.port, tls: 'none', auth } as const
-  const plan = testPlan({ kind: 'outgoing', target, timeout_s, slow_s: timeout_s - 1 })
+  const plan = testPlan({ kind: 'outgoing', target, timeout_s, slow_s: timeout_s - 1, ...rules })
   tester.startJob({ id: uuidOf(77), cause: 'test_now', plan })
   for (;;) {
     const found = probe.spooled().find(({ kind }) => kind === 'result')
-    if (found !== undefined) return { ...checkResult(JSON.parse(found.json)), server }
+    if (found !== undefined) return { ...checkResult(JSON.parse(found.json)), server, probe }
     await probe.nextRecord()
   }
 }
@@ -65,4 +65,16 @@ test.each<[SmartHost, string]>([
   const { server, ...result } = await run(smartHost)
   expect(result).toMatchObject({ outcome, detail: { direction: 'outgoing' } })
   expect(server.logins()).toBe(1)
+})
+
+test('a rate limit after the login is reported before the test ends, which is at the short timeout', async () => {
+  const server_words = '451 4.7.1 Ratelimit'
+  const quick = { overdue_s: 30, slow_s: 60 }
+  const { probe, ...result } = await run({ rejection: () => server_words }, 600, quick)
+  expect(result).toMatchObject({ outcome: 'deferred', detail: { short_timeout_s: 180 } })
+  const notes = probe.spooled().filter(({ kind }) => kind === 'attempt')
+  expect(notes.map(({ json }) => checker(AttemptNote, 'RESULT_MALFORMED')(JSON.parse(json)))).toMatchObject([
+    { test_id: result.id, failure: { outcome: 'deferred', detail: { server_words } } },
+    { test_id: result.id, failure: null },
+  ])
 })

@@ -85,6 +85,7 @@ export const sampleMonitor = (given: Partial<Monitor> = {}): Monitor => ({
   detection_bound_s: 1660,
   detection_bound_now_s: 1660,
   working_vantages: 3,
+  current_failure: null,
   evaluation_delay_s: 0,
   ...given,
 })

@@ -1,7 +1,14 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest'
 import { silentLogger } from '../../../common/log.ts'
 import type { Assignment, Reference } from '../../../common/wire/assignment.ts'
-import { LateReturn, Overdue, RouteTest, SelfCheck, TestResult } from '../../../common/wire/results.ts'
+import {
+  AttemptNote,
+  LateReturn,
+  Overdue,
+  RouteTest,
+  SelfCheck,
+  TestResult,
+} from '../../../common/wire/results.ts'
 import { checker } from '../../../common/wire/schema.ts'
 import type { CurrentAssignments } from '../../../probe/link/assignments.ts'
 import { createSpool } from '../../../probe/link/spool.ts'
@@ -21,6 +28,7 @@ type Fate = { returnedAfterMs: number } | 'lost' | 'refused' | 'deferred' | 'bou
 const checks = {
   result: checker(TestResult, 'RESULT_MALFORMED'),
   overdue: checker(Overdue, 'RESULT_MALFORMED'),
+  attempt: checker(AttemptNote, 'RESULT_MALFORMED'),
   late: checker(LateReturn, 'RESULT_MALFORMED'),
   control: checker(SelfCheck, 'RESULT_MALFORMED'),
   route: checker(RouteTest, 'RESULT_MALFORMED'),
@@ -349,7 +357,8 @@ describe("a probe's tester", () => {
     await runtime.advanceAsync(20_000)
     world.fate = { returnedAfterMs: 500 }
     await runtime.advanceAsync(30_000)
-    const [result] = told()
+    const [deferred, accepted, result] = told()
+    expect([deferred, accepted]).toMatchObject([{ failure: { outcome: 'deferred' } }, { failure: null }])
     expect(result).toMatchObject({ outcome: 'ok', rtt_ms: 30_500, detail: { attempts: 2 } })
     expect(result.stages[0]).toEqual({ name: 'wait', ms: 30_000 })
   })

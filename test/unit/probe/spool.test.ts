@@ -127,6 +127,25 @@ describe('the store', () => {
     directory.remove()
   })
 
+  it("migrates a table from before failed attempts, keeping each customer's share", () => {
+    const store = openStore(':memory:')
+    store.database.exec(`
+      CREATE TABLE spool (seq INTEGER PRIMARY KEY AUTOINCREMENT, kind TEXT CHECK (kind IN ('result', 'route')),
+        id TEXT, json TEXT, customer TEXT, UNIQUE (kind, id));
+      CREATE INDEX spool_by_customer ON spool (kind, customer, seq);
+      CREATE TABLE spool_shares (customer TEXT PRIMARY KEY, bytes INTEGER NOT NULL);
+      CREATE TRIGGER share_grows AFTER INSERT ON spool BEGIN SELECT 1; END;
+      INSERT INTO spool VALUES (7, 'result', '${uuidOf(1)}', '{}', 'acme');`)
+    const spool = createSpool({ store, logger: recordingLogger().logger })
+    const body = { test_id: uuidOf(2), monitor_id: uuidOf(3), started_at: 0, failure: null }
+    spool.put({ kind: 'attempt', id: uuidOf(2), body })
+    expect(names(spool.next(everything))).toEqual(['result 1', 'attempt 2'])
+    const shares = store.database.prepare('SELECT customer, bytes FROM spool_shares')
+    expect(shares.all()).toEqual([{ customer: 'acme', bytes: 2 }])
+    spool.settle([7])
+    expect(shares.all()).toEqual([{ customer: 'acme', bytes: 0 }])
+  })
+
   it('migrates a table from before route tests, keeping its pending records and size', () => {
     const store = openStore(':memory:')
     store.database.exec(`

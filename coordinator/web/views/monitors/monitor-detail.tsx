@@ -5,7 +5,7 @@ import type { Incident, Monitor } from '../../api/resources.ts'
 import { groupHref, monitorHref } from '../../links.ts'
 import { LabelLinks } from '../../parts/labels.tsx'
 import { BackLink } from '../../parts/loading-page.tsx'
-import { Badge, StateShape } from '../../parts/mark.tsx'
+import { Badge, MarkNotice, StateShape } from '../../parts/mark.tsx'
 import { OverdueNotice } from '../../parts/overdue.tsx'
 import { Empty, Failure, Panel, Waiting } from '../../parts/panel.tsx'
 import { SettingWarnings } from '../../parts/setting-warnings.tsx'
@@ -20,7 +20,7 @@ import { targetName } from '../../text/kinds.ts'
 import { fewerLocationsMark } from '../../text/locations.ts'
 import { moment } from '../../text/time.ts'
 import { noAlertsMark, timeToAlertExceptions, timeToAlertSentence } from '../../text/time-to-alert.ts'
-import { type Mark as MarkText, statusMark, statusOf } from '../../text/verdicts.ts'
+import { statusMark, statusOf } from '../../text/verdicts.ts'
 import { DeliverabilityPanel } from '../domains/deliverability-panel.tsx'
 import { EscalationPanel } from '../incidents/escalation.tsx'
 import { IncidentCard } from '../incidents/incident-card.tsx'
@@ -132,15 +132,6 @@ function PauseNotice({ monitor: { pause } }: { monitor: Monitor }) {
     <p class="notice tone-idle" role="note">
       <StateShape shape="pause" />
       Paused by {pause.by} since {moment(pause.since, now)}, until {end}.
-    </p>
-  )
-}
-
-function MarkNotice({ mark }: { mark: MarkText | null }) {
-  return mark === null ? null : (
-    <p class={`notice tone-${mark.tone}`} role="note">
-      <StateShape shape={mark.shape} />
-      {mark.word}. {mark.meaning}
     </p>
   )
 }

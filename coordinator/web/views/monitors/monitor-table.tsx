@@ -14,6 +14,7 @@ import { type MonitorList, useSummaries } from '../../state/monitors.ts'
 import { showsCustomers } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
 import { availabilityText, uptimeFigure, uptimeOf } from '../../text/availability.ts'
+import { currentFailureMark } from '../../text/current-failure.ts'
 import { targetName } from '../../text/kinds.ts'
 import { fewerLocationsMark } from '../../text/locations.ts'
 import { maintenanceMark } from '../../text/maintenance.ts'
@@ -124,6 +125,7 @@ function Cells({ monitor, summary }: { monitor: Monitor; summary: Summary | unde
   const latency = latencyOf(monitor)
   const noAlerts = noAlertsMark(monitor)
   const fewerLocations = fewerLocationsMark(monitor)
+  const failure = currentFailureMark(monitor)
   const uptime = summary?.uptime
   const detail = uptime && availabilityText(uptime)
   return (
@@ -137,6 +139,7 @@ function Cells({ monitor, summary }: { monitor: Monitor; summary: Summary | unde
         </a>
         {monitor.maintenance !== null && <InMaintenance monitor={monitor} />}
         {noAlerts !== null && <Mark mark={{ ...noAlerts, word: 'No alerts', meaning: noAlerts.word }} />}
+        {failure !== null && <Mark mark={failure} />}
         {fewerLocations !== null && <Mark mark={fewerLocations} />}
         {monitor.open_warnings > 0 && <Mark mark={warningsMark(monitor)} />}
       </th>
