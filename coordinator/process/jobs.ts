@@ -2,25 +2,26 @@
 import { hourMs, minuteMs, secondMs } from '../../common/durations.ts'
 import { checkIntervalMs } from '../core/safety-net/silence.ts'
 import { reportUnreached } from '../flow/alerting/unreached.ts'
+import type { DatabaseContext } from '../flow/context.ts'
 import { reviewListedProbes } from '../flow/domains/listed-probes.ts'
 import { reviewAssignments } from '../flow/fleet/assign.ts'
 import { reviewFleet } from '../flow/fleet/fleet.ts'
 import type { HeavyWork } from '../flow/heavy-work.ts'
 import { rotateWeeks } from '../flow/history/history.ts'
+import type { SetupFacts } from '../flow/monitors/installation.ts'
 import { queueMonthlyTests } from '../flow/notifications/monthly-tests.ts'
 import { followClock } from '../flow/operations/clock-step.ts'
 import { retryReadiness } from '../flow/operations/readiness.ts'
 import type { Job } from '../flow/queues/jobs.ts'
 import type { Queue } from '../flow/queues/queue.ts'
-import type { DatabaseContext } from '../flow/context.ts'
-import type { SetupFacts } from '../flow/monitors/installation.ts'
 import { type SafetyNetContext, safetyNet } from '../flow/safety-net/check.ts'
 import { installationReview } from '../flow/warnings/installation.ts'
 import { involveTeam } from '../store/alerting/reviews.ts'
 import { tidyUp } from '../store/db/housekeeping.ts'
 import { expediteChecksForIncidents } from '../store/domains/schedule.ts'
 
-export type JobContext = DatabaseContext & SafetyNetContext & { setup: SetupFacts; retentionDays: number | null; heavyWork: HeavyWork }
+export type JobContext = DatabaseContext &
+  SafetyNetContext & { setup: SetupFacts; retentionDays: number | null; heavyWork: HeavyWork }
 
 export function declareJobs(context: JobContext, queues: readonly Queue[]): Job[] {
   const { database, logger, retentionDays } = context

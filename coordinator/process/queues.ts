@@ -9,7 +9,7 @@ import type { HeavyWork } from '../flow/heavy-work.ts'
 import { rollupQueue, staleRollupQueue } from '../flow/history/history.ts'
 import { evaluationQueue } from '../flow/incidents/evaluation-queue.ts'
 import { diagnosisQueue } from '../flow/incidents/review-diagnoses.ts'
-import { followUpQueue } from '../flow/ingest/follow-up-queue.ts'
+import { stepRetryQueue } from '../flow/ingest/step-retry-queue.ts'
 import { type LossContext, lossQueue } from '../flow/loss/review.ts'
 import type { SetupFacts } from '../flow/monitors/installation.ts'
 import { pauseQueue } from '../flow/monitors/pause.ts'
@@ -44,7 +44,7 @@ export const declareQueues = (context: QueueContext): Queue[] => [
   alertingQueue({ ...context, heavyWork: context.alertWork }),
   notificationQueue(context),
   receiptQueue(),
-  followUpQueue(context),
+  stepRetryQueue(context),
   diagnosisQueue(context),
   routeCheckQueue(),
   pauseQueue(),

@@ -558,24 +558,6 @@ create table fleet (
 );
 grant select, insert, update, delete on fleet to mailscout_app;
 
-create table follow_ups (
-  customer_id uuid not null,
-  monitor_id uuid not null,
-  step text not null,
-  entries jsonb not null,
-  revision uuid not null default gen_random_uuid(),
-  since_at timestamptz not null default now(),
-  added_at timestamptz not null default now(),
-  due_at timestamptz not null default now(),
-  primary key (monitor_id, step),
-  foreign key (customer_id, monitor_id) references monitors(customer_id, id) on delete cascade
-);
-create index follow_ups_due on follow_ups (due_at);
-create index follow_ups_since on follow_ups (since_at);
-alter table follow_ups enable row level security, force row level security;
-create policy customer on follow_ups using (customer_matches(customer_id));
-grant select, insert, update, delete on follow_ups to mailscout_app;
-
 create table full_results (
   customer_id uuid not null,
   id uuid not null,
@@ -1637,6 +1619,24 @@ create index status_updates_by_page on status_updates (customer_id, status_page_
 alter table status_updates enable row level security, force row level security;
 create policy customer on status_updates using (customer_matches(customer_id));
 grant select, insert, update, delete on status_updates to mailscout_app;
+
+create table step_retries (
+  customer_id uuid not null,
+  monitor_id uuid not null,
+  step text not null,
+  entries jsonb not null,
+  revision uuid not null default gen_random_uuid(),
+  since_at timestamptz not null default now(),
+  added_at timestamptz not null default now(),
+  due_at timestamptz not null default now(),
+  primary key (monitor_id, step),
+  foreign key (customer_id, monitor_id) references monitors(customer_id, id) on delete cascade
+);
+create index step_retries_due on step_retries (due_at);
+create index step_retries_since on step_retries (since_at);
+alter table step_retries enable row level security, force row level security;
+create policy customer on step_retries using (customer_matches(customer_id));
+grant select, insert, update, delete on step_retries to mailscout_app;
 
 create view results with (security_invoker=true) as
  select full_results.customer_id, full_results.id, full_results.monitor_id, full_results.probe_id,

@@ -351,16 +351,6 @@ export type Tables = {
     silence_checked_at: number | null
     silence_checks: number
   }
-  follow_ups: {
-    customer_id: string
-    monitor_id: string
-    step: string
-    entries: unknown
-    revision: string
-    since_at: number
-    added_at: number
-    due_at: number
-  }
   full_results: {
     customer_id: string
     id: string
@@ -1031,5 +1021,15 @@ export type Tables = {
     state: string
     text: string
     created_at: number
+  }
+  step_retries: {
+    customer_id: string
+    monitor_id: string
+    step: string
+    entries: unknown
+    revision: string
+    since_at: number
+    added_at: number
+    due_at: number
   }
 }

@@ -1,14 +1,14 @@
 /**
  * What follows the commit of a batch of results, before it is acknowledged. It is outside the transaction,
  * because commits with NOTIFY wait for each other. A probe reports in order, so nothing here may keep the
- * batch from being acknowledged: a step that fails is left to a queue (follow-up-queue.ts).
+ * batch from being acknowledged: a step that fails is left to a queue (step-retry-queue.ts).
  */
 import { reportFailure } from '../../background.ts'
 import type { BatchSender, Rejection } from '../../core/ingest/admission.ts'
-import { entriesOf, type Records } from '../../core/ingest/follow-ups.ts'
+import { entriesOf, type Records } from '../../core/ingest/step-retries.ts'
 import type { PartFailure } from '../../core/operations/partial-facts.ts'
 import { isDatabaseUnavailable } from '../../store/db/errors.ts'
-import { saveFollowUps } from '../../store/ingest/follow-ups.ts'
+import { saveStepRetries } from '../../store/ingest/step-retries.ts'
 import type { DatabaseContext } from '../context.ts'
 import { noteFailure } from '../queues/failing-parts.ts'
 import { StepLimits } from './step-limits.ts'
@@ -31,7 +31,7 @@ export async function afterIngest(
     } catch (error) {
       reportFailure(logger, work, error, { step: name, probe: probe.id })
       await withoutHoldingUp(context, { key: name, title: `Keeping results for a retry, ${name}` }, () =>
-        saveFollowUps(database.system, name, entriesOf(probe, records, takes)),
+        saveStepRetries(database.system, name, entriesOf(probe, records, takes)),
       )
     }
   }

@@ -1,6 +1,6 @@
 /** What the other features do with a committed batch. Each step may get a record late, or more than once. */
 import type { BatchSender, Rejection } from '../../core/ingest/admission.ts'
-import { type RecordKind, type Records, spamFolderStep } from '../../core/ingest/follow-ups.ts'
+import { type RecordKind, type Records, spamFolderStep } from '../../core/ingest/step-retries.ts'
 import { suggestsWarning } from '../../core/warnings/kinds.ts'
 import { announce, announceAll, announceResults } from '../../store/db/announce.ts'
 import { wakeForTrials } from '../../store/fleet/track-records.ts'

@@ -19,7 +19,7 @@ const isOldReport = (sql: Sql): Part =>
 /** When rows expire, by table. Results are accepted for 7 days, so rows they depend on last longer. */
 const expiryConditions = (sql: Sql): Record<string, Part> => ({
   overdues: sql`at < now() - interval '7 days'`,
-  follow_ups: sql`added_at < now() - interval '7 days'`,
+  step_retries: sql`added_at < now() - interval '7 days'`,
   failed_attempts: sql`started_at < now() - interval '1 day'`,
   control_trips: sql`started_at < now() - interval '7 days'`,
   probe_proofs: sql`started_at < now() - interval '8 days'`,

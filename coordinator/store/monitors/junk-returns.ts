@@ -1,5 +1,5 @@
 /** Locations whose replies arrive in the spam folder, by monitor. */
-import { spamFolderStep } from '../../core/ingest/follow-ups.ts'
+import { spamFolderStep } from '../../core/ingest/step-retries.ts'
 import type { JunkLocation } from '../../core/warnings/evidence.ts'
 import type { Sql } from '../db/connection.ts'
 import { newestResults } from '../history/result-rows.ts'
@@ -97,7 +97,7 @@ export async function countJunk(sql: Sql): Promise<{ probe: string; count: numbe
 /** Call when the target changes, because the old target's replies say nothing about the new one. */
 export async function forgetJunk(sql: Sql, { customer_id, monitor_id }: Named): Promise<void> {
   await sql`delete from junk_returns where customer_id = ${customer_id} and monitor_id = ${monitor_id}`
-  await sql`delete from follow_ups where monitor_id = ${monitor_id} and step = ${spamFolderStep}`
+  await sql`delete from step_retries where monitor_id = ${monitor_id} and step = ${spamFolderStep}`
 }
 
 /** Deletes rows whose probe no longer tests the monitor and so can never clear them. Returns how many. */

@@ -5,8 +5,8 @@ import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, expect, test, vi } from 'vitest'
 import { minuteMs } from '../../../common/durations.ts'
 import { kindOf } from '../../../coordinator/core/warnings/kinds.ts'
-import { followUpQueue } from '../../../coordinator/flow/ingest/follow-up-queue.ts'
 import { ingestBatch } from '../../../coordinator/flow/ingest/ingest.ts'
+import { stepRetryQueue } from '../../../coordinator/flow/ingest/step-retry-queue.ts'
 import { stepsAfterIngest } from '../../../coordinator/flow/ingest/steps.ts'
 import type { Source } from '../../../coordinator/flow/operations/sources.ts'
 import { type Job, SupervisedJob } from '../../../coordinator/flow/queues/jobs.ts'
@@ -124,11 +124,11 @@ test.each(parts)(
       .filter(({ run, ifStopped }) => ifStopped || vi.isMockFunction(run))
       .map((job) => new SupervisedJob(context, job))
     const alerts = new SelfAlerts({ ...context, host: 'one', outageFile: join(folder, name) })
-    const retryFollowUps = stepsOf(context, followUpQueue(context))
+    const retrySteps = stepsOf(context, stepRetryQueue(context))
     // The story itself would end at the first error.
-    story.work.disabled.add('follow-ups')
+    story.work.disabled.add('step retries')
     story.work.runJobs = async () => {
-      await retryFollowUps().catch(() => {})
+      await retrySteps().catch(() => {})
       for (const job of running) await job.runOnce().catch(() => {})
       await alerts.observe(running.find(({ problem }) => problem)?.problem ?? null)
       await story.admin`update findings set since = since - interval '5 minutes' where pending_seen_at is not null`

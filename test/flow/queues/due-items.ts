@@ -85,9 +85,9 @@ export const addItemTo: Record<string, AddItem> = {
     await sql`update pages set gateway = 'kannel', receipt_due_at = now() where incident_id = ${added.id}`
     return added
   },
-  async 'follow-ups'(sql, monitor, name) {
+  async 'step retries'(sql, monitor, name) {
     await sql`
-      insert into follow_ups (customer_id, monitor_id, step, entries)
+      insert into step_retries (customer_id, monitor_id, step, entries)
       values (${monitor.customerId}, ${monitor.id}, 'lost mail', '[]')`
     return {
       row: `old.monitor_id = '${monitor.id}'`,

@@ -1,14 +1,14 @@
 /** The database refuses what a step after ingest writes for one monitor. */
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
-import { entriesMax } from '../../../coordinator/core/ingest/follow-ups.ts'
+import { entriesMax } from '../../../coordinator/core/ingest/step-retries.ts'
 import { restMs, StepLimits, stepMsMax, timeoutsMax } from '../../../coordinator/flow/ingest/step-limits.ts'
 import { type Step, stepsAfterIngest } from '../../../coordinator/flow/ingest/steps.ts'
 import {
-  claimFollowUps,
-  finishFollowUp,
-  followUpsToRetry,
-} from '../../../coordinator/store/ingest/follow-ups.ts'
+  claimStepRetries,
+  finishStepRetry,
+  stepsToRetry,
+} from '../../../coordinator/store/ingest/step-retries.ts'
 import { leaveTarget } from '../../../coordinator/store/monitors/targets.ts'
 import { selectionOf } from '../../../coordinator/store/queues/due-rows.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
@@ -45,17 +45,17 @@ test('a step that throws for one monitor holds up no results, is a fault, and is
   await scene.run({ runtime: systemRuntime })
   await expect.poll(warned).toEqual([other.id])
   await expect.poll(scene.failures).toHaveLength(1)
-  await admin`update follow_ups set due_at = now()`
+  await admin`update step_retries set due_at = now()`
   await scene.failTwice()
   const name = 'Processing results for Broken (Broken), spam folder'
   await scene.expectFaults('fault', [name])
 
   await admin`drop trigger planted on junk_returns`
-  await admin`update follow_ups set due_at = now()`
+  await admin`update step_retries set due_at = now()`
   await scene.retryNow()
   await expect.poll(warned).toEqual([broken.id, other.id])
   await expect.poll(scene.failures).toEqual([])
-  expect(await admin`select from follow_ups`).toHaveLength(0)
+  expect(await admin`select from step_retries`).toHaveLength(0)
   await scene.expectFaults('fault_over', [name])
 })
 
@@ -63,13 +63,13 @@ test('what waits is limited, outlasts a retry that has not seen it, and ends wit
   const { admin, broken } = await begin()
   const waiting = () => admin`
     select entry->'record'->>'outcome' as outcome, count(*)::int
-    from follow_ups, jsonb_array_elements(entries) entry group by 1 order by 1`
+    from step_retries, jsonb_array_elements(entries) entry group by 1 order by 1`
   const lost: ResultSpec = { outcome: 'timeout', agoS: 900, cause: 'open' }
   await broken.report('eu', [...Array(entriesMax.other + 1).fill(lost), asJunk])
-  const claimed = await claimFollowUps(admin, selectionOf(admin, followUpsToRetry), 10, 0)
+  const claimed = await claimStepRetries(admin, selectionOf(admin, stepsToRetry), 10, 0)
   expect(claimed).toHaveLength(1)
   await broken.report('eu', Array(5).fill(asJunk))
-  for (const followUp of claimed) await finishFollowUp(admin, followUp)
+  for (const stepRetry of claimed) await finishStepRetry(admin, stepRetry)
   expect(await waiting()).toEqual([
     { outcome: 'ok', count: entriesMax.routine },
     { outcome: 'timeout', count: entriesMax.other },
@@ -80,7 +80,7 @@ test('what waits is limited, outlasts a retry that has not seen it, and ends wit
 
 test('results go on even if the work cannot be kept, and that is noted', async () => {
   const { admin, broken, failures } = await begin()
-  await admin`create trigger planted before insert on follow_ups execute function refuse()`
+  await admin`create trigger planted before insert on step_retries execute function refuse()`
   for (const _ of ['first', 'again']) expect(await broken.report('eu', [asJunk])).toEqual([])
   expect(await failures()).toMatchObject([{ queue: 'after ingest', attempts: 2 }])
 })
@@ -97,7 +97,7 @@ test('a step that hangs delays only the first batches, and is tried again after 
   onTestFinished(() => hanging.mockRestore())
   for (let batch = 0; batch <= timeoutsMax; batch++) expect(await other.report('eu', [asJunk])).toEqual([])
   expect(hanging).toHaveBeenCalledTimes(timeoutsMax)
-  expect(await admin`select step from follow_ups`).toEqual([{ step: step.name }])
+  expect(await admin`select step from step_retries`).toEqual([{ step: step.name }])
   runtime.advance(restMs)
   await other.report('eu', [asJunk])
   expect(hanging).toHaveBeenCalledTimes(timeoutsMax + 1)

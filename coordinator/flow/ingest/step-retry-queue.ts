@@ -1,11 +1,11 @@
 /** Repeats the steps after ingest that have failed, for one monitor at a time. */
-import { batchesOf } from '../../core/ingest/follow-ups.ts'
+import { batchesOf } from '../../core/ingest/step-retries.ts'
 import {
-  claimFollowUps,
-  type FollowUp,
-  finishFollowUp,
-  followUpsToRetry,
-} from '../../store/ingest/follow-ups.ts'
+  claimStepRetries,
+  finishStepRetry,
+  type StepRetry,
+  stepsToRetry,
+} from '../../store/ingest/step-retries.ts'
 import { requestReview } from '../../store/warnings/reviews.ts'
 import type { DatabaseContext } from '../context.ts'
 import type { Queue } from '../queues/queue.ts'
@@ -18,32 +18,32 @@ const retryMsMax = 12_000
 /** Even if all of them hang, the first is tried again before its failure has expired. */
 const atOnce = 10
 
-export function followUpQueue(context: DatabaseContext & { signal: AbortSignal }): Queue<FollowUp> {
-  const done = new WeakSet<FollowUp>()
+export function stepRetryQueue(context: DatabaseContext & { signal: AbortSignal }): Queue<StepRetry> {
+  const done = new WeakSet<StepRetry>()
   return {
-    rows: followUpsToRetry,
+    rows: stepsToRetry,
     title: 'Processing results',
     leaseMs,
-    claim: (sql, selection) => claimFollowUps(sql, selection, atOnce, leaseMs),
+    claim: (sql, selection) => claimStepRetries(sql, selection, atOnce, leaseMs),
     keyOf: ({ monitor_id, step }) => `${monitor_id}/${step}`,
-    async perform(followUp) {
+    async perform(stepRetry) {
       context.signal.throwIfAborted()
-      await withTimeLimit(context.runtime, retryMsMax, retry(context, followUp))
-      done.add(followUp)
+      await withTimeLimit(context.runtime, retryMsMax, retry(context, stepRetry))
+      done.add(stepRetry)
     },
     // A step that fails for every monitor must not keep the database busy.
-    goesOn: (batch) => batch.some((followUp) => done.has(followUp)),
+    goesOn: (batch) => batch.some((stepRetry) => done.has(stepRetry)),
   }
 }
 
-async function retry(context: DatabaseContext, followUp: FollowUp): Promise<void> {
+async function retry(context: DatabaseContext, stepRetry: StepRetry): Promise<void> {
   const { database, logger } = context
-  const { customer_id, monitor_id, entries } = followUp
-  const step = stepsAfterIngest.find(({ name }) => name === followUp.step)
-  if (step === undefined) throw new Error(`There is no step called ${followUp.step}`)
+  const { customer_id, monitor_id, entries } = stepRetry
+  const step = stepsAfterIngest.find(({ name }) => name === stepRetry.step)
+  if (step === undefined) throw new Error(`There is no step called ${stepRetry.step}`)
   for (const { probe, records } of batchesOf(entries))
     for (const refusal of (await step.run(context, records, probe)) ?? [])
       logger.warn({ probe: probe.id, ...refusal }, 'a record was rejected')
   if (step.feedsWarnings) await requestReview(database.system, { customer_id, monitor_id })
-  await finishFollowUp(database.system, followUp)
+  await finishStepRetry(database.system, stepRetry)
 }

@@ -1,5 +1,5 @@
 -- The steps after ingest that have failed, with the records for which they are still to be done.
-create table follow_ups (
+create table step_retries (
   customer_id uuid not null,
   monitor_id uuid not null,
   step text not null,
@@ -12,10 +12,10 @@ create table follow_ups (
   primary key (monitor_id, step),
   foreign key (customer_id, monitor_id) references monitors on delete cascade
 );
-create index follow_ups_due on follow_ups (due_at);
-create index follow_ups_since on follow_ups (since_at);
+create index step_retries_due on step_retries (due_at);
+create index step_retries_since on step_retries (since_at);
 
-grant select, insert, update, delete on follow_ups to mailscout_app;
-alter table follow_ups enable row level security;
-alter table follow_ups force row level security;
-create policy customer on follow_ups using (customer_matches(customer_id));
+grant select, insert, update, delete on step_retries to mailscout_app;
+alter table step_retries enable row level security;
+alter table step_retries force row level security;
+create policy customer on step_retries using (customer_matches(customer_id));
