@@ -11,6 +11,7 @@
  */
 
 import { isBlockedForward } from '../../../common/mail/blocked-forward.ts'
+import { isService, type Kind } from '../../../common/monitor-types/kinds.ts'
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import { isPass } from '../evaluation/verdict.ts'
 import type { Legs } from '../history/legs.ts'
@@ -42,6 +43,11 @@ export type TestEvidence = {
   rtt_ms?: number | null
   /** Set if the reply arrived after the timeout. `legs`: its delivery and return times, if known. */
   late: { rtt_ms: number; legs: Legs | null } | null
+}
+
+export function serviceOf(kind: Kind): string | null {
+  if (isService(kind)) return kind.toUpperCase()
+  return kind === 'mailbox' ? kind : null
 }
 
 export type FailureCause =

@@ -2,9 +2,10 @@
  * Finds a server that now and then rejects or bounces a message, by the same statistics as lost mail. Its
  * response is the evidence, so a rejection needs neither a self-check nor a wait.
  */
+import type { MonitorTarget } from '../../../common/wire/assignment.ts'
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { Evidence } from '../evaluation/evidence.ts'
-import { mayBeGreylisted } from '../evaluation/greylisting.ts'
+import { deferralOf } from '../evaluation/greylisting.ts'
 import { isPass } from '../evaluation/verdict.ts'
 import type { Span } from '../time/spans.ts'
 import { isDuring, type SentMessage } from './messages.ts'
@@ -15,6 +16,7 @@ type Test = { outcome: Outcome; detail: ResultDetail }
 export type OfferedMessage = Omit<SentMessage, 'status'> & Test
 
 export type OfferedMail = {
+  target: MonitorTarget
   /** The newest that have passed or have one of `rejectingOutcomes`, oldest first. */
   messages: readonly OfferedMessage[]
   excluded: readonly Span[]
@@ -28,15 +30,15 @@ export type Rejections = Loss & { response: string | null }
 /** A rejection of our probe is `blocked`, and one by our relay `not_run`. */
 export const rejectingOutcomes: Outcome[] = ['refused', 'bounced', 'deferred']
 
-export const isGreylisted = ({ outcome, detail }: Test): boolean =>
-  mayBeGreylisted({ outcome, stage: detail.stage ?? null }, detail.server_words ?? '')
+export const isGreylisted = ({ outcome, detail }: Test, target: MonitorTarget): boolean =>
+  deferralOf({ ...detail, outcome }, detail.server_words ?? '', target)?.maybe_greylisted === true
 
 /** A mailbox check names a port when its IMAP or POP3 session fails. */
 const isAboutMessage = ({ stage, port, direction }: ResultDetail): boolean =>
   stage !== 'auth' && (port === undefined || direction === 'outgoing')
 
-export const isRejected = (test: Test): boolean =>
-  rejectingOutcomes.includes(test.outcome) && isAboutMessage(test.detail) && !isGreylisted(test)
+export const isRejected = (test: Test, target: MonitorTarget): boolean =>
+  rejectingOutcomes.includes(test.outcome) && isAboutMessage(test.detail) && !isGreylisted(test, target)
 
 /** Only then can the pattern have grown, so neither an outage nor a pending monitor causes a review. */
 export const hasPassAfterRejection = ({ locations }: Evidence): boolean =>
@@ -61,11 +63,12 @@ export function findRejections(offered: OfferedMail, known: Rejections | null = 
   return { ...counts, response: dsn_words ?? server_words ?? known?.response ?? null }
 }
 
-const decidedMessages = ({ messages, excluded, settled_ms }: OfferedMail): (SentMessage & Test)[] =>
+const decidedMessages = ({ target, messages, excluded, settled_ms }: OfferedMail): (SentMessage & Test)[] =>
   messages
     .filter(({ sent_ms }) => sent_ms > settled_ms)
     .filter(
-      (message) => isPass(message.outcome) || (isRejected(message) && !isDuring(excluded, message.sent_ms)),
+      (message) =>
+        isPass(message.outcome) || (isRejected(message, target) && !isDuring(excluded, message.sent_ms)),
     )
     .map((message) => ({ ...message, status: isPass(message.outcome) ? 'arrived' : 'lost' }))
 

@@ -1,10 +1,11 @@
 /** What is failing while a monitor has no incident yet. It is only shown, and changes no status. */
-import { isService, type Kind } from '../../../common/monitor-types/kinds.ts'
+import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { MonitorTarget } from '../../../common/wire/assignment.ts'
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import { deferralOf, greylistingHoldMs } from '../evaluation/greylisting.ts'
 import { isHardFailure, isPass, isPossibleFailure, type TestFact } from '../evaluation/verdict.ts'
 import { causeOfTest } from '../incidents/cause.ts'
+import { serviceOf } from '../incidents/failure-table.ts'
 import type { Timing } from '../time-to-alert/detection-bound.ts'
 
 /** Of a test that is still running. `started_ms`: the start of that test, by its probe's clock. */
@@ -59,11 +60,10 @@ export function currentFailureOf(monitor: Failing): CurrentFailure | null {
     // Like a hard failure, it must be seen again after the wait.
     ...(holdS > 0 && { hard_confirm_s: holdS + timeout_s }),
   }
-  const service = isService(kind) ? kind.toUpperCase() : kind === 'mailbox' ? kind : null
   return {
     since_ms,
     outcome,
-    text: causeOfTest({ service, outcome, detail, late: null }, timeout_s).text,
+    text: causeOfTest({ service: serviceOf(kind), outcome, detail, late: null }, timeout_s).text,
     regions: [...new Set(failures.map(({ region }) => region))].sort(),
     greylisting,
     timing: latest.filter(mayFail).length >= monitor.quorum ? timing : null,

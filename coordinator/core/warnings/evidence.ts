@@ -66,8 +66,8 @@ export type Pending = {
 /** What is known about one monitor's present target. */
 export type MonitorEvidence = Situation & {
   is_service?: boolean
-  /** For wording a failed test. */
-  settings?: Pick<TestPlan, 'kind' | 'timeout_s'>
+  /** For reading and wording a failed test. */
+  settings?: Pick<TestPlan, 'kind' | 'target' | 'timeout_s'>
   pending?: Pending | undefined
   failing_locations?: FailingLocations | null
   /** The probes that have an open fault. */

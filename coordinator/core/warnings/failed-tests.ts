@@ -1,9 +1,10 @@
 /** How a monitor's locations fail at present, for the warnings that quote it. */
-import { isService } from '../../../common/monitor-types/kinds.ts'
+
 import { isPass } from '../evaluation/verdict.ts'
 import { causeFactsOf, causeOfTest } from '../incidents/cause.ts'
 import type { CauseFacts } from '../incidents/cause-facts.ts'
 import { causeText } from '../incidents/cause-text.ts'
+import { serviceOf } from '../incidents/failure-table.ts'
 import type { Location, MonitorEvidence } from './evidence.ts'
 import type { LocalWarning } from './kind.ts'
 
@@ -13,14 +14,13 @@ export type FailedTest = Location & { cause: CauseFacts }
 export function failedTests({ tests, settings }: MonitorEvidence): FailedTest[] {
   if (settings === undefined) return []
   const { kind, timeout_s } = settings
-  const service = isService(kind) ? kind.toUpperCase() : kind === 'mailbox' ? kind : null
   return tests
     .filter(({ outcome }) => !isPass(outcome))
     .toSorted((a, b) => b.finished_ms - a.finished_ms)
     .map(({ probe_id, region, outcome, detail }) => ({
       probe_id,
       region,
-      cause: causeFactsOf(causeOfTest({ service, outcome, detail, late: null }, timeout_s)),
+      cause: causeFactsOf(causeOfTest({ service: serviceOf(kind), outcome, detail, late: null }, timeout_s)),
     }))
 }
 

@@ -21,12 +21,12 @@ export async function offeredMailOfMonitors(
   if (suspects.length === 0) return offered
   const settled = new Map(suspects.map(({ monitor_id, settled_ms }) => [monitor_id, settled_ms]))
   for (const monitor of await readMonitors(sql, suspects)) {
-    const { customer_id, monitor_id: id, now_ms } = monitor
+    const { customer_id, monitor_id: id, target, now_ms } = monitor
     const messages = await readSentMessages(sql, monitor, messagesToRead, rejectingOutcomes)
     const period = { start_ms: messages[0]?.sent_ms ?? now_ms, end_ms: now_ms }
     const pasts = await readPasts(sql, [{ customer_id, id }], period)
     const excluded = [...pasts.values()].flatMap(excludedSpans)
-    offered.set(id, { messages, excluded, settled_ms: settled.get(id) ?? 0 })
+    offered.set(id, { target, messages, excluded, settled_ms: settled.get(id) ?? 0 })
   }
   return offered
 }

@@ -1,6 +1,7 @@
 /** Loads what a review needs, for many monitors in a fixed number of statements. */
 
 import { isService, sendsMail } from '../../../common/monitor-types/kinds.ts'
+import type { MonitorTarget } from '../../../common/wire/assignment.ts'
 import type { EscalationPolicy } from '../../core/alerting/escalation.ts'
 import type { AwaitedRootKey, MonitorState } from '../../core/evaluation/evidence.ts'
 import { certificatesSeen } from '../../core/monitors/certificates.ts'
@@ -47,6 +48,7 @@ type Row = OfMonitor &
     customer_name: string
     policy: ReviewedMonitor['policy']
     port: number | null
+    target: MonitorTarget
     is_tested: boolean
     decision: string | null
     has_incident: boolean
@@ -59,7 +61,7 @@ type Row = OfMonitor &
 export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Promise<ReviewedMonitor[]> {
   const monitors = await sql<Row[]>`
     select m.customer_id, m.id, m.id as monitor_id, m.name, m.kind, (m.target->>'port')::int as port,
-      m.deleted_at is null and m.pause is null as is_tested, s.decision, m.timeout_s,
+      m.deleted_at is null and m.pause is null as is_tested, s.decision, m.timeout_s, m.target,
       s.incident_id is not null as has_incident, s.failing_locations,
       coalesce(s.state->'blocked', '{}') as blocked, s.state->'awaited_root_key' as awaited_root_key,
       clock_timestamp() as now_ms, (
@@ -95,7 +97,7 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
     const evidence = {
       ...latest,
       is_service: isService(kind),
-      settings: { kind, timeout_s: monitor.timeout_s },
+      settings: { kind, target: monitor.target, timeout_s: monitor.timeout_s },
       pending: pending.get(monitor_id),
       failing_locations: monitor.failing_locations,
       troubled_probes,

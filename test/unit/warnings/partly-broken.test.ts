@@ -29,7 +29,8 @@ test.each([
       detail,
     }),
   )
-  expect(findRejections({ messages, excluded, settled_ms: 0 }) !== null).toBe(warns)
+  const target = { address: 'scout@acme.example' }
+  expect(findRejections({ target, messages, excluded, settled_ms: 0 }) !== null).toBe(warns)
 })
 
 function location(region: string, test: Partial<TestFact>): LocationEvidence {
@@ -88,7 +89,7 @@ const us = { probe_id: 'us', region: 'us' }
 const evidence: MonitorEvidence = {
   now_ms: nowMs,
   mail_arrives: false,
-  settings: { kind: 'roundtrip', timeout_s: 600 },
+  settings: { kind: 'roundtrip', target: { address: 'scout@acme.example' }, timeout_s: 600 },
   tests: [{ ...us, finished_ms: nowMs, outcome: 'timeout', detail: {} }],
   certificates: [],
   routes: [],

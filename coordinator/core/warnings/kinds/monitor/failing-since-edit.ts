@@ -15,10 +15,11 @@ const newMailboxMs = 10 * minuteMs
 const recheckMs = 5 * minuteMs
 
 /** Null if it does not apply. A new root key has a warning of its own. */
-function dueMsOf({ pending, tests, awaited_root_key }: MonitorEvidence): number | null {
+function dueMsOf({ pending, tests, settings, awaited_root_key }: MonitorEvidence): number | null {
   if (pending === undefined || pending.cause === 'new' || awaited_root_key) return null
   if (pending.cause === 'forward_mailbox') return pending.since_ms + newMailboxMs
-  return pending.since_ms + pending.time_to_alert_ms + (tests.some(isGreylisted) ? greylistingMsMax : 0)
+  const waits = settings !== undefined && tests.some((test) => isGreylisted(test, settings.target))
+  return pending.since_ms + pending.time_to_alert_ms + (waits ? greylistingMsMax : 0)
 }
 
 const describe = ({ cause, failures }: Facts): string =>

@@ -17,7 +17,7 @@ function isCovered({ probe_id, is_proven }: FailingLocation, evidence: MonitorEv
   const test = tests.find((one) => one.probe_id === probe_id)
   if (test === undefined) return false
   if (test.outcome === 'timeout' && loss !== undefined) return true
-  if (isRejected(test) && offered !== undefined && findRejections(offered) !== null) return true
+  if (offered && isRejected(test, offered.target) && findRejections(offered) !== null) return true
   const { mx, address } = test.detail
   const family = address?.includes(':') ? 'ipv6' : 'ipv4'
   return routeFailing
