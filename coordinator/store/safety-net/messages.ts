@@ -1,5 +1,6 @@
 /** Whether anybody has been told about the monitor `m`. Only delivered messages count. */
 import { lookBackMs } from '../../core/safety-net/silence.ts'
+import { teamPolicyOf } from '../access/team.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofMonitor } from './parts.ts'
 
@@ -39,6 +40,29 @@ const isCapReported = (sql: Sql, since: Part): Part => sql`exists (
       where ${ofMonitor(sql, 'r')} and r.probe_id = f.probe_id order by started_at desc limit 1)
   offset 0)`
 
+/** A warning says that it has not passed since a change, or would if a person had not turned that off. */
+function isWarned(sql: Sql, since: Part): Part {
+  const ownerId = sql`case when m.escalation_policy_id is null then m.team_id else m.customer_id end`
+  // One message stands for all of its owner's responders. This is read once for the whole statement.
+  const toldOfRootKey = sql`(
+    select jsonb_object_agg(customer_id, at) from (
+      select n.customer_id, max(n.accepted_at) as at from pages n join findings f on f.id = n.finding_id
+      where f.kind = 'responder_outdated' and n.kind = 'warning' and ${isDelivered(sql)}
+        and n.customer_id is not null
+      group by n.customer_id) told)`
+  return sql`exists (
+    select from findings f
+    where f.monitor_id = m.id and f.closed_at is null
+      and f.kind in ('failing_since_edit', 'responder_outdated')
+      and (coalesce(f.muted_at, f.acknowledged_at) is not null
+        or exists (select from pages n where n.finding_id = f.id and ${isDelivered(sql)} offset 0)
+        or f.kind = 'responder_outdated' and (${toldOfRootKey}->>(${ownerId})::text)::timestamptz >= ${since}
+        or (
+          select warnings = 'none' from escalation_policies
+          where customer_id = ${ownerId} and id = coalesce(m.escalation_policy_id, ${teamPolicyOf(sql)})))
+    offset 0)`
+}
+
 /** When the operator's newest delivered message of these kinds was sent, if it meets the condition. */
 const newestToOperator = (sql: Sql, kinds: string[], condition = sql`true`): Part => sql`(
   select case when ${condition} then n.accepted_at end from pages n
@@ -69,5 +93,5 @@ export function isKnown(sql: Sql, since: Part): Part {
       select from incidents i join escalations e on e.subject_id = i.id
       where ${open} and ${newestToOperator(sql, ['unreached', 'unreached_over'], sql`n.kind = 'unreached'`)}
         >= to_timestamp((e.progress#>>'{unreached,since_ms}')::float8 / 1000) offset 0)
-    or ${isCapReported(sql, since)}) is true`
+    or ${isWarned(sql, since)} or ${isCapReported(sql, since)}) is true`
 }

@@ -1,6 +1,9 @@
 /** The safety net tells the operator of outages that a bug keeps silent, and accepts silence that was chosen. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { isoTime, minuteMs } from '../../../common/durations.ts'
+import { createKeyPair } from '../../../common/wire/keys.ts'
+import { inTransaction } from '../../../coordinator/flow/context.ts'
+import { awaitResponders } from '../../../coordinator/flow/monitors/restart.ts'
 import { type Host, startHost, startMs } from '../../support/clocked/host.ts'
 import { Story } from '../../support/clocked/story.ts'
 import type { Json } from '../../support/coordinator/api.ts'
@@ -245,6 +248,33 @@ test('a monitor that was pointed at a dead server is watched, whatever was sent 
   await story.ask('PATCH', path, { target: { host: 'dead.example' } })
   expect(await pass(25)).toEqual([])
   expect(await pass(10)).toEqual([expect.stringContaining('status pending')])
+})
+
+test.each([
+  [{}, 'Acme: WARNING'],
+  [{ warnings: 'none' }, null],
+  [{ severe_warnings_by_sms: false }, 'operator: MAILSCOUT FAULT'],
+])('monitors that fail after an edit, with the policy %j: %s', async (settings, message) => {
+  const { story, ids } = await begin(2)
+  await story.ask('PATCH', `escalation-policies/${ids.policy}`, settings)
+  story.serverOf('dead.example').isUp = false
+  for (const { id } of (await story.ask('GET', 'monitors')).data)
+    await story.ask('PATCH', `monitors/${id}`, { target: { host: 'dead.example' } })
+  expect(await story.pass(40, 5)).toEqual(message === null ? [] : [expect.stringContaining(message)])
+})
+
+test("one message about a new root key stands for all of a customer's round trips", async () => {
+  const story = await Story.begin(host, ['eu'])
+  const roundTrip = { kind: 'roundtrip', vantages: 1, timeout_s: 120, slow_s: 60 }
+  const names = ['one', 'two']
+  await story.onboard(
+    'Acme',
+    names.map((name) => ({ ...roundTrip, name, target: { address: `${name}@mail.example` } })),
+  )
+  await story.pass(5, 5)
+  story.serverOf('mail.example').isUp = false
+  await inTransaction(host.api.context, (tx) => awaitResponders(tx, createKeyPair().x))
+  expect(await story.pass(45, 5)).toEqual([expect.stringMatching(/Acme: WARNING .*root key/)])
 })
 
 test('a monitor that has never passed is not watched', async () => {

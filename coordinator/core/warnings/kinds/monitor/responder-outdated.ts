@@ -25,5 +25,6 @@ export const responderOutdated: Kind<{ root_key: string; servers: string[] }> = 
     'one. On each mail server, download /responder/install.sh from Mailscout again, and run ' +
     `"${responderUpdateCommand(root_key)}" as root. With the Debian package, mailscout-responder-setup ` +
     'takes these options. For a mailbox agent or on Windows, put the key into "root_keys" instead',
+  isSevere: () => true,
   serversOf: (facts) => facts.servers,
 }
