@@ -90,7 +90,10 @@ export class History {
     () => this.#flaps(),
     () => this.#massOutage(),
     () => this.#edit(),
-    () => this.#moveByEdit(),
+    () => this.#moveByEdit(this.#random.pick(this.#servers)),
+    () => this.#moveByEdit({ address: '192.0.2.99', isUp: false }),
+    () => this.#breakProbes(),
+    () => this.#breakProbes(),
     () => this.#moveByDns(),
     () => this.#changeMonitor({ labels: { rack: this.#random.pick(['a', 'b']) } }),
     () => this.#dropPolicy(),
@@ -128,11 +131,11 @@ export class History {
     return this.#ask('PATCH', `monitors/${id}`, this.#timing(kind))
   }
 
-  #moveByEdit() {
+  #moveByEdit(server: MailServer) {
     const { id, kind } = this.#monitor()
-    return this.#ask('PATCH', `monitors/${id}`, {
-      target: this.#target(kind, this.#random.pick(this.#servers)),
-    })
+    this.diary.push(`${this.story.minute} the next host is at ${server.address}`)
+    this.model.noteMove(id)
+    return this.#ask('PATCH', `monitors/${id}`, { target: this.#target(kind, server) })
   }
 
   #moveByDns(): void {
@@ -182,6 +185,20 @@ export class History {
     if (this.#random.chance(0.5)) return this.#stopProbe(this.#random.pick(probes), 0)
     this.diary.push(`${this.story.minute} a probe is added`)
     await this.story.addProbe(`new${probes.length}`)
+  }
+
+  /** One probe or all of them. Each recovers in its own time. */
+  #breakProbes(): void {
+    const { probes } = this.story
+    const trouble = this.#random.pick(['offline', 'abstains', 'fails', 'mute'] as const)
+    for (const probe of this.#random.chance(0.5) ? probes : [this.#random.pick(probes)]) {
+      if (trouble === 'offline') {
+        this.#stopProbe(probe, 0)
+        continue
+      }
+      this.#later(0, `${probe.region}: ${trouble}`, () => Object.assign(probe, { trouble }))
+      this.#later(this.#length(), `${probe.region} works`, () => Object.assign(probe, { trouble: null }))
+    }
   }
 
   #stopProbe(probe: Story['probes'][number], inMinutes: number): void {

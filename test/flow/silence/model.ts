@@ -11,6 +11,10 @@ import type { Delivered, Story } from '../../support/clocked/story.ts'
 
 /** The longest interval, first delay and confirmation of a history, and the 15 minutes of a flap. */
 const limitMinutes = 32
+/** For any time without a pass: the safety net's longest limit in a history, its interval and its sender's. */
+const doubtMinutes = 46
+/** The same while an earlier UNCONFIRMED stands. */
+const longDoubtMinutes = 80
 
 type Monitor = Pick<TestPlan, 'kind' | 'target'> & {
   id: string
@@ -21,11 +25,19 @@ type Monitor = Pick<TestPlan, 'kind' | 'target'> & {
   has_policy: boolean
   /** Its incident that is open. */
   incident_id: string | null
+  /** What the safety net has found in the last step. */
+  silence: string | null
 }
 type Selector = { server?: MailServer; rack?: string; monitor_id?: string }
 
 /** The last minute at which each of these was the case. */
-type Track = { excused: number; notDown: number; untestable: number; acknowledged: string | null }
+type Track = {
+  excused: number
+  notDown: number
+  untestable: number
+  moved: number
+  acknowledged: string | null
+}
 
 /** What a reader takes from an SMS about a monitor, or null if it is not named. */
 function wordAbout(name: string, { text }: Delivered): string | null {
@@ -57,7 +69,8 @@ export class Model {
     this.monitors = await this.#story.admin<Monitor[]>`
       select id, customer_id, name, kind, target, labels->>'rack' as rack, pause is not null as is_paused,
         escalation_policy_id is not null as has_policy,
-        (select id from incidents where monitor_id = m.id and resolved_at is null) as incident_id
+        (select id from incidents where monitor_id = m.id and resolved_at is null) as incident_id,
+        (select text from silent_monitors where monitor_id = m.id and found_at = now()) as silence
       from monitors m order by name`
   }
 
@@ -78,22 +91,28 @@ export class Model {
     this.#excuse(monitorId)
   }
 
+  noteMove(monitorId: string): void {
+    this.#trackOf(monitorId).moved = this.#story.minute
+    this.#excuse(monitorId)
+  }
+
   async check(): Promise<void> {
     await this.look()
     const { minute, probes, passes, gateway, isRunning } = this.#story
+    const hasTrouble = probes.some(({ trouble }) => trouble !== null)
     for (const monitor of this.monitors) {
       const track = this.#trackOf(monitor.id)
       const server = this.#story.serverOf(hostOf(monitor))
       const pass = passes.get(monitor.id)
-      const isTested = !monitor.is_paused && isRunning && pass?.host === hostOf(monitor)
-      if (!isTested || gateway !== 'works' || this.#isSilenceChosen(monitor)) this.#excuse(monitor.id)
+      const isWatched = !monitor.is_paused && isRunning && pass !== undefined
+      const isTested = isWatched && pass.host === hostOf(monitor)
+      if (!isWatched || gateway !== 'works' || this.#isSilenceChosen(monitor)) this.#excuse(monitor.id)
       if (server.isUp) track.notDown = minute
       const able = probes.filter(({ region }) => server.allows?.includes(region) ?? true)
-      if (!isTested || !server.isUp || !able.some(({ isOnline }) => isOnline)) track.untestable = minute
+      if (!isTested || !server.isUp || !able.some(({ isOnline }) => isOnline) || hasTrouble)
+        track.untestable = minute
 
-      const since = Math.max(track.excused, track.notDown)
-      if (minute > since + limitMinutes && !this.#isKnown(monitor, pass?.minute ?? 0))
-        this.#note('silent', monitor, `down since ${since}, and nobody knows at ${minute}`)
+      this.#checkSilence(monitor, track, Math.max(pass?.minute ?? 0, track.moved))
       if (minute > Math.max(track.untestable, pass?.minute ?? 0) + limitMinutes)
         this.#note('lost', monitor, `works, and has passed no test from ${pass?.minute} to ${minute}`)
     }
@@ -131,8 +150,6 @@ export class Model {
           this.#note('unreported', monitor, `was confirmed at ${down} and ended at ${end}`)
       }
     }
-    for (const { text } of await admin`select facts->>'text' as text from findings where kind = 'silence'`)
-      this.faults.set('safety net', text)
   }
 
   #isSilenceChosen(monitor: Monitor): boolean {
@@ -147,15 +164,41 @@ export class Model {
     )
   }
 
-  /** Somebody's last word is that it is down or unconfirmed, or somebody was told since its last pass. */
-  #isKnown(monitor: Monitor, passMinute: number): boolean {
+  /** `worked`: the minute of its last pass or move. */
+  #checkSilence(monitor: Monitor, { excused, notDown }: Track, worked: number): void {
+    const { minute, delivered } = this.#story
+    const blind = delivered.findLast(({ text }) => text.includes('BLIND'))
+    const isUnconfirmed = this.#lastWords(monitor).some(({ word }) => word === 'UNCONFIRMED')
+    // Only under an old message may it be left to the safety net.
+    const isDoubted = isUnconfirmed || (blind !== undefined && monitor.incident_id !== null)
+    if (monitor.silence !== null && !isDoubted)
+      this.#note('safety net', monitor, `${minute} ${monitor.silence}`)
+    if (this.#isKnown(monitor, worked)) return
+    const since = Math.max(excused, notDown)
+    if (!isDoubted && minute > since + limitMinutes)
+      this.#note('silent', monitor, `down since ${since}, and nobody knows at ${minute}`)
+    if (minute > Math.max(excused, worked) + (isUnconfirmed ? longDoubtMinutes : doubtMinutes))
+      this.#note('doubt', monitor, `no pass since ${worked}, and nobody knows at ${minute}`)
+  }
+
+  /** Somebody's last word is that it is down, or somebody was told since it worked. */
+  #isKnown(monitor: Monitor, worked: number): boolean {
+    const mayCover = new RegExp(`\\b${monitor.name}\\b|and \\d+ (more|other)`)
+    const covers = ({ text }: Delivered) =>
+      text.includes('BLIND') ||
+      (/No alert after|WARNING.*No test has passed/.test(text) && mayCover.test(text))
+    const passMinute = this.#story.passes.get(monitor.id)?.minute ?? 0
+    return (
+      this.#story.delivered.some((sms) => sms.minute >= passMinute && covers(sms)) ||
+      this.#lastWords(monitor).some(
+        ({ word, minute }) => isDown(word) || ((isAlert(word) || word === 'UNCONFIRMED') && minute >= worked),
+      )
+    )
+  }
+
+  #lastWords(monitor: Monitor) {
     const byReader = Map.groupBy(this.#wordsAbout(monitor), ({ to }) => to)
-    const blind = this.#story.delivered.findLast(({ text }) => text.includes('BLIND'))
-    if (blind !== undefined && (!blind.text.includes('OVER') || blind.minute >= passMinute)) return true
-    return [...byReader.values()].some((words) => {
-      const { word, minute = 0 } = words.at(-1) ?? {}
-      return isDown(word) || word === 'UNCONFIRMED' || (isAlert(word) && minute >= passMinute)
-    })
+    return [...byReader.values()].flatMap((words) => words.slice(-1))
   }
 
   #wordsAbout({ name }: Monitor) {
@@ -166,7 +209,13 @@ export class Model {
   }
 
   #trackOf(id: string): Track {
-    const track = this.#tracks.get(id) ?? { excused: 0, notDown: 0, untestable: 0, acknowledged: null }
+    const track = this.#tracks.get(id) ?? {
+      excused: 0,
+      notDown: 0,
+      untestable: 0,
+      moved: 0,
+      acknowledged: null,
+    }
     this.#tracks.set(id, track)
     return track
   }

@@ -32,6 +32,8 @@ export class ClockedProbe {
   readonly id: string
   readonly region: string
   isOnline = true
+  /** While connected, it runs no test, fails every test and self-check, or reports nothing. */
+  trouble: 'abstains' | 'fails' | 'mute' | null = null
   readonly #runtime: Runtime
   readonly #serverOf: (host: string) => MailServer
   #running: Test[] = []
@@ -88,10 +90,10 @@ export class ClockedProbe {
       else if (result.cause === 'slot' && !this.#retests.has(plan.monitor_id))
         this.#retests.set(plan.monitor_id, { cause: 'retest', dueMs: nowMs + plan.retest_wait_s * 1000 })
     }
-    return this.isOnline ? ended : []
+    return this.isOnline && this.trouble !== 'mute' ? ended : []
   }
 
-  /** A failure comes with a self-check that has passed. */
+  /** A failure comes with a self-check. */
   batchOf(results: TestResult[]): ResultBatch {
     const nowMs = this.#runtime.wallMs()
     const selfCheck = (): ResultBatch['controls'][number] => ({
@@ -104,6 +106,12 @@ export class ClockedProbe {
       rtt_ms: 0,
       reached: ['lookup', 'ehlo', 'verified_tls'],
       ...startUptimeOf(nowMs),
+      ...(this.trouble === 'fails' && {
+        outcome: 'unreachable',
+        returned_at: null,
+        rtt_ms: null,
+        reached: [],
+      }),
     })
     const controls = results.some(({ outcome }) => outcome !== 'ok') ? [selfCheck()] : []
     return { boot_id: 'boot', health, results, overdues: [], lates: [], controls }
@@ -112,7 +120,7 @@ export class ClockedProbe {
   #begin(plan: TestPlan, order: Order): void {
     const nowMs = this.#runtime.wallMs()
     const server = this.#serverOf(hostOf(plan))
-    const passes = server.isUp && (server.allows?.includes(this.region) ?? true)
+    const passes = this.trouble === null && server.isUp && (server.allows?.includes(this.region) ?? true)
     const failure: Outcome =
       server.failure?.outcome ?? (plan.kind === 'roundtrip' ? 'timeout' : 'unreachable')
     const contacted = { mx: hostOf(plan), address: server.address }
@@ -128,7 +136,7 @@ export class ClockedProbe {
       sent_at: nowMs,
       returned_at: passes ? nowMs : null,
       finished_at: nowMs,
-      outcome: passes ? 'ok' : failure,
+      outcome: passes ? 'ok' : this.trouble === 'abstains' ? 'not_run' : failure,
       rtt_ms: passes ? 0 : null,
       stages: [],
       stamp_at: null,
