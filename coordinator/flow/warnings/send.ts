@@ -7,7 +7,8 @@ import { kindOf, ownKindOf } from '../../core/warnings/kinds.ts'
 import { isSevere, whatIsDue } from '../../core/warnings/notify.ts'
 import { endOfSummary } from '../../core/warnings/summary.ts'
 import type { Warning } from '../../core/warnings/warning.ts'
-import { insertGathered, leaveSummaries } from '../../store/warnings/gathered.ts'
+import { insertGathered, leaveSummaries, readUnsent } from '../../store/warnings/gathered.ts'
+import { lockSharedWarnings } from '../../store/warnings/same-server.ts'
 import { setNotified } from '../../store/warnings/warnings.ts'
 import type { Transaction } from '../context.ts'
 import { logIncidentEvent } from '../incidents/incident-log.ts'
@@ -34,6 +35,8 @@ export async function sendWarning(tx: Transaction, subject: Subject, warning: Wa
   const { now_ms } = subject.situation
   const ofOwner = kindOf(warning.kind).recipients === 'operator' ? undefined : subject.audienceOf?.(warning)
   const audience = ofOwner ?? operatorAudience(tx, warning, now_ms)
+  if (await withdrawMisdirected(tx, warning, audience))
+    return { ...(await sendWarning(tx, subject, { ...warning, notified: false })), is_changed: true }
   // While the condition is seen, the opening stays due for whoever lacks it.
   const isSeen = (warning.gone_ms ?? warning.unobserved_since_ms) === null
   const catchesUp = audience.asked === 'while_seen' && warning.closed_ms === null
@@ -53,6 +56,26 @@ export async function sendWarning(tx: Transaction, subject: Subject, warning: Wa
   if (warning.notified === opens) return {}
   await setNotified(tx.sql, warning.id, opens)
   return { is_changed: true }
+}
+
+/** Takes back an opening that waits for a summary, if its recipients have changed. Returns whether it did. */
+async function withdrawMisdirected({ sql }: Transaction, warning: Warning, audience: Audience) {
+  const { id, kind, notified, closed_ms } = warning
+  if (!kindOf(kind).isSummarized || !notified || closed_ms !== null) return false
+  // Most reviews end here, without the lock.
+  if ((await readUnsent(sql, id)).length === 0) return false
+  await lockSharedWarnings(sql)
+  const unsent = await readUnsent(sql, id)
+  const wanted = await audience.toWarn()
+  const isSame =
+    unsent.length === new Set(wanted.map(({ address }) => address)).size &&
+    unsent.every((one) =>
+      wanted.some((to) => to.address === one.address && to.contact_method_id === one.contact_method_id),
+    )
+  if (unsent.length === 0 || isSame) return false
+  await leaveSummaries(sql, id)
+  await setNotified(sql, id, false)
+  return true
 }
 
 function alertFor(ownerId: string | null, subject: Subject, warning: Warning) {

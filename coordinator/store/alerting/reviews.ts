@@ -5,6 +5,7 @@ import type { Part, Sql } from '../db/connection.ts'
 import { type Due, type DueRows, readNextDue, type Selection } from '../queues/due-rows.ts'
 import { customerName, monitorName } from '../queues/names.ts'
 import type { Tables } from '../tables.ts'
+import { reviewsOfUnsent } from '../warnings/reviews.ts'
 
 export type Review = Pick<Tables['alert_reviews'], 'customer_id' | 'owner_id' | 'subject_id'>
 
@@ -46,6 +47,7 @@ export const reviewAfterEdit = (sql: Sql, id: string): Promise<void> =>
     sql,
     sql`select distinct customer_id, owner_id, null::uuid from escalations
       where is_live and (customer_id = ${id} or owner_id = ${id})`,
+    sql`warnings as (${reviewsOfUnsent(sql, id)}),`,
   )
 
 /** Call after the maintenance of these customers has changed. */

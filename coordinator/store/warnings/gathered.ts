@@ -35,6 +35,12 @@ export async function insertGathered(sql: Sql, warningId: string, rows: NewGathe
     on conflict do nothing`
 }
 
+/** The destinations that the warning waits for. Empty once it has been sent to any. */
+export const readUnsent = (sql: Sql, warningId: string) => sql<Pick<Row, 'contact_method_id' | 'address'>[]>`
+  select contact_method_id, address from gathered_warnings
+  where finding_id = ${warningId}
+    and not exists (select from gathered_warnings where finding_id = ${warningId} and due_at is null)`
+
 export const summariesToSend: DueRows = {
   queue: 'warning summaries',
   table: 'gathered_warnings',
@@ -63,9 +69,10 @@ const waitsFor = (sql: Sql, { customer_id, address }: DueSummary): Part =>
 const itsWarning = (sql: Sql, condition: Part): Part =>
   sql`(select ${condition} from findings f where f.customer_id = g.about_id and f.id = g.finding_id)`
 
-/** Drops those that have closed or been muted while they waited. One that flaps would reopen unsent. */
+/** Drops those that were closed, muted or acknowledged meanwhile. One that flaps would reopen unsent. */
 export async function dropOutdated(sql: Sql, to: DueSummary): Promise<void> {
-  const isOutdated = sql`f.muted_at is not null or f.closed_at is not null and not f.flapping`
+  const isOutdated = sql`coalesce(f.muted_at, f.acknowledged_at) is not null
+    or f.closed_at is not null and not f.flapping`
   await sql`delete from gathered_warnings g where ${waitsFor(sql, to)} and ${itsWarning(sql, isOutdated)}`
 }
 

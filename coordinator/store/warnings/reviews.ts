@@ -1,7 +1,8 @@
 /** The queue of monitors whose warnings must be reviewed. A monitor with nothing to report has no row. */
 
+import { teamId } from '../../core/access/team.ts'
 import { kindsAwaitingPass } from '../../core/warnings/kinds.ts'
-import type { Sql } from '../db/connection.ts'
+import type { Part, Sql } from '../db/connection.ts'
 import type { DueRows, Selection } from '../queues/due-rows.ts'
 import { monitorName } from '../queues/names.ts'
 import type { Tables } from '../tables.ts'
@@ -49,6 +50,19 @@ export async function requestReviewsOfOpen(sql: Sql, monitorIds: readonly string
     select distinct customer_id, monitor_id from findings
     where monitor_id = any(${[...monitorIds]}::uuid[]) and closed_at is null`
 }
+
+/**
+ * Requests a review of an owner's warnings that wait for a summary, and of the urgent ones that have had no
+ * recipient and that no result brings up again.
+ */
+export const reviewsOfUnsent = (sql: Sql, ownerId: string): Part => sql`
+  insert into finding_reviews (customer_id, monitor_id)
+  select distinct customer_id, monitor_id from findings f
+  where ${ownerId === teamId ? sql`true` : sql`customer_id = ${ownerId}`}
+    and monitor_id is not null and closed_at is null and muted_at is null
+    and (kind = any(${kindsAwaitingPass}::text[]) and urgency <> 'normal' and not notified
+      or exists (select from gathered_warnings g where g.finding_id = f.id and g.due_at is not null))
+    and not exists (select from finding_reviews r where r.monitor_id = f.monitor_id and r.due_at <= now())`
 
 /**
  * Dequeues the next due monitors. Their rows in `monitors` stay locked until the commit, which blocks other

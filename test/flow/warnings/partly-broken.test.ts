@@ -32,6 +32,7 @@ async function begin({ count = 1, regions = ['eu'], policy = {}, settings = {} }
   return {
     story,
     pathOf,
+    policyId: onboarded.escalation_policy_id,
     customer_id: onboarded.customer.id,
     server: story.serverOf('mail.example'),
     move: (to: string, index = 0) => story.ask('PATCH', pathOf(index), { target: { host: to } }),
@@ -195,4 +196,40 @@ test('rejections that each re-test hides are sent once for all monitors of the s
   }
   expect(await warnings()).toMatchObject([{ kind: 'mail_rejected' }, { kind: 'mail_rejected' }])
   expect(sent).toEqual([expect.stringMatching(/WARNING Mail \d: 3 of .* 550 No such user/)])
+})
+
+test.each<[string, string[], (begun: Awaited<ReturnType<typeof begin>>) => Promise<unknown>]>([
+  [
+    'a new number',
+    ['Bob: WARNING'],
+    async ({ story }) => {
+      const [{ id }] = (await story.ask('GET', 'contacts')).data
+      await story.ask('PATCH', `contacts/${id}`, { methods: story.contact('Bob').methods })
+    },
+  ],
+  [
+    'a policy without warnings',
+    [],
+    ({ story, policyId }) => story.ask('PATCH', `escalation-policies/${policyId}`, { warnings: 'none' }),
+  ],
+  [
+    'an acknowledgement',
+    [],
+    async ({ story, warnings }) => story.ask('POST', `findings/${(await warnings())[0].id}/acknowledge`, {}),
+  ],
+  [
+    'a policy that is removed and given back',
+    ['Acme: WARNING'],
+    async ({ story, pathOf, policyId }) => {
+      await story.ask('PATCH', pathOf(), { escalation_policy_id: null })
+      expect(await story.pass(2, 2)).toEqual([])
+      await story.ask('PATCH', pathOf(), { escalation_policy_id: policyId })
+    },
+  ],
+])('a warning that waits for its summary follows %s', async (_, texts, change) => {
+  const begun = await begin()
+  await begun.move('dead.example')
+  await begun.story.step(15)
+  await change(begun)
+  expect(await begun.story.pass(2, 2)).toEqual(texts.map((text) => expect.stringContaining(text)))
 })
