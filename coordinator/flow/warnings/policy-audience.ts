@@ -37,14 +37,14 @@ export const policyAudience = (tx: Transaction, monitor: ReviewedMonitor, warnin
 })
 
 /** Of summarized warnings that open together, only the first does. The others are sent as a summary. */
-export async function shouldEscalate(
-  sql: Sql,
-  { policy }: ReviewedMonitor,
-  warning: Warning,
-): Promise<boolean> {
+export async function shouldEscalate(sql: Sql, monitor: ReviewedMonitor, warning: Warning): Promise<boolean> {
+  const { policy } = monitor
   if (policy === null || !escalatesBy(policy, warning)) return false
   if (warning.escalates || !kindOf(warning.kind).isSummarized) return true
   await lockSharedWarnings(sql)
+  const shared = asServerWarning(monitor, warning)
+  // Its server needs no second message, and `escalate` holds it back.
+  if (shared && !warning.notified && (await isServerSentByPolicy(sql, shared, policy.id))) return true
   return !(await isOtherEscalating(sql, warning, policy))
 }
 

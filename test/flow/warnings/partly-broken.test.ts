@@ -185,18 +185,21 @@ test('a location that keeps failing without a self-check is named too, with that
   ])
 })
 
-test('rejections that each re-test hides are sent once for all monitors of the server', async () => {
-  const settings = { kind: 'roundtrip', target: { address: 'scout@mail.example' }, period_s: 600 }
-  const { story, server, warnings } = await begin({ count: 2, settings })
-  server.failure = { outcome: 'refused', detail: { stage: 'rcpt', server_words: '550 No such user' } }
-  const sent = []
-  for (const isUp of [false, true, false, true, false, true, true]) {
-    server.isUp = isUp
-    sent.push(...(await story.pass(10, 10)))
-  }
-  expect(await warnings()).toMatchObject([{ kind: 'mail_rejected' }, { kind: 'mail_rejected' }])
-  expect(sent).toEqual([expect.stringMatching(/WARNING Mail \d: 3 of .* 550 No such user/)])
-})
+test.each([{}, { escalate_warnings: true }])(
+  'rejections that each re-test hides are sent once per server, with the policy %j',
+  async (policy) => {
+    const settings = { kind: 'roundtrip', target: { address: 'scout@mail.example' }, period_s: 600 }
+    const { story, server, warnings } = await begin({ count: 2, settings, policy })
+    server.failure = { outcome: 'refused', detail: { stage: 'rcpt', server_words: '550 No such user' } }
+    const sent = []
+    for (const isUp of [false, true, false, true, false, true, true]) {
+      server.isUp = isUp
+      sent.push(...(await story.pass(10, 10)))
+    }
+    expect(await warnings()).toMatchObject([{ kind: 'mail_rejected' }, { kind: 'mail_rejected' }])
+    expect(sent).toEqual([expect.stringMatching(/WARNING Mail \d: 3 of .* 550 No such user/)])
+  },
+)
 
 test.each<[string, string[], (begun: Awaited<ReturnType<typeof begin>>) => Promise<unknown>]>([
   [
