@@ -61,6 +61,8 @@ export type Pending = {
   /** With any cause but `new`, it has worked before. */
   cause: 'new' | 'edit' | 'forward_mailbox'
   time_to_alert_ms: number
+  /** Since when a coordinator has been running. */
+  running_ms?: number
 }
 
 /** What is known about one monitor's present target. */

@@ -13,11 +13,13 @@ export async function pendingOfMonitors(
   if (monitors.length === 0) return new Map()
   const ofMonitor = sql`customer_id = w.customer_id and monitor_id = w.monitor_id`
   // Of these times, only `decision_since` follows a clock that is set back.
-  const rows = await sql<(Timing & Omit<Pending, 'time_to_alert_ms'>)[]>`
+  const rows = await sql<(Timing & Omit<Required<Pending>, 'time_to_alert_ms'>)[]>`
     select w.monitor_id, ${settingColumns(sql)}, ${overdueColumn(sql)},
       least(s.decision_since,
         greatest(m.created_at, span.start_at, (select max(end_at) from pauses where ${ofMonitor})))
         as since_ms,
+      (select coalesce(min(started_at), now()) from coordinators
+        where seen_at > now() - interval '10 seconds') as running_ms,
       case when s.watched_since is null then 'new'
         when span.is_restart and m.kind = 'forward' then 'forward_mailbox' else 'edit' end as cause
     from ${monitorTable(sql, monitors)}
@@ -27,9 +29,9 @@ export async function pendingOfMonitors(
     left join lateral (
       select * from pending_spans where ${ofMonitor} and end_at is null limit 1) span on true`
   return new Map(
-    rows.map(({ monitor_id, since_ms, cause, ...timing }) => [
+    rows.map(({ monitor_id, since_ms, cause, running_ms, ...timing }) => [
       monitor_id,
-      { monitor_id, since_ms, cause, time_to_alert_ms: detectionBoundS(timing) * 1000 },
+      { monitor_id, since_ms, cause, running_ms, time_to_alert_ms: detectionBoundS(timing) * 1000 },
     ]),
   )
 }

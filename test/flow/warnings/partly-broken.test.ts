@@ -236,3 +236,16 @@ test.each<[string, string[], (begun: Awaited<ReturnType<typeof begin>>) => Promi
   await change(begun)
   expect(await begun.story.pass(2, 2)).toEqual(texts.map((text) => expect.stringContaining(text)))
 })
+
+test('a good edit just before the coordinator stops gets its time after the return', async () => {
+  const { story, move, warnings } = await begin()
+  await move('new.example')
+  for (const probe of story.probes) probe.isOnline = false
+  story.isRunning = false
+  await story.step(30)
+  story.isRunning = true
+  await story.step(2)
+  expect(await warnings()).toEqual([])
+  await story.step(10)
+  expect(await warnings()).toMatchObject([{ kind: 'failing_since_edit' }])
+})

@@ -19,7 +19,9 @@ function dueMsOf({ pending, tests, settings, awaited_root_key }: MonitorEvidence
   if (pending === undefined || pending.cause === 'new' || awaited_root_key) return null
   if (pending.cause === 'forward_mailbox') return pending.since_ms + newMailboxMs
   const waits = settings !== undefined && tests.some((test) => isGreylisted(test, settings.target))
-  return pending.since_ms + pending.time_to_alert_ms + (waits ? greylistingMsMax : 0)
+  // While no coordinator ran, the probes could neither get the new target nor report on it.
+  const fromMs = Math.max(pending.since_ms, tests.length === 0 ? (pending.running_ms ?? 0) : 0)
+  return fromMs + pending.time_to_alert_ms + (waits ? greylistingMsMax : 0)
 }
 
 const describe = ({ cause, failures }: Facts): string =>
