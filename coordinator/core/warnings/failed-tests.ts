@@ -24,6 +24,10 @@ export function failedTests({ tests, settings }: MonitorEvidence): FailedTest[] 
     }))
 }
 
+/** A new target has no tests yet, and its warning goes on quoting the `known` ones. */
+export const failedTestsOr = (evidence: MonitorEvidence, known: FailedTest[] = []): FailedTest[] =>
+  evidence.tests.length === 0 ? known : failedTests(evidence)
+
 /** For the middle of a text, so it has no full stop. */
 export const newestFailure = ([newest]: readonly FailedTest[]): string =>
   newest === undefined ? 'no probe has reported a result' : causeText(newest.cause).replace(/\.$/, '')

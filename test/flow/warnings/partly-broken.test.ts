@@ -54,7 +54,9 @@ test('a working monitor that is pointed at a dead server warns by SMS, until it 
   await move('gone.example')
   expect(await story.pass(30, 15)).toEqual([])
   await move('mail.example')
-  expect(await story.pass(10, 5)).toEqual(sms('CLEARED Mail 0'))
+  expect(await story.pass(10, 5)).toEqual(
+    sms('CLEARED Mail 0: No test has passed since it was edited: no connection'),
+  )
 })
 
 test('a new monitor that never passes gets a warning after a day, and no SMS', async () => {

@@ -4,7 +4,7 @@ import { greylistingMsMax } from '../../../evaluation/greylisting.ts'
 import { isPass } from '../../../evaluation/verdict.ts'
 import { isGreylisted } from '../../../loss/rejections.ts'
 import type { MonitorEvidence, Pending } from '../../evidence.ts'
-import { byFailure, type FailedTest, failedTests, newestFailure } from '../../failed-tests.ts'
+import { byFailure, type FailedTest, failedTestsOr, newestFailure } from '../../failed-tests.ts'
 import { type Kind, usualTiming } from '../../kind.ts'
 
 type Facts = Pick<Pending, 'cause'> & { failures: FailedTest[] }
@@ -39,7 +39,7 @@ export const failingSinceEdit: Kind<Facts> = {
     if (pending === undefined || tests.some(({ outcome }) => isPass(outcome))) return []
     const dueMs = dueMsOf(evidence)
     if (open.length === 0 && (dueMs === null || now_ms < dueMs)) return []
-    const facts = { cause: pending.cause, failures: failedTests(evidence) }
+    const facts = { cause: pending.cause, failures: failedTestsOr(evidence, open[0]?.failures) }
     // With a shared key, an acknowledgement would also apply to other monitors.
     return [{ key: pending.monitor_id, urgency: 'high', since_ms: pending.since_ms, facts }]
   },

@@ -1,7 +1,7 @@
 /** A new monitor is still pending after a day, so its setup was probably never finished. */
 import { dayMs } from '../../../../../common/durations.ts'
 import { isPass } from '../../../evaluation/verdict.ts'
-import { byFailure, type FailedTest, failedTests, newestFailure } from '../../failed-tests.ts'
+import { byFailure, type FailedTest, failedTestsOr, newestFailure } from '../../failed-tests.ts'
 import type { Kind } from '../../kind.ts'
 
 type Facts = { failures: FailedTest[] }
@@ -14,13 +14,18 @@ const describe = ({ failures }: Facts): string =>
 
 export const neverPassed: Kind<Facts> = {
   title: 'Never passed',
-  observe(evidence) {
+  observe(evidence, open = []) {
     const { pending, tests, now_ms } = evidence
     if (pending?.cause !== 'new' || now_ms < pending.since_ms + setupMsMax) return []
     // A pass may still be waiting for its evaluation.
     if (tests.some(({ outcome }) => isPass(outcome))) return []
     return [
-      { key: '', urgency: 'normal', since_ms: pending.since_ms, facts: { failures: failedTests(evidence) } },
+      {
+        key: '',
+        urgency: 'normal',
+        since_ms: pending.since_ms,
+        facts: { failures: failedTestsOr(evidence, open[0]?.failures) },
+      },
     ]
   },
   isOver: (_, { pending }) => pending === undefined,
