@@ -16,7 +16,8 @@ export function attemptNoteOf(
   // Other tests follow a failure that is already known.
   if (order.kind !== 'test' || (order.cause !== 'slot' && order.cause !== 'job')) return undefined
   if (after.course.kind !== 'test') return undefined
-  const [was, is] = [failureOf(before), failureOf(after)]
+  const was = failureOf(before)
+  const is = failureOf(after)
   if (was?.outcome === is?.outcome && was?.detail.stage === is?.detail.stage) return undefined
   return {
     kind: 'attempt',

@@ -139,7 +139,7 @@ test('a summary waits while the daily allowance of SMS is used up', async () => 
   const { story, move } = await begin()
   await story.admin`update service_levels set sms_per_day = 0`
   await move('dead.example')
-  expect(await story.pass(30, 15)).toEqual([])
+  expect(await story.pass(30, 15)).toEqual([expect.stringContaining('operator: MAILSCOUT FAULT')])
   await story.admin`update service_levels set sms_per_day = 1`
   expect(await story.pass(60, 60)).toEqual(sms('WARNING Mail 0'))
 })
