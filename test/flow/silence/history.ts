@@ -91,7 +91,7 @@ export class History {
     () => this.#massOutage(),
     () => this.#edit(),
     () => this.#moveByEdit(this.#random.pick(this.#servers)),
-    () => this.#moveByEdit({ address: '192.0.2.99', isUp: false }),
+    () => this.#moveByEdit({ address: `203.0.113.${this.#hosts}`, isUp: false }),
     () => this.#breakProbes(),
     () => this.#breakProbes(),
     () => this.#moveByDns(),
