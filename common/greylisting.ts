@@ -4,6 +4,9 @@
  */
 const serverError = /^452\b|\b4\.(3\.[015]|4\.\d|2\.2)\b|Unexpected failure|Local configuration error/
 
+/** What Postfix says when a milter does not answer. A milter that greylists has its own text. */
+const deadMilter = /\b4\.7\.1 Service unavailable - try again later/i
+
 export const namesGreylisting = (response: string): boolean => /gr[ae]y.?list/i.test(response)
 
 /** A server normally greylists only once it knows the recipient. */
@@ -15,4 +18,7 @@ const recipientStages = ['rcpt', 'data', 'accept']
  */
 export const fitsGreylisting = (deferral: string, stage: string, isAfterLogin = false): boolean =>
   namesGreylisting(deferral) ||
-  (!isAfterLogin && recipientStages.includes(stage) && !serverError.test(deferral))
+  (!isAfterLogin &&
+    recipientStages.includes(stage) &&
+    !serverError.test(deferral) &&
+    !deadMilter.test(deferral))

@@ -29,6 +29,7 @@ test.each([
   ['451 4.7.1 Ratelimit', 'after a login', false, submission],
   ['450 4.2.0 Greylisted', 'after a login', true, submission],
   ['451 4.7.1 Ratelimit', 'without a login', true, smtp],
+  ['451 4.7.1 Service unavailable - try again later', 'from a dead milter', false, smtp],
 ])('%s %s: waiting for greylisting is %s', async (server_words, _, greylisting, target) => {
   const { story, shown } = await begin({ kind: 'smtp', target, mode: 'seed', retest_wait_s: 60 })
   const failure = { outcome: 'deferred', detail: { stage: 'rcpt', server_words } }
