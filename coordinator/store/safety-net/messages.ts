@@ -58,8 +58,9 @@ function isWarned(sql: Sql, since: Part): Part {
         or exists (select from pages n where n.finding_id = f.id and ${isDelivered(sql)} offset 0)
         or f.kind = 'responder_outdated' and (${toldOfRootKey}->>(${ownerId})::text)::timestamptz >= ${since}
         or (
-          select warnings = 'none' from escalation_policies
-          where customer_id = ${ownerId} and id = coalesce(m.escalation_policy_id, ${teamPolicyOf(sql)})))
+          select bool_and(warnings = 'none') from escalation_policies
+          where customer_id = any(array[m.customer_id, m.team_id])
+            and id = any(array[m.escalation_policy_id, ${teamPolicyOf(sql)}])))
     offset 0)`
 }
 

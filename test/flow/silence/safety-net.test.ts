@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { isoTime, minuteMs } from '../../../common/durations.ts'
 import { createKeyPair } from '../../../common/wire/keys.ts'
+import { teamId } from '../../../coordinator/core/access/team.ts'
 import { inTransaction } from '../../../coordinator/flow/context.ts'
 import { awaitResponders } from '../../../coordinator/flow/monitors/restart.ts'
 import { type Host, startHost, startMs } from '../../support/clocked/host.ts'
@@ -261,6 +262,18 @@ test.each([
   for (const { id } of (await story.ask('GET', 'monitors')).data)
     await story.ask('PATCH', `monitors/${id}`, { target: { host: 'dead.example' } })
   expect(await story.pass(40, 5)).toEqual(message === null ? [] : [expect.stringContaining(message)])
+})
+
+test("a customer's policy without warnings does not choose silence for the team", async () => {
+  const { story, ids, path, pass } = await begin()
+  const { external_id: _, ...bob } = story.contact('Bob')
+  const contact = await story.ask('POST', 'contacts', { customer_id: teamId, ...bob })
+  const steps = [{ after_s: 0, contact_ids: [contact.id] }]
+  const team = await story.ask('POST', 'escalation-policies', { customer_id: teamId, name: 'Team', steps })
+  await story.ask('PATCH', `escalation-policies/${ids.policy}`, { warnings: 'none' })
+  story.serverOf('dead.example').isUp = false
+  await story.ask('PATCH', path, { target: { host: 'dead.example' }, team_policy_id: team.id })
+  expect(await pass(40)).toHaveLength(1)
 })
 
 test("one message about a new root key stands for all of a customer's round trips", async () => {
