@@ -29,7 +29,7 @@ const describe = ({ cause, failures }: Facts): string =>
     ? "No test has passed since Mailscout's forward mailbox was changed. Until one does, the monitor " +
       'sends no alerts. Point the forward at the address that the monitor now shows'
     : `No test has passed since it was edited: ${newestFailure(failures)}. Until one does, the monitor ` +
-      'sends no alerts. Correct its target, or repair the server'
+      `sends no alerts${failures.length === 0 ? '' : '. Correct its target, or repair the server'}`
 
 export const failingSinceEdit: Kind<Facts> = {
   title: 'Failing since an edit',
