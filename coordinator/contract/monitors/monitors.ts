@@ -82,7 +82,8 @@ const CurrentFailure = Type.Object({
   alerts_at: field(
     orNull(Time),
     'The latest time of the alert, if the failure lasts and a quorum confirms it. Null in maintenance, if ' +
-      'too many locations have passed since, or if no time to alert can be stated. Later maintenance delays it',
+      'too many locations have passed since, or if no time to alert can be stated. ' +
+      'Later maintenance delays it',
     at('16:30:20.310'),
   ),
 })
