@@ -7,8 +7,8 @@ import { type Host, startHost } from '../../support/clocked/host.ts'
 import { History } from './history.ts'
 
 const firstSeed = Number(process.env.SILENCE_FIRST_SEED ?? 1)
-/** A location returns in the middle of an outage that began under an old UNCONFIRMED. */
-const onceFailed = process.env.SILENCE_SEEDS === undefined ? [1253] : []
+/** A monitor gets its policy back while it is failing since an edit. */
+const onceFailed = process.env.SILENCE_SEEDS === undefined ? [166] : []
 const seeds = Array.from({ length: Number(process.env.SILENCE_SEEDS ?? 8) }, (_, index) => firstSeed + index)
 
 let host: Host
