@@ -40,7 +40,7 @@ export const newLocationMutants: Mutant[] = [
     file: 'coordinator/core/evaluation/incident.ts',
     find: 'if (vote.location.unanswered) return true',
     replace: '',
-    why: 'They would keep the incident open for ever.',
-    caughtBy: goesDown,
+    why: 'They would keep the incident open for another interval.',
+    caughtBy: story('the recovery does not wait until their results count as missing'),
   },
 ]
