@@ -7,6 +7,7 @@
 import { checkIntervalMs, silenceText, togetherMs } from '../../core/safety-net/silence.ts'
 import { listQuietMonitors } from '../../store/safety-net/quiet-monitors.ts'
 import {
+  forgetSilentMonitors,
   listSilentIds,
   type SilentMonitor,
   saveSilentMonitors,
@@ -42,11 +43,11 @@ export function safetyNet(context: SafetyNetContext) {
       }
       batches.push(found)
     }
-    await saveSilentMonitors(sql, [], [...ended])
+    await forgetSilentMonitors(sql, [...ended])
     if (overdue === undefined) return
     // One transaction gives them the same time, and so one warning.
     await sql.begin(async (tx) => {
-      for (const found of batches) await saveSilentMonitors(tx, found, [])
+      for (const found of batches) await saveSilentMonitors(tx, found)
     })
     const count = batches.reduce((sum, { length }) => sum + length, 0)
     logger.error({ monitor: overdue.monitor_id, reason: overdue.text, count }, silenceLogMessage)

@@ -32,11 +32,14 @@ export async function listSilentIds(sql: Sql): Promise<Set<string>> {
 
 export type SilentMonitor = { customer_id: string; monitor_id: string; since_ms: number; text: string }
 
-/** `ended`: those that are no longer silent. */
-export async function saveSilentMonitors(sql: Sql, found: SilentMonitor[], ended: string[]): Promise<void> {
-  if (found.length + ended.length === 0) return
+export async function forgetSilentMonitors(sql: Sql, ids: string[]): Promise<void> {
+  if (ids.length === 0) return
+  await sql`delete from silent_monitors where monitor_id in (select unnest(${ids}::uuid[]))`
+}
+
+export async function saveSilentMonitors(sql: Sql, found: SilentMonitor[]): Promise<void> {
+  if (found.length === 0) return
   await sql`
-    with ended as (delete from silent_monitors where monitor_id in (select unnest(${ended}::uuid[])))
     insert into silent_monitors (customer_id, monitor_id, since_at, found_at, text)
     select customer_id, monitor_id, to_timestamp(since_ms / 1000), now(), text
     from jsonb_to_recordset(${sql.json(found)})
