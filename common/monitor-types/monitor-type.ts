@@ -5,13 +5,23 @@
 
 export type TlsMode = 'implicit' | 'starttls' | 'none' | 'opportunistic' | 'required' | 'never'
 
+/** Whose server a test message starts from. A service check sends none, and has its code in probe/checks. */
+export type Sender = 'probe' | 'customer' | 'nobody'
+/** Where the probe waits: at its return address, in the customer's mailbox, or in the operator's. */
+export type Arrival = 'inbox' | 'mailbox' | 'forward_mailbox' | 'nowhere'
+/** What the user adds to the mail system, so that it passes the message on. */
+export type Setup = 'responder' | 'forward' | 'nothing'
+
 export type MonitorType = {
   /** Shown in the dashboard's list of types. */
   title: string
   /** Shown in the API's description. Types with the same summary share one sentence. */
   summary: string
-  /** Whether a test sends a message. If not, it is a service check, with its code in probe/checks. */
-  sendsMail: boolean
+  sender: Sender
+  arrival: Arrival
+  setup: Setup
+  /** Whether each MX host and IP version is also tested apart, once an hour. */
+  checksRoutes: boolean
   /** The first version of the probe that can run it. */
   since: readonly [major: number, minor: number]
   defaults: { period_s: number; timeout_s: number; slow_s: number }
@@ -34,7 +44,6 @@ export type MonitorType = {
 
 /** A message may take minutes to arrive. */
 export const mailTest = {
-  sendsMail: true,
   defaults: { period_s: 1200, timeout_s: 600, slow_s: 120 },
   ports: { opportunistic: 25, required: 25, never: 25 },
   schemes: {},
@@ -43,7 +52,10 @@ export const mailTest = {
 /** Services are used interactively, so people give up after seconds. */
 export const serviceCheck = {
   summary: 'connects to the service and checks its responses',
-  sendsMail: false,
+  sender: 'nobody',
+  arrival: 'nowhere',
+  setup: 'nothing',
+  checksRoutes: true,
   defaults: { period_s: 60, timeout_s: 10, slow_s: 2 },
   form: { first: ['host', 'auth'] },
 } as const

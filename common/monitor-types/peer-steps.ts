@@ -2,17 +2,18 @@
 
 import { isRelayable } from '../wire/abilities.ts'
 import type { TestPlan } from '../wire/assignment.ts'
-import { sendsMail } from './kinds.ts'
+import { arrivalOf, senderOf, sendsMail } from './kinds.ts'
 
 export type PeerStep = 'port_25' | 'inbox'
 type Plan = Pick<TestPlan, 'kind' | 'target'>
 
 /** The port of the test's first connection, if the probe makes that itself. */
-export const firstPortOf = ({ kind, target }: Plan): number => target.port ?? (kind === 'outgoing' ? 587 : 25)
+export const firstPortOf = ({ kind, target }: Plan): number =>
+  target.port ?? (senderOf(kind) === 'customer' ? 587 : 25)
 
 /** Whether the test waits for a message at the probe's return address. */
 export const usesInbox = ({ kind, target }: Plan): boolean =>
-  kind === 'roundtrip' || kind === 'outgoing' || 'submission' in target
+  arrivalOf(kind) === 'inbox' || 'submission' in target
 
 export const usesRelay = ({ kind, target }: Plan, hasRelay: boolean): boolean =>
   hasRelay && sendsMail(kind) && isRelayable(target)

@@ -8,6 +8,7 @@ import { hourMs, minuteMs } from '../../common/durations.ts'
 import { MailscoutError } from '../../common/errors.ts'
 import { secretsPerFrameMax } from '../../common/limits.ts'
 import type { Logger } from '../../common/log.ts'
+import { arrivalOf } from '../../common/monitor-types/kinds.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { type Job, secretsOf, usesOAuth } from '../../common/wire/assignment.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
@@ -106,7 +107,10 @@ export class Secrets {
   }
 
   #passwordsOf(plan: Job['plan']): string[] {
-    const mailbox = plan.kind === 'forward' ? this.#options.assignments.current().forwardMailbox : undefined
+    const mailbox =
+      arrivalOf(plan.kind) === 'forward_mailbox'
+        ? this.#options.assignments.current().forwardMailbox
+        : undefined
     const secrets = mailbox === undefined ? secretsOf(plan) : [mailbox.secret]
     if (!usesOAuth(plan) && !mailbox?.uses_oauth) return secrets
     for (const secret of secrets) this.#ofOAuth.add(secret)

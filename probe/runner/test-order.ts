@@ -5,7 +5,8 @@
 
 import { followUpTimes } from '../../common/follow-up.ts'
 import { lateMailMsMax } from '../../common/limits.ts'
-import { isService } from '../../common/monitor-types/kinds.ts'
+import { arrivalOf, checksRoutes, isService, senderOf, sendsMail } from '../../common/monitor-types/kinds.ts'
+import type { Arrival, Sender } from '../../common/monitor-types/monitor-type.ts'
 import {
   type Assignment,
   isOfKind,
@@ -87,13 +88,10 @@ export type MailOrder =
   | ((MonitorOrder | RouteOrder) & { plan: PlanOf<'roundtrip' | 'forward'> })
 export const isMailOrder = (order: TestOrder): order is MailOrder =>
   order.kind === 'control' ||
-  isOfKind(order.plan, 'roundtrip') ||
-  isForwardOrder(order) ||
-  isOutgoingOrder(order) ||
-  isMailboxOrder(order)
+  (sendsMail(order.plan.kind) && (order.kind === 'test' || checksRoutes(order.plan.kind)))
 
 export const isForwardOrder = (order: TestOrder): boolean =>
-  order.kind === 'test' && order.plan.kind === 'forward'
+  order.kind === 'test' && arrivalOf(order.plan.kind) === 'forward_mailbox'
 
 export const isMailboxControl = (order: TestOrder): boolean =>
   order.kind === 'control' && order.isToForwardMailbox === true
@@ -187,6 +185,18 @@ export function targetOf(order: MailOrder): TargetOf<'roundtrip'> {
   return order.kind === 'route' ? { ...order.plan.target, host: order.route.mx } : order.plan.target
 }
 
+const rulesBySender: Record<Sender, Partial<RoundTripRules>> = {
+  probe: {},
+  customer: { acceptEcho: true, outgoing: true },
+  nobody: {},
+}
+const rulesByArrival: Record<Arrival, Partial<RoundTripRules>> = {
+  inbox: {},
+  mailbox: { inMailbox: true },
+  forward_mailbox: { acceptEcho: true, forwarded: true },
+  nowhere: {},
+}
+
 export function roundTripRulesOf(order: TestOrder): RoundTripRules {
   if (order.kind === 'control') {
     // A relayed self-check goes to our own address, which has no responder.
@@ -208,9 +218,10 @@ export function roundTripRulesOf(order: TestOrder): RoundTripRules {
     ...(followUp && { followUp }),
     acceptEcho: accept_echo,
     kind,
-    ...(isForwardOrder(order) ? { acceptEcho: true, forwarded: true } : {}),
-    ...(isOutgoingOrder(order) ? { acceptEcho: true, outgoing: true } : {}),
-    ...(isMailboxOrder(order) ? { inMailbox: true } : {}),
+    ...(order.kind === 'test' && {
+      ...rulesBySender[senderOf(order.plan.kind)],
+      ...rulesByArrival[arrivalOf(order.plan.kind)],
+    }),
     ...('submission' in order.plan.target ? { bothWays: true } : {}),
     ...(isRelayed(order) ? { relayed: true } : {}),
   }

@@ -5,7 +5,7 @@
 
 import { errorMessage } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
-import { isService } from '../../common/monitor-types/kinds.ts'
+import { checksRoutes, isService } from '../../common/monitor-types/kinds.ts'
 import { isOfKind, type Job } from '../../common/wire/assignment.ts'
 import type { RouteCheck } from '../runner/find-routes.ts'
 import type { RunningTests } from '../runner/running-tests.ts'
@@ -27,7 +27,7 @@ export async function testRoutes(
   job: Job,
 ): Promise<void> {
   const { plan } = job
-  if (isOfKind(plan, 'mailbox') || isOfKind(plan, 'forward')) return
+  if (!checksRoutes(plan.kind)) return
   if (isOfKind(plan, 'smtp') && plan.target.dns_only) return
   // A service's only route may still have several addresses or certificates.
   const routesMin = isService(plan.kind) ? 1 : 2

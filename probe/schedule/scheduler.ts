@@ -8,6 +8,7 @@ import { hourMs } from '../../common/durations.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { jobStartMsMax } from '../../common/limits.ts'
 import type { Logger } from '../../common/log.ts'
+import { arrivalOf } from '../../common/monitor-types/kinds.ts'
 import { instantNow, type Runtime, uuidv7 } from '../../common/runtime.ts'
 import type { AssignmentSet } from '../link/assignments.ts'
 import type { Journal } from '../runner/journal.ts'
@@ -280,7 +281,7 @@ export class Scheduler {
   #makeRoom(order: MonitorOrder): Refusal | undefined {
     const { tests, assignments } = this.#options
     // A job can overtake the manifest that names a new mailbox.
-    const needsMailbox = order.plan.kind === 'forward' && order.cause !== 'job'
+    const needsMailbox = arrivalOf(order.plan.kind) === 'forward_mailbox' && order.cause !== 'job'
     if (needsMailbox && assignments.current().forwardMailbox === undefined)
       return { reason: 'There is no forward mailbox yet.' }
     if (tests.testsOf(order.plan.monitor_id) >= testsOfMonitorMax)

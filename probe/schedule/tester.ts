@@ -6,6 +6,7 @@
  */
 
 import type { Logger } from '../../common/log.ts'
+import { arrivalOf } from '../../common/monitor-types/kinds.ts'
 import { instantNow, uuidv7 } from '../../common/runtime.ts'
 import type { NotePort25 } from '../../common/smtp/try-hosts.ts'
 import { isReturnAddress } from '../../common/wire/abilities.ts'
@@ -245,7 +246,7 @@ export class Tester {
       if (!isLate) this.#testRoutes(job)
       return
     }
-    if (job.plan.kind === 'forward') this.#forwards.jobTaken()
+    if (arrivalOf(job.plan.kind) === 'forward_mailbox') this.#forwards.jobTaken()
     const order = jobOrder(uuidv7(runtime), job)
     if (isLate || job.cause === 'confirm') this.#scheduler.begin(order, refusal)
     else

@@ -1,10 +1,16 @@
 /** Fills in the port and the TLS mode that a target leaves out. */
-import { isService, type Kind, monitorTypes, type ServiceKind } from '../../../common/monitor-types/kinds.ts'
+import {
+  isService,
+  type Kind,
+  monitorTypes,
+  type ServiceKind,
+  senderOf,
+} from '../../../common/monitor-types/kinds.ts'
 import type { MonitorTarget, TargetOf } from '../../../common/wire/assignment.ts'
 
 export function completeTarget(kind: Kind, target: MonitorTarget): MonitorTarget {
   if (isService(kind)) return withPort(kind, target) as MonitorTarget
-  if (kind === 'outgoing') return withSubmissionPort(target)
+  if (senderOf(kind) === 'customer') return withSubmissionPort(target)
   const { mailbox, submission } = target as Partial<TargetOf<'mailbox'>>
   if (mailbox === undefined) return target
   return {

@@ -2,6 +2,9 @@
  * What a failed test itself shows about its probe's health, where no reference server can: the probe has
  * checked the failed step against a peer, by a control look-up or with a control message, or got an answer.
  */
+
+import { arrivalOf } from '../../../common/monitor-types/kinds.ts'
+import type { Arrival } from '../../../common/monitor-types/monitor-type.ts'
 import { firstPortOf } from '../../../common/monitor-types/peer-steps.ts'
 import { isReturnAddress } from '../../../common/wire/abilities.ts'
 import type { TestPlan } from '../../../common/wire/assignment.ts'
@@ -43,8 +46,13 @@ export const isBehindOwnBlock = ({ peer_check }: OwnChecks, probe: Impaired): bo
 function hasCheckedPath({ outcome }: Failed, checks: OwnChecks, monitor: Tested): boolean {
   const { network_ok, direction, port } = checks
   // The probe has read the mailbox in which the message is missing. That of forwards gets control messages.
-  if (outcome === 'timeout')
-    return monitor.kind === 'forward' || (monitor.kind === 'mailbox' && direction !== 'outgoing')
+  const isRead: Record<Arrival, boolean> = {
+    forward_mailbox: true,
+    mailbox: direction !== 'outgoing',
+    inbox: false,
+    nowhere: false,
+  }
+  if (outcome === 'timeout') return isRead[arrivalOf(monitor.kind)]
   if (!network_ok) return false
   return outcome === 'dns' || (port ?? firstPortOf(monitor)) !== 25
 }

@@ -1,4 +1,6 @@
 /** Where a failed test may have stopped, by its own result alone. */
+
+import { arrivalOf, setupOf } from '../../../common/monitor-types/kinds.ts'
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import { type FailureStage, responderName, rowOf } from './failure-table.ts'
 import { isCertain, stepOfAnswer } from './mx-answer.ts'
@@ -23,7 +25,7 @@ export function positionByTest(monitor: Tested, failure: Failure): Position {
   if (place === 'our_side') return { direction: null, suspects: [], passed: [] }
   if (detail.direction === 'outgoing') return positionAt(monitor, failure, ['submission'])
   // A mailbox test names a port only if it could not read the mailbox.
-  if (monitor.kind === 'mailbox' && detail.port !== undefined)
+  if (arrivalOf(monitor.kind) === 'mailbox' && detail.port !== undefined)
     return positionAt(monitor, failure, [readingStep(monitor)])
   const position = positionAt(monitor, failure, deliverySuspects(failure))
   if (detail.preferred_mx === undefined) return position
@@ -46,7 +48,7 @@ export function withAnswerOfMx(monitor: Tested, failure: Failure, position: Posi
 /** The position of a message that stopped at one of `candidates`, and passed what lies before them. */
 export function positionAt(monitor: Tested, { detail }: Failure, candidates: readonly PathStep[]): Position {
   const tested = stepsOf(monitor, detail.relay !== undefined)
-  const isForward = monitor.kind === 'forward'
+  const isForward = setupOf(monitor.kind) === 'forward'
   // A forward's failure can show what its pass cannot: that there is a mailbox, and that it is at fault.
   const own = isForward && candidates.join() === 'mailbox' ? tested.with(-1, 'mailbox') : tested
   const named = isForward

@@ -7,6 +7,7 @@
  * part in opening or ending it.
  */
 
+import { arrivalOf, isService, type Kind, setupOf } from '../../../common/monitor-types/kinds.ts'
 import type { ResultDetail } from '../../../common/wire/results.ts'
 import { type ReporterEvidence, sightingOf } from './by-reporter.ts'
 import { type Failure, type Position, positionAt, positionByTest, withAnswerOfMx } from './by-test.ts'
@@ -17,7 +18,7 @@ import type { PathStep, Tested } from './steps.ts'
 /** Another monitor of the mail system that is down, or that has passed a test during this outage. */
 export type OtherMonitor = {
   name: string
-  kind: string
+  kind: Kind
   failure?: { facts: CauseFacts; suspects: readonly PathStep[] }
 }
 
@@ -49,12 +50,13 @@ export type Diagnosis = Position & {
 
 export function diagnose(test: FailedTest, around: Surroundings): Diagnosis & { finding?: Explanation } {
   const { monitor, since_ms, now_ms } = around
-  const address = monitor.kind === 'smtp' ? undefined : monitor.target.address
-  const about = { address, ...(monitor.kind === 'forward' && ({ is_forward: true } as const)) }
+  const setup = setupOf(monitor.kind)
+  const address = isService(monitor.kind) ? undefined : monitor.target.address
+  const about = { address, ...(setup === 'forward' && ({ is_forward: true } as const)) }
   const own = { ...positionByTest(monitor, test), test_id: test.id, ...about }
   const { suspects } = own
 
-  const destination = monitor.kind === 'roundtrip' ? 'responder' : about.is_forward ? 'forward' : 'mailbox'
+  const destination = setup === 'nothing' ? 'mailbox' : setup
   const deferral = test.outcome === 'deferred' ? test.detail.server_words : undefined
   const question = { suspects, destination, address, deferral, since_ms, now_ms } as const
   const sighting = sightingOf(around.reporters, question)
@@ -94,6 +96,8 @@ function hintOf({ monitor, others }: Surroundings, suspects: readonly PathStep[]
     theirs.length === 1 && theirs.every((step) => suspects.includes(step))
   const failing = others.find(({ failure }) => failure && isNarrower(failure.suspects))
   if (failing?.failure) return { source: 'monitor', name: failing.name, failure: failing.failure.facts }
-  const arriving = others.find(({ kind, failure }) => kind === 'mailbox' && failure === undefined)
-  return monitor.kind === 'roundtrip' && arriving ? { source: 'monitor', name: arriving.name } : undefined
+  const arriving = others.find(({ kind, failure }) => arrivalOf(kind) === 'mailbox' && failure === undefined)
+  return setupOf(monitor.kind) === 'responder' && arriving
+    ? { source: 'monitor', name: arriving.name }
+    : undefined
 }

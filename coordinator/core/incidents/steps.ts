@@ -1,4 +1,6 @@
 /** The steps of the mail's path, and which of them a monitor tests. */
+
+import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import { ipAddressPattern } from '../evaluation/contradiction.ts'
 
 /**
@@ -27,7 +29,7 @@ export const between = (first: PathStep, last: PathStep): PathStep[] => {
 }
 
 export type Tested = {
-  kind: string
+  kind: Kind
   target: {
     address?: string
     host?: string
@@ -66,8 +68,9 @@ export function stepsOf(monitor: Tested, isRelayed = false): PathStep[] {
       return submissionPorts.includes(port) || tls === 'implicit' || (auth && port !== 25)
         ? ['submission']
         : toServer
-    default:
-      return accessSteps.filter((step) => step === monitor.kind)
+    case 'imap':
+    case 'pop3':
+      return [monitor.kind]
   }
 }
 

@@ -1,4 +1,6 @@
 /** Whether monitors make a customer's mailbox send or receive more than its provider allows. */
+
+import { senderOf } from '../../../common/monitor-types/kinds.ts'
 import { type Account, type Direction, type Quota, quotasOf } from './providers.ts'
 import { count, exceeded, fittingPeriodS, interval, type Traffic, trafficOf } from './volume.ts'
 
@@ -23,7 +25,10 @@ export function mailboxUseOf(
   const { kind, period_s, vantages, target } = monitor
   const named = [target.host, target.mailbox?.host, target.submission?.host].flatMap((host) => host ?? [])
   // A smart host is often not at the provider that receives the sender's mail.
-  const account = { address: target.address ?? '', hosts: kind === 'outgoing' ? named : [...named, ...mx] }
+  const account = {
+    address: target.address ?? '',
+    hosts: senderOf(kind) === 'customer' ? named : [...named, ...mx],
+  }
   return { kind, period_s, vantages, routes, is_two_way: target.submission !== undefined, ...account }
 }
 

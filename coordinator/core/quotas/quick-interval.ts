@@ -1,5 +1,6 @@
 /** The interval of the preset Quick: the shortest at which everything that shares a limit stays within it. */
 
+import { arrivalOf } from '../../../common/monitor-types/kinds.ts'
 import type { ForwardLoad } from './forward-quota.ts'
 import type { MailboxUse } from './monitor-quota.ts'
 import { type LoadedProbe, probeLimits } from './probe-quota.ts'
@@ -96,7 +97,7 @@ function limitsOf(own: Candidate, candidates: readonly Candidate[], existing: Ex
     ({ quota, per_day }): Limit => ({
       quota,
       fixed: per_day,
-      perRound: ({ use }) => (use.kind === 'forward' ? use.vantages : 0),
+      perRound: ({ use }) => (arrivalOf(use.kind) === 'forward_mailbox' ? use.vantages : 0),
       later: 0,
     }),
   )

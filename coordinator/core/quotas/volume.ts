@@ -1,7 +1,14 @@
 /** How many messages monitoring causes while tests pass, and the interval at which they fit a quota. */
 
 import { formatDuration, secondMs } from '../../../common/durations.ts'
-import type { Kind } from '../../../common/monitor-types/kinds.ts'
+import {
+  arrivalOf,
+  checksRoutes,
+  type Kind,
+  senderOf,
+  sendsMail,
+} from '../../../common/monitor-types/kinds.ts'
+import type { Arrival } from '../../../common/monitor-types/monitor-type.ts'
 import type { Direction, Quota } from './providers.ts'
 
 export type Volume = Record<Direction, number>
@@ -20,22 +27,28 @@ export const dayS = 86_400
 /** The rest is left for re-tests and confirmations. */
 const quotaShare = 0.9
 
+const leavesCustomer: Record<Arrival, boolean> = {
+  inbox: true,
+  forward_mailbox: true,
+  mailbox: false,
+  nowhere: false,
+}
+
 /** As seen from the customer's mailbox. Both parts are fractions, so that they can be added up. */
 export function trafficOf({ kind, period_s, vantages, is_two_way, routes }: Traffic, direction: Direction) {
-  const counts =
-    kind === 'roundtrip' ||
-    kind === 'forward' ||
-    (kind === 'outgoing' && direction === 'sent') ||
-    (kind === 'mailbox' && (direction === 'received' || is_two_way))
+  const counts: Record<Direction, boolean> = {
+    received: senderOf(kind) === 'probe',
+    sent: leavesCustomer[arrivalOf(kind)] || is_two_way,
+  }
   return {
-    scheduled: counts ? (dayS * vantages) / period_s : 0,
-    hourly: kind === 'roundtrip' ? 24 * routes : 0,
+    scheduled: counts[direction] ? (dayS * vantages) / period_s : 0,
+    hourly: sendsMail(kind) && checksRoutes(kind) ? 24 * routes : 0,
   }
 }
 
 /** Whether each test brings a message to the probe's return address. */
 export const reachesReturnAddress = ({ kind, is_two_way }: Traffic): boolean =>
-  kind === 'roundtrip' || kind === 'outgoing' || is_two_way
+  arrivalOf(kind) === 'inbox' || is_two_way
 
 export function volumeOf(traffic: Traffic): Volume {
   const total = (direction: Direction) => {

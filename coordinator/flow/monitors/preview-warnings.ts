@@ -2,6 +2,7 @@
 
 import { routesMax } from '../../../common/limits.ts'
 import { domainOf, isMailAddress } from '../../../common/mail/headers.ts'
+import { arrivalOf } from '../../../common/monitor-types/kinds.ts'
 import type { Runtime } from '../../../common/runtime.ts'
 import { createResolver, resolveMailHosts } from '../../../common/smtp/mx.ts'
 import { isRelayable } from '../../../common/wire/abilities.ts'
@@ -52,7 +53,8 @@ export async function previewWarnings(
   const probes = seesProbes ? await listLoadedProbes(database.system, except) : []
   const ofProbes = probes.flatMap((probe) => probeExcesses(probe, added)).slice(0, probesNamedMax)
   const loads = added.relay ? await listRelayLoads(database.system, [customer_id], except) : []
-  const forwardMailbox = seesProbes && kind === 'forward' ? context.settings.forwardMailbox : null
+  const forwardMailbox =
+    seesProbes && arrivalOf(kind) === 'forward_mailbox' ? context.settings.forwardMailbox : null
   const ofForwards = forwardExcess(await readForwardLoad(database.system, forwardMailbox, except), draft)
   return {
     messages_per_day: volumeOf(use),

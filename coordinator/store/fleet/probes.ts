@@ -8,7 +8,7 @@ import { inboxSourceOf, releasedMailboxDetail } from '../../core/text/released-w
 import type { Part, Sql } from '../db/connection.ts'
 import { olderThan, only, type Paging } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
-import { mailKindList } from '../monitors/mail-kinds.ts'
+import { kindsWith, mailKindList } from '../monitors/mail-kinds.ts'
 import type { Tables } from '../tables.ts'
 
 export type ProbeRow = Pick<
@@ -66,7 +66,8 @@ const loadOf = (sql: Sql, exceptMonitorIds: readonly string[] = [], withUnassign
     from (
       select round(86400 / (plan->>'period_s')::numeric, 6) as per_day,
         plan#>>'{target,host}' is null and coalesce(plan#>>'{target,port}', '25') = '25' as is_relayed,
-        plan->>'kind' in ('roundtrip', 'outgoing') or plan#>'{target,submission}' is not null as is_answered
+        plan->>'kind' in ${kindsWith(sql, 'arrival', 'inbox')}
+          or plan#>'{target,submission}' is not null as is_answered
       from (
         select monitor_id, plan from assignments
         where probe_id = probes.id and withdrawn_at is null and last_slot is null

@@ -2,6 +2,7 @@
 import type { Part, Sql } from '../db/connection.ts'
 import { locationOf, newestResults, resultsOf } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
+import { kindsWith } from '../monitors/mail-kinds.ts'
 
 const domainOf = (sql: Sql, probe: string): Part =>
   sql`lower(split_part(${sql(probe)}.return_address, '@', 2))`
@@ -41,7 +42,7 @@ export function isUnanswered(sql: Sql, named: readonly string[]): Part {
   const oldest = resultsOf(sql, locationOf(sql, 'm', 'p'), lost, { order: sql`started_at`, count: 1 })
   const firstLost = sql`(select started_at from ${oldest} r)`
   return sql`case
-    when m.kind <> 'roundtrip' then false
+    when m.kind not in ${kindsWith(sql, 'setup', 'responder')} then false
     when m.accept_echo then ${lastPassOf(sql, 'p')} is null
     when exists (select from probes q where ${isAbove} and ${lastPassOf(sql, 'q')} is not null) then false
     when not ${wasListed} then true
@@ -55,7 +56,8 @@ export function isUnanswered(sql: Sql, named: readonly string[]): Part {
  */
 export const isIgnoredNewcomer = (sql: Sql, probe: string): Part => sql`(f.outcome = 'timeout' and exists (
   select from monitors m
-  where m.customer_id = f.customer_id and m.id = f.monitor_id and m.kind = 'roundtrip'
+  where m.customer_id = f.customer_id and m.id = f.monitor_id
+    and m.kind in ${kindsWith(sql, 'setup', 'responder')}
     and m.created_at < greatest(${sql(probe)}.enrolled_at, ${sql(probe)}.return_address_since)
     and ${lastPassOf(sql, probe)} is null))`
 

@@ -1,4 +1,6 @@
 /** Which locations can run a monitor's extra tests, and the sending limits that they share with others. */
+
+import { arrivalOf } from '../../../common/monitor-types/kinds.ts'
 import type { ForwardMailbox } from '../../../common/wire/assignment.ts'
 import { accountKey, quotasOf } from '../../core/quotas/providers.ts'
 import { type SpareTests, spareTests } from '../../core/quotas/spare-tests.ts'
@@ -40,7 +42,10 @@ export async function readSpareTests(
   ])
   return spareTests(use, {
     account_uses,
-    forward_load: await readForwardLoad(sql, use.kind === 'forward' ? forwardMailbox : null),
+    forward_load: await readForwardLoad(
+      sql,
+      arrivalOf(use.kind) === 'forward_mailbox' ? forwardMailbox : null,
+    ),
     probes: probes.filter(({ id }) => probeIds.includes(id)),
     relay_loads: relayLoads.filter(({ probe }) => probeIds.includes(probe.id)),
   })

@@ -4,7 +4,7 @@ import type { ExtraTests } from '../../core/loss/extra-tests.ts'
 import type { Loss, LossState } from '../../core/loss/review.ts'
 import type { Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
-import { mailKindList } from '../monitors/mail-kinds.ts'
+import { kindsWith, mailKindList } from '../monitors/mail-kinds.ts'
 import type { DueRows, Selection } from '../queues/due-rows.ts'
 import { monitorName } from '../queues/names.ts'
 import type { Tables } from '../tables.ts'
@@ -46,7 +46,7 @@ export const claimDueLossStates = (sql: Sql, { inTurn }: Selection): Promise<Due
   inTurn(
     (isDue) => sql<DueLossState[]>`
       select l.customer_id, l.monitor_id, l.due_at, l.loss, l.settled_at as settled_ms, l.extra_tests,
-        m.kind = 'roundtrip' and not m.accept_echo as sees_late_mail, exists (
+        m.kind in ${kindsWith(sql, 'setup', 'responder')} and not m.accept_echo as sees_late_mail, exists (
           select from monitor_states s
           where s.customer_id = m.customer_id and s.monitor_id = m.id and s.late_since is not null
             and s.judge_at <= now()) as has_backlog

@@ -19,7 +19,7 @@ import { isLost, relayOf } from '../fleet/probes.ts'
 import { locationOf, newestResults, startedSince } from '../history/result-rows.ts'
 import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
 import type { Tables } from '../tables.ts'
-import { mailKindList } from './mail-kinds.ts'
+import { kindsWith, mailKindList } from './mail-kinds.ts'
 import { activeLocations, ofTarget, servicePort } from './monitor-columns.ts'
 import type { MonitorKey } from './pauses.ts'
 
@@ -73,7 +73,8 @@ export async function readLatestTests(
       array(select c from unnest('{control_lookup,peer_checks}'::text[]) c where c = any(p.capabilities))
         as capabilities,
       (p.health->'peer_checks') - 'peers' as peer_checks, p.impairments,
-      case when m.kind = 'outgoing' or m.kind = 'roundtrip' and m.accept_echo then p.return_address end
+      case when m.kind in ${kindsWith(sql, 'sender', 'customer')}
+        or m.kind in ${kindsWith(sql, 'setup', 'responder')} and m.accept_echo then p.return_address end
         as return_address,
       split_part(p.return_address, '@', 2) as return_domain, p.retired_at is not null
       or ${isLost(sql)} or ${isDisabled(sql)} as lost,

@@ -2,7 +2,7 @@
 
 import { planSettings, settingNames } from '../../contract/monitors/monitor-settings.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import { mailKindList } from './mail-kinds.ts'
+import { kindsWith, mailKindList } from './mail-kinds.ts'
 
 /** The settings of `monitors m`. */
 export const settingColumns = (sql: Sql) => sql(settingNames.map((name) => `m.${name}`))
@@ -26,7 +26,8 @@ export const systemName = (sql: Sql): Part =>
   sql`(select y.name from mail_systems y where y.customer_id = m.customer_id and y.id = m.mail_system_id)`
 /** Null unless `monitors m` is a forward. */
 export const forwardTag = (sql: Sql): Part =>
-  sql`case when m.kind = 'forward' then (select forward_tag from customers where id = m.customer_id) end`
+  sql`case when m.kind in ${kindsWith(sql, 'arrival', 'forward_mailbox')}
+    then (select forward_tag from customers where id = m.customer_id) end`
 export const groupName = (sql: Sql): Part =>
   sql`case when m.mail_system_id is null then ${targetDomain(sql)} else ${systemName(sql)} end`
 /**

@@ -1,7 +1,7 @@
 /** Adds, changes and deletes monitors, and reads their settings. */
 
 import { dayMs } from '../../../common/durations.ts'
-import { isService } from '../../../common/monitor-types/kinds.ts'
+import { checksRoutes } from '../../../common/monitor-types/kinds.ts'
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import type { MonitorIdentifiers } from '../../core/access/identifiers.ts'
 import { initialMonitorState, type Mode } from '../../core/evaluation/evaluate.ts'
@@ -14,6 +14,7 @@ import { linkDomains, unlinkDomain } from '../domains/links.ts'
 import type { Tables } from '../tables.ts'
 import { scheduleReviews } from '../warnings/reviews.ts'
 import { closeWarnings } from '../warnings/warnings.ts'
+import { kindsWith } from './mail-kinds.ts'
 import { identifierColumns, settingColumns } from './monitor-columns.ts'
 import { endPause, type MonitorKey } from './pauses.ts'
 import { deleteRouteCheck, insertRouteChecks } from './route-checks.ts'
@@ -48,7 +49,7 @@ export async function insertMonitors(sql: Sql, monitors: StoredMonitor[]): Promi
   )
   await insertRouteChecks(
     sql,
-    monitors.filter(({ kind }) => kind === 'roundtrip' || isService(kind)),
+    monitors.filter(({ kind }) => checksRoutes(kind)),
     nowMs,
   )
   await linkDomains(sql, monitors)
@@ -127,7 +128,8 @@ export async function readNeighbors(sql: Sql, customerId: string, addresses: str
   const domainOf = (address: string) => address.split('@')[1]?.toLowerCase() ?? ''
   const rows = await sql<{ address: string }[]>`
     select distinct lower(target->>'address') as address from monitors
-    where customer_id = ${customerId} and deleted_at is null and kind = 'roundtrip'
+    where customer_id = ${customerId} and deleted_at is null
+      and kind in ${kindsWith(sql, 'setup', 'responder')}
       and lower(split_part(target->>'address', '@', 2)) = any(${addresses.map(domainOf)}::text[])
     order by address`
   const byDomain = Map.groupBy(

@@ -12,7 +12,7 @@ import type { WarningPolicy } from '../../core/readiness/severe-warnings.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
-import { mailKindList } from '../monitors/mail-kinds.ts'
+import { kindsWith, mailKindList } from '../monitors/mail-kinds.ts'
 import { monitorsOf } from '../monitors/monitor-counts.ts'
 import { disabledReason } from '../notifications/destinations.ts'
 
@@ -121,7 +121,8 @@ export async function nameMonitorsOf(sql: Sql, probeIds: readonly string[]): Pro
   if (probeIds.length === 0) return { count: 0, first: [] }
   const rows = await sql<(Named & { total: number })[]>`
     select m.id, m.name, count(*) over ()::int as total from monitors m
-    where m.deleted_at is null and m.kind = 'roundtrip' and not m.accept_echo and exists (
+    where m.deleted_at is null and m.kind in ${kindsWith(sql, 'setup', 'responder')}
+      and not m.accept_echo and exists (
       select from assignments a
       where a.customer_id = m.customer_id and a.monitor_id = m.id and a.probe_id = any(${probeIds}::uuid[])
         and a.withdrawn_at is null and a.last_slot is null)

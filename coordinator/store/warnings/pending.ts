@@ -3,6 +3,7 @@ import { detectionBoundS, type Timing } from '../../core/time-to-alert/detection
 import type { Pending } from '../../core/warnings/evidence.ts'
 import { monitorTable, type OfMonitor } from '../db/batch.ts'
 import type { Sql } from '../db/connection.ts'
+import { kindsWith } from '../monitors/mail-kinds.ts'
 import { overdueColumn, settingColumns } from '../monitors/monitor-columns.ts'
 
 /** By monitor. All of `monitors` must be pending. */
@@ -21,7 +22,8 @@ export async function pendingOfMonitors(
       (select coalesce(min(started_at), now()) from coordinators
         where seen_at > now() - interval '10 seconds') as running_ms,
       case when s.watched_since is null then 'new'
-        when span.is_restart and m.kind = 'forward' then 'forward_mailbox' else 'edit' end as cause
+        when span.is_restart and m.kind in ${kindsWith(sql, 'arrival', 'forward_mailbox')}
+          then 'forward_mailbox' else 'edit' end as cause
     from ${monitorTable(sql, monitors)}
     cross join lateral (select * from monitor_states where ${ofMonitor} offset 0) s
     cross join lateral (

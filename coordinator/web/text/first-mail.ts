@@ -1,5 +1,5 @@
 /** Why no test of a new monitor has passed yet. */
-import type { Kind } from '../../../common/monitor-types/kinds.ts'
+import { type Kind, type MailKind, sendsMail, setupOf } from '../../../common/monitor-types/kinds.ts'
 import { asSentence } from '../api/problem.ts'
 import type { Monitor, Result, TestUnderWay } from '../api/resources.ts'
 import { explanation, hasUnknownAddress, unknownAddressText } from './results.ts'
@@ -35,11 +35,18 @@ export function whyStillWaiting(
 
 function failure(test: Pick<Result, 'outcome' | 'detail'>, kind: Kind): string {
   const more = explanation(test)
-  const remedy = kind === 'roundtrip' ? ' Install the responder to create it.' : ''
+  const remedy = setupOf(kind) === 'responder' ? ' Install the responder to create it.' : ''
   const what = hasUnknownAddress(test)
     ? unknownAddressText({ kind, decision: 'pending' }) + remedy
     : outcomeMark(test.outcome, kind).meaning
   return `${what}${more === null ? '' : ` ${asSentence(more)}`}`
+}
+
+const stillAwaited: Record<MailKind, string> = {
+  roundtrip: 'there is no reply yet',
+  forward: 'has not forwarded it yet',
+  mailbox: 'it is not in the mailbox yet',
+  outgoing: 'it has not reached the probe yet',
 }
 
 function soFar({ so_far, detail }: TestUnderWay, kind: Kind): string {
@@ -47,11 +54,7 @@ function soFar({ so_far, detail }: TestUnderWay, kind: Kind): string {
     case 'sending':
       return 'Waiting for the server to respond. Check that the probe can reach its port.'
     case 'sent':
-      if (kind === 'forward') return 'The server accepted the message, but has not forwarded it yet.'
-      if (kind === 'outgoing') return 'The server accepted the message, but it has not reached the probe yet.'
-      return kind === 'mailbox'
-        ? 'The server accepted the message, but it is not in the mailbox yet.'
-        : 'The server accepted the message, but there is no reply yet.'
+      return `The server accepted the message, but ${stillAwaited[sendsMail(kind) ? kind : 'roundtrip']}.`
     case 'deferred':
       return `Deferred by the server; the probe will retry: ${explanation({ outcome: so_far, detail })}`
     default:

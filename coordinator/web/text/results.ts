@@ -1,3 +1,4 @@
+import { hasSetup } from '../../../common/monitor-types/kinds.ts'
 import { classify } from '../../core/incidents/failure-table.ts'
 import { factsOfAnswer } from '../../core/incidents/mx-answer.ts'
 import type { Monitor, Result } from '../api/resources.ts'
@@ -66,9 +67,7 @@ export const hasUnknownAddress = ({ outcome, detail }: Explained): boolean =>
 
 export function unknownAddressText({ kind, decision }: Pick<Monitor, 'kind' | 'decision'>): string {
   if (decision !== 'pending') return 'The test address has vanished. Other mail may work.'
-  return kind === 'roundtrip' || kind === 'forward'
-    ? 'The test address does not exist yet.'
-    : 'The server does not know this address.'
+  return hasSetup(kind) ? 'The test address does not exist yet.' : 'The server does not know this address.'
 }
 
 /** Replaces the relay's own "accepted" response, which does not explain a failure. */

@@ -398,7 +398,7 @@ describe('without a reporter', () => {
   })
 
   test('an address stays one word in the command', () => {
-    const monitor = { kind: 'roundtrip', target: { address: "a'$b@acme.example" } }
+    const monitor: Tested = { kind: 'roundtrip', target: { address: "a'$b@acme.example" } }
     expect(showDiagnosis(causeOf({ monitor, detail: relayed }))?.log_command).toContain(
       "-e t1 -e 'a'\\''$b@acme.example' ",
     )

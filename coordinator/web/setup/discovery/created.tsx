@@ -1,4 +1,6 @@
 /** Shows how to set the delivery test up, and waits for each new monitor's first passing test. */
+
+import { hasSetup, setupOf } from '../../../../common/monitor-types/kinds.ts'
 import type { Monitor } from '../../api/resources.ts'
 import { monitorHref } from '../../links.ts'
 import { Mark } from '../../parts/mark.tsx'
@@ -12,7 +14,7 @@ import { Question, Step } from '../steps.tsx'
 
 /** The responder's instructions include the probes' domains, so locations must be assigned first. */
 const needsSetup = ({ kind, decision, verdicts }: Monitor): boolean =>
-  decision === 'pending' && (kind === 'forward' || (kind === 'roundtrip' && verdicts.length > 0))
+  decision === 'pending' && hasSetup(kind) && (setupOf(kind) !== 'responder' || verdicts.length > 0)
 
 export function Created({ ids }: { ids: readonly string[] }) {
   const { monitors } = useSession().state

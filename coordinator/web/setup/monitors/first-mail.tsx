@@ -1,5 +1,6 @@
 /** A step of "Add monitor": shows what to install and waits for the first passing test. */
 
+import { hasSetup, setupOf } from '../../../../common/monitor-types/kinds.ts'
 import type { Monitor, Result, TestUnderWay } from '../../api/resources.ts'
 import { monitorHref, withQuery } from '../../links.ts'
 import { Panel } from '../../parts/panel.tsx'
@@ -29,7 +30,7 @@ export function FirstMail({ monitor }: { monitor: Monitor }) {
       </Progress>
       {!done && needsForward(monitor) && <ForwardPanel monitor={monitor} title="Set up the forward" />}
       {/* The instructions include the probes' domains, so locations must be assigned first. */}
-      {!done && kind === 'roundtrip' && !needsForward(monitor) && verdicts.length > 0 && (
+      {!done && setupOf(kind) === 'responder' && !needsForward(monitor) && verdicts.length > 0 && (
         <Panel title="Install the responder">
           <Guide monitor={monitor} />
         </Panel>
@@ -43,9 +44,7 @@ export function Remedies({ monitor }: { monitor: Monitor }) {
   return (
     <>
       {/* The set-up steps of a round trip or forward request its tests. */}
-      {monitor.kind !== 'roundtrip' && monitor.kind !== 'forward' && monitor.verdicts.length > 0 && (
-        <TestNow monitor={monitor} />
-      )}
+      {!hasSetup(monitor.kind) && monitor.verdicts.length > 0 && <TestNow monitor={monitor} />}
       {monitor.verdicts.length < monitor.quorum && me.scope === 'operator' && (
         <a class="button" href="#/probes/new">
           Add probe

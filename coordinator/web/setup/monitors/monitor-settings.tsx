@@ -1,4 +1,5 @@
-import { isService } from '../../../../common/monitor-types/kinds.ts'
+import { isService, setupOf } from '../../../../common/monitor-types/kinds.ts'
+import type { Setup } from '../../../../common/monitor-types/monitor-type.ts'
 import type { EscalationPolicy, MailSystem, Monitor } from '../../api/resources.ts'
 import { Field, Group } from '../../forms/fields.tsx'
 import { Form, useForm } from '../../forms/form.tsx'
@@ -14,6 +15,12 @@ import { TeamPolicyField } from '../team-policy-field.tsx'
 import { PresetField } from './preset-field.tsx'
 import { Preview } from './preview.tsx'
 import { TargetFields } from './target-fields.tsx'
+
+const leftBehind: Record<Setup, string> = {
+  responder: ' The responder stays on the mail server until you remove it.',
+  forward: ' The forwarding rule stays until you remove it.',
+  nothing: '',
+}
 
 export function MonitorSettings({ monitor }: { monitor: Monitor }) {
   const { api, dispatch, reload, backHref, route } = useSession()
@@ -38,8 +45,7 @@ export function MonitorSettings({ monitor }: { monitor: Monitor }) {
         {monitor.incident_id !== null &&
           ' Its open incident is closed, and everyone who was alerted is notified.'}{' '}
         Past incidents are kept.
-        {kind === 'roundtrip' && ' The responder stays on the mail server until you remove it.'}
-        {kind === 'forward' && ' The forwarding rule stays until you remove it.'}
+        {leftBehind[setupOf(kind)]}
       </p>
     </Confirm>
   )
