@@ -1,6 +1,6 @@
 /** Builds the facts of a message, for one subject or as a summary of several. */
 
-import { hasSetup } from '../../../common/monitor-types/kinds.ts'
+import { isService } from '../../../common/monitor-types/kinds.ts'
 import type { VoteView } from '../evaluation/evidence.ts'
 import { sawFailure } from '../evaluation/votes.ts'
 import { causeFactsOf, withoutDoubt } from '../incidents/cause.ts'
@@ -31,7 +31,7 @@ export function factsOf(
     since_ms,
     ...(outage && { outage }),
     flapping,
-    is_service: !hasSetup(incident.monitor_kind),
+    is_service: isService(incident.monitor_kind),
     failing_regions: regionsOf(votes.filter(({ vote }) => vote === 'fail')),
     passing_regions: regionsOf(votes.filter(({ vote }) => vote === 'pass')),
     ...(regionsOf([...incident.votes, ...votes]).length === 1 && { has_one_location: true }),

@@ -1,10 +1,11 @@
 import { expect, test } from 'vitest'
 import { minuteMs } from '../../../common/durations.ts'
 import { maintenanceStatus } from '../../../coordinator/core/alerting/holds.ts'
-import type { Policy, RunInput, Subject } from '../../../coordinator/core/alerting/inputs.ts'
+import type { IncidentSubject, Policy, RunInput, Subject } from '../../../coordinator/core/alerting/inputs.ts'
 import { phaseOf } from '../../../coordinator/core/alerting/phase.ts'
 import { planAlerts } from '../../../coordinator/core/alerting/plan.ts'
 import { Recipients } from '../../../coordinator/core/alerting/recipients.ts'
+import { factsOf } from '../../../coordinator/core/alerting/wording.ts'
 
 const nowMs = Date.UTC(2026, 10, 23, 3, 12)
 const phone = '+61491570156'
@@ -117,3 +118,12 @@ test('the log of a held flap does not say that anybody was alerted', () => {
   expect(plan.messages).toEqual([])
   expect(plan.events.map(({ type }) => type)).toEqual(['page_held_by_fleet_guard'])
 })
+
+test.each(['roundtrip', 'forward', 'mailbox', 'outgoing', 'smtp'] as const)(
+  'alerts about a monitor of the type %s speak of a service only if it sends no mail',
+  (monitor_kind) => {
+    const subject = outage({}) as IncidentSubject
+    const facts = factsOf({ ...subject, incident: { ...subject.incident, monitor_kind } })
+    expect(facts.is_service).toBe(monitor_kind === 'smtp')
+  },
+)
