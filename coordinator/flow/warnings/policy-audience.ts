@@ -9,6 +9,7 @@ import { openWarningEscalation } from '../../store/alerting/reviews.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { smsLeftForWarnings } from '../../store/notifications/sms-allowance.ts'
 import type { ReviewedMonitor, ReviewedPolicy } from '../../store/warnings/evidence.ts'
+import { isInSummary } from '../../store/warnings/gathered.ts'
 import { isOtherEscalating, isSentForOtherMonitor } from '../../store/warnings/notifications.ts'
 import {
   isOpenForOtherMonitor,
@@ -41,6 +42,8 @@ export async function shouldEscalate(sql: Sql, monitor: ReviewedMonitor, warning
   const { policy } = monitor
   if (policy === null || !escalatesBy(policy, warning)) return false
   if (warning.escalates || !kindOf(warning.kind).isSummarized) return true
+  // The summary's end is also its end, so nothing would close an escalation of its own.
+  if (await isInSummary(sql, warning.id)) return false
   await lockSharedWarnings(sql)
   const shared = asServerWarning(monitor, warning)
   // Its server needs no second message, and `escalate` holds it back.

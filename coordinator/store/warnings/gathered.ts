@@ -122,3 +122,10 @@ export async function leaveSummaries(sql: Sql, warningId: string): Promise<LeftS
     from ended join pages p on p.id = ended.message_id
     where p.facts ? 'summary'`
 }
+
+export async function isInSummary(sql: Sql, warningId: string): Promise<boolean> {
+  const rows = await sql`
+    select from gathered_warnings g join pages p on p.id = g.message_id
+    where g.finding_id = ${warningId} and p.facts ? 'summary' limit 1`
+  return rows.length > 0
+}

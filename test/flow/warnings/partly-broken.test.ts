@@ -131,8 +131,16 @@ test('warnings that open together are one message, logged for each, with one end
 test('of warnings that open together, only one escalates', async () => {
   const { story, move } = await begin({ count: 3, policy: { escalate_warnings: true, warnings: 'none' } })
   for (const index of [0, 1, 2]) await move('dead.example', index)
-  expect(await story.pass(15, 15)).toEqual([expect.stringMatching(/WARNING Mail \d: /)])
+  const escalated = await story.pass(15, 15)
+  expect(escalated).toEqual([expect.stringMatching(/WARNING Mail \d: /)])
   expect(await story.pass(1)).toEqual([expect.stringMatching(/WARNING Mail \d and 1 more: /)])
+
+  // Its repair does not pass the escalation on to one that the summary has reported.
+  const first = Number(/Mail (\d)/.exec(escalated.join())?.[1])
+  await move('mail.example', first)
+  expect(await story.pass(15, 5)).toEqual(sms(`CLEARED Mail ${first}`))
+  for (const index of [0, 1, 2]) await move('mail.example', index)
+  expect(await story.pass(10, 5)).toEqual([expect.stringMatching(/CLEARED Mail \d and 1 more: /)])
 })
 
 test('a summary waits while the daily allowance of SMS is used up', async () => {
