@@ -1,7 +1,8 @@
 /**
  * `safety-net`: the CPU time of one check of 100,000 monitors, in the coordinator and the database, as a share
  * of its five minutes. First all are healthy, then an eighth are in a reported outage, and then in one that
- * nobody was told of. The last row is the event loop's longest delay in any of these checks.
+ * nobody was told of: the check that finds them, and the later ones. The last row is the event loop's longest
+ * delay in any of these checks.
  */
 import { monitorEventLoopDelay } from 'node:perf_hooks'
 import { minuteMs } from '../../common/durations.ts'
@@ -24,7 +25,6 @@ const size = {
   pastIncidents: 0,
 }
 const silenceMarginMs = 15 * minuteMs
-const runs = 3
 
 export const benchSafetyNet = (): Promise<Row[]> =>
   withScratchDatabase(undefined, async (database, admin) => {
@@ -34,7 +34,7 @@ export const benchSafetyNet = (): Promise<Row[]> =>
     await admin`insert into coordinators values (gen_random_uuid(), now() - interval '1 day', 'infinity')`
     const check = safetyNet({ database, logger, silenceMarginMs })
     let stallMs = 0
-    const measure = async (row: string): Promise<Row> => {
+    const measure = async (row: string, runs = 3): Promise<Row> => {
       await admin`vacuum analyze`
       const delays = monitorEventLoopDelay({ resolution: 20 })
       delays.enable()
@@ -53,10 +53,11 @@ export const benchSafetyNet = (): Promise<Row[]> =>
     await failEveryEighth(admin)
     const outage = await measure('safety-net-outage')
     await leaveUnreported(admin)
+    const finding = await measure('safety-net-finding', 1)
     const silent = await measure('safety-net-silent')
     const found = await admin`select from silent_monitors limit 1`
     if (found.length === 0) throw new Error('The safety net has found nothing')
-    return [healthy, outage, silent, againstGoal('safety-net-stall', stallMs, 100, 'ms', 'at most')]
+    return [healthy, outage, finding, silent, againstGoal('safety-net-stall', stallMs, 100, 'ms', 'at most')]
   })
 
 /** One of their customers also has 900 versions of a window, none of which excuses the outage. */

@@ -13,7 +13,7 @@ import {
   saveSilentMonitors,
 } from '../../store/safety-net/silent-monitors.ts'
 import type { DatabaseContext } from '../context.ts'
-import { readDeadlines } from './deadlines.ts'
+import { readDeadlines, readStillSilent } from './deadlines.ts'
 import { sharedCheck } from './shared-check.ts'
 
 /** `silenceMarginMs`: how much longer than its settings need a monitor may go without a pass in silence. */
@@ -32,8 +32,12 @@ export function safetyNet(context: SafetyNetContext) {
     let overdue: SilentMonitor | undefined
     for await (const monitors of listQuietMonitors(sql, marginMs - togetherMs(marginMs), now_ms)) {
       onProgress()
+      const foundBefore = monitors.filter(({ id }) => ended.has(id))
+      const unchanged = await readStillSilent(sql, foundBefore, now_ms)
+      for (const id of unchanged) ended.delete(id)
+      const others = monitors.filter(({ id }) => !unchanged.has(id))
       const found: SilentMonitor[] = []
-      for (const { suspect, deadline_ms } of await readDeadlines(sql, monitors, claimed, marginMs)) {
+      for (const { suspect, deadline_ms } of await readDeadlines(sql, others, claimed, marginMs)) {
         const { customer_id, id: monitor_id, since_ms } = suspect
         // Once found, a monitor stays so until somebody knows, even if a restart begins its time anew.
         const wasFound = ended.delete(monitor_id)

@@ -16,6 +16,13 @@ export type SuspectRow = MonitorKey & Suspect & { policy_ids: string[]; service_
 export const readSuspects = (pool: SqlPool, monitors: readonly MonitorKey[], nowMs: number) =>
   readByIndex(pool, (sql) => suspectsAmong(sql, monitors, nowMs))
 
+/** The same monitors, without the cost of their details. */
+export const listUntold = (pool: SqlPool, monitors: readonly MonitorKey[], nowMs: number) =>
+  readByIndex(
+    pool,
+    (sql) => sql<MonitorKey[]>`select customer_id, id from (${untoldAmong(sql, monitors, nowMs)}) m`,
+  )
+
 function suspectsAmong(sql: Sql, monitors: readonly MonitorKey[], nowMs: number) {
   return sql<SuspectRow[]>`
     select m.customer_id, m.id, m.period_s, m.timeout_s, m.retest_wait_s, m.hard_confirm_s, m.policy_ids,
