@@ -12,3 +12,7 @@ export async function databaseNowMs(sql: Sql): Promise<number> {
   const [row] = await sql<{ now: number }[]>`select clock_timestamp() as now`
   return row?.now ?? Number.NaN
 }
+
+/** Since when a coordinator has been running. Without a recent heartbeat, the database was down until now. */
+export const runningSince = (sql: Sql): Part => sql`(
+  select coalesce(min(started_at), now()) from coordinators where seen_at > now() - interval '10 seconds')`

@@ -2,6 +2,7 @@
  * Loads the inputs of evaluations: each location's tests, and evidence that their probes are healthy. The
  * number of statements does not depend on the number of monitors, and neither does any monitor's evidence.
  */
+
 import { followUpTimes } from '../../../common/follow-up.ts'
 import { mailSystemOf } from '../../core/evaluation/contradiction.ts'
 import type { Evidence, LocationEvidence } from '../../core/evaluation/evidence.ts'
@@ -13,7 +14,7 @@ import { seemsOwnFault, withoutOlderIncidents } from '../../core/fleet/probe-hea
 import { healthOf } from '../../core/fleet/service-health.ts'
 import { countFor } from '../../core/fleet/system-counts.ts'
 import { monitorTable, rowsFor } from '../db/batch.ts'
-import { clockCorrection } from '../db/clock.ts'
+import { clockCorrection, runningSince } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
 import { type HealthRecord, readProbeRecords } from '../fleet/health-evidence.ts'
 import type { ClaimedMonitor } from './evaluation.ts'
@@ -197,9 +198,6 @@ function loadOverdue(sql: Sql, monitors: readonly ClaimedMonitor[]) {
 }
 
 async function observingSince(sql: Sql): Promise<number> {
-  // If no coordinator has a recent heartbeat, the database itself was down until now.
-  const [row] = await sql<{ since: number }[]>`
-    select coalesce(min(started_at), now()) as since from coordinators
-    where seen_at > now() - interval '10 seconds'`
+  const [row] = await sql<{ since: number }[]>`select ${runningSince(sql)} as since`
   return row?.since ?? 0
 }

@@ -1,6 +1,8 @@
 /** The queue of reporters whose warnings must be reviewed. The lock on a reporter's row guards them. */
+
 import type { ServerState } from '../../../common/wire/server-report.ts'
 import { teamPolicyOf } from '../access/team.ts'
+import { runningSince } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
 import type { DueRows, Selection } from '../queues/due-rows.ts'
 import { nameIn } from '../queues/names.ts'
@@ -27,8 +29,7 @@ export const claimDueReporters = (sql: Sql, { isDue }: Selection): Promise<Revie
   sql<ReviewedReporter[]>`
     select id, customer_id, name, state, reported_at as reported_ms, clock_timestamp() as now_ms,
       (select name from customers where id = r.customer_id) as customer_name,
-      (select coalesce(min(started_at), now()) from coordinators
-        where seen_at > now() - interval '10 seconds') as listening_since_ms
+      ${runningSince(sql)} as listening_since_ms
     from reporters r where ${isDue}
     order by review_at limit 1 for no key update skip locked`
 

@@ -1,5 +1,7 @@
 /** What the safety net has found, and whose turn it is to check. */
+
 import type { SilentMonitors } from '../../core/warnings/evidence.ts'
+import { runningSince } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 
@@ -9,9 +11,7 @@ export async function claimCheck(sql: Sql, intervalMs: number) {
     update fleet set silence_checked_at = now()
     -- A time that lies ahead is from before the clock was set back.
     where (silence_checked_at between now() - ${intervalMs - 1} * interval '1 ms' and now()) is not true
-    returning now() as now_ms, (
-      select coalesce(min(started_at), now()) from coordinators where seen_at > now() - interval '10 seconds')
-      as running_ms`
+    returning now() as now_ms, ${runningSince(sql)} as running_ms`
   return claimed
 }
 

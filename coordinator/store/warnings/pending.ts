@@ -1,7 +1,9 @@
 /** Since when, and why, monitors have been pending. */
+
 import { detectionBoundS, type Timing } from '../../core/time-to-alert/detection-bound.ts'
 import type { Pending } from '../../core/warnings/evidence.ts'
 import { monitorTable, type OfMonitor } from '../db/batch.ts'
+import { runningSince } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
 import { overdueColumn, settingColumns } from '../monitors/monitor-columns.ts'
 
@@ -18,8 +20,7 @@ export async function pendingOfMonitors(
       least(s.decision_since,
         greatest(m.created_at, span.start_at, (select max(end_at) from pauses where ${ofMonitor})))
         as since_ms,
-      (select coalesce(min(started_at), now()) from coordinators
-        where seen_at > now() - interval '10 seconds') as running_ms,
+      ${runningSince(sql)} as running_ms,
       case when s.watched_since is null then 'new'
         when span.is_restart and m.kind = 'forward' then 'forward_mailbox' else 'edit' end as cause
     from ${monitorTable(sql, monitors)}
