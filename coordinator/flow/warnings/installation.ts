@@ -56,8 +56,6 @@ export function installationReview(context: Context): () => Promise<void> {
   }
 }
 
-export const reviewInstallation = (context: Context): Promise<void> => installationReview(context)()
-
 /** Returns the failures of single kinds. */
 const review = (context: Context, reviewsOf: (tx: Transaction, nowMs: number) => Promise<PartialReview[]>) =>
   inTransaction(context, async (tx) => {

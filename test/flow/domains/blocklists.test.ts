@@ -3,13 +3,13 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { blocklistOf } from '../../../common/deliverability/blocklists.ts'
 import { reviewListedProbes } from '../../../coordinator/flow/domains/listed-probes.ts'
 import { takeDomainResults } from '../../../coordinator/flow/domains/take-results.ts'
-import { reviewInstallation } from '../../../coordinator/flow/warnings/installation.ts'
 import type { InstallationSettings } from '../../../coordinator/settings/installation-settings.ts'
 import { takeRequests } from '../../../coordinator/store/domains/schedule.ts'
 import { type Json, startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
 import { orderDomainChecks } from '../../support/coordinator/queues.ts'
 import { testSettings } from '../../support/coordinator/settings.ts'
 import { checkedDomain, result } from '../../support/samples/checked-domain.ts'
+import { reviewInstallation } from '../../support/warnings/installation.ts'
 
 let api: TestApi
 beforeAll(async () => {

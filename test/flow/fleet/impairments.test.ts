@@ -5,7 +5,6 @@ import type { Abilities, Health } from '../../../common/wire/results.ts'
 import { reviewAssignments } from '../../../coordinator/flow/fleet/assign.ts'
 import { takeHealth } from '../../../coordinator/flow/fleet/health.ts'
 import { readReadiness } from '../../../coordinator/flow/operations/readiness.ts'
-import { reviewInstallation } from '../../../coordinator/flow/warnings/installation.ts'
 import { noteClock } from '../../../coordinator/store/fleet/probe-link.ts'
 import { testSetup } from '../../support/coordinator/api.ts'
 import { assignNext } from '../../support/coordinator/queues.ts'
@@ -13,6 +12,7 @@ import { testKeys } from '../../support/coordinator/settings.ts'
 import { type ClockedDatabase, clockedDatabase } from '../../support/database/clock.ts'
 import { healthy } from '../../support/probe/probe-parts.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
+import { reviewInstallation } from '../../support/warnings/installation.ts'
 
 let own: ClockedDatabase
 let monitor: WatchedMonitor

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { reviewInstallation } from '../../../coordinator/flow/warnings/installation.ts'
 import { startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
+import { reviewInstallation } from '../../support/warnings/installation.ts'
 
 let api: TestApi
 beforeEach(async () => {

@@ -1,9 +1,9 @@
 /** The event stream over a real connection: it reports changes, and only to clients that may see them. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { reviewInstallation } from '../../../coordinator/flow/warnings/installation.ts'
 import { announce } from '../../../coordinator/store/db/announce.ts'
 import { startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
 import { addAssignment, addIncident, addProbe, addResult, addWarning } from '../../support/samples/records.ts'
+import { reviewInstallation } from '../../support/warnings/installation.ts'
 
 let api: TestApi
 let base: string

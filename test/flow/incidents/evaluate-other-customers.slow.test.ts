@@ -5,12 +5,12 @@ import { systemRuntime } from '../../../common/runtime.ts'
 import { createGateways } from '../../../coordinator/channels/sms/gateways/config.ts'
 import type { MonitorSettings } from '../../../coordinator/contract/monitors/monitor-settings.ts'
 import { reviewFleet } from '../../../coordinator/flow/fleet/fleet.ts'
-import { reviewInstallation } from '../../../coordinator/flow/warnings/installation.ts'
 import { dropEarlierAlerts } from '../../support/alerting/time.ts'
 import { startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
 import { sendingThrough } from '../../support/coordinator/settings.ts'
 import { sendNextNotification } from '../../support/notifications/sending.ts'
 import { type ResultSpec, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
+import { reviewInstallation } from '../../support/warnings/installation.ts'
 
 let api: TestApi
 beforeEach(async () => {

@@ -7,12 +7,13 @@ import { readinessSources } from '../../../coordinator/flow/operations/readiness
 import { type Source, sourceMsMax } from '../../../coordinator/flow/operations/sources.ts'
 import { SupervisedJob } from '../../../coordinator/flow/queues/jobs.ts'
 import { sharedCheck } from '../../../coordinator/flow/safety-net/shared-check.ts'
-import { installationReview, reviewInstallation } from '../../../coordinator/flow/warnings/installation.ts'
+import { installationReview } from '../../../coordinator/flow/warnings/installation.ts'
 import { installationSources } from '../../../coordinator/flow/warnings/installation-sources.ts'
 import { type Host, startHost } from '../../support/clocked/host.ts'
 import { Story } from '../../support/clocked/story.ts'
 import { queueContextOf } from '../../support/coordinator/all-queues.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
+import { reviewInstallation } from '../../support/warnings/installation.ts'
 
 let host: Host
 beforeAll(async () => {

@@ -5,13 +5,13 @@
 
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
-import { reviewInstallation } from '../../../coordinator/flow/warnings/installation.ts'
 import { listSmsOverages } from '../../../coordinator/store/notifications/sms-allowance.ts'
 import { testSetup } from '../../support/coordinator/api.ts'
 import { sendingThrough } from '../../support/coordinator/settings.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { sendNextNotification } from '../../support/notifications/sending.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
+import { reviewInstallation } from '../../support/warnings/installation.ts'
 
 let own: TestDatabase
 beforeAll(async () => {

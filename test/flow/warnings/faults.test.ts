@@ -4,13 +4,13 @@ import { minuteMs } from '../../../common/durations.ts'
 import { diskFilling } from '../../../coordinator/core/warnings/kinds/installation/disk.ts'
 import { referenceSilent } from '../../../coordinator/core/warnings/kinds/installation/reference.ts'
 import type { SetupFacts } from '../../../coordinator/flow/monitors/installation.ts'
-import { reviewInstallation } from '../../../coordinator/flow/warnings/installation.ts'
 import { testSetup } from '../../support/coordinator/api.ts'
 import { testSettings } from '../../support/coordinator/settings.ts'
 import { type ClockedDatabase, clockedDatabase } from '../../support/database/clock.ts'
 import { bareFacts, readyFacts } from '../../support/samples/readiness-samples.ts'
 import { addProbe } from '../../support/samples/records.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
+import { reviewInstallation } from '../../support/warnings/installation.ts'
 
 let own: ClockedDatabase
 let nowMs = Date.UTC(2026, 10, 23)

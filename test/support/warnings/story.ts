@@ -4,7 +4,6 @@ import type { ServerOptions } from '../../../coordinator/api/server.ts'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import { channelKinds } from '../../../coordinator/core/notifications/channels.ts'
 import type { SetupFacts } from '../../../coordinator/flow/monitors/installation.ts'
-import { reviewInstallation } from '../../../coordinator/flow/warnings/installation.ts'
 import { type Json, startTestApi, type TestApi, testSetup } from '../coordinator/api.ts'
 import { reviewReporterNext, reviewWarningsNext } from '../coordinator/queues.ts'
 import { testKeys, testSettings } from '../coordinator/settings.ts'
@@ -12,6 +11,7 @@ import { type ClockedDatabase, clockedDatabase } from '../database/clock.ts'
 import { type ChatProviders, loopbackAllowed, startChatProviders } from '../notifications/chat-providers.ts'
 import { type SendContext, sendNextNotification } from '../notifications/sending.ts'
 import { addProbe } from '../samples/records.ts'
+import { reviewInstallation } from './installation.ts'
 
 export const storyStartMs = Date.UTC(2031, 0, 6)
 export const phones = { operator: '+61491570000', Alice: '+61491570001' }
