@@ -1,5 +1,5 @@
 /** The records of a batch as the steps after ingest take them, and as they wait if a step has failed. */
-import type { LateReturn, Overdue, RouteTest, TestResult } from '../../../common/wire/results.ts'
+import type { AttemptNote, LateReturn, Overdue, RouteTest, TestResult } from '../../../common/wire/results.ts'
 import type { BatchSender } from './admission.ts'
 
 type Owned = { customer_id: string }
@@ -9,6 +9,7 @@ export type Records = {
   results: readonly (TestResult & Owned & { target_domain: string | null; isTrial: boolean })[]
   lates: readonly (LateReturn & Owned)[]
   overdues: readonly (Overdue & Owned)[]
+  attempts: readonly (AttemptNote & Owned)[]
   routes: readonly RouteTest[]
 }
 
@@ -54,6 +55,7 @@ export function batchesOf(entries: readonly Entry[]): { probe: BatchSender; reco
       results: of('results'),
       lates: of('lates'),
       overdues: of('overdues'),
+      attempts: of('attempts'),
       routes: of('routes'),
     }
     return { probe, records: records as Records }

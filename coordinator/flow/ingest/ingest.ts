@@ -16,7 +16,7 @@ import { estimateOffsetMs } from '../../core/fleet/probe-clock.ts'
 import { locationFailureKey } from '../../core/incidents/failure-change.ts'
 import { admit, type BatchSender, type Rejection, type ServicePort } from '../../core/ingest/admission.ts'
 import { withReasonCode } from '../../core/text/released-wording.ts'
-import { announce, announceAll } from '../../store/db/announce.ts'
+import { announce } from '../../store/db/announce.ts'
 import { preferIndexes } from '../../store/db/batch.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
@@ -36,7 +36,6 @@ import {
   recordGreetings,
   recordHealthEvidence,
 } from '../../store/ingest/ingest.ts'
-import { saveAttempts } from '../../store/monitors/failed-attempts.ts'
 import type { DatabaseContext } from '../context.ts'
 import { afterIngest } from './after-ingest.ts'
 
@@ -89,7 +88,7 @@ export async function ingestBatch(
   context.precedence?.noteBatch(batch.results.length)
   const refused: Rejection[] = []
   const admitted: Admitted[] = []
-  const { lates, overdues } = await system.begin(async (sql) => {
+  const { lates, overdues, attempts } = await system.begin(async (sql) => {
     admitted.push(...(await admitResults(sql, probe, batch.results, refused)))
     // Pipelined to save network round trips. The database still runs them in order.
     const [told, notes, proved] = await Promise.all([
@@ -129,7 +128,9 @@ export async function ingestBatch(
     ...test,
     clock_offset_ms: test.clock_offset_ms ?? batch.health.clock_offset_ms,
   }))
-  refused.push(...(await afterIngest(context, probe, { results: admitted, lates, overdues, routes })))
+  refused.push(
+    ...(await afterIngest(context, probe, { results: admitted, lates, overdues, attempts, routes })),
+  )
   for (const refusal of refused) context.logger.warn({ probe: probe.id, ...refusal }, 'a record was rejected')
   return refused
 }
@@ -166,7 +167,7 @@ async function admitResults(
 const isAboutPast = ({ outcome, finished_at, clock_offset_ms }: TestResult, nowMs: number): boolean =>
   isPossibleFailure(outcome) && isDelayedResult(finished_at + (clock_offset_ms ?? 0), nowMs)
 
-/** Stores late replies, overdue messages and failed attempts. `returned`: the replies that are new. */
+/** Stores late replies and overdue messages. `returned`: the replies that are new. */
 async function writeNotes(sql: Sql, probe: BatchSender, batch: ResultBatch, refused: Rejection[]) {
   const { attempts = [] } = batch
   const monitorIds = unique([...batch.lates, ...batch.overdues, ...attempts].map((note) => note.monitor_id))
@@ -186,14 +187,7 @@ async function writeNotes(sql: Sql, probe: BatchSender, batch: ResultBatch, refu
   const returned = await insertLateReturns(sql, probe.id, lates)
   const overdues = owned(batch.overdues)
   await insertOverdues(sql, probe.id, overdues)
-  const ownAttempts = owned(attempts)
-  await saveAttempts(sql, probe.id, ownAttempts)
-  await announceAll(
-    sql,
-    'live',
-    ownAttempts.map(({ customer_id, monitor_id: id }) => ({ kind: 'monitor', customer_id, id })),
-  )
-  return { overdues, lates, returned }
+  return { overdues, lates, returned, attempts: owned(attempts) }
 }
 
 /**

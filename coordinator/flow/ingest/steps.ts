@@ -6,6 +6,7 @@ import { announce, announceAll, announceResults } from '../../store/db/announce.
 import { wakeForTrials } from '../../store/fleet/track-records.ts'
 import { deleteMissingMessages } from '../../store/loss/messages.ts'
 import { requestLossReviews } from '../../store/loss/states.ts'
+import { saveAttempts } from '../../store/monitors/failed-attempts.ts'
 import { requestReviews } from '../../store/warnings/reviews.ts'
 import type { DatabaseContext } from '../context.ts'
 import { noteRelayCaps } from '../fleet/relay-caps.ts'
@@ -28,14 +29,23 @@ const ofPresentTarget = (results: Records['results']) =>
 
 export const stepsAfterIngest: readonly Step[] = [
   {
+    name: 'failed attempts',
+    takes: ['attempts'],
+    run: ({ database: { system } }, { attempts }, probe) => saveAttempts(system, probe.id, attempts),
+  },
+  {
     name: 'dashboard updates',
-    takes: ['results', 'overdues'],
-    async run({ database: { system } }, { results, overdues }) {
+    takes: ['results', 'overdues', 'attempts'],
+    async run({ database: { system } }, { results, overdues, attempts }) {
       await announceResults(system, results)
       await announceAll(
         system,
         'live',
-        overdues.map(({ customer_id, monitor_id: id }) => ({ kind: 'monitor', customer_id, id })),
+        [...overdues, ...attempts].map(({ customer_id, monitor_id: id }) => ({
+          kind: 'monitor',
+          customer_id,
+          id,
+        })),
       )
     },
   },

@@ -91,14 +91,15 @@ const parts: Part[] = [
   ),
 ]
 
-/** The story's probes make no per-MX checks by themselves. */
-async function reportRouteTest(story: Story, monitor_id: string): Promise<void> {
+/** The story's probes report neither per-MX checks nor attempts by themselves. */
+async function reportRareRecords(story: Story, monitor_id: string): Promise<void> {
   const nowMs = host.now.wallMs
   const times = { started_at: nowMs, returned_at: nowMs, finished_at: nowMs, rtt_ms: 0, clock_offset_ms: 0 }
   const passed = { route: { mx: 'odd.example', family: 'ipv4' }, outcome: 'ok', detail: {} } as const
   const routes = [{ id: newId(), job_id: newId(), monitor_id, ...times, ...passed }]
+  const attempts = [{ monitor_id, test_id: newId(), started_at: nowMs, failure: null }]
   for (const probe of story.probes)
-    await ingestBatch(host.api.context, probe, { ...probe.batchOf([]), routes })
+    await ingestBatch(host.api.context, probe, { ...probe.batchOf([]), routes, attempts })
 }
 
 test.each(parts)(
@@ -134,7 +135,7 @@ test.each(parts)(
       await story.admin`update findings set since = since - interval '5 minutes' where pending_seen_at is not null`
     }
 
-    await reportRouteTest(story, brokenId)
+    await reportRareRecords(story, brokenId)
     await story.pass(1)
     story.serverOf('mail.example').isUp = false
     await story.pass(3)
