@@ -192,7 +192,7 @@ function ending(story: Story, endedMs: number): Pick<Screen, 'tone' | 'mark' | '
   const isBack = how === 'resolved'
   const whenMs = isBack ? end_ms : endedMs
   const prefix =
-    isBack && kind === 'unconfirmed' ? 'Enough probes are reporting again. Confirmed up since' : endings[how]
+    isBack && kind === 'unconfirmed' ? 'Enough probes are reporting again. No outage as of' : endings[how]
   const back = kind === 'unconfirmed' ? 'CONFIRMED OK' : 'UP'
   return {
     tone: isBack ? 'good' : 'idle',
