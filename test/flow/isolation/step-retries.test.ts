@@ -89,7 +89,7 @@ test('a step that hangs delays only the first batches, and is tried again after 
   const { admin, other } = await begin()
   const runtime = new FakeRuntime()
   other.context.stepLimits = new StepLimits(runtime)
-  const step = stepsAfterIngest[0] as Step
+  const step = stepsAfterIngest.find(({ takes }) => takes.includes('results')) as Step
   const hanging = vi.spyOn(step, 'run').mockImplementation(() => {
     queueMicrotask(() => runtime.advance(stepMsMax))
     return new Promise<void>(() => {})
