@@ -21,6 +21,7 @@ export type Wish = {
   also?: readonly string[]
   /** The responder's bundle, for a round trip. */
   responder?: string
+  preset?: 'quick' | 'classic'
 }
 
 export async function startEmptyServe(lab: Lab, host: Host, settings: Record<string, string> = {}) {
@@ -77,16 +78,13 @@ export async function startEmptyServe(lab: Lab, host: Host, settings: Record<str
         withinMs,
         everyMs: 500,
       }),
-    async runWizard(server: MailHost, { also = [], responder }: Wish = {}): Promise<void> {
+    async runWizard(server: MailHost, { also = [], responder, preset = 'quick' }: Wish = {}): Promise<void> {
       const user = `anna@${server.domain}`
       const ticked = (await discover(api, user)).filter((one) => one.recommended || also.includes(one.role))
       const testAddress = server.addUser('scout')
       // The first test message must wait for the responder.
       server.setForward('scout', '"|exit 75"')
-      await add(
-        server.domain,
-        monitorsOf({ ticked, user, password: anna.password, testAddress, preset: 'quick' }),
-      )
+      await add(server.domain, monitorsOf({ ticked, user, password: anna.password, testAddress, preset }))
       const roundTrip = (await monitors()).find(({ kind }) => kind === 'roundtrip')
       if (roundTrip !== undefined)
         await installResponder(api, roundTrip.id, server, `${lab.userNode} ${responder}`)
