@@ -201,6 +201,28 @@ test('an unassigned domain suggests its customer, and a reassignment leaves the 
   expect(await api.domains(acme.ask, '?related_to=mail.acme.example')).toMatchObject([{ assigned: false }])
 })
 
+test("a subdomain's reports follow its parent, unless it is assigned itself", async () => {
+  await using api = await startReportsApi()
+  const [acme, bolt] = [await api.customer('Acme'), await api.customer('Bolt')]
+  const arrive = (domain: string) => upload(api.operator, reportMail(dmarcXml([forger(100)], { domain })))
+  const assign = async (name: string, customer_id: string) => {
+    const { id } = (await api.domains(api.operator)).find((one: Json) => one.name === name)
+    await api.operator('POST', `/v1/report-domains/${id}/assign`, { customer_id })
+  }
+  const namesOf = async ({ ask }: typeof acme) =>
+    (await api.domains(ask)).map(({ name }: Json) => name).sort()
+  for (const name of ['acme', 'early.acme', 'bolt.acme', 'a.bolt.acme', 'notacme'])
+    await arrive(`${name}.example`)
+  await assign('bolt.acme.example', bolt.id)
+  await assign('acme.example', acme.id)
+  await arrive('news.acme.example')
+  expect(await namesOf(acme)).toEqual(['acme.example', 'early.acme.example', 'news.acme.example'])
+  expect(await namesOf(bolt)).toEqual(['a.bolt.acme.example', 'bolt.acme.example'])
+  expect((await api.summary('news.acme.example', '', acme.ask)).messages).toBe(100)
+  await assign('acme.example', bolt.id)
+  expect(await namesOf(acme)).toEqual([])
+})
+
 test("a TLS report that names only an MX goes to its customer's domain there, never to another's", async () => {
   await using api = await startReportsApi()
   const [acme, bolt] = [await api.customer('Acme'), await api.customer('Bolt')]

@@ -99,6 +99,30 @@ describe('send-test', () => {
     assert.equal((await report([address, '--mailbox', 'ann@mail.outside.test'])).verdict, '0 OK')
   })
 
+  test('a message from postmaster is no bounce', async () => {
+    const found = await report([...inMailboxOf('eve@outside.test'), '--from', 'postmaster@acme.test'])
+    assert.equal(found.outcome, 'ok')
+  })
+
+  test('a host name without a domain gets the advice --from, which cures it', async () => {
+    const onNagios = (command: string[]) => [
+      'unshare',
+      '--uts',
+      'sh',
+      '-c',
+      'hostname nagios1; exec "$@"',
+      '-',
+      ...command,
+    ]
+    const words = inMailboxOf('eve@outside.test')
+    outside.refuse('reject_non_fqdn_helo_hostname', 'eve')
+    const refused = await run(words, {}, onNagios)
+    const cured = await run([...words, '--from', 'ann@acme.test'], {}, onNagios)
+    outside.accept('eve')
+    assert.match(refused.stdout, /^UNKNOWN .*--from/s)
+    assert.match(cured.stdout, /The message arrived/)
+  })
+
   test('a rejected recipient fails at the MX', async (context) => {
     const found = await report(['unknown@acme.test', '--mailbox', 'ann@mail.acme.test'])
     context.diagnostic(found.summary)

@@ -33,7 +33,8 @@ const met = (
 
 it.each([
   [398, 21],
-  [90, 21],
+  [200, 21],
+  [90, 12],
   [47, 11.75],
   [6, 1.5],
 ])('a certificate valid for %d days has a warning for the last %d', (days, noticeDays) => {

@@ -96,6 +96,7 @@ test.each<[string | null, string, string?]>([
   ],
   ['directadmin', '220 host.example ESMTP Exim 4.98', '[CAPABILITY IMAP4rev1] Dovecot DA ready.'],
   ['zimbra', '220 host.example ESMTP Postfix', 'host.example Zimbra IMAP4rev1 server ready'],
+  ['zimbra', '220 host.example ESMTP Postfix', 'IMAP4rev1 proxy server ready'],
   ['stalwart', '220 host.example Stalwart ESMTP at your service'],
   ['mailcow', '220 host.example ESMTP Postcow'],
   ['exchange', '220 host.example Microsoft ESMTP MAIL Service ready'],

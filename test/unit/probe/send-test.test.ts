@@ -86,6 +86,16 @@ test.each([
     ['fail', 'none', undefined],
     ['spf'],
   ],
+  [
+    'Authentication-Results: in.example; dkim=permerror header.a=ed25519-sha256\r\nAuthentication-Results: IN.example 1; dkim=pass',
+    [undefined, 'pass', undefined],
+    [],
+  ],
+  [
+    'Authentication-Results: in.example/4F1; dkim=fail; spf=none smtp.helo=a\r\nAuthentication-Results: in.example/4F2; dkim=pass; spf=fail smtp.mailfrom=a',
+    ['fail', 'pass', undefined],
+    ['spf'],
+  ],
 ])("the receiver's results are read from %j", (headers, results, failed) => {
   const recorded = methods.map((method) => recordedFor(readMessage(`${headers}\r\n\r\n`), method))
   expect(recorded.map((one) => one?.result)).toEqual(results)
