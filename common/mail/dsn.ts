@@ -1,9 +1,9 @@
 /** Parses delivery status notifications strictly: RFC 3464 inside RFC 6522, and qmail's QSBMF. */
 import { anyOf } from '../patterns.ts'
-import { readable } from './bounce-text.ts'
+import { findStatus, isDelay, readable, saysFailure } from './bounce-text.ts'
 import { plainText } from './headers.ts'
 import { contentType, type Header, headerValue, type Message, readHeaders } from './message.ts'
-import { type Part, readParts } from './parts.ts'
+import { ownText, type Part, readParts } from './parts.ts'
 
 export type DsnRecipient = {
   finalRecipient?: string
@@ -38,7 +38,7 @@ export function parseDsnInText(parts: readonly Part[]): Dsn | undefined {
   return report === undefined ? undefined : readFields(report)
 }
 
-/** Recognizes a bounce without DSN fields by its sender, headers or opening text. */
+/** Recognizes a bounce without DSN fields by its headers, its opening text, or its sender and content. */
 export function looksLikeBounce(message: Message): boolean {
   const senders = ['from', 'sender', 'return-path'].map((name) =>
     (headerValue(message, name) ?? '').slice(0, 500),
@@ -46,8 +46,24 @@ export function looksLikeBounce(message: Message): boolean {
   return (
     contentType(message).type === 'multipart/report' ||
     headerValue(message, 'x-failed-recipients') !== undefined ||
-    senders.some((sender) => systemSender.test(sender)) ||
+    (senders.some((sender) => systemSender.test(sender)) && readsLikeReport(message)) ||
     qsbmf.test(message.body.slice(0, 200))
+  )
+}
+
+/** It speaks of a failure or, in any language, returns a message. `postmaster@` sends ordinary mail too. */
+function readsLikeReport(message: Message): boolean {
+  const parts = readParts(message)
+  const text = ownText(parts)
+  // What follows is ours, and has the monitor's name.
+  const [above = ''] = text.split(/This is a test message\.|-----BEGIN MAILSCOUT/, 1)
+  const words = `${headerValue(message, 'subject') ?? ''}\n${above.slice(0, 16_000)}`
+  return (
+    saysFailure(words) ||
+    isDelay(words) ||
+    findStatus(words) !== undefined ||
+    /^[> \t]*(message-id|received|x-mailscout-token):/im.test(above) ||
+    (text.trim() !== '' && parts.some(({ type }) => type.includes('rfc822')))
   )
 }
 
