@@ -47,23 +47,41 @@ export function failedOf(all: readonly Authentication[]): Authentication[] {
   return all.filter(({ method, result }) => failures.includes(result) && !(method === 'spf' && passes))
 }
 
-/** The message left without such headers, so servers on its way wrote them. The last one counts. Pure. */
+/**
+ * The message left without such headers, so servers on its way wrote them. The last server counts, with all
+ * its headers, because a filter may write one for each signature. Pure.
+ */
 export function recordedFor(message: Message, method: Method): Authentication | undefined {
-  const ofSpf =
-    method === 'spf' ? headerValues(message, 'received-spf').map((value) => `spf=${value.trim()}`) : []
-  for (const value of [...headerValues(message, 'authentication-results'), ...ofSpf]) {
-    const parts = value.match(/(?:\([^()]*\)|"[^"]*"|[^;])+/g) ?? []
-    const results = parts.flatMap((part) => {
-      const [, name = '', result = ''] = /^\s*(\w+)\s*=\s*(\w+)/.exec(part.toLowerCase()) ?? []
-      return name === method ? { result, detail: plainText(part.trim(), 300) } : []
-    })
-    // One valid signature is enough (RFC 6376 §6.1).
-    const best = results.find(({ result }) => result === 'pass') ?? results[0]
-    if (best === undefined) continue
-    const fix = failures.includes(best.result) ? problemOf(fixes[method])?.fix : undefined
-    return { method, source: 'receiver', ...best, fix }
-  }
-  return undefined
+  const inResults = headerValues(message, 'authentication-results').flatMap((value) =>
+    resultsIn(value, method),
+  )
+  const inSpf = headerValues(message, 'received-spf').flatMap((value) =>
+    resultsIn(`spf=${value.trim()}`, method),
+  )
+  const all = inResults.length > 0 ? inResults : inSpf
+  const results = all.filter(
+    (one) => one.header === all[0]?.header || (one.server !== '' && one.server === all[0]?.server),
+  )
+  // One valid signature is enough (RFC 6376 §6.1). SPF may also have been checked for the HELO name.
+  const decides = ({ result, detail }: Recorded) =>
+    method === 'spf' ? /\bsmtp\.mailfrom=/i.test(detail) : result === 'pass'
+  const best = results.find(decides) ?? results[0]
+  if (best === undefined) return undefined
+  const { result, detail } = best
+  const fix = failures.includes(result) ? problemOf(fixes[method])?.fix : undefined
+  return { method, source: 'receiver', result, detail, fix }
+}
+
+/** `server` is empty if the header names none, as Microsoft's do not. */
+type Recorded = { header: string; server: string; result: string; detail: string }
+
+function resultsIn(header: string, method: Method): Recorded[] {
+  const parts = header.match(/(?:\([^()]*\)|"[^"]*"|[^;])+/g) ?? []
+  const server = /^\s*([\w.-]+)(?:[\s/][^=]*)?$/.exec(parts[0] ?? '')?.[1]?.toLowerCase() ?? ''
+  return parts.flatMap((part) => {
+    const [, name = '', result = ''] = /^\s*(\w+)\s*=\s*(\w+)/.exec(part.toLowerCase()) ?? []
+    return name === method ? { header, server, result, detail: plainText(part.trim(), 300) } : []
+  })
 }
 
 const resultOfStatus = { good: 'pass', bad: 'fail', absent: 'none', unknown: 'unknown' } as const
