@@ -16,7 +16,10 @@ import { isBlockedForward } from '../../common/mail/blocked-forward.ts'
 import { findStatus } from '../../common/mail/bounce-text.ts'
 import { anyOf, wordsInOrder } from '../../common/patterns.ts'
 
-type Rule = { kind: string; isAboutUs: boolean; status?: RegExp; pattern?: readonly RegExp[] }
+/** What a response objects to. `client`: the IP address or its reputation. `receiver`: its own state. */
+export type Topic = 'client' | 'helo' | 'sender' | 'authentication' | 'recipient' | 'receiver'
+
+type Rule = { kind: string; isAboutUs: boolean; topic?: Topic; status?: RegExp; pattern?: readonly RegExp[] }
 
 const client =
   'client( host)?|connections?|your (access|host|server)|traffic|(source|host) (server|address|network)'
@@ -33,11 +36,13 @@ const rules: readonly Rule[] = [
   {
     kind: "the mailbox or the customer's server, by codes that sound like ours",
     isAboutUs: false,
+    topic: 'recipient',
     status: /^5\.7\.(13|64|1[23]\d)$/,
   },
   {
     kind: 'nobody of that name, a full mailbox, a mail that goes in circles',
     isAboutUs: false,
+    topic: 'recipient',
     pattern: [
       /\b(no such|unknown|nonexistent) (user|recipient|mailbox)\b|\b(user|recipient) unknown\b/i,
       /\bmailbox (is )?full\b|\bover ?quota\b|\bhops?\b|\bloop(s|ing)?\b/i,
@@ -46,6 +51,7 @@ const rules: readonly Rule[] = [
   {
     kind: 'a recipient who gets too much, or a policy of his own',
     isAboutUs: false,
+    topic: 'recipient',
     pattern: [
       /\b(recipient|user|mailbox)\b.{0,40}\b(receiving|has exceeded|delivery|preferences)\b/i,
       /\bresolver\.rst\b/i,
@@ -54,6 +60,7 @@ const rules: readonly Rule[] = [
   {
     kind: 'a filter, a blocklist look-up or the configuration is out of order',
     isAboutUs: false,
+    topic: 'receiver',
     pattern: [
       wordsInOrder(30, filter, outOfOrder),
       wordsInOrder(
@@ -73,13 +80,27 @@ const rules: readonly Rule[] = [
     ],
   },
   {
-    kind: 'authentication of the sender, reverse DNS (RFC 7372), and limits of Exchange Online for senders',
+    kind: 'reverse DNS and floods (RFC 7372), and the addresses that Exchange Online limits or bans',
     isAboutUs: true,
-    status: /^([45]\.7\.(2\d|30|[678]\d\d)|5\.2\.121|[45]\.1\.[78])$/,
+    topic: 'client',
+    status: /^[45]\.7\.(2[58]|[678]\d\d)$/,
+  },
+  {
+    kind: 'authentication of the sender (RFC 7372)',
+    isAboutUs: true,
+    topic: 'authentication',
+    status: /^[45]\.7\.(2\d|30)$/,
+  },
+  {
+    kind: "the sender's address, and the limit of Exchange Online for one sender",
+    isAboutUs: true,
+    topic: 'sender',
+    status: /^(5\.2\.121|[45]\.1\.[78])$/,
   },
   {
     kind: 'a block list',
     isAboutUs: true,
+    topic: 'client',
     pattern: [
       /\b(\w*dns[bw]l\w*|rbl|xbl|sbl|pbl|dul|u?ri?bl)\b|\bblocked using\b/i,
       /\b(black|block|deny|policy block)[ -]?list(s|ed|ing)?\b/i,
@@ -91,19 +112,23 @@ const rules: readonly Rule[] = [
   {
     kind: 'reputation',
     isAboutUs: true,
+    topic: 'client',
     pattern: [/\breputation\b|\b(user )?complaints\b/i],
   },
   {
     kind: 'SPF, DKIM, DMARC',
     isAboutUs: true,
+    topic: 'authentication',
     pattern: [
       /\b(spf|dkim|dmarc|purported responsible)\b|\bspoof(ed|ing)\b/i,
+      /\d is not allowed to send mail from\b/i,
       /\bunauthenticated\b|\bauthentication (information|checks?|results?)\b/i,
     ],
   },
   {
     kind: 'a mail exchanger that demands a login, which no sender on the Internet has',
     isAboutUs: false,
+    topic: 'receiver',
     status: /^5\.7\.57$/,
     pattern: [
       /\bauth(entication)? (is )?(required|needed)\b|\b(must|please) authenticate\b|\bnot authenticated\b/i,
@@ -112,6 +137,7 @@ const rules: readonly Rule[] = [
   {
     kind: 'reverse DNS',
     isAboutUs: true,
+    topic: 'client',
     pattern: [
       /\b(ptr|rdns|reverse[ -]dns|reverse hostname|name lookup failed)\b|\bcannot find your\b/i,
       /\binvalid r?dns\b|\bdns (mx|a|aaaa|ptr)\b.*\brecord/i,
@@ -125,11 +151,13 @@ const rules: readonly Rule[] = [
   {
     kind: 'HELO',
     isAboutUs: true,
+    topic: 'helo',
     pattern: [/\bhelo\b|\behlo\b/i],
   },
   {
     kind: "the sender's address or domain",
     isAboutUs: true,
+    topic: 'sender',
     pattern: [
       /(?<!\bto (the )?)\bsenders?\b(?!.{0,30}\bfor (mailbox|group))/i,
       /\bsending (ip|address|domain|host|server|mta|mail (of|from))\b/i,
@@ -153,6 +181,7 @@ const rules: readonly Rule[] = [
   {
     kind: 'greylisting: the next attempt passes',
     isAboutUs: false,
+    topic: 'receiver',
     pattern: [/\bgr[ae]y-?list/i],
   },
   {
@@ -184,6 +213,7 @@ const rules: readonly Rule[] = [
   {
     kind: 'relaying, recipients, mailboxes, the state of the server and the way to it (RFC 3463: X.3, X.4)',
     isAboutUs: false,
+    topic: 'receiver',
     status: /^[45]\.[34]\.\d+$/,
     pattern: [
       /(?<!\bsmtp )\brelay(ing)?\b|\brcpt(?! domain)|\b(recipients?|mailbox|account|user)\b/i,
@@ -196,6 +226,7 @@ const rules: readonly Rule[] = [
   {
     kind: 'a client that may not connect or send',
     isAboutUs: true,
+    topic: 'client',
     pattern: [
       wordsInOrder(80, client, refused),
       /\bnot allowed to connect\b|\bno access from\b|\bips?\b|\bopen proxy\b/i,
@@ -247,15 +278,20 @@ function withoutNames(text: string): string {
 }
 
 /** `status`: the enhanced status code, if any. `pattern`: the server's full response. */
-export function isAboutUs(status: string | undefined, pattern: string): boolean {
-  if (isBlockedForward(pattern, status)) return false
+export const isAboutUs = (status: string | undefined, pattern: string): boolean =>
+  !isBlockedForward(pattern, status) && ruleFor(status, pattern)?.isAboutUs === true
+
+/** Undefined if the wording does not show it. */
+export const topicOf = (status: string | undefined, response: string): Topic | undefined =>
+  ruleFor(status, response)?.topic
+
+function ruleFor(status: string | undefined, pattern: string): Rule | undefined {
   const text = withoutNames(pattern)
   // Prefer the code in the text, because a bounce may give a vaguer one: 5.0.0 with `550 5.7.26 …`.
   const exact = findStatus(text) ?? status ?? ''
-  const rule = rules.find(
+  return rules.find(
     (candidate) =>
       candidate.status?.test(exact) === true ||
       candidate.pattern?.some((pattern) => pattern.test(text)) === true,
   )
-  return rule?.isAboutUs ?? false
 }
