@@ -1,4 +1,5 @@
 /** Explains a failed `send-test` by the rules and in the words of an incident. Pure. */
+
 import { namesGreylisting } from '../../common/greylisting.ts'
 import { causeFactsOf, causeOfTest } from '../../coordinator/core/incidents/cause.ts'
 import { causeText } from '../../coordinator/core/incidents/cause-text.ts'
@@ -7,10 +8,16 @@ import { type ShownDiagnosis, showDiagnosis } from '../../coordinator/core/incid
 import type { PathStep, Tested } from '../../coordinator/core/incidents/steps.ts'
 import type { Status } from '../../probe/cli/diagnose.ts'
 import type { Delivery } from '../../probe/cli/send-test/deliver.ts'
+import { type Topic, topicOf } from '../../probe/runner/refusal.ts'
 
 export type Diagnosis = Omit<ShownDiagnosis, 'source'>
 
 const useAccount = 'Send through an account with --via, or run the command on another machine.'
+
+const useFrom =
+  'Set --from to an address that may send from this machine. Its domain is also the HELO name. Or send ' +
+  'through an account with --via.'
+const curedByFrom: readonly (Topic | undefined)[] = ['helo', 'sender', 'authentication']
 
 export function diagnoseFailure(
   { id, outcome, detail }: Delivery,
@@ -35,10 +42,11 @@ export function diagnoseFailure(
       reason: causeText({ ...facts, code: outcome === 'bounced' ? 'bounced' : 'refused' }),
       advice: 'The server does not know this address. Check its spelling, or create it.',
     })
+  const isAboutSender = curedByFrom.includes(topicOf(detail.dsn_status, facts.response ?? ''))
   if (outcome === 'blocked')
     return instead('UNKNOWN', {
       reason: `the server rejects this machine: ${facts.response}`,
-      advice: useAccount,
+      advice: isAboutSender ? useFrom : useAccount,
     })
   if (outcome === 'deferred' && namesGreylisting(facts.response ?? ''))
     return instead('UNKNOWN', { advice: 'The server greylists this machine. Try again in five minutes.' })
@@ -47,6 +55,8 @@ export function diagnoseFailure(
       reason: detail.reason ?? diagnosis.reason,
       advice: "Check this machine's network.",
     })
+  if (isAboutSender && detail.direction === 'outgoing' && detail.stage !== 'auth')
+    return instead('CRITICAL', { advice: 'Set --from to an address that this account may send as.' })
   const isSilent = detail.stage === 'connect' && detail.reason_code === 'timed_out'
   if (isSilent && diagnosis.step === 'mx')
     return instead('CRITICAL', {
