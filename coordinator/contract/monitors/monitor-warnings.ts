@@ -12,8 +12,8 @@ export const MonitorWarning = Type.Object({
     "`sender_blocked`: the mail server rejects a probe's address by policy; clears when a test from that " +
       'probe passes. `route_failing`: one of the hourly checks in `routes` fails; clears when it passes. ' +
       "`filed_as_junk`: replies land in a probe's spam folder; clears when one reaches the inbox. " +
-      '`certificate_expires`: a certificate expires within 21 days or a quarter of its lifetime, whichever ' +
-      'is shorter. `near_limit`: the mailbox has reached a `warn` threshold. `oauth_rejected`: the ' +
+      '`certificate_expires`: a certificate expires within 21 days, or fewer if its lifetime ' +
+      'is short. `near_limit`: the mailbox has reached a `warn` threshold. `oauth_rejected`: the ' +
       'provider gives no access token for the login, so nothing is tested. `dnssec`, `mx`, `spf`, `dkim`, ' +
       '`dmarc`, `mta_sts`, `dane`, `blocklisted`, `reverse_dns`, `outgoing_tls`: a deliverability check of ' +
       "the monitor's domain fails (see `/domains`). `mail_loss`: the server keeps losing some of the " +
