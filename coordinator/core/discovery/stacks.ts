@@ -26,7 +26,7 @@ const byGreeting: readonly (readonly [RegExp, Stack])[] = [
   [/\bMail-in-a-Box\b/i, 'mailinabox'],
   [/\bExim\b.*\bWe do not authorize the use of this system\b/s, 'cpanel'],
   [/\bDovecot DA\b/, 'directadmin'],
-  [/\bZimbra\b/, 'zimbra'],
+  [/\bZimbra\b|\bIMAP4rev1 proxy server ready\b/, 'zimbra'],
   [/\bStalwart\b/, 'stalwart'],
 ]
 

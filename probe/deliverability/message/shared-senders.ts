@@ -17,7 +17,7 @@ const filters = [
 ]
 const relays = [
   ...['amazonses.com', 'sendgrid.net', 'mailgun.net', 'mtasv.net', 'sparkpostmail.com', 'mandrillapp.com'],
-  ...['mailjet.com', 'smtp2go.com', 'mailchannels.net'],
+  ...['mailjet.com', 'smtp2go.com', 'mailchannels.net', 'sender-sib.com', 'sendinblue.com', 'mailgun.us'],
 ]
 const domains = [...mailboxProviders, ...filters, ...relays]
 
