@@ -9,3 +9,12 @@ export const registrantOf = (name: string): string => getDomain(name, { extractH
 
 export const isInOrganization = (name: string, organization: string): boolean =>
   name === organization || (name.endsWith(organization) && name.at(-organization.length - 1) === '.')
+
+/** The name and its parents within its organization, nearest first. */
+export function withParents(name: string): string[] {
+  const organization = organizationOf(name)
+  const labels = name.split('.')
+  return labels
+    .map((_, index) => labels.slice(index).join('.'))
+    .filter((one) => isInOrganization(one, organization))
+}

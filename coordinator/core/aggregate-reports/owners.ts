@@ -2,7 +2,9 @@
  * Whose a report is. The domain that it names never decides that alone, because any customer can add any
  * domain.
  */
+
 import { teamId } from '../access/team.ts'
+import { withParents } from './organization.ts'
 
 /** Reports that are not assigned belong to the operator's team, which no customer can see. */
 export const unassigned = teamId
@@ -32,6 +34,12 @@ export type Owner = {
   is_own: boolean
 }
 
+/** Some receivers report under a subdomain's name, although it has only its parent's record. */
+export const assignedNameOf = (
+  domain: string,
+  assigned: { has(name: string): boolean },
+): string | undefined => withParents(domain).find((name) => assigned.has(name))
+
 /** Empty if the report was sent only to deleted customers. */
 export function ownersOf(domain: string, tags: readonly string[], directory: Directory): Owner[] {
   const addressed = [...new Set(tags)].map((tag) => directory.byTag.get(tag)).filter((id) => id !== undefined)
@@ -39,8 +47,9 @@ export function ownersOf(domain: string, tags: readonly string[], directory: Dir
     return addressed.flatMap((id) =>
       id === null ? [] : { customer_id: id, is_assigned: false, is_own: true },
     )
-  const assigned = directory.byDomain.get(domain)
-  if (assigned !== undefined) return [{ customer_id: assigned, is_assigned: true, is_own: false }]
+  const name = assignedNameOf(domain, directory.byDomain)
+  const assigned = directory.byDomain.get(name ?? domain)
+  if (assigned !== undefined) return [{ customer_id: assigned, is_assigned: name === domain, is_own: false }]
   // A provider may connect its mailbox before it adds the customers whose domains those are.
   return [
     {

@@ -3,9 +3,11 @@
  *
  *   readFiles: unpack ─► parse ─► verify DKIM      storeReports: owner ─► lock ─► admit ─► insert ─► sum up
  */
+
 import { createDnsClient } from '../../../common/dns/client.ts'
 import { type Runtime, uuidv7 } from '../../../common/runtime.ts'
 import { type Admission, admit, refusalOfDate } from '../../core/aggregate-reports/admit.ts'
+import { withParents } from '../../core/aggregate-reports/organization.ts'
 import { type Owner, ownersOf } from '../../core/aggregate-reports/owners.ts'
 import { type AggregateReport, dayOf, type Refusal } from '../../core/aggregate-reports/report.ts'
 import {
@@ -125,7 +127,7 @@ async function ownerRule<File>(
   const directory = await readDirectory(
     sql,
     [...new Set(items.flatMap(({ message }) => message?.tags ?? []))],
-    [...new Set(items.map(({ report }) => report.domain))],
+    [...new Set(items.flatMap(({ report }) => withParents(report.domain)))],
   )
   return ({ report, message }) => ownersOf(report.domain, message?.tags ?? [], directory)
 }

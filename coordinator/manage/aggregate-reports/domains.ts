@@ -1,10 +1,12 @@
-import { unassigned } from '../../core/aggregate-reports/owners.ts'
+import { assignedNameOf, type Owner, unassigned } from '../../core/aggregate-reports/owners.ts'
 import { sumUpDays } from '../../flow/aggregate-reports/days.ts'
 import {
+  type DomainKey,
   deleteReportDomain,
   dropEmptyDays,
   emptyReportDomain,
   findReportDomain,
+  lockSubdomains,
   moveReports,
   openReportDomains,
   type ReportDomainRow,
@@ -34,7 +36,22 @@ export async function assignReportDomain(
   await requireCustomer(sql, customer_id)
   const from = await lockDomain(tx, actor, id)
   await unassignName(sql, from.name)
-  const to = only(await openReportDomains(sql, [{ customer_id, name: from.name, is_assigned: true }]))
+  const to = await handOver(tx, from, { customer_id, is_assigned: true })
+  const subdomains = await lockSubdomains(sql, from.name)
+  const assigned = new Set([from.name, ...subdomains.flatMap((one) => (one.is_assigned ? one.name : []))])
+  for (const subdomain of subdomains)
+    if (assignedNameOf(subdomain.name, assigned) === from.name)
+      await handOver(tx, subdomain, { customer_id, is_assigned: false })
+  await audit(tx, actor, 'report_domain.assign', to, { name: to.name })
+  return found(await findReportDomain(sql, null, to.id), 'report domain')
+}
+
+async function handOver(
+  { sql }: Tx,
+  from: DomainKey,
+  { customer_id, is_assigned }: Omit<Owner, 'is_own'>,
+): Promise<DomainKey> {
+  const to = only(await openReportDomains(sql, [{ customer_id, name: from.name, is_assigned }]))
   if (to.id !== from.id) {
     const moved = await moveReports(sql, from, to)
     const left = await dropEmptyDays(sql, from.id)
@@ -48,8 +65,7 @@ export async function assignReportDomain(
     else
       await openReportDomains(sql, [{ customer_id: from.customer_id, name: from.name, is_assigned: false }])
   }
-  await audit(tx, actor, 'report_domain.assign', to, { name: to.name })
-  return found(await findReportDomain(sql, null, to.id), 'report domain')
+  return to
 }
 
 /** An assignment outlasts the reports, because the domain's published address may depend on it. */

@@ -145,6 +145,13 @@ export async function openReportDomains(
     returning id, customer_id, name`
 }
 
+/** Those of all customers that are assigned, or have reports that an assignment would move. */
+export const lockSubdomains = (sql: Sql, name: string) => sql<(DomainKey & { is_assigned: boolean })[]>`
+  select id, customer_id, name, is_assigned from report_domains r
+  where starts_with(reverse(name), reverse(${name}) || '.')
+    and (is_assigned or exists (select from aggregate_reports where domain_id = r.id and not is_own))
+  order by customer_id, name for update`
+
 export async function unassignName(sql: Sql, name: string): Promise<void> {
   await sql`update report_domains set is_assigned = false where name = ${name} and is_assigned`
 }
