@@ -20,3 +20,16 @@ export type ReasonCode =
   | 'unknown_authority'
   /** The customer has used up its relayed messages. `relay_per_hour` has the cap. */
   | 'relay_cap'
+  /** The customer's own server, provider or smart host did not send the forward. */
+  | 'forward_not_sent'
+  | ForwardRefusal
+
+/**
+ * A refused forward that does not count: the mailbox had a reason of its own, or objects to the address or
+ * reputation of the customer's server, or the bounce does not show whose fault it is.
+ */
+export const forwardRefusals = ['mailbox_refused', 'sender_refused', 'refusal_unclear'] as const
+export type ForwardRefusal = (typeof forwardRefusals)[number]
+
+export const isForwardRefusal = (code: string | undefined): code is ForwardRefusal =>
+  forwardRefusals.some((one) => one === code)

@@ -1,34 +1,67 @@
-/**
- * Who is to blame for a bounce of a forward. A server behind the customer's and one of the mailbox's word
- * their refusals alike, so the customer is blamed only for what the mailbox cannot have caused. Pure.
- */
+/** Who is to blame for a bounce of a forward: it follows from who refused, and why. Pure. */
 import { isBlockedForward } from '../../common/mail/blocked-forward.ts'
+import { readMessage } from '../../common/mail/message.ts'
+import { ownText, readParts } from '../../common/mail/parts.ts'
 import { addressesIn, mailboxOf } from '../../common/mail/plus-address.ts'
 import { anyOf } from '../../common/patterns.ts'
+import type { ForwardRefusal } from '../../common/reason-codes.ts'
 import type { ResultDetail } from '../../common/wire/results.ts'
 import { isQuotaBounce } from '../relay/quota-bounces.ts'
+import { topicOf } from '../runner/refusal.ts'
+import type { MailboxServers } from './mailbox-servers.ts'
+import { type Refuser, refuserOf } from './refuser.ts'
 
-/** A smart host that does not relay. The mailbox's own MX has no reason to say so. */
+type Blame = 'forward_not_sent' | ForwardRefusal
+
+/** What a smart host says to a client, or about a sender, that it does not serve. */
 const noRelaying = anyOf(
-  '\\brelay(ing)?( access)? (denied|not (allowed|permitted))|\\bunable to relay\\b',
+  '\\brelay(ing)?( access)? (denied|not (allowed|permitted))|\\b(unable|not permitted) to relay\\b',
   '\\bauth(entication)? (is )?(required|failed)\\b|\\bmust authenticate\\b|\\bnot authenticated\\b',
+  '\\baddress is not verified\\b|\\bverified sender identity\\b|\\bSendAsDenied|\\bnot owned by user\\b',
 )
 
 /** RFC 3463: no connection, or no route. If the mailbox is down, its control message is lost too. */
 const noRoute = /^[45]\.4\.[346]$|^4\.4\.1$/
 
+/** RFC 3463: disabled or full. Only the mailbox's own server knows that. */
+const mailboxState = /^[45]\.2\.[12]$/
+
 /** Undefined if the bounce is about another recipient. */
 export function blameFor(
-  { recipient, detail }: { recipient: string | undefined; detail: ResultDetail },
-  mailboxAddress: string,
-): 'mailbox' | 'customer' | undefined {
+  {
+    raw,
+    recipient,
+    detail,
+  }: { raw: Uint8Array | string; recipient: string | undefined; detail: ResultDetail },
+  mailbox: MailboxServers,
+): Blame | undefined {
+  const text = reportText(raw)
+  const named = addressesIn(`${detail.dsn_words ?? ''} ${recipient ?? text}`)
+  if (!named.some((address) => mailboxOf(address) === mailboxOf(mailbox.address))) return undefined
+  return blameOn(refuserOf(detail, text, mailbox), detail)
+}
+
+function reportText(raw: Uint8Array | string): string {
+  const parts = readParts(readMessage(raw))
+  const fields = parts.filter(({ type }) => type.endsWith('delivery-status')).map(({ text }) => text)
+  const [own = ''] = ownText(parts).split(/^(?:received|return-path):/im, 1)
+  return [...fields, own].join('\n').slice(0, 16_000)
+}
+
+function blameOn(refuser: Refuser, detail: ResultDetail): Blame {
   const { dsn_words = '', dsn_status = '' } = detail
-  const named = addressesIn(`${recipient ?? ''} ${dsn_words}`)
-  if (!named.some((address) => mailboxOf(address) === mailboxOf(mailboxAddress))) return undefined
-  const isCustomers =
-    isBlockedForward(dsn_words, dsn_status) ||
-    isQuotaBounce(detail) ||
-    noRelaying.test(dsn_words) ||
-    noRoute.test(dsn_status)
-  return isCustomers ? 'customer' : 'mailbox'
+  if (isBlockedForward(dsn_words, dsn_status) || noRoute.test(dsn_status)) return 'forward_not_sent'
+  const topic = topicOf(dsn_status, dsn_words)
+  const isOfSmartHost = isQuotaBounce(detail) || (topic !== 'authentication' && noRelaying.test(dsn_words))
+  if (refuser !== 'mailbox' && isOfSmartHost) return 'forward_not_sent'
+  // A server that we do not know may also stand behind a filter that is the mailbox's MX.
+  const isOfLastServer = topic === 'recipient' || topic === 'authentication'
+  if (refuser === 'other') return isOfLastServer ? 'refusal_unclear' : 'forward_not_sent'
+  if (topic === 'client' || topic === 'helo') return 'sender_refused'
+  const isOwnReason = {
+    mailbox: isOfLastServer || topic === 'receiver',
+    provider: isOfLastServer,
+    unknown: mailboxState.test(dsn_status),
+  }
+  return isOwnReason[refuser] ? 'mailbox_refused' : 'refusal_unclear'
 }

@@ -7,7 +7,7 @@ const senderLimits: readonly RegExp[] = [
   /\blimit for sending\b/i,
   /\b(sending|submission|outbound|outgoing|relay)( (mail|message|rate))* (limit|quota)/i,
   // Microsoft 365: a restricted user, a tenant over its limits
-  /\bSubmissionQuotaExceeded|\bbad outbound sender\b|\b5\.7\.(232|233|705)\b|\b5\.1\.90\b/i,
+  /\bSubmissionQuotaExceeded|\bbad outbound sender\b|\b5\.7\.(23[236]|50[12]|70[58]|750)\b|\b5\.1\.90\b/i,
   /\b(not|n't) recognized as a valid sender\b|\breached your (daily|24[- ]hour) limit\b/i,
   // cPanel: "Domain example.org has exceeded the max emails per hour"
   /\bexceeded the max (e-?mails|defers and failures) per (hour|day)\b/i,

@@ -12,16 +12,19 @@ export const dependsOnMailbox = ({ course }: RoundTrip, { outcome, detail }: End
   (['timeout', 'bounced', 'slow'].includes(outcome) ||
     (outcome === 'blocked' && detail.dsn_words !== undefined))
 
-/** A bounce or a delay notification says so (match-mail.ts). */
-export const wasRefusedByMailbox = ({ detail }: Ending): boolean => detail.stage === forwardMailboxStage
+/** A bounce or a delay notification does not show an outage of the customer (forwards/mailbox-bounce.ts). */
+export const mayBeRefusedByMailbox = ({ detail }: Ending): boolean => detail.stage === forwardMailboxStage
 
 export const mailboxHoldEndOf = (held: Ending): number =>
   held.finishedAt.monotonicMs + controlGapMs + controlTimeoutMs + 1000
 
-export function blamedOnMailbox(ending: Ending): Ending {
-  const { short_timeout_s: _, server_words: __, ...detail } = ending.detail
-  const reason = wasRefusedByMailbox(ending)
-    ? 'The message was forwarded, but the forward mailbox did not take it.'
+/** Unless control messages show that the mailbox has `worked`, a bounce says nothing about the customer. */
+export function blamedOnMailbox(ending: Ending, worked: boolean): Ending {
+  const { short_timeout_s: _, server_words: __, reason_code, ...rest } = ending.detail
+  const keepsCode = reason_code === 'mailbox_refused' || (reason_code !== undefined && worked)
+  const detail = keepsCode ? { ...rest, reason_code } : rest
+  const reason = mayBeRefusedByMailbox(ending)
+    ? 'The message was forwarded, but a server did not take it.'
     : 'The message did not come back in time, but the forward mailbox is not known to have worked.'
   return {
     ...ending,

@@ -11,6 +11,7 @@ import { instantNow, type Runtime } from '../../common/runtime.ts'
 import { forwardMailboxStage } from '../../common/wire/results.ts'
 import { hopsOf } from '../deliverability/hops.ts'
 import { blameFor } from '../forwards/mailbox-bounce.ts'
+import type { MailboxServers } from '../forwards/mailbox-servers.ts'
 import type { OnMail, ReturnedMail } from '../inbox/inbox.ts'
 import type { Spool } from '../link/spool.ts'
 import type { Store } from '../store.ts'
@@ -91,8 +92,10 @@ export type MatcherOptions = {
   tests: Pick<RunningTests, 'underWay' | 'take'>
   lateCopies: LateCopies
   trusted: { rootX: string; probeX: string }
-  /** Where forwards go: the forward mailbox, if there is one, and for `accept_echo` the return address. */
-  ownAddresses?: () => { forward: string | undefined; return: string }
+  /** Where forwards go with `accept_echo`. */
+  returnAddress?: () => string
+  /** Undefined if there is none. Never rejects. */
+  forwardMailbox?: () => Promise<MailboxServers | undefined>
   /** Gets the messages that belong to no test, and returns whether it was one from a peer. */
   takeFromPeer?: (raw: Buffer) => boolean
   onOutcome: (outcome: MailOutcome) => void
@@ -119,6 +122,9 @@ export function createMatcher(options: MatcherOptions): OnMail {
       return arrival.tid === undefined ? 'not_ours' : 'recorded'
     }
     const { tid, event, recipient } = arrival
+    // First, because the test may end during the look-up.
+    const blamed =
+      isReport(event) && awaitsForward(tid) ? await ofForward(event, recipient, mail, options) : undefined
     const test = tests.underWay(tid)
     if (test !== undefined) {
       const { order, state } = test
@@ -128,7 +134,8 @@ export function createMatcher(options: MatcherOptions): OnMail {
         isReply
           ? withHops(event, mail, { order, state })
           : (ofOutgoing(event, state) ??
-              ofForward(event, recipient, state, options) ??
+              blamed ??
+              ofEcho(event, recipient, state, options) ??
               withRecipient(event, recipient, test)),
       )
       onOutcome(event.kind as MailOutcome)
@@ -154,20 +161,39 @@ function ofOutgoing(event: TestEvent, { course }: RoundTrip): TestEvent | undefi
   return event.kind === 'bounce' ? { ...event, blocked: false } : event
 }
 
-/** Undefined unless the event is a report about the copy that was forwarded to us. */
-function ofForward(
+type ReportEvent = Extract<TestEvent, { kind: 'bounce' | 'delayed' }>
+
+const isReport = (event: TestEvent): event is ReportEvent =>
+  event.kind === 'bounce' || event.kind === 'delayed'
+
+/** Undefined unless the report is about the copy for the forward mailbox. */
+async function ofForward(
+  event: ReportEvent,
+  recipient: string | undefined,
+  { raw }: ReturnedMail,
+  { forwardMailbox }: MatcherOptions,
+): Promise<TestEvent | undefined> {
+  const mailbox = await forwardMailbox?.()
+  const reason_code = mailbox && blameFor({ raw, recipient, detail: event.detail }, mailbox)
+  if (reason_code === undefined) return undefined
+  const detail = {
+    ...event.detail,
+    reason_code,
+    ...(reason_code !== 'forward_not_sent' && { stage: forwardMailboxStage }),
+  }
+  return event.kind === 'bounce' ? { ...event, blocked: false, detail } : { ...event, detail }
+}
+
+/** Undefined unless the event is a report about the copy for the return address. */
+function ofEcho(
   event: TestEvent,
   recipient: string | undefined,
   { course }: RoundTrip,
-  { ownAddresses }: MatcherOptions,
+  { returnAddress }: MatcherOptions,
 ): TestEvent | undefined {
-  if ((event.kind !== 'bounce' && event.kind !== 'delayed') || !course.acceptEcho) return undefined
-  const own = ownAddresses?.()
-  if (!course.forwarded) return recipient?.toLowerCase() === own?.return.toLowerCase() ? event : undefined
-  const blamed = own?.forward && blameFor({ recipient, detail: event.detail }, own.forward)
-  if (!blamed) return undefined
-  const detail = blamed === 'mailbox' ? { ...event.detail, stage: forwardMailboxStage } : event.detail
-  return event.kind === 'bounce' ? { ...event, blocked: false, detail } : { ...event, detail }
+  if (!isReport(event) || !course.acceptEcho || course.forwarded || recipient === undefined) return undefined
+  if (recipient.toLowerCase() !== returnAddress?.().toLowerCase()) return undefined
+  return { ...event, detail: { ...event.detail, reason_code: 'forward_not_sent' } }
 }
 
 /** Only another recipient than the tested one is added. */

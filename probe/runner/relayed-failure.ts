@@ -39,7 +39,8 @@ export function confirmedEnding(state: RoundTrip, ending: Ending): Ending | unde
   if (!state.course.relayed) return ending
   const { outcome, detail } = ending
   const { relay } = state.sent?.detail ?? detail
-  if (isQuotaBounce(detail)) return notRun(ending, relay, 'has reached a sending limit')
+  if (isQuotaBounce(detail) && detail.reason_code !== 'forward_not_sent')
+    return notRun(ending, relay, 'has reached a sending limit')
   // A `port` means that the customer's mailbox or submission server failed, which the probe contacts
   // directly.
   const needsSelfCheck = (isFailure(outcome) || outcome === 'blocked') && detail.port === undefined

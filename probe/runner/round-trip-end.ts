@@ -8,7 +8,7 @@ import {
   blamedOnMailbox,
   dependsOnMailbox,
   mailboxHoldEndOf,
-  wasRefusedByMailbox,
+  mayBeRefusedByMailbox,
 } from './forward-failure.ts'
 import { failedPeerStep, needsLookup, withoutWorkingNetwork, withWorkingNetwork } from './network-failure.ts'
 import {
@@ -48,13 +48,14 @@ export function end(state: RoundTrip, how: Omit<Ending, 'finishedAt'>, now: Inst
 
 function whileAwaitingMailbox(before: RoundTrip, held: Ending, event: TestEvent, now: Instant): Transition {
   const ending = { ...held, finishedAt: now }
-  if (event.kind === 'mailbox_checked' && event.worked && !wasRefusedByMailbox(held))
+  const worked = event.kind === 'mailbox_checked' && event.worked
+  if (worked && !mayBeRefusedByMailbox(held))
     return reportOrAwaitRelay({ ...before, awaitsMailbox: false }, ending)
   const resumed = event.kind === 'resume' && ({ resumed: event.sameBoot ? 'same_boot' : 'new_boot' } as const)
   // A forward that arrives together with the control message was most likely stuck in the same place.
   const hasArrived = event.kind === 'echo' && before.back === null
   if (resumed || hasArrived || event.kind === 'mailbox_checked' || now.monotonicMs >= mailboxHoldEndOf(held))
-    return report({ ...before, ...resumed, back: null }, blamedOnMailbox(ending))
+    return report({ ...before, ...resumed, back: null }, blamedOnMailbox(ending, worked))
   const state = event.kind === 'control_ended' ? withSelfCheck(before, event) : before
   return { state, effects: [], reason: 'nothing_to_do' }
 }

@@ -16,6 +16,7 @@ import { type Clock, createClock } from '../clock.ts'
 import type { ProbeConfig } from '../config.ts'
 import { ControlLookups, type LookUp } from '../control-lookups.ts'
 import { Forwards } from '../forwards/forwards.ts'
+import { mailboxServers } from '../forwards/mailbox-servers.ts'
 import { openForwardMailbox } from '../forwards/open-mailbox.ts'
 import type { OnMail } from '../inbox/inbox.ts'
 import type { AssignmentSet } from '../link/assignments.ts'
@@ -198,7 +199,12 @@ export class Tester {
       spool,
       tests,
       trusted,
-      ownAddresses: () => ({ forward: this.#forwards.address, return: identity.returnAddress }),
+      returnAddress: () => identity.returnAddress,
+      forwardMailbox: mailboxServers(
+        runtime,
+        this.#access.resolver,
+        () => assignments.current().forwardMailbox,
+      ),
       takeFromPeer: this.#peers.receive,
       onOutcome: (outcome) => {
         this.#mails[outcome] = (this.#mails[outcome] ?? 0) + 1

@@ -10,6 +10,8 @@ import { lacksAddress } from './unknown-address.ts'
 export function adviceOf({ suspects, address, is_forward }: Diagnosis, facts: CauseFacts): string {
   const { finding } = facts
   const [step] = suspects
+  if (facts.reason_code === 'sender_refused' || facts.reason_code === 'refusal_unclear')
+    return "Find this response in the forwarding server's log, which shows who gave it."
   if (step === undefined) return 'The problem may be on the side of the probes. Check their health first.'
   const isUnknown =
     finding?.source === 'reporter'
@@ -52,6 +54,9 @@ const adviceByCode: Partial<Record<CauseFacts['code'], string>> = {
   forward_blocked:
     'In Microsoft Defender, add an outbound anti-spam policy for the test mailbox, with "Automatic ' +
     'forwarding rules" set to On. Remote domains and mail flow rules can block forwards too.',
+  forward_bounced:
+    "Fix what the response names, at the server's provider or smart host. A forward keeps the probe's From " +
+    'address, so use a responder if only verified senders are allowed.',
   over_limit: 'Empty the mailbox, or raise the limit.',
 }
 

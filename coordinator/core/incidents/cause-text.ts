@@ -2,7 +2,7 @@
 
 import { withLoginAdvice } from '../../../common/dialogue/login-advice.ts'
 import { formatDuration } from '../../../common/durations.ts'
-import type { ReasonCode } from '../../../common/reason-codes.ts'
+import { type ForwardRefusal, isForwardRefusal, type ReasonCode } from '../../../common/reason-codes.ts'
 import type { CauseCode, CauseFacts, Doubt } from './cause-facts.ts'
 import { briefReporterText, hasReporterText, reporterText } from './reporter-text.ts'
 import { vanishedText } from './unknown-address.ts'
@@ -58,6 +58,12 @@ const doubts: Record<Doubt, string> = {
   not_in_forward: 'forward may lack the return address of this probe',
 }
 
+const refusals: Record<ForwardRefusal, string> = {
+  mailbox_refused: 'our forward mailbox refused the mail',
+  sender_refused: 'the forwarding server was rejected',
+  refusal_unclear: 'the forward was refused',
+}
+
 const directions = { incoming: 'incoming', outgoing: 'outgoing', both: 'both directions' }
 
 /** The order is event, server response, host, so that truncation removes the host name first. */
@@ -73,7 +79,9 @@ const sentences: Record<CauseCode, (facts: CauseFacts, knownHost?: string) => st
   relay_cap: ({ relay_per_hour }) => `tests skipped at the relay cap of ${relay_per_hour} messages an hour`,
   relay_failed: ({ relay }) => `our relay failed (${relay})`,
   forward_mailbox_failed: (facts) =>
-    `our forward mailbox ${facts.is_bounce ? `refused the mail${response(facts)}` : 'may be at fault'}`,
+    (isForwardRefusal(facts.reason_code)
+      ? refusals[facts.reason_code]
+      : 'our forward mailbox may be at fault') + (facts.is_bounce ? response(facts) : ''),
   not_run: () => 'our probe could not run the test',
   blocked: (facts) => `our probe is blocked${responseBy(facts)}`,
   refuses_all: (facts) => `all our locations are rejected${responseBy(facts)}`,
@@ -100,6 +108,8 @@ const sentences: Record<CauseCode, (facts: CauseFacts, knownHost?: string) => st
   copy_bounced: (facts) => `copy for ${facts.recipient} bounced${response(facts)}; mail ${notBack(facts)}`,
   forward_blocked: () =>
     'forward blocked by your own policy: allow automatic forwarding in the outbound spam policy',
+  forward_bounced: (facts) => `outgoing mail bounced${response(facts)}`,
+  forward_delayed: (facts) => `outgoing mail delayed${response(facts)}`,
   delayed: (facts) => `${what(facts)} delayed${response(facts)}`,
   unanswered: (facts) => `no response to DATA, mail ${notBack(facts)}${by(facts)}`,
   relayed: (facts) =>

@@ -70,6 +70,8 @@ export type FailureCause =
   | 'bounced'
   | 'copy_bounced'
   | 'forward_blocked'
+  | 'forward_bounced'
+  | 'forward_delayed'
   | 'delayed'
   | 'unanswered'
   | 'relayed'
@@ -205,6 +207,21 @@ export const failureTable: readonly FailureRow[] = [
     stage: 'refused',
     steps: ['reply'],
     means: "a bounce says that the customer's own policy allows no forwards to the outside",
+  },
+  {
+    outcome: 'bounced',
+    when: ({ detail }) => detail.reason_code === 'forward_not_sent',
+    cause: 'forward_bounced',
+    stage: 'refused',
+    steps: ['reply'],
+    means: "the customer's own server, provider or smart host has bounced the forward",
+  },
+  {
+    when: ({ detail }) => detail.reason_code === 'forward_not_sent',
+    cause: 'forward_delayed',
+    stage: 'deferred',
+    steps: ['reply'],
+    means: 'the same with a delay notification',
   },
   {
     when: ({ detail }) => isCommandError(detail.dsn_words),

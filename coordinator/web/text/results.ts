@@ -1,4 +1,5 @@
 import { hasSetup } from '../../../common/monitor-types/kinds.ts'
+import { isForwardRefusal } from '../../../common/reason-codes.ts'
 import { classify } from '../../core/incidents/failure-table.ts'
 import { factsOfAnswer } from '../../core/incidents/mx-answer.ts'
 import type { Monitor, Result } from '../api/resources.ts'
@@ -40,7 +41,8 @@ export function explanation(result: Explained): string | null {
   if (detail.mailbox_wait_ms !== undefined)
     return `Includes about ${howLong(detail.mailbox_wait_ms)} waiting for the mailbox agent to poll.`
   if (outcomeMark(outcome).tone === 'good') return null
-  if (detail.relay !== undefined && outcome === 'not_run') return detail.reason ?? null
+  if (detail.relay !== undefined && outcome === 'not_run' && !isForwardRefusal(detail.reason_code))
+    return detail.reason ?? null
   // The server's response is only its greeting. The reason names the exceeded limit.
   if (outcome === 'over_limit' && detail.reason) return detail.reason
   const response =

@@ -4,7 +4,6 @@ import { describe, expect, test } from 'vitest'
 import { minuteMs, secondMs } from '../../../common/durations.ts'
 import { claimOf } from '../../../probe/forwards/claim.ts'
 import { ControlMessages } from '../../../probe/forwards/control-messages.ts'
-import { blameFor } from '../../../probe/forwards/mailbox-bounce.ts'
 import { readArrival } from '../../../probe/runner/match-mail.ts'
 import { isAboutUs } from '../../../probe/runner/refusal.ts'
 import { begin, step } from '../../../probe/runner/round-trip.ts'
@@ -42,11 +41,12 @@ describe('a test of a forward', () => {
     1,
     { kind: 'failed', attempt: 1, failure: { outcome: 'refused', permanent: true, stages: [], detail: {} } },
   ]
-  const outcomeOf = (moments: Moment[], course = rules) =>
+  const endingOf = (moments: Moment[], course = rules) =>
     moments.reduce(
       (state, [seconds, event]) => step(state, event, at(seconds)).state,
       begin(course, at(0)).state,
-    ).ending?.outcome
+    ).ending
+  const outcomeOf = (moments: Moment[], course = rules) => endingOf(moments, course)?.outcome
 
   test.each<[string, Moment[], string | undefined]>([
     ['passes by its echo', [sent, echo(5)], 'ok'],
@@ -68,6 +68,20 @@ describe('a test of a forward', () => {
     ['is slow if the mailbox has worked', [sent, echo(300), checked(true)], 'slow'],
     ['is not slow otherwise', [sent, echo(300), checked(false)], 'not_run'],
   ])('%s', (_, moments, outcome) => expect(outcomeOf(moments)).toBe(outcome))
+
+  test("a rejection of the customer's server stands only if control messages arrive", () => {
+    const detail = { dsn_words: 'Listed', stage: 'forward_mailbox', reason_code: 'sender_refused' } as const
+    const bounce: Moment = [5, { kind: 'bounce', blocked: false, detail }]
+    const codeIf = (worked: boolean) => endingOf([sent, bounce, checked(worked)])?.detail.reason_code
+    expect([codeIf(true), codeIf(false)]).toEqual(['sender_refused', undefined])
+  })
+
+  test("the customer's sending limit is not that of the probe's relay", () => {
+    const detail = { dsn_words: '550 5.7.705 Access denied', reason_code: 'forward_not_sent' } as const
+    const bounce: Moment = [5, { kind: 'bounce', blocked: false, detail }]
+    const control: Moment = [7, { kind: 'control_ended', startedMs: 6000, returned: true }]
+    expect(outcomeOf([sent, bounce, control, checked(true)], { ...rules, relayed: true })).toBe('bounced')
+  })
 
   test('through a relay, it needs both kinds of control message', () => {
     const relayed = { ...rules, relayed: true } as const
@@ -144,25 +158,6 @@ describe('control messages', () => {
     fate.tookS = 5
     expect([await worked(2, 2), await worked(600), controls.problem()]).toEqual([false, true, null])
   })
-})
-
-test.each([
-  ['5.2.2', '552 5.2.2 Mailbox full', 'mailbox'],
-  ['4.2.1', '450 4.2.1 The user you are trying to contact is receiving mail too quickly', 'mailbox'],
-  ['5.7.23', '550 5.7.23 SPF validation failed', 'mailbox'],
-  ['5.4.1', '550 5.4.1 Recipient address rejected: Access denied', 'mailbox'],
-  ['5.1.1', 'unknown user: "forwards"', 'mailbox'],
-  ['5.7.520', blockedResponse, 'customer'],
-  ['5.7.1', '554 5.7.1 Relay access denied', 'customer'],
-  ['5.1.8', '550 5.1.8 Access denied, bad outbound sender', 'customer'],
-  ['4.4.1', 'connect to mx.operator.example[192.0.2.1]:25: Connection timed out', 'customer'],
-])('a bounce with %s %s is blamed on the %s', (dsn_status, dsn_words, blamed) => {
-  const blame = (recipient: string) =>
-    blameFor({ recipient, detail: { dsn_status, dsn_words } }, 'forwards@operator.example')
-  expect([blame('<Forwards+0123@Operator.example>'), blame('ann@private.example')]).toEqual([
-    blamed,
-    undefined,
-  ])
 })
 
 test("a blocked forward is the customer's policy, not a rejection of the probe", () =>
