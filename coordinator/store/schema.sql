@@ -558,6 +558,19 @@ create table fleet (
 );
 grant select, insert, update, delete on fleet to mailscout_app;
 
+create table forward_refusals (
+  customer_id uuid not null,
+  monitor_id uuid primary key,
+  likeness text not null,
+  response text not null,
+  sender text not null,
+  until_at timestamptz not null,
+  foreign key (customer_id, monitor_id) references monitors(customer_id, id) on delete cascade
+);
+alter table forward_refusals enable row level security, force row level security;
+create policy customer on forward_refusals using (customer_matches(customer_id));
+grant select, insert, update, delete on forward_refusals to mailscout_app;
+
 create table full_results (
   customer_id uuid not null,
   id uuid not null,

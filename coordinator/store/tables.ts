@@ -351,6 +351,14 @@ export type Tables = {
     silence_checked_at: number | null
     silence_checks: number
   }
+  forward_refusals: {
+    customer_id: string
+    monitor_id: string
+    likeness: string
+    response: string
+    sender: string
+    until_at: number
+  }
   full_results: {
     customer_id: string
     id: string

@@ -39,11 +39,6 @@ export class Forwards {
     this.#options = options
   }
 
-  /** Undefined if the operator has set up no mailbox. */
-  get address(): string | undefined {
-    return this.#options.assignments.current().forwardMailbox?.address
-  }
-
   start(): void {
     this.#isRunning = true
     this.#endSubscription = this.#options.assignments.onChange(() => this.#review())

@@ -1,5 +1,6 @@
 /** What the kinds of warning look at, for each type of subject. */
 
+import type { AlikeRefusals } from '../forwards/refusals.ts'
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { Trends } from '../aggregate-reports/trends.ts'
@@ -83,6 +84,8 @@ export type MonitorEvidence = Situation & {
   loss?: Loss | undefined
   /** Set if the server has recently rejected several messages, and the monitor has no incident. */
   offered?: OfferedMail | undefined
+  /** The refusals of forwards that are the mailbox's fault. */
+  shared_refusals?: readonly AlikeRefusals[]
   awaited_root_key?: AwaitedRootKey | null
   /** The checks of its domain and of its own messages; null if it sends no mail. */
   domain: { name: string; tallies: readonly Tally[] } | null
@@ -171,5 +174,6 @@ export type InstallationEvidence = {
   disk: DiskUse | null
   failing_work: readonly FailingWork[]
   silent_monitors: readonly SilentMonitors[]
+  shared_refusals?: readonly AlikeRefusals[]
   sms_overages: readonly SmsOverage[]
 }

@@ -1,5 +1,7 @@
 /** All kinds of warning, by subject. A new kind is a file in `kinds` and a line here. */
 
+import { forwardsRefused } from './kinds/installation/forwards-refused.ts'
+import { forwardRefused } from './kinds/monitor/forward-refused.ts'
 import type { EvidenceBySubject, SubjectType, TestOutcome } from './evidence.ts'
 import { type Kind, type OwnKind, type Timing, usualTiming } from './kind.ts'
 import { destinationDisabled } from './kinds/destination/disabled.ts'
@@ -55,6 +57,7 @@ const bySubject = {
     never_passed: neverPassed,
     mail_loss: mailLoss,
     mail_rejected: mailRejected,
+    forward_refused: forwardRefused,
     location_failing: locationFailing,
     sender_blocked: senderBlocked,
     filed_as_junk: filedAsJunk,
@@ -96,6 +99,7 @@ const bySubject = {
     signing_certificate: certificateExpiring,
     report_mailbox: reportMailboxFailing,
     forward_mailbox: forwardMailboxFailing,
+    forwards_refused: forwardsRefused,
     background_work: workFailing,
     silence: silentMonitors,
     sms_exceeded: smsExceeded,

@@ -1,4 +1,5 @@
 /** What the other features do with a committed batch. Each step may get a record late, or more than once. */
+import { noteRefusals } from '../forwards/refusals.ts'
 import type { BatchSender, Rejection } from '../../core/ingest/admission.ts'
 import { type RecordKind, type Records, spamFolderStep } from '../../core/ingest/step-retries.ts'
 import { suggestsWarning } from '../../core/warnings/kinds.ts'
@@ -62,6 +63,12 @@ export const stepsAfterIngest: readonly Step[] = [
     takes: ['results'],
     feedsWarnings: true,
     run: (context, { results }, probe) => noteJunkReturns(context, probe, ofPresentTarget(results)),
+  },
+  {
+    name: 'refused forwards',
+    takes: ['results'],
+    feedsWarnings: true,
+    run: ({ database: { system } }, { results }) => noteRefusals(system, ofPresentTarget(results)),
   },
   {
     name: 'relay caps',

@@ -1,4 +1,5 @@
 /** Where the evidence for the warnings about the probes and the installation comes from. */
+import { listSharedRefusals } from '../../store/monitors/forward-refusals.ts'
 import { domainOf } from '../../../common/mail/headers.ts'
 import { has } from '../../core/fleet/impairments.ts'
 import type { FleetImpact, InstallationEvidence } from '../../core/warnings/evidence.ts'
@@ -48,6 +49,7 @@ export const installationSources: Sources<SourceContext, InstallationFacts> = {
     what: 'the disk space',
     read: ({ sql, setup }) => (setup.embedded === undefined ? null : readDiskUse(sql, setup.embedded)),
   },
+  shared_refusals: { what: 'the refused forwards', read: ({ sql }) => listSharedRefusals(sql) },
   sms_overages: { what: 'the SMS counts', read: ({ sql }) => listSmsOverages(sql) },
 }
 

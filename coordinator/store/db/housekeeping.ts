@@ -20,6 +20,7 @@ const isOldReport = (sql: Sql): Part =>
 const expiryConditions = (sql: Sql): Record<string, Part> => ({
   overdues: sql`at < now() - interval '7 days'`,
   step_retries: sql`added_at < now() - interval '7 days'`,
+  forward_refusals: sql`until_at < now()`,
   failed_attempts: sql`started_at < now() - interval '1 day'`,
   control_trips: sql`started_at < now() - interval '7 days'`,
   probe_proofs: sql`started_at < now() - interval '8 days'`,

@@ -1,5 +1,7 @@
 /** Loads what a review needs, for many monitors in a fixed number of statements. */
 
+import { isForwardRefusal } from '../../../common/reason-codes.ts'
+import { listSharedRefusals } from '../monitors/forward-refusals.ts'
 import { isService, sendsMail } from '../../../common/monitor-types/kinds.ts'
 import type { MonitorTarget } from '../../../common/wire/assignment.ts'
 import type { EscalationPolicy } from '../../core/alerting/escalation.ts'
@@ -86,10 +88,12 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
     reportsOfMonitors(sql, monitorIds),
   ])
   const tested = monitors.filter(({ is_tested }) => is_tested)
-  const [pending, offered, troubled_probes] = await Promise.all([
+  const isAnyRefused = [...tests.values()].flat().some(({ detail }) => isForwardRefusal(detail.reason_code))
+  const [pending, offered, troubled_probes, shared_refusals] = await Promise.all([
     pendingOfMonitors(sql, tested.filter(isPending)),
     offeredMailOfMonitors(sql, tested.filter(isDeliveringMail)),
     tested.some(({ failing_locations }) => failing_locations !== null) ? listTroubledProbes(sql) : [],
+    isAnyRefused ? listSharedRefusals(sql) : [],
   ])
   return monitors.map((monitor) => {
     const { customer_id, monitor_id, name, customer_name, policy, kind, port, is_tested, now_ms } = monitor
@@ -101,6 +105,7 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
       pending: pending.get(monitor_id),
       failing_locations: monitor.failing_locations,
       troubled_probes,
+      shared_refusals,
       offered: offered.get(monitor_id),
       certificates: certificatesSeen(latest, port),
       blocks: blocks.get(monitor_id) ?? [],

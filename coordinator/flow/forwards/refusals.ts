@@ -1,0 +1,20 @@
+/** Records refused forwards, so that those of different customers can be compared. */
+import { refusalOf } from '../../core/forwards/refusals.ts'
+import type { Records } from '../../core/ingest/step-retries.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import {
+  listSharedRefusals,
+  requestReviewsOfRefused,
+  saveRefusals,
+} from '../../store/monitors/forward-refusals.ts'
+
+export async function noteRefusals(sql: Sql, results: Records['results']): Promise<void> {
+  const refusals = results.flatMap(({ customer_id, monitor_id, detail }) => {
+    const refusal = refusalOf(detail)
+    return refusal === undefined ? [] : { ...refusal, customer_id, monitor_id }
+  })
+  if (refusals.length === 0) return
+  await saveRefusals(sql, refusals)
+  const likenesses = (await listSharedRefusals(sql)).map(({ likeness }) => likeness)
+  if (likenesses.length > 0) await requestReviewsOfRefused(sql, likenesses)
+}
