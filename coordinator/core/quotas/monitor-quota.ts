@@ -1,6 +1,6 @@
 /** Whether monitors make a customer's mailbox send or receive more than its provider allows. */
 
-import { senderOf } from '../../../common/monitor-types/kinds.ts'
+import { senderOf, setupOf } from '../../../common/monitor-types/kinds.ts'
 import { type Account, type Direction, type Quota, quotasOf } from './providers.ts'
 import { count, exceeded, fittingPeriodS, interval, type Traffic, trafficOf } from './volume.ts'
 
@@ -29,7 +29,15 @@ export function mailboxUseOf(
     address: target.address ?? '',
     hosts: senderOf(kind) === 'customer' ? named : [...named, ...mx],
   }
-  return { kind, period_s, vantages, routes, is_two_way: target.submission !== undefined, ...account }
+  return {
+    kind,
+    period_s,
+    vantages,
+    routes,
+    is_two_way: target.submission !== undefined,
+    forwards: setupOf(kind) === 'forward',
+    ...account,
+  }
 }
 
 const verbs: Record<Direction, string> = { sent: 'send', received: 'receive' }

@@ -44,6 +44,15 @@ const ofWorkspace: Quota[] = [
   },
   googleReceives,
 ]
+/** Neither counts toward what the account sends itself. */
+const ofWorkspaceForwards: Quota[] = [
+  { direction: 'sent', per_day: 10_000, rule: 'Google lets an account forward 10,000 messages a day' },
+  googleReceives,
+]
+const ofGoogleRelay: Quota[] = [
+  { direction: 'sent', per_day: 10_000, rule: "Google's SMTP relay takes 10,000 messages a day from a user" },
+  googleReceives,
+]
 const ofMicrosoft365: Quota[] = [
   { direction: 'sent', per_day: 10_000, rule: 'Microsoft 365 lets a mailbox send 10,000 messages a day' },
   {
@@ -58,8 +67,8 @@ const ofTenantDomain: Quota = {
   rule: `Microsoft lets an organization send to 100 outside recipients a day from ${tenantDomain} addresses`,
 }
 
-/** `hosts`: the servers that are known to handle its mail. */
-export type Account = { address: string; hosts: readonly string[] }
+/** `hosts`: the servers that are known to handle its mail. `forwards`: it only passes messages on. */
+export type Account = { address: string; hosts: readonly string[]; forwards?: boolean }
 
 const domainOf = (address: string): string => address.slice(address.lastIndexOf('@') + 1).toLowerCase()
 
@@ -74,6 +83,8 @@ export function quotasOf(account: Account): Quota[] {
   const domain = domainOf(account.address)
   if (isWithin(domain, [tenantDomain])) return [ofTenantDomain, ...ofMicrosoft365]
   if (freeGmail.includes(domain)) return ofFreeGmail
+  if (isAtGoogle(account) && account.forwards) return ofWorkspaceForwards
+  if (isAt(account, ['smtp-relay.gmail.com'])) return ofGoogleRelay
   if (isAtGoogle(account)) return ofWorkspace
   return isAtMicrosoft(account) ? ofMicrosoft365 : []
 }

@@ -63,7 +63,7 @@ function limitsOf(own: Candidate, candidates: readonly Candidate[], existing: Ex
   const others = existing.others.filter(shares)
   const together = candidates.filter(shares)
   const hosts = [...others, ...together].flatMap(({ use }) => use.hosts)
-  const ofMailbox = quotasOf({ address: own.use.address, hosts }).map((quota): Limit => {
+  const ofMailbox = quotasOf({ ...own.use, hosts }).map((quota): Limit => {
     const traffic = (use: MailboxUse) => trafficOf(use, quota.direction)
     return {
       quota,
