@@ -17,6 +17,8 @@ export type TargetVerdict = { allowed: true } | { allowed: false; reason: string
 
 /** Mail ports: SMTP, submission, IMAP and POP3, each plain and over TLS. */
 export const mailPorts: ReadonlySet<number> = new Set([25, 465, 587, 993, 995, 143, 110])
+/** Sending services also listen on these, because some clouds block the standard ones. */
+const alternativePorts: ReadonlySet<number> = new Set([2465, 2525, 2587])
 
 /** Cloud metadata services, which hand out the machine's credentials. Always blocked. */
 const metadata = networks([
@@ -128,7 +130,8 @@ export function checkTarget(address: string, port: number, policy: AddressPolicy
   const found = classifyAddress(address, policy)
   if (found.kind === 'forbidden') return refused(`${address} is ${found.name}`)
   if (found.kind === 'private') return refused(`${address} is ${found.name}, not a public mail server`)
-  if (found.kind === 'public' && !mailPorts.has(port)) return refused(`port ${port} is not a mail port`)
+  if (found.kind === 'public' && !mailPorts.has(port) && !alternativePorts.has(port))
+    return refused(`port ${port} is not a mail port`)
   return { allowed: true }
 }
 

@@ -20,8 +20,11 @@ export function completeTarget(kind: Kind, target: MonitorTarget): MonitorTarget
   } as MonitorTarget
 }
 
+/** Sending services offer 2465 where 465 is blocked. */
+const implicitPorts = [465, 2465]
+
 function withSubmissionPort<T extends { port?: number; tls?: string }>(submission: T): T {
-  const { tls = submission.port === 465 ? 'implicit' : 'starttls' } = submission
+  const { tls = implicitPorts.includes(submission.port ?? 0) ? 'implicit' : 'starttls' } = submission
   return { ...submission, tls, port: submission.port ?? (tls === 'implicit' ? 465 : 587) }
 }
 

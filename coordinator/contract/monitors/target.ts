@@ -104,7 +104,7 @@ const Submission = Type.Unsafe<NonNullable<TargetOf<'mailbox'>['submission']>>({
   ...Type.Object(
     {
       host: host('The server through which the user of the mailbox sends mail', 'smtp.acme.example'),
-      ...connection(587, 'starttls', '`implicit` on port 465, otherwise `starttls`'),
+      ...connection(587, 'starttls', '`implicit` on ports 465 and 2465, otherwise `starttls`'),
     },
     { additionalProperties: false },
   ),
