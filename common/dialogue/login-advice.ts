@@ -16,6 +16,11 @@ const advice: readonly (readonly [RegExp, string])[] = [
     'A Microsoft sign-in policy blocks this login: use OAuth, or check Conditional Access.',
   ],
   [/Application-specific password required/i, 'Google needs an app password or OAuth.'],
+  [
+    /Authentication failed: Maximum credits exceeded/i,
+    'The sending quota is used up, or the plan has ended.',
+  ],
+  [/\b525\b.*Unauthorized IP address/i, 'The service admits only listed IP addresses: add those that send.'],
 ]
 
 export const loginAdvice = (response: string): string | undefined =>
