@@ -922,6 +922,7 @@ create table monitors (
   locked_fields text[] not null default '{}',
   search_text text generated always as (lower((((((name || ' ') || coalesce(target ->> 'address', target ->>
     'domain', '')) || ' ') || coalesce(target ->> 'host', '')) || ' ') || id::text)) stored,
+  daily_budget int,
   primary key (customer_id, id),
   foreign key (customer_id, escalation_policy_id) references escalation_policies(customer_id, id),
   foreign key (customer_id, mail_system_id) references mail_systems(customer_id, id),

@@ -586,6 +586,7 @@ export type Tables = {
     labels: unknown
     locked_fields: string[]
     search_text: string | null
+    daily_budget: number | null
   }
   onboarding_records: {
     customer_id: string

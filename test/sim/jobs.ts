@@ -1,7 +1,9 @@
 /** The signed jobs that coordinators have issued, as their store holds them. */
 
+import { dayMs } from '../../common/durations.ts'
 import { jobStartMsMax } from '../../common/limits.ts'
 import { domainOfTarget } from '../../coordinator/core/evaluation/contradiction.ts'
+import { requestsLeft } from '../../coordinator/core/quotas/budget.ts'
 import type { SimJob, Surroundings } from './coordination.ts'
 
 export class Jobs {
@@ -22,6 +24,7 @@ export class Jobs {
   }
 
   give(id: string, probeId: string, cause: SimJob['cause']): void {
+    if (!this.#isWithinBudget(cause)) return
     const { events, customerId, plan, onJob, note } = this.#around
     const whose = {
       id,
@@ -42,6 +45,14 @@ export class Jobs {
     this.#byId.set(id, job)
     note(() => `asks ${probeId} (${cause})`)
     onJob(job)
+  }
+
+  /** Stricter than the store, which does not count tests that sent nothing. */
+  #isWithinBudget(cause: SimJob['cause']): boolean {
+    const { rules, events } = this.#around
+    if (!rules.daily_budget) return true
+    const used = [...this.#byId.values()].filter(({ expiresMs }) => expiresMs > events.nowMs - dayMs).length
+    return requestsLeft({ ...rules, daily_budget: rules.daily_budget }, cause, used) > 0
   }
 
   waitingFor(probeId: string): SimJob[] {

@@ -2,13 +2,15 @@
 
 import { Type } from 'typebox'
 import { readMailbox } from '../../../common/typed.ts'
-import { monitorSettings, Preset } from '../../contract/monitors/monitor-settings.ts'
-import { completeTiming } from '../../contract/monitors/monitor-timing.ts'
+import { DailyBudget, monitorSettings, Preset } from '../../contract/monitors/monitor-settings.ts'
+import { completeTiming, timingAfterEdit } from '../../contract/monitors/monitor-timing.ts'
 import { Preview } from '../../contract/monitors/monitors.ts'
 import { readPastedHost } from '../../contract/monitors/pasted-host.ts'
 import { field, MonitorId, NewOwner, partial, query, Truth } from '../../contract/schemas.ts'
 import { overdueSOf } from '../../core/monitors/reply-history.ts'
-import { legacyTlsWarning } from '../../core/monitors/setting-warnings.ts'
+import { legacyTlsWarning, sendingWarnings } from '../../core/monitors/setting-warnings.ts'
+import { takesBudget } from '../../core/quotas/budget.ts'
+import { sendingFigures } from '../../core/quotas/sending-quota.ts'
 import { contractS } from '../../core/time-to-alert/time-to-alert.ts'
 import { previewWarnings } from '../../flow/monitors/preview-warnings.ts'
 import { levelOf } from '../../manage/access/known-customer.ts'
@@ -18,6 +20,7 @@ import { presetSettings } from '../../manage/monitors/presets.ts'
 import { canFollowUp, readReplyHistories } from '../../store/monitors/follow-ups.ts'
 import { findBareMonitor } from '../../store/monitors/monitor-rows.ts'
 import { stepsOfPolicies } from '../../store/monitors/time-to-alert.ts'
+import { listSendingUses } from '../../store/monitors/volumes.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
 
 const { name: _, target: __, accept_echo: ___, mail_system_id: ____, ...timing } = monitorSettings
@@ -45,9 +48,10 @@ const ofPreset = {
     description: 'How many other new monitors of the customer get the preset with it',
   }),
 }
+const daily_budget = field(DailyBudget, 'The daily budget of an outgoing monitor. Leave it out for none')
 const PreviewQuery = query({
   customer_id: NewOwner,
-  ...partial({ ...timing, ...ofTarget, ...ofPreset }).properties,
+  ...partial({ ...timing, daily_budget, ...ofTarget, ...ofPreset }).properties,
 })
 
 export function registerMonitorPreview(app: ApiServer, context: ApiContext): void {
@@ -81,7 +85,8 @@ export function registerMonitorPreview(app: ApiServer, context: ApiContext): voi
       const [filled] = preset
         ? await presetSettings({ ...context, sql }, preset, [{ id, customer_id, level, settings }], later)
         : []
-      const monitor = completeTiming({ ...settings, ...filled, ...query }, level)
+      const asked = completeTiming({ ...settings, ...filled, ...query }, level)
+      const monitor = stored ? timingAfterEdit(stored, asked, level) : asked
       const [steps = null] = (await stepsOfPolicies(sql, [{ ...monitor, customer_id }])).values()
       if (!monitor.follow_up || !(await canFollowUp(sql, id)))
         return { level, monitor, steps, overdue_s: null }
@@ -95,12 +100,21 @@ export function registerMonitorPreview(app: ApiServer, context: ApiContext): voi
       { ...monitor, customer_id, id: query.monitor_id ?? null, target },
       { seesProbes: identity.customer_id === null },
     )
+    const use = { ...monitor, target }
+    const others = takesBudget(monitor.kind)
+      ? await read(context, customer_id, (sql) => listSendingUses(sql, customer_id, query.monitor_id ?? null))
+      : null
     return {
       settings: monitor,
+      sending: others && { ...sendingFigures(use, others), vantages: monitor.vantages },
       detection_bound_s: errors.length > 0 ? null : contractS({ ...monitor, overdue_s }, steps),
       errors,
       messages_per_day,
-      warnings: [...warnings, ...(query.legacy_tls ? [legacyTlsWarning] : [])],
+      warnings: [
+        ...warnings,
+        ...(others ? sendingWarnings(use, others) : []),
+        ...(query.legacy_tls ? [legacyTlsWarning] : []),
+      ],
       service_level: level.name,
       period_min_s: level.period_min_s,
       vantages_max: level.vantages,

@@ -10,9 +10,12 @@ import {
   legacyTlsWarning,
   missingForwards,
   quotaWarnings,
+  sendingWarnings,
 } from '../../core/monitors/setting-warnings.ts'
+import { takesBudget } from '../../core/quotas/budget.ts'
 import { mailboxExcess, mailboxUseOf } from '../../core/quotas/monitor-quota.ts'
 import { relayExcess } from '../../core/quotas/relay-cap.ts'
+import { sendingServiceAt } from '../../core/quotas/sending-services.ts'
 import { volumeOf } from '../../core/quotas/volume.ts'
 import { evaluationDelayS } from '../../core/time-to-alert/detection-bound.ts'
 import type { Installation } from '../../core/time-to-alert/time-to-alert.ts'
@@ -52,6 +55,8 @@ export function showMonitor(monitor: MonitorRow, installation: Installation): Mo
   const { locations, alertTime } = statedTimeToAlert(monitor, installation)
   const mx = [...routes.map(({ mx }) => mx), ...latest.flatMap(({ detail }) => detail?.mx ?? [])]
   const use = mailboxUseOf(row, { mx, routes: routes.length })
+  // Whoever has set a budget knows the real plan.
+  const lacksBudget = takesBudget(row.kind) && row.daily_budget === null && sendingServiceAt(row.target.host)
   const isRelayed = sendsMail(row.kind) && isRelayable(row.target) && pause === null
   const relays = relay_loads.filter(
     ({ probe }) => isRelayed && (latest.length === 0 || latest.some(({ probe_id }) => probe_id === probe.id)),
@@ -88,6 +93,7 @@ export function showMonitor(monitor: MonitorRow, installation: Installation): Mo
       ...quotaWarnings('mailbox_quota', [mailboxExcess(use)]),
       ...quotaWarnings('relay_cap', [relayExcess(relays, row.period_s, { isCounted: true })]),
       ...(allowsLegacyTls(row.target) ? [legacyTlsWarning] : []),
+      ...(lacksBudget ? sendingWarnings(row, []) : []),
       ...missingForwards(latest),
     ],
     routes: routes.map((route) => showRoute(route, now_ms)),

@@ -65,7 +65,8 @@ export function registerMonitors(app: ApiServer, context: ApiContext): void {
   const test = {
     operationId: 'testMonitor',
     summary: 'Test a monitor now from every location',
-    description: "The results appear in the monitor's list of results.",
+    description:
+      "The results appear in the monitor's list of results. A `daily_budget` may allow fewer, or none.",
     body: query({}),
     response: { 202: Jobs },
   }

@@ -9,6 +9,7 @@
 import { type Static, Type } from 'typebox'
 import { kinds, monitorTypes } from '../../../common/monitor-types/kinds.ts'
 import { type MonitorTarget, planFields } from '../../../common/wire/assignment.ts'
+import { budgetMin } from '../../core/quotas/budget.ts'
 import { nameSchemas } from '../names.ts'
 import { field, Mode, Name, oneOf, PolicyId, Seconds, SystemId } from '../schemas.ts'
 import { Target } from './target.ts'
@@ -16,6 +17,8 @@ import { Target } from './target.ts'
 const typeSummaries = [...Map.groupBy(kinds, (kind) => monitorTypes[kind].summary)]
   .map(([summary, group]) => `${group.map((kind) => `\`${kind}\``).join(', ')}: ${summary}`)
   .join('. ')
+
+export const DailyBudget = Type.Integer({ minimum: budgetMin(1), maximum: 1_000_000, examples: [50] })
 
 /**
  * These bounds apply to every service level. Defaults that depend on the service level or on other settings
@@ -25,6 +28,16 @@ const settings = {
   name: { schema: field(Name, 'The name of the monitor. It appears at the start of SMS alerts') },
   kind: { schema: field(oneOf(...kinds), `The monitor type. ${typeSummaries}`, 'roundtrip') },
   target: { schema: Target },
+  daily_budget: {
+    default: null,
+    schema: field(
+      Type.Union([DailyBudget, Type.Null()]),
+      'The most messages that an outgoing monitor sends in 24 hours, over all locations and also during ' +
+        'incidents; null for no limit. It lengthens `period_s` as needed, sets `open_period_s` to match, ' +
+        'and turns `follow_up` off',
+      null,
+    ),
+  },
   period_s: { schema: field(Seconds(1, 86_400, 1200), 'How often each location runs a test, in seconds') },
   timeout_s: {
     schema: field(Seconds(2, 6 * 3600, 600), 'How long a test may take before it fails, in seconds'),

@@ -85,7 +85,8 @@ export const SettingWarning = Type.Object({
     "`mailbox_quota`: the customer's mailbox exceeds a limit of its provider. `probe_quota`: a probe's " +
       "relay or return mailbox, or the forward mailbox, does. `relay_cap`: the customer's monitors need " +
       'more messages an hour than a probe relays for one customer. `legacy_tls`: outdated TLS is ' +
-      'accepted. `missing_forwards`: with `accept_echo`, some locations get nothing back. More may be added',
+      'accepted. `missing_forwards`: with `accept_echo`, some locations get nothing back. ' +
+      "`sending_quota`: an outgoing monitor can use up a sending service's small plan. More may be added",
     'mailbox_quota',
   ),
   text: field(

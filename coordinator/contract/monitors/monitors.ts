@@ -307,14 +307,31 @@ export const Counts = Type.Object({
   }),
 })
 
+const Sending = Type.Object({
+  per_day: field(Int, 'Messages a day while tests pass', 18),
+  per_month: field(Int, 'The same in 31 days', 558),
+  incident_per_day: field(Int, 'Messages a day during an incident: the budget, or else an estimate', 50),
+  incident_per_month: field(Int, 'The same in 31 days', 1550),
+  vantages: field(Int, 'The number of locations that send them', 3),
+  quota: field(
+    orNull(Text),
+    'The smallest plan of the service at `host`; null if unknown',
+    "Mailgun's free plan allows 100 messages a day.",
+  ),
+  proposed_budget: field(Int, "A `daily_budget` for a small plan, beside the customer's other monitors", 50),
+})
+
 const { follow_up, period_s, open_period_s, timeout_s, slow_s } = monitorSettings
 export const Preview = Type.Object({
   settings: Type.Object(
     { follow_up, period_s, open_period_s, timeout_s, slow_s },
-    { description: 'The settings that a `preset` may fill in, as they would be saved' },
+    { description: 'The settings that a `preset` or budget may fill in, as they would be saved' },
   ),
   detection_bound_s: field(orNull(Num), 'The maximum time to alert; null if there are `errors`', 1660),
   errors: field(ProblemSchema.properties.errors, 'Why these settings would be rejected', []),
+  sending: Type.Union([Sending, Type.Null()], {
+    description: 'What an outgoing monitor sends; null for other types',
+  }),
   messages_per_day: MessagesPerDay,
   warnings: Type.Array(SettingWarning, {
     description: 'What to consider before saving. Only operators get `probe_quota`',
@@ -342,4 +359,5 @@ nameSchemas({
   RequestedTests: Jobs,
   MonitorCounts: Counts,
   MonitorPreview: Preview,
+  SendingPreview: Sending,
 })

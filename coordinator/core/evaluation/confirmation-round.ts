@@ -3,6 +3,8 @@
  * then begins to fail starts another, in which only later tests vote. Otherwise, while an older problem at
  * one location is being confirmed, passes from before a new outage would count against that outage.
  */
+
+import { mayConfirmBySchedule } from '../quotas/budget.ts'
 import { reportGraceMs, resultWaitMs } from './confirmation-jobs.ts'
 import type { Confirmation, Moment, MonitorRules, MonitorState } from './evidence.ts'
 import { settledMs } from './settled.ts'
@@ -93,9 +95,14 @@ export function otherRounds(
 const askedSince = (sinceMs: number, asked: Confirmation['asked']): Confirmation['asked'] =>
   Object.fromEntries(Object.entries(asked).filter(([, askedMs]) => askedMs >= sinceMs))
 
-/** How long a round stays open after its first failing test started: two timeouts and the re-test delay. */
-export const roundMs = (rules: MonitorRules): number =>
-  (2 * rules.timeout_s + rules.retest_wait_s) * 1000 + reportGraceMs
+/**
+ * How long a round stays open after its first failing test started: two timeouts and the re-test delay. Under
+ * a budget, every location's next scheduled test is awaited too.
+ */
+export function roundMs(rules: MonitorRules): number {
+  const retestMs = (2 * rules.timeout_s + rules.retest_wait_s) * 1000 + reportGraceMs
+  return Math.max(retestMs, mayConfirmBySchedule(rules) ? rules.period_s * 1000 + resultWaitMs(rules) : 0)
+}
 
 /**
  * The deadline of a round that opens at `nowMs`. If the failure was reported late, the other locations still

@@ -108,6 +108,8 @@ function requestTests(
   const signOfRecovery = nowMs >= recoveryMs
   const asked = votes.filter((vote) => {
     if (vote.location.lost) return false
+    // Under a budget the schedule has the same pace, and requests are kept for the recovery.
+    if (!signOfRecovery && rules.daily_budget) return false
     if (!signOfRecovery) return vote.vote !== 'fail' || !retestsOnItsOwn(vote.location)
     return vote.reason !== 'sender_blocked' && (vote.vote !== 'pass' || independentCount === 1)
   })

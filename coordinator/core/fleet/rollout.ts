@@ -3,6 +3,7 @@
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import { knowsPlan } from '../../../common/wire/knows.ts'
 import { type FailureDomain, independentLocations } from '../evaluation/failure-domain.ts'
+import { affordableLocations } from '../quotas/budget.ts'
 import { canRun, type Fitness } from './can-run.ts'
 
 export type RolloutLocation = FailureDomain &
@@ -19,6 +20,7 @@ export type RolloutLocation = FailureDomain &
 
 export type RolloutMonitor = Pick<TestPlan, 'kind' | 'target'> & {
   accept_echo?: boolean
+  daily_budget?: number | null
   quorum: number
   vantages_max: number
   locations: readonly RolloutLocation[]
@@ -49,13 +51,14 @@ export function nextStep(monitor: RolloutMonitor): RolloutStep {
   // A forward lacks addresses instead, which the monitor itself names.
   const unknown = monitor.accept_echo ? [] : unanswered
   const missing_domains = [...new Set(unknown.map(({ return_domain }) => return_domain))].sort()
-  const couldGrow = monitor.quorum < rolloutQuorum && monitor.vantages_max >= rolloutQuorum && isQuorum(able)
+  const locationsMax = affordableLocations(monitor.daily_budget ?? null, monitor.vantages_max)
+  const couldGrow = monitor.quorum < rolloutQuorum && locationsMax >= rolloutQuorum && isQuorum(able)
   if (!couldGrow) return { missing_domains, waiting_for: unanswered, vantages: null }
   const isReady = unanswered.length === 0 && isQuorum(able.filter(({ passed }) => passed))
   return {
     missing_domains,
     waiting_for: able.filter(({ passed }) => !passed),
-    vantages: isReady ? Math.min(locationsWanted, monitor.vantages_max, able.length) : null,
+    vantages: isReady ? Math.min(locationsWanted, locationsMax, able.length) : null,
   }
 }
 

@@ -1,6 +1,6 @@
 /**
  * Decides which assignments of a monitor begin and end. New ones start before old ones end, so two probes may
- * overlap for a while, but there is never a gap.
+ * overlap for a while, but there is never a gap. Only a monitor with a daily budget has no overlap.
  */
 
 import { firstSlotFrom } from '../../../common/timetable.ts'
@@ -35,6 +35,7 @@ export type MonitorToAssign = {
   epoch_ms: number
   vantages: number
   quorum: number
+  daily_budget?: number | null
   /** A test of its present target has passed. */
   is_watched: boolean
   /** No probe should test the monitor. */
@@ -78,9 +79,9 @@ export function succession(
   const firstSlot = (phase_ms: number) =>
     Math.max(0, firstSlotFrom({ epoch_ms, period_s: plan.period_s, phase_ms }, now_ms))
   // Overlap by the longer of the two intervals, so that the successor has started whatever its phase. Tests
-  // of an old target stop at once.
+  // of an old target stop at once, and so do those under a budget, which pays for only one timetable.
   const lastSlot = (held: CurrentAssignment) =>
-    idle || isOfOldTarget(held)
+    idle || isOfOldTarget(held) || monitor.daily_budget
       ? firstSlotFrom(held, now_ms) - 1
       : firstSlotFrom(held, now_ms + Math.max(held.period_s, plan.period_s) * 1000)
   return {

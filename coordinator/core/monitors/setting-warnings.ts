@@ -1,5 +1,6 @@
 /** Warnings about settings that are allowed but have drawbacks. */
 import type { Excess } from '../quotas/monitor-quota.ts'
+import { type SendingUse, sendingRisk } from '../quotas/sending-quota.ts'
 
 export const settingWarningCodes = [
   'mailbox_quota',
@@ -7,6 +8,7 @@ export const settingWarningCodes = [
   'relay_cap',
   'legacy_tls',
   'missing_forwards',
+  'sending_quota',
 ] as const
 export type SettingWarning = {
   code: (typeof settingWarningCodes)[number]
@@ -19,6 +21,11 @@ export const quotaWarnings = (
   excesses: readonly (Excess | undefined)[],
 ): SettingWarning[] =>
   excesses.flatMap((excess) => (excess ? [{ code, text: excess.text, period_s: excess.period_s }] : []))
+
+export function sendingWarnings(use: SendingUse, others: readonly SendingUse[]): SettingWarning[] {
+  const text = sendingRisk(use, others)
+  return text === undefined ? [] : [{ code: 'sending_quota', text, period_s: null }]
+}
 
 type Legacy = { legacy_tls?: boolean | undefined }
 

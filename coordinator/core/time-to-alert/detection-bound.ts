@@ -17,6 +17,7 @@ import { type FailureDomain, independentLocations } from '../evaluation/failure-
 import type { Verdict } from '../evaluation/verdict.ts'
 import { effectiveMode } from '../evaluation/votes.ts'
 import { phaseMs } from '../fleet/placement.ts'
+import { mayConfirmBySchedule } from '../quotas/budget.ts'
 
 /** `overdue_s` is set only if all of the monitor's probes can send follow-up tests. */
 export type Timing = Omit<MonitorRules, 'open_period_s'>
@@ -85,6 +86,7 @@ function plannedLocations({ period_s, vantages }: Timing): ActiveLocation[] {
 function confirmationS(timing: Timing, quorumWaitS: number): number {
   const { timeout_s: timeout, slow_s: slow, retest_wait_s: wait } = timing
   const mode = effectiveMode(timing)
+  if (mayConfirmBySchedule(timing)) return Math.max(quorumWaitS, mode === 'seed' ? wait + timeout : 0)
   if (mode === 'seed') return wait + timeout
   return mode === 'fast' ? Math.min(quorumWaitS, timeout) : Math.min(slow, quorumWaitS, timeout)
 }

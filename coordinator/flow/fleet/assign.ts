@@ -75,15 +75,15 @@ async function assign(
     })),
   )
   const hopeful = await withoutHopeless(sql, jobs)
-  await insertJobs(sql, hopeful, 'test_now', jobStartMsMax)
+  const requested = await insertJobs(sql, hopeful, 'test_now', jobStartMsMax)
   const onTrial = [...new Set(planned.flatMap(({ askedIds }) => askedIds))].map((probe_id) => ({ probe_id }))
   await announceAll(sql, 'probe', onTrial)
   await announceAssignments(sql, [
     ...(await insertAssignments(sql, given)),
     ...(await endAssignments(sql, ended)),
   ])
-  // A trial test that found its probe busy is requested again once the waiting ones have expired.
-  const asked = new Set(hopeful.map(({ monitor_id }) => monitor_id))
+  // A trial test that found its probe busy or its budget used up is requested again later.
+  const asked = new Set(requested.map(({ monitor_id }) => monitor_id))
   const againMs = (monitors[0]?.now_ms ?? 0) + jobStartMsMax
   const isPutOff = ({ askedIds, monitor_id }: (typeof planned)[number]) =>
     askedIds.length > 0 && !asked.has(monitor_id)

@@ -2,7 +2,7 @@
 
 import { routesMax } from '../../../common/limits.ts'
 import { domainOf, isMailAddress } from '../../../common/mail/headers.ts'
-import { arrivalOf } from '../../../common/monitor-types/kinds.ts'
+import { arrivalOf, isService, senderOf } from '../../../common/monitor-types/kinds.ts'
 import type { Runtime } from '../../../common/runtime.ts'
 import { createResolver, resolveMailHosts } from '../../../common/smtp/mx.ts'
 import { isRelayable } from '../../../common/wire/abilities.ts'
@@ -37,7 +37,7 @@ export async function previewWarnings(
   const { database } = context
   const { kind, period_s, customer_id, id, target } = draft
   const bare = mailboxUseOf(draft, { mx: [], routes: 0 })
-  if (volumeOf(bare).received === 0 || !isMailAddress(bare.address))
+  if (isService(kind) || !isMailAddress(bare.address))
     return { messages_per_day: volumeOf(bare), warnings: [] }
   const sharing = await database.asCustomer(customer_id, (sql) =>
     listAccountUses(sql, customer_id, accountKey(bare.address)),
@@ -47,7 +47,7 @@ export async function previewWarnings(
   const except = id === null ? [] : [id]
   const added = {
     period_s,
-    relay: isRelayable(target.host === undefined ? {} : { host: target.host }),
+    relay: senderOf(kind) === 'probe' && isRelayable(target.host === undefined ? {} : { host: target.host }),
     return_mailbox: reachesReturnAddress(use),
   }
   const probes = seesProbes ? await listLoadedProbes(database.system, except) : []

@@ -12,10 +12,13 @@ export function ownSettings(
   { name, kind, target, ...settings }: MonitorSettings,
   level: ServiceLevel,
 ): Fields {
-  const own: Fields = {}
+  // The budget comes first, so that the timing that follows from it is left out.
+  const own: Fields = settings.daily_budget ? { daily_budget: settings.daily_budget } : {}
   for (;;) {
     const completed: Fields = completeTiming({ kind, ...own }, level)
-    const differing = Object.entries(settings).find(([setting, value]) => completed[setting] !== value)
+    const differing = Object.entries(settings).find(
+      ([setting, value]) => !(setting in own) && completed[setting] !== value,
+    )
     if (differing === undefined) return { name, kind, target: showTarget(target), ...own }
     own[differing[0]] = differing[1]
   }

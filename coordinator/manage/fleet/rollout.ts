@@ -18,14 +18,15 @@ export async function testFromNewLocations(
   const probeIds = new Set<string>()
   for (const monitor of monitors) {
     const { id: monitor_id, customer_id } = monitor
-    const jobs = nextStep(monitor).waiting_for.map(({ probe_id }) => ({ id: uuidv7(tx.runtime), probe_id }))
+    const wanted = nextStep(monitor).waiting_for.map(({ probe_id }) => ({
+      id: uuidv7(tx.runtime),
+      probe_id,
+      customer_id,
+      monitor_id,
+    }))
+    const requested = await insertJobs(tx.sql, wanted, 'test_now', jobStartMsMax)
+    const jobs = requested.map(({ id, probe_id }) => ({ id, probe_id }))
     if (jobs.length === 0) continue
-    await insertJobs(
-      tx.sql,
-      jobs.map((job) => ({ ...job, customer_id, monitor_id })),
-      'test_now',
-      jobStartMsMax,
-    )
     await audit(tx, actor, 'monitor.test', monitor, { jobs })
     for (const { probe_id } of jobs) probeIds.add(probe_id)
     tested.push(monitor_id)

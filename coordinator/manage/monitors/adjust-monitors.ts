@@ -2,7 +2,8 @@
 
 import { MailscoutError } from '../../../common/errors.ts'
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
-import { completeTiming } from '../../contract/monitors/monitor-timing.ts'
+import { completeTiming, timingAfterEdit } from '../../contract/monitors/monitor-timing.ts'
+import { affordableLocations } from '../../core/quotas/budget.ts'
 import type { CustomerRow } from '../../store/access/customers.ts'
 import type { ServiceLevel } from '../../store/access/service-levels.ts'
 import { announce } from '../../store/db/announce.ts'
@@ -31,12 +32,11 @@ export async function adjustMonitors(
     )
   let adjusted = 0
   for (const before of await lockMonitorsOfCustomer(tx.sql, customer.id)) {
-    const settings = adjustedSettings(before, move)
-    const changes = Object.entries(settings).filter(
+    const after = timingAfterEdit(before, { ...before, ...adjustedSettings(before, move) }, move.to)
+    const changes = Object.entries(after).filter(
       ([name, value]) => before[name as keyof LevelSettings] !== value,
     )
     if (changes.length === 0) continue
-    const after = { ...before, ...settings }
     await replaceMonitor(tx.sql, after, { reassign: needsReassignment(before, after), moved: false })
     await announce(tx.sql, 'live', { kind: 'monitor', customer_id: customer.id, id: before.id })
     await audit(tx, actor, 'monitor.change', before, Object.fromEntries(changes))
@@ -60,7 +60,10 @@ function adjustedSettings(monitor: MonitorSettings, { from, to }: Move): LevelSe
 
   const oldBase = completeTiming({ kind }, from)
   const nextBase = completeTiming({ kind }, to)
-  const vantages = Math.min(follow('vantages', oldBase, nextBase), to.vantages)
+  const vantages = affordableLocations(
+    monitor.daily_budget,
+    Math.min(follow('vantages', oldBase, nextBase), to.vantages),
+  )
   const period_s = Math.max(follow('period_s', oldBase, nextBase), to.period_min_s)
 
   // The defaults of the other three depend on the locations and the interval.

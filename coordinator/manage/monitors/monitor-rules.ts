@@ -5,6 +5,7 @@ import { completeTarget } from '../../contract/monitors/complete-target.ts'
 import { type MonitorSettings, planSettings } from '../../contract/monitors/monitor-settings.ts'
 import { completeTiming, openPeriodDefaultS, type Timing } from '../../contract/monitors/monitor-timing.ts'
 import type { Mode } from '../../core/evaluation/evaluate.ts'
+import { budgetMin, takesBudget } from '../../core/quotas/budget.ts'
 import { limitError } from '../../core/text/field-errors.ts'
 import type { ServiceLevel } from '../../store/access/service-levels.ts'
 import type { FieldError } from '../errors.ts'
@@ -53,6 +54,13 @@ export function timingErrors(monitor: Timing): FieldError[] {
     error('mode', 'must be seed (Retry first) with a single location: only a re-test can confirm a failure')
   if (monitor.follow_up && !sendsMail(monitor.kind))
     error('follow_up', 'is only for round trips, forwards and mailbox checks')
+  const { daily_budget, vantages } = monitor
+  if (daily_budget !== null && !takesBudget(monitor.kind)) error('daily_budget', 'is only for outgoing mail')
+  else if (daily_budget !== null && daily_budget < budgetMin(vantages))
+    error(
+      'daily_budget',
+      `must be at least ${budgetMin(vantages)} for ${vantages} locations: raise it, or use fewer`,
+    )
   return errors
 }
 

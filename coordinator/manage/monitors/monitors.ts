@@ -5,6 +5,7 @@ import { jobStartMsMax } from '../../../common/limits.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { secretsOf } from '../../../common/wire/assignment.ts'
 import type { MonitorSettings, Preset } from '../../contract/monitors/monitor-settings.ts'
+import { timingAfterEdit } from '../../contract/monitors/monitor-timing.ts'
 import type { MonitorChange, NewMonitor, PresetChange } from '../../contract/monitors/monitors.ts'
 import type { ApiTarget } from '../../contract/monitors/target.ts'
 import { noIdentifiers } from '../../core/access/identifiers.ts'
@@ -17,7 +18,7 @@ import { reviewAfterEdit } from '../../store/alerting/reviews.ts'
 import { announce } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Whose } from '../../store/db/listing.ts'
-import { insertJob } from '../../store/incidents/evaluation.ts'
+import { insertJobs } from '../../store/incidents/evaluation.ts'
 import { lockMailSystemAgainstDeletion } from '../../store/monitors/mail-systems.ts'
 import { findBareMonitor, findMonitor, type MonitorRow } from '../../store/monitors/monitor-rows.ts'
 import {
@@ -103,7 +104,8 @@ async function saveChange(
   const given = change.target ?? showTarget(before.target)
   const taken = takeTarget(before.kind, given, () => uuidv7(tx.runtime), before.target)
   const identifiers = await takeMonitorIdentifiers(sql, actor, before, asked)
-  const after = { ...before, ...change, ...identifiers, target: taken.target }
+  const edited = { ...before, ...change, ...identifiers, target: taken.target }
+  const after = timingAfterEdit(before, edited, await levelOf(sql, customer_id))
   await checkMonitor(sql, customer_id, after, taken.errors)
   await storePassword(tx, customer_id, taken)
   const reassign = needsReassignment(before, after)
@@ -191,7 +193,7 @@ export async function removeMonitor(tx: Tx, actor: Actor, { id }: ById): Promise
   await audit(tx, actor, 'monitor.delete', monitor)
 }
 
-/** Asks every location for a test now. */
+/** Asks every location for a test now, as far as the daily budget allows. */
 export async function testMonitor(tx: Tx, actor: Actor, { id, customer_id }: MonitorRow) {
   const probeIds = await assignedProbes(tx.sql, customer_id, id)
   if (probeIds.length === 0)
@@ -199,17 +201,20 @@ export async function testMonitor(tx: Tx, actor: Actor, { id, customer_id }: Mon
       'CONFLICT',
       'No probe has been assigned to this monitor yet: wait, or add a probe',
     )
-  const jobs = probeIds.map((probe_id) => ({ id: uuidv7(tx.runtime), probe_id }))
-  for (const job of jobs) {
-    await insertJob(tx.sql, {
-      ...job,
-      customer_id,
-      monitor_id: id,
-      cause: 'test_now',
-      expires_in_ms: jobStartMsMax,
-    })
-    await announce(tx.sql, 'probe', { probe_id: job.probe_id })
-  }
+  const wanted = probeIds.map((probe_id) => ({
+    id: uuidv7(tx.runtime),
+    probe_id,
+    customer_id,
+    monitor_id: id,
+  }))
+  const requested = await insertJobs(tx.sql, wanted, 'test_now', jobStartMsMax)
+  if (requested.length === 0)
+    throw new MailscoutError(
+      'CONFLICT',
+      'The rest of the daily budget is kept for incidents: wait for a scheduled test, or raise the budget',
+    )
+  const jobs = requested.map(({ id, probe_id }) => ({ id, probe_id }))
+  for (const { probe_id } of jobs) await announce(tx.sql, 'probe', { probe_id })
   await audit(tx, actor, 'monitor.test', { id, customer_id }, { jobs })
   return { jobs }
 }

@@ -49,7 +49,8 @@ export async function presetSettings(
   const periodsS = follow_up && mail.length > 0 ? await fittingPeriodsS(tx, mail, later) : []
   return drafts.map((draft): Filled => {
     const { id, level, settings } = draft
-    if (!sendsMail(settings.kind)) return {}
+    // A budget sets the pace itself.
+    if (!sendsMail(settings.kind) || settings.daily_budget) return {}
     const period_s = Math.max(periodsS[mail.indexOf(draft)] ?? usualPeriodS(draft), level.period_min_s)
     // A new monitor gets the defaults for its other timings. An existing one keeps its own, as far as they
     // fit.

@@ -34,7 +34,7 @@ export const claimMonitorsToAssign = (
 ): Promise<MonitorToAssign[]> =>
   inTurn(
     (isDue) => sql<DueMonitor[]>`
-      select customer_id, generation, target_generation, vantages, quorum, assign_at,
+      select customer_id, generation, target_generation, vantages, quorum, daily_budget, assign_at,
         ${isWatched(sql)} as is_watched,
         deleted_at is not null or pause is not null as idle,
         (extract(epoch from epoch_at) * 1000)::int8 as epoch_ms, clock_timestamp() as now_ms,

@@ -19,7 +19,8 @@ export type RolloutScope = {
 export function readRollout(sql: Sql, scope: RolloutScope, named: readonly string[]): Promise<RolloutRow[]> {
   const { limit, before, customer_id, monitor_ids } = scope
   return sql<RolloutRow[]>`
-    select m.id, m.customer_id, m.name, m.kind, m.target, m.accept_echo, m.quorum, m.vantages_max, coalesce((
+    select m.id, m.customer_id, m.name, m.kind, m.target, m.accept_echo, m.quorum, m.vantages_max,
+      m.daily_budget, coalesce((
       select json_agg(location order by name) from (
         select p.id as probe_id, p.name, p.version, p.region, p.asn, ${relayOf(sql)} as relay,
           lower(split_part(p.return_address, '@', 2)) as return_domain, ${fitnessColumns(sql)},

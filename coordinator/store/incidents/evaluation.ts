@@ -9,6 +9,7 @@ import type { FailingLocations } from '../../core/monitors/failing-locations.ts'
 import { monitorTable, type OfMonitor } from '../db/batch.ts'
 import type { Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
+import { grantRequests } from '../monitors/budgets.ts'
 import {
   overdueColumn,
   servicePort,
@@ -155,11 +156,6 @@ export type NewJob = Pick<Tables['jobs'], 'id' | 'customer_id' | 'monitor_id' | 
   retry_login?: Tables['jobs']['retry_login']
 }
 
-export const insertJob = (
-  sql: Sql,
-  job: NewJob & { cause: JobCause; expires_in_ms: number },
-): Promise<void> => insertJobs(sql, [job], job.cause, job.expires_in_ms)
-
 /**
  * Jobs that log in to the same mailbox start this far apart. A POP3 session locks its mailbox, and IMAP
  * servers limit sessions per user, so locations that start together would make each other fail.
@@ -168,16 +164,30 @@ const turnS = 5
 /** The longest that a job waits for its turn, however many are queued. */
 const turnWaitSMax = 30
 
-/** `expiresInMs` counts from the job's turn. */
+/** `expiresInMs` counts from the job's turn. Returns the jobs that their monitors' budgets have allowed. */
 export async function insertJobs(
   sql: Sql,
   jobs: NewJob[],
   cause: JobCause,
   expiresInMs: number,
-): Promise<void> {
-  if (jobs.length === 0) return
+): Promise<NewJob[]> {
+  // Few monitors have a budget, so this is usually the only statement.
+  const written = await writeJobs(sql, jobs, { cause, expiresInMs, areGranted: false })
+  const others = jobs.filter(({ id }) => !written.has(id))
+  if (others.length === 0) return jobs
+  const granted = await grantRequests(sql, others, cause)
+  await writeJobs(sql, granted, { cause, expiresInMs, areGranted: true })
+  return [...jobs.filter(({ id }) => written.has(id)), ...granted]
+}
+
+async function writeJobs(
+  sql: Sql,
+  jobs: NewJob[],
+  { cause, expiresInMs, areGranted }: { cause: JobCause; expiresInMs: number; areGranted: boolean },
+): Promise<Set<string>> {
+  if (jobs.length === 0) return new Set()
   const turn = sql`${turnS} * interval '1 second'`
-  await sql`
+  const rows = await sql<{ id: string }[]>`
     insert into jobs (customer_id, id, monitor_id, probe_id, cause, retry_login, generation, turn_at,
       expires_at)
     select customer_id, id, monitor_id, probe_id, ${cause}, coalesce(retry_login, false), generation, turn_at,
@@ -191,5 +201,8 @@ export async function insertJobs(
       from jsonb_populate_recordset(null::jobs, ${sql.json(jobs)}) j
       cross join lateral (
         select generation, kind = 'mailbox' or (kind in ('imap', 'pop3') and target ? 'auth') as takes_turns
-        from monitors where customer_id = j.customer_id and id = j.monitor_id limit 1) m) timed`
+        from monitors where customer_id = j.customer_id and id = j.monitor_id
+          and (${areGranted} or daily_budget is null) limit 1) m) timed
+    returning id`
+  return new Set(rows.map(({ id }) => id))
 }

@@ -3,10 +3,11 @@
 import { routeGoneMs } from '../../core/monitors/mail-routes.ts'
 import { type MailboxUse, mailboxUseOf, type TargetNames } from '../../core/quotas/monitor-quota.ts'
 import { lowestHiddenQuota, providerDomains } from '../../core/quotas/providers.ts'
+import type { SendingUse } from '../../core/quotas/sending-quota.ts'
 import type { Traffic } from '../../core/quotas/volume.ts'
 import type { Named } from '../../core/readiness/item.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import { mailKindList } from './mail-kinds.ts'
+import { kindsWith, mailKindList } from './mail-kinds.ts'
 
 /** `accountKey` of core/quotas/providers.ts, for `monitors m`. */
 const accountKey = (sql: Sql): Part => sql`
@@ -45,6 +46,12 @@ export const findMailboxUse = async (
 /** The customer's monitors that use the quota with this key. */
 export const listAccountUses = (sql: Sql, customerId: string, key: string): Promise<(Named & MailboxUse)[]> =>
   readUses(sql, sql`m.customer_id = ${customerId} and ${accountKey(sql)} = ${key}`)
+
+/** The customer's running monitors that send through its own server or service, apart from one. */
+export const listSendingUses = (sql: Sql, customerId: string, exceptId: string | null) => sql<SendingUse[]>`
+  select period_s, open_period_s, vantages, daily_budget, target from monitors m
+  where m.customer_id = ${customerId} and ${isSending(sql)} and m.id is distinct from ${exceptId}
+    and m.kind in ${kindsWith(sql, 'sender', 'customer')}`
 
 /** Skips mailboxes that cannot be over a limit, which is nearly all of them. */
 export async function listBusyMailboxes(sql: Sql): Promise<(Named & MailboxUse)[]> {

@@ -18,11 +18,11 @@ import { type Connection, receive } from '../../../coordinator/hub/session.ts'
 import { loadCoordinatorKeys } from '../../../coordinator/keys/signing-keys.ts'
 import { createMetrics } from '../../../coordinator/process/metrics.ts'
 import { findProbe } from '../../../coordinator/store/fleet/probe-link.ts'
-import { insertJob } from '../../../coordinator/store/incidents/evaluation.ts'
 import { createChecker } from '../../../probe/checks/checker.ts'
 import { secretKeysOf } from '../../support/coordinator/api.ts'
 import { testSettings } from '../../support/coordinator/settings.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { insertJob } from '../../support/database/insert-job.ts'
 import { testPlan } from '../../support/probe/plans.ts'
 import {
   healthy,

@@ -6,11 +6,11 @@ import { ingestRouteTests } from '../../../coordinator/flow/monitors/route-tests
 import { moveTarget } from '../../../coordinator/flow/monitors/target.ts'
 import { tidyUp } from '../../../coordinator/store/db/housekeeping.ts'
 import { readJobsToSend } from '../../../coordinator/store/fleet/probe-link.ts'
-import { insertJob } from '../../../coordinator/store/incidents/evaluation.ts'
 import { deleteMonitor } from '../../../coordinator/store/monitors/monitors.ts'
 import { leaveTarget } from '../../../coordinator/store/monitors/targets.ts'
 import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { orderRouteChecks } from '../../support/coordinator/queues.ts'
+import { insertJob } from '../../support/database/insert-job.ts'
 import { recordingLogger } from '../../support/probe/probe-parts.ts'
 import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 

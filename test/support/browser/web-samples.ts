@@ -26,6 +26,7 @@ export const sampleMonitor = (given: Partial<Monitor> = {}): Monitor => ({
   ...sampleRules,
   accept_echo: false,
   follow_up: false,
+  daily_budget: null,
   forward_address: null,
   overdue_s: null,
   escalation_policy_id: 'e1',

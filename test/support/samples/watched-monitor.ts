@@ -123,6 +123,7 @@ export class WatchedMonitor {
         quorum: Math.min(2, regions.length),
         mode: 'seed',
         follow_up: false,
+        daily_budget: null,
         escalation_policy_id: world.policyId,
         mail_system_id: null,
         ...settings,

@@ -1,0 +1,1 @@
+alter table monitors add column daily_budget int;
