@@ -313,4 +313,21 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
     await ann.see('Mail servers of acme.example')
     await ann.see('DNS No result')
   })
+
+  test('outgoing mail gets a budget that follows the service until it is changed', async () => {
+    await open(acme.key, 'acme.example', { services: atGoogle })
+    await ann.page.goto(`/#/monitors/new/address?kind=outgoing&customer=${acme.id}`)
+    await ann.fill({ Name: 'Invoices', Sender: 'app@acme.example', Host: 'smtp.postmarkapp.com' })
+    await ann.see('Sends 1 message a day, 31 a month.')
+    await ann.fill({ 'Daily budget': '50' })
+    await ann.see(/That can stop your real mail/)
+    await ann.fill({ Host: 'smtp-relay.brevo.com' })
+    await ann.see(/at most 50 a day.*Brevo/)
+    await ann.look('outgoing-budget')
+    await ann.press('Next')
+    await ann.page.waitForURL(/woken/)
+    expect(await api.admin`select daily_budget, period_s from monitors`).toEqual([
+      { daily_budget: 50, period_s: 14_400 },
+    ])
+  })
 })

@@ -29,6 +29,7 @@ const labels: Record<string, string> = {
   duration_s: 'Duration',
   starts_at: 'Start',
   ends_at: 'End',
+  daily_budget: 'Daily budget',
   follow_up: 'Follow-up tests',
   accept_echo: 'Accept plain forwards',
   escalation_policy_id: 'Escalation policy',

@@ -48,7 +48,7 @@ export function monitorFacts(monitor: Monitor, nowMs: number): Fact[] {
     {
       term: 'During an incident',
       value: `tested every ${seconds(monitor.open_period_s)}`,
-      note: 'to detect recovery sooner',
+      note: monitor.daily_budget ? 'limited by the daily budget' : 'to detect recovery sooner',
     },
     ...(kind === 'roundtrip' ? [unstampedFact(monitor)] : []),
     ...monitor.certificates.map((certificate) => certificateFact(certificate, nowMs)),
@@ -58,10 +58,12 @@ export function monitorFacts(monitor: Monitor, nowMs: number): Fact[] {
 export const volumeText = ({ received, sent }: Monitor['messages_per_day']): string =>
   `${amount(received)} received, ${amount(sent)} sent`
 
-const volumeFact = ({ messages_per_day }: Monitor): Fact => ({
+const volumeFact = ({ messages_per_day, daily_budget }: Monitor): Fact => ({
   term: 'Messages a day',
   value: volumeText(messages_per_day),
-  note: 'by the mailbox; more during an incident',
+  note: daily_budget
+    ? `at most ${amount(daily_budget)}, by the daily budget`
+    : 'by the mailbox; more during an incident',
 })
 
 function followUpFact(monitor: Monitor): Fact {
@@ -127,7 +129,11 @@ function mailboxFacts({ target: { mailbox, submission } }: Monitor): Fact[] {
 function outgoingFacts({ kind, target, verdicts }: Monitor): Fact[] {
   if (kind !== 'outgoing') return []
   const value = verdicts.flatMap(({ return_address }) => return_address ?? []).join(', ')
-  const recipients = { term: 'Recipients', value, note: 'the server must deliver to them' }
+  const recipients = {
+    term: 'Recipients',
+    value,
+    note: 'the server must deliver to them: keep them off its suppression list',
+  }
   return [...loginFacts(target), ...(value === '' ? [] : [recipients])]
 }
 

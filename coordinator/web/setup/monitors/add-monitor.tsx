@@ -17,7 +17,7 @@ import { Choose } from '../discovery/choose.tsx'
 import { Created } from '../discovery/created.tsx'
 import { Domain } from '../discovery/domain.tsx'
 import { Step } from '../steps.tsx'
-import { PresetField } from './preset-field.tsx'
+import { PaceFields } from './pace-fields.tsx'
 import { Preview } from './preview.tsx'
 import { TargetFields } from './target-fields.tsx'
 
@@ -87,7 +87,7 @@ function Address({ kind, customerId }: { kind: Kind; customerId: string }) {
         >
           <Field name="name" />
           <TargetFields kind={kind} />
-          {!isService(kind) && <PresetField customerId={customerId} />}
+          <PaceFields kind={kind} customerId={customerId} />
           <Preview customerId={customerId} />
         </Form>
       </div>

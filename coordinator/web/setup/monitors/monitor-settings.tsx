@@ -12,7 +12,7 @@ import { useAll } from '../../state/lists.ts'
 import { hasOneHost } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
 import { TeamPolicyField } from '../team-policy-field.tsx'
-import { PresetField } from './preset-field.tsx'
+import { PaceFields } from './pace-fields.tsx'
 import { Preview } from './preview.tsx'
 import { TargetFields } from './target-fields.tsx'
 
@@ -81,6 +81,7 @@ const customFields = [
   'kind',
   'target',
   'preset',
+  'daily_budget',
   'escalation_policy_id',
   'team_policy_id',
   'mail_system_id',
@@ -92,9 +93,11 @@ function Fields({ monitor: { id, kind, customer_id, detection_bound_s, vantages 
   const { me, state } = useSession()
   const isOperator = me.customer_id === null
   const unused = hasOneHost(state) && vantages === 1 ? ['vantages', 'quorum', 'mode'] : []
-  const rules = Object.keys(useForm().schema.properties ?? {}).filter(
+  const { schema, values } = useForm()
+  const setByBudget = values.daily_budget === undefined ? [] : ['open_period_s', 'follow_up']
+  const rules = Object.keys(schema.properties ?? {}).filter(
     (name) =>
-      ![...customFields, ...unused].includes(name) &&
+      ![...customFields, ...unused, ...setByBudget].includes(name) &&
       (name !== 'accept_echo' || kind === 'roundtrip') &&
       (name !== 'follow_up' || !isService(kind)),
   )
@@ -126,7 +129,7 @@ function Fields({ monitor: { id, kind, customer_id, detection_bound_s, vantages 
         </Loaded>
       </Group>
       <Group title="Tests and evaluation">
-        {!isService(kind) && <PresetField customerId={customer_id} monitorId={id} />}
+        <PaceFields kind={kind} customerId={customer_id} monitorId={id} />
         {rules.map((name) => (
           <Field key={name} name={name} />
         ))}

@@ -73,7 +73,10 @@ function figuresOf(previews: readonly MonitorPreview[]): Figures {
   const bounds = previews.map(({ detection_bound_s }) => detection_bound_s)
   return {
     detection_bound_s: bounds.includes(null) ? null : Math.max(...bounds.map(Number)),
-    messages_per_day: previews.reduce((sum, { messages_per_day }) => sum + messages_per_day.received, 0),
+    messages_per_day: previews.reduce(
+      (sum, { messages_per_day: { received, sent } }) => sum + Math.max(received, sent),
+      0,
+    ),
     period_s: Math.max(...previews.map(({ settings }) => settings.period_s)),
   }
 }

@@ -1,7 +1,7 @@
 /** Previews the maximum time to alert for the form's settings, and the limits of the service level. */
 
 import { settable } from '../../../contract/expectation.ts'
-import { several } from '../../../core/text/numbers.ts'
+import { amount, several } from '../../../core/text/numbers.ts'
 import type { MonitorPreview } from '../../api/resources.ts'
 import { useForm } from '../../forms/form.tsx'
 import { choiceLabel, fieldErrorSentence } from '../../forms/labels.ts'
@@ -72,11 +72,28 @@ export function Preview({ customerId, beforeS, monitorId }: Props) {
             {more.messages_per_day.received > 0 && (
               <p class="fact-note">Messages a day in the mailbox: {volumeText(more.messages_per_day)}.</p>
             )}
+            {more.sending && <Sending {...more.sending} periodS={more.settings.period_s} />}
             <SettingWarnings warnings={more.warnings} onInterval={(periodS) => set('period_s', periodS)} />
           </>
         )}
       </Loaded>
     </div>
+  )
+}
+
+function Sending({ periodS, ...sending }: NonNullable<MonitorPreview['sending']> & { periodS: number }) {
+  const hasBudget = useForm().values.daily_budget !== undefined
+  return (
+    <>
+      <p>
+        Sends {several(sending.per_day, 'message')} a day, {amount(sending.per_month)} a month.
+      </p>
+      <p class="fact-note">
+        Tests run every {seconds(periodS)} from {several(sending.vantages, 'location')}. With incidents:{' '}
+        {hasBudget ? 'at most' : 'about'} {amount(sending.incident_per_day)} a day,{' '}
+        {amount(sending.incident_per_month)} a month. {sending.quota}
+      </p>
+    </>
   )
 }
 

@@ -29,13 +29,13 @@ export function MonitorActions({ monitor }: { monitor: Monitor }) {
   )
 }
 
-export function SwitchToQuick({ monitor: { id, kind, follow_up } }: { monitor: Monitor }) {
+export function SwitchToQuick({ monitor: { id, kind, follow_up, daily_budget } }: { monitor: Monitor }) {
   const { api, mayAct, dispatch } = useSession()
   const [doing, start] = useAction(async () => {
     const changed = await api.send<Monitor>('PATCH', `/monitors/${id}`, { preset: 'quick' })
     dispatch({ type: 'monitors_loaded', monitors: [changed] })
   })
-  if (!mayAct || isService(kind) || follow_up) return null
+  if (!mayAct || isService(kind) || follow_up || daily_budget) return null
   return (
     <>
       <button
