@@ -27,9 +27,14 @@ export function PaceFields({ kind, ...whose }: Props) {
   )
 }
 
+/** The schema's example is null, which would show as a placeholder. */
 function BudgetField() {
   return (
-    <Field name="daily_budget" hint="The most messages a day, also during incidents. Empty for no limit" />
+    <Field
+      name="daily_budget"
+      node={{ type: 'integer' }}
+      hint="The most messages a day, also during incidents. Empty for no limit"
+    />
   )
 }
 
