@@ -1,4 +1,5 @@
 /** What a customer needs to set up the forward of a monitor. */
+import { requireRights } from '../access/auth.ts'
 import { isoTime } from '../../../common/durations.ts'
 import { errorMessage, MailscoutError } from '../../../common/errors.ts'
 import { isOfKind } from '../../../common/wire/assignment.ts'
@@ -47,6 +48,8 @@ export function registerForwards(app: ApiServer, context: ApiContext): void {
     '/monitors/:id/forward/confirmations',
     { config: { needs: 'write' }, schema: list },
     async (request) => {
+      // Whoever has the link can turn the forward on, so reading it counts as a change.
+      requireRights(request.identity, 'write', false)
       const { forward_address } = await addressesOf(context, request.identity, request.params.id)
       const received = await confirmations.sentTo(forward_address).catch((error: unknown) => {
         request.log.warn({ reason: errorMessage(error) }, 'the forward mailbox cannot be read')

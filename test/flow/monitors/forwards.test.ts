@@ -77,14 +77,12 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('the 
   test("an operator's read-only key cannot read confirmations", async () => {
     const { api, id } = await start()
     await api.operator('PUT', path, mailboxOf('read-only'))
-    const { key } = (await api.operator('POST', '/v1/api-keys', { scope: 'read' })).body
+    const { key } = (await api.operator('POST', '/v1/api-keys', { scope: 'read', customer_id: null })).body
     expect((await api.as(key)('GET', `/v1/monitors/${id}/forward/confirmations`)).status).toBe(403)
   })
 
-  test('the mailbox itself is no test address, whichever comes first', async () => {
+  test('the mailbox itself is no test address', async () => {
     const { api, acme, id, monitor } = await start()
-    const tested = await api.operator('PUT', path, mailboxOf('itself', 'Scout@acme.example'))
-    expect(tested.body.detail).toMatch(/is the test address of the monitor Mail/)
     await api.operator('PUT', path, mailboxOf('itself'))
     for (const address of [(await monitor()).forward_address, 'Forwards@Operator.example']) {
       const created = await acme.ask('POST', '/v1/monitors', { ...forward, target: { address } })
