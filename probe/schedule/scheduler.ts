@@ -3,6 +3,7 @@
  * single timer. `timetable`, `retest` and `self-checks` decide what is due.
  */
 
+import { testsForwardMailbox } from '../../common/monitor-types/forward-target.ts'
 import { isDeepStrictEqual } from 'node:util'
 import { hourMs } from '../../common/durations.ts'
 import { errorMessage } from '../../common/errors.ts'
@@ -284,6 +285,10 @@ export class Scheduler {
     const needsMailbox = arrivalOf(order.plan.kind) === 'forward_mailbox' && order.cause !== 'job'
     if (needsMailbox && assignments.current().forwardMailbox === undefined)
       return { reason: 'There is no forward mailbox yet.' }
+    if (testsForwardMailbox(order.plan, assignments.current().forwardMailbox))
+      return {
+        reason: 'The test address is the forward mailbox itself. Enter the address that forwards to it.',
+      }
     if (tests.testsOf(order.plan.monitor_id) >= testsOfMonitorMax)
       return { reason: `This probe is already running ${testsOfMonitorMax} tests of this monitor.` }
     const testsMax = this.#options.testsMax()

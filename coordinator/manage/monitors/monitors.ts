@@ -1,3 +1,4 @@
+import { testsForwardMailbox } from '../../../common/monitor-types/forward-target.ts'
 import { isDeepStrictEqual } from 'node:util'
 import type { Static } from 'typebox'
 import { MailscoutError } from '../../../common/errors.ts'
@@ -106,7 +107,7 @@ async function saveChange(
   const identifiers = await takeMonitorIdentifiers(sql, actor, before, asked)
   const edited = { ...before, ...change, ...identifiers, target: taken.target }
   const after = timingAfterEdit(before, edited, await levelOf(sql, customer_id))
-  await checkMonitor(sql, customer_id, after, taken.errors)
+  await checkMonitor(tx, customer_id, after, taken.errors)
   await storePassword(tx, customer_id, taken)
   const reassign = needsReassignment(before, after)
   const moved = isDifferentTarget(before.target, after.target)
@@ -221,13 +222,14 @@ export async function testMonitor(tx: Tx, actor: Actor, { id, customer_id }: Mon
 
 /** Throws if the settings are invalid or exceed the service level. */
 export async function prepareMonitor(
-  { sql, runtime }: Tx,
+  tx: Tx,
   customer_id: string,
   { target, ...settings }: NewMonitorRequest,
 ): Promise<PreparedMonitor> {
+  const { sql, runtime } = tx
   const taken = takeTarget(settings.kind, target, () => uuidv7(runtime))
   const monitor = completeMonitor({ ...settings, target: taken.target }, await levelOf(sql, customer_id))
-  await checkMonitor(sql, customer_id, monitor, taken.errors)
+  await checkMonitor(tx, customer_id, monitor, taken.errors)
   return { monitor, taken }
 }
 
@@ -265,12 +267,17 @@ export type NewMonitorRequest = Omit<MonitorRequest, 'target'> & { target: ApiTa
 export type PreparedMonitor = { monitor: MonitorSettings; taken: TakenTarget }
 
 async function checkMonitor(
-  sql: Sql,
+  { sql, settings }: Tx,
   customerId: string,
   monitor: MonitorSettings,
   errorsOfLogin: FieldError[],
 ): Promise<void> {
   const errors = [...contradictions(monitor), ...errorsOfLogin]
+  if (testsForwardMailbox(monitor, settings.forwardMailbox))
+    errors.push({
+      field: 'target.address',
+      message: "is Mailscout's forward mailbox: enter the address in your own domain that forwards to it",
+    })
   const policyId = monitor.escalation_policy_id
   if (policyId !== null && !(await lockEscalationPolicy(sql, customerId, policyId)))
     errors.push({ field: 'escalation_policy_id', message: 'is not an escalation policy of this customer' })
