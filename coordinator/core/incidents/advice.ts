@@ -26,6 +26,8 @@ export function adviceOf({ suspects, address, is_forward }: Diagnosis, facts: Ca
     return finding.failure
       ? `Start with the ${finding.name} check, which shows a likely cause.`
       : "Other mail arrives, so start with the responder and the server's outgoing queue."
+  if (step === 'submission' && facts.code === 'nothing')
+    return `${adviceByStep.submission} A sending service may have put the probe on its suppression list.`
   if (suspects.length === 1)
     return adviceByCode[finding?.source === 'mx' ? finding.answer.code : facts.code] ?? adviceByStep[step]
   if (is_forward && (facts.code === 'nothing' || facts.code === 'relayed'))
