@@ -3,12 +3,12 @@
  * single timer. `timetable`, `retest` and `self-checks` decide what is due.
  */
 
-import { testsForwardMailbox } from '../../common/monitor-types/forward-target.ts'
 import { isDeepStrictEqual } from 'node:util'
 import { hourMs } from '../../common/durations.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { jobStartMsMax } from '../../common/limits.ts'
 import type { Logger } from '../../common/log.ts'
+import { testsForwardMailbox } from '../../common/monitor-types/forward-target.ts'
 import { arrivalOf } from '../../common/monitor-types/kinds.ts'
 import { instantNow, type Runtime, uuidv7 } from '../../common/runtime.ts'
 import type { AssignmentSet } from '../link/assignments.ts'

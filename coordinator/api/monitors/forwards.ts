@@ -1,5 +1,5 @@
 /** What a customer needs to set up the forward of a monitor. */
-import { requireRights } from '../access/auth.ts'
+
 import { isoTime } from '../../../common/durations.ts'
 import { errorMessage, MailscoutError } from '../../../common/errors.ts'
 import { isOfKind } from '../../../common/wire/assignment.ts'
@@ -9,6 +9,7 @@ import { forwardAddressOf, forwardSteps } from '../../core/forwards/guide.ts'
 import { type Reader, remedyFor } from '../../core/text/remedies.ts'
 import { Confirmations } from '../../flow/forwards/confirmations.ts'
 import { knownMonitor } from '../../manage/monitors/monitors.ts'
+import { requireRights } from '../access/auth.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
 
 export const noForwardMailbox = (reader: Reader): string =>

@@ -1,6 +1,5 @@
 /** What the kinds of warning look at, for each type of subject. */
 
-import type { AlikeRefusals } from '../forwards/refusals.ts'
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { Trends } from '../aggregate-reports/trends.ts'
@@ -9,6 +8,7 @@ import type { SeenBlock } from '../evaluation/blocked.ts'
 import type { AwaitedRootKey } from '../evaluation/evidence.ts'
 import type { ProbeFact } from '../fleet/probe-fact.ts'
 import type { QuorumLoss } from '../fleet/quorum-loss.ts'
+import type { AlikeRefusals } from '../forwards/refusals.ts'
 import type { OfferedMail } from '../loss/rejections.ts'
 import type { Loss } from '../loss/review.ts'
 import type { SeenCertificate } from '../monitors/certificates.ts'

@@ -1,5 +1,5 @@
 /** What the other features do with a committed batch. Each step may get a record late, or more than once. */
-import { noteRefusals } from '../forwards/refusals.ts'
+
 import type { BatchSender, Rejection } from '../../core/ingest/admission.ts'
 import { type RecordKind, type Records, spamFolderStep } from '../../core/ingest/step-retries.ts'
 import { suggestsWarning } from '../../core/warnings/kinds.ts'
@@ -11,6 +11,7 @@ import { saveAttempts } from '../../store/monitors/failed-attempts.ts'
 import { requestReviews } from '../../store/warnings/reviews.ts'
 import type { DatabaseContext } from '../context.ts'
 import { noteRelayCaps } from '../fleet/relay-caps.ts'
+import { noteRefusals } from '../forwards/refusals.ts'
 import { noteJunkReturns } from '../monitors/junk-returns.ts'
 import { ingestRouteTests } from '../monitors/route-tests.ts'
 

@@ -1,5 +1,5 @@
 /** Where the evidence for the warnings about the probes and the installation comes from. */
-import { listSharedRefusals } from '../../store/monitors/forward-refusals.ts'
+
 import { domainOf } from '../../../common/mail/headers.ts'
 import { has } from '../../core/fleet/impairments.ts'
 import type { FleetImpact, InstallationEvidence } from '../../core/warnings/evidence.ts'
@@ -9,6 +9,7 @@ import { readDiskUse } from '../../store/embedded/disk-use.ts'
 import { readMissingResults } from '../../store/fleet/missing-results.ts'
 import { isPort25Used } from '../../store/fleet/monitor-groups.ts'
 import { readProbeFacts } from '../../store/fleet/probe-facts.ts'
+import { listSharedRefusals } from '../../store/monitors/forward-refusals.ts'
 import { listSmsOverages } from '../../store/notifications/sms-allowance.ts'
 import { listCertificateEnds } from '../../store/operations/root-keys.ts'
 import { listFailingWork } from '../../store/queues/failures.ts'

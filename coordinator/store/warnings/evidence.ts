@@ -1,8 +1,7 @@
 /** Loads what a review needs, for many monitors in a fixed number of statements. */
 
-import { isForwardRefusal } from '../../../common/reason-codes.ts'
-import { listSharedRefusals } from '../monitors/forward-refusals.ts'
 import { isService, sendsMail } from '../../../common/monitor-types/kinds.ts'
+import { isForwardRefusal } from '../../../common/reason-codes.ts'
 import type { MonitorTarget } from '../../../common/wire/assignment.ts'
 import type { EscalationPolicy } from '../../core/alerting/escalation.ts'
 import type { AwaitedRootKey, MonitorState } from '../../core/evaluation/evidence.ts'
@@ -22,6 +21,7 @@ import { isBackedOff } from '../history/results.ts'
 import { offeredMailOfMonitors } from '../loss/rejections.ts'
 import { lossOfMonitors } from '../loss/states.ts'
 import { blocksOfMonitors } from '../monitors/blocks.ts'
+import { listSharedRefusals } from '../monitors/forward-refusals.ts'
 import { junkOfMonitors } from '../monitors/junk-returns.ts'
 import { routesOfMonitors } from '../monitors/mail-routes.ts'
 import { readMaintenanceOf } from '../monitors/maintenance.ts'
