@@ -23,8 +23,8 @@ export function refuserOf(
   const remote = dsn_host ?? namedInText.flatMap((pattern) => pattern.exec(text)?.[1] ?? [])[0]
   const reporter = placeOf(/^reporting-mta:[^;\n]*;(.*)/im.exec(text)?.[1], mailbox)
   // Many servers quote a response without saying whose it is.
-  const isQuoted = /\b[45]\d\d[ -]/.test(dsn_words)
-  const refuser = remote === undefined && !isQuoted ? reporter : placeOf(remote, mailbox)
+  const isOwnError = /^diagnostic-code: *x-/im.test(text) && !/\b[45]\d\d[ -]/.test(dsn_words)
+  const refuser = remote === undefined && isOwnError ? reporter : placeOf(remote, mailbox)
   if (refuser === 'mailbox') return refuser
   // Once the mailbox's MX has taken the message, the servers behind it are the mailbox's too.
   return reporter === 'mailbox' || reporter === 'provider' ? 'provider' : refuser

@@ -83,3 +83,8 @@ test.each([
     blame(`From: MAILER-DAEMON@acme.example\nSubject: failure notice\n\n${text}\n\n${makeTestMail()}`),
   ).toBe(expected),
 )
+
+test("an error that quotes nobody is the reporting server's", () =>
+  expect(
+    blame(bounce(null, '550 5.3.0').replace('smtp;550 5.3.0', 'X-Postfix; mail transport unavailable')),
+  ).toBe('forward_not_sent'))
