@@ -43,7 +43,7 @@ export class Machine {
 
   private constructor(release: Release, name: string) {
     this.#base = bootstrap(suites[release])
-    this.#folder = join(cache, 'machine')
+    this.#folder = join(cache, `machine-${name}`)
     this.#log = join(cache, `${name}.log`)
   }
 
@@ -62,6 +62,7 @@ export class Machine {
     machine.run(`echo '127.0.0.1 mail.acme.test acme.test localhost' >/etc/hosts
       echo mail.acme.test >/etc/hostname; hostname mail.acme.test
       echo 'Acquire::Languages "none";' >/etc/apt/apt.conf.d/no-translations
+      echo force-unsafe-io >/etc/dpkg/dpkg.cfg.d/no-sync
       echo 'nameserver 127.0.0.1' >/etc/resolv.conf
       echo 'Binary::apt::APT::Keep-Downloaded-Packages "true";' >/etc/apt/apt.conf.d/keep-downloads`)
     machine.updatePackageLists()

@@ -1,6 +1,6 @@
 /**
  * `npm run test:all -- deb [--debian 13] [CASE…]`: builds the packages, and tries them on a minimal Debian
- * that boots with systemd. A CASE is the name of a file in `cases`. `debian-upgrade` takes long, and runs
+ * that boots with systemd. A CASE is the name of a file in `cases`. Those that choose their own release run
  * only when named.
  */
 import { execFileSync } from 'node:child_process'
@@ -8,6 +8,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:
 import { basename, join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { version } from '../../coordinator/version.ts'
+import { buildResponder } from '../../scripts/build-responder.ts'
 import { checkOutRelease } from '../support/released.ts'
 import { root as rootKey } from '../support/responder/mails.ts'
 import { genuineMail } from '../system/lab/box.ts'
@@ -20,7 +21,8 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
 })
 const all = readdirSync(join(import.meta.dirname, 'cases')).map((file) => basename(file, '.ts'))
-const chosen = positionals.length > 0 ? positionals : all.filter((name) => name !== 'debian-upgrade')
+const withOwnRelease = ['debian-upgrade', 'mail-servers', 'responder-upgrade']
+const chosen = positionals.length > 0 ? positionals : all.filter((name) => !withOwnRelease.includes(name))
 if (!(values.debian in suites) || chosen.some((name) => !all.includes(name))) {
   console.error(`The releases are ${Object.keys(suites).join(', ')}, and the cases ${all.join(', ')}.`)
   process.exit(2)
@@ -40,6 +42,7 @@ install([
 sh('npm run deb', checkout)
 mkdirSync(shared, { recursive: true })
 sh(`rm -rf new; mkdir new; cp "${checkout}"/dist/mailscout*_${version}_*.deb new`, shared)
+await buildResponder(join(shared, 'new/mailscout-responder.cjs'))
 if (!existsSync(join(shared, '0.3')))
   sh(
     `npm install -g --prefix=prefix "./$(npm pack --silent)"; mv prefix ${shared}/0.3`,
@@ -50,6 +53,12 @@ if (!existsSync(join(shared, '0.4')))
     `npm run deb; mkdir packages; mv dist/*.deb packages; mv packages ${shared}/0.4`,
     checkOutRelease('0.4', join(cache, 'source-0.4')),
   )
+if (!existsSync(join(shared, '0.6')))
+  sh(
+    `ln -sfn "${checkout}/node_modules" node_modules; node scripts/build-responder.ts; mv dist ${shared}/0.6`,
+    checkOutRelease('0.6', join(cache, 'source-0.6')),
+  )
+cpSync(join(import.meta.dirname, 'report-receiver.cjs'), join(shared, 'report-receiver.cjs'))
 cpSync(join(checkout, 'test/system/lab/inside/gsm-modem.ts'), join(shared, 'gsm-modem.ts'))
 writeFileSync(join(shared, 'message'), genuineMail('scout@acme.test'))
 writeFileSync(join(shared, 'root-key'), rootKey.x)

@@ -93,6 +93,7 @@ export const nightly: readonly Run[] = [
   { part: 'bench', args: ['year'], minutes: 30 },
   { part: 'bench', args: ['--tiny', 'soak', 'worst-day-holding'], minutes: 30 },
   { part: 'deb', args: [], minutes: 45 },
+  { part: 'deb', args: ['mail-servers', 'responder-upgrade'], minutes: 45 },
   { part: 'mutants', args: [], minutes: 120 },
   { part: 'compose', args: [], minutes: 45 },
 ]

@@ -212,10 +212,36 @@ describe('when Node is gone or broken', () => {
   test.each([
     ['gone', ''],
     ['broken', 'echo "cannot load libnode.so" >&2; exit 127'],
-    ['killed', 'kill -9 $$'],
-  ])('%s: a genuine message is deferred, and others are not', (_, text) => {
+    ['killed for a system call', 'kill -SYS $$'],
+  ])('%s: the sh version answers', (_, text) => {
     installed()
     spoilNode(text)
+    expect(deliver(letter)).toEqual(done)
+    expect(deliver(makeTestMail())).toEqual(done)
+    expect(readReturnedMail(read('answer'), { rootKeysX: [root.x], probeX: probe.x }).kind).toBe('returned')
+  })
+
+  test('the message waits, with both reasons, if the sh version cannot answer either', () => {
+    write(configFile, '{"submit": "mx"}')
+    expect(installed()).toMatch(/sh version cannot take over.*no setting submit/)
+    spoilNode('kill -SYS $$')
+    expect(deliver(makeTestMail())).toMatchObject({
+      status: 75,
+      stderr: expect.stringMatching(/^4\.3\.0 .*does not run.*no setting submit/),
+    })
+    expect(deliver('Subject: about Mailscout\n\nHello!\n')).toEqual(done)
+  })
+
+  test('a crash after the reply causes no second one', () => {
+    installed()
+    spoilNode('node "$@"; kill -SYS $$')
+    deliver(makeTestMail())
+    expect(read('var/lib/mailscout-responder/responder.log').match(/"answered"/g)).toHaveLength(1)
+  })
+
+  test('out of time: a genuine message is deferred, and others are not', () => {
+    installed()
+    spoilNode('kill -9 $$')
     expect(deliver(makeTestMail())).toEqual({
       status: 75,
       stdout: '',
