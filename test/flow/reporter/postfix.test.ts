@@ -225,6 +225,21 @@ test('it reads the journal, and a log without years that was just rotated', asyn
   expect(await journal.report()).toMatchObject({ log: 'journal', problems })
 })
 
+test("it reads FreeBSD's df and its rotated log", async () => {
+  const reporter = withLog()
+  reporter.answer('df', [
+    'Filesystem 1024-blocks Used Avail Capacity iused ifree %iused Mounted on',
+    '/dev/ada0p2 9000 1000 8000 11% 30 70 30% /',
+  ])
+  reporter.write('var/log/mail.log.0.bz2', 'BZh')
+  const text = 'mx1 postfix/smtpd[7]: warning: connect to transport private/scan: Connection refused'
+  reporter.answer('bzip2', [`Dec 31 ${localTime(400).slice(11)} ${text}`])
+  expect(await reporter.report()).toMatchObject({
+    spool: { free_bytes: 8000 * 1024, free_inodes: 70 },
+    problems: [{ part: 'transport' }],
+  })
+})
+
 test('what cannot be read is null', async () => {
   const reporter = new FakeReporter('postfix')
   reporter.tool('postqueue', 'exit 69')
