@@ -49,7 +49,7 @@ if (!existsSync(pinnedNode) && Number.parseInt(process.versions.node, 10) < majo
   console.error(
     `mailscout: this needs Node.js ${majorMin}, but found ${process.versions.node}, and the bundled one is missing ` +
       `or does not run here. It needs Linux with glibc on x86-64 or arm64: there, run "npm ci --include=optional". ` +
-      `On other systems, install Node.js ${majorMin} and put it first in the PATH.`,
+      `On other systems, install Node.js ${majorMin} or later and put it first in the PATH.`,
   )
   process.exit(1)
 }
