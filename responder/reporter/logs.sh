@@ -52,6 +52,8 @@ read_rotated() {
   [ -n "$rotated" ] && [ -n "$(find "$rotated" -mmin "-$log_minutes")" ] || return 0
   case $rotated in
     *.gz) within 5 gzip -dc "$rotated" ;;
+    *.bz2) within 5 bzip2 -dc "$rotated" ;;
+    *.zst) within 5 zstd -dc "$rotated" ;;
     *.xz) within 5 xz -dc "$rotated" ;;
     *) tail -c "$log_bytes_max" "$rotated" ;;
   esac

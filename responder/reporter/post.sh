@@ -74,6 +74,7 @@ curl_settings() {
 }
 
 run_curl() {
+  [ -e /dev/fd/3 ] || say '/dev/fd/3 is missing. On FreeBSD, run: mount -t fdescfs fdesc /dev/fd'
   unprivileged curl --disable --config /dev/fd/3 --silent --show-error --globoff --noproxy '*' \
     --proto "=$scheme" --connect-timeout 5 --max-time 10 --max-filesize 65536 --header 'Expect:' \
     --header 'Content-Type: application/json' --data-binary @- \

@@ -13,10 +13,17 @@ part == "responder" { read_responder_line($0); next }
 part == "settings" { read_setting($0); next }
 part == "postfix" { read_postfix_setting($1, substr($0, index($0, "=") + 2)); next }
 part == "space" && $2 $4 ~ /^[0-9]+$/ { total_bytes = $2 * 1024; free_bytes = $4 * 1024; has_spool = 1 }
-part == "inodes" && $2 $4 ~ /^[0-9]+$/ && $2 > 0 && $4 < 1e15 { free_inodes = $4 }
+part == "inodes" { read_inodes() }
 
 # The last section is missing if a source was killed.
 END { if (part == "end") print_report(); else exit 1 }
+
+# The df of BSD shows blocks first. A file system without a limit has no inodes, or absurdly many.
+function read_inodes(   used, free) {
+  if ($7 == "ifree") is_bsd_df = 1
+  used = is_bsd_df ? $6 : $3; free = is_bsd_df ? $7 : $4
+  if ((used " " free) ~ /^[0-9]+ [0-9]+$/ && used + free > 0 && free + 0 < 1e15) free_inodes = free
+}
 
 function begin_section(name,   at) {
   part = name
