@@ -2,7 +2,7 @@
 # Installs the Mailscout responder on this mail server, so that test messages get a reply. See --help.
 #
 # What it changes, each time with a word about it:
-#   /usr/local/lib/mailscout                           the program: for Node.js 18 or later, or else for sh
+#   /usr/local/lib/mailscout                           the program: for Node.js 18 or later, and for sh
 #   /usr/local/bin/mailscout-responder                 what the mail server runs: it starts the program
 #   /etc/mailscout/responder.json                      whom to answer; holds no secret
 #   /var/lib/mailscout-responder                       what the program remembers, and its logs

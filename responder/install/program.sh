@@ -11,6 +11,8 @@ node_fault() {
   fi
 }
 
+has_openssl() { openssl version 2>/dev/null | grep -q '^OpenSSL [3-9]'; }
+
 choose_form() {
   # SELinux lets a pipe run Node only without its compiler.
   program=$library/mailscout-responder.cjs flags=--jitless asked=$node
@@ -22,8 +24,7 @@ choose_form() {
     [ -z "$asked$given_program" ] || fail "$fault: install one for all users, or specify another with --node"
     say "$fault: using the sh version, which has no doctor command"
   fi
-  openssl version 2>/dev/null | grep -q '^OpenSSL [3-9]' ||
-    fail 'Node.js 18+ or OpenSSL 3+ is needed: apt-get install nodejs, or dnf install nodejs'
+  has_openssl || fail 'Node.js 18+ or OpenSSL 3+ is needed: apt-get install nodejs, or dnf install nodejs'
   program=$library/mailscout-responder.sh flags='' node=/bin/sh
   # The Debian package's file is used in place, so that apt updates it.
   case $given_program in /usr/share/mailscout-responder/*) program=$given_program ;; esac
@@ -58,6 +59,7 @@ launcher() {
 node='$node'
 flags='$flags'
 program='$program'
+fallback='$fallback'
 state='$state'
 limit='$limit'
 domains='$library/domains'
@@ -70,8 +72,28 @@ END
 END_OF_PROGRAM
 }
 
+sh_version() {
+  cat <<'END_OF_PROGRAM'
+#INCLUDE ../responder.sh
+END_OF_PROGRAM
+}
+
+# Node.js may stop working long after this run: the unit of Debian 13's Postfix kills it as it starts.
+install_fallback() {
+  fallback=$library/mailscout-responder.sh
+  sh_version >"$work/fallback"
+  put "$fallback" 755 <"$work/fallback"
+  if ! has_openssl; then
+    fault='it needs OpenSSL 3'
+  elif fault=$(MAILSCOUT_RESPONDER_CONFIG=$work/config sh "$work/fallback" check-settings 2>&1); then
+    return
+  fi
+  say "note: if Node.js fails, the sh version cannot take over: ${fault#"$work/config: "}"
+}
+
 install_program() {
   put "$program" 755 <"$work/program"
+  if [ "$node" = /bin/sh ]; then fallback=''; else install_fallback; fi
   launcher >"$work/launcher"
   put "$command" 755 <"$work/launcher"
   install_for_smrsh

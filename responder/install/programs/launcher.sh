@@ -10,6 +10,8 @@ exec 3>&2 2>/dev/null
 # If another user owns the state, ours is in our home, which transports of Postfix and Exim do not pass on.
 [ -w "$state" ] || [ -w "${HOME-}" ] || HOME=$(getent passwd "$(id -u)" | cut -d : -f 6)
 export HOME
+# shellcheck disable=SC3045 # Where Node is killed for every mail, each would leave a core dump.
+ulimit -c 0
 # shellcheck disable=SC2086 # Both are lists of words.
 words=$($limit "$node" $flags "$program" 2>&1 3>&-)
 status=$?
@@ -24,13 +26,22 @@ for folder in "$state" "${HOME:-/nonexistent}/.mailscout-responder"; do
 done
 
 if [ $status -ne 75 ]; then
-  # Node did not start, or crashed. Mail of others must not wait for it: in the end it would bounce. A mail is
-  # of others if all of it is still here to be read, from its first header on, and it does not name us.
-  LC_ALL=C awk '
-    NR == 1 && !/^(From |[!-9;-~]+:)/ { ours = 1 }
-    tolower($0) ~ /mailscout/ { ours = 1 }
-    END { exit NR == 0 || ours }' && exit 0
+  # Node did not start, or crashed. It replies only after reading to the end. So if the mail is still here
+  # from its first header on, it has had no reply.
+  mail=$(LC_ALL=C awk '
+    NR == 1 { is_whole = /^(From |[!-9;-~]+:)/ }
+    is_whole && size < 262144 { print; size += length($0) + 1 }')
   words="4.3.0 mailscout-responder: $node does not run the program, see pipe.log in $state"
+  if [ -n "$mail" ]; then
+    # After a timeout, Sieve would end the sh version halfway.
+    if [ -f "$fallback" ] && [ $status -ne 124 ] && [ $status -ne 137 ]; then
+      said=$(printf '%s\n' "$mail" | $limit /bin/sh "$fallback" 2>&1 3>&-) && exit 0
+      words="$words; the sh version failed too: ${said#*mailscout-responder: }"
+    fi
+    # Mail of others must not wait for us: in the end it would bounce.
+    printf '%s\n' "$mail" | LC_ALL=C grep -qi mailscout
+    [ $? -ne 1 ] || exit 0
+  fi
 fi
 # Postfix reads a status at the beginning. Node may have put a warning before it.
 case $words in *'4.3.0 '*) words="4.3.0 ${words#*4.3.0 }" ;; esac
