@@ -111,7 +111,6 @@ install_all() {
     lists)
       install_lists
       check_lists
-      try_route
       ;;
     sieve) install_sieve ;;
     *) install_for_users ;;
@@ -141,6 +140,7 @@ run_install() {
     way=lists
     install_all
   fi
+  try_route
   apply_reporter
   keep_changes
   report_copies
@@ -163,6 +163,8 @@ report_copies() {
 report_result() {
   if [ -s "$work/unanswered" ]; then
     say "installed, but $(count "$work/unanswered") of the addresses will not be answered yet; see above"
+  elif [ "$is_trial_missing" = yes ]; then
+    say 'installed, but the trial message has not arrived; see above'
   elif has_targets; then
     say "installed for $(targets)"
   else

@@ -13,6 +13,8 @@ dovecot_setting() {
   if is_old_dovecot; then doveconf -h "plugin/$1"; else doveconf -h "$1"; fi 2>/dev/null || true
 }
 
+mailbox_field() { doveadm user -f "$1" "$address" 2>/dev/null || doveadm user -f "$1" "${address%%[+@]*}"; }
+
 check_dovecot() {
   case $(dovecot --version) in
     2.[234].*) ;;
@@ -21,8 +23,8 @@ check_dovecot() {
   { has sievec && doveconf -n | grep -Eq 'mail_plugins.*[= ]sieve|^ *sieve = yes'; } ||
     fail 'Sieve is not in use: install dovecot-sieve, and add sieve to mail_plugins of lmtp or lda'
   while read -r address; do
-    user=$(doveadm user -f uid "$address" 2>/dev/null || doveadm user -f uid "${address%%[+@]*}") ||
-      fail "Dovecot does not know $address: create its mailbox first"
+    user=$(mailbox_field uid) || fail "Dovecot does not know $address: create its mailbox first"
+    mailbox_field home >>"$work/homes" || true
   done <"$work/addresses"
 }
 
@@ -66,6 +68,8 @@ END
 }
 
 install_sieve() {
+  # After an upgrade to 2.4, neither Dovecot nor its tools start with what was written for 2.3.
+  if ! is_old_dovecot && grep -qs '^plugin {' "$sieve_settings"; then remove "$sieve_settings"; fi
   check_dovecot
   use_state
   undo_by quietly dovecot reload

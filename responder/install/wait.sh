@@ -2,12 +2,15 @@
 
 started=$(date -u +%Y-%m-%dT%H:%M:%S)
 
-# What the responder has logged since this run began.
-logged() {
+# read_logs NAME: that log of each user who runs the responder.
+read_logs() {
   { say "$state" && sed 's#$#/.mailscout-responder#' "$work/homes"; } | sort -u | while read -r folder; do
-    for log in "$folder/responder.log.1" "$folder/responder.log"; do [ ! -f "$log" ] || cat "$log"; done
-  done | awk -F '"' -v started="$started" '$4 >= started'
+    for log in "$folder/$1.1" "$folder/$1"; do [ ! -f "$log" ] || cat "$log"; done
+  done
 }
+
+# What the responder has logged since this run began.
+logged() { read_logs responder.log | awk -F '"' -v started="$started" '$4 >= started'; }
 
 # The addresses and local parts that were asked for, and have not had a reply.
 untested() {

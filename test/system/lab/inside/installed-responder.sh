@@ -140,7 +140,12 @@ until grep -q '^waiting up to .* for a test message' installing; do kill -0 $! &
 send scout genuine
 wait $!
 await 'all is well' 1
+grep '^checked: .* delivered a trial message' installing
 install_responder kept --keep-copies
+# The copy of the installer's trial message does not count below.
+reach kept '^Subject: Mailscout installation' 1
+rm -f /home/kept/Maildir/new/*
+truncate -cs 0 /var/mail/kept
 
 mv /usr/local/lib/mailscout /usr/local/lib/away
 send scout genuine
