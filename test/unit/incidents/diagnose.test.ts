@@ -109,6 +109,28 @@ const refusal = (response: string, age_s = 30, recipient: string | null = addres
   refusals: [{ action: 'deferred' as const, recipient, response, age_s }],
 })
 
+describe("a responder whose Node.js is killed, as by Debian 13's Postfix", () => {
+  const words =
+    'mailscout-responder: /usr/bin/node does not run the program, see pipe.log in /var/lib/mailscout-responder'
+  const deferred = (response: string): Given => ({
+    seen: { incoming: trace('deferred', 'command', response) },
+  })
+
+  test.each<Given>([
+    deferred(words),
+    deferred('temporary failure. Command output: Bad system call'),
+    deferred('Command died with signal 31: "/usr/local/bin/mailscout-responder"'),
+    { outcome: 'bounced', detail: { dsn_status: '4.3.0', dsn_words: words } },
+  ])('is to be installed again: %j', (given) => {
+    expect(showDiagnosis(causeOf(given))?.advice).toMatch(/Debian 13.*installation steps again/)
+  })
+
+  test("is not suspected when a mailbox's delivery agent is killed", () => {
+    const cause = causeOf({ ...deferred('Command died with signal 31: "lda"'), monitor: mailbox })
+    expect(showDiagnosis(cause)?.advice).not.toMatch(/responder/)
+  })
+})
+
 describe('with a reporter', () => {
   test.each<[Given, string]>([
     [
