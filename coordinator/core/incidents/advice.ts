@@ -17,6 +17,8 @@ export function adviceOf({ suspects, address, is_forward }: Diagnosis, facts: Ca
       : (finding?.source === 'mx' ? finding.answer : facts).code === 'unknown_address'
   if (is_forward && isUnknown)
     return 'Create the test address and its forward again. Check other addresses too.'
+  const { response } = finding?.source === 'reporter' ? finding : facts
+  if (step === 'responder' && nodeKilled.test(response ?? '')) return replaceResponder
   if (finding?.source === 'reporter') return reporterAdvice(finding, step)
   if (facts.preferred !== undefined)
     return `Start with the preferred MX, ${facts.preferred.host}. Then flush the queue on ${facts.host}.`
@@ -37,6 +39,16 @@ export function adviceOf({ suspects, address, is_forward }: Diagnosis, facts: Ca
 }
 
 const findRule = "Find the reason for this response in the server's log."
+
+/**
+ * What the mail server quotes from a released responder's wrapper, which has no code for it, or says itself
+ * of SIGSYS. The doctor runs outside the server's systemd unit, and would find nothing.
+ */
+const nodeKilled = /does not run the program|bad system call|died with (signal 31|status 159)\b/i
+
+const replaceResponder =
+  "The mail server cannot run the responder's Node.js; Debian 13's Postfix kills it. Follow the " +
+  'installation steps again, which add a version that needs no Node.js. Then flush the queue.'
 
 const restoreAddress =
   'Create the test address again, or install the responder again. Check other addresses too.'
