@@ -54,6 +54,8 @@ function read_delivery(message, daemon, text, at,   head, address, original, sta
   find_postfix_next(daemon, between(head, ", relay=", ", "), address, response)
   if (state == "sent" && (daemon == "discard" || (found_next == "filter" && tolower(response) ~ /discard/)))
     state = "discarded"
+  # The installer has a rule of its own, which takes tests out of the mail for a shared address.
+  if (address == "responder@mailscout.invalid") delete is_redirected[queue_id_of[message]]
   if (found_next != "filter" && (queue_id_of[message] in is_redirected)) {
     state = "redirected"; found_next = found_name = response = ""
   }

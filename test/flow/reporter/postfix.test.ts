@@ -135,6 +135,17 @@ test('a rule that redirects a message is named instead of the delivery', async (
   expect(storiesOf(await reporter.report())).toEqual(['1 incoming redirected | A1 | null | null | null'])
 })
 
+test("the installer's own redirect does not hide why the responder defers", async () => {
+  const reporter = withLog(
+    logged('cleanup', `A1: redirect: header Subject: x from eu[192.0.2.9]; ${envelope(scout)}: ${responder}`),
+    arrival('A1', 1),
+    attempt('pipe', 'A1', responder, 'mailscout', 'deferred (no Node)'),
+  )
+  expect(storiesOf(await reporter.report())).toEqual([
+    '1 incoming deferred | A1 | command | mailscout | no Node',
+  ])
+})
+
 test('a message that the responder ignores before it knows the test is found by its time', async () => {
   const reporter = withLog(
     arrival('A1', 1),
