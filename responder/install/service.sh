@@ -27,6 +27,8 @@ Description=Mailscout responder
 StartLimitIntervalSec=0
 
 [Service]
+# Otherwise chgrp may run before systemd sets the folder's owner, which locks the mail server out.
+Type=exec
 User=$alias_user
 ExecStart=$command sink --listen $socket
 ExecStartPost=+$(command -v chgrp) $1 ${socket%/*}
@@ -47,10 +49,12 @@ install_service() {
   undo_by systemctl daemon-reload
   is_service_new=no
   [ -f "$service_unit" ] || is_service_new=yes
+  before=$(changes)
   service_text "$1" | put "$service_unit" 644
   [ "$is_service_new" = no ] || undo_by systemctl disable --now "$service_name"
   [ "$dry_run" = no ] || return 0
   systemctl daemon-reload
+  [ "$(changes)" = "$before" ] || systemctl try-restart "$service_name"
   systemctl enable --quiet --now "$service_name"
   for _ in 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15; do
     [ ! -S "$socket" ] || return 0

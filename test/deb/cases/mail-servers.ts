@@ -23,7 +23,7 @@ export default () =>
   test('on Debian 13, tests are answered and reported', async (t) => {
     const machine = await Machine.start(t, 13, 'mail-servers')
     prepareMailServer(machine)
-    t.afterEach(() => machine.run('sh new/install.sh --uninstall'))
+    t.afterEach(() => machine.run('postsuper -d ALL || true; sh new/install.sh --uninstall'))
 
     const answers = async (options: string) => {
       const said = installResponder(machine, `--address ${address} ${options} ${withReporter}`)
@@ -37,6 +37,14 @@ export default () =>
 
     for (const [way, options] of Object.entries(ways))
       await t.test(`by Postfix through ${way}`, () => answers(options))
+
+    await t.test('by the service after each of its starts', async () => {
+      installResponder(machine, `--address ${address} --service`)
+      for (let start = 0; start < 15; start++) {
+        machine.run('systemctl restart mailscout-responder-sink')
+        await machine.until('runuser -u postfix -- test -w /run/mailscout-responder/lmtp')
+      }
+    })
 
     await t.test('by Postfix with the Debian package', async () => {
       machine.apt(`install ${packages.responder}`)
