@@ -135,6 +135,17 @@ test('a rule that redirects a message is named instead of the delivery', async (
   expect(storiesOf(await reporter.report())).toEqual(['1 incoming redirected | A1 | null | null | null'])
 })
 
+test("the installer's own redirect does not hide why the responder defers", async () => {
+  const reporter = withLog(
+    logged('cleanup', `A1: redirect: header Subject: x from eu[192.0.2.9]; ${envelope(scout)}: ${responder}`),
+    arrival('A1', 1),
+    attempt('pipe', 'A1', responder, 'mailscout', 'deferred (no Node)'),
+  )
+  expect(storiesOf(await reporter.report())).toEqual([
+    '1 incoming deferred | A1 | command | mailscout | no Node',
+  ])
+})
+
 test('a message that the responder ignores before it knows the test is found by its time', async () => {
   const reporter = withLog(
     arrival('A1', 1),
@@ -223,6 +234,21 @@ test('it reads the journal, and a log without years that was just rotated', asyn
   const problems = [{ part: 'transport', age_s: 400 }]
   expect(await rotated.report()).toMatchObject({ log: '/var/log/mail.log', problems })
   expect(await journal.report()).toMatchObject({ log: 'journal', problems })
+})
+
+test("it reads FreeBSD's df and its rotated log", async () => {
+  const reporter = withLog()
+  reporter.answer('df', [
+    'Filesystem 1024-blocks Used Avail Capacity iused ifree %iused Mounted on',
+    '/dev/ada0p2 9000 1000 8000 11% 30 70 30% /',
+  ])
+  reporter.write('var/log/mail.log.0.bz2', 'BZh')
+  const text = 'mx1 postfix/smtpd[7]: warning: connect to transport private/scan: Connection refused'
+  reporter.answer('bzip2', [`Dec 31 ${localTime(400).slice(11)} ${text}`])
+  expect(await reporter.report()).toMatchObject({
+    spool: { free_bytes: 8000 * 1024, free_inodes: 70 },
+    problems: [{ part: 'transport' }],
+  })
 })
 
 test('what cannot be read is null', async () => {
