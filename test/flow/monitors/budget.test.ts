@@ -70,6 +70,13 @@ test('the timing follows the budget through every edit, as previewed', async () 
   expect(other.body.errors).toMatchObject([{ field: 'daily_budget' }])
 })
 
+test('an interval that is given with the removal of the budget stays', async () => {
+  const { ask } = await api.customer('Acme')
+  const { id } = (await ask('POST', '/v1/monitors', { ...outgoing, daily_budget: 3 })).body
+  const daily = { daily_budget: null, period_s: 86_400, open_period_s: 86_400 }
+  expect((await ask('PATCH', `/v1/monitors/${id}`, daily)).body).toMatchObject(daily)
+})
+
 test('a configuration file has the budget, and not the timing that follows from it', async () => {
   const { body } = await api.operator('POST', '/v1/customers/onboard', {
     external_id: 'bolt',

@@ -62,6 +62,19 @@ test.each([
   [null, '550 5.0.0 No', 'refusal_unclear'],
   ['198.51.100.1', '550 5.0.0 No', 'refusal_unclear'],
   [smartHost, '550 5.1.1 User unknown', 'refusal_unclear'],
+  [mx, '550 5.4.316 Message expired, connection refused(Socket error code 10061)', 'forward_not_sent'],
+  [null, '550 5.4.312 Message expired, DNS query failed', 'forward_not_sent'],
+  [null, '400 4.4.7 Message delayed', 'forward_not_sent'],
+  ['127.0.0.1', '554 5.7.0 Reject, id=1 - spam', 'forward_not_sent'],
+  ['10.0.0.5', '554 5.7.1 Client host rejected: Access denied', 'forward_not_sent'],
+  [mx, '451 4.4.3 Temporary error in the SPF check', 'mailbox_refused'],
+  [mx, '554 5.4.6 Too many hops', 'mailbox_refused'],
+  [mx, '550 5.1.1 Unrouteable address', 'mailbox_refused'],
+  [null, '450 4.7.1 Greylisted: retry timeout exceeded', 'refusal_unclear'],
+  [mx, '554 5.7.1 Sender address [a@probe.example] blocked using dbl.spamhaus.org', 'refusal_unclear'],
+  [mx, '550 5.1.0 MailFrom domain is listed in Spamhaus', 'refusal_unclear'],
+  [mx, '550 5.7.1 Suspicious due to the very low reputation of the sending domain', 'refusal_unclear'],
+  [mx, '554 5.7.0 Blocked - see https://filter.example/lookup?ip=192.0.2.7', 'sender_refused'],
 ])('%s says %s: %s', (remote, response, expected) => expect(blame(bounce(remote, response))).toBe(expected))
 
 test('a bounce for somebody else is not about the forward', () =>
@@ -88,3 +101,53 @@ test("an error that quotes nobody is the reporting server's", () =>
   expect(
     blame(bounce(null, '550 5.3.0').replace('smtp;550 5.3.0', 'X-Postfix; mail transport unavailable')),
   ).toBe('forward_not_sent'))
+
+/** Exim's status says nothing, and it has a diagnostic code only if a server has responded. */
+const ofExim = (text: string, fields: string, recipient = to) => `From: Mailer-Daemon@acme.example
+Content-Type: multipart/report; report-type=delivery-status; boundary=b
+
+--b
+
+${text}
+
+--b
+Content-Type: message/delivery-status
+
+Reporting-MTA: dns; mail.acme.example
+
+Final-Recipient: rfc822;${recipient}
+${fields}
+
+--b
+Content-Type: message/rfc822
+
+${makeTestMail()}
+--b--
+`
+const failed = 'Action: failed\nStatus: 5.0.0'
+const refusedBy = (response: string) =>
+  `${failed}\nRemote-MTA: dns; ${mx}\nDiagnostic-Code: smtp; ${response}`
+const alias = 'scout@acme.example'
+const generated = `The following address(es) failed:\n\n  ${to}\n    (generated from ${alias})`
+
+test.each([
+  'retry timeout exceeded',
+  "all hosts for 'operator.example' have been failing for a long time (and retry time not reached)",
+  'Unrouteable address',
+  'Mailing to remote domains not supported',
+])('a server that reaches nobody has an outage: %s', (error) =>
+  expect(blame(ofExim(`${generated}\n    ${error}`, failed))).toBe('forward_not_sent'),
+)
+
+test('a delay notification that shows no refusal does not excuse the timeout', () =>
+  expect(
+    blame(ofExim(`It has not yet been delivered to:\n\n  ${to}`, 'Action: delayed\nStatus: 4.0.0')),
+  ).toBe('forward_not_sent'))
+
+test('the fields may name the alias, and only the text its target', () =>
+  expect(blame(ofExim(generated, refusedBy(listed), alias))).toBe('sender_refused'))
+
+test("another recipient's response is not taken for the mailbox's", () => {
+  const fields = `${refusedBy(listed)}\n\nFinal-Recipient: rfc822;${to}\n${failed}`
+  expect(blame(ofExim(generated, fields, 'ann@private.example'))).toBeUndefined()
+})
