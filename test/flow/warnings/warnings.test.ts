@@ -97,10 +97,10 @@ describe('the review', () => {
     await monitor.reviewWarnings('forced')
     await report(withCertificate(60))
     expect(await reviewsOf(monitor)).toEqual([])
-    const detail = withCertificate(22)
+    const detail = withCertificate(13)
     await see(detail)
     expect(await findings()).toEqual([])
-    expect(await reviewsOf(monitor)).toEqual([Number(detail.certificate?.valid_until) - 21 * dayMs])
+    expect(await reviewsOf(monitor)).toEqual([Number(detail.certificate?.valid_until) - 12 * dayMs])
   })
 
   test('by one coordinator blocks another, but not a new result, which is reviewed next', async () => {
