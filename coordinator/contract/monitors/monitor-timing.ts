@@ -28,15 +28,24 @@ export function completeTiming(request: Partial<Timing> & Pick<Timing, 'kind'>, 
   })
 }
 
-/** Keeps edited settings within their budget. Intervals set by the old one return to their defaults. */
-export function timingAfterEdit<T extends Timing>(before: Timing, edited: T, level: Level): T {
+/**
+ * Keeps edited settings within their budget. Intervals set by the old one return to their defaults, unless
+ * the request has `given` them.
+ */
+export function timingAfterEdit<T extends Timing>(
+  before: Timing,
+  edited: T,
+  level: Level,
+  given: Partial<Timing> = {},
+): T {
   if (before.daily_budget === null) return withinBudget(edited)
   const wasImposed = before.period_s === budgetPeriodS(before.daily_budget, before.vantages)
   const usualS = completeTiming({ kind: edited.kind }, level).period_s
   const period_s =
-    wasImposed && edited.period_s === before.period_s ? Math.min(usualS, before.period_s) : edited.period_s
+    given.period_s ??
+    (wasImposed && edited.period_s === before.period_s ? Math.min(usualS, before.period_s) : edited.period_s)
   const open_period_s =
-    edited.open_period_s === before.open_period_s
+    given.open_period_s === undefined && edited.open_period_s === before.open_period_s
       ? Math.min(openPeriodDefaultS, period_s)
       : edited.open_period_s
   return withinBudget({ ...edited, period_s, open_period_s })

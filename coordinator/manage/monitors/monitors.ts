@@ -106,7 +106,7 @@ async function saveChange(
   const taken = takeTarget(before.kind, given, () => uuidv7(tx.runtime), before.target)
   const identifiers = await takeMonitorIdentifiers(sql, actor, before, asked)
   const edited = { ...before, ...change, ...identifiers, target: taken.target }
-  const after = timingAfterEdit(before, edited, await levelOf(sql, customer_id))
+  const after = timingAfterEdit(before, edited, await levelOf(sql, customer_id), asked)
   await checkMonitor(tx, customer_id, after, taken.errors)
   await storePassword(tx, customer_id, taken)
   const reassign = needsReassignment(before, after)
