@@ -9,6 +9,7 @@ import type { ResultDetail } from '../../common/wire/results.ts'
 import { isQuotaBounce } from '../relay/quota-bounces.ts'
 import { topicOf } from '../runner/refusal.ts'
 import type { MailboxServers } from './mailbox-servers.ts'
+import { hasNoRoute } from './no-route.ts'
 import { type Refuser, refuserOf } from './refuser.ts'
 
 type Blame = 'forward_not_sent' | ForwardRefusal
@@ -19,9 +20,6 @@ const noRelaying = anyOf(
   '\\bauth(entication)? (is )?(required|failed)\\b|\\bmust authenticate\\b|\\bnot authenticated\\b',
   '\\baddress is not verified\\b|\\bverified sender identity\\b|\\bSendAsDenied|\\bnot owned by user\\b',
 )
-
-/** RFC 3463: no connection, or no route. If the mailbox is down, its control message is lost too. */
-const noRoute = /^[45]\.4\.[346]$|^4\.4\.1$/
 
 /** RFC 3463: disabled or full. Only the mailbox's own server knows that. */
 const mailboxState = /^[45]\.2\.[12]$/
@@ -36,7 +34,9 @@ export function blameFor(
   mailbox: MailboxServers,
 ): Blame | undefined {
   const text = reportText(raw)
-  const named = addressesIn(`${detail.dsn_words ?? ''} ${recipient ?? text}`)
+  // Exim's fields name the alias, and only its text the address behind it.
+  const isAboutSeveral = new Set(text.match(/^final-recipient:.*/gim)).size > 1
+  const named = addressesIn(`${detail.dsn_words ?? ''} ${recipient ?? ''} ${isAboutSeveral ? '' : text}`)
   if (!named.some((address) => mailboxOf(address) === mailboxOf(mailbox.address))) return undefined
   return blameOn(refuserOf(detail, text, mailbox), detail)
 }
@@ -50,7 +50,7 @@ function reportText(raw: Uint8Array | string): string {
 
 function blameOn(refuser: Refuser, detail: ResultDetail): Blame {
   const { dsn_words = '', dsn_status = '' } = detail
-  if (isBlockedForward(dsn_words, dsn_status) || noRoute.test(dsn_status)) return 'forward_not_sent'
+  if (isBlockedForward(dsn_words, dsn_status) || hasNoRoute(detail, refuser)) return 'forward_not_sent'
   const topic = topicOf(dsn_status, dsn_words)
   const isOfSmartHost = isQuotaBounce(detail) || (topic !== 'authentication' && noRelaying.test(dsn_words))
   if (refuser !== 'mailbox' && isOfSmartHost) return 'forward_not_sent'

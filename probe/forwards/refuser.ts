@@ -1,6 +1,7 @@
 /** Which server has refused a forward, as far as its bounce shows. Pure. */
 import { isIP } from 'node:net'
 import { domainOf } from '../../common/mail/headers.ts'
+import { scopeOf } from '../../common/smtp/address-policy.ts'
 import type { ResultDetail } from '../../common/wire/results.ts'
 import type { MailboxServers } from './mailbox-servers.ts'
 
@@ -14,6 +15,8 @@ const namedInText = [
   /\b(\d+\.\d+\.\d+\.\d+) (?:does not like recipient|failed after I sent|but sender was rejected)/,
 ]
 
+export const quotesResponse = (diagnostic: string): boolean => /\b[45]\d\d([ :-]|$)/.test(diagnostic)
+
 /** `text`: the bounce's own words and fields, without the message that it returns. */
 export function refuserOf(
   { dsn_host, dsn_words = '' }: ResultDetail,
@@ -23,7 +26,7 @@ export function refuserOf(
   const remote = dsn_host ?? namedInText.flatMap((pattern) => pattern.exec(text)?.[1] ?? [])[0]
   const reporter = placeOf(/^reporting-mta:[^;\n]*;(.*)/im.exec(text)?.[1], mailbox)
   // Many servers quote a response without saying whose it is.
-  const isOwnError = /^diagnostic-code: *x-/im.test(text) && !/\b[45]\d\d[ -]/.test(dsn_words)
+  const isOwnError = /^diagnostic-code: *x-/im.test(text) && !quotesResponse(dsn_words)
   const refuser = remote === undefined && isOwnError ? reporter : placeOf(remote, mailbox)
   if (refuser === 'mailbox') return refuser
   // Once the mailbox's MX has taken the message, the servers behind it are the mailbox's too.
@@ -34,8 +37,8 @@ function placeOf(field: string | undefined, { address, host, exchangers }: Mailb
   const name = /[\w.:-]*\w/.exec(field ?? '')?.[0].toLowerCase()
   if (name === undefined || exchangers.length === 0) return 'unknown'
   if (exchangers.includes(name)) return 'mailbox'
-  // Large providers give each client other addresses.
-  if (isIP(name) !== 0) return 'unknown'
+  // Large providers give each client other addresses. A private one is in the reporting server's network.
+  if (isIP(name) !== 0) return scopeOf(name) === 'internet' ? 'unknown' : 'other'
   const names = [domainOf(address), host.toLowerCase(), ...exchangers]
   return names.some((one) => registeredPart(one) === registeredPart(name)) ? 'provider' : 'other'
 }

@@ -98,11 +98,20 @@ const rules: readonly Rule[] = [
     status: /^(5\.2\.121|[45]\.1\.[78])$/,
   },
   {
+    kind: "the reputation of the sender's domain, which says nothing about the client",
+    isAboutUs: true,
+    topic: 'sender',
+    pattern: [
+      /\bsender address \S+ blocked using\b|\breputation of the sending domain\b/i,
+      /\b(sender|sending|(mail)?from) domain (\S+ )?is (black|block)?listed\b/i,
+    ],
+  },
+  {
     kind: 'a block list',
     isAboutUs: true,
     topic: 'client',
     pattern: [
-      /\b(\w*dns[bw]l\w*|rbl|xbl|sbl|pbl|dul|u?ri?bl)\b|\bblocked using\b/i,
+      /\b(\w*dns[bw]l\w*|rbl|xbl|sbl|pbl|dul|u?ri?bl)\b|\bblocked using\b|\bblocked\b.{0,20} ip=/i,
       /\b(black|block|deny|policy block)[ -]?list(s|ed|ing)?\b/i,
       /\b(is|was|are|found|been) (listed|banned)\b|(?<!\bnot )\blisted (at|by|in|on)\b/i,
       /\b(spamhaus|spamcop|sorbs|barracuda(central|networks)|uceprotect|abuseat)\b/i,
