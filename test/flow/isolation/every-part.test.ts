@@ -135,8 +135,9 @@ test.each(parts)(
       await story.admin`update findings set since = since - interval '5 minutes' where pending_seen_at is not null`
     }
 
-    await reportRareRecords(story, brokenId)
     await story.pass(1)
+    // Attempts are taken only from probes that the monitor has been assigned to.
+    await reportRareRecords(story, brokenId)
     story.serverOf('mail.example').isUp = false
     await story.pass(3)
     await alerts.saved()
