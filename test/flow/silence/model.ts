@@ -187,7 +187,12 @@ export class Model {
     const covers = ({ text }: Delivered) =>
       text.includes('BLIND') ||
       (/No alert after|WARNING.*No test has passed/.test(text) && mayCover.test(text))
-    const passMinute = this.#story.passes.get(monitor.id)?.minute ?? 0
+    const { minute: passMinute = 0, host } = this.#story.passes.get(monitor.id) ?? {}
+    // The previous target may pass once more after a further edit, which does not clear the warning.
+    const lastOfEdit = this.#story.delivered.findLast(
+      ({ text }) => /WARNING|CLEARED/.test(text) && mayCover.test(text),
+    )
+    if (host !== hostOf(monitor) && lastOfEdit !== undefined && covers(lastOfEdit)) return true
     return (
       this.#story.delivered.some((sms) => sms.minute >= passMinute && covers(sms)) ||
       this.#lastWords(monitor).some(
