@@ -1,5 +1,5 @@
 /** The forward mailbox on a real Dovecot: its settings, its addresses, its login and Google's confirmations. */
-import { readdirSync } from 'node:fs'
+import { readdirSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { dayMs } from '../../../common/durations.ts'
@@ -30,6 +30,7 @@ import {
   withTokensAndJunk,
 } from '../../support/servers/dovecot.ts'
 import { googleConfirmation } from '../../support/servers/forwarding-rule.ts'
+import { mailProvider } from '../../support/servers/mail-provider.ts'
 import { maildirOf } from '../../support/servers/maildir.ts'
 import { type TokenEndpoint, tokenEndpoint } from '../../support/servers/token-endpoint.ts'
 
@@ -227,6 +228,42 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('the 
     ])
     expect((await other.ask('GET', of(theirs.id))).body.confirmations).toEqual([])
     expect((await other.ask('GET', of(id))).status).toBe(404)
+  })
+
+  test('confirmations are read in the spam folders and in the folder of the tag', async () => {
+    const { api, acme, id, monitor } = await start()
+    await api.operator('PUT', path, mailboxOf('filed'))
+    const to: string = (await monitor()).forward_address
+    const link = 'https://mail-settings.google.com/mail/vf-filed'
+    const message = await signedByGoogle(googleConfirmation({ mailbox: 'scout@acme.example', to }, link))
+    for (const name of ['Quarantine', 'Spam', `INBOX.${to.split(/[+@]/)[1]}`, 'Private'])
+      maildirOf(dovecot, `filed/.${name}`).deliver(message)
+    const { body } = await acme.ask('GET', `/v1/monitors/${id}/forward/confirmations`)
+    expect(body.confirmations).toHaveLength(3)
+  })
+
+  test('saving it tries a plus address, and says what to change', async () => {
+    const { api, context } = await start()
+    const save = async (more = {}) => await api.operator('PUT', path, { ...mailboxOf('tagged'), ...more })
+    const strictly = { require_plus_address: true }
+    expect((await save(strictly)).body.plus_address).toMatchObject({ outcome: 'not_sent' })
+
+    const sender = await mailProvider(certificate ?? expect.unreachable())
+    onTestFinished(sender.close)
+    const { address, password, smtp } = sender.account('probe@provider.example')
+    const server = { host: 'localhost', port: smtp.port, tls: 'starttls' } as const
+    const account = { address, user: address, password, smtp: server, imap: server, ca: certificate?.cert ?? '' }
+    await api.database.system.begin((sql) => saveMailAccount({ ...context, sql }, systemActor, account))
+    await context.settings.load(api.database.system)
+    expect(await save()).toMatchObject({ status: 200, body: { plus_address: { outcome: 'rejected' } } })
+    expect((await save(strictly)).body.detail).toMatch(/No such mailbox.*Turn on plus addressing/)
+
+    const tag = '0'.repeat(15)
+    const filed = maildirOf(dovecot, `tagged/.INBOX.${tag}`)
+    symlinkSync(filed.path, join(sender.dovecot.mailDirectory, `forwards+${tag}@operator.example`))
+    expect((await save(strictly)).body.plus_address).toMatchObject({ outcome: 'arrived' })
+    expect((await api.operator('POST', `${path}/test`)).body.detail).toContain(`INBOX.${tag}`)
+    expect(['new', 'cur'].flatMap((name) => readdirSync(join(filed.path, name)))).toEqual([])
   })
 
   test.each(['password', 'oauth'])(

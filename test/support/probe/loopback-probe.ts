@@ -1,4 +1,4 @@
-/** A restartable probe with its own inbox on loopback, running at twenty times real speed. */
+/** A restartable probe with its own inbox on loopback, by default at twenty times real speed. */
 import { onTestFinished } from 'vitest'
 import { silentLogger } from '../../../common/log.ts'
 import { createSmtpInbox, type SmtpInbox } from '../../../probe/inbox/smtp.ts'
@@ -13,8 +13,8 @@ import { enrolledIdentity, noPassword, returnAddress, temporaryDirectory } from 
 const installation = new Installation()
 
 /** The probe is not started yet, so that mail systems can be added first. It is cleaned up with the test. */
-export function loopbackProbe() {
-  const runtime = fastRuntime(20)
+export function loopbackProbe(speed = 20) {
+  const runtime = fastRuntime(speed)
   const directory = temporaryDirectory()
   const identity = enrolledIdentity(installation, directory.path, runtime.wallMs())
   const store = openStore(':memory:')

@@ -105,7 +105,7 @@ export async function imapDialectServer({
   return {
     port: (server.address() as AddressInfo).port,
     heard,
-    deliver: (text: string) => void messages.push({ uid: uidNext++, text, folder: 'INBOX' }),
+    deliver: (text: string, folder = 'INBOX') => void messages.push({ uid: uidNext++, text, folder }),
     /** The folder of each message that still exists. */
     folders: () => messages.map(({ folder }) => folder),
   }

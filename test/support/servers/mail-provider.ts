@@ -31,7 +31,8 @@ export async function mailProvider(
     async onData(stream, { envelope }, done) {
       const maildir = join(dovecot.mailDirectory, envelope.rcptTo[0]?.address ?? '')
       const message = await buffer(stream)
-      if (!existsSync(join(maildir, 'new'))) return done(new Error('No such mailbox'))
+      if (!existsSync(join(maildir, 'new'))) 
+        return done(Object.assign(new Error('No such mailbox'), { responseCode: 550 }))
       const name = randomUUID()
       const { uid, gid } = statSync(maildir)
       writeFileSync(join(maildir, 'tmp', name), message)
