@@ -79,3 +79,12 @@ export function imapMessage(error: unknown): string {
     text === '' ? errorMessage(error) : `${errorMessage(error)}: ${withLoginAdvice(text)}`,
   ).slice(0, 300)
 }
+
+/** IMAP4rev2 includes these extensions, so its servers need not list them (RFC 9051, appendix E). */
+export function supports(
+  { capabilities, enabled }: Pick<ImapFlow, 'capabilities' | 'enabled'>,
+  extension: 'IDLE' | 'UIDPLUS',
+): boolean {
+  const isRev2 = enabled.has('IMAP4REV2') || (capabilities.has('IMAP4rev2') && !capabilities.has('IMAP4rev1'))
+  return isRev2 || capabilities.has(extension)
+}

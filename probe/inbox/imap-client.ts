@@ -1,4 +1,4 @@
-/** The IMAP client for the return mailbox: its size limit, reconnect back-off and capabilities. */
+/** The IMAP client for the return mailbox: its size limit and reconnect back-off. */
 import type { ImapFlow } from 'imapflow'
 import { createImapClient, type ImapAccount } from '../../common/imapflow/client.ts'
 import { type Runtime, randomFraction } from '../../common/runtime.ts'
@@ -18,13 +18,4 @@ export function backoffMs(failures: number, error: unknown, runtime: Pick<Runtim
     ? backoffAfterRefusalMs
     : Math.min(backoffMsMax, 1000 * 2 ** Math.min(failures - 1, 16))
   return wholeMs * (0.5 + randomFraction(runtime) / 2)
-}
-
-/** IMAP4rev2 includes these extensions, so its servers need not list them (RFC 9051, appendix E). */
-export function supports(
-  { capabilities, enabled }: Pick<ImapFlow, 'capabilities' | 'enabled'>,
-  extension: 'IDLE' | 'UIDPLUS',
-): boolean {
-  const isRev2 = enabled.has('IMAP4REV2') || (capabilities.has('IMAP4rev2') && !capabilities.has('IMAP4rev1'))
-  return isRev2 || capabilities.has(extension)
 }

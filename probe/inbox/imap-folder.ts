@@ -7,7 +7,7 @@ import { errorMessage, MailscoutError } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import { type Instant, instantNow, type Runtime } from '../../common/runtime.ts'
 import { ImapCursor } from './imap-cursor.ts'
-import { deleteMessages } from './imap-delete.ts'
+import { deleteMessages } from '../../common/imapflow/delete.ts'
 import { type OnSharedMail, rawBytesMax } from './inbox.ts'
 
 /** Late messages are tracked for a day, and SINCE compares only whole days in the server's time zone. */

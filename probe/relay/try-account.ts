@@ -11,7 +11,7 @@ import type { ReasonCode } from '../../common/reason-codes.ts'
 import { type Runtime, sleep, uuidv7 } from '../../common/runtime.ts'
 import type { ProbeConfig } from '../config.ts'
 import { createClient } from '../inbox/imap-client.ts'
-import { deleteMessages } from '../inbox/imap-delete.ts'
+import { deleteMessages } from '../../common/imapflow/delete.ts'
 import { submitToRelay } from './submit.ts'
 
 export type AccountStep = {

@@ -1,6 +1,6 @@
-/** Permanently deletes messages from the return mailbox, as common/imap/remove.ts does for our own client. */
+/** Permanently deletes messages, as common/imap/remove.ts does for our own client. */
 import type { ImapFlow } from 'imapflow'
-import { supports } from './imap-client.ts'
+import { supports } from './client.ts'
 
 /** Caches Gmail's trash folder per connection, because listing all folders for each message would be slow. */
 const trashes = new WeakMap<ImapFlow, string | undefined>()
