@@ -14,3 +14,6 @@ export const addressesIn = (text = ''): string[] =>
     .split(/[\s<>()[\]:;,"]+/)
     .filter((word) => /^[^@]+@[^@]+$/.test(word))
     .map((word) => word.replace(/^'|['.]+$/g, ''))
+
+/** In lower case. */
+export const tagOf = (address = ''): string | undefined => /\+([^@]+)@/.exec(address)?.[1]?.toLowerCase()

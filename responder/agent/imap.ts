@@ -65,10 +65,10 @@ export class ImapMailbox implements Mailbox {
     try {
       this.#session ??= await this.#logIn()
       // Some servers create a folder only when its first message arrives.
-      const { junk, sent } = foldersIn(await this.#ask('LIST "" "*"'))
+      const folders = foldersIn(await this.#ask('LIST "" "*"'), this.#account.address)
       const mails = await this.#search('inbox', 'INBOX')
-      if (junk !== undefined) mails.push(...(await this.#search('junk', junk).catch(unlessRefused)))
-      if (sent !== undefined) mails.push(...(await this.#search('sent', sent).catch(unlessRefused)))
+      for (const { name, place } of folders)
+        mails.push(...(await this.#search(place, name).catch(unlessRefused)))
       return mails
     } catch (error) {
       this.close()

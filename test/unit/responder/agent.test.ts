@@ -89,12 +89,14 @@ const data = (...lines: string[]) =>
     ?.data ?? []
 
 test.each([
-  [['LIST () "/" Spam', 'LIST (\\HasNoChildren \\Junk) "/" "[Gmail]/Spam"'], '[Gmail]/Spam'],
+  [['LIST () "/" Spam', 'LIST (\\HasNoChildren \\Junk) "/" "[Gmail]/Spam"'], '[Gmail]/Spam,Spam'],
+  [['LIST () "/" INBOX.Tests', 'LIST () "/" "Junk Drawer"'], 'INBOX.Tests'],
+  [['LIST () "/" "Courrier ind&AOk-sirable"'], 'Courrier ind&AOk-sirable'],
   [['LIST (\\Marked) "/" "Junk E-Mail"'], 'Junk E-Mail'],
   [['LIST () "." INBOX.spam'], 'INBOX.spam'],
   [['LIST (\\Junk) NIL {8}\r\n"M&APw-"'], '"M&APw-"'],
-  [['LIST (\\Noselect) "/" Junk', 'LIST () "/" Projects/Junk'], undefined],
-])('among %j the spam folder is %s', (lines, junk) => expect(foldersIn(data(...lines)).junk).toBe(junk))
+  [['LIST (\\Noselect) "/" Junk', 'LIST () "/" Projects/Junk'], ''],
+])('among %j it also reads %s', (lines, names) => expect(foldersIn(data(...lines), 'scout+tests@acme.example').map(({ name }) => name).join()).toBe(names))
 
 test.each([
   ['SEARCH', []],
