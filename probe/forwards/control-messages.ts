@@ -6,6 +6,8 @@
 import { minuteMs, secondMs } from '../../common/durations.ts'
 import type { Runtime } from '../../common/runtime.ts'
 
+export const controlTag = 'control'
+
 /** The same for all monitors, so that one with a short timeout cannot make the mailbox look broken. */
 export const controlTimeoutMs = minuteMs
 /** Each counts against the limits of the mailbox and of the probe's relay. */

@@ -11,7 +11,7 @@ import type { Inbox } from '../inbox/inbox.ts'
 import type { AssignmentSet } from '../link/assignments.ts'
 import type { RoundTrip } from '../runner/round-trip-state.ts'
 import type { SelfCheckOrder } from '../runner/test-order.ts'
-import { ControlMessages, controlTimeoutMs } from './control-messages.ts'
+import { ControlMessages, controlTag, controlTimeoutMs } from './control-messages.ts'
 
 type Options = {
   runtime: Runtime
@@ -116,7 +116,7 @@ export class Forwards {
   #sendControl({ address }: ForwardMailbox, controls: ControlMessages): string {
     const { runtime, begin, logger } = this.#options
     const id = uuidv7(runtime)
-    const reference = { address: addressWithTag(address, 'control') }
+    const reference = { address: addressWithTag(address, controlTag) }
     try {
       begin({ kind: 'control', id, reference, timeoutMs: controlTimeoutMs, isToForwardMailbox: true })
     } catch (error) {

@@ -10,6 +10,7 @@ import type { ForwardMailbox } from '../../common/wire/assignment.ts'
 import { createImapInbox } from '../inbox/imap.ts'
 import type { Inbox, OnMail } from '../inbox/inbox.ts'
 import { claimOf } from './claim.ts'
+import { controlTag } from './control-messages.ts'
 
 export type MailboxAccess = {
   runtime: Runtime
@@ -28,6 +29,8 @@ export type MailboxAccess = {
 const secretWaitMs = 2 * secondMs
 /** A server ends the session when its access token expires. The token is renewed in the background. */
 const sessionMs = 15 * minuteMs
+/** Probes do not learn the customers' tags (`forward_tag`), so they go by their form. */
+const customerTag = /^[0-9a-f]{15}$/
 
 export function openForwardMailbox(mailbox: ForwardMailbox, access: MailboxAccess): Inbox {
   const { host, port, tls, ca, folder, user, secret, uses_oauth } = mailbox
@@ -54,6 +57,7 @@ export function openForwardMailbox(mailbox: ForwardMailbox, access: MailboxAcces
       ...(!uses_oauth && { password: await passwordOf(secret, secretWaitMs) }),
     }),
     isShared: true,
+    isTag: (name) => name === controlTag || customerTag.test(name),
     onMail: async (mail) => {
       const claim = claimOf(mail, access.trusted)
       if (claim === 'own') return await access.onMail(mail)

@@ -1,3 +1,4 @@
+import { isTagOf } from '../../common/imap/filing.ts'
 import type { Logger } from '../../common/log.ts'
 import { domainOf } from '../../common/mail/headers.ts'
 import type { Runtime } from '../../common/runtime.ts'
@@ -21,7 +22,8 @@ export function createInbox({ config, runtime, logger }: Options, store: Store, 
     const certificate = tls === undefined ? selfSigned(domainOf(returnAddress), runtime) : certificateIn(tls)
     return createSmtpInbox({ host, port, returnAddress, tls: certificate, ...parts })
   }
-  const { kind: _, oauth, ...account } = inbox
+  const { kind: _, oauth, ...settings } = inbox
+  const account = { ...settings, isTag: isTagOf(returnAddress) }
   if (oauth === undefined) return createImapInbox({ ...account, ...parts })
   return createImapInbox({
     ...account,

@@ -1,6 +1,6 @@
 /**
  * Reads replies from a mailbox at a mail provider. IDLE announces new mail, and polling finds what IDLE
- * missed or what was filed as spam.
+ * missed or what a filter has put elsewhere.
  */
 
 import type { ExistsEvent, ImapFlow } from 'imapflow'
@@ -12,12 +12,13 @@ import { type Instant, instantNow, type Runtime, sleep } from '../../common/runt
 import type { InboxSource } from '../../common/wire/results.ts'
 import { backoffMs, createClient } from './imap-client.ts'
 import { folderCounters, ImapFolder } from './imap-folder.ts'
-import { JunkFolder, type JunkFolderOptions } from './imap-junk.ts'
+import { FilterFolders, type FilterFoldersOptions } from './imap-filter-folders.ts'
+import { Searches } from './searches.ts'
 import { type Inbox, type InboxState, inboxStateAfter, type OnSharedMail } from './inbox.ts'
 import { isRefusal } from './oauth.ts'
 
 export type ImapInboxOptions = ImapAccount &
-  Pick<JunkFolderOptions, 'mailbox' | 'junk'> & {
+  Pick<FilterFoldersOptions, 'mailbox' | 'junk' | 'isTag'> & {
     /** Log in with these instead of the password. */
     accessTokens?: AccessTokens
     /** Completes the account before each connection. */
@@ -37,7 +38,7 @@ export type ImapInboxOptions = ImapAccount &
  */
 const reopenMsDefault = 5 * 60_000
 const pollMsDefault = 30_000
-/** Shorter, because without IDLE only polling finds new mail. */
+/** Shorter, because without IDLE, or in a tag's folder, only polling finds new mail. */
 const pollMsWithoutIdle = 10_000
 /** The timeouts for connecting and for each fetch round, after which the connection counts as dead. */
 const connectMsMax = 60_000
@@ -51,7 +52,8 @@ export function createImapInbox(options: ImapInboxOptions): Inbox {
 class ImapInbox implements Inbox {
   readonly #options: ImapInboxOptions
   readonly #folder: ImapFolder
-  readonly #junk: JunkFolder
+  readonly #filed: FilterFolders
+  readonly #searches = new Searches()
   readonly #stopping = new AbortController()
   readonly #counters = {
     ...folderCounters,
@@ -65,13 +67,18 @@ class ImapInbox implements Inbox {
   #announced: Instant | undefined
   /** The current round was started by the poll timer, not by IDLE. */
   #polling = false
+  #isOffline = false
+  /** When all filter folders are checked next. Monotonic. */
+  #pollFiledMs = 0
   #wake: (() => void) | undefined
+  /** Set while waiting. Call when the wait may have to end sooner. */
+  #rearm: (() => void) | undefined
   #running: Promise<void> | undefined
 
   constructor(options: ImapInboxOptions) {
     this.#options = options
     this.#folder = this.#folderAt(options.mailbox, false)
-    this.#junk = new JunkFolder({ ...options, folderAt: (name) => this.#folderAt(name, true) })
+    this.#filed = new FilterFolders({ ...options, folderAt: ({ name, isSpam }) => this.#folderAt(name, isSpam) })
     this.#state = { ok: false, source: null, detail: 'not started', sinceWallMs: options.runtime.wallMs() }
   }
 
@@ -88,11 +95,19 @@ class ImapInbox implements Inbox {
       client.close()
     }
     await this.#running
+    this.#searches.abandon()
     this.#setState(null, 'stopped')
   }
 
   state(): InboxState {
     return this.#state
+  }
+
+  search(): Promise<boolean> {
+    if (this.#isOffline || this.#stopping.signal.aborted) return Promise.resolve(false)
+    const answer = this.#searches.request()
+    this.#rearm?.()
+    return answer
   }
 
   counters(): Readonly<Record<string, number>> {
@@ -110,6 +125,8 @@ class ImapInbox implements Inbox {
       if (error === 'renewed') continue
       const detail = imapMessage(error ?? new Error('the server closed the connection'))
       this.#setState(null, detail)
+      this.#isOffline = true
+      this.#searches.abandon()
       failures = this.#counters.connects > okBefore ? 1 : failures + 1
       if (this.#counters.connects === okBefore) this.#counters.connects_failed += 1
       const pauseMs = backoffMs(failures, error, runtime)
@@ -137,7 +154,7 @@ class ImapInbox implements Inbox {
     })
     client.on('close', () => this.#wake?.())
     client.on('exists', (event: ExistsEvent) => {
-      const isNew = event.count > event.prevCount && event.path !== this.#junk.name
+      const isNew = event.count > event.prevCount && !this.#filed.has(event.path)
       if (isNew) this.#announce(event.count - event.prevCount)
     })
     try {
@@ -151,7 +168,8 @@ class ImapInbox implements Inbox {
       })
       if (!client.secureConnection)
         logger.warn({ host }, 'the return mailbox is read without TLS: its login is sent in plain text')
-      await this.#within(roundMsMax, client, this.#junk.find(client))
+      await this.#within(roundMsMax, client, this.#filed.find(client))
+      this.#isOffline = false
       if ((await this.#listen(client, token)) === 'renewed') return 'renewed'
     } finally {
       if (client.usable) await this.#within(logoutMs, client, client.logout()).catch(() => {})
@@ -163,35 +181,76 @@ class ImapInbox implements Inbox {
 
   /** Reads now, and again whenever mail is announced or the poll is due, until the connection ends. */
   async #listen(client: ImapFlow, token: AccessToken | undefined): Promise<'renewed' | undefined> {
-    const { host, mailbox, runtime, pollMs = pollMsDefault, reopenMs = reopenMsDefault } = this.#options
+    const { mailbox, runtime, reopenMs = reopenMsDefault } = this.#options
+    const ask = <T>(work: Promise<T>) => this.#within(roundMsMax, client, work)
     const canIdle = supports(client, 'IDLE')
-    let openedAtMs = runtime.monotonicMs()
-    let junkVisited = false
+    let sweptAtMs = runtime.monotonicMs()
+    let hasWaited = false
     this.#requestSweep()
     for (let round = 0; client.usable && !this.#stopping.signal.aborted; round += 1) {
       if (token !== undefined && (await this.#hasRenewed(token))) return 'renewed'
-      if (runtime.monotonicMs() - openedAtMs >= reopenMs) {
-        await this.#within(roundMsMax, client, client.mailboxOpen(mailbox))
-        await this.#within(roundMsMax, client, this.#junk.find(client))
-        openedAtMs = runtime.monotonicMs()
+      const nowMs = runtime.monotonicMs()
+      const beginsSearch = nowMs >= this.#searches.dueMs
+      const isStale = nowMs - sweptAtMs >= reopenMs
+      if (beginsSearch) this.#searches.begin(nowMs)
+      if (beginsSearch || isStale) {
+        await ask(client.mailboxOpen(mailbox))
+        await ask(this.#filed.find(client))
+      }
+      if (isStale) {
+        sweptAtMs = nowMs
         this.#requestSweep()
       }
-      this.#polling = round > 0 && canIdle && !junkVisited && this.#announced === undefined
       const announced = this.#announced
       this.#announced = undefined
-      const complete = await this.#within(roundMsMax, client, this.#folder.collect(client, announced))
+      this.#polling = hasWaited && canIdle && !beginsSearch && announced === undefined
+      const complete = await ask(this.#folder.collect(client, { announced, isExact: this.#searches.isRunning }))
       this.#polling = false
       if (round === 0) this.#counters.connects += 1
-      const detail = `reading ${mailbox} at ${host}${canIdle ? '' : ' (polling: no IDLE)'}`
-      this.#setState({ kind: 'mailbox', host }, detail)
-      if (!complete) continue
-      junkVisited = !junkVisited && (await this.#within(roundMsMax, client, this.#junk.visit(client)))
-      if (junkVisited) continue
+      if (beginsSearch || (nowMs >= this.#pollFiledMs && !this.#searches.isRunning)) await ask(this.#pollFiled(client))
+      else if (hasWaited) this.#filed.queueFirst()
+      const hasLeft = await ask(this.#filed.visit(client))
+      this.#reviewSearch()
+      this.#noteReading(canIdle)
+      hasWaited = complete && !hasLeft && !this.#filed.isDue
+      if (!hasWaited) continue
       // The next command ends IDLE automatically. If IDLE fails, the connection closes or polling takes over.
       if (canIdle && this.#announced === undefined) void client.idle().catch(() => {})
-      await this.#untilWoken(client, canIdle ? pollMs : Math.min(pollMs, pollMsWithoutIdle))
+      await this.#untilWoken(client, this.#pollMs(canIdle))
     }
     return undefined
+  }
+
+  #pollMs(canIdle: boolean): number {
+    const { pollMs = pollMsDefault } = this.#options
+    return canIdle && !this.#filed.hasTags ? pollMs : Math.min(pollMs, pollMsWithoutIdle)
+  }
+
+  async #pollFiled(client: ImapFlow): Promise<void> {
+    await this.#filed.queueAll(client)
+    this.#pollFiledMs = this.#options.runtime.monotonicMs() + this.#pollMs(supports(client, 'IDLE'))
+  }
+
+  #reviewSearch(): void {
+    if (!this.#searches.isRunning) return
+    const { runtime, mailbox } = this.#options
+    const nowMs = runtime.monotonicMs()
+    const [first, ...others] = [...(this.#folder.isBehind ? [mailbox] : []), ...this.#filed.unread]
+    if (first === undefined) {
+      const ofMain = this.#folder.mayHideTest ? `a message in ${mailbox} cannot be read` : undefined
+      this.#searches.end(nowMs, ofMain ?? this.#filed.problem())
+    } else if (this.#searches.isOverdue(nowMs)) {
+      const more = others.length > 0 ? ` and ${others.length} more folders` : ''
+      this.#searches.end(nowMs, `there is too much to read in ${first}${more}`)
+    }
+  }
+
+  #noteReading(canIdle: boolean): void {
+    const { host, mailbox } = this.#options
+    const problem = this.#searches.lastingProblem
+    const detail = `reading ${mailbox} at ${host}${canIdle ? '' : ' (polling: no IDLE)'}`
+    if (problem === undefined) this.#setState({ kind: 'mailbox', host }, detail)
+    else this.#setState(null, `searches stay unfinished, because ${problem}`)
   }
 
   /** Servers end a session when its token expires, so a new one is fetched while the old one still works. */
@@ -213,12 +272,14 @@ class ImapInbox implements Inbox {
   #requestSweep(): void {
     if (!this.#options.isShared) return
     this.#folder.requestSweep()
-    this.#junk.requestSweep()
+    this.#filed.requestSweep()
   }
 
   #folderAt(name: string, isJunk: boolean): ImapFolder {
-    const { onMail, runtime, logger } = this.#options
-    return new ImapFolder({ name, isJunk, onMail, runtime, logger, counters: this.#counters })
+    const { onMail, runtime, logger, isShared } = this.#options
+    const folder = new ImapFolder({ name, isJunk, onMail, runtime, logger, counters: this.#counters })
+    if (isShared) folder.requestSweep()
+    return folder
   }
 
   #announce(count: number): void {
@@ -227,14 +288,23 @@ class ImapInbox implements Inbox {
     this.#wake?.()
   }
 
-  /** Resolves when mail is announced, the connection ends, we are stopped, or `ms` are over. */
+  /** Resolves when mail is announced, the connection ends, we are stopped, a search is due or `ms` are over. */
   #untilWoken(client: ImapFlow, ms: number): Promise<void> {
     if (this.#announced !== undefined || !client.usable || this.#stopping.signal.aborted)
       return Promise.resolve()
+    const { runtime } = this.#options
+    const endMs = runtime.monotonicMs() + ms
     return new Promise((resolve) => {
-      const cancel = this.#options.runtime.setTimer(ms, () => this.#wake?.())
+      let cancel = (): void => {}
+      this.#rearm = () => {
+        cancel()
+        const leftMs = Math.min(endMs, this.#searches.dueMs) - runtime.monotonicMs()
+        cancel = runtime.setTimer(Math.max(0, leftMs), () => this.#wake?.())
+      }
+      this.#rearm()
       this.#wake = () => {
         this.#wake = undefined
+        this.#rearm = undefined
         cancel()
         resolve()
       }

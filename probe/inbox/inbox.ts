@@ -51,6 +51,8 @@ export type Inbox = {
   start(): Promise<void>
   stop(): Promise<void>
   state(): InboxState
+  /** IMAP only. Whether all that had arrived by now, in any folder, has been passed on. Never rejects. */
+  search?(): Promise<boolean>
   /** Running totals for metrics, by name. */
   counters(): Readonly<Record<string, number>>
 }

@@ -22,7 +22,7 @@ export type InboxConfig =
       port: number
       secure: boolean
       mailbox: string
-      /** The spam folder. Defaults to the one that the server marks as such. */
+      /** A spam folder besides the usual ones. False: none is read. */
       junk?: string | false
     } & AccountLogin<TokenSource> &
       TlsChoices)

@@ -71,6 +71,8 @@ export async function imap4rev2Server(): Promise<Rev2Server> {
         const all = found.length === 0 ? '' : ` ALL ${found.map((mail) => mail.uid).join(',')}`
         return [`ESEARCH (TAG "${tag}") UID${all}`]
       }
+      case 'FETCH':
+        return mails.map((mail) => `${place(mail)} FETCH (UID ${mail.uid})`)
       case 'UID FETCH':
         return named(set).map((mail) => {
           const { uid, text } = mail

@@ -1,14 +1,19 @@
 import { describe, expect, it } from 'vitest'
 import { batchMax, ImapCursor, triesMax } from '../../../probe/inbox/imap-cursor.ts'
 
+function pick(cursor: ImapCursor, found: number[]): number[] {
+  cursor.listed(found, { wallMs: 0, monotonicMs: 0 })
+  return cursor.pick()
+}
+
 describe('the cursor of a return mailbox', () => {
   it('takes new UIDs in order and never twice', () => {
     const cursor = new ImapCursor()
     cursor.opened(1n)
-    expect(cursor.pick([9, 3, 3, 5])).toEqual([3, 5, 9])
+    expect(pick(cursor, [9, 3, 3, 5])).toEqual([3, 5, 9])
     for (const uid of [3, 5, 9]) cursor.passed(uid)
     // `10:*` matches the last message even if its UID is lower.
-    expect(cursor.pick([9])).toEqual([])
+    expect(pick(cursor, [9])).toEqual([])
     expect(cursor.lastUid).toBe(9)
   })
 
@@ -32,8 +37,8 @@ describe('the cursor of a return mailbox', () => {
     expect(cursor.purgeable()).toEqual([7])
     expect(cursor.opened(2n)).toBe(true)
     expect(cursor.purgeable()).toEqual([])
-    expect(cursor.pick([1])).toEqual([1])
     expect(cursor.lastUid).toBe(0)
+    expect(pick(cursor, [1])).toEqual([1])
   })
 
   it('retries a failed message a limited number of times', () => {
@@ -41,15 +46,17 @@ describe('the cursor of a return mailbox', () => {
     cursor.opened(1n)
     for (let tries = 1; tries < triesMax; tries += 1) {
       expect(cursor.failed(4)).toBe(false)
-      expect(cursor.pick([4, 6])).toEqual([4, 6])
+      expect(pick(cursor, [4, 6])).toEqual([4, 6])
     }
     expect(cursor.failed(4)).toBe(true)
-    expect(cursor.pick([4, 6])).toEqual([6])
+    expect(pick(cursor, [4, 6])).toEqual([6])
   })
 
-  it('takes at most one batch at a time', () => {
+  it('takes at most one batch at a time, of the likely and the newest', () => {
     const cursor = new ImapCursor()
     cursor.opened(1n)
-    expect(cursor.pick(Array.from({ length: 500 }, (_, index) => index + 1))).toHaveLength(batchMax)
+    expect(pick(cursor, Array.from({ length: 500 }, (_, index) => index + 1))).toHaveLength(batchMax)
+    cursor.prefer([7])
+    expect(cursor.pick().slice(0, 2)).toEqual([7, 401])
   })
 })
