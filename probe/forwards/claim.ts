@@ -12,19 +12,25 @@ export type Claim = 'own' | 'awaited' | 'left_over' | 'foreign'
 /** A message that comes after its test has ended still shows its own probe that mail was late, not lost. */
 const graceMs = 10 * minuteMs
 
+/**
+ * `newestArrivalMs`: the latest INTERNALDATE seen, which the mailbox's own clock has at least reached. That
+ * clock and ours must both say that a message is old, so one that jumps deletes nothing.
+ */
 export function claimOf(
   {
     raw,
     receivedAtWallMs: nowMs,
-    internalDateMs = 0,
+    internalDateMs = nowMs,
   }: Pick<ReturnedMail, 'raw' | 'receivedAtWallMs' | 'internalDateMs'>,
   { rootX, probeX }: { rootX: string; probeX: string },
+  newestArrivalMs: number,
 ): Claim {
   const message = readMessage(raw)
   const verified = findTokens(message).flatMap((text) => verifiedOrUndefined(text, [rootX]) ?? [])
   if (verified.some(({ certificate }) => certificate.x === probeX)) return 'own'
   const token = verified[0]?.token
   if (token === undefined || !isForwardedCopy(message, token)) return 'foreign'
-  const deadlineMs = token.exp * 1000 - lateMailMsMax
-  return nowMs > Math.max(deadlineMs, internalDateMs) + graceMs ? 'left_over' : 'awaited'
+  const timeoutMs = (token.exp - token.iat) * 1000 - lateMailMsMax
+  const ageMs = Math.min(nowMs, newestArrivalMs) - internalDateMs
+  return ageMs > timeoutMs + graceMs ? 'left_over' : 'awaited'
 }

@@ -43,6 +43,7 @@ export function openForwardMailbox(mailbox: ForwardMailbox, access: MailboxAcces
     forget: () => {},
   }
   let connections = 0
+  let newestArrivalMs = 0
   return createImapInbox({
     host,
     port,
@@ -59,7 +60,8 @@ export function openForwardMailbox(mailbox: ForwardMailbox, access: MailboxAcces
     isShared: true,
     isTag: (name) => name === controlTag || customerTag.test(name),
     onMail: async (mail) => {
-      const claim = claimOf(mail, access.trusted)
+      newestArrivalMs = Math.max(newestArrivalMs, mail.internalDateMs ?? 0)
+      const claim = claimOf(mail, access.trusted, newestArrivalMs)
       if (claim === 'own') return await access.onMail(mail)
       return claim === 'left_over' ? 'recorded' : claim === 'awaited' ? 'later' : 'not_ours'
     },

@@ -5,7 +5,7 @@ import type { ImapFlow, MailboxObject } from 'imapflow'
 export type Listing = { uids: number[]; through?: number; hasMore?: true }
 
 const fetchedMax = 5000
-const alwaysRead = 5
+const alwaysRead = 3
 /** What lies behind this many messages is from before the probe's tests. */
 const firstMax = 100_000
 

@@ -181,6 +181,7 @@ describe('a message in the shared mailbox', () => {
         internalDateMs: nowMs + arrivedMinutes * minuteMs,
       },
       { rootX: root.x, probeX: probe.x },
+      nowMs + minutes * minuteMs,
     )
 
   test("another probe's is left until well after its deadline and its arrival", () =>
