@@ -3,17 +3,18 @@
  * that quotes it. An alias or a redirect keeps the message. A mail client's "forward" writes a new one, with
  * the test inline or attached.
  */
-import { isReply } from './automatic-response.ts'
+import { answersTo, isReply } from './automatic-response.ts'
 import { looksLikeBounce, parseDsn, parseDsnInText } from './dsn.ts'
 import { contentType, decode, headerValue, type Message, readMessage, tokenHeaderName } from './message.ts'
 import { ownText, readParts } from './parts.ts'
 import { addressesIn } from './plus-address.ts'
+import { testTextStart } from './test-mail.ts'
 import { recipientHash, type TokenClaims } from './token.ts'
 
 export function isForwardedCopy(message: Message, token: TokenClaims): boolean {
   // Bounces and replies go to the sender, in any language.
   if (namesSender(message, 'to', token) || isReply(message) || isReport(message)) return false
-  return isOriginal(message, token) || isNewForward(message) || onlyAttaches(message, token)
+  return isOriginal(message, token) || isNewForward(message) || onlyAttaches(message, token) || onlyRepeats(message, token)
 }
 
 const namesSender = (message: Message, header: string, { ret }: TokenClaims): boolean =>
@@ -43,6 +44,13 @@ function onlyAttaches(message: Message, token: TokenClaims): boolean {
   return isOriginal(readMessage(attached.text), token)
 }
 
+/** A script or workflow may send the text on under a subject of its own. A reply would write above it. */
+const onlyRepeats = (message: Message, token: TokenClaims): boolean =>
+  ownText(readParts(message)).trimStart().startsWith(testTextStart) &&
+  prefixesOf(message).length === 0 &&
+  !answersTo(message, token.mid) &&
+  !looksLikeBounce(message)
+
 const forwardPrefixes = new Set([
   ...'fw fwd wg tr rv enc i vs vb vl pd fs trs ilt doorst továbbítás'.split(' '),
   ...'πρθ пересл הועבר 转发 轉寄 転送 전달'.split(' '),
@@ -50,11 +58,11 @@ const forwardPrefixes = new Set([
 /** Filters add these to any message. */
 const labels = new Set(['ext', 'extern', 'external', 'spam', 'caution'])
 
-/** By its subject: "FW: Mailscout test", but not "FW: Undeliverable: Mailscout test". */
-function isNewForward(message: Message): boolean {
+/** What stands before the test's own subject. */
+function prefixesOf(message: Message): string[] {
   const subject = decodedWords(headerValue(message, 'subject') ?? '')
   const start = subject.indexOf('Mailscout test')
-  const prefixes = subject
+  return subject
     .slice(0, Math.max(0, start))
     .replaceAll(/\[[^\]]*\]|\*+[^*]*\*+/g, '')
     .replaceAll('İ', 'i')
@@ -62,6 +70,11 @@ function isNewForward(message: Message): boolean {
     .split(/[:：]/)
     .map((prefix) => prefix.trim())
     .filter((prefix) => prefix !== '' && !labels.has(prefix))
+}
+
+/** By its subject: "FW: Mailscout test", but not "FW: Undeliverable: Mailscout test". */
+function isNewForward(message: Message): boolean {
+  const prefixes = prefixesOf(message)
   const isByRule = /rules agent/i.test(headerValue(message, 'x-ms-exchange-generated-message-source') ?? '')
   // Exchange uses the language of the mailbox.
   const known = isByRule && prefixes[0] !== 're' ? prefixes.slice(1) : prefixes

@@ -54,8 +54,11 @@ function bodyLines(mail: TestMail): string[] {
   ]
 }
 
+/** Probes of every version must agree on it (forwarded-copy.ts). */
+export const testTextStart = 'This is a test message.'
+
 const forResponder: readonly string[] = [
-  'This is a test message. It checks that this address receives mail and that',
+  `${testTextStart} It checks that this address receives mail and that`,
   'your mail server can send it. A program on your mail server, the Mailscout',
   'responder, verifies the signed text below and replies automatically.',
   '',
@@ -65,7 +68,7 @@ const forResponder: readonly string[] = [
 ]
 
 const forMailbox: readonly string[] = [
-  'This is a test message. It checks that this address receives mail.',
+  `${testTextStart} It checks that this address receives mail.`,
   'Mailscout looks for it in this mailbox, identifies it by the signed text',
   'below and deletes it.',
   '',
@@ -73,7 +76,7 @@ const forMailbox: readonly string[] = [
 ]
 
 const forForward: readonly string[] = [
-  'This is a test message. It checks that this address receives mail and that',
+  `${testTextStart} It checks that this address receives mail and that`,
   'your mail server can send it. A forwarding rule passes it on to Mailscout,',
   'which identifies it by the signed text below.',
   '',
