@@ -1,8 +1,14 @@
+/** What arrived with the token of a test that then timed out. */
+export type Uncounted = 'only_auto_reply' | 'only_report' | 'only_quote'
+
 /**
  * Why a test did not pass, where its outcome and stage do not say enough. Decisions read this code, never the
  * sentence in `reason`. A code may be added at any time, because a reader ignores those it does not know.
  */
 export type ReasonCode =
+  | Uncounted
+  /** The message was not found, but not every folder of the mailbox could be read to its end in time. */
+  | 'search_unfinished'
   | 'connection_refused'
   | 'connection_reset'
   | 'no_route'

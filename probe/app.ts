@@ -113,11 +113,12 @@ async function startParts(options: ProbeOptions): Promise<RunningProbe> {
     passwordOf,
     reportProgress,
     sign: sending.sign,
+    ...(config.inbox?.kind === 'imap' && { searchInbox: async () => (await inbox.search?.()) ?? true }),
     onReply: (order, mail) => deliverability.noteReply(order, mail),
     logger,
   })
   const traffic = new Traffic(store, runtime)
-  const inbox = createInbox(options, store, traffic.watching(tester.receive))
+  const inbox: Inbox = createInbox(options, store, traffic.watching(tester.receive))
 
   await openInbox(inbox)
   tester.onRecord((isRoutine) => coordination.wake(isRoutine))

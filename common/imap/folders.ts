@@ -37,13 +37,6 @@ export const listedFolders = (data: readonly ImapData[]): ListedFolder[] =>
     }
   })
 
-/** By its mark (RFC 6154), or else by its usual names. */
-export const spamFolderIn = (listed: readonly ListedFolder[]): string | undefined =>
-  (
-    listed.find(({ marks }) => /\\Junk\b/i.test(marks)) ??
-    listed.find(({ name }) => /^(INBOX.)?(Junk( E-?mail)?|Spam)$/i.test(name))
-  )?.name
-
 /** The prefix of the user's own folders, such as `INBOX.`, from the response to NAMESPACE (RFC 2342). */
 export function personalPrefix(data: readonly ImapData[]): string {
   const line = data.find(({ text }) => namespaceLine.test(text))

@@ -65,9 +65,14 @@ export class Forwards {
   async workedFor({ startedAt, course, back }: RoundTrip, sinceMs: number): Promise<boolean> {
     if (this.#open === undefined) return false
     const { inbox, controls } = this.#open
-    const wasReadLate = back !== null && inbox.state().sinceWallMs > startedAt.wallMs
+    const { ok, sinceWallMs } = inbox.state()
+    const wasReadLate = back !== null && (!ok || sinceWallMs > startedAt.wallMs)
     const timeoutMs = back === null ? course.timeoutMs : course.slowMs
     return !wasReadLate && (await controls.worked({ startedMs: startedAt.monotonicMs, sinceMs, timeoutMs }))
+  }
+
+  async search(): Promise<boolean> {
+    return (await this.#open?.inbox.search?.()) ?? false
   }
 
   isInTrouble(): boolean {
@@ -131,6 +136,7 @@ export class Forwards {
 function problemOf({ back, failure, ending }: RoundTrip): string | null {
   if (back !== null && failure === null) return null
   const detail = (ending?.outcome === 'bounced' ? undefined : failure?.detail) ?? ending?.detail ?? {}
+  if (detail.reason_code === 'search_unfinished') return 'It could not be searched for a control message.'
   if (failure === null && detail.dsn_words === undefined)
     return `A control message was accepted, but was not found within ${controlTimeoutMs / 1000} s.`
   return `A control message was not delivered: ${detail.dsn_words ?? detail.server_words ?? detail.reason}`

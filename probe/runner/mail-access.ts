@@ -1,6 +1,7 @@
 /** How a probe reaches mail servers: one resolver, one address policy, its relay, and port 25. */
 
 import { noProxies } from '../../common/http/proxies.ts'
+import type { Uncounted } from '../../common/reason-codes.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { type AddressPolicy, checkTarget, createAddressPolicy } from '../../common/smtp/address-policy.ts'
 import { createResolver, type MailResolver, smtpPort } from '../../common/smtp/mx.ts'
@@ -29,6 +30,7 @@ export type MailAccessOptions = {
   /** A server has accepted a test's connection on port 25. */
   onPort25Answer?: () => void
   onFoundLate?: (testId: string) => void
+  onUncounted?: (testId: string, what: Uncounted) => void
 }
 
 export type MailAccess = {
@@ -81,6 +83,7 @@ export function mailAccess(options: MailAccessOptions): MailAccess {
       relay,
       sign,
       onFoundLate: options.onFoundLate,
+      onUncounted: options.onUncounted,
       notePort25(address, what) {
         port25.note(address, what)
         if (what === 'answered') options.onPort25Answer?.()

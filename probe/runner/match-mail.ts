@@ -7,6 +7,7 @@
 import { lateMailMsMax, timeMsMax } from '../../common/limits.ts'
 import type { Logger } from '../../common/log.ts'
 import { type InboundMail, readReturnedMail } from '../../common/mail/inbound-mail.ts'
+import { uncountedKindOf } from '../../common/mail/uncounted.ts'
 import { instantNow, type Runtime } from '../../common/runtime.ts'
 import { forwardMailboxStage } from '../../common/wire/results.ts'
 import { hopsOf } from '../deliverability/hops.ts'
@@ -118,8 +119,9 @@ export function createMatcher(options: MatcherOptions): OnMail {
     }
     if ('outcome' in arrival) {
       onOutcome(arrival.outcome)
-      // An out-of-office reply to one of our tests has no effect, but we should delete it.
-      return arrival.tid === undefined ? 'not_ours' : 'recorded'
+      if (arrival.tid === undefined) return 'not_ours'
+      tests.take(arrival.tid, { kind: 'uncounted', what: uncountedKindOf(mail.raw) })
+      return 'recorded'
     }
     const { tid, event, recipient } = arrival
     // First, because the test may end during the look-up.

@@ -34,8 +34,9 @@ export function end(state: RoundTrip, how: Omit<Ending, 'finishedAt'>, now: Inst
     finishedAt: now,
     detail: { ...how.detail, attempts: state.attempts },
   })
-  const short_timeout_s = Math.round((now.monotonicMs - state.startedAt.monotonicMs) / 1000)
-  const isShort = isFailure(how.outcome) && now.monotonicMs >= shortDeadlineOf(state)
+  const timedOutMs = state.search?.startedMs ?? now.monotonicMs
+  const short_timeout_s = Math.round((timedOutMs - state.startedAt.monotonicMs) / 1000)
+  const isShort = isFailure(how.outcome) && timedOutMs >= shortDeadlineOf(state)
   const ending = isShort ? { ...blamed, detail: { ...blamed.detail, short_timeout_s } } : blamed
   if (!dependsOnMailbox(state, ending)) return reportOrAwaitRelay(state, ending)
   const sinceMs = selfCheckSinceMs(state, ending)

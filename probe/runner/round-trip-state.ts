@@ -1,5 +1,6 @@
 import type { FollowUpTimes } from '../../common/follow-up.ts'
 import type { PeerStep } from '../../common/monitor-types/peer-steps.ts'
+import type { Uncounted } from '../../common/reason-codes.ts'
 import type { Instant } from '../../common/runtime.ts'
 import type { PeerCheck } from '../../common/wire/peers.ts'
 import type { MxAnswer, Outcome, Reach, ResultDetail, Stage } from '../../common/wire/results.ts'
@@ -25,6 +26,8 @@ export type RoundTripRules = {
   forwarded?: true
   /** The message goes through a relay, so a failure may be the relay's (relayed-failure.ts). */
   relayed?: true
+  /** An IMAP mailbox is searched for the message after this time, and before a timeout (last-search.ts). */
+  searchAfterMs?: number
   /** If the message is overdue, a second one is sent (probe/schedule/follow-up.ts). */
   followUp?: FollowUpTimes
   /** There is no reference server, so a failure may need a control look-up (network-failure.ts). */
@@ -93,7 +96,10 @@ export type RoundTrip = {
   readonly notice: ResultDetail | null
   /** A bounce for another recipient. It explains the failure if the message does not arrive. */
   readonly otherBounce?: Bounce
-  readonly told: { readonly slow: boolean; readonly control: boolean }
+  readonly told: { readonly slow: boolean; readonly control: boolean; readonly search?: true }
+  /** The search before a timeout. `startedMs` is monotonic. */
+  readonly search?: { readonly startedMs: number; readonly result?: 'finished' | 'unfinished' | 'found' } | undefined
+  readonly uncounted?: Uncounted
   /** Set if the probe restarted during the test. After a reboot, neither clock is continuous. */
   readonly resumed?: 'same_boot' | 'new_boot'
   /** Two-way tests only: set once the incoming message is found in its mailbox. */
@@ -131,6 +137,9 @@ export type TestEvent =
   /** `check` is undefined if no peer could be tried. */
   | { kind: 'peers_checked'; check: PeerCheck | undefined }
   | { kind: 'mailbox_checked'; worked: boolean }
+  | { kind: 'searched'; isFinished: boolean }
+  /** A message with the test's token has arrived, but does not count. */
+  | { kind: 'uncounted'; what: Uncounted }
   | { kind: 'follow_up_ended' }
   /** The follow-up was sent later than it was due (schedule/shared-follow-ups.ts). */
   | { kind: 'follow_up_sent' }
@@ -146,6 +155,8 @@ export type TestEffect =
   | { kind: 'send'; attempt: number; budgetMs: number }
   /** Poll the mailbox for the message, for at most `budgetMs`. */
   | { kind: 'look'; budgetMs: number }
+  /** Search every folder in which the message may be. If it `isAwaited`, answer with `searched`. */
+  | { kind: 'search'; isAwaited: boolean }
   | { kind: 'report_overdue' }
   | { kind: 'follow_up' }
   /** Ask the MX whether it takes the recipient, and answer with `mx_answered` if that is clear. */

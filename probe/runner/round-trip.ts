@@ -11,6 +11,7 @@ import type { ResultDetail } from '../../common/wire/results.ts'
 import { followUpMarkOf, shortDeadlineOf } from '../schedule/follow-up.ts'
 import { bothArrived } from './directions.ts'
 import { mailboxHoldEndOf } from './forward-failure.ts'
+import { afterSearch, earlySearchMarkOf, searchEndOf, searchFirst, uncountedDetail, withLateFind } from './last-search.ts'
 import { needsLookup } from './network-failure.ts'
 import { holdEndOf, withSelfCheck } from './relayed-failure.ts'
 import { retryOffsetsMs } from './retry.ts'
@@ -68,6 +69,10 @@ export function step(state: RoundTrip, event: TestEvent, now: Instant): Transiti
   if (state.phase === 'over') return { state, effects: [], reason: 'nothing_to_do' }
   if (state.held !== undefined) return whileHeld(state, state.held, event, now)
   if (event.kind === 'resume') return resume(state, event.sameBoot, now)
+  const searched = afterSearch(state, event, now)
+  if (searched !== undefined) return searchEnded(searched, now)
+  if (event.kind === 'uncounted')
+    return { state: { ...state, uncounted: event.what }, effects: [], reason: 'nothing_to_do' }
   if (event.kind === 'control_ended')
     return { state: withSelfCheck(state, event), effects: [], reason: 'nothing_to_do' }
   if (event.kind === 'mx_answered')
@@ -119,6 +124,7 @@ export function step(state: RoundTrip, event: TestEvent, now: Instant): Transiti
     case 'network_checked':
     case 'peers_checked':
     case 'mailbox_checked':
+    case 'searched':
     case 'timer':
       return timer(state, now)
     case 'refuse':
@@ -137,10 +143,11 @@ export function nextWakeAt(state: RoundTrip): number | null {
     state.phase === 'waiting' ? (state.retryAtMs ?? deadline) : deadline,
     state.told.slow ? deadline : slowMarkOf(state),
     state.told.control ? deadline : selfCheckMarkOf(state),
+    earlySearchMarkOf(state),
     followUpMarkOf(state),
     shortDeadlineOf(state),
   ]
-  return Math.min(...marks)
+  return searchEndOf(state) ?? Math.min(...marks)
 }
 
 /** From start to arrival, on the monotonic clock. Both must be from the same boot. */
@@ -220,6 +227,12 @@ function arrived(state: RoundTrip, now: Instant): Transition {
   return back === null ? proceed(state, 'one_direction_done', now) : returned(state, back, now)
 }
 
+/** If the search has found the follow-up's reply, the short timeout no longer applies. */
+const searchEnded = (state: RoundTrip, now: Instant): Transition =>
+  now.monotonicMs >= Math.min(deadlineOf(state), shortDeadlineOf(state))
+    ? endAtDeadline(state, now)
+    : proceed({ ...state, search: undefined }, 'nothing_to_do', now)
+
 function timer(state: RoundTrip, now: Instant): Transition {
   const { back } = state
   if (back !== null && now.monotonicMs >= back.at.monotonicMs + answerWaitMs)
@@ -242,7 +255,7 @@ function resume(before: RoundTrip, sameBoot: boolean, now: Instant): Transition 
     return notRun('The probe stopped while looking for the test message in the mailbox.')
   if (now.monotonicMs >= deadlineOf(state))
     return notRun('The probe was not running when this test timed out.')
-  return proceed(state, 'resumed', now)
+  return proceed({ ...state, search: undefined }, 'resumed', now)
 }
 
 function proceed(state: RoundTrip, reason: TestReason, now: Instant): Transition {
@@ -259,6 +272,10 @@ function dueEffects(state: RoundTrip, effects: TestEffect[], now: Instant): Omit
     const attempt = next.attempts + 1
     next = { ...next, phase: 'sending', attempts: attempt, retryAtMs: null }
     effects.push({ kind: 'send', attempt, budgetMs: budgetMs(state.course, deadlineOf(state) - nowMs) })
+  }
+  if (nowMs >= earlySearchMarkOf(next)) {
+    next = { ...next, told: { ...next.told, search: true } }
+    effects.push({ kind: 'search', isAwaited: false })
   }
   const isTest = next.course.kind === 'test'
   if (!next.told.slow && nowMs >= slowMarkOf(next)) {
@@ -283,7 +300,7 @@ function withLateEvent(state: RoundTrip, event: TestEvent): RoundTrip {
     return { ...state, phase: 'out', sent: event.sent }
   if (event.kind === 'failed' && event.attempt === state.attempts)
     return { ...state, failure: failureToReport(state, event.failure) }
-  return state
+  return withLateFind(state, event)
 }
 
 /** These outcomes are transient or caused by the probe, so the delay after a rejection does not apply. */
@@ -294,6 +311,8 @@ const failureToReport = (state: RoundTrip, failure: Failure): Failure =>
 
 function endAtDeadline(state: RoundTrip, now: Instant): Transition {
   if (state.back !== null) return endReturned(state, state.back, now)
+  const searching = searchFirst(state, now)
+  if (searching !== undefined) return searching
   if (state.echo !== null && !state.course.bothWays) {
     const reason = "The test message came back without the responder's timestamp."
     return end(state, { outcome: 'echo', hard: false, detail: { ...state.echo.detail, reason } }, now)
@@ -311,7 +330,7 @@ function endAtDeadline(state: RoundTrip, now: Instant): Transition {
     const reason = `The test message was accepted, but ${whatIsMissed(state.course)} in time.`
     // With both directions, the incoming message may have arrived, and then the bounce explains nothing.
     const bounce = state.found === undefined ? state.otherBounce : undefined
-    const detail = { reason, ...state.sent?.detail, ...(bounce?.detail ?? state.notice) }
+    const detail = { reason, ...state.sent?.detail, ...(bounce?.detail ?? state.notice ?? uncountedDetail(state)) }
     return end(state, { outcome: bounce?.blocked ? 'blocked' : 'timeout', hard: false, detail }, now)
   }
   const attempt = state.course.kind === 'check' ? 'session' : 'first delivery attempt'

@@ -32,6 +32,8 @@ export type Runner = {
     order: MailboxOrder,
     how: { budgetMs: number; signal: AbortSignal; startedAt: Instant },
   ): PromiseLike<LookOutcome | undefined>
+  /** Whether `look` has read all that it has seen arrive, in every folder where the message may be. */
+  hasSearched?(order: MailboxOrder): boolean
 }
 
 export function createRunner(options: MailerOptions & CheckerOptions & MailboxesOptions): Runner {
@@ -48,6 +50,7 @@ export function createRunner(options: MailerOptions & CheckerOptions & Mailboxes
       return checker.check(order.plan, { ...how, startedAt, forced: order.forcesLogin === true })
     },
     look: lookAndSubmit(options.runtime, mailboxes.look, submit),
+    hasSearched: mailboxes.hasSearched,
   }
 }
 

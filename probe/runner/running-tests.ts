@@ -17,6 +17,7 @@ import { type AfterCommit, type Store, storeRetryMs } from '../store.ts'
 import type { AskMx } from './ask-mx.ts'
 import { attemptNoteOf } from './attempt-note.ts'
 import type { Journal } from './journal.ts'
+import type { MailboxSearch } from './mailbox-search.ts'
 import type { OwnChecks } from './own-checks.ts'
 import { begin, nextWakeAt, step } from './round-trip.ts'
 import type {
@@ -60,6 +61,7 @@ export type RunningTestsOptions = {
   ownChecks?: OwnChecks
   /** `workedFor` never rejects. */
   forwardMailbox?: { isInTrouble(): boolean; workedFor(test: RoundTrip, sinceMs: number): Promise<boolean> }
+  mailboxSearch?: MailboxSearch
   askMx?: AskMx
   /** Starts the follow-up of this test, if possible, and returns its id. */
   followUp: (first: MonitorOrder) => string
@@ -280,6 +282,7 @@ export class RunningTests {
     for (const effect of effects) {
       if (effect.kind === 'send') this.#send(test, effect.attempt, effect.budgetMs)
       if (effect.kind === 'look') this.#look(test, effect.budgetMs)
+      if (effect.kind === 'search') void this.#search(test, effect.isAwaited)
       if (effect.kind === 'ask_mx') this.#askMx(test)
       if (effect.kind === 'follow_up') this.followUps.due(test, this.#now().monotonicMs)
       if (effect.kind === 'check_mailbox') void this.#checkMailbox(test, effect.sinceMs)
@@ -290,7 +293,14 @@ export class RunningTests {
   }
 
   #rulesOf(order: TestOrder): RoundTripRules {
-    return { ...roundTripRulesOf(order), ...this.#options.ownChecks?.rulesFor(order) }
+    const { ownChecks, mailboxSearch } = this.#options
+    const rules = roundTripRulesOf(order)
+    return { ...rules, ...ownChecks?.rulesFor(order), ...mailboxSearch?.rulesFor(order, rules) }
+  }
+
+  async #search(test: RunningTest, isAwaited: boolean): Promise<void> {
+    const isFinished = (await this.#options.mailboxSearch?.search(test)) === true
+    if (isAwaited) this.dispatch(test.order.id, { kind: 'searched', isFinished })
   }
 
   async #checkMailbox({ order, state }: RunningTest, sinceMs: number): Promise<void> {

@@ -29,6 +29,7 @@ import { followJobs, type ReportProgress } from '../runner/job-progress.ts'
 import { createJournal } from '../runner/journal.ts'
 import { LateCopies } from '../runner/late-copies.ts'
 import { type MailAccess, type MailAccessOptions, mailAccess } from '../runner/mail-access.ts'
+import { createMailboxSearch } from '../runner/mailbox-search.ts'
 import { createMatcher, type MailOutcome, type MatcherOptions, noteFoundLate } from '../runner/match-mail.ts'
 import { createOwnChecks } from '../runner/own-checks.ts'
 import { createRouting } from '../runner/routing.ts'
@@ -56,6 +57,8 @@ export type TesterOptions = MailAccessOptions & {
   logger: Logger
   reportProgress?: ReportProgress
   onReply?: MatcherOptions['onReply']
+  /** Set if the probe's inbox is an IMAP mailbox. */
+  searchInbox?: () => Promise<boolean>
   /** Sends the messages. Defaults to SMTP to the target's mail servers. */
   runner?: Runner
   /** Finds the routes of a target; by default from DNS and this machine's network. */
@@ -104,6 +107,7 @@ export class Tester {
     this.#access = mailAccess({
       ...options,
       onFoundLate: (testId) => noteFoundLate(matching, testId),
+      onUncounted: (testId, what) => this.#tests.dispatch(testId, { kind: 'uncounted', what }),
       onPort25Answer: () => this.#peers.checker.serverAnswered(),
     })
     const { runner, findRoutes, findServer, lookUp } = { ...this.#access, ...options }
@@ -149,6 +153,7 @@ export class Tester {
         if (test.state.course.forwarded && test.state.phase === 'out') this.#forwards.requestControl(sinceMs)
       },
       forwardMailbox: this.#forwards,
+      mailboxSearch: createMailboxSearch({ forwards: this.#forwards, runner, searchInbox: options.searchInbox }),
       ownChecks: createOwnChecks({
         lookups: this.#lookups,
         peers: this.#peers.checker,

@@ -12,6 +12,8 @@ export function adviceOf({ suspects, address, is_forward }: Diagnosis, facts: Ca
   const [step] = suspects
   if (facts.reason_code === 'sender_refused' || facts.reason_code === 'refusal_unclear')
     return "Find this response in the forwarding server's log, which shows who gave it."
+  if (facts.code === 'search_unfinished')
+    return 'Check that the mailbox and its spam folders can be opened, and empty them if they are flooded.'
   if (step === undefined) return 'The problem may be on the side of the probes. Check their health first.'
   const isUnknown =
     finding?.source === 'reporter'
@@ -32,6 +34,8 @@ export function adviceOf({ suspects, address, is_forward }: Diagnosis, facts: Ca
     return `${adviceByStep.submission} A sending service may have put the probe on its suppression list.`
   if (suspects.length === 1)
     return adviceByCode[finding?.source === 'mx' ? finding.answer.code : facts.code] ?? adviceByStep[step]
+  if (is_forward && facts.reason_code === 'only_quote')
+    return 'The forward writes a new message that looks like a reply. Use a redirect or an alias instead.'
   if (is_forward && (facts.code === 'nothing' || facts.code === 'relayed'))
     return (
       'Check that the forwarding rule still exists and that no spam filter keeps the message from it. Then ' +

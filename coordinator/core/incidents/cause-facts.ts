@@ -10,6 +10,7 @@ export type CauseCode =
   | 'no_token'
   | 'own_network'
   | 'no_own_route'
+  | 'search_unfinished'
   | 'relay_cap'
   | 'relay_failed'
   | 'forward_mailbox_failed'

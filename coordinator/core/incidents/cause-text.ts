@@ -76,6 +76,7 @@ const sentences: Record<CauseCode, (facts: CauseFacts, knownHost?: string) => st
   no_token: ({ reason }) => reason ?? 'no OAuth access token',
   own_network: () => 'our probe has no working DNS or uplink',
   no_own_route: () => "our probe has no route to the server's IP version",
+  search_unfinished: () => 'our probe could not search the whole mailbox: too much mail, or no access',
   relay_cap: ({ relay_per_hour }) => `tests skipped at the relay cap of ${relay_per_hour} messages an hour`,
   relay_failed: ({ relay }) => `our relay failed (${relay})`,
   forward_mailbox_failed: (facts) =>
@@ -126,9 +127,16 @@ const responseBy = (facts: CauseFacts): string => response(facts) + by(facts)
 const after = ({ late_ms }: CauseFacts): string =>
   late_ms === undefined ? '' : `, after ${formatDuration(late_ms)}`
 
-function notBack({ direction, in_mailbox, timeout_s = 0 }: CauseFacts): string {
+const uncounted: Partial<Record<ReasonCode, string>> = {
+  only_auto_reply: 'an automatic reply',
+  only_report: 'a report about it',
+  only_quote: 'a message that quotes it',
+}
+
+function notBack({ direction, in_mailbox, reason_code, timeout_s = 0 }: CauseFacts): string {
   const awaited = direction === 'outgoing' ? 'received' : in_mailbox ? 'found' : 'back'
-  return `not ${awaited} in ${formatDuration(timeout_s * 1000)}`
+  const instead = reason_code && uncounted[reason_code]
+  return `not ${awaited} in ${formatDuration(timeout_s * 1000)}${instead ? `, only ${instead}` : ''}`
 }
 
 const connectionFailures: Partial<Record<ReasonCode, [event: string, preposition: string]>> = {

@@ -190,6 +190,7 @@ function whyNotRun({ stage, reason_code }: ResultDetail): CauseCode {
   if (stage === 'oauth') return 'no_token'
   if (stage === forwardMailboxStage) return 'forward_mailbox_failed'
   if (stage === ownNetworkStage) return 'own_network'
+  if (reason_code === 'search_unfinished') return reason_code
   if (reason_code === 'relay_cap' || reason_code === 'no_own_route') return reason_code
   return stage?.startsWith('relay_') ? 'relay_failed' : 'not_run'
 }

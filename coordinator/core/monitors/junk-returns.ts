@@ -14,3 +14,7 @@ export function filingOf({ outcome, detail }: Pick<TestResult, 'outcome' | 'deta
 export const spamFolderWarning = (returnAddress: string): string =>
   `replies reach ${returnAddress}, but land in the spam folder. Other recipients may also treat your ` +
   'mail as spam: check SPF, DKIM and DMARC for the sender, and whether the server is on a blocklist'
+
+export const ownSpamFolderWarning =
+  "test messages arrive, but land in the mailbox's spam folder. Check whether its filter treats other " +
+  'mail so too, and allowlist the probes'

@@ -9,6 +9,9 @@
 
 import { credentialsOf } from '../../../common/dialogue/credentials.ts'
 import { responseIn } from '../../../common/dialogue/failure.ts'
+import { followUpTimes } from '../../../common/follow-up.ts'
+import { uncountedKindOf } from '../../../common/mail/uncounted.ts'
+import type { Uncounted } from '../../../common/reason-codes.ts'
 import { type Instant, instantNow } from '../../../common/runtime.ts'
 import { checkTarget } from '../../../common/smtp/address-policy.ts'
 import type { Mailbox, PlanOf, TestPlan } from '../../../common/wire/assignment.ts'
@@ -21,7 +24,7 @@ import type { MailboxOrder } from '../../runner/test-order.ts'
 import type { Contents } from '../check.ts'
 import { type Checker, type CheckerOptions, loginDelayCode, passwordMsMax, turnMsMax } from '../checker.ts'
 import { ImapReader } from './imap-reader.ts'
-import { claimOf, incomingTestOf } from './own-mail.ts'
+import { claimOf, hasTokenOf, incomingTestOf } from './own-mail.ts'
 import { Pop3Reader } from './pop3-reader.ts'
 import type { Reader, ReaderOptions } from './reader.ts'
 
@@ -29,6 +32,7 @@ export type MailboxesOptions = CheckerOptions & {
   identity: Pick<Identity, 'rootX' | 'keyPair'>
   /** Called when a test comes across the message of another. */
   onFoundLate?: ((testId: string) => void) | undefined
+  onUncounted?: ((testId: string, what: Uncounted) => void) | undefined
 }
 
 type Parts = MailboxesOptions & { checker: Checker; mailer: Mailer }
@@ -42,15 +46,21 @@ const pauseMsMax = { imap: 20_000, pop3: 60_000 } as const
 /** How long before the latency threshold and the timeout the mailbox is polled once more. */
 const beforeMarkMsMax = 10_000
 const pollMsMax = 60_000
+/** Other folders are opened only for a message that is missing for this long, or nearly overdue. */
+const everywhereAfterMs = 30_000
 
 export function createMailboxes({ mailer, checker, ...parts }: Parts): {
   send(order: MailboxOrder, startedAt: Instant, how: How): Promise<SendingOutcome>
   look(order: MailboxOrder, how: How & { startedAt: Instant }): Promise<LookOutcome | undefined>
+  hasSearched(order: MailboxOrder): boolean
 } {
   const { runtime } = parts
   /** The mailbox's contents before the test message was sent. */
   const before = new WeakMap<MailboxOrder, Contents>()
+  const readers = new WeakMap<MailboxOrder, Reader>()
   return {
+    hasSearched: (order) => readers.get(order)?.hasSearched?.() ?? true,
+
     async send(order, startedAt, { budgetMs, signal }) {
       const begunAt = instantNow(runtime)
       const { mailbox } = order.plan.target
@@ -86,17 +96,19 @@ export function createMailboxes({ mailer, checker, ...parts }: Parts): {
       const { mailbox } = order.plan.target
       const { logins, turns } = checker
       try {
-        const reader = await openReader(parts, order, before.get(order), how.signal)
+        const { reader, renewLogin } = await openReader(parts, order, before.get(order), how.signal)
+        readers.set(order, reader)
         try {
-          const session = async (deadlineMs: number) => {
-            const foundAt = await reader.look(deadlineMs)
+          const session: Reader['look'] = async (deadlineMs, where) => {
+            await renewLogin(deadlineMs)
+            const foundAt = await reader.look(deadlineMs, where)
             logins.succeeded(order.plan)
             return foundAt
           }
           const address = { ...mailbox, user: mailbox.auth.user }
-          const look = (deadlineMs: number) =>
+          const look: Reader['look'] = (deadlineMs, where) =>
             mailbox.protocol === 'imap'
-              ? session(deadlineMs)
+              ? session(deadlineMs, where)
               : turns.run(address, Math.min(turnMsMax, deadlineMs / 4), () => session(deadlineMs))
           const delay = {
             everyMs: (logins.delayS(order.plan) ?? 0) * 1000,
@@ -107,7 +119,7 @@ export function createMailboxes({ mailer, checker, ...parts }: Parts): {
           const login_delay_s = delay.everyMs / 1000
           const back = {
             stampAtMs: null,
-            detail: { port: mailbox.port, ...(login_delay_s > 0 && { login_delay_s }) },
+            detail: { port: mailbox.port, ...(login_delay_s > 0 && { login_delay_s }), ...(reader.spamFolder?.() !== undefined && { filed_as_junk: true }) },
           }
           return foundAt && { kind: 'returned', back: { at: foundAt, ...back } }
         } finally {
@@ -139,11 +151,11 @@ const inMailbox = ({ port }: Mailbox, failure: Failure): Failure => ({
 })
 
 async function openReader(
-  { runtime, resolver, policy, identity, passwordOf, onFoundLate }: Omit<Parts, 'mailer' | 'checker'>,
+  { runtime, resolver, policy, identity, passwordOf, onFoundLate, onUncounted }: Omit<Parts, 'mailer' | 'checker'>,
   { id, plan }: MailboxOrder,
   before: Contents | undefined,
   signal: AbortSignal,
-): Promise<Reader> {
+): Promise<{ reader: Reader; renewLogin(deadlineMs: number): Promise<void> }> {
   const { mailbox } = plan.target
   const { auth } = mailbox
   const trusted = { rootX: identity.rootX, probeX: identity.keyPair.x }
@@ -156,27 +168,27 @@ async function openReader(
     lacksRoute,
     login: credentialsOf(auth, await passwordOf(auth.secret, passwordMsMax)),
     before,
+    recipient: plan.target.address,
     claim(raw) {
       const claim = claimOf(raw, id, trusted, runtime.wallMs())
       const otherId = claim === 'wanted' ? undefined : incomingTestOf(raw, trusted)
       if (otherId !== undefined) onFoundLate?.(otherId)
+      else if (claim === 'not_ours' && hasTokenOf(raw, id, trusted)) onUncounted?.(id, uncountedKindOf(raw))
       return claim
     },
   }
   const reader =
     mailbox.protocol === 'imap' ? new ImapReader(mailbox, options) : new Pop3Reader(mailbox, options)
-  if (auth.oauth === undefined) return reader
   return {
-    async look(deadlineMs) {
+    reader,
+    async renewLogin(deadlineMs) {
+      if (auth.oauth === undefined) return
       // A test may outlast an access token, and a login with the old one would count as a failure.
       options.login = credentialsOf(
         auth,
         await passwordOf(auth.secret, Math.min(passwordMsMax, deadlineMs / 4)),
       )
-      return await reader.look(deadlineMs)
     },
-    rest: (ms) => reader.rest(ms),
-    close: () => reader.close(),
   }
 }
 
@@ -187,15 +199,20 @@ async function openReader(
  */
 async function pollUntil(
   reader: Pick<Reader, 'look' | 'rest'>,
-  { target, timeout_s, slow_s }: PlanOf<'mailbox'>,
+  plan: PlanOf<'mailbox'>,
   delay: { everyMs: number; leftMs: number },
   { runtime, budgetMs, signal }: How & Pick<Parts, 'runtime'>,
 ): Promise<Instant | undefined> {
+  const { target, timeout_s, slow_s } = plan
   const endMs = runtime.monotonicMs() + budgetMs
   // Under a LOGIN-DELAY the last poll may be the only one, so it needs time for a whole session.
   const beforeMs = Math.min(beforeMarkMsMax, budgetMs / (delay.everyMs > 0 ? 4 : 10))
-  // Poll just before the latency threshold, or our own pauses could make a timely message count as slow.
-  const marks = [endMs - (timeout_s - slow_s) * 1000, endMs].map((markMs) => markMs - beforeMs)
+  // Poll just before each threshold, or our own pauses could make a timely message count as slow or lost.
+  const short = target.mailbox.protocol === 'imap' ? followUpTimes(plan) : null
+  const marks = [slow_s, timeout_s, ...(short ? [short.overdueS, short.timeoutS] : [])]
+    .map((markS) => endMs - (timeout_s - markS) * 1000 - beforeMs)
+    .sort((a, b) => a - b)
+  const everywhereMs = Math.min(runtime.monotonicMs() + everywhereAfterMs, ...marks)
   /** Skips ahead to the last poll if an earlier one would block its login under the LOGIN-DELAY. */
   const rest = (restMs: number) => {
     const untilLastMs = Math.max(0, endMs - beforeMs - runtime.monotonicMs())
@@ -209,7 +226,7 @@ async function pollUntil(
     const leftMs = endMs - nowMs
     const nextMark = marks.find((markMs) => markMs > nowMs)
     try {
-      const foundAt = await reader.look(Math.min(pollMsMax, leftMs))
+      const foundAt = await reader.look(Math.min(pollMsMax, leftMs), { everywhere: nowMs >= everywhereMs })
       if (foundAt !== undefined) return foundAt
       lastError = undefined
     } catch (error) {

@@ -4,26 +4,22 @@
  */
 
 import { DialogueFailure } from '../../../common/dialogue/failure.ts'
-import { dayMs } from '../../../common/durations.ts'
-import { listedFolders, spamFolderIn } from '../../../common/imap/folders.ts'
+import { type FilterFolder, filterFolders, isTagOf } from '../../../common/imap/filing.ts'
+import { decodeFolder, listedFolders } from '../../../common/imap/folders.ts'
 import { type OpenFolder, openFolder, openNamed } from '../../../common/imap/open-folder.ts'
-import { removeMessages } from '../../../common/imap/remove.ts'
 import type { ImapData } from '../../../common/imap/reply.ts'
-import { searchDate, uidsIn } from '../../../common/imap/search.ts'
-import { ImapSession, isRefused } from '../../../common/imap/session.ts'
-import { messageBytesMax, tokenHeaderName } from '../../../common/mail/message.ts'
+import { ImapSession } from '../../../common/imap/session.ts'
 import { type Instant, instantNow, sleep } from '../../../common/runtime.ts'
 import type { Tried } from '../../../common/smtp/try-hosts.ts'
 import type { TargetOf } from '../../../common/wire/assignment.ts'
 import { atService } from '../check.ts'
-import { mayBeOurs } from './own-mail.ts'
+import { FolderScan } from './imap-scan.ts'
 import type { Reader, ReaderOptions } from './reader.ts'
 
-/** Late messages are tracked for a day, and SINCE compares only whole days in the server's time zone. */
-const lookBackMs = 2 * dayMs
-/** The maximum number of messages from before the test that are read. */
-const olderMax = 20
-const headersAtOnce = 100
+/** A poll stops reading after this part of its time, so that a flood does not look like a hanging server. */
+const readingShare = 0.7
+/** With more, the search counts as unfinished. */
+const foldersMax = 20
 /** How long to wait for the server's response after ending IDLE. */
 const doneMsMax = 5000
 
@@ -33,39 +29,41 @@ export class ImapReader implements Reader {
   #open: Tried<{ session: ImapSession }> | undefined
   /** The folder as last opened in this session. */
   #folder: OpenFolder | undefined
-  #validity: string | undefined
-  /** Messages below this UID have been read, or are older than the test. */
-  #nextUid: number | undefined
-  /** Messages that the server refused to return. They must not block the search, and one may be ours. */
-  readonly #refused = new Set<number>()
-  #hasTidied = false
+  readonly #startedWallMs: number
+  readonly #main: FolderScan
+  #filed: (FilterFolder & { scan: FolderScan })[] = []
+  #hasOpenedAll = false
   #messages = 0
   #newMail = new AbortController()
   #announced: Instant | undefined
-  #foundAt: Instant | undefined
 
   constructor(mailbox: TargetOf<'imap'>, options: ReaderOptions) {
     this.#mailbox = mailbox
     this.#options = options
-    this.#validity = options.before?.folder?.validity
-    this.#nextUid = options.before?.folder?.uidNext
+    this.#startedWallMs = options.runtime.wallMs()
+    this.#main = new FolderScan(options, this.#startedWallMs, options.before?.folder)
   }
 
-  async look(deadlineMs: number): Promise<Instant | undefined> {
+  async look(deadlineMs: number, { everywhere = false } = {}): Promise<Instant | undefined> {
     const { runtime } = this.#options
     const endMs = runtime.monotonicMs() + deadlineMs
     const kept = this.#open?.session.talk.channel.isOpen ? this.#open : undefined
     this.#open = kept ?? (await this.#connect(deadlineMs))
     const { session, attempts } = this.#open
     try {
-      await session.talk.step(endMs - runtime.monotonicMs(), () => this.#collect(session))
+      await session.talk.step(endMs - runtime.monotonicMs(), async () => {
+        const readUntilMs = endMs - deadlineMs * (1 - readingShare)
+        await this.#collect(session, readUntilMs)
+        if (!everywhere || this.#foundAt) return
+        await this.#collectFiled(session, readUntilMs)
+      })
     } catch (error) {
       // The message arrived, even if deleting it failed.
       if (this.#foundAt !== undefined) return this.#foundAt
       if (!(error instanceof DialogueFailure)) throw error
       // A server may close a session at any time, or when its token expires.
       if (kept !== undefined && error.category !== 'deadline')
-        return await this.look(endMs - runtime.monotonicMs())
+        return await this.look(endMs - runtime.monotonicMs(), { everywhere })
       throw error.withAttempts(attempts, error.reached)
     }
     return this.#foundAt
@@ -84,11 +82,17 @@ export class ImapReader implements Reader {
     await pause
   }
 
-  /** Needs an earlier `look`. Undefined if the server has none, or does not say. */
-  async findSpamFolder(deadlineMs: number): Promise<string | undefined> {
-    const session = this.#open?.session
-    const listed = await session?.talk.step(deadlineMs, () => session.optional('LIST "" "*"'))
-    return spamFolderIn(listedFolders(listed ?? []))
+  hasSearched(): boolean {
+    return this.#hasOpenedAll && !this.#main.isBehind && !this.#filed.some(({ scan }) => scan.isBehind)
+  }
+
+  spamFolder(): string | undefined {
+    const found = this.#filed.find(({ scan, isSpam }) => isSpam && scan.foundAt)
+    return found && decodeFolder(found.name)
+  }
+
+  get #foundAt(): Instant | undefined {
+    return this.#main.foundAt ?? this.#filed.find(({ scan }) => scan.foundAt)?.scan.foundAt
   }
 
   close(): void {
@@ -113,41 +117,51 @@ export class ImapReader implements Reader {
     })
   }
 
-  async #collect(session: ImapSession): Promise<void> {
+  async #collect(session: ImapSession, endMs: number): Promise<void> {
     const announced = this.#announced
     const folder = await session.talk.during('select', () => this.#select(session))
     const at = announced ?? instantNow(this.#options.runtime)
-    await session.talk.during('fetch', async () => {
-      const arrived = [...this.#refused, ...(await this.#arrived(session, folder))]
-      const ours: number[] = []
-      let refusal: unknown
-      const read = async (uid: number) => {
-        if (await this.#isOurs(session, uid, at)) ours.push(uid)
-        this.#refused.delete(uid)
-      }
-      for (let first = 0; first < arrived.length && !this.#foundAt; first += headersAtOnce) {
-        const uids = arrived.slice(first, first + headersAtOnce)
-        // This order reads the bodies of other people's messages only while ours is missing.
-        for (const uid of await likelyFirst(session, uids)) {
-          if (this.#foundAt) break
-          await read(uid).catch((error: unknown) => {
-            refusal = ifRefused(error)
-            this.#refused.add(uid)
-          })
+    const hasDeleted = await session.talk.during('fetch', () => this.#main.read({ session, folder, at, endMs }))
+    // The trash folder may be selected after a deletion, where no new mail is announced.
+    if (hasDeleted || this.#main.isBehind) this.#newMail.abort()
+  }
+
+  /** Never rejects: trouble with these folders leaves the search unfinished, and is no outage. */
+  async #collectFiled(session: ImapSession, endMs: number): Promise<void> {
+    const { runtime } = this.#options
+    try {
+      let hasOpenedAll = await this.#findFiled(session)
+      for (const { name, scan } of this.#filed) {
+        session.onData = undefined
+        try {
+          const folder = await openNamed(session, 'SELECT', name)
+          await scan.read({ session, folder, at: instantNow(runtime), endMs })
+        } catch (error) {
+          if (!session.talk.channel.isOpen) throw error
+          hasOpenedAll = false
         }
-        this.#nextUid = Math.max(this.#nextUid ?? 0, Math.max(...uids) + 1)
+        if (scan.foundAt) return
       }
-      for (const uid of await this.#leftOver(session, folder))
-        if (!arrived.includes(uid)) await read(uid).catch(ifRefused)
-      if (ours.length > 0) {
-        // A mailbox that lets us read but not delete still shows that mail arrives.
-        await removeMessages(session, ours).catch(ifRefused)
-        // The trash folder may be selected at this point, where no new mail is announced, so poll again at
-        // once.
-        this.#newMail.abort()
-      }
-      if (refusal !== undefined) throw refusal
-    })
+      this.#hasOpenedAll = hasOpenedAll
+      // New mail is announced only for the open folder.
+      if (this.#filed.length > 0) await this.#collect(session, endMs)
+    } catch {
+      // If our own deadline cut this search short, the one before it stands.
+      if (runtime.monotonicMs() < endMs) this.#hasOpenedAll = false
+      this.close()
+    }
+  }
+
+  /** Filters create a folder for its first message. Returns false if there are too many. */
+  async #findFiled(session: ImapSession): Promise<boolean> {
+    const listed = listedFolders(await session.command('LIST "" "*"'))
+    const folders = filterFolders(listed, isTagOf(this.#options.recipient)).filter(({ name }) => name !== this.#folder?.name)
+    const known = new Map(this.#filed.map(({ name, scan }) => [name, scan]))
+    this.#filed = folders.slice(0, foldersMax).map((folder) => ({
+      ...folder,
+      scan: known.get(folder.name) ?? new FolderScan(this.#options, this.#startedWallMs),
+    }))
+    return folders.length <= foldersMax
   }
 
   /** Reselects the folder for every poll, because some servers show new messages only then. */
@@ -159,11 +173,6 @@ export class ImapReader implements Reader {
       ? openFolder(session, 'SELECT', this.#mailbox.folder ?? 'INBOX')
       : openNamed(session, 'SELECT', this.#folder.name))
     this.#messages = this.#folder.messages
-    if (this.#folder.validity !== this.#validity) {
-      this.#validity = this.#folder.validity
-      this.#nextUid = undefined
-      this.#refused.clear()
-    }
     session.onData = (line) => this.#note(line)
     return this.#folder
   }
@@ -178,54 +187,4 @@ export class ImapReader implements Reader {
     }
     this.#messages = count
   }
-
-  /** The UIDs to read, in order. Uses FETCH, because SEARCH lags far behind on some servers. */
-  async #arrived(session: ImapSession, { messages, uidNext }: OpenFolder): Promise<number[]> {
-    const from = this.#nextUid
-    if (messages === 0) return []
-    const command =
-      from === undefined
-        ? `FETCH ${Math.max(1, messages - olderMax + 1)}:* (UID)`
-        : `UID FETCH ${Math.max(1, from)}:* (UID)`
-    // Some servers reject an empty range.
-    const mustHaveSome = from === undefined || from < (uidNext ?? 0)
-    const data = await (mustHaveSome ? session.command(command) : session.optional(command))
-    // `n:*` includes the last message even if its UID is below n (RFC 9051 §9, seq-range).
-    const uids = data.map(uidOf).filter((uid) => uid >= (from ?? 0))
-    return [...new Set(uids)].sort((a, b) => a - b)
-  }
-
-  /** Once per test, finds messages that arrived too late for earlier tests. */
-  async #leftOver(session: ImapSession, { messages }: OpenFolder): Promise<number[]> {
-    if (this.#hasTidied) return []
-    this.#hasTidied = true
-    if (messages === 0) return []
-    const since = searchDate(this.#options.runtime.wallMs() - lookBackMs)
-    const signs = `OR SUBJECT "Mailscout" HEADER ${tokenHeaderName} ""`
-    return uidsIn(await session.optional(`UID SEARCH UNDELETED SINCE ${since} ${signs}`)).slice(0, olderMax)
-  }
-
-  async #isOurs(session: ImapSession, uid: number, at: Instant): Promise<boolean> {
-    const data = await session.command(`UID FETCH ${uid} (BODY.PEEK[]<0.${messageBytesMax}>)`)
-    const [raw] = data.flatMap(({ literals }) => literals)
-    const claim = raw === undefined ? 'not_ours' : this.#options.claim(raw)
-    if (claim === 'wanted') this.#foundAt = at
-    return claim !== 'not_ours'
-  }
-}
-
-/** Returns the error if it is a NO or BAD response, so that the session can continue. Rethrows any other. */
-function ifRefused(error: unknown): unknown {
-  if (isRefused(error)) return error
-  throw error
-}
-
-/** NaN if the line has no UID. */
-const uidOf = ({ text }: ImapData): number => Number(/^\* \d+ FETCH .*?\bUID (\d+)/i.exec(text)?.[1])
-
-async function likelyFirst(session: ImapSession, uids: readonly number[]): Promise<readonly number[]> {
-  if (uids.length === 1) return uids
-  const data = await session.optional(`UID FETCH ${uids.join(',')} (BODY.PEEK[HEADER.FIELDS (SUBJECT FROM)])`)
-  const likely = data.filter(({ text, literals }) => mayBeOurs(`${text}${literals.join('')}`)).map(uidOf)
-  return [...new Set([...likely.filter((uid) => uids.includes(uid)), ...uids])]
 }

@@ -54,3 +54,6 @@ export function incomingTestOf(
     ? mail.token.tid
     : undefined
 }
+
+export const hasTokenOf = (raw: Uint8Array | string, testId: string, { rootX, probeX }: { rootX: string; probeX: string }): boolean =>
+  ownToken(findTokens(readMessage(raw)), { rootKeysX: [rootX], probeX })?.tid === testId

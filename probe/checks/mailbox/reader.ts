@@ -4,8 +4,15 @@ import type { CheckOptions, Contents } from '../check.ts'
 import type { Claim } from './own-mail.ts'
 
 export type Reader = {
-  /** Reads new messages. Resolves with the time at which the wanted message was found, if it was. */
-  look(deadlineMs: number): Promise<Instant | undefined>
+  /**
+   * Reads new messages. Resolves with the time at which the wanted message was found, if it was.
+   * `everywhere`: also in the folders that filters use, which only IMAP has.
+   */
+  look(deadlineMs: number, where?: { everywhere: boolean }): Promise<Instant | undefined>
+  /** Whether it has looked everywhere, and has left nothing unread. */
+  hasSearched?(): boolean
+  /** Set if the message was found in one. */
+  spamFolder?(): string | undefined
   /** Resolves when new mail may have arrived, or after `ms`. */
   rest(ms: number): Promise<void>
   close(): void
@@ -18,6 +25,8 @@ export type ReaderOptions = Omit<CheckOptions, 'deadlineMs' | 'login'> & {
    * like ours, because a gateway may have rewritten them.
    */
   before?: Contents | undefined
+  /** The address that the message was sent to. A folder may be named after its tag. */
+  recipient?: string
   /** Decides whether a message is ours. Ours are deleted. */
   claim: (raw: Uint8Array | string) => Claim
 }

@@ -30,8 +30,8 @@ export function forwardMailboxProblem(probes: readonly ProbeFact[]): string | nu
 export const forwardMailboxFailing = fault<InstallationEvidence>({
   title: 'Forward mailbox',
   advice:
-    'Check its login, its quota, and that it takes mail for name+anything@ from the probes. Until then, ' +
-    'missing forwards do not count.',
+    'Check its login, its quota and its spam folders, and that mail for name+anything@ arrives in it. ' +
+    'Until then, missing forwards do not count.',
   find({ probes }) {
     const text = forwardMailboxProblem(probes)
     const readers = readersOf(probes)
