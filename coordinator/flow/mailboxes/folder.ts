@@ -1,7 +1,10 @@
-/** The report mailbox's folder over IMAP. It is opened read-only, so no message is deleted or marked. */
-import type { ImapFlow } from 'imapflow'
+/** A folder of one of the operator's mailboxes. It is opened read-only, so reading marks no message. */
+import type { ImapFlow, MailboxObject } from 'imapflow'
 import { isUnknownAuthority } from '../../../common/dialogue/certificate.ts'
 import { createImapClient, imapMessage, within } from '../../../common/imapflow/client.ts'
+import { filterFolders, type IsTag } from '../../../common/imap/filing.ts'
+import { deleteMessages } from '../../../common/imapflow/delete.ts'
+import { listFolders } from '../../../common/imapflow/folders.ts'
 import type { AccessTokens } from '../../../common/oauth.ts'
 import type { Runtime } from '../../../common/runtime.ts'
 import { aggregateLimits } from '../../core/aggregate-reports/limits.ts'
@@ -51,9 +54,9 @@ export async function withFolder<T>(
       fail(error)
     })
     const opening = client.mailboxOpen(folder, { readOnly: true })
-    const { uidValidity, exists } = await within(runtime, loginMsMax, client, opening).catch(fail)
+    const opened = await within(runtime, loginMsMax, client, opening).catch(fail)
     const ask = <R>(command: Promise<R>) => within(runtime, answerMsMax, client, command).catch(fail)
-    const result = await work(new Folder(client, ask, Number(uidValidity), exists))
+    const result = await work(new Folder(client, ask, opened))
     await within(runtime, loginMsMax, client, client.logout()).catch(() => {})
     return result
   } finally {
@@ -65,17 +68,44 @@ export async function withFolder<T>(
 type Ask = <R>(command: Promise<R>) => Promise<R>
 
 export class Folder {
+  readonly name: string
   readonly uidValidity: number
   /** When it was opened. */
   readonly messages: number
   readonly #client: ImapFlow
   readonly #ask: Ask
 
-  constructor(client: ImapFlow, ask: Ask, uidValidity: number, messages: number) {
+  constructor(client: ImapFlow, ask: Ask, { path, uidValidity, exists }: MailboxObject) {
     this.#client = client
     this.#ask = ask
-    this.uidValidity = uidValidity
-    this.messages = messages
+    this.name = path
+    this.uidValidity = Number(uidValidity)
+    this.messages = exists
+  }
+
+  /** Opens this folder afresh, then each that filters use. Only the latest of them can be read. */
+  async *withFilterFolders(isTag: IsTag): AsyncIterable<Folder> {
+    const filed = filterFolders(await this.#ask(listFolders(this.#client)), isTag)
+    for (const name of new Set([this.name, ...filed.map((folder) => folder.name)])) {
+      const opened = await this.#ask(this.#client.mailboxOpen(name, { readOnly: true })).catch((error) => {
+        // One that we may not open must not hide the others.
+        if (!this.#client.usable) throw error
+      })
+      if (opened) yield new Folder(this.#client, this.#ask, opened)
+    }
+  }
+
+  /** Reads subjects instead of searching, because some providers index new mail only after a while. */
+  async newestSubjects(count: number): Promise<{ uid: number; subject: string }[]> {
+    if (this.messages === 0) return []
+    const range = `${Math.max(1, this.messages - count + 1)}:*`
+    const found = await this.#ask(this.#client.fetchAll(range, { uid: true, envelope: true }))
+    return found.map(({ uid, envelope }) => ({ uid, subject: envelope?.subject ?? '' }))
+  }
+
+  async remove(uid: number): Promise<void> {
+    const { uidValidity } = await this.#ask(this.#client.mailboxOpen(this.name))
+    if (Number(uidValidity) === this.uidValidity) await this.#ask(deleteMessages(this.#client, [uid]))
   }
 
   /** In pages, because the list of a million messages would not fit into memory. */
