@@ -4,8 +4,13 @@ import {
   ForwardMailbox,
   ForwardMailboxRestart,
   ForwardMailboxStatus,
+  PlusAddressTest,
 } from '../../contract/settings/forward-mailbox.ts'
 import { forwardMailboxProblem } from '../../core/warnings/kinds/installation/forward-mailbox.ts'
+import { MailscoutError } from '../../../common/errors.ts'
+import { tryPlusAddress } from '../../flow/forwards/plus-address.ts'
+import { fieldError } from '../../manage/errors.ts'
+import { forwardAccountOf } from '../../settings/forward-mailbox.ts'
 import { showMailAccount } from '../../manage/access/account-login.ts'
 import { saveForwardMailbox } from '../../manage/settings/forward-mailbox.ts'
 import { readImapMailbox, testLogin } from '../../manage/settings/imap-mailbox.ts'
@@ -31,19 +36,36 @@ export function registerForwardMailbox(app: ApiServer, context: ApiContext): voi
     operationId: 'setForwardMailbox',
     summary: 'Set the mailbox for forwarded test messages',
     description:
-      'It logs in first, and saves nothing if that fails. Every probe that tests a forward gets this ' +
+      'It logs in first, and saves nothing if that fails. It then sends a message to a plus address, and ' +
+      'reports in `plus_address` whether that arrived. Every probe that tests a forward gets this ' +
       'login, so use an account that holds nothing else. Only test messages are deleted.',
     body: ForwardMailbox,
   }
   app.put(path, { config, schema: set }, async (request, reply) => {
-    const { restart_monitors: mayRestart = false, ...typed } = request.body
+    const { restart_monitors: mayRestart = false, require_plus_address, ...typed } = request.body
     const mailbox = readImapMailbox(typed, settings.stored.forward_mailbox)
     await testLogin(context, mailbox)
+    const plus_address = await tryPlusAddress(context, mailbox)
+    if (require_plus_address && ['rejected', 'not_found'].includes(plus_address.outcome))
+      throw fieldError('address', `failed the test: ${plus_address.detail}`)
     await change(context, { request, reply }, (tx) =>
       saveForwardMailbox(tx, request.identity, mailbox, { mayRestart }),
     )
     await settings.load(database.system)
-    return showStatus(context)
+    return { ...(await showStatus(context)), plus_address }
+  })
+
+  const test = {
+    tags,
+    operationId: 'testForwardMailbox',
+    summary: 'Send a message to a plus address of the forward mailbox',
+    description: 'Tests the mailbox in use, which may be the account for test messages.',
+    response: { 200: PlusAddressTest },
+  }
+  app.post(`${path}/test`, { config, schema: test }, async () => {
+    const mailbox = forwardAccountOf(settings.stored)
+    if (mailbox === null) throw new MailscoutError('CONFLICT', 'There is no forward mailbox yet: set one first')
+    return await tryPlusAddress(context, mailbox)
   })
 
   const remove = {

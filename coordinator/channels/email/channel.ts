@@ -44,32 +44,39 @@ export const email: Channel = {
 
 export const noAccount: Sent = { outcome: 'unavailable', said: 'no account for alert e-mails is set up' }
 
-export async function sendMail(smtp: SmtpAccount, mail: SendMailOptions, runtime: Runtime): Promise<Sent> {
+/** How to reach the account's server and log in. */
+export async function sessionOf(smtp: SmtpAccount) {
   const { host, port, tls, user, tokens, ca, legacy_tls } = smtp
+  const password = (await tokens?.current())?.text ?? smtp.password ?? ''
+  return {
+    host,
+    port,
+    tls: tlsModes[tls],
+    verify: tls !== 'none',
+    ca,
+    legacy_tls,
+    ...(ca === undefined && !legacy_tls && { tlsContext: createSecureContext() }),
+    ...(user !== undefined && {
+      auth: { user, password, isToken: tokens !== undefined },
+      isAuthOptional: true,
+    }),
+  }
+}
+
+export async function sendMail(smtp: SmtpAccount, mail: SendMailOptions, runtime: Runtime): Promise<Sent> {
   const composed = new MailComposer(mail).compile()
   const {
     from,
     to: [to = '', ...alsoTo],
   } = composed.getEnvelope()
   try {
-    const password = (await tokens?.current())?.text ?? smtp.password ?? ''
     const text = (await composed.build()).toString('latin1').replace(/\r\n?|\n/g, '\r\n')
     const { reply, rejected } = await submitMail({
-      host,
-      port,
+      ...(await sessionOf(smtp)),
       runtime,
       openingMs,
       deadlineMs,
       heloName: machineName(),
-      tls: tlsModes[tls],
-      verify: tls !== 'none',
-      ca,
-      legacy_tls,
-      ...(ca === undefined && !legacy_tls && { tlsContext: createSecureContext() }),
-      ...(user !== undefined && {
-        auth: { user, password, isToken: tokens !== undefined },
-        isAuthOptional: true,
-      }),
       envelope: { from: from || '', to },
       alsoTo,
       message: Buffer.from(text, 'latin1'),
@@ -78,7 +85,7 @@ export async function sendMail(smtp: SmtpAccount, mail: SendMailOptions, runtime
     return { outcome: 'accepted', said: others + formatResponse(reply), providerId: composed.messageId() }
   } catch (error) {
     // A permission that is granted later is only in a new token.
-    if (error instanceof DialogueFailure && error.stage === 'auth') tokens?.forget()
+    if (error instanceof DialogueFailure && error.stage === 'auth') smtp.tokens?.forget()
     return { outcome: outcomeOf(error), said: errorMessage(error) }
   }
 }

@@ -1,4 +1,5 @@
 import { type Static, Type } from 'typebox'
+import { literals } from '../../../common/wire/schema.ts'
 import { ReportMailbox } from '../aggregate-reports/mailbox.ts'
 import { nameSchemas } from '../names.ts'
 import { field, Int, orNull, query, Text, Truth } from '../schemas.ts'
@@ -20,7 +21,20 @@ export const ForwardMailbox = query({
   address: mailbox('Its address. Mail for `name+anything@` must arrive there too', 'forwards@example.net'),
   user: Type.Optional(line('The user name. Default: the address', 'forwards@example.net')),
   ...ForwardMailboxRestart.properties,
+  require_plus_address: Type.Optional(
+    field(Truth, 'Save nothing if a message to a plus address is rejected or not found', true),
+  ),
 })
+
+export const PlusAddressTest = Type.Object({
+  outcome: field(
+    literals('arrived', 'rejected', 'not_found', 'not_sent'),
+    'What became of a message to a plus address. `not_sent` says nothing about the mailbox',
+    'arrived',
+  ),
+  detail: field(Text, 'What happened, and what to change', 'Mail for forwards+0@example.net arrives in INBOX.'),
+}, { description: 'The test of a plus address, after saving or on request' })
+export type PlusAddressTest = Static<typeof PlusAddressTest>
 
 export const ForwardMailboxStatus = Type.Object({
   mailbox: Type.Union([ForwardMailbox, Type.Null()], { description: 'Its settings; null if none are set' }),
@@ -31,7 +45,8 @@ export const ForwardMailboxStatus = Type.Object({
   ),
   monitors: field(Int, 'How many monitors need it', 12),
   problem: field(orNull(Text), 'What the probes report; null if none has a problem with it', null),
+  plus_address: Type.Optional(PlusAddressTest),
 })
 export type ForwardMailboxStatus = Static<typeof ForwardMailboxStatus>
 
-nameSchemas({ ForwardMailbox, ForwardMailboxStatus })
+nameSchemas({ ForwardMailbox, ForwardMailboxStatus, PlusAddressTest })

@@ -1,5 +1,5 @@
 /** A folder of one of the operator's mailboxes. It is opened read-only, so reading marks no message. */
-import type { ImapFlow, MailboxObject } from 'imapflow'
+import type { FetchMessageObject, ImapFlow, MailboxObject } from 'imapflow'
 import { isUnknownAuthority } from '../../../common/dialogue/certificate.ts'
 import { createImapClient, imapMessage, within } from '../../../common/imapflow/client.ts'
 import { filterFolders, type IsTag } from '../../../common/imap/filing.ts'
@@ -95,12 +95,11 @@ export class Folder {
     }
   }
 
-  /** Reads subjects instead of searching, because some providers index new mail only after a while. */
-  async newestSubjects(count: number): Promise<{ uid: number; subject: string }[]> {
+  /** Does not search, because some providers index new mail only after a while. */
+  async newestEnvelopes(count: number): Promise<FetchMessageObject[]> {
     if (this.messages === 0) return []
     const range = `${Math.max(1, this.messages - count + 1)}:*`
-    const found = await this.#ask(this.#client.fetchAll(range, { uid: true, envelope: true }))
-    return found.map(({ uid, envelope }) => ({ uid, subject: envelope?.subject ?? '' }))
+    return await this.#ask(this.#client.fetchAll(range, { uid: true, envelope: true }))
   }
 
   async remove(uid: number): Promise<void> {

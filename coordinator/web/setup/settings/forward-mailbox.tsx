@@ -1,6 +1,8 @@
 /** The mailbox for forwarded test messages: its line in the settings, its page and its form. */
 import type { ComponentChildren } from 'preact'
-import type { ForwardMailboxStatus } from '../../../contract/settings/forward-mailbox.ts'
+import { useState } from 'preact/hooks'
+import { errorSentence } from '../../api/problem.ts'
+import type { ForwardMailboxStatus, PlusAddressTest } from '../../../contract/settings/forward-mailbox.ts'
 import { Field } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
 import { forwardMailboxPath, settingsHref } from '../../links.ts'
@@ -53,6 +55,7 @@ export function ForwardMailboxPage({ status }: { status: ForwardMailboxStatus })
             mail for its plus addresses, or if other probes must not get its login.
           </p>
         )}
+        {address !== null && <TryPlusAddress />}
         <ForwardMailboxForm mailbox={mailbox} onDone={leave} beside={<Cancel />}>
           {address !== null && monitors > 0 && (
             <Field
@@ -64,6 +67,29 @@ export function ForwardMailboxPage({ status }: { status: ForwardMailboxStatus })
         </ForwardMailboxForm>
       </div>
     </Page>
+  )
+}
+
+function TryPlusAddress() {
+  const { api, mayAct } = useSession()
+  const [test, setTest] = useState<PlusAddressTest | 'running'>()
+  const run = async () => {
+    if (test === 'running') return
+    setTest('running')
+    await api
+      .sendSlow<PlusAddressTest>('POST', `${forwardMailboxRequest}/test`, undefined)
+      .then(setTest, (error) => setTest({ outcome: 'not_sent', detail: errorSentence(error) }))
+  }
+  if (!mayAct) return null
+  return (
+    <>
+      <div class="actions">
+        <button type="button" class="button" aria-disabled={test === 'running'} onClick={run}>
+          Try a plus address
+        </button>
+      </div>
+      {test !== undefined && <p role="status">{test === 'running' ? 'Waiting for the message…' : test.detail}</p>}
+    </>
   )
 }
 
@@ -79,12 +105,18 @@ export function ForwardMailboxForm({ mailbox, onDone, beside, children }: FormPr
     <Form<ForwardMailboxStatus>
       request={`PUT ${forwardMailboxRequest}`}
       initial={initialMailbox(mailbox)}
+      draft={{ require_plus_address: true }}
       send={(values) => api.sendSlow('PUT', forwardMailboxRequest, values)}
       submit="Test and save"
       onDone={onDone}
       beside={beside}
     >
       <ImapMailboxFields addressHint="Mail for name+anything@ must arrive there too" />
+      <Field
+        name="require_plus_address"
+        label="Do not save if name+anything@ fails"
+        hint="Mailscout tries it with one message, if it can send mail. The probes check it later too"
+      />
       {children}
     </Form>
   )
