@@ -133,10 +133,10 @@ export class Forwards {
 }
 
 /** A deferral counts even if a retry got through, because most mail servers retry only after minutes. */
-function problemOf({ back, failure, ending }: RoundTrip): string | null {
+function problemOf({ back, failure, ending, search }: RoundTrip): string | null {
   if (back !== null && failure === null) return null
   const detail = (ending?.outcome === 'bounced' ? undefined : failure?.detail) ?? ending?.detail ?? {}
-  if (detail.reason_code === 'search_unfinished') return 'It could not be searched for a control message.'
+  if (search?.result === 'unfinished') return 'It could not be searched for a control message.'
   if (failure === null && detail.dsn_words === undefined)
     return `A control message was accepted, but was not found within ${controlTimeoutMs / 1000} s.`
   return `A control message was not delivered: ${detail.dsn_words ?? detail.server_words ?? detail.reason}`

@@ -53,7 +53,8 @@ export function searchFirst(state: RoundTrip, now: Instant): Transition | undefi
       reason: 'failure_held',
     }
   if (search.result === undefined) return { state, effects: [], reason: 'nothing_to_do' }
-  if (search.result === 'finished') return undefined
+  // An inbox that cannot be searched is just what a self-check has to show.
+  if (search.result === 'finished' || course.kind === 'control') return undefined
   const stage = course.forwarded && { stage: forwardMailboxStage }
   const detail = { ...sent?.detail, ...stage, ...doubts[search.result] }
   return end(state, { outcome: 'not_run', hard: false, detail }, now)

@@ -1,5 +1,6 @@
 /** Round trips with nothing installed: each mail system forwards the test address to one address. */
 import assert from 'node:assert/strict'
+import { join } from 'node:path'
 import { before, describe, test } from 'node:test'
 import { googleKey, signedByGoogle } from '../../support/samples/google-signature.ts'
 import { googleConfirmation } from '../../support/servers/forwarding-rule.ts'
@@ -41,6 +42,11 @@ describe('forwards', () => {
     to = (await monitorOf('alias').monitor()).forward_address ?? ''
   })
 
+  test('the coordinator reaches a plus address by the MX', async () => {
+    const path = '/v1/settings/forward-mailbox/test'
+    assert.match((await mailscout.api.post<{ detail: string }>(path, {})).detail, /arrives in INBOX/)
+  })
+
   test("Google's confirmation is shown", async () => {
     const { address, server, forwardTo } = forwarders.gmail
     forwardTo(to, { isConfirmed: false })
@@ -60,6 +66,22 @@ describe('forwards', () => {
       await watched.awaitUp(withinMs)
     })
     assert.match(mailbox.server.log(), /from=<SRS0=/)
+  })
+
+  test('all pass if the mailbox files them by their tag', async (t) => {
+    const { server } = mailbox
+    t.after(() => server.setForward('forwards', undefined))
+    server.setForward('forwards', `${join(server.home('forwards'), 'Maildir', `.INBOX.${to.split(/[+@]/)[1]}`)}/`)
+    const filedMs = Date.now()
+    await all(async (watched) => {
+      await watched.awaitResult(
+        'a pass from that folder',
+        [],
+        withinMs,
+        ({ outcome, started_at }) => outcome === 'ok' && Date.parse(started_at) > filedMs,
+      )
+      assert.deepEqual(await watched.incidents(), [])
+    })
   })
 
   let retiredMs = 0

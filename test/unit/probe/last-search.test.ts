@@ -59,3 +59,6 @@ test('unfinished searches are repeated, and are a problem once that lasts', () =
   searches.end(150_000, undefined)
   expect([searches.lastingProblem, searches.dueMs]).toEqual([undefined, Number.POSITIVE_INFINITY])
 })
+
+test('a self-check fails if the search is unfinished', () =>
+  expect(after([timer(600), searched(false)], { ...rules, kind: 'control' }).ending?.outcome).toBe('timeout'))
