@@ -14,7 +14,12 @@ import { recipientHash, type TokenClaims } from './token.ts'
 export function isForwardedCopy(message: Message, token: TokenClaims): boolean {
   // Bounces and replies go to the sender, in any language.
   if (namesSender(message, 'to', token) || isReply(message) || isReport(message)) return false
-  return isOriginal(message, token) || isNewForward(message) || onlyAttaches(message, token) || onlyRepeats(message, token)
+  return (
+    isOriginal(message, token) ||
+    isNewForward(message) ||
+    onlyAttaches(message, token) ||
+    onlyRepeats(message, token)
+  )
 }
 
 const namesSender = (message: Message, header: string, { ret }: TokenClaims): boolean =>

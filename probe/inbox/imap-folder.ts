@@ -4,11 +4,11 @@
  */
 import type { FetchMessageObject, ImapFlow, MailboxObject } from 'imapflow'
 import { errorMessage, MailscoutError } from '../../common/errors.ts'
+import { deleteMessages } from '../../common/imapflow/delete.ts'
 import type { Logger } from '../../common/log.ts'
 import { type Instant, instantNow, type Runtime } from '../../common/runtime.ts'
 import { batchMax, ImapCursor } from './imap-cursor.ts'
 import { fetchUids, listAfter, listSince, searchBySubject } from './imap-listing.ts'
-import { deleteMessages } from '../../common/imapflow/delete.ts'
 import { type OnSharedMail, rawBytesMax } from './inbox.ts'
 
 /** Late messages are tracked for a day, and some servers state a wrong time zone. */
@@ -57,7 +57,10 @@ export class ImapFolder {
    * Runs one round in the open folder: search, fetch, process, purge. `announced` is when the server
    * announced the mail, if it did. `isExact`: do not rely on SEARCH. Returns false if there is more to do.
    */
-  async collect(client: ImapFlow, { announced, isExact }: { announced?: Instant | undefined; isExact: boolean }): Promise<boolean> {
+  async collect(
+    client: ImapFlow,
+    { announced, isExact }: { announced?: Instant | undefined; isExact: boolean },
+  ): Promise<boolean> {
     const { counters, logger } = this.#options
     if (client.mailbox === false) throw new MailscoutError('INTERNAL', 'The mailbox is not open.')
     if (this.#cursor.opened(client.mailbox.uidValidity)) {
@@ -107,13 +110,22 @@ export class ImapFolder {
     this.#cursor.sweep([...found, ...present.filter((uid) => left.has(uid))])
   }
 
-  async #list(client: ImapFlow, folder: MailboxObject, announced: Instant | undefined, isExact: boolean): Promise<void> {
+  async #list(
+    client: ImapFlow,
+    folder: MailboxObject,
+    announced: Instant | undefined,
+    isExact: boolean,
+  ): Promise<void> {
     const { runtime } = this.#options
     const cursor = this.#cursor
     const { lastUid } = cursor
     this.#hasUnlisted = true
     if (cursor.backlog >= backlogMax) return
-    const { uids, through, hasMore = false } = await (lastUid === 0
+    const {
+      uids,
+      through,
+      hasMore = false,
+    } = await (lastUid === 0
       ? listSince(client, folder, runtime.wallMs() - lookBackMs)
       : listAfter(client, folder, lastUid, isExact))
     cursor.listed(uids, announced ?? instantNow(runtime), through)

@@ -23,7 +23,9 @@ export async function listSince(client: ImapFlow, folder: MailboxObject, sinceMs
     const page = await client.fetchAll(range, { uid: true, internalDate: true })
     // The newest are read whatever their date, because either clock may be wrong.
     const recent = page.filter(
-      ({ seq, internalDate }) => seq > folder.exists - alwaysRead || new Date(internalDate ?? sinceMs).getTime() >= sinceMs)
+      ({ seq, internalDate }) =>
+        seq > folder.exists - alwaysRead || new Date(internalDate ?? sinceMs).getTime() >= sinceMs,
+    )
     uids.push(...recent.map(({ uid }) => uid))
     through = Math.max(through, ...page.map(({ uid }) => uid))
     if (recent.length <= alwaysRead) break
@@ -59,6 +61,9 @@ export const fetchUids = async (client: ImapFlow, range: string): Promise<number
 
 /** Only a hint, because a forwarder may have changed the subject. */
 export async function searchBySubject(client: ImapFlow, uid?: string): Promise<number[]> {
-  const found = await client.search({ subject: 'Mailscout', deleted: false, ...(uid && { uid }) }, { uid: true })
+  const found = await client.search(
+    { subject: 'Mailscout', deleted: false, ...(uid && { uid }) },
+    { uid: true },
+  )
   return Array.isArray(found) ? found : []
 }

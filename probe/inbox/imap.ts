@@ -11,11 +11,11 @@ import type { AccessToken, AccessTokens } from '../../common/oauth.ts'
 import { type Instant, instantNow, type Runtime, sleep } from '../../common/runtime.ts'
 import type { InboxSource } from '../../common/wire/results.ts'
 import { backoffMs, createClient } from './imap-client.ts'
-import { folderCounters, ImapFolder } from './imap-folder.ts'
 import { FilterFolders, type FilterFoldersOptions } from './imap-filter-folders.ts'
-import { Searches } from './searches.ts'
+import { folderCounters, ImapFolder } from './imap-folder.ts'
 import { type Inbox, type InboxState, inboxStateAfter, type OnSharedMail } from './inbox.ts'
 import { isRefusal } from './oauth.ts'
+import { Searches } from './searches.ts'
 
 export type ImapInboxOptions = ImapAccount &
   Pick<FilterFoldersOptions, 'mailbox' | 'junk' | 'isTag'> & {
@@ -78,7 +78,10 @@ class ImapInbox implements Inbox {
   constructor(options: ImapInboxOptions) {
     this.#options = options
     this.#folder = this.#folderAt(options.mailbox, false)
-    this.#filed = new FilterFolders({ ...options, folderAt: ({ name, isSpam }) => this.#folderAt(name, isSpam) })
+    this.#filed = new FilterFolders({
+      ...options,
+      folderAt: ({ name, isSpam }) => this.#folderAt(name, isSpam),
+    })
     this.#state = { ok: false, source: null, detail: 'not started', sinceWallMs: options.runtime.wallMs() }
   }
 
@@ -204,10 +207,13 @@ class ImapInbox implements Inbox {
       const announced = this.#announced
       this.#announced = undefined
       this.#polling = hasWaited && canIdle && !beginsSearch && announced === undefined
-      const complete = await ask(this.#folder.collect(client, { announced, isExact: this.#searches.isRunning }))
+      const complete = await ask(
+        this.#folder.collect(client, { announced, isExact: this.#searches.isRunning }),
+      )
       this.#polling = false
       if (round === 0) this.#counters.connects += 1
-      if (beginsSearch || (nowMs >= this.#pollFiledMs && !this.#searches.isRunning)) await ask(this.#pollFiled(client))
+      if (beginsSearch || (nowMs >= this.#pollFiledMs && !this.#searches.isRunning))
+        await ask(this.#pollFiled(client))
       else if (hasWaited) this.#filed.queueFirst()
       const hasLeft = await ask(this.#filed.visit(client))
       this.#reviewSearch()

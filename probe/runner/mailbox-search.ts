@@ -2,7 +2,13 @@
 import type { Forwards } from '../forwards/forwards.ts'
 import type { RoundTripRules } from './round-trip-state.ts'
 import type { Runner } from './runner.ts'
-import { isMailboxControl, isMailboxOrder, isMailOrder, type RunningTest, type TestOrder } from './test-order.ts'
+import {
+  isMailboxControl,
+  isMailboxOrder,
+  isMailOrder,
+  type RunningTest,
+  type TestOrder,
+} from './test-order.ts'
 
 export type MailboxSearch = {
   rulesFor(order: TestOrder, rules: RoundTripRules): Pick<RoundTripRules, 'searchAfterMs'>

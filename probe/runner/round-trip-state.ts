@@ -98,7 +98,9 @@ export type RoundTrip = {
   readonly otherBounce?: Bounce
   readonly told: { readonly slow: boolean; readonly control: boolean; readonly search?: true }
   /** The search before a timeout. `startedMs` is monotonic. */
-  readonly search?: { readonly startedMs: number; readonly result?: 'finished' | 'unfinished' | 'found' } | undefined
+  readonly search?:
+    | { readonly startedMs: number; readonly result?: 'finished' | 'unfinished' | 'found' }
+    | undefined
   readonly uncounted?: Uncounted
   /** Set if the probe restarted during the test. After a reboot, neither clock is continuous. */
   readonly resumed?: 'same_boot' | 'new_boot'

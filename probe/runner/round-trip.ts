@@ -11,7 +11,14 @@ import type { ResultDetail } from '../../common/wire/results.ts'
 import { followUpMarkOf, shortDeadlineOf } from '../schedule/follow-up.ts'
 import { bothArrived } from './directions.ts'
 import { mailboxHoldEndOf } from './forward-failure.ts'
-import { afterSearch, earlySearchMarkOf, searchEndOf, searchFirst, uncountedDetail, withLateFind } from './last-search.ts'
+import {
+  afterSearch,
+  earlySearchMarkOf,
+  searchEndOf,
+  searchFirst,
+  uncountedDetail,
+  withLateFind,
+} from './last-search.ts'
 import { needsLookup } from './network-failure.ts'
 import { holdEndOf, withSelfCheck } from './relayed-failure.ts'
 import { retryOffsetsMs } from './retry.ts'
@@ -330,7 +337,11 @@ function endAtDeadline(state: RoundTrip, now: Instant): Transition {
     const reason = `The test message was accepted, but ${whatIsMissed(state.course)} in time.`
     // With both directions, the incoming message may have arrived, and then the bounce explains nothing.
     const bounce = state.found === undefined ? state.otherBounce : undefined
-    const detail = { reason, ...state.sent?.detail, ...(bounce?.detail ?? state.notice ?? uncountedDetail(state)) }
+    const detail = {
+      reason,
+      ...state.sent?.detail,
+      ...(bounce?.detail ?? state.notice ?? uncountedDetail(state)),
+    }
     return end(state, { outcome: bounce?.blocked ? 'blocked' : 'timeout', hard: false, detail }, now)
   }
   const attempt = state.course.kind === 'check' ? 'session' : 'first delivery attempt'

@@ -153,7 +153,11 @@ export class Tester {
         if (test.state.course.forwarded && test.state.phase === 'out') this.#forwards.requestControl(sinceMs)
       },
       forwardMailbox: this.#forwards,
-      mailboxSearch: createMailboxSearch({ forwards: this.#forwards, runner, searchInbox: options.searchInbox }),
+      mailboxSearch: createMailboxSearch({
+        forwards: this.#forwards,
+        runner,
+        searchInbox: options.searchInbox,
+      }),
       ownChecks: createOwnChecks({
         lookups: this.#lookups,
         peers: this.#peers.checker,

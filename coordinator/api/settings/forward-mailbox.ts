@@ -1,5 +1,6 @@
 /** The forward mailbox. Its settings are saved only after a login has worked. */
 import { Type } from 'typebox'
+import { MailscoutError } from '../../../common/errors.ts'
 import {
   ForwardMailbox,
   ForwardMailboxRestart,
@@ -7,13 +8,12 @@ import {
   PlusAddressTest,
 } from '../../contract/settings/forward-mailbox.ts'
 import { forwardMailboxProblem } from '../../core/warnings/kinds/installation/forward-mailbox.ts'
-import { MailscoutError } from '../../../common/errors.ts'
 import { tryPlusAddress } from '../../flow/forwards/plus-address.ts'
-import { fieldError } from '../../manage/errors.ts'
-import { forwardAccountOf } from '../../settings/forward-mailbox.ts'
 import { showMailAccount } from '../../manage/access/account-login.ts'
+import { fieldError } from '../../manage/errors.ts'
 import { saveForwardMailbox } from '../../manage/settings/forward-mailbox.ts'
 import { readImapMailbox, testLogin } from '../../manage/settings/imap-mailbox.ts'
+import { forwardAccountOf } from '../../settings/forward-mailbox.ts'
 import { readProbeFacts } from '../../store/fleet/probe-facts.ts'
 import { countForwards } from '../../store/monitors/forwards.ts'
 import { change } from '../change.ts'
@@ -64,7 +64,8 @@ export function registerForwardMailbox(app: ApiServer, context: ApiContext): voi
   }
   app.post(`${path}/test`, { config, schema: test }, async () => {
     const mailbox = forwardAccountOf(settings.stored)
-    if (mailbox === null) throw new MailscoutError('CONFLICT', 'There is no forward mailbox yet: set one first')
+    if (mailbox === null)
+      throw new MailscoutError('CONFLICT', 'There is no forward mailbox yet: set one first')
     return await tryPlusAddress(context, mailbox)
   })
 

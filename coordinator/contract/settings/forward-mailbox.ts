@@ -26,14 +26,21 @@ export const ForwardMailbox = query({
   ),
 })
 
-export const PlusAddressTest = Type.Object({
-  outcome: field(
-    literals('arrived', 'rejected', 'not_found', 'not_sent'),
-    'What became of a message to a plus address. `not_sent` says nothing about the mailbox',
-    'arrived',
-  ),
-  detail: field(Text, 'What happened, and what to change', 'Mail for forwards+0@example.net arrives in INBOX.'),
-}, { description: 'The test of a plus address, after saving or on request' })
+export const PlusAddressTest = Type.Object(
+  {
+    outcome: field(
+      literals('arrived', 'rejected', 'not_found', 'not_sent'),
+      'What became of a message to a plus address. `not_sent` says nothing about the mailbox',
+      'arrived',
+    ),
+    detail: field(
+      Text,
+      'What happened, and what to change',
+      'Mail for forwards+0@example.net arrives in INBOX.',
+    ),
+  },
+  { description: 'The test of a plus address, after saving or on request' },
+)
 export type PlusAddressTest = Static<typeof PlusAddressTest>
 
 export const ForwardMailboxStatus = Type.Object({

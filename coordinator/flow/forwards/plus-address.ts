@@ -39,7 +39,10 @@ export async function tryPlusAddress(context: Context, mailbox: ImapMailbox): Pr
     if (isAboutRecipient(error))
       return { outcome: 'rejected', detail: `Mail for ${to} is rejected: "${responseIn(error)}". ${remedy}` }
     const later = 'The probes try a plus address once a monitor uses the mailbox.'
-    return { outcome: 'not_sent', detail: `No message could be sent to ${to} (${errorMessage(error)}). ${later}` }
+    return {
+      outcome: 'not_sent',
+      detail: `No message could be sent to ${to} (${errorMessage(error)}). ${later}`,
+    }
   }
   try {
     const folder = await awaitArrival(context, mailbox, id)
@@ -91,7 +94,11 @@ async function send({ runtime, settings, setup }: Context, to: string, id: strin
 }
 
 /** Deletes the message, and returns its folder. */
-async function awaitArrival({ runtime, settings }: Context, mailbox: ImapMailbox, id: string): Promise<string | undefined> {
+async function awaitArrival(
+  { runtime, settings }: Context,
+  mailbox: ImapMailbox,
+  id: string,
+): Promise<string | undefined> {
   // Loaded here, because most installations never need the IMAP client.
   const { withFolder } = await import('../mailboxes/folder.ts')
   const endMs = runtime.monotonicMs() + arrivalMsMax
@@ -101,7 +108,8 @@ async function awaitArrival({ runtime, settings }: Context, mailbox: ImapMailbox
       for await (const folder of main.withFilterFolders((name) => name === tag)) {
         // A bounce may repeat the subject, but it goes to the sender.
         const found = (await folder.newestEnvelopes(newestMax)).find(
-          ({ envelope }) => envelope?.subject?.includes(id) && tagOf(envelope.to?.[0]?.address) === tag)
+          ({ envelope }) => envelope?.subject?.includes(id) && tagOf(envelope.to?.[0]?.address) === tag,
+        )
         if (found === undefined) continue
         await folder.remove(found.uid)
         return folder.name

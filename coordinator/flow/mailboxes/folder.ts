@@ -1,8 +1,8 @@
 /** A folder of one of the operator's mailboxes. It is opened read-only, so reading marks no message. */
 import type { FetchMessageObject, ImapFlow, MailboxObject } from 'imapflow'
 import { isUnknownAuthority } from '../../../common/dialogue/certificate.ts'
-import { createImapClient, imapMessage, within } from '../../../common/imapflow/client.ts'
 import { filterFolders, type IsTag } from '../../../common/imap/filing.ts'
+import { createImapClient, imapMessage, within } from '../../../common/imapflow/client.ts'
 import { deleteMessages } from '../../../common/imapflow/delete.ts'
 import { listFolders } from '../../../common/imapflow/folders.ts'
 import type { AccessTokens } from '../../../common/oauth.ts'

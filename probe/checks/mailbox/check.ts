@@ -119,7 +119,11 @@ export function createMailboxes({ mailer, checker, ...parts }: Parts): {
           const login_delay_s = delay.everyMs / 1000
           const back = {
             stampAtMs: null,
-            detail: { port: mailbox.port, ...(login_delay_s > 0 && { login_delay_s }), ...(reader.spamFolder?.() !== undefined && { filed_as_junk: true }) },
+            detail: {
+              port: mailbox.port,
+              ...(login_delay_s > 0 && { login_delay_s }),
+              ...(reader.spamFolder?.() !== undefined && { filed_as_junk: true }),
+            },
           }
           return foundAt && { kind: 'returned', back: { at: foundAt, ...back } }
         } finally {
@@ -151,7 +155,15 @@ const inMailbox = ({ port }: Mailbox, failure: Failure): Failure => ({
 })
 
 async function openReader(
-  { runtime, resolver, policy, identity, passwordOf, onFoundLate, onUncounted }: Omit<Parts, 'mailer' | 'checker'>,
+  {
+    runtime,
+    resolver,
+    policy,
+    identity,
+    passwordOf,
+    onFoundLate,
+    onUncounted,
+  }: Omit<Parts, 'mailer' | 'checker'>,
   { id, plan }: MailboxOrder,
   before: Contents | undefined,
   signal: AbortSignal,

@@ -121,7 +121,9 @@ export class ImapReader implements Reader {
     const announced = this.#announced
     const folder = await session.talk.during('select', () => this.#select(session))
     const at = announced ?? instantNow(this.#options.runtime)
-    const hasDeleted = await session.talk.during('fetch', () => this.#main.read({ session, folder, at, endMs }))
+    const hasDeleted = await session.talk.during('fetch', () =>
+      this.#main.read({ session, folder, at, endMs }),
+    )
     // The trash folder may be selected after a deletion, where no new mail is announced.
     if (hasDeleted || this.#main.isBehind) this.#newMail.abort()
   }
@@ -155,7 +157,9 @@ export class ImapReader implements Reader {
   /** Filters create a folder for its first message. Returns false if there are too many. */
   async #findFiled(session: ImapSession): Promise<boolean> {
     const listed = listedFolders(await session.command('LIST "" "*"'))
-    const folders = filterFolders(listed, isTagOf(this.#options.recipient)).filter(({ name }) => name !== this.#folder?.name)
+    const folders = filterFolders(listed, isTagOf(this.#options.recipient)).filter(
+      ({ name }) => name !== this.#folder?.name,
+    )
     const known = new Map(this.#filed.map(({ name, scan }) => [name, scan]))
     this.#filed = folders.slice(0, foldersMax).map((folder) => ({
       ...folder,

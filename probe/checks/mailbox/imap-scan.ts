@@ -99,7 +99,8 @@ export class FolderScan {
       this.#unread.clear()
     }
     const from = this.#nextUid
-    const isFew = from !== undefined && Math.min(messages, (uidNext ?? Number.POSITIVE_INFINITY) - from) <= listedAtOnce
+    const isFew =
+      from !== undefined && Math.min(messages, (uidNext ?? Number.POSITIVE_INFINITY) - from) <= listedAtOnce
     this.#isListingMany = !isFew && messages > 0
     const listed = await (isFew ? listFrom(session, folder, from) : this.#listBackwards(session, messages))
     this.#isListingMany = false
@@ -121,7 +122,9 @@ export class FolderScan {
     for (let last = messages; last > 0; ) {
       const isNewest = last === messages
       const first = Math.max(1, last - (isNewest ? olderMax : listedAtOnce) + 1)
-      const page = (await session.command(`FETCH ${first}:${isNewest ? '*' : last} (UID INTERNALDATE)`)).filter(hasUid)
+      const page = (
+        await session.command(`FETCH ${first}:${isNewest ? '*' : last} (UID INTERNALDATE)`)
+      ).filter(hasUid)
       const recent = page.filter((line) => isAfter(line, clockSlackMs.headers))
       for (const line of isNewest ? page : recent)
         listed.push({ uid: uidOf(line), isNew: isAfter(line, clockSlackMs.bodies) })
@@ -138,7 +141,9 @@ export class FolderScan {
     const data = needsHeaders
       ? await session.optional(`UID FETCH ${uids} (BODY.PEEK[HEADER.FIELDS (SUBJECT FROM)])`)
       : []
-    const likely = new Set(data.filter(({ text, literals }) => mayBeOurs(`${text}${literals.join('')}`)).map(uidOf))
+    const likely = new Set(
+      data.filter(({ text, literals }) => mayBeOurs(`${text}${literals.join('')}`)).map(uidOf),
+    )
     this.#unsorted.length -= newest.length
     for (const message of newest) if (message.isNew || likely.has(message.uid)) this.#unread.add(message)
     return newest.filter(({ uid }) => likely.has(uid))
@@ -163,7 +168,11 @@ export class FolderScan {
   }
 }
 
-async function listFrom(session: ImapSession, { messages, uidNext = 0 }: OpenFolder, from: number): Promise<Listed[]> {
+async function listFrom(
+  session: ImapSession,
+  { messages, uidNext = 0 }: OpenFolder,
+  from: number,
+): Promise<Listed[]> {
   if (messages === 0) return []
   const command = `UID FETCH ${Math.max(1, from)}:* (UID)`
   // Some servers reject an empty range.

@@ -55,5 +55,8 @@ export function incomingTestOf(
     : undefined
 }
 
-export const hasTokenOf = (raw: Uint8Array | string, testId: string, { rootX, probeX }: { rootX: string; probeX: string }): boolean =>
-  ownToken(findTokens(readMessage(raw)), { rootKeysX: [rootX], probeX })?.tid === testId
+export const hasTokenOf = (
+  raw: Uint8Array | string,
+  testId: string,
+  { rootX, probeX }: { rootX: string; probeX: string },
+): boolean => ownToken(findTokens(readMessage(raw)), { rootKeysX: [rootX], probeX })?.tid === testId

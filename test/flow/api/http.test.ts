@@ -182,6 +182,7 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       'GET /v1/settings/mail-account/provider',
       ...['GET', 'PUT', 'DELETE'].map((method) => `${method} /v1/settings/report-mailbox`),
       ...['GET', 'PUT', 'DELETE'].map((method) => `${method} /v1/settings/forward-mailbox`),
+      'POST /v1/settings/forward-mailbox/test',
       'POST /v1/settings/report-mailbox/read',
       'GET /v1/settings/report-mailbox/skipped',
       'POST /v1/aggregate-reports',

@@ -252,7 +252,14 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('the 
     onTestFinished(sender.close)
     const { address, password, smtp } = sender.account('probe@provider.example')
     const server = { host: 'localhost', port: smtp.port, tls: 'starttls' } as const
-    const account = { address, user: address, password, smtp: server, imap: server, ca: certificate?.cert ?? '' }
+    const account = {
+      address,
+      user: address,
+      password,
+      smtp: server,
+      imap: server,
+      ca: certificate?.cert ?? '',
+    }
     await api.database.system.begin((sql) => saveMailAccount({ ...context, sql }, systemActor, account))
     await context.settings.load(api.database.system)
     expect(await save()).toMatchObject({ status: 200, body: { plus_address: { outcome: 'rejected' } } })

@@ -62,7 +62,8 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('file
         folder: 'INBOX',
         uses_oauth: false,
       } as const,
-      size: (name: string) => ['new', 'cur'].flatMap((part) => readdirSync(join(folder(name).path, part))).length,
+      size: (name: string) =>
+        ['new', 'cur'].flatMap((part) => readdirSync(join(folder(name).path, part))).length,
       flood(name: string, count: number) {
         for (let sent = 0; sent < count; sent += 1) folder(name).deliver('Subject: Pills\r\n\r\nCheap\r\n')
       },
@@ -134,15 +135,18 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('file
     ['a mailbox check', check],
   ])('%s', (_, testWith) => {
     // mailcow capitalizes the tag, and Yahoo marks no spam folder.
-    test.each(['Spam', `INBOX.${tag}`, 'Af1c9a07be3d852', 'Bulk Mail'])('is found in %s, and deleted', async (name) => {
-      const mailbox = account()
-      const { outcome } = await testWith(mailbox, (raw) => {
-        mailbox.folder(name).deliver(raw)
-        mailbox.flood(name, 1)
-      })
-      expect(outcome).toMatch(passed)
-      await vi.waitUntil(() => mailbox.size(name) === 1, { timeout: patienceMs })
-    })
+    test.each(['Spam', `INBOX.${tag}`, 'Af1c9a07be3d852', 'Bulk Mail'])(
+      'is found in %s, and deleted',
+      async (name) => {
+        const mailbox = account()
+        const { outcome } = await testWith(mailbox, (raw) => {
+          mailbox.folder(name).deliver(raw)
+          mailbox.flood(name, 1)
+        })
+        expect(outcome).toMatch(passed)
+        await vi.waitUntil(() => mailbox.size(name) === 1, { timeout: patienceMs })
+      },
+    )
 
     test('is found among 10,000 messages in the spam folder', async () => {
       const mailbox = account()
@@ -166,7 +170,9 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('file
     test('times out, and says so, if only an automatic reply has arrived', async () => {
       const mailbox = account()
       const reply: Filter = (raw) =>
-        mailbox.folder('INBOX').deliver(`Auto-Submitted: auto-replied\r\n\r\nI am away.\r\n${split(raw).body}`)
+        mailbox
+          .folder('INBOX')
+          .deliver(`Auto-Submitted: auto-replied\r\n\r\nI am away.\r\n${split(raw).body}`)
       expect(await testWith(mailbox, reply, 25)).toMatchObject({
         outcome: 'timeout',
         detail: { reason_code: 'only_auto_reply' },
@@ -177,7 +183,9 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('file
   test('a forward passes if its text was put into a new message', async () => {
     const mailbox = account()
     const resend: Filter = (raw) =>
-      mailbox.folder('INBOX').deliver(`From: a@customer.example\r\nSubject: New mail\r\n\r\n${split(raw).body}`)
+      mailbox
+        .folder('INBOX')
+        .deliver(`From: a@customer.example\r\nSubject: New mail\r\n\r\n${split(raw).body}`)
     expect((await forward(mailbox, resend)).outcome).toMatch(passed)
   })
 

@@ -1,5 +1,5 @@
 /** Return mailboxes on servers whose SEARCH, STATUS or FETCH cannot be relied on. */
-import { expect, onTestFinished, test, vi } from 'vitest'
+import { onTestFinished, test, vi } from 'vitest'
 import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { createImapInbox } from '../../../probe/inbox/imap.ts'

@@ -31,7 +31,7 @@ export async function mailProvider(
     async onData(stream, { envelope }, done) {
       const maildir = join(dovecot.mailDirectory, envelope.rcptTo[0]?.address ?? '')
       const message = await buffer(stream)
-      if (!existsSync(join(maildir, 'new'))) 
+      if (!existsSync(join(maildir, 'new')))
         return done(Object.assign(new Error('No such mailbox'), { responseCode: 550 }))
       const name = randomUUID()
       const { uid, gid } = statSync(maildir)

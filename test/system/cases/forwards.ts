@@ -71,7 +71,10 @@ describe('forwards', () => {
   test('all pass if the mailbox files them by their tag', async (t) => {
     const { server } = mailbox
     t.after(() => server.setForward('forwards', undefined))
-    server.setForward('forwards', `${join(server.home('forwards'), 'Maildir', `.INBOX.${to.split(/[+@]/)[1]}`)}/`)
+    server.setForward(
+      'forwards',
+      `${join(server.home('forwards'), 'Maildir', `.INBOX.${to.split(/[+@]/)[1]}`)}/`,
+    )
     const filedMs = Date.now()
     await all(async (watched) => {
       await watched.awaitResult(

@@ -55,7 +55,12 @@ describe('the cursor of a return mailbox', () => {
   it('takes at most one batch at a time, of the likely and the newest', () => {
     const cursor = new ImapCursor()
     cursor.opened(1n)
-    expect(pick(cursor, Array.from({ length: 500 }, (_, index) => index + 1))).toHaveLength(batchMax)
+    expect(
+      pick(
+        cursor,
+        Array.from({ length: 500 }, (_, index) => index + 1),
+      ),
+    ).toHaveLength(batchMax)
     cursor.prefer([7])
     expect(cursor.pick().slice(0, 2)).toEqual([7, 401])
   })

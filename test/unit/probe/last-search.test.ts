@@ -7,13 +7,28 @@ import type { RoundTripRules, TestEvent } from '../../../probe/runner/round-trip
 
 type Moment = [seconds: number, event: TestEvent]
 const at = (seconds: number) => ({ wallMs: seconds * 1000, monotonicMs: seconds * 1000 })
-const rules: RoundTripRules = { timeoutMs: 600_000, slowMs: 120_000, searchAfterMs: 110_000, acceptEcho: false, kind: 'test' }
-const sent: Moment = [1, { kind: 'sent', attempt: 1, sent: { startedAt: at(0), at: at(1), stages: [], detail: {} } }]
+const rules: RoundTripRules = {
+  timeoutMs: 600_000,
+  slowMs: 120_000,
+  searchAfterMs: 110_000,
+  acceptEcho: false,
+  kind: 'test',
+}
+const sent: Moment = [
+  1,
+  { kind: 'sent', attempt: 1, sent: { startedAt: at(0), at: at(1), stages: [], detail: {} } },
+]
 const timer = (seconds: number): Moment => [seconds, { kind: 'timer' }]
 const searched = (isFinished: boolean, seconds = 602): Moment => [seconds, { kind: 'searched', isFinished }]
-const listedAt = (seconds: number): Moment => [601, { kind: 'returned', back: { at: at(seconds), stampAtMs: null, detail: {} } }]
+const listedAt = (seconds: number): Moment => [
+  601,
+  { kind: 'returned', back: { at: at(seconds), stampAtMs: null, detail: {} } },
+]
 const after = (moments: Moment[], course = rules) =>
-  [sent, ...moments].reduce((state, [seconds, event]) => step(state, event, at(seconds)).state, begin(course, at(0)).state)
+  [sent, ...moments].reduce(
+    (state, [seconds, event]) => step(state, event, at(seconds)).state,
+    begin(course, at(0)).state,
+  )
 
 test.each<[string, Moment, string | undefined]>([
   ['waits for the search', timer(601), undefined],
@@ -23,7 +38,9 @@ test.each<[string, Moment, string | undefined]>([
   ['or the probe restarts', [601, { kind: 'resume', sameBoot: true }], 'not_run'],
   ['passes by a reply from the backlog', listedAt(5), 'ok'],
   ['does not count by one that may have been in time', listedAt(601), 'not_run'],
-])('at its deadline, a test %s', (_, moment, outcome) => expect(after([timer(600), moment]).ending?.outcome).toBe(outcome))
+])('at its deadline, a test %s', (_, moment, outcome) =>
+  expect(after([timer(600), moment]).ending?.outcome).toBe(outcome),
+)
 
 test("the short timeout applies unless the search finds the follow-up's reply", () => {
   const quick = { ...rules, followUp: { overdueS: 60, sendS: 60, waitS: 60, timeoutS: 120 } }

@@ -97,6 +97,7 @@ function said(effect: Transition['effects'][number]): string {
       return `send ${effect.attempt}`
     case 'look':
       return 'look'
+    case 'search':
     case 'ask_mx':
       return 'ask MX'
     case 'report_overdue':

@@ -96,7 +96,13 @@ test.each([
   [['LIST () "." INBOX.spam'], 'INBOX.spam'],
   [['LIST (\\Junk) NIL {8}\r\n"M&APw-"'], '"M&APw-"'],
   [['LIST (\\Noselect) "/" Junk', 'LIST () "/" Projects/Junk'], ''],
-])('among %j it also reads %s', (lines, names) => expect(foldersIn(data(...lines), 'scout+tests@acme.example').map(({ name }) => name).join()).toBe(names))
+])('among %j it also reads %s', (lines, names) =>
+  expect(
+    foldersIn(data(...lines), 'scout+tests@acme.example')
+      .map(({ name }) => name)
+      .join(),
+  ).toBe(names),
+)
 
 test.each([
   ['SEARCH', []],

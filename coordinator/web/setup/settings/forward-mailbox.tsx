@@ -1,8 +1,8 @@
 /** The mailbox for forwarded test messages: its line in the settings, its page and its form. */
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
-import { errorSentence } from '../../api/problem.ts'
 import type { ForwardMailboxStatus, PlusAddressTest } from '../../../contract/settings/forward-mailbox.ts'
+import { errorSentence } from '../../api/problem.ts'
 import { Field } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
 import { forwardMailboxPath, settingsHref } from '../../links.ts'
@@ -88,7 +88,9 @@ function TryPlusAddress() {
           Try a plus address
         </button>
       </div>
-      {test !== undefined && <p role="status">{test === 'running' ? 'Waiting for the message…' : test.detail}</p>}
+      {test !== undefined && (
+        <p role="status">{test === 'running' ? 'Waiting for the message…' : test.detail}</p>
+      )}
     </>
   )
 }

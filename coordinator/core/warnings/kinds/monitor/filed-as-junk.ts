@@ -12,9 +12,14 @@ export const filedAsJunk: Kind<{ locations: JunkLocation[]; in_mailbox?: true }>
   },
   // A location stays in the evidence until a reply reaches its inbox.
   isOver: () => true,
-  describe: ({ locations, in_mailbox }) => in_mailbox ? ownSpamFolderWarning :
-    spamFolderWarning([...new Set(locations.map(({ return_address }) => return_address))].join(', ')),
+  describe: ({ locations, in_mailbox }) =>
+    in_mailbox
+      ? ownSpamFolderWarning
+      : spamFolderWarning([...new Set(locations.map(({ return_address }) => return_address))].join(', ')),
   byLocation: ({ locations, in_mailbox }) =>
-    locations.map((location) => ({ ...location, text: in_mailbox ? ownSpamFolderWarning : spamFolderWarning(location.return_address) })),
+    locations.map((location) => ({
+      ...location,
+      text: in_mailbox ? ownSpamFolderWarning : spamFolderWarning(location.return_address),
+    })),
   isSuggestedBy: (test) => filingOf(test) === 'junk',
 }
