@@ -42,3 +42,12 @@ export function filterFolders(listed: readonly ListedFolder[], isTag: IsTag): Fi
     return isSpam || isTagged ? { name, isSpam } : []
   })
 }
+
+/**
+ * Dovecot lists a folder that another program has created, such as Postfix or maildrop, only after the next
+ * login. Hosts change its greeting, but this capability is its own.
+ */
+export const keepsFolderList = (offers: (capability: string) => boolean): boolean => offers('SNIPPET=FUZZY')
+
+/** The least time between two logins for a new list. */
+export const relistMs = 60_000

@@ -5,6 +5,7 @@
 
 import type { ExistsEvent, ImapFlow } from 'imapflow'
 import { errorMessage } from '../../common/errors.ts'
+import { keepsFolderList, relistMs } from '../../common/imap/filing.ts'
 import { type ImapAccount, imapMessage, supports, within } from '../../common/imapflow/client.ts'
 import type { Logger } from '../../common/log.ts'
 import type { AccessToken, AccessTokens } from '../../common/oauth.ts'
@@ -68,8 +69,12 @@ class ImapInbox implements Inbox {
   /** The current round was started by the poll timer, not by IDLE. */
   #polling = false
   #isOffline = false
+  /** A search was requested since the login. */
+  #wantsNewList = false
+  #relistedMs = Number.NEGATIVE_INFINITY
   /** When all filter folders are checked next. Monotonic. */
   #pollFiledMs = 0
+  #sweptMs: number
   #wake: (() => void) | undefined
   /** Set while waiting. Call when the wait may have to end sooner. */
   #rearm: (() => void) | undefined
@@ -77,6 +82,7 @@ class ImapInbox implements Inbox {
 
   constructor(options: ImapInboxOptions) {
     this.#options = options
+    this.#sweptMs = options.runtime.monotonicMs()
     this.#folder = this.#folderAt(options.mailbox, false)
     this.#filed = new FilterFolders({
       ...options,
@@ -108,6 +114,7 @@ class ImapInbox implements Inbox {
 
   search(): Promise<boolean> {
     if (this.#isOffline || this.#stopping.signal.aborted) return Promise.resolve(false)
+    this.#wantsNewList = true
     const answer = this.#searches.request()
     this.#rearm?.()
     return answer
@@ -141,7 +148,7 @@ class ImapInbox implements Inbox {
     }
   }
 
-  /** Returns `renewed` if the access token is about to expire and a new one is ready for the next session. */
+  /** Returns `renewed` if the next session should follow at once, for a new access token or folder list. */
   async #session(): Promise<'renewed' | undefined> {
     const { host, mailbox, logger, accessTokens } = this.#options
     const token = await accessTokens?.current()
@@ -187,21 +194,25 @@ class ImapInbox implements Inbox {
     const { mailbox, runtime, reopenMs = reopenMsDefault } = this.#options
     const ask = <T>(work: Promise<T>) => this.#within(roundMsMax, client, work)
     const canIdle = supports(client, 'IDLE')
-    let sweptAtMs = runtime.monotonicMs()
     let hasWaited = false
-    this.#requestSweep()
     for (let round = 0; client.usable && !this.#stopping.signal.aborted; round += 1) {
       if (token !== undefined && (await this.#hasRenewed(token))) return 'renewed'
       const nowMs = runtime.monotonicMs()
+      if (this.#needsLoginToList(client, nowMs)) {
+        this.#wantsNewList = false
+        this.#relistedMs = nowMs
+        this.#pollFiledMs = nowMs
+        return 'renewed'
+      }
       const beginsSearch = nowMs >= this.#searches.dueMs
-      const isStale = nowMs - sweptAtMs >= reopenMs
+      const isStale = nowMs - this.#sweptMs >= reopenMs
       if (beginsSearch) this.#searches.begin(nowMs)
       if (beginsSearch || isStale) {
         await ask(client.mailboxOpen(mailbox))
         await ask(this.#filed.find(client))
       }
       if (isStale) {
-        sweptAtMs = nowMs
+        this.#sweptMs = nowMs
         this.#requestSweep()
       }
       const announced = this.#announced
@@ -225,6 +236,11 @@ class ImapInbox implements Inbox {
       await this.#untilWoken(client, this.#pollMs(canIdle))
     }
     return undefined
+  }
+
+  #needsLoginToList({ capabilities }: ImapFlow, nowMs: number): boolean {
+    const isDue = this.#wantsNewList && !this.#searches.isRunning && nowMs >= this.#relistedMs + relistMs
+    return isDue && keepsFolderList((name) => capabilities.has(name))
   }
 
   #pollMs(canIdle: boolean): number {

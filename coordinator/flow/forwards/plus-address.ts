@@ -20,9 +20,11 @@ type Context = { runtime: Runtime; settings: InstallationSettings; setup: Pick<S
 
 /** It has the form of a customer's. It never changes, because a server may create a folder for each. */
 const tag = '0'.repeat(15)
-/** Together less than the 30 s for which many clients wait. */
+/** Short, because the request waits for both. */
 const sendMsMax = 8 * secondMs
 const arrivalMsMax = 15 * secondMs
+/** The wait is split, because Dovecot may list a new folder only after the next login. */
+const logins = 3
 const newestMax = 100
 
 const remedy =
@@ -45,8 +47,10 @@ export async function tryPlusAddress(context: Context, mailbox: ImapMailbox): Pr
     }
   }
   try {
-    const folder = await awaitArrival(context, mailbox, id)
-    if (folder !== undefined) return { outcome: 'arrived', detail: `Mail for ${to} arrives in ${folder}.` }
+    for (let login = 0; login < logins; login += 1) {
+      const folder = await awaitArrival(context, mailbox, id)
+      if (folder !== undefined) return { outcome: 'arrived', detail: `Mail for ${to} arrives in ${folder}.` }
+    }
     const detail =
       `A message to ${to} was accepted, but not found within ${arrivalMsMax / secondMs} s. Check that the ` +
       `address belongs to this login, and that no rule moves or delays its mail. ${remedy}`
@@ -101,8 +105,8 @@ async function awaitArrival(
 ): Promise<string | undefined> {
   // Loaded here, because most installations never need the IMAP client.
   const { withFolder } = await import('../mailboxes/folder.ts')
-  const endMs = runtime.monotonicMs() + arrivalMsMax
-  const signal = AbortSignal.timeout(arrivalMsMax + 5 * secondMs)
+  const endMs = runtime.monotonicMs() + arrivalMsMax / logins
+  const signal = AbortSignal.timeout(arrivalMsMax)
   return await withFolder(mailbox, { tokens: settings.tokensOf(mailbox), runtime, signal }, async (main) => {
     do {
       for await (const folder of main.withFilterFolders((name) => name === tag)) {

@@ -4,7 +4,13 @@
  */
 
 import { DialogueFailure } from '../../../common/dialogue/failure.ts'
-import { type FilterFolder, filterFolders, isTagOf } from '../../../common/imap/filing.ts'
+import {
+  type FilterFolder,
+  filterFolders,
+  isTagOf,
+  keepsFolderList,
+  relistMs,
+} from '../../../common/imap/filing.ts'
 import { decodeFolder, listedFolders } from '../../../common/imap/folders.ts'
 import { type OpenFolder, openFolder, openNamed } from '../../../common/imap/open-folder.ts'
 import type { ImapData } from '../../../common/imap/reply.ts'
@@ -33,6 +39,7 @@ export class ImapReader implements Reader {
   readonly #main: FolderScan
   #filed: (FilterFolder & { scan: FolderScan })[] = []
   #hasOpenedAll = false
+  #relistedMs = Number.NEGATIVE_INFINITY
   #messages = 0
   #newMail = new AbortController()
   #announced: Instant | undefined
@@ -44,9 +51,10 @@ export class ImapReader implements Reader {
     this.#main = new FolderScan(options, this.#startedWallMs, options.before?.folder)
   }
 
-  async look(deadlineMs: number, { everywhere = false } = {}): Promise<Instant | undefined> {
+  async look(deadlineMs: number, { everywhere = false, isLast = false } = {}): Promise<Instant | undefined> {
     const { runtime } = this.#options
     const endMs = runtime.monotonicMs() + deadlineMs
+    if (everywhere) this.#closeForNewList(isLast)
     const kept = this.#open?.session.talk.channel.isOpen ? this.#open : undefined
     this.#open = kept ?? (await this.#connect(deadlineMs))
     const { session, attempts } = this.#open
@@ -98,6 +106,15 @@ export class ImapReader implements Reader {
   close(): void {
     this.#open?.session.talk.channel.quit()
     this.#open = undefined
+  }
+
+  #closeForNewList(isLast: boolean): void {
+    const session = this.#open?.session
+    const nowMs = this.#options.runtime.monotonicMs()
+    const isDue = isLast || nowMs >= this.#relistedMs + relistMs
+    if (!session || !isDue || !keepsFolderList((name) => session.offers(name))) return
+    this.#relistedMs = nowMs
+    this.close()
   }
 
   #connect(deadlineMs: number): Promise<Tried<{ session: ImapSession }>> {

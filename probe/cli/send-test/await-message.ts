@@ -32,7 +32,7 @@ export async function awaitMessage(
       const isLast = leftMs() <= 0
       try {
         const everywhere = polls >= pollsBeforeSpam || isLast
-        const at = await reader.look(Math.max(pollMsMin, leftMs()), { everywhere })
+        const at = await reader.look(Math.max(pollMsMin, leftMs()), { everywhere, isLast })
         if (at !== undefined) return { at, spamFolder: reader.spamFolder?.() }
       } catch (error) {
         const isRejected = failureOf(error).outcome === 'auth' && !tryLater.test(responseIn(error))

@@ -98,20 +98,20 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('file
     }
   }
 
-  /** The filter gets the message once the probe has listed the folders and read its first control message. */
-  function forward(mailbox: Account, filter: Filter, timeout_s = 120) {
+  /** The filter gets the message once the probe has listed the folders. */
+  function forward(mailbox: Account, filter: Filter, timeout_s = 200) {
     const probe = loopbackProbe(5)
     const send: Runner['send'] = async (order, startedAt) => {
       const raw = isMailOrder(order) ? testMessage(probe.identity, order, startedAt) : ''
       if (order.kind === 'control') mailbox.folder('INBOX').deliver(raw)
-      else {
+      else if (order.kind === 'test' && order.cause !== 'follow_up') {
         const hasConnected = () => existsSync(join(mailbox.folder('Junk').path, 'dovecot.index.log'))
         await vi.waitUntil(hasConnected, { timeout: patienceMs })
         filter(raw)
       }
       return { kind: 'sent', sent: { startedAt, at: instantNow(probe.runtime), stages: [], detail: {} } }
     }
-    const plan = { kind: 'forward', timeout_s, slow_s: 20 } as const
+    const plan = { kind: 'forward', timeout_s, slow_s: Math.min(80, timeout_s - 5), overdue_s: 10 } as const
     return run(probe, mailbox, plan, { send, look: async () => undefined })
   }
 
@@ -192,7 +192,7 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('file
   test('a forward is found among the folders of 300 customers', async () => {
     const mailbox = account()
     for (let count = 0; count < 300; count += 1) mailbox.folder(String(count).padStart(15, '0'))
-    expect((await forward(mailbox, mailbox.folder(tag).deliver, 200)).outcome).toMatch(passed)
+    expect((await forward(mailbox, mailbox.folder(tag).deliver)).outcome).toMatch(passed)
   })
 
   test('send-test names the second spam folder', async () => {
