@@ -310,7 +310,7 @@ class ImapInbox implements Inbox {
     this.#wake?.()
   }
 
-  /** Resolves when mail is announced, the connection ends, we are stopped, a search is due or `ms` are over. */
+  /** Resolves when mail is announced, the session ends, a search is due or `ms` are over. */
   #untilWoken(client: ImapFlow, ms: number): Promise<void> {
     if (this.#announced !== undefined || !client.usable || this.#stopping.signal.aborted)
       return Promise.resolve()

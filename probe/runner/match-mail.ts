@@ -7,7 +7,6 @@
 import { lateMailMsMax, timeMsMax } from '../../common/limits.ts'
 import type { Logger } from '../../common/log.ts'
 import { type InboundMail, readReturnedMail } from '../../common/mail/inbound-mail.ts'
-import { uncountedKindOf } from '../../common/mail/uncounted.ts'
 import { instantNow, type Runtime } from '../../common/runtime.ts'
 import { forwardMailboxStage } from '../../common/wire/results.ts'
 import { hopsOf } from '../deliverability/hops.ts'
@@ -26,6 +25,7 @@ import type { ReceivedReply, RoundTrip, TestEvent } from './round-trip-state.ts'
 import type { RunningTests } from './running-tests.ts'
 import { isMailOrder, type MonitorOrder, type RunningTest, targetOf } from './test-order.ts'
 import { lateReturnOf } from './test-result.ts'
+import { uncountedKindOf } from './uncounted.ts'
 
 /** How a message was classified, for the counters. */
 export const mailOutcomes = [

@@ -6,7 +6,8 @@ import type { Claim } from './own-mail.ts'
 export type Reader = {
   /**
    * Reads new messages. Resolves with the time at which the wanted message was found, if it was.
-   * `everywhere`: also in the folders that filters use, which only IMAP has. `isLast`: with a new list of them.
+   * `everywhere`: also in the folders that filters use, which only IMAP has.
+   * `isLast`: with a new list of them.
    */
   look(deadlineMs: number, where?: { everywhere: boolean; isLast?: boolean }): Promise<Instant | undefined>
   /** Whether it has looked everywhere, and has left nothing unread. */

@@ -98,6 +98,7 @@ function said(effect: Transition['effects'][number]): string {
     case 'look':
       return 'look'
     case 'search':
+      return 'search'
     case 'ask_mx':
       return 'ask MX'
     case 'report_overdue':

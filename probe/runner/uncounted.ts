@@ -1,7 +1,8 @@
 /** Names a message that has a test's token but does not count. It may be a person's, so nothing is quoted. */
-import type { Uncounted } from '../reason-codes.ts'
-import { isReply } from './automatic-response.ts'
-import { contentType, readMessage } from './message.ts'
+
+import { isReply } from '../../common/mail/automatic-response.ts'
+import { contentType, readMessage } from '../../common/mail/message.ts'
+import type { Uncounted } from '../../common/reason-codes.ts'
 
 export function uncountedKindOf(raw: Uint8Array | string): Uncounted {
   const message = readMessage(raw)
