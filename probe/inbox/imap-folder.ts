@@ -139,7 +139,7 @@ export class ImapFolder {
     const query = { uid: true, source: { maxLength: rawBytesMax }, internalDate: true }
     try {
       const mails = await client.fetchAll(uids.join(','), query, { uid: true })
-      const byUid = new Map(mails.map((mail) => [mail.uid, mail]))
+      const byUid = new Map(mails.filter(({ source }) => source).map((mail) => [mail.uid, mail]))
       for (const uid of uids) await this.#take(uid, byUid.get(uid))
     } catch (error) {
       if (!client.usable) throw error

@@ -1,5 +1,5 @@
 /** Lists the new messages of the open folder. Some servers refuse SEARCH, or answer it from an old index. */
-import type { ImapFlow, MailboxObject } from 'imapflow'
+import type { FetchMessageObject, ImapFlow, MailboxObject } from 'imapflow'
 
 /** `through`: the highest UID that the listing covers. `hasMore`: the next one continues it. */
 export type Listing = { uids: number[]; through?: number; hasMore?: true }
@@ -8,6 +8,9 @@ const fetchedMax = 5000
 const alwaysRead = 3
 /** What lies behind this many messages is from before the probe's tests. */
 const firstMax = 100_000
+
+/** The server adds lines without a UID when another client, such as another probe, has changed a flag. */
+const hasUid = ({ uid }: FetchMessageObject): boolean => Number.isInteger(uid)
 
 /** For a folder of which nothing is known yet. It goes back from the newest message, in growing steps. */
 export async function listSince(client: ImapFlow, folder: MailboxObject, sinceMs: number): Promise<Listing> {
@@ -20,7 +23,7 @@ export async function listSince(client: ImapFlow, folder: MailboxObject, sinceMs
     const first = Math.max(1, last - (through === 0 ? 100 : fetchedMax) + 1)
     const range = `${first}:${last}`
     last = first - 1
-    const page = await client.fetchAll(range, { uid: true, internalDate: true })
+    const page = (await client.fetchAll(range, { uid: true, internalDate: true })).filter(hasUid)
     // The newest are read whatever their date, because either clock may be wrong.
     const recent = page.filter(
       ({ seq, internalDate }) =>
@@ -57,7 +60,7 @@ export async function listAfter(
 }
 
 export const fetchUids = async (client: ImapFlow, range: string): Promise<number[]> =>
-  (await client.fetchAll(range, { uid: true }, { uid: true })).map(({ uid }) => uid)
+  (await client.fetchAll(range, { uid: true }, { uid: true })).filter(hasUid).map(({ uid }) => uid)
 
 /** Only a hint, because a forwarder may have changed the subject. */
 export async function searchBySubject(client: ImapFlow, uid?: string): Promise<number[]> {

@@ -12,6 +12,12 @@ test.each([
   ['refuses to search by UID', 'INBOX', /^UID SEARCH UID/, 'TAG NO not supported'],
   ['finds nothing by SEARCH', 'Junk', /^UID SEARCH/, '* SEARCH\r\nTAG OK done'],
   ['has no UIDNEXT in its STATUS', 'Junk', /^STATUS/, '* STATUS Junk (UIDVALIDITY 7)\r\nTAG OK done'],
+  [
+    "reports another client's flags",
+    'Junk',
+    /^FETCH/,
+    '* 1 FETCH (UID 1)\r\n* 1 FETCH (FLAGS ())\r\nTAG OK done',
+  ],
   ['refuses to give one message', 'INBOX', /^UID FETCH 1\b.*PEEK/, 'TAG NO damaged'],
 ])('replies are found on a server that %s', async (_, folder, pattern, response) => {
   const { port, deliver } = await imapDialectServer({
