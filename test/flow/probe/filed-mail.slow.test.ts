@@ -1,5 +1,5 @@
 /** A real Dovecot on which filters and floods hide a test's message. */
-import { chmodSync, existsSync, readdirSync } from 'node:fs'
+import { chmodSync, existsSync, readdirSync, rmSync, symlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest'
 import { hourMs } from '../../../common/durations.ts'
@@ -8,8 +8,11 @@ import { instantNow, systemRuntime } from '../../../common/runtime.ts'
 import { createAddressPolicy } from '../../../common/smtp/address-policy.ts'
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import type { TestResult } from '../../../common/wire/results.ts'
+import { ImapReader } from '../../../probe/checks/mailbox/imap-reader.ts'
 import { awaitMessage } from '../../../probe/cli/send-test/await-message.ts'
 import { openForwardMailbox } from '../../../probe/forwards/open-mailbox.ts'
+import { createImapInbox } from '../../../probe/inbox/imap.ts'
+import type { OnMail } from '../../../probe/inbox/inbox.ts'
 import type { Runner } from '../../../probe/runner/runner.ts'
 import { testMessage } from '../../../probe/runner/test-message.ts'
 import { isMailOrder } from '../../../probe/runner/test-order.ts'
@@ -51,8 +54,13 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('file
     }
     const server = { host: 'localhost', port: dovecot.imapsPort, ca: certificate?.cert ?? '' }
     const auth = { user, secret: uuidOf(1) }
+    const files = (name: string) =>
+      ['new', 'cur']
+        .map((part) => join(folder(name).path, part))
+        .flatMap((path) => readdirSync(path).map((file) => join(path, file)))
     return {
       folder,
+      files,
       target: { host: '127.0.0.1', port: dovecot.imapPort, tls: 'none', auth } as const,
       forwardMailbox: {
         ...server,
@@ -62,8 +70,12 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('file
         folder: 'INBOX',
         uses_oauth: false,
       } as const,
-      size: (name: string) =>
-        ['new', 'cur'].flatMap((part) => readdirSync(join(folder(name).path, part))).length,
+      size: (name: string) => files(name).length,
+      /** As after a restore by root. Dovecot ends the session of whoever fetches this message. */
+      spoil(name: string, ageMs = 0) {
+        folder(name).deliver('Subject: Pills\r\n\r\nCheap\r\n', Date.now() - ageMs)
+        for (const file of files(name)) chmodSync(file, 0)
+      },
       flood(name: string, count: number) {
         for (let sent = 0; sent < count; sent += 1) folder(name).deliver('Subject: Pills\r\n\r\nCheap\r\n')
       },
@@ -193,6 +205,99 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('file
     const mailbox = account()
     for (let count = 0; count < 300; count += 1) mailbox.folder(String(count).padStart(15, '0'))
     expect((await forward(mailbox, mailbox.folder(tag).deliver)).outcome).toMatch(passed)
+  })
+
+  describe('odd folders', () => {
+    const isTest = (raw: Uint8Array | string) => String(raw).includes('Mailscout')
+
+    async function inboxOf({ forwardMailbox: { host, port, ca, user } }: Account, onMail?: OnMail) {
+      const inbox = createImapInbox({
+        host,
+        port,
+        ca,
+        user,
+        secure: true,
+        password: dovecot.password,
+        mailbox: 'INBOX',
+        isTag: (name) => name === tag,
+        onMail: onMail ?? (async ({ raw }) => (isTest(raw) ? 'recorded' : 'not_ours')),
+        runtime: systemRuntime,
+        logger: silentLogger,
+      })
+      onTestFinished(() => inbox.stop())
+      await inbox.start()
+      return inbox
+    }
+
+    async function polled({ target }: Account) {
+      const reader = new ImapReader(target, {
+        ...loopbackOptions(),
+        login: { user: target.auth.user, password: dovecot.password },
+        recipient: `scout+${tag}@customer.example`,
+        claim: (raw) => (isTest(raw) ? 'wanted' : 'not_ours'),
+      })
+      onTestFinished(() => reader.close())
+      for (let polls = 0; polls < 4; polls += 1)
+        if (await reader.look(patienceMs, { everywhere: true }).catch(() => false)) break
+      return reader
+    }
+
+    test.each<[string, (mailbox: Account) => void]>([
+      ['is listed but gone', ({ folder }) => symlinkSync('.Gone', join(folder('INBOX').path, '.Spam'))],
+      ['is a link to another', ({ folder }) => symlinkSync('.Junk', join(folder('INBOX').path, '.Spam'))],
+      ['only holds folders', ({ folder }) => folder('Spam.Learned')],
+      ['has a name outside ASCII', ({ flood }) => flood('Courrier ind&AOk-sirable', 1)],
+      ["is a colleague's", ({ lock }) => lock(`Shared.ann.${tag}`)],
+    ])('a search is finished if a folder %s', async (_, prepare) => {
+      const mailbox = account()
+      prepare(mailbox)
+      const inbox = await inboxOf(mailbox)
+      expect([await inbox.search?.(), (await polled(mailbox)).hasSearched()]).toEqual([true, true])
+    })
+
+    test('a search is finished after a folder was removed', async () => {
+      const mailbox = account()
+      mailbox.flood('Spam', 1)
+      const inbox = await inboxOf(mailbox)
+      await inbox.search?.()
+      rmSync(mailbox.folder('Spam').path, { recursive: true })
+      expect(await inbox.search?.()).toBe(true)
+    })
+
+    test('a search is finished after a folder with a failing message was emptied', async () => {
+      const mailbox = account()
+      mailbox.flood('Spam', 1)
+      const inbox = await inboxOf(mailbox, async () => {
+        for (const file of mailbox.files('Spam')) rmSync(file)
+        throw new Error('The disk is full.')
+      })
+      await inbox.search?.()
+      await inbox.search?.()
+      expect(await inbox.search?.()).toBe(true)
+    })
+
+    test('a probe reads on behind an unreadable message', async () => {
+      const mailbox = account()
+      mailbox.spoil('Junk')
+      for (const name of ['Junk', tag]) mailbox.folder(name).deliver(makeTestMail())
+      const inbox = await inboxOf(mailbox)
+      await vi.waitUntil(() => inbox.counters().purged === 2, { timeout: patienceMs })
+    })
+
+    test('old spam that is unreadable hides neither an outage nor a message from a mailbox check', async () => {
+      const mailbox = account()
+      mailbox.spoil('Junk', 5 * hourMs)
+      mailbox.flood('Junk', 1)
+      expect((await polled(mailbox)).hasSearched()).toBe(true)
+      mailbox.folder('Junk').deliver(makeTestMail())
+      expect([(await polled(mailbox)).spamFolder(), mailbox.size('Junk')]).toEqual(['Junk', 2])
+    })
+
+    test('a mailbox check fails at its short timeout if new mail in the inbox is unreadable', async () => {
+      const mailbox = account()
+      mailbox.spoil('INBOX')
+      expect((await polled(mailbox)).hasSearched()).toBe(true)
+    })
   })
 
   test('send-test names the second spam folder', async () => {

@@ -3,6 +3,8 @@ import { expect, test } from 'vitest'
 import { readReturnedMail } from '../../../common/mail/inbound-mail.ts'
 import { blameFor } from '../../../probe/forwards/mailbox-bounce.ts'
 import { bounceDetail } from '../../../probe/runner/bounce-detail.ts'
+import { createMatcher, type MatcherOptions } from '../../../probe/runner/match-mail.ts'
+import type { TestEvent } from '../../../probe/runner/round-trip-state.ts'
 import { makeTestMail, probe, returnAddress, root } from '../../support/responder/mails.ts'
 import { blockedResponse, bounceOf } from '../../support/servers/forwarding-rule.ts'
 
@@ -150,4 +152,28 @@ test('the fields may name the alias, and only the text its target', () =>
 test("another recipient's response is not taken for the mailbox's", () => {
   const fields = `${refusedBy(listed)}\n\nFinal-Recipient: rfc822;${to}\n${failed}`
   expect(blame(ofExim(generated, fields, 'ann@private.example'))).toBeUndefined()
+})
+
+test.each([
+  [`  ${returnAddress}\n    (generated from ${alias})`, true],
+  [`  ${returnAddress}\n    (ultimately generated from ${alias})`, true],
+  [`${generated}\n    550 <${returnAddress}>: Sender address rejected`, false],
+  [`Sender Address:\n  ${returnAddress}\nRecipient Address:\n  ${alias}`, false],
+])('with accept_echo, a bounce that says %j is about the echo: %s', async (text, isAboutEcho) => {
+  const events: TestEvent[] = []
+  const running = {
+    order: { kind: 'check', plan: { kind: 'smtp' } },
+    state: { course: { acceptEcho: true, forwarded: false } },
+  }
+  const match = createMatcher({
+    trusted: { rootX: root.x, probeX: probe.x },
+    tests: { underWay: () => running, take: (_: string, event: TestEvent) => events.push(event) },
+    returnAddress: () => returnAddress,
+    onOutcome: () => {},
+  } as unknown as MatcherOptions)
+  const raw = Buffer.from(ofExim(text, refusedBy('554 Relay access denied'), alias))
+  await match({ raw, via: 'imap', receivedAtWallMs: 0, receivedAtMonotonicMs: 0 })
+  expect(events.map((event) => event.kind === 'bounce' && event.detail.reason_code)).toEqual([
+    isAboutEcho ? 'forward_not_sent' : undefined,
+  ])
 })

@@ -52,6 +52,13 @@ describe('the cursor of a return mailbox', () => {
     expect(pick(cursor, [4, 6])).toEqual([6])
   })
 
+  it('does not sweep a message that it has given up', () => {
+    const cursor = new ImapCursor()
+    for (let tries = 0; tries < triesMax; tries += 1) cursor.failed(4)
+    cursor.sweep([4, 5])
+    expect(cursor.pick()).toEqual([5])
+  })
+
   it('takes at most one batch at a time, of the likely and the newest', () => {
     const cursor = new ImapCursor()
     cursor.opened(1n)
