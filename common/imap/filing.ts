@@ -26,6 +26,9 @@ const otherSpamNames = new Set(
 /** A copy there does not show that a message was delivered. */
 const ownCopies = /\\(Sent|Drafts|All)\b/i
 
+/** The usual names of the namespaces that hold other people's folders (RFC 2342). */
+const othersRoot = /^#?((shared|public)( folders)?|(other )?users?)$/
+
 const isMarked = ({ marks }: ListedFolder): boolean => /\\(Junk|Spam)\b/i.test(marks)
 
 /** Marked spam folders come first. */
@@ -35,6 +38,7 @@ export function filterFolders(listed: readonly ListedFolder[], isTag: IsTag): Fi
     const { name, marks, delimiter } = folder
     const path = decodeFolder(name).normalize().toLowerCase()
     const levels = delimiter === '' ? [path] : path.split(delimiter)
+    if (levels.length > 1 && othersRoot.test(levels[0] ?? '')) return []
     // A rule that was written for another delimiter creates `INBOX.tag` as a single level.
     const own = path.replace(/^inbox[./\\]/, '')
     const isSpam = isMarked(folder) || englishSpamName.test(own) || otherSpamNames.has(own)
@@ -42,6 +46,10 @@ export function filterFolders(listed: readonly ListedFolder[], isTag: IsTag): Fi
     return isSpam || isTagged ? { name, isSpam } : []
   })
 }
+
+/** A server may list a folder that is gone, or only holds others. No message can be hidden in it. */
+export const saysNoSuchFolder = (response: string): boolean =>
+  /\[NONEXISTENT\]|(n't|not) (exist|selectable)\b|(unknown|no such) (mailbox|folder)/i.test(response)
 
 /**
  * Dovecot lists a folder that another program has created, such as Postfix or maildrop, only after the next

@@ -18,7 +18,7 @@ export class ImapCursor {
   readonly #left = new Set<number>()
   readonly #failures = new Map<number, number>()
   readonly #toPurge = new Set<number>()
-  /** The rest of the present sweep, and what earlier sweeps have found not to be ours. */
+  /** The rest of the present sweep, and what earlier sweeps have found not to be ours or unreadable. */
   #revisits = new Set<number>()
   #foreign = new Set<number>()
 
@@ -53,6 +53,10 @@ export class ImapCursor {
 
   get hasFailures(): boolean {
     return this.#failures.size > 0
+  }
+
+  hasFailed(uid: number): boolean {
+    return this.#failures.has(uid)
   }
 
   get left(): ReadonlySet<number> {
@@ -125,9 +129,9 @@ export class ImapCursor {
   failed(uid: number): boolean {
     const tries = (this.#failures.get(uid) ?? 0) + 1
     this.passed(uid)
-    if (tries >= triesMax) return true
-    this.#failures.set(uid, tries)
-    return false
+    if (tries < triesMax) this.#failures.set(uid, tries)
+    else this.#foreign.add(uid)
+    return tries >= triesMax
   }
 
   /** At most one batch of the messages that were recorded as ours. */

@@ -3,7 +3,7 @@
  * may be one for each customer, so they are read in short visits, with the main folder in between.
  */
 import type { ImapFlow, StatusObject } from 'imapflow'
-import { type FilterFolder, filterFolders, type IsTag } from '../../common/imap/filing.ts'
+import { type FilterFolder, filterFolders, type IsTag, saysNoSuchFolder } from '../../common/imap/filing.ts'
 import { findFolder } from '../../common/imap/folders.ts'
 import { imapMessage } from '../../common/imapflow/client.ts'
 import { listFolders } from '../../common/imapflow/folders.ts'
@@ -29,6 +29,8 @@ type Watched = FilterFolder & {
   /** Its UIDVALIDITY and UIDNEXT when it was last read completely. */
   read?: string | undefined
   error?: string | undefined
+  /** The server has said so when it was last opened. */
+  isGone?: boolean
 }
 
 const visitMs = 1000
@@ -40,8 +42,10 @@ const statusQuery = { messages: true, uidNext: true, uidValidity: true }
 const contentOf = (status: Partial<StatusObject>): string | undefined =>
   status.uidNext ? `${status.uidValidity} ${status.uidNext}` : undefined
 
-const hasNews = ({ read }: Watched, status: Partial<StatusObject>): boolean =>
-  status.messages !== 0 && (read === undefined || read !== contentOf(status))
+const hasNews = ({ read, folder }: Watched, status: Partial<StatusObject>): boolean =>
+  folder.hasFailures ||
+  folder.isBehind ||
+  (status.messages !== 0 && (read === undefined || read !== contentOf(status)))
 
 export class FilterFolders {
   readonly #options: FilterFoldersOptions
@@ -73,7 +77,8 @@ export class FilterFolders {
 
   /** Why a message in one of them may have been missed. */
   problem(): string | undefined {
-    for (const { name, error, isListed, folder } of this.#watched.values()) {
+    for (const { name, error, isListed, isGone, folder } of this.#watched.values()) {
+      if (isGone) continue
       if (error !== undefined && isListed) return `the folder ${name} cannot be opened: ${error}`
       if (folder.mayHideTest) return `a message in ${name} cannot be read`
     }
@@ -145,13 +150,18 @@ export class FilterFolders {
 
   async #read(client: ImapFlow, watched: Watched): Promise<void> {
     const { name, folder } = watched
+    watched.isGone = false
+    const noteGone = (error: unknown): never => {
+      watched.isGone = saysNoSuchFolder(imapMessage(error))
+      throw error
+    }
     // If the server rejects STATUS, opening the folder reveals why.
-    const status = (!folder.isBehind && (await client.status(name, statusQuery))) || {}
+    const status = (!folder.isBehind && (await client.status(name, statusQuery).catch(noteGone))) || {}
     let isComplete = true
     if (hasNews(watched, status)) {
       watched.read = undefined
       const isOpen = client.mailbox !== false && client.mailbox.path === name
-      if (!(isOpen && folder.isBehind)) await client.mailboxOpen(name)
+      if (!(isOpen && folder.isBehind)) await client.mailboxOpen(name).catch(noteGone)
       isComplete = await folder.collect(client, { isExact: true })
       if (isComplete && !folder.hasFailures) watched.read = contentOf(status)
     }

@@ -70,8 +70,11 @@ export class ImapFolder {
     await this.#list(client, client.mailbox, announced, isExact)
     if (this.#isSweepDue) await this.#startSweep(client)
     const picked = this.#cursor.pick()
-    for (let first = 0; first < picked.length; first += mailsAtOnce)
-      await this.#read(client, picked.slice(first, first + mailsAtOnce))
+    const retried = picked.filter((uid) => this.#cursor.hasFailed(uid))
+    const fresh = picked.filter((uid) => !this.#cursor.hasFailed(uid))
+    for (let first = 0; first < fresh.length; first += mailsAtOnce)
+      await this.#read(client, fresh.slice(first, first + mailsAtOnce))
+    for (const uid of retried) await this.#read(client, [uid])
     const hasLeftFolder = await this.#purge(client)
     return !hasLeftFolder && !this.#cursor.isSweeping && !this.isBehind
   }
@@ -142,7 +145,11 @@ export class ImapFolder {
       const byUid = new Map(mails.filter(({ source }) => source).map((mail) => [mail.uid, mail]))
       for (const uid of uids) await this.#take(uid, byUid.get(uid))
     } catch (error) {
-      if (!client.usable) throw error
+      if (!client.usable) {
+        // Dovecot ends the session at a message that it cannot read. The next one tries these singly.
+        for (const uid of uids) this.#failed(uid, error)
+        throw error
+      }
       for (const uid of uids) {
         if (uids.length > 1) await this.#read(client, [uid])
         else this.#failed(uid, error)

@@ -3,13 +3,14 @@
  * Other people's messages are not moved and keep their flags.
  */
 
-import { DialogueFailure } from '../../../common/dialogue/failure.ts'
+import { DialogueFailure, responseIn } from '../../../common/dialogue/failure.ts'
 import {
   type FilterFolder,
   filterFolders,
   isTagOf,
   keepsFolderList,
   relistMs,
+  saysNoSuchFolder,
 } from '../../../common/imap/filing.ts'
 import { decodeFolder, listedFolders } from '../../../common/imap/folders.ts'
 import { type OpenFolder, openFolder, openNamed } from '../../../common/imap/open-folder.ts'
@@ -39,6 +40,8 @@ export class ImapReader implements Reader {
   readonly #main: FolderScan
   #filed: (FilterFolder & { scan: FolderScan })[] = []
   #hasOpenedAll = false
+  /** The server has failed in the main folder at the last poll. That is its outage, and no doubt of ours. */
+  #isBroken = false
   #relistedMs = Number.NEGATIVE_INFINITY
   #messages = 0
   #newMail = new AbortController()
@@ -62,6 +65,7 @@ export class ImapReader implements Reader {
       await session.talk.step(endMs - runtime.monotonicMs(), async () => {
         const readUntilMs = endMs - deadlineMs * (1 - readingShare)
         await this.#collect(session, readUntilMs)
+        this.#isBroken = false
         if (!everywhere || this.#foundAt) return
         await this.#collectFiled(session, readUntilMs)
       })
@@ -72,6 +76,7 @@ export class ImapReader implements Reader {
       // A server may close a session at any time, or when its token expires.
       if (kept !== undefined && error.category !== 'deadline')
         return await this.look(endMs - runtime.monotonicMs(), { everywhere })
+      if (error.category !== 'deadline') this.#isBroken = !this.#main.isFlooded
       throw error.withAttempts(attempts, error.reached)
     }
     return this.#foundAt
@@ -91,6 +96,7 @@ export class ImapReader implements Reader {
   }
 
   hasSearched(): boolean {
+    if (this.#isBroken) return true
     return this.#hasOpenedAll && !this.#main.isBehind && !this.#filed.some(({ scan }) => scan.isBehind)
   }
 
@@ -153,8 +159,10 @@ export class ImapReader implements Reader {
       for (const { name, scan } of this.#filed) {
         session.onData = undefined
         try {
-          const folder = await openNamed(session, 'SELECT', name)
-          await scan.read({ session, folder, at: instantNow(runtime), endMs })
+          const folder = await openNamed(session, 'SELECT', name).catch((error) => {
+            if (!saysNoSuchFolder(responseIn(error))) throw error
+          })
+          if (folder) await scan.read({ session, folder, at: instantNow(runtime), endMs })
         } catch (error) {
           if (!session.talk.channel.isOpen) throw error
           hasOpenedAll = false

@@ -1,4 +1,5 @@
 /** One test's progress through one folder. It outlasts polls and sessions, because a flood takes several. */
+import { responseIn } from '../../../common/dialogue/failure.ts'
 import { dayMs, hourMs, minuteMs } from '../../../common/durations.ts'
 import type { OpenFolder } from '../../../common/imap/open-folder.ts'
 import { removeMessages } from '../../../common/imap/remove.ts'
@@ -21,7 +22,8 @@ const clockSlackMs = { headers: 2 * hourMs, bodies: 5 * minuteMs }
 
 /** `isNew`: it may have arrived during the test, so it is read even if its headers do not look like ours. */
 type Listed = { uid: number; isNew: boolean }
-type Unread = Listed & { at: Instant }
+/** `isSuspect`: fetching its headers, together with those of others, has failed. */
+type Unread = Listed & { at: Instant; isSuspect?: true }
 
 /** `endMs` is monotonic. */
 type Poll = { session: ImapSession; folder: OpenFolder; at: Instant; endMs: number }
@@ -53,6 +55,11 @@ export class FolderScan {
 
   get isBehind(): boolean {
     return this.#isListingMany || this.#unsorted.length > 0 || this.#unread.size > 0
+  }
+
+  /** Reading this much may be why a server throttles us. */
+  get isFlooded(): boolean {
+    return this.#unsorted.length + this.#unread.size > headersAtOnce
   }
 
   /** Reads the open folder. Returns true if it has deleted something, after which another may be open. */
@@ -135,11 +142,16 @@ export class FolderScan {
 
   /** Reads the headers of the newest messages, and returns those that look like ours. */
   async #sortNewest(session: ImapSession): Promise<Unread[]> {
-    const newest = this.#unsorted.slice(-headersAtOnce)
+    const newest = this.#unsorted.slice(this.#unsorted.at(-1)?.isSuspect ? -1 : -headersAtOnce)
     const uids = newest.map(({ uid }) => uid).join(',')
     const needsHeaders = newest.length > 1 || newest.some(({ isNew }) => !isNew)
     const data = needsHeaders
-      ? await session.optional(`UID FETCH ${uids} (BODY.PEEK[HEADER.FIELDS (SUBJECT FROM)])`)
+      ? await session
+          .optional(`UID FETCH ${uids} (BODY.PEEK[HEADER.FIELDS (SUBJECT FROM)])`)
+          .catch((error) => {
+            this.#narrowDown(newest)
+            throw error
+          })
       : []
     const likely = new Set(
       data.filter(({ text, literals }) => mayBeOurs(`${text}${literals.join('')}`)).map(uidOf),
@@ -149,6 +161,12 @@ export class FolderScan {
     return newest.filter(({ uid }) => likely.has(uid))
   }
 
+  /** Dovecot ends the session at a message that it cannot read. An old one must not block every search. */
+  #narrowDown(failed: readonly Unread[]): void {
+    if (failed.length === 1 && failed[0]?.isSuspect) this.#unsorted.pop()
+    else for (const message of failed) message.isSuspect = true
+  }
+
   /** Once per test, finds messages that arrived too late for earlier tests. */
   async #leftOver({ session, folder }: Poll): Promise<number[]> {
     if (this.#hasTidied) return []
@@ -156,7 +174,12 @@ export class FolderScan {
     if (folder.messages === 0) return []
     const since = searchDate(this.#options.runtime.wallMs() - lookBackMs)
     const signs = `OR SUBJECT "Mailscout" HEADER ${tokenHeaderName} ""`
-    return uidsIn(await session.optional(`UID SEARCH UNDELETED SINCE ${since} ${signs}`)).slice(0, olderMax)
+    // One unreadable message makes Dovecot fail the search with a temporary error.
+    const found = await session.command(`UID SEARCH UNDELETED SINCE ${since} ${signs}`).catch((error) => {
+      if (!/^(NO|BAD)\b/i.test(responseIn(error))) throw error
+      return []
+    })
+    return uidsIn(found).slice(0, olderMax)
   }
 
   async #isOurs(session: ImapSession, uid: number, at: Instant): Promise<boolean> {
