@@ -35,11 +35,19 @@ export function blameFor(
 ): Blame | undefined {
   const text = reportText(raw)
   // Exim's fields name the alias, and only its text the address behind it.
-  const isAboutSeveral = new Set(text.match(/^final-recipient:.*/gim)).size > 1
-  const named = addressesIn(`${detail.dsn_words ?? ''} ${recipient ?? ''} ${isAboutSeveral ? '' : text}`)
+  const named = addressesIn([detail.dsn_words, recipient, isAboutSeveral(text) ? '' : text].join(' '))
   if (!named.some((address) => mailboxOf(address) === mailboxOf(mailbox.address))) return undefined
   return blameOn(refuserOf(detail, text, mailbox), detail)
 }
+
+/** The address behind the alias that Exim's fields name. Any other in the text may be the sender's. */
+export function aliasTargetIn(raw: Uint8Array | string): string | undefined {
+  const text = reportText(raw)
+  if (isAboutSeveral(text)) return undefined
+  return /^ +(\S+)\r?\n +\((?:ultimately )?generated from /m.exec(text)?.[1]
+}
+
+const isAboutSeveral = (text: string): boolean => new Set(text.match(/^final-recipient:.*/gim)).size > 1
 
 function reportText(raw: Uint8Array | string): string {
   const parts = readParts(readMessage(raw))

@@ -10,7 +10,7 @@ import { type InboundMail, readReturnedMail } from '../../common/mail/inbound-ma
 import { instantNow, type Runtime } from '../../common/runtime.ts'
 import { forwardMailboxStage } from '../../common/wire/results.ts'
 import { hopsOf } from '../deliverability/hops.ts'
-import { blameFor } from '../forwards/mailbox-bounce.ts'
+import { aliasTargetIn, blameFor } from '../forwards/mailbox-bounce.ts'
 import type { MailboxServers } from '../forwards/mailbox-servers.ts'
 import type { OnMail, ReturnedMail } from '../inbox/inbox.ts'
 import type { Spool } from '../link/spool.ts'
@@ -137,7 +137,7 @@ export function createMatcher(options: MatcherOptions): OnMail {
           ? withHops(event, mail, { order, state })
           : (ofOutgoing(event, state) ??
               blamed ??
-              ofEcho(event, recipient, state, options) ??
+              ofEcho(event, recipient, mail, state, options) ??
               withRecipient(event, recipient, test)),
       )
       onOutcome(event.kind as MailOutcome)
@@ -190,11 +190,13 @@ async function ofForward(
 function ofEcho(
   event: TestEvent,
   recipient: string | undefined,
+  { raw }: ReturnedMail,
   { course }: RoundTrip,
   { returnAddress }: MatcherOptions,
 ): TestEvent | undefined {
-  if (!isReport(event) || !course.acceptEcho || course.forwarded || recipient === undefined) return undefined
-  if (recipient.toLowerCase() !== returnAddress?.().toLowerCase()) return undefined
+  if (!isReport(event) || !course.acceptEcho || course.forwarded) return undefined
+  const failed = aliasTargetIn(raw) ?? recipient
+  if (failed === undefined || failed.toLowerCase() !== returnAddress?.().toLowerCase()) return undefined
   return { ...event, detail: { ...event.detail, reason_code: 'forward_not_sent' } }
 }
 
