@@ -5,6 +5,7 @@ import { errorMessage } from '../../../common/errors.ts'
 import { domainOf, header, mailDate } from '../../../common/mail/headers.ts'
 import { addressWithTag, tagOf } from '../../../common/mail/plus-address.ts'
 import { type Runtime, sleep, uuidv7 } from '../../../common/runtime.ts'
+import { checkTarget, createAddressPolicy } from '../../../common/smtp/address-policy.ts'
 import { createResolver } from '../../../common/smtp/mx.ts'
 import { machineName, submitByMx, submitMail } from '../../../common/smtp/submit.ts'
 import { readMailbox } from '../../../common/typed.ts'
@@ -93,7 +94,10 @@ async function send({ runtime, settings, setup }: Context, to: string, id: strin
     heloName: machineName(),
     message: Buffer.from(text),
   }
-  if (account === null) await submitByMx({ ...mail, envelope: { from: '', to } })
+  // The operator has named an account's server, but an MX is whatever DNS says.
+  const policy = createAddressPolicy(settings.probeNetworks)
+  const admit = (address: string, port: number) => checkTarget(address, port, policy)
+  if (account === null) await submitByMx({ ...mail, admit, envelope: { from: '', to } })
   else await submitMail({ ...mail, ...(await sessionOf(account)), envelope: { from, to } })
 }
 

@@ -43,6 +43,7 @@ describe('forwards', () => {
   })
 
   test('the coordinator reaches a plus address by the MX', async () => {
+    await mailscout.api.patch('/v1/settings', { monitored_networks: ['10.77.0.0/16'] })
     const path = '/v1/settings/forward-mailbox/test'
     assert.match((await mailscout.api.post<{ detail: string }>(path, {})).detail, /arrives in INBOX/)
   })
