@@ -53,7 +53,7 @@ export function diagnoseFailure(
   if (cause.place === 'our_side')
     return instead('UNKNOWN', {
       reason: detail.reason ?? diagnosis.reason,
-      advice: "Check this machine's network.",
+      advice: facts.code === 'search_unfinished' ? diagnosis.advice : "Check this machine's network.",
     })
   if (isAboutSender && detail.direction === 'outgoing' && detail.stage !== 'auth')
     return instead('CRITICAL', { advice: 'Set --from to an address that this account may send as.' })

@@ -34,7 +34,7 @@ export function withLateFind(state: RoundTrip, { kind }: TestEvent): RoundTrip {
   return search && isAwaited ? { ...state, search: { ...search, result: 'found' } } : state
 }
 
-const doubts = {
+export const searchDoubts = {
   unfinished: {
     reason: 'The message was not found, but the mailbox could not be searched completely.',
     reason_code: 'search_unfinished',
@@ -56,7 +56,7 @@ export function searchFirst(state: RoundTrip, now: Instant): Transition | undefi
   // An inbox that cannot be searched is just what a self-check has to show.
   if (search.result === 'finished' || course.kind === 'control') return undefined
   const stage = course.forwarded && { stage: forwardMailboxStage }
-  const detail = { ...sent?.detail, ...stage, ...doubts[search.result] }
+  const detail = { ...sent?.detail, ...stage, ...searchDoubts[search.result] }
   return end(state, { outcome: 'not_run', hard: false, detail }, now)
 }
 
@@ -66,5 +66,5 @@ const uncountedReasons: Record<Uncounted, string> = {
   only_quote: 'Only another message that quotes the test message arrived, which does not count.',
 }
 
-export const uncountedDetail = ({ uncounted }: RoundTrip): ResultDetail =>
+export const uncountedDetail = ({ uncounted }: { uncounted?: Uncounted | undefined }): ResultDetail =>
   uncounted === undefined ? {} : { reason: uncountedReasons[uncounted], reason_code: uncounted }

@@ -17,14 +17,13 @@ const pollMsMin = 3000
 const pollsBeforeSpam = 2
 /** RFC 2449 §8.1 and RFC 9051 §7.1: the password is right, but the mailbox is not free yet. */
 const tryLater = /\[(IN-?USE|LOGIN-DELAY)\]/i
-const unfinished = 'The message was not found, but a folder has too much new mail or cannot be opened.'
 
-/** Undefined if the message has not arrived by `endMs`. Throws if the mailbox cannot be searched then. */
+/** Waits until `endMs`. Throws if the mailbox cannot be read then. */
 export async function awaitMessage(
   { kind, target: mailbox }: SendTestArguments['mailbox']['service'],
   options: ReaderOptions,
   endMs: number,
-): Promise<Found | undefined> {
+): Promise<Found | 'missing' | 'unfinished'> {
   const reader: Reader = kind === 'imap' ? new ImapReader(mailbox, options) : new Pop3Reader(mailbox, options)
   const leftMs = () => endMs - options.runtime.monotonicMs()
   try {
@@ -38,8 +37,7 @@ export async function awaitMessage(
         const isRejected = failureOf(error).outcome === 'auth' && !tryLater.test(responseIn(error))
         if (isRejected || leftMs() <= 0) throw error
       }
-      if (isLast && reader.hasSearched?.() === false) throw new Error(unfinished)
-      if (isLast) return undefined
+      if (isLast) return reader.hasSearched?.() === false ? 'unfinished' : 'missing'
       await reader.rest(Math.max(0, Math.min(pauseMsMin * 2 ** polls, pauseMsMax, leftMs())))
     }
   } finally {

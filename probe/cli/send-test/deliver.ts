@@ -10,6 +10,7 @@ import type { CheckOptions, Contents } from '../../checks/check.ts'
 import { checkService } from '../../checks/service.ts'
 import { bounceDetail } from '../../runner/bounce-detail.ts'
 import { bounded, detailOf, failureOf, preferredMxOf, serverAt } from '../../runner/failed-attempt.ts'
+import { searchDoubts, uncountedDetail } from '../../runner/last-search.ts'
 import type { SendTestArguments } from './arguments.ts'
 import { awaitMessage } from './await-message.ts'
 import { createMessage, type TestMessage } from './message.ts'
@@ -79,9 +80,15 @@ export async function deliver(args: SendTestArguments, options: DeliveryOptions)
   const relay = via?.user === undefined ? {} : { relay: via.service.target.host ?? '' }
   const detail = { ...sent.detail, ...relay }
   try {
-    const found = await awaitMessage(mailbox.service, { ...reading, before, claim: message.claim }, endMs)
+    const looking = { ...reading, before, recipient: address, claim: message.claim }
+    const found = await awaitMessage(mailbox.service, looking, endMs)
     const arrival = message.arrival()
-    if (found === undefined || arrival === undefined) return { ...sent, outcome: 'timeout', detail }
+    if (found === 'unfinished')
+      return { ...sent, outcome: 'not_run', detail: { ...detail, ...searchDoubts.unfinished } }
+    if (found === 'missing' || arrival === undefined) {
+      const instead = uncountedDetail({ uncounted: message.uncounted() })
+      return { ...sent, outcome: 'timeout', detail: { ...detail, ...instead } }
+    }
     if (arrival.bounce)
       return { ...sent, outcome: 'bounced', detail: { ...bounceDetail(arrival.bounce), ...relay } }
     const delivery = Math.max(0, found.at.monotonicMs - sentMs)

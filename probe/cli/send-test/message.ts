@@ -5,9 +5,11 @@ import { type InboundMail, readReturnedMail } from '../../../common/mail/inbound
 import { publicXOf } from '../../../common/mail/jws.ts'
 import { buildTestMail } from '../../../common/mail/test-mail.ts'
 import { mintCertificate, mintToken, recipientHash, testMessageId } from '../../../common/mail/token.ts'
+import type { Uncounted } from '../../../common/reason-codes.ts'
 import { type Runtime, uuidv7 } from '../../../common/runtime.ts'
 import { noReturnDomain } from '../../../common/wire/abilities.ts'
 import { type Claim, claimOf } from '../../checks/mailbox/own-mail.ts'
+import { uncountedKindOf } from '../../runner/uncounted.ts'
 
 /** What comes before an Ed25519 seed in PKCS #8 (RFC 8410 §7). */
 const seedPrefix = Buffer.from('302e020100300506032b657004220420', 'hex')
@@ -21,6 +23,8 @@ export type TestMessage = {
   claim(raw: Uint8Array | string): Claim
   /** The message itself or its bounce, once `claim` has wanted it. */
   arrival(): Arrival | undefined
+  /** What else has arrived with its token. */
+  uncounted(): Uncounted | undefined
 }
 
 /**
@@ -46,6 +50,7 @@ export function createMessage(
     claims: { tid: id, mon: 'send-test', prb: id, rcpt: recipientHash(to), ret, mid, att: 1, iat, exp },
   })
   let arrival: Arrival | undefined
+  let uncounted: Uncounted | undefined
   return {
     id,
     text: buildTestMail({ token, from, to, messageId: mid, dateMs, tid: id, destination: 'mailbox' }),
@@ -56,8 +61,10 @@ export function createMessage(
       const isWanted = bounce !== undefined || (mail.kind === 'echo' && mail.token.tid === id)
       const claim = isWanted ? 'wanted' : claimOf(raw, id, { rootX: x, probeX: x }, runtime.wallMs())
       if (claim === 'wanted') arrival ??= { raw: Buffer.from(raw), ...(bounce && { bounce }) }
+      else if ('tid' in mail && mail.tid === id) uncounted ??= uncountedKindOf(raw)
       return claim
     },
     arrival: () => arrival,
+    uncounted: () => uncounted,
   }
 }

@@ -306,7 +306,7 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('file
     const login = { user: target.auth.user, password: dovecot.password }
     const options = { ...loopbackOptions(), login, claim: () => 'wanted' as const }
     const found = await awaitMessage({ kind: 'imap', target }, options, systemRuntime.monotonicMs() + 10_000)
-    expect(found?.spamFolder).toBe('Spam')
+    expect(found).toMatchObject({ spamFolder: 'Spam' })
   })
 
   test.each([

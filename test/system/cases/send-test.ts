@@ -13,7 +13,7 @@ import { until } from '../lab/until.ts'
 
 const lab = useLab()
 const password = 'a secret, 100%'
-const users = Object.fromEntries(['ann', 'held', 'spam', 'pop', 'eve'].map((user) => [user, password]))
+const users = Object.fromEntries(['ann', 'held', 'spam', 'pop', 'eve', 'tag'].map((user) => [user, password]))
 const account = ['--via', 'ann@acme.test@mail.acme.test']
 
 let program: string
@@ -148,6 +148,17 @@ describe('send-test', () => {
     const found = await report(inMailboxOf('spam@acme.test'))
     assert.deepEqual([found.verdict, found.spam_folder], ['1 WARNING mailbox', 'Junk'])
     assert.equal(await mustRunInside(acme.host, ['find', acme.home('spam'), '-path', '*/.Junk/[nc]*/*']), '')
+  })
+
+  test("a message in its tag's folder is found, and a folder that cannot be read is no failure", async () => {
+    const folder = `${acme.home('tag')}/Maildir/.news/`
+    const words = ['tag+news@acme.test', '--mailbox', 'tag@mail.acme.test', '--timeout', '12']
+    acme.setForward('tag', folder)
+    assert.equal((await report(words)).outcome, 'ok')
+    acme.setForward('tag', '/dev/null')
+    await mustRunInside(acme.host, ['chmod', '0', `${folder}cur`, `${folder}new`])
+    const { status, diagnosis } = await report(words)
+    assert.match(`${status} ${diagnosis?.advice}`, /^UNKNOWN .*spam folders can be opened/)
   })
 
   test('a bounce in the mailbox is quoted', async (context) => {

@@ -66,6 +66,9 @@ test("a run knows its own message and its forward, leaves a parallel run's, and 
     'Subject: Mailscout test\r\n\r\n',
   ]
   expect(texts.map(own.claim)).toEqual(['wanted', 'wanted', 'not_ours', 'left_over', 'not_ours', 'not_ours'])
+  expect(own.uncounted()).toBeUndefined()
+  own.claim(`Auto-Submitted: auto-replied\r\n\r\nI am away.\r\n${own.text}`)
+  expect(own.uncounted()).toBe('only_auto_reply')
 })
 
 test.each([
