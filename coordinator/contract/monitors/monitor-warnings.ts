@@ -21,6 +21,7 @@ export const MonitorWarning = Type.Object({
       'not replied under the new one. `sender_failing`, `tls_failing`: DMARC or TLS reports show a new ' +
       'failure. `reports_stopped`: they no longer arrive. `mail_rejected`: the server now and then ' +
       'rejects or bounces a message. `forward_refused`: a forward bounces, but that proves no outage. ' +
+      '`search_unfinished`: a mailbox check cannot search all folders for its missing messages. ' +
       '`location_failing`: some locations have been failing for an hour ' +
       'while others pass. `failing_since_edit`: the monitor worked, but no test has passed since its ' +
       'target was changed. `never_passed`: a new monitor is still pending after a day',

@@ -29,6 +29,7 @@ import { oauthRejected } from './kinds/monitor/oauth-rejected.ts'
 import { reportsStopped } from './kinds/monitor/reports-stopped.ts'
 import { responderOutdated } from './kinds/monitor/responder-outdated.ts'
 import { routeFailing } from './kinds/monitor/route-failing.ts'
+import { searchUnfinished } from './kinds/monitor/search-unfinished.ts'
 import { senderBlocked } from './kinds/monitor/sender-blocked.ts'
 import { senderFailing } from './kinds/monitor/sender-failing.ts'
 import { tlsFailing } from './kinds/monitor/tls-failing.ts'
@@ -64,6 +65,7 @@ const bySubject = {
     route_failing: routeFailing,
     certificate_expires: certificateExpires,
     near_limit: nearLimit,
+    search_unfinished: searchUnfinished,
     oauth_rejected: oauthRejected,
     responder_outdated: responderOutdated,
     ...deliverabilityKinds,

@@ -59,6 +59,22 @@ test('a working monitor that is pointed at a dead server warns by SMS, until it 
   )
 })
 
+test('a mailbox check whose searches stay unfinished warns, until a test counts', async () => {
+  const mailbox = { protocol: 'imap', host: 'mail.example', auth: { user: 'scout', password: 'secret' } }
+  const settings = { kind: 'mailbox', target: { address: 'scout@mail.example', mailbox }, period_s: 600 }
+  const { story, server, warnings } = await begin({ settings })
+  server.failure = { outcome: 'not_run', detail: { reason_code: 'search_unfinished' } }
+  server.isUp = false
+  await story.step(10)
+  expect(await warnings()).toEqual([])
+  expect(await story.pass(50, 10)).toEqual(
+    expect.arrayContaining(sms('WARNING Mail 0: Test messages are missing')),
+  )
+  server.isUp = true
+  await story.step(10)
+  expect(await warnings()).toEqual([])
+})
+
 test('a new monitor that never passes gets a warning after a day, and no SMS', async () => {
   const settings = { target: { host: 'dead.example' } }
   const { story, warnings } = await begin({ settings, policy: allChannels })
