@@ -47,7 +47,7 @@ export function registerForwardMailbox(app: ApiServer, context: ApiContext): voi
     await testLogin(context, mailbox)
     const plus_address = await tryPlusAddress(context, mailbox)
     if (require_plus_address && ['rejected', 'not_found'].includes(plus_address.outcome))
-      throw fieldError('address', `failed the test: ${plus_address.detail}`)
+      throw fieldError('address', `failed the test: ${plus_address.detail.replace(/\.$/, '')}`)
     await change(context, { request, reply }, (tx) =>
       saveForwardMailbox(tx, request.identity, mailbox, { mayRestart }),
     )

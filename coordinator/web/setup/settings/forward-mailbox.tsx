@@ -116,7 +116,7 @@ export function ForwardMailboxForm({ mailbox, onDone, beside, children }: FormPr
       <ImapMailboxFields addressHint="Mail for name+anything@ must arrive there too" />
       <Field
         name="require_plus_address"
-        label="Do not save if name+anything@ fails"
+        label="Require a working plus address"
         hint="Mailscout tries it with one message, if it can send mail. The probes check it later too"
       />
       {children}
