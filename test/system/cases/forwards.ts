@@ -43,9 +43,7 @@ describe('forwards', () => {
   })
 
   test('the coordinator reaches a plus address by the MX', async () => {
-    await mailscout.api.patch('/v1/settings', { monitored_networks: ['10.77.0.0/16'] })
-    const path = '/v1/settings/forward-mailbox/test'
-    assert.match((await mailscout.api.post<{ detail: string }>(path, {})).detail, /arrives in INBOX/)
+    assert.match(await mailbox.tryPlusAddress(mailscout.api), /arrives in INBOX/)
   })
 
   test("Google's confirmation is shown", async () => {
@@ -148,6 +146,7 @@ describe('forwards', () => {
 
   test('a mailbox that discards everything gives no DOWN', async () => {
     mailbox.faults.discarding.begin()
+    assert.match(await mailbox.tryPlusAddress(mailscout.api), /accepted, but not found/)
     await all(async (watched) => {
       const before = await watched.results()
       const known = new Set(before.map(({ id }) => id))

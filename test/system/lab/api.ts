@@ -91,12 +91,12 @@ export class Api {
     return await this.#must<T>('GET', path, undefined, call)
   }
 
-  async post<T>(path: string, body: unknown): Promise<T> {
-    return await this.#must<T>('POST', path, body)
+  async post<T>(path: string, body: unknown, call?: HttpCall): Promise<T> {
+    return await this.#must<T>('POST', path, body, call)
   }
 
-  async put<T>(path: string, body: unknown): Promise<T> {
-    return await this.#must<T>('PUT', path, body)
+  async put<T>(path: string, body: unknown, call?: HttpCall): Promise<T> {
+    return await this.#must<T>('PUT', path, body, call)
   }
 
   async patch<T>(path: string, body: unknown): Promise<T> {

@@ -9,6 +9,8 @@ import { mustRunInside } from './processes.ts'
 const user = 'forwards'
 const password = 'all "probes" read this'
 const path = '/v1/settings/forward-mailbox'
+/** These requests wait for a message. */
+const slowly = { timeoutMs: 60_000 }
 
 /** Call before the first test message, because it restarts the DNS. */
 export async function addForwardMailbox(lab: Lab) {
@@ -38,12 +40,20 @@ export async function addForwardMailbox(lab: Lab) {
     faults,
     async setUp(api: Api): Promise<void> {
       const ca = readFileSync(lab.authority.certificateFile, 'utf8')
-      await api.put(path, {
-        address: `${user}@${server.domain}`,
-        password,
-        imap: { host: server.hostname },
-        ca,
-      })
+      await api.put(
+        path,
+        {
+          address: `${user}@${server.domain}`,
+          password,
+          imap: { host: server.hostname },
+          ca,
+        },
+        slowly,
+      )
+    },
+    async tryPlusAddress(api: Api): Promise<string> {
+      await api.patch('/v1/settings', { monitored_networks: ['10.77.0.0/16'] })
+      return (await api.post<{ detail: string }>(`${path}/test`, {}, slowly)).detail
     },
     problem: async (api: Api) => (await api.get<{ problem: string | null }>(path)).problem,
     size: (): number =>
