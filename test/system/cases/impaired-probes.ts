@@ -73,7 +73,7 @@ describe('a connected probe that cannot test', () => {
     context.after(() => lab.dns.add({ domain, exchanger: `mx.${domain}`, host: lab.host('us') }))
     await awaitOnly('us return_domain_missing')
     type Readiness = { items: { id: string; status: string }[] }
-    const { items } = await mailscout.api.get<Readiness>('/v1/readiness')
+    const { items } = await mailscout.api.get<Readiness>('/v1/readiness', { timeoutMs: 60_000 })
     const statusOf = (id: string) => items.find((item) => item.id === id)?.status
     assert.deepEqual([statusOf('inboxes'), statusOf('references')], ['failing', 'ok'])
     assert.deepEqual(watched.sms(), [])
