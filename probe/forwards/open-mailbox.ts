@@ -2,6 +2,7 @@
 import { minuteMs, secondMs } from '../../common/durations.ts'
 import { MailscoutError } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
+import { isForwardTag } from '../../common/mail/forward-tag.ts'
 import type { AccessTokens } from '../../common/oauth.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { type AddressPolicy, checkTarget, type TargetVerdict } from '../../common/smtp/address-policy.ts'
@@ -29,8 +30,6 @@ export type MailboxAccess = {
 const secretWaitMs = 2 * secondMs
 /** A server ends the session when its access token expires. The token is renewed in the background. */
 const sessionMs = 15 * minuteMs
-/** Probes do not learn the customers' tags (`forward_tag`), so they go by their form. */
-const customerTag = /^[0-9a-f]{15}$/
 
 export function openForwardMailbox(mailbox: ForwardMailbox, access: MailboxAccess): Inbox {
   const { host, port, tls, ca, folder, user, secret, uses_oauth } = mailbox
@@ -58,7 +57,8 @@ export function openForwardMailbox(mailbox: ForwardMailbox, access: MailboxAcces
       ...(!uses_oauth && { password: await passwordOf(secret, secretWaitMs) }),
     }),
     isShared: true,
-    isTag: (name) => name === controlTag || customerTag.test(name),
+    // Probes do not learn the customers' tags, so they go by their form.
+    isTag: (name) => name === controlTag || isForwardTag(name),
     onMail: async (mail) => {
       newestArrivalMs = Math.max(newestArrivalMs, mail.internalDateMs ?? 0)
       const claim = claimOf(mail, access.trusted, newestArrivalMs)

@@ -2,6 +2,7 @@
 import { DialogueFailure, responseIn } from '../../../common/dialogue/failure.ts'
 import { secondMs } from '../../../common/durations.ts'
 import { errorMessage } from '../../../common/errors.ts'
+import { testTag } from '../../../common/mail/forward-tag.ts'
 import { domainOf, header, mailDate } from '../../../common/mail/headers.ts'
 import { addressWithTag, tagOf } from '../../../common/mail/plus-address.ts'
 import { type Runtime, sleep, uuidv7 } from '../../../common/runtime.ts'
@@ -19,8 +20,6 @@ import type { SetupFacts } from '../monitors/installation.ts'
 
 type Context = { runtime: Runtime; settings: InstallationSettings; setup: Pick<SetupFacts, 'dnsServers'> }
 
-/** It has the form of a customer's. It never changes, because a server may create a folder for each. */
-const tag = '0'.repeat(15)
 /** Short, because the request waits for both. */
 const sendMsMax = 8 * secondMs
 const arrivalMsMax = 15 * secondMs
@@ -34,7 +33,7 @@ const remedy =
 
 /** Never rejects. */
 export async function tryPlusAddress(context: Context, mailbox: ImapMailbox): Promise<PlusAddressTest> {
-  const to = addressWithTag(mailbox.address, tag)
+  const to = addressWithTag(mailbox.address, testTag)
   const id = uuidv7(context.runtime)
   try {
     await send(context, to, id)
@@ -113,10 +112,10 @@ async function awaitArrival(
   const signal = AbortSignal.timeout(arrivalMsMax)
   return await withFolder(mailbox, { tokens: settings.tokensOf(mailbox), runtime, signal }, async (main) => {
     do {
-      for await (const folder of main.withFilterFolders((name) => name === tag)) {
+      for await (const folder of main.withFilterFolders((name) => name === testTag)) {
         // A bounce may repeat the subject, but it goes to the sender.
         const found = (await folder.newestEnvelopes(newestMax)).find(
-          ({ envelope }) => envelope?.subject?.includes(id) && tagOf(envelope.to?.[0]?.address) === tag,
+          ({ envelope }) => envelope?.subject?.includes(id) && tagOf(envelope.to?.[0]?.address) === testTag,
         )
         if (found === undefined) continue
         await folder.remove(found.uid)
