@@ -8,7 +8,8 @@ import { type ShownDiagnosis, showDiagnosis } from '../../coordinator/core/incid
 import type { PathStep, Tested } from '../../coordinator/core/incidents/steps.ts'
 import type { Status } from '../../probe/cli/diagnose.ts'
 import type { Delivery } from '../../probe/cli/send-test/deliver.ts'
-import { type Topic, topicOf } from '../../probe/runner/refusal.ts'
+import { topicOf } from '../../probe/runner/refusal.ts'
+import type { Topic } from '../../probe/runner/refusal-rules.ts'
 
 export type Diagnosis = Omit<ShownDiagnosis, 'source'>
 
