@@ -21,6 +21,7 @@ import {
 import type {
   Ending,
   Instant,
+  ReceivedReply,
   RoundTrip,
   RoundTripRules,
   TestEffect,
@@ -142,4 +143,15 @@ function report(state: RoundTrip, ending: Ending): Transition {
     effects.push({ kind: 'self_check', sinceMs: state.startedAt.monotonicMs })
   }
   return { state: { ...state, phase: 'over', retryAtMs: null, ending }, effects, reason: 'ended' }
+}
+
+/** From start to arrival, on the monotonic clock. Both must be from the same boot. */
+export const rttMs = (state: RoundTrip, back: ReceivedReply): number =>
+  back.at.monotonicMs - state.startedAt.monotonicMs - (state.sent?.waitedMs ?? 0)
+
+export function endReturned(state: RoundTrip, back: ReceivedReply, now: Instant): Transition {
+  const outcome = rttMs(state, back) >= state.course.slowMs ? 'slow' : 'ok'
+  // It only explains a failure, and would keep a pass from being stored compactly.
+  const { preferred_mx: _, ...sent } = state.sent?.detail ?? {}
+  return end(state, { outcome, hard: false, detail: { ...sent, ...back.detail } }, now)
 }

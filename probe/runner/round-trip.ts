@@ -7,22 +7,15 @@
  * clock. A server that defers the message therefore counts as slow, and the stages show where the time went.
  */
 
-import type { ResultDetail } from '../../common/wire/results.ts'
 import { followUpMarkOf, shortDeadlineOf } from '../schedule/follow-up.ts'
 import { bothArrived } from './directions.ts'
 import { mailboxHoldEndOf } from './forward-failure.ts'
-import {
-  afterSearch,
-  earlySearchMarkOf,
-  searchEndOf,
-  searchFirst,
-  uncountedDetail,
-  withLateFind,
-} from './last-search.ts'
+import { afterSearch, earlySearchMarkOf, searchEndOf } from './last-search.ts'
 import { needsLookup } from './network-failure.ts'
 import { holdEndOf, withSelfCheck } from './relayed-failure.ts'
 import { retryOffsetsMs } from './retry.ts'
-import { end, whileHeld } from './round-trip-end.ts'
+import { arrivedInTime, endAtDeadline, failureToReport, withLateEvent } from './round-trip-deadline.ts'
+import { end, endReturned, whileHeld } from './round-trip-end.ts'
 import {
   budgetMs,
   deadlineOf,
@@ -157,21 +150,6 @@ export function nextWakeAt(state: RoundTrip): number | null {
   return searchEndOf(state) ?? Math.min(...marks)
 }
 
-/** From start to arrival, on the monotonic clock. Both must be from the same boot. */
-export const rttMs = (state: RoundTrip, back: ReceivedReply): number =>
-  back.at.monotonicMs - state.startedAt.monotonicMs - (state.sent?.waitedMs ?? 0)
-
-/**
- * A reply that arrived in time counts even if this process reads it just after the deadline. So do a bounce
- * and an unreadable mailbox, which are more informative than a timeout.
- */
-function arrivedInTime(state: RoundTrip, event: TestEvent): boolean {
-  if (event.kind === 'returned' || event.kind === 'echo') return event.back.at.monotonicMs < deadlineOf(state)
-  if (event.kind === 'checked') return event.sent.at.monotonicMs < deadlineOf(state)
-  if (event.kind === 'bounce') return event.detail.dsn_recipient === undefined
-  return event.kind === 'unread' && !wasAcceptedTooLate(state)
-}
-
 function accepted(state: RoundTrip, sent: Sent, now: Instant): Transition {
   const next: RoundTrip = { ...state, phase: 'out', sent, retryAtMs: null }
   if (next.back !== null) return endReturned(next, next.back, now)
@@ -198,6 +176,9 @@ function failed(state: RoundTrip, { failure, isLast }: FailedAttempt, now: Insta
   // By the end of the test, a fault of our own may be over.
   return { ...step, effects: [...step.effects, { kind: 'check_network', isAwaited: false }] }
 }
+
+/** These outcomes are transient or caused by the probe, so the delay after a rejection does not apply. */
+const softOutcomes: ReadonlySet<Failure['outcome']> = new Set(['unreachable', 'blocked', 'not_run'])
 
 const endFailed = (state: RoundTrip, { outcome, detail, silent }: Failure, now: Instant): Transition =>
   end(state, { outcome, hard: !softOutcomes.has(outcome), detail, ...(silent && { silent }) }, now)
@@ -299,74 +280,4 @@ function dueEffects(state: RoundTrip, effects: TestEffect[], now: Instant): Omit
     if (isTest) effects.push({ kind: 'self_check', sinceMs: nowMs })
   }
   return { state: next, effects }
-}
-
-/** Keeps what an event at or after the deadline still adds to the result. */
-function withLateEvent(state: RoundTrip, event: TestEvent): RoundTrip {
-  if (event.kind === 'sent' && event.attempt === state.attempts)
-    return { ...state, phase: 'out', sent: event.sent }
-  if (event.kind === 'failed' && event.attempt === state.attempts)
-    return { ...state, failure: failureToReport(state, event.failure) }
-  return withLateFind(state, event)
-}
-
-/** These outcomes are transient or caused by the probe, so the delay after a rejection does not apply. */
-const softOutcomes: ReadonlySet<Failure['outcome']> = new Set(['unreachable', 'blocked', 'not_run'])
-
-const failureToReport = (state: RoundTrip, failure: Failure): Failure =>
-  failure.cutOff ? (state.failure ?? failure) : failure
-
-function endAtDeadline(state: RoundTrip, now: Instant): Transition {
-  if (state.back !== null) return endReturned(state, state.back, now)
-  const searching = searchFirst(state, now)
-  if (searching !== undefined) return searching
-  if (state.echo !== null && !state.course.bothWays) {
-    const reason = "The test message came back without the responder's timestamp."
-    return end(state, { outcome: 'echo', hard: false, detail: { ...state.echo.detail, reason } }, now)
-  }
-  if (state.phase === 'out' && state.resumed !== undefined) {
-    // A server that sent the reply during the restart could not connect, and will retry after this test ends.
-    const reason = 'The probe restarted during this test and may have missed the reply.'
-    return end(
-      state,
-      { outcome: 'not_run', hard: false, detail: { reason, ...state.sent?.detail, ...state.notice } },
-      now,
-    )
-  }
-  if (state.phase === 'out' && !wasAcceptedTooLate(state)) {
-    const reason = `The test message was accepted, but ${whatIsMissed(state.course)} in time.`
-    // With both directions, the incoming message may have arrived, and then the bounce explains nothing.
-    const bounce = state.found === undefined ? state.otherBounce : undefined
-    const detail = {
-      reason,
-      ...state.sent?.detail,
-      ...(bounce?.detail ?? state.notice ?? uncountedDetail(state)),
-    }
-    return end(state, { outcome: bounce?.blocked ? 'blocked' : 'timeout', hard: false, detail }, now)
-  }
-  const attempt = state.course.kind === 'check' ? 'session' : 'first delivery attempt'
-  const stillSending: ResultDetail = {
-    reason: `The ${attempt} was still in progress when the test timed out.`,
-    reason_code: 'timed_out',
-  }
-  const { outcome, detail } = state.failure ?? { outcome: 'unreachable', detail: stillSending }
-  const silent = state.failure?.silent
-  return end(
-    state,
-    { outcome, hard: false, detail: { ...detail, ...state.notice }, ...(silent && { silent }) },
-    now,
-  )
-}
-
-function whatIsMissed({ inMailbox, forwarded, outgoing }: RoundTripRules): string {
-  if (inMailbox) return 'not found in the mailbox'
-  if (outgoing) return 'did not reach the probe'
-  return forwarded ? 'not forwarded' : 'no reply arrived'
-}
-
-function endReturned(state: RoundTrip, back: ReceivedReply, now: Instant): Transition {
-  const outcome = rttMs(state, back) >= state.course.slowMs ? 'slow' : 'ok'
-  // It only explains a failure, and would keep a pass from being stored compactly.
-  const { preferred_mx: _, ...sent } = state.sent?.detail ?? {}
-  return end(state, { outcome, hard: false, detail: { ...sent, ...back.detail } }, now)
 }

@@ -3,7 +3,7 @@ import { durationMsMax } from '../../common/limits.ts'
 import type { LateReturn, Overdue, RouteTest, SelfCheck, TestResult } from '../../common/wire/results.ts'
 import type { ClockReading } from '../clock.ts'
 import type { SpoolRecord } from '../link/spool.ts'
-import { rttMs } from './round-trip.ts'
+import { rttMs } from './round-trip-end.ts'
 import type { Instant, ReceivedReply, RoundTrip } from './round-trip-state.ts'
 import type { MonitorOrder, RouteOrder, RunningTest, SelfCheckOrder } from './test-order.ts'
 

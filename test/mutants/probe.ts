@@ -9,7 +9,7 @@ const deaths = {
 export const probeMutants: Mutant[] = [
   {
     name: 'late-mail-passes',
-    file: 'probe/runner/round-trip.ts',
+    file: 'probe/runner/round-trip-deadline.ts',
     find: 'return event.back.at.monotonicMs < deadlineOf(state)',
     replace: 'return event.back.at.monotonicMs > 0',
     why: 'A mail that returns after the deadline annotates and is no pass.',
@@ -28,7 +28,7 @@ export const probeMutants: Mutant[] = [
   },
   {
     name: 'restart-loses-the-return',
-    file: 'probe/runner/round-trip.ts',
+    file: 'probe/runner/round-trip-deadline.ts',
     find: "state.phase === 'out' && state.resumed !== undefined",
     replace: "state.phase === 'out' && state.attempts < 0",
     why: 'A mail that may have come back while the probe was started again was not lost.',
@@ -39,7 +39,7 @@ export const probeMutants: Mutant[] = [
   },
   {
     name: 'put-off-until-too-late-is-lost',
-    file: 'probe/runner/round-trip.ts',
+    file: 'probe/runner/round-trip-deadline.ts',
     find: "if (state.phase === 'out' && !wasAcceptedTooLate(state)) {",
     replace: "if (state.phase === 'out' && !wasAcceptedTooLate({ ...state, sent: null })) {",
     why: 'A mail that a server put off by policy until the end of its time, and took at last, was not lost.',
