@@ -5,7 +5,7 @@
 
 import type { ExistsEvent, ImapFlow } from 'imapflow'
 import { errorMessage } from '../../common/errors.ts'
-import { keepsFolderList, relistMs } from '../../common/imap/filing.ts'
+import { keepsFolderList } from '../../common/imap/filing.ts'
 import { type ImapAccount, imapMessage, supports, within } from '../../common/imapflow/client.ts'
 import type { Logger } from '../../common/log.ts'
 import type { AccessToken, AccessTokens } from '../../common/oauth.ts'
@@ -14,11 +14,13 @@ import type { InboxSource } from '../../common/wire/results.ts'
 import { backoffMs, createClient } from './imap-client.ts'
 import { FilterFolders, type FilterFoldersOptions } from './imap-filter-folders.ts'
 import { folderCounters, ImapFolder } from './imap-folder.ts'
+import { ImapSchedule, type Intervals } from './imap-schedule.ts'
 import { type Inbox, type InboxState, inboxStateAfter, type OnSharedMail } from './inbox.ts'
 import { isRefusal } from './oauth.ts'
 import { Searches } from './searches.ts'
 
 export type ImapInboxOptions = ImapAccount &
+  Intervals &
   Pick<FilterFoldersOptions, 'mailbox' | 'junk' | 'isTag'> & {
     /** Log in with these instead of the password. */
     accessTokens?: AccessTokens
@@ -29,18 +31,8 @@ export type ImapInboxOptions = ImapAccount &
     onMail: OnSharedMail
     runtime: Runtime
     logger: Logger
-    pollMs?: number
-    reopenMs?: number
   }
 
-/**
- * The mailbox is reselected this often, because some servers stop announcing mail. Dovecot, for example,
- * keeps a session attached to a mailbox that was deleted and recreated, and never announces anything.
- */
-const reopenMsDefault = 5 * 60_000
-const pollMsDefault = 30_000
-/** Shorter, because without IDLE, or in a tag's folder, only polling finds new mail. */
-const pollMsWithoutIdle = 10_000
 /** The timeouts for connecting and for each fetch round, after which the connection counts as dead. */
 const connectMsMax = 60_000
 const roundMsMax = 120_000
@@ -55,6 +47,7 @@ class ImapInbox implements Inbox {
   readonly #folder: ImapFolder
   readonly #filed: FilterFolders
   readonly #searches = new Searches()
+  readonly #schedule: ImapSchedule
   readonly #stopping = new AbortController()
   readonly #counters = {
     ...folderCounters,
@@ -69,12 +62,6 @@ class ImapInbox implements Inbox {
   /** The current round was started by the poll timer, not by IDLE. */
   #polling = false
   #isOffline = false
-  /** A search was requested since the login. */
-  #wantsNewList = false
-  #relistedMs = Number.NEGATIVE_INFINITY
-  /** When all filter folders are checked next. Monotonic. */
-  #pollFiledMs = 0
-  #sweptMs: number
   #wake: (() => void) | undefined
   /** Set while waiting. Call when the wait may have to end sooner. */
   #rearm: (() => void) | undefined
@@ -82,7 +69,7 @@ class ImapInbox implements Inbox {
 
   constructor(options: ImapInboxOptions) {
     this.#options = options
-    this.#sweptMs = options.runtime.monotonicMs()
+    this.#schedule = new ImapSchedule(options, this.#searches, options.runtime.monotonicMs())
     this.#folder = this.#folderAt(options.mailbox, false)
     this.#filed = new FilterFolders({
       ...options,
@@ -114,7 +101,7 @@ class ImapInbox implements Inbox {
 
   search(): Promise<boolean> {
     if (this.#isOffline || this.#stopping.signal.aborted) return Promise.resolve(false)
-    this.#wantsNewList = true
+    this.#schedule.requestNewList()
     const answer = this.#searches.request()
     this.#rearm?.()
     return answer
@@ -191,28 +178,25 @@ class ImapInbox implements Inbox {
 
   /** Reads now, and again whenever mail is announced or the poll is due, until the connection ends. */
   async #listen(client: ImapFlow, token: AccessToken | undefined): Promise<'renewed' | undefined> {
-    const { mailbox, runtime, reopenMs = reopenMsDefault } = this.#options
+    const { mailbox, runtime } = this.#options
     const ask = <T>(work: Promise<T>) => this.#within(roundMsMax, client, work)
     const canIdle = supports(client, 'IDLE')
     let hasWaited = false
     for (let round = 0; client.usable && !this.#stopping.signal.aborted; round += 1) {
       if (token !== undefined && (await this.#hasRenewed(token))) return 'renewed'
       const nowMs = runtime.monotonicMs()
-      if (this.#needsLoginToList(client, nowMs)) {
-        this.#wantsNewList = false
-        this.#relistedMs = nowMs
-        this.#pollFiledMs = nowMs
+      if (keepsFolderList((name) => client.capabilities.has(name)) && this.#schedule.needsNewList(nowMs)) {
+        this.#schedule.noteNewList(nowMs)
         return 'renewed'
       }
-      const beginsSearch = nowMs >= this.#searches.dueMs
-      const isStale = nowMs - this.#sweptMs >= reopenMs
+      const { beginsSearch, isStale } = this.#schedule.dueAt(nowMs)
       if (beginsSearch) this.#searches.begin(nowMs)
       if (beginsSearch || isStale) {
         await ask(client.mailboxOpen(mailbox))
         await ask(this.#filed.find(client))
       }
       if (isStale) {
-        this.#sweptMs = nowMs
+        this.#schedule.noteSweep(nowMs)
         this.#requestSweep()
       }
       const announced = this.#announced
@@ -223,8 +207,7 @@ class ImapInbox implements Inbox {
       )
       this.#polling = false
       if (round === 0) this.#counters.connects += 1
-      if (beginsSearch || (nowMs >= this.#pollFiledMs && !this.#searches.isRunning))
-        await ask(this.#pollFiled(client))
+      if (beginsSearch || this.#schedule.isFiledDue(nowMs)) await ask(this.#pollFiled(client))
       else if (hasWaited) this.#filed.queueFirst()
       const hasLeft = await ask(this.#filed.visit(client))
       this.#reviewSearch()
@@ -238,19 +221,13 @@ class ImapInbox implements Inbox {
     return undefined
   }
 
-  #needsLoginToList({ capabilities }: ImapFlow, nowMs: number): boolean {
-    const isDue = this.#wantsNewList && !this.#searches.isRunning && nowMs >= this.#relistedMs + relistMs
-    return isDue && keepsFolderList((name) => capabilities.has(name))
-  }
-
   #pollMs(canIdle: boolean): number {
-    const { pollMs = pollMsDefault } = this.#options
-    return canIdle && !this.#filed.hasTags ? pollMs : Math.min(pollMs, pollMsWithoutIdle)
+    return this.#schedule.pollMs({ isAllAnnounced: canIdle && !this.#filed.hasTags })
   }
 
   async #pollFiled(client: ImapFlow): Promise<void> {
     await this.#filed.queueAll(client)
-    this.#pollFiledMs = this.#options.runtime.monotonicMs() + this.#pollMs(supports(client, 'IDLE'))
+    this.#schedule.pollFiledAt(this.#options.runtime.monotonicMs() + this.#pollMs(supports(client, 'IDLE')))
   }
 
   #reviewSearch(): void {
