@@ -1,0 +1,124 @@
+/** A phone gets no warning about the cause of an outage to which it is alerted. */
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { readBacklog } from '../../../coordinator/store/operations/backlog.ts'
+import { sendDue } from '../../support/alerting/phone-links.ts'
+import { dropEarlierAlerts } from '../../support/alerting/time.ts'
+import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { reviewReporterNext } from '../../support/coordinator/queues.ts'
+import { checkedDomain, result } from '../../support/samples/checked-domain.ts'
+import { roomySpool, serverReport } from '../../support/samples/server-reports.ts'
+import type { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
+
+let api: TestApi
+beforeAll(async () => {
+  api = await startTestApi()
+})
+afterAll(() => api?.stop())
+
+const both = ['eu', 'us']
+
+async function failOnce(monitor: WatchedMonitor) {
+  await monitor.report('eu', [{ outcome: 'dns', agoS: 1230 }])
+  await monitor.evaluate()
+}
+
+async function confirm(monitor: WatchedMonitor) {
+  await monitor.report('eu', [{ outcome: 'dns', agoS: 600, cause: 'retest', attempt: 2 }])
+  await monitor.report('us', [{ outcome: 'dns', agoS: 600, ...(await monitor.job('us')) }])
+  await monitor.evaluate()
+}
+
+/** The only contact has only a phone. */
+async function watch(policy: object = { severe_warnings_by_sms: true }) {
+  await dropEarlierAlerts(api.admin)
+  const { monitor, report } = await checkedDomain(api)
+  await api.operator('PATCH', `/v1/escalation-policies/${monitor.policyId}`, policy)
+  return {
+    monitor,
+    deleteMx: () => report(both, [result('mx', 'bad', 'mx_missing')]),
+    restoreMx: () => report(both, [result('mx', 'good')]),
+    breakSpf: () => report(both, [result('mx', 'bad', 'mx_missing'), result('spf', 'bad', 'spf_duplicate')]),
+    fail: () => failOnce(monitor),
+    confirm: () => confirm(monitor),
+    /** The keywords of the SMS that are sent once this time has passed. */
+    async smsAfter(seconds: number) {
+      await monitor.passTime(seconds)
+      return (await sendDue(monitor)).map(({ text }) => /^[A-Z]+/.exec(text)?.[0])
+    },
+  }
+}
+
+const orders = [
+  ['deleteMx', 'fail', 'confirm'],
+  ['fail', 'deleteMx', 'confirm'],
+  ['fail', 'confirm', 'deleteMx'],
+] as const
+
+for (const setting of ['severe_warnings_by_sms', 'escalate_warnings'])
+  test.each(orders)(`with ${setting}, %s, %s and %s give only DOWN and UP`, async (...steps) => {
+    const story = await watch({ [setting]: true })
+    const sent = []
+    for (const step of steps) {
+      await story[step]()
+      sent.push(...(await story.smsAfter(4)))
+    }
+    expect([...sent, ...(await story.smsAfter(3600))]).toEqual(['DOWN'])
+    expect((await readBacklog(api.admin)).oldest_s.page).toBe(0)
+    await story.monitor.recover()
+    expect(await story.smsAfter(600)).toEqual(['UP'])
+    await story.restoreMx()
+    expect(await story.smsAfter(3600)).toEqual([])
+    expect(await api.admin`select from pages where state in ('pending', 'sending')`).toHaveLength(0)
+  })
+
+test('the warning is sent if no test fails, and so is its end', async () => {
+  const { deleteMx, restoreMx, smsAfter } = await watch()
+  await deleteMx()
+  expect([await smsAfter(0), await smsAfter(120)]).toEqual([[], ['WARNING']])
+  await restoreMx()
+  expect(await smsAfter(0)).toEqual(['CLEARED'])
+})
+
+test('the warning is sent if the alert was not delivered', async () => {
+  const { deleteMx, fail, confirm, smsAfter, monitor } = await watch()
+  for (const step of [deleteMx, fail, confirm]) await step()
+  expect(await smsAfter(0)).toEqual(['DOWN'])
+  await monitor.acknowledge(String((await monitor.incidents())[0]?.id), 'Bob')
+  await api.admin`update pages set delivery = 'failed' where kind = 'down'`
+  expect(await smsAfter(600)).toEqual(['WARNING'])
+})
+
+test('a warning about something else is sent at once, and one that outlasts the outage later', async () => {
+  const { deleteMx, breakSpf, fail, confirm, smsAfter, monitor } = await watch()
+  for (const step of [deleteMx, fail, confirm, breakSpf]) await step()
+  expect(await smsAfter(0)).toEqual(['DOWN', 'WARNING'])
+  await monitor.recover()
+  expect([await smsAfter(600), await smsAfter(700)]).toEqual([['UP'], ['WARNING']])
+})
+
+test("the alert of the domain's other monitor covers it too", async () => {
+  const { deleteMx, smsAfter, monitor } = await watch()
+  const other = (await checkedDomain(api, { beside: monitor })).monitor
+  await deleteMx()
+  const [sent] = await api.admin`select from findings where monitor_id = ${monitor.id} and notified`
+  for (const step of [failOnce, confirm]) await step(sent ? other : monitor)
+  expect([await smsAfter(0), await smsAfter(3600)]).toEqual([['DOWN'], []])
+})
+
+test('an outage that a reporter explains by its full disk covers that warning', async () => {
+  const { smsAfter, monitor } = await watch({ warnings: 'all_channels' })
+  await api.operator('POST', '/v1/reporters', { customer_id: monitor.customerId, name: 'mx1' })
+  const id = await monitor.goDown()
+  expect(await smsAfter(0)).toEqual(['DOWN'])
+  const state = serverReport({ spool: { ...roomySpool, free_bytes: 0 } })
+  const finding = { source: 'reporter', code: 'refused', host: state.host, problem: { part: 'spool_full' } }
+  await api.admin`
+    update incidents set cause = jsonb_set(cause, '{facts,finding}', ${api.admin.json(finding)})
+    where id = ${id}`
+  await api.admin`
+    update reporters set reported_at = now(), review_at = now(), state = ${api.admin.json(state as never)}`
+  await reviewReporterNext(monitor.context)
+  expect(await smsAfter(3600)).toEqual([])
+  await monitor.recover()
+  expect(await smsAfter(1300)).toContain('WARNING')
+})
