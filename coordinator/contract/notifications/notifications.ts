@@ -72,7 +72,11 @@ export const Notification = Type.Object({
     'SM6f1c0b6e3d2a4f5e8b7a9c0d1e2f3a4b',
   ),
   attempts: field(Int, 'The number of attempts to send it', 1),
-  last_error: field(orNull(Text), 'The error of the last failed attempt; null if none failed', null),
+  last_error: field(
+    orNull(Text),
+    'The error of the last failed attempt, or why a warning is held back; otherwise null',
+    null,
+  ),
 })
 
 nameSchemas({ Notification })

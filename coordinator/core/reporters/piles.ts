@@ -19,7 +19,8 @@ const isAboutMailbox = ({ response }: Deferral): boolean =>
   /(?<![\d.])4\.(1\.1|2\.[12])(?!\.?\d)|mailbox (is )?full|over ?quota/i.test(response)
 
 /** Postfix adds this once it has stopped trying a dead destination for each message. */
-const causeOf = ({ response }: Deferral): string => response.replace(/^delivery temporarily suspended: /, '')
+export const causeOf = ({ response }: Pick<Deferral, 'response'>): string =>
+  response.replace(/^delivery temporarily suspended: /, '')
 
 function pileOf(deferrals: readonly Deferral[]): Pile {
   const sorted = deferrals.toSorted((a, b) => b.messages - a.messages)

@@ -30,6 +30,7 @@ import {
 import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
 import { logIncidentEvent } from '../incidents/incident-log.ts'
 import { recordFailure } from './destination-health.ts'
+import { holdOf, recordHold } from './outage-hold.ts'
 import { issueLink } from './phone-link.ts'
 
 export type ChannelContext = DatabaseContext & { secretKeys: ReadSecretKeys }
@@ -40,6 +41,8 @@ export async function attemptNotification(
   context: ChannelContext,
   notification: ClaimedNotification,
 ): Promise<RecordOutcome> {
+  const hold = await holdOf(context.database.system, notification)
+  if (hold.action !== 'send') return () => recordHold(context, notification, hold)
   const key = destinationKeyOf(notification)
   const [facts, link] = await Promise.all([
     readSendingFacts(context.database.system, notification, key),

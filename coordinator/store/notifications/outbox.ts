@@ -169,6 +169,27 @@ export const failAttempt = (
       due_at = now() + ${delayMs ?? 0} * interval '1 millisecond', doubts = doubts + ${inDoubt ? 1 : 0}`,
   )
 
+/**
+ * Ends a claim that made no attempt. The notification is cancelled if `dueMs` is null. Otherwise it waits,
+ * and then has all its retries again.
+ */
+export const releaseUnsent = (
+  sql: Sql,
+  notification: ClaimedNotification,
+  coordinatorId: string,
+  { dueMs, reason }: { dueMs: number | null; reason: string },
+) =>
+  endAttempt(
+    sql,
+    notification,
+    coordinatorId,
+    sql`${dueMs === null ? sql`state = 'cancelled'` : sql`state = 'pending', due_at = ${dueMs}`},
+      attempts = 0, last_error = ${reason}`,
+  )
+
+/** The row waits on purpose: it has a reason, but no attempt besides a current claim. */
+export const isHeld = (sql: Sql) => sql`(last_error is not null and attempts = (state = 'sending')::int)`
+
 /** The gateway queued it but cannot send it yet. It may go out at any time, so skip that gateway. */
 export async function noteQueued(
   sql: Sql,

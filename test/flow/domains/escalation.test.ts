@@ -52,6 +52,8 @@ test('acknowledging it on any monitor of the domain stops the steps, but its cle
   await dropEarlierAlerts(api.admin)
   const second = await checkedDomain(api, { beside: monitor })
   await report(both, severe)
+  // Its SMS waits this long for a test to fail.
+  await monitor.passTime(120)
   expect(await sendDue(monitor)).toHaveLength(1)
   const [twin] = await second.findings()
   expect(twin.escalating).toBe(true)

@@ -112,7 +112,14 @@ const stories = [...faults, healthy, oneSided]
 const domainsWith = (change: (story: Story) => Change | undefined): Domains =>
   new Map(stories.map((story) => [`${story.name}.test`, { ...sound, ...story.start, ...change(story) }]))
 
-type Finding = { kind: string; state: string; text: string; regions: string[]; close_reason: string | null }
+type Finding = {
+  id: string
+  kind: string
+  state: string
+  text: string
+  regions: string[]
+  close_reason: string | null
+}
 type ProbeDns = { dkim: { name: string; value: string } | null }
 
 describe('deliverability', () => {
@@ -196,7 +203,7 @@ describe('deliverability', () => {
     })
 
     for (const fault of faults)
-      test(`${fault.title} gives exactly one finding, which is sent`, async () => {
+      test(`${fault.title} gives exactly one finding and its notification`, async () => {
         const open = await monitorOf(fault).until('a finding', 20_000, async () => {
           const found = await findingsOf(fault, '&state=open')
           return found.length > 0 && found
@@ -206,7 +213,14 @@ describe('deliverability', () => {
           [{ kind: fault.kind, regions }],
         )
         assert.match(open[0]?.text ?? '', fault.text)
-        await monitorOf(fault).until('the warning by SMS', 20_000, () =>
+        if (fault.noMailAt !== undefined) {
+          // The fault also stops the tests, so the SMS is queued but waits for the outage's alert.
+          const path = `/v1/pages?finding_id=${open[0]?.id}`
+          assert.equal((await mailscout.api.get<{ data: unknown[] }>(path)).data.length, 1)
+          return
+        }
+        // Some kinds wait two intervals for a test to fail.
+        await monitorOf(fault).until('the warning by SMS', 45_000, () =>
           monitorOf(fault)
             .sms()
             .some(({ text }) => text.includes('WARNING')),

@@ -1,0 +1,70 @@
+/**
+ * One cause, one SMS: a warning to a phone waits while an alert to that phone covers it, or may be about to.
+ * It is decided just before sending, so it applies alike to single, summarized and escalating warnings.
+ */
+import { minuteMs, secondMs } from '../../../common/durations.ts'
+import { type OutageCause, sharedCauseOf } from './shared-cause.ts'
+import type { Warning } from './warning.ts'
+
+const firstFailureMsMax = 2 * minuteMs
+const confirmationMsMax = 10 * minuteMs
+/** A domain with a problem is checked every 15 minutes, and other locations then confirm the repair. */
+const usualClearingMs = 20 * minuteMs
+const recheckMsMin = 5 * secondMs
+const recheckMsMax = 5 * minuteMs
+
+/** `is_alerted`: its alert has been delivered to this phone. */
+export type RelatedOutage = OutageCause & { is_alerted: boolean; resolved_ms: number | null }
+
+export type QueuedWarning = Pick<Warning, 'kind' | 'urgency' | 'facts'> & {
+  /** `dormant`: it is flapping and closed, and would reopen without another message. */
+  state: 'open' | 'dormant' | 'over'
+  /** When it was first queued for this phone, so that a later step does not start the wait again. */
+  queued_ms: number
+  /** Of its monitor. Null for a reporter's warning. */
+  period_s: number | null
+  /** A failure is being confirmed on one of the monitors that it concerns. */
+  is_confirming: boolean
+  /** The outages of those monitors that had not ended when it opened. */
+  outages: RelatedOutage[]
+}
+
+export type HoldDecision = { action: 'send' | 'drop' } | { action: 'wait'; until_ms: number }
+
+/** `warnings`: all that the message reports. It is sent as soon as one of them is news. */
+export function decideHold(
+  warnings: readonly QueuedWarning[],
+  wasHeld: boolean,
+  nowMs: number,
+): HoldDecision {
+  const current = warnings.filter(({ state }) => state !== 'over')
+  if (!wasHeld && !current.some(({ state }) => state === 'open')) return { action: 'send' }
+  if (current.length === 0) return { action: 'drop' }
+  const untilMs = Math.min(...current.map(heldUntilMs))
+  if (untilMs <= nowMs) return { action: 'send' }
+  // The pauses grow, because thousands of warnings may wait in the queue that also sends the alerts.
+  const waitedMs = nowMs - Math.min(...current.map(({ queued_ms }) => queued_ms))
+  const pauseMs = Math.min(Math.max(Math.round(waitedMs / 2), recheckMsMin), recheckMsMax)
+  return { action: 'wait', until_ms: Math.min(untilMs, nowMs + pauseMs) }
+}
+
+/** Infinite if the hold ends with an event: the recovery, or the end of the flapping. */
+function heldUntilMs(warning: QueuedWarning): number {
+  const { kind, state, urgency, facts, queued_ms, period_s, is_confirming, outages } = warning
+  const shared = sharedCauseOf(kind)
+  if (shared === null) return 0
+  if (state === 'dormant') return Number.POSITIVE_INFINITY
+  const same = outages.filter((outage) => shared.matches(outage, facts))
+  const clearingMs = shared.clearsWithinMs ?? usualClearingMs
+  const ends = same
+    .filter(({ is_alerted }) => is_alerted)
+    .map(({ resolved_ms }) => (resolved_ms ?? Number.POSITIVE_INFINITY) + clearingMs)
+  if (is_confirming || same.some(({ resolved_ms }) => resolved_ms === null))
+    ends.push(queued_ms + confirmationMsMax)
+  if (shared.leadsAt === urgency) ends.push(queued_ms + firstFailureMs(period_s))
+  return ends.reduce((a, b) => Math.max(a, b), 0)
+}
+
+/** One interval for the next test to start, and another for its result. */
+const firstFailureMs = (periodS: number | null): number =>
+  periodS === null ? firstFailureMsMax : Math.min(2 * periodS * secondMs, firstFailureMsMax)

@@ -1,0 +1,83 @@
+/** Which outages can have the same cause as a warning. outage-hold.ts decides what follows from that. */
+import { minuteMs } from '../../../common/durations.ts'
+import type { Outcome } from '../../../common/wire/results.ts'
+import type { Cause } from '../incidents/cause.ts'
+import type { SeenRoute } from '../monitors/mail-routes.ts'
+import { causeOf, type Pile } from '../reporters/piles.ts'
+import type { FailedTest } from './failed-tests.ts'
+import type { WarningKind } from './kinds.ts'
+import type { Warning } from './warning.ts'
+
+export type OutageCause = Pick<Cause, 'outcome' | 'facts'>
+
+export type SharedCause = {
+  /** `facts` are the warning's. */
+  matches(outage: OutageCause, facts: object): boolean
+  /** At this urgency the tests are likely to fail, but the warning can open before they do. */
+  leadsAt?: Warning['urgency']
+  /** How long a repair can take to clear it, if that is longer than usual. */
+  clearsWithinMs?: number
+}
+
+const failsWith =
+  (...outcomes: Outcome[]) =>
+  ({ outcome }: OutageCause): boolean =>
+    outcomes.some((one) => one === outcome)
+
+const reported = ({ facts }: OutageCause) => (facts?.finding?.source === 'reporter' ? facts.finding : null)
+
+const byKind: Record<WarningKind<'monitor' | 'reporter'>, SharedCause | null> = {
+  // Without MX records, mail goes to the domain's own address, which is usually a web server.
+  mx: { matches: failsWith('dns', 'unreachable', 'refused', 'bounced'), leadsAt: 'high' },
+  dnssec: { matches: failsWith('dns'), leadsAt: 'high' },
+  mta_sts: { matches: failsWith('dns', 'tls'), leadsAt: 'high' },
+  dane: { matches: failsWith('dns', 'tls'), leadsAt: 'high' },
+  certificate_expires: { matches: failsWith('tls'), leadsAt: 'highest' },
+  mail_loss: { matches: failsWith('timeout') },
+  mail_rejected: { matches: failsWith('refused', 'bounced') },
+  sender_blocked: { matches: failsWith('blocked'), leadsAt: 'normal' },
+  near_limit: { matches: failsWith('over_limit') },
+  oauth_rejected: { matches: failsWith('auth') },
+  location_failing: {
+    matches: ({ facts }, { failures }: { failures: FailedTest[] }) =>
+      failures.every(({ cause }) => cause.code === facts?.code),
+  },
+  route_failing: {
+    matches: ({ outcome }, route: SeenRoute) => outcome === route.outcome,
+    leadsAt: 'normal',
+    // Routes are checked hourly.
+    clearsWithinMs: 75 * minuteMs,
+  },
+  spool_full: { matches: (outage) => reported(outage)?.problem?.part === 'spool_full', leadsAt: 'highest' },
+  queue_piling: {
+    matches(outage, pile: Pile) {
+      const response = reported(outage)?.response
+      return response ? causeOf({ response }) === causeOf(pile) : false
+    },
+  },
+
+  // These say why no alert will come. The safety net waits for the first two.
+  failing_since_edit: null,
+  responder_outdated: null,
+  never_passed: null,
+  forward_refused: null,
+  search_unfinished: null,
+  // These are about how other servers treat the mail, which an outage does not show.
+  filed_as_junk: null,
+  spf: null,
+  dkim: null,
+  dmarc: null,
+  blocklisted: null,
+  reverse_dns: null,
+  outgoing_tls: null,
+  sender_failing: null,
+  tls_failing: null,
+  // Silence shows no cause.
+  reports_stopped: null,
+  reporter_silent: null,
+}
+
+const sharedCauses = new Map(Object.entries(byKind))
+
+/** Null if no alert can stand for a warning of this kind. */
+export const sharedCauseOf = (kind: string): SharedCause | null => sharedCauses.get(kind) ?? null
