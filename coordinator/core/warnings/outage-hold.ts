@@ -23,8 +23,8 @@ export type QueuedWarning = Pick<Warning, 'kind' | 'urgency' | 'facts'> & {
   queued_ms: number
   /** Of its monitor. Null for a reporter's warning. */
   period_s: number | null
-  /** A failure is being confirmed on one of the monitors that it concerns. */
-  is_confirming: boolean
+  /** Since when a failure is being confirmed on one of the monitors that it concerns. */
+  suspected_ms: number | null
   /** The outages of those monitors that had not ended when it opened. */
   outages: RelatedOutage[]
 }
@@ -50,7 +50,7 @@ export function decideHold(
 
 /** Infinite if the hold ends with an event: the recovery, or the end of the flapping. */
 function heldUntilMs(warning: QueuedWarning): number {
-  const { kind, state, urgency, facts, queued_ms, period_s, is_confirming, outages } = warning
+  const { kind, state, urgency, facts, queued_ms, period_s, suspected_ms, outages } = warning
   const shared = sharedCauseOf(kind)
   if (shared === null) return 0
   if (state === 'dormant') return Number.POSITIVE_INFINITY
@@ -59,9 +59,12 @@ function heldUntilMs(warning: QueuedWarning): number {
   const ends = same
     .filter(({ is_alerted }) => is_alerted)
     .map(({ resolved_ms }) => (resolved_ms ?? Number.POSITIVE_INFINITY) + clearingMs)
-  if (is_confirming || same.some(({ resolved_ms }) => resolved_ms === null))
+  const failsByMs = queued_ms + firstFailureMs(period_s)
+  // A server that loses some mail is suspected again and again, which must not prolong the wait.
+  const isConfirming = suspected_ms !== null && suspected_ms <= failsByMs
+  if (isConfirming || same.some(({ resolved_ms }) => resolved_ms === null))
     ends.push(queued_ms + confirmationMsMax)
-  if (shared.leadsAt === urgency) ends.push(queued_ms + firstFailureMs(period_s))
+  if (shared.leadsAt === urgency) ends.push(failsByMs)
   return ends.reduce((a, b) => Math.max(a, b), 0)
 }
 

@@ -16,15 +16,15 @@ const monitorsOf = (sql: Sql): Part => sql`array(
   where f.kind = any(${spanningKinds}::text[]) and twin.customer_id = f.customer_id and twin.kind = f.kind
     and twin.key = f.key and twin.closed_at is null)`
 
-function isConfirming(sql: Sql): Part {
+function suspectedSince(sql: Sql): Part {
   const monitor = { customer_id: sql`s.customer_id`, monitor_id: sql`s.monitor_id` }
   return sql`case when f.reporter_id is null
-    then exists (
-      select from monitor_states s
+    then (
+      select min(s.decision_since) from monitor_states s
       where s.customer_id = f.customer_id and s.monitor_id = any(${monitorsOf(sql)})
         and s.decision = 'suspected')
-    else exists (
-      select from monitor_states s
+    else (
+      select min(s.decision_since) from monitor_states s
       where s.decision = 'suspected' and f.customer_id in (s.customer_id, ${teamId})
         and exists (select from ${reportedOf(sql, monitor)} where p.id = f.reporter_id offset 0)) end`
 }
@@ -67,7 +67,7 @@ export const readQueuedWarnings = (sql: Sql, { id, address, customer_id }: Claim
   sql<QueuedWarning[]>`
     select f.kind, f.urgency, f.facts, ${stateOf(sql, customer_id)} as state, queued.at as queued_ms,
       (select period_s from monitors where customer_id = f.customer_id and id = f.monitor_id) as period_s,
-      ${isConfirming(sql)} as is_confirming, ${outagesOf(sql, address)} as outages
+      ${suspectedSince(sql)} as suspected_ms, ${outagesOf(sql, address)} as outages
     from findings f cross join lateral (
       select min(created_at) as at from pages where finding_id = f.id and address = ${address}
       offset 0) queued

@@ -79,6 +79,13 @@ test('the warning is sent if no test fails, and so is its end', async () => {
   expect(await smsAfter(0)).toEqual(['CLEARED'])
 })
 
+test('the warning is sent if the failure is not confirmed in time', async () => {
+  const { deleteMx, fail, smsAfter } = await watch()
+  for (const step of [fail, deleteMx]) await step()
+  await api.admin`update monitor_states set decision_since = decision_since - interval '10 minutes'`
+  expect([await smsAfter(300), await smsAfter(300)]).toEqual([[], ['WARNING']])
+})
+
 test('the warning is sent if the alert was not delivered', async () => {
   const { deleteMx, fail, confirm, smsAfter, monitor } = await watch()
   for (const step of [deleteMx, fail, confirm]) await step()

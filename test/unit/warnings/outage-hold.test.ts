@@ -13,7 +13,7 @@ const usual: QueuedWarning = {
   state: 'open',
   queued_ms: 0,
   period_s: 300,
-  is_confirming: false,
+  suspected_ms: null,
   outages: [],
 }
 
@@ -40,7 +40,8 @@ test.each<[string, number | string, ...Partial<QueuedWarning>[]]>([
   ['no test fails', 2, {}],
   ['no test fails at a short interval', 1, { period_s: 30 }],
   ['a mild problem', 0, { urgency: 'normal' }],
-  ['the failure is never confirmed', 10, { is_confirming: true }],
+  ['the failure is never confirmed', 10, { suspected_ms: 0 }],
+  ['a later suspicion', 2, { suspected_ms: 3 * minuteMs }],
   ['the alert goes to another phone', 10, down('dns', { is_alerted: false })],
   ['it outlasts the outage', 50, down('dns', { resolved_ms: 30 * minuteMs })],
   ['an expired certificate', 'held', { kind: 'certificate_expires', ...down('tls') }],
@@ -50,7 +51,7 @@ test.each<[string, number | string, ...Partial<QueuedWarning>[]]>([
   ['a route after the recovery', 75, { ...route, ...down('tls', { resolved_ms: 0 }) }],
   ['a location that fails alike', 'held', { ...location, ...down('tls', { facts: { code: 'no_tls' } }) }],
   ['a location that fails otherwise', 0, { ...location, ...down('dns', { facts: { code: 'no_route' } }) }],
-  ['one that the safety net expects', 0, { kind: 'failing_since_edit', is_confirming: true }],
+  ['one that the safety net expects', 0, { kind: 'failing_since_edit', suspected_ms: 0 }],
   ['a covered summary', 'held', rejected, rejected, { state: 'over' }],
   ['a summary with news', 0, rejected, { kind: 'mail_rejected' }],
   ['it flaps and may reopen', 'held', { state: 'dormant' }],
