@@ -7,7 +7,7 @@
 export type Severity = 'severe' | 'warning' | 'advice'
 export type Problem = { severity: Severity; impact: string; fix: string }
 
-const problem = (severity: Severity, impact: string, fix: string): Problem => ({ severity, impact, fix })
+const problem = <S extends Severity>(severity: S, impact: string, fix: string) => ({ severity, impact, fix })
 
 const withoutSpf =
   'SPF cannot pass, so Gmail and Yahoo reject messages that have no valid DKIM signature, and Outlook.com ' +

@@ -1,5 +1,6 @@
 /** Names and SMTP responses are untrusted, so no chat service may interpret them as markup. */
-import { cutTo, detailLines } from '../core/notifications/message.ts'
+import { detailLines } from '../core/notifications/message.ts'
+import { cutTo } from '../core/text/tidy.ts'
 import type { OutgoingMessage } from './channel.ts'
 
 /** Fits every provider, even as UTF-8 or with each character escaped, and leaves room for a link. */

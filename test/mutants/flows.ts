@@ -41,8 +41,8 @@ export const flowMutants: Mutant[] = [
   {
     name: 'every-page-marked',
     file: 'coordinator/channels/sms/channel.ts',
-    find: 'isRepeat ? markRepeat(written) : written',
-    replace: 'markRepeat(written)',
+    find: 'composeSms(alert, room, isRepeat)',
+    replace: 'composeSms(alert, room, true)',
     why: 'The mark of a repeat has its cause: it excuses a duplicate.',
     caughtBy: {
       file: 'test/flow/alerting/transcripts.slow.test.ts',

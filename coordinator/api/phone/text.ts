@@ -9,7 +9,7 @@ import { type Outage, outageOf } from '../../core/history/outage.ts'
 import { showDiagnosis } from '../../core/incidents/shown-diagnosis.ts'
 import { whereText } from '../../core/incidents/where-text.ts'
 import { clockTime, shortTime } from '../../core/notifications/short-time.ts'
-import { cutEnd } from '../../core/sms/room.ts'
+import { cutTo } from '../../core/text/tidy.ts'
 import { outageDuration } from '../../core/text/uptime.ts'
 import type { NextCall } from '../../flow/alerting/next-call.ts'
 import { outageTimesOf } from '../../store/incidents/incidents.ts'
@@ -106,7 +106,7 @@ function factsOf(story: Story): string[] {
 const causeMax = 130
 
 function causeOf({ incident }: Story, most = Number.POSITIVE_INFINITY): string {
-  const text = cutEnd(incident.cause.text, most, { size: ({ length }) => length })
+  const text = cutTo(incident.cause.text, most)
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`
 }
 

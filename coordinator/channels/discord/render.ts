@@ -1,4 +1,4 @@
-import { cutTo } from '../../core/notifications/message.ts'
+import { cutTo } from '../../core/text/tidy.ts'
 import type { OutgoingMessage } from '../channel.ts'
 import { detailsOf, escapeMarkdown, withLink, withoutMentions } from '../plain-text.ts'
 

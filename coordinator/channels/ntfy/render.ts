@@ -1,4 +1,5 @@
 import type { Level } from '../../core/notifications/alert.ts'
+import { shortTitleOf } from '../../core/sms/alert-text.ts'
 import type { OutgoingMessage } from '../channel.ts'
 import { detailsOf, withLink } from '../plain-text.ts'
 
@@ -12,11 +13,13 @@ const styles: Record<Level, { priority: number; tags: string[] }> = {
 
 export function publicationOf(topic: string, outgoing: OutgoingMessage) {
   const { message, link } = outgoing
+  // A locked phone may show only the title.
+  const { title, why } = shortTitleOf(outgoing.alert) ?? { title: message.title, why: null }
   const answer =
     link === null ? {} : { click: link, actions: [{ action: 'view', label: 'Acknowledge', url: link }] }
   return {
     topic,
-    title: message.title,
+    title: why === null ? title : `${title} - ${why}`,
     message: withLink(detailsOf(outgoing), outgoing),
     ...styles[message.level],
     ...answer,

@@ -1,5 +1,5 @@
 import type { Alert, Level } from '../../core/notifications/alert.ts'
-import { cutTo } from '../../core/notifications/message.ts'
+import { cutTo } from '../../core/text/tidy.ts'
 import type { OutgoingMessage } from '../channel.ts'
 
 const severities: Record<Level, string> = {

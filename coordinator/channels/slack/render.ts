@@ -1,6 +1,6 @@
 /** Slack shows `blocks`, and `text` only in notifications. Mattermost shows `text`, as Markdown. */
 
-import { cutTo } from '../../core/notifications/message.ts'
+import { cutTo } from '../../core/text/tidy.ts'
 import type { OutgoingMessage } from '../channel.ts'
 import { detailsOf, escapeMarkdown, withLink, withoutMentions } from '../plain-text.ts'
 

@@ -1,9 +1,8 @@
 /** SMS, through the gateways in their order. The text is in core/sms, the providers are in `gateways`. */
 import { usableGateways } from '../../core/notifications/receipts.ts'
 import { hasTooManyDoubts } from '../../core/notifications/retries.ts'
-import { addLink, markRepeat } from '../../core/sms/additions.ts'
 import { composeSms } from '../../core/sms/alert-text.ts'
-import type { SmsText } from '../../core/sms/fit-text.ts'
+import { septets } from '../../core/sms/gsm7.ts'
 import { readPhone } from '../../core/sms/phone-numbers.ts'
 import { linkedTestSmsText } from '../../core/sms/test-sms.ts'
 import type { Channel, Field, OutgoingMessage, SendOptions, Sent } from '../channel.ts'
@@ -37,7 +36,7 @@ export const sms: Channel = {
       const repeated = isRepeat()
       const delivery = await sendThrough(
         left,
-        (gateway) => smsOf(address, outgoing, way, gateway, repeated),
+        (gateway) => requestOf(address, outgoing, way, gateway, repeated),
         way,
       )
       attempts.push(...delivery.attempts)
@@ -61,7 +60,7 @@ export const sms: Channel = {
     const last = repeats ? await tryAll(unknownLast(gateways, first.gateway)) : first
     if (last.outcome === 'accepted') {
       const { links = true } = gateways.find(({ name }) => name === last.gateway) ?? {}
-      return { ...last, said: last.said ?? '', attempts, text: textOf(outgoing, links, isRepeat()).text }
+      return { ...last, said: last.said ?? '', attempts, text: textOf(outgoing, links, isRepeat()).stored }
     }
     const before = queued_by.map((name) => `${name}: queued there by an earlier attempt, but not sent`)
     const said = [
@@ -76,15 +75,23 @@ export const sms: Channel = {
   },
 }
 
-/** The text without the link, which is never stored. */
-function textOf({ alert, link }: OutgoingMessage, withLink: boolean, isRepeat: boolean): SmsText {
+/** `stored` lacks the link, because whoever may read a notification may not answer it. */
+export function smsOf(
+  { alert, link }: Pick<OutgoingMessage, 'alert' | 'link'>,
+  isRepeat: boolean,
+): { sent: string; stored: string } {
+  const base = link?.slice(0, link.lastIndexOf('/'))
   // Reserve room for the longest token, so that every attempt has the same text.
-  const room = withLink && link !== null ? link.lastIndexOf('/') + 15 : 0
-  const written = composeSms(alert, room)
-  return isRepeat ? markRepeat(written) : written
+  const room = base === undefined ? 0 : (septets(base) ?? base.length) + 15
+  const { text: stored, hasRoomForLink } = composeSms(alert, room, isRepeat)
+  if (alert.type === 'test' && link !== null) return { sent: linkedTestSmsText(link), stored }
+  return { sent: hasRoomForLink ? `${stored} ${link}` : stored, stored }
 }
 
-function smsOf(
+const textOf = ({ alert, link }: OutgoingMessage, withLink: boolean, isRepeat: boolean) =>
+  smsOf({ alert, link: withLink ? link : null }, isRepeat)
+
+function requestOf(
   to: string,
   outgoing: OutgoingMessage,
   { callbackUrls: urls }: SendOptions,
@@ -92,14 +99,8 @@ function smsOf(
   isRepeat: boolean,
 ): Sms {
   const { name, links = true, callbacks } = gateway
-  const { id: reference, link, alert } = outgoing
-  const plain = textOf(outgoing, links, isRepeat)
-  const text =
-    link === null || !links
-      ? plain.text
-      : alert.type === 'test'
-        ? linkedTestSmsText(link)
-        : addLink(plain, link)
+  const { id: reference } = outgoing
+  const text = textOf(outgoing, links, isRepeat).sent
   return urls && callbacks?.givesReceipts(urls.publicUrl)
     ? { to, text, reference, receiptUrl: urls.receipt(name, reference) }
     : { to, text, reference }

@@ -1,6 +1,8 @@
 /** Renders the speech of a call as TwiML. */
 import { detailLabels } from '../../core/notifications/detail-labels.ts'
-import { cutTo, type Detail } from '../../core/notifications/message.ts'
+import { type Detail } from '../../core/notifications/message.ts'
+import { cutTo } from '../../core/text/tidy.ts'
+import { shortTitleOf } from '../../core/sms/alert-text.ts'
 import type { OutgoingMessage } from '../channel.ts'
 
 export const acknowledgeKey = '1'
@@ -8,6 +10,7 @@ export const acknowledgeKey = '1'
 /** A listener cannot skim, so the other details are left to the written channels. */
 const spokenLabels = [
   detailLabels.customer,
+  detailLabels.unacknowledged,
   detailLabels.status,
   detailLabels.warning,
   detailLabels.monitors,
@@ -41,9 +44,11 @@ const gather = (keyUrl: string, xml: string): string =>
   `<Gather numDigits="1" timeout="10" action="${escapeXml(keyUrl)}">${xml}</Gather>` +
   say('The alert has not been acknowledged. Goodbye.')
 
+type Spoken = Pick<OutgoingMessage, 'alert' | 'message'>
+
 /** The text is spoken twice. `keyUrl` receives the key press, or is null with nothing to acknowledge. */
-export function twimlOf({ message }: Pick<OutgoingMessage, 'message'>, keyUrl: string | null): string {
-  const reading = say(readingOf(message.title, message.details)) + (keyUrl === null ? '' : prompt)
+export function twimlOf(outgoing: Spoken, keyUrl: string | null): string {
+  const reading = say(readingOf(outgoing)) + (keyUrl === null ? '' : prompt)
   const twice = pause + reading + pause + reading
   return response(keyUrl === null ? twice : gather(keyUrl, twice))
 }
@@ -54,7 +59,14 @@ export const afterKey = {
   otherKey: (keyUrl: string) => response(gather(keyUrl, prompt)),
 }
 
-function readingOf(title: string, details: readonly Detail[]): string {
+/** A server's response is unintelligible on the phone, so the short form of an SMS replaces these. */
+const explainingLabels = [detailLabels.cause, detailLabels.warning]
+
+function readingOf({ alert, message }: Spoken): string {
+  const { title, why } = shortTitleOf(alert) ?? { title: message.title, why: null }
+  const details = message.details.map(
+    ([label, value]): Detail => [label, why !== null && explainingLabels.includes(label) ? why : value],
+  )
   // Speech engines spell out uppercase words.
   const headline = title.replace(/^[A-Z ]+/, (text) => text.toLowerCase())
   const facts = details.filter(([label]) => spokenLabels.includes(label)).map(sentenceOf)

@@ -5,6 +5,7 @@ import type { Cause } from '../incidents/cause.ts'
 import type { Delay } from '../incidents/delay.ts'
 import type { Maintenance, MaintenanceWindow } from '../monitors/maintenance.ts'
 import type { Ending, NotificationKind, WarningAlert } from '../notifications/alert.ts'
+import type { Brief } from '../notifications/brief.ts'
 import type { ChannelKind } from '../notifications/channels.ts'
 import type { OnCallSchedule } from '../on-call/shifts.ts'
 import type { EscalationPolicy, StepCursor, TakenStep } from './escalation.ts'
@@ -36,7 +37,7 @@ export type Entry = Destination & {
   error: string | null
 }
 
-export type Unreached = { since_ms: number; reason: string; is_nobody: boolean }
+export type Unreached = { since_ms: number; reason: string; brief?: Brief | null; is_nobody: boolean }
 
 /** What a flapping outage takes over from the one before it (series.ts). */
 export type Series = Pick<Progress, 'last' | 'asked'> & {
@@ -113,6 +114,8 @@ export type Incident = {
 export type Subject = Groupable & {
   customer: { id: string; name: string }
   monitor_name: string
+  /** Its mail domain, or else its host. */
+  domain?: string | null
   mail_system_name: string | null
   since_ms: number
   opened_ms: number

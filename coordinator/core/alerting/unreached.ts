@@ -1,6 +1,7 @@
 /** Detects alerts that do not reach their recipients, and builds the operator's notification about them. */
 import { hourMs, minuteMs } from '../../../common/durations.ts'
 import type { UnreachedAlert } from '../notifications/alert.ts'
+import { type Brief, briefly } from '../notifications/brief.ts'
 import { channelNames } from '../notifications/channels.ts'
 import { isOutlasted } from './flapping.ts'
 import type { Contact, Entry, Method, Subject, Unreached } from './inputs.ts'
@@ -63,10 +64,29 @@ export function unreachedOf(escalated: Escalated, nowMs: number): Unreached | un
   const reasons = contacts.length === 0 && is_nobody ? ['nobody is on call'] : contacts.flatMap(reasonOf)
   if (reasons.length === 0) return undefined
   const since_ms = subject.progress.unreached?.since_ms ?? nowMs
-  return { since_ms, is_nobody, reason: reasons.join('. ').slice(0, reasonLengthMax) }
+  const missed = contacts.filter((contact) => reasonOf(contact).length > 0)
+  const reason = reasons.join('. ').slice(0, reasonLengthMax)
+  return { since_ms, is_nobody, reason, brief: briefOf(subject, missed, is_nobody) }
 }
 
-export type UnreachedIncident = Unreached & { name: string; monitor_id: string }
+function briefOf(subject: Subject, [first, ...others]: readonly Contact[], isNobody: boolean): Brief {
+  if (first === undefined) return briefly('nobody is on call')
+  const who = first.name + (others.length === 0 ? '' : ` and ${others.length} more`)
+  const usable = first.methods.filter(({ is_disabled }) => !is_disabled)
+  const errors = usable.flatMap(({ address }) =>
+    alertsTo(subject, address).flatMap(({ error }) => error ?? []),
+  )
+  return {
+    forms: [
+      `alert did not reach ${who}`,
+      isNobody ? 'alert reached nobody' : 'alert did not reach everybody',
+    ],
+    quote: errors.at(-1)?.slice(0, reasonLengthMax).toWellFormed() ?? null,
+    notes: usable.length === 0 ? ['No working destination'] : [],
+  }
+}
+
+export type UnreachedIncident = Unreached & { name: string; domain?: string | null; monitor_id: string }
 
 /**
  * The operator's notification for the whole installation, or null if none is due. Like alerts to a person, it
@@ -90,6 +110,8 @@ export function unreachedNotification(
     is_urgent: all.some(
       (one) => one.is_nobody && (lastSent?.has_failed || one.since_ms > (lastSent?.alert.newest_ms ?? 0)),
     ),
-    incidents: all.slice(0, namedMax).map(({ name, reason }) => ({ name, reason })),
+    incidents: all
+      .slice(0, namedMax)
+      .map(({ name, domain, reason, brief }) => ({ name, domain, reason, brief })),
   }
 }

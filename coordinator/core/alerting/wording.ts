@@ -1,40 +1,61 @@
 /** Builds the facts of a message, for one subject or as a summary of several. */
 
+import { minuteMs } from '../../../common/durations.ts'
 import { isService } from '../../../common/monitor-types/kinds.ts'
 import type { VoteView } from '../evaluation/evidence.ts'
 import { sawFailure } from '../evaluation/votes.ts'
 import { causeFactsOf, withoutDoubt } from '../incidents/cause.ts'
-import { briefCauseText, causeText } from '../incidents/cause-text.ts'
+import { causeBrief } from '../incidents/cause-brief.ts'
+import { causeText } from '../incidents/cause-text.ts'
 import { showDiagnosis } from '../incidents/shown-diagnosis.ts'
 import { nameWithin } from '../monitors/mail-system.ts'
-import type { Alert, IncidentAlert, NotificationFacts, SummaryAlert } from '../notifications/alert.ts'
+import type {
+  Agreement,
+  Alert,
+  IncidentAlert,
+  NotificationFacts,
+  SummaryAlert,
+  Unacknowledged,
+} from '../notifications/alert.ts'
 import { startOf, type Timed } from '../notifications/outage-times.ts'
 import { listOf } from '../notifications/summary.ts'
+import { namedOf } from '../sms/outline.ts'
+import { firstNamesOf } from '../sms/summary-text.ts'
 import { currentDelay } from './delay.ts'
 import { isUnstable, steadyAfterMs } from './flapping.ts'
-import type { IncidentSubject, RunInput, Subject } from './inputs.ts'
+import type { Incident, IncidentSubject, RunInput, Subject } from './inputs.ts'
 import type { Line } from './run-output.ts'
 
 const regionsOf = (votes: readonly VoteView[]): string[] => [...new Set(votes.map(({ region }) => region))]
 
+function agreementOf(incident: Incident, votes = incident.votes): Agreement {
+  const location_count = regionsOf([...incident.votes, ...votes]).length
+  return {
+    failing_regions: regionsOf(votes.filter(({ vote }) => vote === 'fail')),
+    passing_regions: regionsOf(votes.filter(({ vote }) => vote === 'pass')),
+    location_count,
+    ...(location_count === 1 && { has_one_location: true }),
+  }
+}
+
 export function factsOf(
-  { incident, monitor_name, since_ms }: IncidentSubject,
+  { incident, monitor_name, domain, since_ms }: IncidentSubject,
   votes = incident.votes,
 ): NotificationFacts {
   const { code, cause, flapping, outage } = incident
   const diagnosis = showDiagnosis(cause)
   return {
     monitor_name,
+    domain,
     code,
     cause: cause.text,
-    ...(diagnosis && { diagnosis, brief_cause: briefCauseText(causeFactsOf(cause)) }),
+    brief: causeBrief(causeFactsOf(cause)),
+    ...(diagnosis && { diagnosis }),
     since_ms,
     ...(outage && { outage }),
     flapping,
     is_service: isService(incident.monitor_kind),
-    failing_regions: regionsOf(votes.filter(({ vote }) => vote === 'fail')),
-    passing_regions: regionsOf(votes.filter(({ vote }) => vote === 'pass')),
-    ...(regionsOf([...incident.votes, ...votes]).length === 1 && { has_one_location: true }),
+    ...agreementOf(incident, votes),
   }
 }
 
@@ -63,7 +84,14 @@ function incidentAlert(subject: IncidentSubject, kind: Line['kind'], nowMs: numb
     return { type: kind, ...facts, by: acknowledged.by, acknowledged_ms: acknowledged.at_ms }
   if (incident.status === 'unconfirmed') {
     const failing_regions = regionsOf(incident.votes.filter(sawFailure))
-    return { type: 'maybe_down', ...facts, cause: causeText(withoutDoubt(incident.cause)), failing_regions }
+    const cause = withoutDoubt(incident.cause)
+    return {
+      type: 'maybe_down',
+      ...facts,
+      cause: causeText(cause),
+      brief: causeBrief(cause),
+      failing_regions,
+    }
   }
   if (!isUnstable(subject, nowMs)) return { type: 'down', ...facts, flapping: false }
   return { type: 'down', ...facts, up_from_ms: nowMs + steadyAfterMs }
@@ -78,10 +106,33 @@ export function eventAbout(input: RunInput, line: Line): Alert {
 /** `named`: subjects with the first line's notification kind. `stillDown`, `ended`: the others. */
 type Contents = { named: Subject[]; stillDown?: Subject[]; ended?: Subject[] }
 
-export function alertAbout(input: RunInput, { subject, kind }: Line, contents?: Contents): Alert {
+/** A later step says how long the first alert has gone unanswered. */
+function waitOf({ subject, step = 0, round = 0 }: Line, nowMs: number): Unacknowledged {
+  if (step + round === 0) return {}
+  const { progress, incident, opened_ms } = subject
+  const waitedMs = nowMs - (progress.alerted_ms ?? progress.from_ms ?? incident?.down_ms ?? opened_ms)
+  if (waitedMs >= minuteMs) return { unacknowledged_ms: Math.round(waitedMs / minuteMs) * minuteMs }
+  // An outage that has just joined an escalation, or a step without a delay, has waited for nobody.
+  return progress.alerted_ms === undefined ? {} : { unacknowledged_ms: waitedMs }
+}
+
+/** Only what holds for all of them. */
+function sharedAgreement(subjects: readonly Subject[]): { agreement?: Agreement } {
+  const all = subjects.map(({ incident }) =>
+    incident?.status === 'down' ? agreementOf(incident) : undefined,
+  )
+  const keyOf = (one: Agreement | undefined) =>
+    one && `${one.location_count} ${one.failing_regions.toSorted()} ${one.passing_regions.toSorted()}`
+  const [agreement] = all
+  return agreement && new Set(all.map(keyOf)).size === 1 ? { agreement } : {}
+}
+
+export function alertAbout(input: RunInput, line: Line, contents?: Contents): Alert {
+  const { subject, kind } = line
+  const wait = waitOf(line, input.now_ms)
   const ofCustomer = input.is_team ? { customer: subject.customer } : {}
-  if (subject.incident === null) return { ...subject.warning, ...ofCustomer }
-  const alone = { ...incidentAlert(subject, kind, input.now_ms), ...ofCustomer }
+  if (subject.incident === null) return { ...subject.warning, domain: subject.domain, ...ofCustomer, ...wait }
+  const alone = { ...incidentAlert(subject, kind, input.now_ms), ...ofCustomer, ...wait }
   const { named = [], stillDown = [], ended = [] } = contents ?? {}
   // Omit the earlier outage of a monitor that is down again.
   const downAgain = new Set(
@@ -103,14 +154,14 @@ export function alertAbout(input: RunInput, { subject, kind }: Line, contents?: 
   const system = isShared('mail_system_id') ? subject.mail_system_name : null
   const title = system ?? (isShared('monitor_id') ? subject.monitor_name : null)
   const place = title ?? commonest(all.map((one) => one.server_name ?? one.server ?? one.mail_system_name))
-  const list = (subjects: Subject[]) =>
-    listOf(
-      subjects.map(({ monitor_name: name, customer }) => ({
-        monitor_name: system === null ? name : nameWithin(system, name),
-        ...(input.is_team && title === null && { customer }),
-      })),
-      place,
-    )
+  const list = (subjects: Subject[]) => {
+    const monitors = subjects.map(({ monitor_name: name, customer, domain }) => ({
+      monitor_name: system === null ? name : nameWithin(system, name),
+      ...(title === null && domain !== place && { domain }),
+      ...(input.is_team && title === null && { customer }),
+    }))
+    return { ...listOf(monitors, place), first: firstNamesOf(monitors.map(namedOf)) }
+  }
   const delays = over.flatMap((one) => currentDelay(one) ?? [])
   const delay = delays.find(({ state }) => state === 'ongoing') ?? delays[0]
   const first = all.map(timesOf).reduce((a, b) => (startOf(b) < startOf(a) ? b : a), timesOf(subject))
@@ -120,7 +171,7 @@ export function alertAbout(input: RunInput, { subject, kind }: Line, contents?: 
     of: kind === 'down' && isUnconfirmed ? 'maybe_down' : (kind as SummaryAlert['of']),
     place,
     is_server: title === null,
-    ...(title !== null && ofCustomer),
+    ...(title !== null && { ...ofCustomer, domain: subject.domain }),
     named: list(kind === 'resolved' ? [] : named),
     still_down: list(stillDown),
     up: list(oncePerMonitor(over.filter(({ end }) => end?.by === 'resolved'))),
@@ -134,6 +185,8 @@ export function alertAbout(input: RunInput, { subject, kind }: Line, contents?: 
           code: alone.code,
         }),
     ...first,
+    ...wait,
+    ...(kind === 'down' && sharedAgreement(named)),
     ...(named.every((one) => isUnstable(one, input.now_ms)) && { flapping: true }),
     ...(delay && { delay }),
     ...('acknowledged_ms' in alone && { by: alone.by }),

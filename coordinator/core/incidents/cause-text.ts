@@ -4,16 +4,15 @@ import { withLoginAdvice } from '../../../common/dialogue/login-advice.ts'
 import { formatDuration } from '../../../common/durations.ts'
 import { type ForwardRefusal, isForwardRefusal, type ReasonCode } from '../../../common/reason-codes.ts'
 import type { CauseCode, CauseFacts, Doubt } from './cause-facts.ts'
-import { briefReporterText, hasReporterText, reporterText } from './reporter-text.ts'
+import { hasReporterText, reporterText } from './reporter-text.ts'
 import { vanishedText } from './unknown-address.ts'
 
-/** `knownHost`: a server that the surrounding text has already named. */
-export function causeText(facts: CauseFacts, knownHost?: string): string {
-  const text = [explained(facts, knownHost), ...missingVotes(facts)].join('; ')
+export function causeText(facts: CauseFacts): string {
+  const text = [explained(facts), ...missingVotes(facts)].join('; ')
   return facts.doubt === undefined ? text : `${doubts[facts.doubt]}: ${text}`
 }
 
-const probesNamed = (names: readonly string[]): string =>
+export const probesNamed = (names: readonly string[]): string =>
   `${names.length === 1 ? 'probe' : 'probes'} ${names.join(', ')}`
 
 const missingVotes = ({ code, silent, uncounted }: CauseFacts): string[] => [
@@ -21,11 +20,7 @@ const missingVotes = ({ code, silent, uncounted }: CauseFacts): string[] => [
   ...(silent && code !== 'no_results' ? [`no results from ${probesNamed(silent)}`] : []),
 ]
 
-/** For an SMS that has no room for what a reporter has seen. Undefined for any other cause. */
-export const briefCauseText = ({ finding }: CauseFacts): string | undefined =>
-  finding?.source === 'reporter' && hasReporterText(finding) ? briefReporterText(finding) : undefined
-
-function explained(facts: CauseFacts, knownHost?: string): string {
+function explained(facts: CauseFacts): string {
   const { code, direction, finding, preferred, host } = facts
   if (finding?.source === 'reporter' && hasReporterText(finding))
     return reporterText(finding) + (preferred ? `; ${preferred.host} failed, so backup ${host} was used` : '')
@@ -36,10 +31,10 @@ function explained(facts: CauseFacts, knownHost?: string): string {
   }
   if (finding?.source === 'mx')
     return finding.is_certain
-      ? `${explained(finding.answer, knownHost)}; test mail ${notBack(facts)}`
+      ? `${explained(finding.answer)}; test mail ${notBack(facts)}`
       : `mail ${notBack(facts)}; the MX responds${responseBy(finding.answer)}`
   const prefix = direction === undefined ? '' : `${directions[direction]}: `
-  const own = prefix + sentences[code](facts, knownHost)
+  const own = prefix + sentences[code](facts)
   if (finding?.source !== 'monitor') return own
   return finding.failure
     ? `${own}; ${finding.name} fails too: ${explained(finding.failure)}`
@@ -66,8 +61,7 @@ const refusals: Record<ForwardRefusal, string> = {
 
 const directions = { incoming: 'incoming', outgoing: 'outgoing', both: 'both directions' }
 
-/** The order is event, server response, host, so that truncation removes the host name first. */
-const sentences: Record<CauseCode, (facts: CauseFacts, knownHost?: string) => string> = {
+const sentences: Record<CauseCode, (facts: CauseFacts) => string> = {
   no_results: ({ silent }) => `no results from ${silent ? probesNamed(silent) : 'any probe'}`,
   too_few_passing: ({ passing = [] }) =>
     `only ${passing.join(', ')} reporting, too few for a quorum: add a location`,
@@ -89,8 +83,8 @@ const sentences: Record<CauseCode, (facts: CauseFacts, knownHost?: string) => st
   late_on_the_way_back: (facts) => `reply delayed on its way back${after(facts)}${response(facts)}`,
   late: (facts) => `mail came back late${after(facts)}${response(facts)}`,
   no_route: (facts) => `no mail server found in DNS${response(facts)}`,
-  no_connection: (facts, knownHost) =>
-    facts.stage === undefined || facts.stage === 'connect' ? notConnected(facts, knownHost) : brokeOff(facts),
+  no_connection: (facts) =>
+    facts.stage === undefined || facts.stage === 'connect' ? notConnected(facts) : brokeOff(facts),
   no_tls: (facts) =>
     facts.certificate_problem === undefined
       ? `no TLS${responseBy(facts)}`
@@ -133,7 +127,7 @@ const uncounted: Partial<Record<ReasonCode, string>> = {
   only_quote: 'a message that quotes it',
 }
 
-function notBack({ direction, in_mailbox, reason_code, timeout_s = 0 }: CauseFacts): string {
+export function notBack({ direction, in_mailbox, reason_code, timeout_s = 0 }: CauseFacts): string {
   const awaited = direction === 'outgoing' ? 'received' : in_mailbox ? 'found' : 'back'
   const instead = reason_code && uncounted[reason_code]
   return `not ${awaited} in ${formatDuration(timeout_s * 1000)}${instead ? `, only ${instead}` : ''}`
@@ -146,13 +140,16 @@ const connectionFailures: Partial<Record<ReasonCode, [event: string, preposition
   timed_out: ['timed out connecting', 'to'],
 }
 
-function notConnected({ reason_code = 'session_failed', host }: CauseFacts, knownHost?: string): string {
-  const [event, preposition] = connectionFailures[reason_code] ?? ['no connection', 'to']
-  if (host !== undefined && host === knownHost) return event
-  return `${event} ${preposition} ${host ?? 'the mail server'}`
+export const connectionFailureOf = ({ reason_code = 'session_failed' }: CauseFacts): [string, string] =>
+  connectionFailures[reason_code] ?? ['no connection', 'to']
+
+function notConnected(facts: CauseFacts): string {
+  const [event, preposition] = connectionFailureOf(facts)
+  return `${event} ${preposition} ${facts.host ?? 'the mail server'}`
 }
 
-function brokeOff(facts: CauseFacts): string {
-  const hasTimedOut = facts.reason_code === 'timed_out' || facts.reason_code === 'greeting_unfinished'
-  return `${hasTimedOut ? 'timed out' : 'connection lost'} at ${facts.stage}${responseBy(facts)}`
-}
+export const hasTimedOut = ({ reason_code }: CauseFacts): boolean =>
+  reason_code === 'timed_out' || reason_code === 'greeting_unfinished'
+
+const brokeOff = (facts: CauseFacts): string =>
+  `${hasTimedOut(facts) ? 'timed out' : 'connection lost'} at ${facts.stage}${responseBy(facts)}`

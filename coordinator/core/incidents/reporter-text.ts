@@ -10,14 +10,6 @@ export function reporterText(finding: OfReporter): string {
   return why ? `${events[finding.code](finding)}: ${why}` : events[finding.code](finding)
 }
 
-/** The reason comes early and the host last, because an SMS cuts the end. */
-export function briefReporterText(finding: OfReporter): string {
-  const event = briefEvents[finding.code]?.(finding)
-  if (event === undefined || lacksAddress(finding)) return reporterText(finding)
-  const why = reasonOf(finding)
-  return `${mail(finding)} ${event}${why ? `: ${why}` : ''} (${finding.host})`
-}
-
 /** During a rolling upgrade, a newer coordinator may have stored a code that this one cannot word. */
 export const hasReporterText = ({ code }: OfReporter): boolean => Object.hasOwn(events, code)
 
@@ -28,12 +20,11 @@ function destination({ next, is_outgoing, for_mailbox }: OfReporter): string | u
   if (is_outgoing || (next !== 'mailbox' && next !== 'command')) return undefined
   return next === 'mailbox' || for_mailbox ? 'the mailbox' : 'the responder'
 }
-const stuckWhere = (facts: OfReporter, queue: string): string =>
-  destination(facts) ? `stuck before ${destination(facts)}` : `stuck in ${queue}`
-const stuck = (facts: OfReporter) =>
-  `${mail(facts)} is ${stuckWhere(facts, 'the queue')} on ${facts.host}${count(facts)}`
+const stuckWhere = (facts: OfReporter): string =>
+  destination(facts) ? `stuck before ${destination(facts)}` : 'stuck in the queue'
+const stuck = (facts: OfReporter) => `${mail(facts)} is ${stuckWhere(facts)} on ${facts.host}${count(facts)}`
 const bounces = (facts: OfReporter) => (destination(facts) ? `bounces at ${destination(facts)}` : 'bounces')
-const refusal = ({ code, response }: OfReporter) =>
+export const refusal = ({ code, response }: OfReporter) =>
   code === 'refused' || /^(4\d\d|temporarily)\b/.test(response ?? '') ? 'deferred' : 'rejected'
 const refused = (facts: OfReporter) => `${mail(facts)} is ${refusal(facts)} by ${facts.host}`
 
@@ -58,22 +49,6 @@ const events: Record<OfReporter['code'], (facts: OfReporter) => string> = {
     `outgoing mail: the responder on ${host} replied, but the reply did not arrive`,
 }
 
-const briefEvents: Partial<Record<OfReporter['code'], (facts: OfReporter) => string | undefined>> = {
-  queued: (facts) => stuckWhere(facts, 'queue'),
-  deferred: (facts) => stuckWhere(facts, 'queue'),
-  held: () => 'on hold',
-  discarded: () => 'discarded',
-  redirected: () => 'redirected',
-  rejected: refusal,
-  refused: refusal,
-  bounced: bounces,
-  sent: ({ next, is_outgoing, for_mailbox }) =>
-    (next === 'mailbox' || next === 'command') && !is_outgoing && !for_mailbox
-      ? `goes to a ${next}, ${next === 'command' ? 'no reply' : 'not the responder'}`
-      : undefined,
-  responder_ignored: () => 'ignored by the responder',
-}
-
 function sent(facts: OfReporter): string {
   const { host, next, next_name, is_outgoing } = facts
   if (next === 'filter')
@@ -95,13 +70,21 @@ function hostBefore(response: string, { code, next, next_name }: OfReporter): st
   return next === 'server' && code !== 'sent' && !response.includes(host) ? `${host}: ` : ''
 }
 
-function reasonOf(finding: OfReporter): string | undefined {
-  const { code, response, problem, next } = finding
-  if (code === 'responder_ignored' && response)
-    return Object.hasOwn(ignoreReasons, response) ? ignoreReasons[response] : response
+export const ignoreReasonOf = ({ code, response }: OfReporter): string | undefined =>
+  code === 'responder_ignored' && response && Object.hasOwn(ignoreReasons, response)
+    ? ignoreReasons[response]
+    : undefined
+
+export function responseOf(finding: OfReporter): string | undefined {
+  const { code, response, next } = finding
   // Only another server's acceptance helps to follow the message further.
-  if (code === 'sent' && next !== 'server') return undefined
-  const said = response ? hostBefore(response, finding) + plainResponse(response) : undefined
+  if (!response || (code === 'sent' && next !== 'server')) return undefined
+  return hostBefore(response, finding) + plainResponse(response)
+}
+
+function reasonOf(finding: OfReporter): string | undefined {
+  const { problem } = finding
+  const said = ignoreReasonOf(finding) ?? responseOf(finding)
   if (problem === undefined) return said
   return said === undefined ? problemText(problem) : `${problemText(problem)} (${said})`
 }
@@ -136,5 +119,5 @@ const wrappers: readonly [RegExp, string][] = [
   [/ \(in reply to [^)]*\)$/i, ''],
 ]
 
-const plainResponse = (response: string): string =>
+export const plainResponse = (response: string): string =>
   wrappers.reduce((text, [pattern, plain]) => text.replace(pattern, plain), response)

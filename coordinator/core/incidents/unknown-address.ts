@@ -1,4 +1,5 @@
 /** Whether a response says that the recipient does not exist. */
+import type { Brief } from '../notifications/brief.ts'
 import type { OfReporter } from './reporter-explanation.ts'
 
 /** RFC 3463 and RFC 7505. Microsoft uses 5.1.10 for an unknown recipient. */
@@ -30,3 +31,7 @@ export const lacksAddress = ({ code, is_outgoing, response }: OfReporter): boole
 /** An incident needs an earlier pass, so the address has existed. */
 export const vanishedText = (response: string): string =>
   `test address vanished${response}; other mail may work`
+
+export const vanishedBrief: Brief = {
+  forms: ['test address vanished, other mail may work', 'test address vanished'],
+}

@@ -97,9 +97,13 @@ export const expiryStepsMs = (certificate: Certificate): number[] => [
   certificate.valid_until - highestMs,
 ]
 
-export function expiryWarning({ host, port, valid_until, key_type }: SeenCertificate, nowMs: number): string {
+export function timeLeft({ valid_until }: Pick<Certificate, 'valid_until'>, nowMs: number): string {
   const days = Math.floor((valid_until - nowMs) / dayMs)
-  const left = days < 1 ? 'in less than a day' : days === 1 ? 'in 1 day' : `in ${days} days`
+  return days < 1 ? 'in less than a day' : days === 1 ? 'in 1 day' : `in ${days} days`
+}
+
+export function expiryWarning({ host, port, valid_until, key_type }: SeenCertificate, nowMs: number): string {
+  const left = timeLeft({ valid_until }, nowMs)
   const end =
     valid_until <= nowMs
       ? `expired on ${calendarDay(valid_until)}`

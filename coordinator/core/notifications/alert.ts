@@ -13,17 +13,36 @@ import type { ListedFacts } from '../warnings/kinds/probe/listed.ts'
 import type { RejectedFacts } from '../warnings/kinds/probe/rejected.ts'
 import type { CappedFacts } from '../warnings/kinds/probe/relay-capped.ts'
 import type { WarningSource } from '../warnings/warning-text.ts'
+import type { Brief } from './brief.ts'
 
 /** `alert` is urgent enough to wake somebody up. */
 export type Level = 'alert' | 'warning' | 'recovery' | 'info'
 
-/** Set only in notifications to the operator's team. In all others the customer is implied. */
+/** Set only in notifications to the operator or its team. In all others the customer is implied. */
 type OfCustomer = { customer?: { id: string; name: string } }
 
-/** The zone in which to write times, by default UTC. It is added on sending, and not stored. */
-export type Zoned = { time_zone?: string }
+/** The zone in which to write times, by default UTC, and the present. They are added on sending. */
+export type Zoned = { time_zone?: string; now_ms?: number }
+
+/** The monitor's mail domain, or else its host. Absent in rows of versions up to 0.6, as is any `brief`. */
+type OfDomain = { domain?: string | null | undefined }
+
+/** Set from the second escalation step on: the time since the first alert. */
+export type Unacknowledged = { unacknowledged_ms?: number }
+
+export type Agreement = {
+  failing_regions: string[]
+  passing_regions: string[]
+  /** Includes those without a vote. */
+  location_count?: number
+  /** The monitor has only one location, so texts do not name it. */
+  has_one_location?: true
+}
 
 export type NotificationFacts = OfCustomer &
+  OfDomain &
+  Agreement &
+  Unacknowledged &
   Zoned & {
     monitor_name: string
     /** Null or absent: the monitor belongs to no mail system. */
@@ -32,6 +51,8 @@ export type NotificationFacts = OfCustomer &
     is_service?: boolean
     code: string
     cause: string
+    brief?: Brief | undefined
+    /** Only in rows of versions 0.5 and 0.6. */
     brief_cause?: string | undefined
     /** Absent in rows of versions up to 0.4. */
     diagnosis?: ShownDiagnosis
@@ -39,10 +60,6 @@ export type NotificationFacts = OfCustomer &
     since_ms: number
     /** Absent if the incident is unconfirmed, and in rows of versions up to 0.5. */
     outage?: Outage
-    failing_regions: string[]
-    passing_regions: string[]
-    /** The monitor has only one location, so texts do not name it. */
-    has_one_location?: true
     /** At the end of an unconfirmed incident: some locations still fail. */
     is_partial?: true
     flapping: boolean
@@ -86,6 +103,7 @@ export type WarningAlert = OfCustomer & {
   monitor_name: string
   urgency: Urgency
   text: string
+  brief?: Brief | undefined
   /** What `text` was written from, if it names a time. Absent in rows of versions up to 0.4. */
   source?: WarningSource
   since_ms: number
@@ -93,10 +111,12 @@ export type WarningAlert = OfCustomer & {
   escalates?: true
   /** The message stands for `count` warnings. The first few are listed, beginning with this one. */
   summary?: { count: number; warnings: { id: string; kind: string; monitor_id: string; name: string }[] }
-} & WarningSubject
+} & WarningSubject &
+  OfDomain &
+  Unacknowledged
 
-/** `text` lists the first few names. */
-export type Monitors = { count: number; text: string }
+/** `text` lists the first few names. `first` has fewer, for an SMS. */
+export type Monitors = { count: number; text: string; first?: string[] }
 
 /** One message about several monitors of a group. */
 export type SummaryAlert = OfCustomer & {
@@ -124,7 +144,10 @@ export type SummaryAlert = OfCustomer & {
   flapping?: true
   /** The delay of one of `up`, preferably one that goes on. */
   delay?: Delay
-}
+  /** Set if it is the same for all of `named`. */
+  agreement?: Agreement
+} & OfDomain &
+  Unacknowledged
 
 /** For the operator: the number of open incidents whose alerts missed a recipient, and the newest few. */
 export type UnreachedAlert = {
@@ -133,7 +156,7 @@ export type UnreachedAlert = {
   newest_ms: number
   /** A newly listed incident has reached nobody at all. */
   is_urgent: boolean
-  incidents: { name: string; reason: string }[]
+  incidents: ({ name: string; reason: string; brief?: Brief | null | undefined } & OfDomain)[]
 }
 
 /**
@@ -155,6 +178,7 @@ export type FaultAlert = {
   fault_kind: string
   name: string
   text: string
+  brief?: Brief | undefined
   since_ms: number
 }
 
@@ -162,7 +186,7 @@ export type FaultAlert = {
 export type StandaloneAlert = WarningAlert | FaultAlert | KeywordAlert | UnreachedAlert
 
 /** For the operator, about many monitors. `code` is that of the incident that triggered it. */
-type InstallationAlert = { code: string } & (
+export type InstallationAlert = { code: string } & (
   | { type: 'fleet'; failing: number; watched: number; until_ms: number }
   | { type: 'fleet_over'; failing: number; since_ms: number }
   | { type: 'blind'; unjudged: number }

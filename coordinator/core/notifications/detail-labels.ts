@@ -3,6 +3,7 @@ export const detailLabels = {
   customer: 'Customer',
   warning: 'Warning',
   escalation: 'Escalation',
+  unacknowledged: 'Still unacknowledged after',
   cleared: 'No longer applies',
   address: 'Address',
   response: 'Response',

@@ -3,7 +3,7 @@
 import { formatDuration } from '../../../common/durations.ts'
 import { delayText } from '../incidents/delay.ts'
 import { whereText } from '../incidents/where-text.ts'
-import { cutEnd, tidy } from '../sms/room.ts'
+import { cutTo, tidy } from '../text/tidy.ts'
 import { causeOfProblem, effectOfProblem } from '../sms/self-alert-text.ts'
 import { outageDuration } from '../text/uptime.ts'
 import { hasKeyword, wordingOf } from '../warnings/alerts.ts'
@@ -32,14 +32,12 @@ const valueLengthMax = 500
 /** A warning ends with what to change, which must not be cut off. */
 const warningLengthMax = 1000
 
-/** Truncates at a grapheme boundary. */
-export const cutTo = (text: string, length: number): string =>
-  cutEnd(text, length, { size: (part) => part.length })
-
 /** `customer` is null if the alert is not about a customer. */
 export function describeAlert(alert: Alert, customer: string | null): Message {
   const [level, title, facts] = draftOf(alert)
-  const values: Values = { customer, ...facts }
+  const waitedMs = 'unacknowledged_ms' in alert ? alert.unacknowledged_ms : undefined
+  const unacknowledged = waitedMs === undefined ? null : formatDuration(waitedMs)
+  const values: Values = { customer, unacknowledged, ...facts }
   const details = (Object.keys(values) as DetailName[]).flatMap((name): Detail[] => {
     const value = values[name]
     const lengthMax = name === 'warning' ? warningLengthMax : valueLengthMax

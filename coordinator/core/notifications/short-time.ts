@@ -1,5 +1,5 @@
 /** Times in notifications. They always name their zone, as the reader may be anywhere. */
-import { isoTime, minuteMs } from '../../../common/durations.ts'
+import { dayMs, isoTime, minuteMs } from '../../../common/durations.ts'
 import { isTimeZone, offsetMs } from '../time/local-time.ts'
 
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec']
@@ -16,8 +16,8 @@ export function clockTime(wallMs: number, timeZone: string): string {
   return `${time} ${zone}`
 }
 
-/** `04:12`, for a text that has already named the zone. */
-export const hourAndMinute = (wallMs: number, timeZone = 'UTC'): string => partsOf(wallMs, timeZone).time
+export const isSameDay = (aMs: number, bMs: number, timeZone: string): boolean =>
+  Math.abs(aMs - bMs) < 2 * dayMs && partsOf(aMs, timeZone).date === partsOf(bMs, timeZone).date
 
 function partsOf(wallMs: number, timeZone: string): { time: string; zone: string; date: string } {
   // A zone that this version of Node does not know must not hold up an alert.

@@ -37,8 +37,11 @@ const headlines: Record<SummaryAlert['of'], [Level, string]> = {
   resolved: ['warning', 'STILL DOWN'],
 }
 
+/** `counted`: the beginning of `subject`, before a server's name. */
+type Headline = { level: Level; word: string; subject: string; counted?: string }
+
 /** The headline is UP only if nothing is still down. Incidents closed by hand are not known to be up. */
-export function headlineOf(alert: SummaryAlert): { level: Level; word: string; subject: string } {
+export function headlineOf(alert: SummaryAlert): Headline {
   const { of, place, is_server, named, still_down, up, closed, customer } = alert
   const isOver = of === 'resolved' && still_down.count === 0
   const [level, usualWord] = isOver ? headlineOfEnd(alert) : headlines[of]
@@ -47,7 +50,8 @@ export function headlineOf(alert: SummaryAlert): { level: Level; word: string; s
     return { level, word, subject: fullNameOf({ monitor_name: place, ...(customer && { customer }) }) }
   const count = named.count || still_down.count || up.count + closed.count
   const more = level === 'alert' && still_down.count > 0 ? ' more' : ''
-  return { level, word, subject: `${count}${more} monitor${count === 1 ? '' : 's'} at ${place}` }
+  const counted = `${count}${more} monitor${count === 1 ? '' : 's'} at `
+  return { level, word, subject: counted + place, counted }
 }
 
 function headlineOfEnd({ up, closed, delay }: SummaryAlert): [Level, string] {

@@ -1,126 +1,116 @@
-import { briefCauseText, causeText } from '../incidents/cause-text.ts'
-import { delayText } from '../incidents/delay.ts'
-import type { Alert, Monitors, SummaryAlert } from '../notifications/alert.ts'
-import { fullNameOf, headlineOf, unreachedSubject } from '../notifications/summary.ts'
-import { releasedCauseFacts, releasedSms } from '../text/released-wording.ts'
+/** An alert as an SMS, and as a short title in the same words. */
+import type { Alert, UnreachedAlert, WarningAlert } from '../notifications/alert.ts'
+import { type Brief, shortestOf } from '../notifications/brief.ts'
+import { releasedSms } from '../text/released-wording.ts'
 import { hasKeyword, wordingOf } from '../warnings/alerts.ts'
 import { andMore } from '../warnings/summary.ts'
-import { causeOf, codeOf, codeToAcknowledge, compose, nameOf, type Piece, type SmsText } from './fit-text.ts'
-import { tidy } from './room.ts'
-import { selfAlertText, selfRecoveryText } from './self-alert-text.ts'
-import { allOrNothing, listed } from './system-text.ts'
+import { compose, part, type SmsText } from './compose.ts'
+import { incidentOutline } from './incident-text.ts'
+import { installationOutline } from './installation-text.ts'
+import { impliedDomainOf, type Named, namesOf, wholeNameOf } from './names.ts'
+import { causeParts, codeOf, escalationOf, namedOf, type Outline, storedBrief } from './outline.ts'
+import { beginningsOf } from './quote.ts'
+import { tidy } from '../text/tidy.ts'
+import { selfOutline } from './self-alert-text.ts'
+import { remnantsOf } from './short-name.ts'
+import { summaryOutline } from './summary-text.ts'
 import { monthlyTestSmsText, testSmsText } from './test-sms.ts'
-import {
-  closedText,
-  downText,
-  massOutageOverText,
-  massOutageText,
-  maybeDownText,
-  monitoringOutageOverText,
-  monitoringOutageText,
-  notWatchedText,
-  pastText,
-  resolvedText,
-  stillOpenText,
-  unconfirmedResolvedText,
-  unconfirmedText,
-} from './text.ts'
-
-const named = (monitor_name: string) => nameOf({ monitor_name })
 
 export const smsText = (alert: Alert, linkRoom = 0): string => composeSms(alert, linkRoom).text
 
-/** `linkRoom`: how much to leave free if the alert has a link. */
-export function composeSms(given: Alert, linkRoom = 0): SmsText {
-  const alert = 'monitor_name' in given ? { ...given, monitor_name: fullNameOf(given) } : given
-  if (hasKeyword(alert)) return compose(wordingOf(alert).sms)
-  switch (alert.type) {
-    case 'summary':
-      return summaryText(alert, linkRoom)
-    case 'unreached': {
-      const cause = alert.incidents[0]?.reason ?? ''
-      return compose(['NOT REACHED ', named(unreachedSubject(alert)), ': ', causeOf({ cause })])
-    }
-    case 'unreached_over':
-      return compose(['NOT REACHED OVER: no alert is waiting for somebody any more'])
-    // A diagnosis is never sent by SMS.
-    case 'diagnosis':
-    case 'down':
-      return downText(alert, linkRoom)
-    case 'maybe_down':
-      return maybeDownText(alert, linkRoom)
-    case 'unconfirmed':
-      return unconfirmedText(alert, linkRoom)
-    case 'not_watched':
-      return notWatchedText(alert)
-    case 'acknowledged':
-    case 'reminder':
-      return stillOpenText(alert)
-    case 'resolved':
-      return resolvedText(alert)
-    case 'confirmed_ok':
-      return unconfirmedResolvedText(alert)
-    case 'closed':
-      return closedText(alert, alert.by)
-    case 'past':
-      return pastText(alert)
-    case 'fleet':
-      return massOutageText(alert, alert.until_ms, alert.code, linkRoom)
-    case 'fleet_over':
-      return massOutageOverText(alert)
-    case 'blind':
-      return monitoringOutageText(alert.unjudged, alert.code, linkRoom)
-    case 'blind_over':
-      return monitoringOutageOverText(alert)
-    case 'warning':
-    case 'warning_cleared': {
-      const word = alert.type === 'warning' ? 'WARNING ' : 'CLEARED '
-      return compose([word, nameOf(alert), `${andMore(alert)}: `, causeOf({ cause: alert.text })])
-    }
-    case 'fault':
-      // What is wrong and what that costs are worth more than the end of a long name.
-      return compose([
-        'MAILSCOUT FAULT ',
-        named(alert.name),
-        ': ',
-        { ...causeOf({ cause: alert.text }), keeps: [24, 80] },
-      ])
-    case 'fault_over':
-      return compose(['MAILSCOUT FAULT OVER ', named(alert.name)])
-    case 'self_down':
-      return selfAlertText(alert.host, alert.problem, alert.since_ms)
-    case 'self_up':
-      return selfRecoveryText(alert.host, alert.since_ms, alert.until_ms)
-    case 'text':
-      return releasedSms(alert.text)
-    case 'test':
-      return compose([alert.is_monthly ? monthlyTestSmsText : testSmsText])
+/**
+ * `linkRoom`: how much to leave free for a link. `isRepeat`: it may have been delivered before. A duplicate is
+ * better than a lost alert.
+ */
+export function composeSms(alert: Alert, linkRoom = 0, isRepeat = false): SmsText {
+  const { keyword, before = '', named, more = '', parts } = outlineOf(alert)
+  const start = `${isRepeat ? '(repeat) ' : ''}${keyword}`
+  if (named === undefined) return compose([part('fixed', start), ...parts], linkRoom)
+  const head = [
+    part('fixed', `${start} ${before}`),
+    part('name', ...namesOf(named)),
+    part('extra', impliedDomainOf(named)),
+    part('fixed', more),
+  ]
+  return compose([...head, ...parts], linkRoom, () => remnantsOf(wholeNameOf(named)))
+}
+
+/**
+ * `DOWN: Mail (acme.example)` and `queue stuck, content filter down`, for a call or a push message. Null if the
+ * message's own title says it all.
+ */
+export function shortTitleOf(alert: Alert): { title: string; why: string | null } | null {
+  const { keyword, before = '', named, more = '', why } = outlineOf(alert)
+  if (named === undefined || hasKeyword(alert)) return null
+  return {
+    title: tidy(`${keyword}: ${before}${wholeNameOf(named)}${more}`),
+    why: why ? shortestOf(why) : null,
   }
 }
 
-function summaryText(alert: SummaryAlert, linkRoom: number): SmsText {
-  const { word, subject } = headlineOf(alert)
-  const { of, place, named: own, still_down, up, closed, reason, delay } = alert
-  const [main, ...rest] = [own, still_down, up, closed].filter(({ count }) => count > 0)
-  const beside = (list: Monitors, how: string): Piece[] =>
-    rest.includes(list) ? [listed(`; ${list.text} ${how}`, `; ${list.count} more ${how}`)] : []
-  const text = [
-    ...[`${word} `, named(subject), ': ', causeOf({ cause: main?.text ?? '' })],
-    ...[
-      ...beside(still_down, 'still down'),
-      ...beside(up, delay?.state === 'ongoing' ? 'up but slow' : 'up'),
-      ...beside(closed, 'closed'),
-    ],
-  ]
-  if (own.count + still_down.count === 0)
-    return compose([...text, allOrNothing(delay ? `. ${delayText(delay)}` : '')])
-  const facts = alert.reason_facts ?? releasedCauseFacts(reason)
-  const brief = briefCauseText(facts)
-  const why: Piece =
-    brief === undefined
-      ? allOrNothing(`. Cause: ${causeText(facts, place)}`)
-      : { text: tidy(`. Cause: ${reason}`), brief: tidy(`. ${brief}`), keeps: [24, 60] }
-  const cause = of === 'resolved' ? [] : [why]
-  const code = of === 'down' || of === 'maybe_down' ? codeToAcknowledge(alert) : codeOf(alert)
-  return compose([...text, ...cause, code], linkRoom)
+function outlineOf(alert: Alert): Outline {
+  if (hasKeyword(alert)) {
+    const { keyword, before, name, brief, code } = wordingOf(alert).sms
+    return {
+      keyword,
+      before,
+      named: { name },
+      parts: [...causeParts(brief), ...(code ? [codeOf({ code })] : [])],
+    }
+  }
+  switch (alert.type) {
+    case 'summary':
+      return summaryOutline(alert)
+    case 'warning':
+    case 'warning_cleared':
+      return warningOutline(alert)
+    case 'fault':
+      return explained('MAILSCOUT FAULT', { name: alert.name }, alert)
+    case 'fault_over':
+      return { keyword: 'MAILSCOUT FAULT OVER', named: { name: alert.name }, parts: [] }
+    case 'unreached':
+      return unreachedOutline(alert)
+    case 'unreached_over':
+      return {
+        keyword: 'NOT REACHED OVER',
+        parts: [part('fixed', ': no alert is waiting for somebody any more')],
+      }
+    case 'fleet':
+    case 'fleet_over':
+    case 'blind':
+    case 'blind_over':
+      return installationOutline(alert)
+    case 'self_down':
+    case 'self_up':
+      return selfOutline(alert)
+    case 'text': {
+      // It has the recipient's names, and was written to fit.
+      const { body, ending } = releasedSms(alert.text)
+      return { keyword: '', parts: [part('name', body, ...beginningsOf(body)), part('fixed', ending)] }
+    }
+    case 'test':
+      return { keyword: '', parts: [part('fixed', alert.is_monthly ? monthlyTestSmsText : testSmsText)] }
+    default:
+      return incidentOutline(alert)
+  }
+}
+
+const explained = (
+  keyword: string,
+  named: Named,
+  { brief, text }: { brief?: Brief | undefined; text: string },
+): Outline => ({ keyword, named, why: brief, parts: causeParts(brief ?? storedBrief(text)) })
+
+function warningOutline(alert: WarningAlert): Outline {
+  const outline = explained(alert.type === 'warning' ? 'WARNING' : 'CLEARED', namedOf(alert), alert)
+  // A warning has no code.
+  const toStop = part('escalation', '. Acknowledge it in the dashboard', '. Ack in dashboard')
+  const escalation = alert.type === 'warning' && alert.escalates ? [escalationOf(alert), toStop] : []
+  return { ...outline, more: andMore(alert), parts: [...outline.parts, ...escalation] }
+}
+
+function unreachedOutline({ count, incidents: [first] }: UnreachedAlert): Outline {
+  const { name = '', domain, brief, reason = '' } = first ?? {}
+  const more = count > 1 ? ` and ${count - 1} more` : ''
+  return { ...explained('NOT REACHED', { name, domain }, { brief: brief ?? undefined, text: reason }), more }
 }

@@ -57,6 +57,7 @@ const equivalentOf = (character: string): string =>
 
 /** Converts text to the alphabet, dropping accents that it lacks. Null if a character has no equivalent. */
 export function toGsm7(text: string): string | null {
+  if (/^[ -_a-~]*$/.test(text)) return text
   let plain = ''
   for (const character of text.normalize('NFC')) {
     if (septets(character) !== null) plain += character

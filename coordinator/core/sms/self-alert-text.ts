@@ -1,8 +1,9 @@
 /** The SMS that a coordinator sends the operator about itself. Times are wall-clock times. */
 import { formatDuration } from '../../../common/durations.ts'
-import { shortTime } from '../notifications/short-time.ts'
+import type { SelfAlert, Zoned } from '../notifications/alert.ts'
 import { guardProblems, type Problem } from '../operations/self-monitoring.ts'
-import { compose, nameOf, type SmsText, timed } from './fit-text.ts'
+import { part } from './compose.ts'
+import { type Outline, timeOf } from './outline.ts'
 
 const causes: Record<Exclude<Problem['kind'], 'stalled'>, string> = {
   unavailable: 'its database is unavailable',
@@ -22,14 +23,16 @@ export const causeOfProblem = (problem: Problem): string =>
 export const effectOfProblem = ({ kind }: Problem): string =>
   guardProblems.some((one) => one === kind) ? 'An outage may go unreported' : 'It cannot send alerts'
 
-export function selfAlertText(host: string, problem: Problem, sinceMs: number): SmsText {
-  const when = timed(` since ${shortTime(sinceMs)}`)
-  const what = `: ${causeOfProblem(problem)}. ${effectOfProblem(problem)}`
-  return compose(['MAILSCOUT DOWN ', nameOf({ monitor_name: host }), when, what])
-}
-
-export function selfRecoveryText(host: string, sinceMs: number, untilMs: number): SmsText {
-  const when = timed(` since ${shortTime(untilMs)}`)
-  const what = `, after ${formatDuration(untilMs - sinceMs)}`
-  return compose(['MAILSCOUT UP ', nameOf({ monitor_name: host }), when, what, ': it can send alerts again'])
+export function selfOutline(alert: SelfAlert & Zoned): Outline {
+  const named = { name: alert.host }
+  if (alert.type === 'self_up') {
+    const after = `, after ${formatDuration(alert.until_ms - alert.since_ms)}: it can send alerts again`
+    return {
+      keyword: 'MAILSCOUT UP',
+      named,
+      parts: [timeOf(' since ', alert.until_ms, alert), part('fixed', after)],
+    }
+  }
+  const what = part('fixed', `: ${causeOfProblem(alert.problem)}. ${effectOfProblem(alert.problem)}`)
+  return { keyword: 'MAILSCOUT DOWN', named, parts: [timeOf(' since ', alert.since_ms, alert), what] }
 }

@@ -1,45 +1,45 @@
 /**
- * Shortens a name. Names of a customer's monitors often begin or end alike, or differ only in the middle, as
- * in "Acme Melbourne mail" and "Acme Sydney mail". So long words lose letters from their middle, and every
- * word and number stays.
+ * Shortens a name, as a last resort. Names of a customer's monitors often begin or end alike, or differ only in
+ * the middle, as in "Acme Melbourne mail" and "Acme Sydney mail". So long words lose letters from their
+ * middle, and every word, number and host stays.
  */
-import { type Alphabet, characters } from './room.ts'
+import { characters } from '../text/tidy.ts'
 
 const word = /[\p{L}\p{M}]+/gu
+const hostOrCode = /\S[.@]\S|\d/
 /** `Mel'e`: with fewer letters, too many words look alike. */
-const leastLetters = 5
+const wordLengths = [20, 14, 10, 8, 7, 6, 5]
 
-/** The shortest form that is still distinguishable from other names. */
-export const shortestName = (name: string): string => contractAll(name, leastLetters)
-
-export function shortenName(name: string, room: number, { size }: Pick<Alphabet, 'size'>): string {
-  if (size(name) <= room) return name
-  const longest = Math.max(0, ...Array.from(name.matchAll(word), ([letters]) => characters(letters).length))
-  for (let length = longest - 1; length >= leastLetters; length--) {
-    const shortened = contractAll(name, length)
-    if (size(shortened) <= room) return shortened
-  }
-  return cutMiddle(name, room, size)
-}
-
-const contractAll = (name: string, length: number): string =>
-  name.replaceAll(word, (letters) => contract(letters, length))
+/** Longest first. */
+export const contractionsOf = (name: string): string[] =>
+  wordLengths.map((length) =>
+    name.replaceAll(/\S+/g, (token) =>
+      hostOrCode.test(token) ? token : token.replaceAll(word, (letters) => contract(letters, length)),
+    ),
+  )
 
 /** As in "Int'l": the beginning, and the last letter or two. */
 function contract(letters: string, length: number): string {
+  if (letters.length <= length) return letters
   const all = characters(letters)
   if (all.length <= length) return letters
-  const end = length > leastLetters ? 2 : 1
+  const end = length > 5 ? 2 : 1
   return `${all.slice(0, length - 1 - end).join('')}'${all.slice(-end).join('')}`
 }
 
-function cutMiddle(text: string, room: number, size: Alphabet['size']): string {
-  const all = characters(text)
-  for (let kept = all.length - 1; kept > 0; kept--) {
-    const begin = all.slice(0, Math.ceil(kept / 2))
-    const end = all.slice(all.length - Math.floor(kept / 2))
-    const cut = `${begin.join('')}..${end.join('')}`
-    if (size(cut) <= room) return cut
-  }
-  return ''
-}
+/** For a name that fills an SMS: without more and more of its middle, by words for as long as that helps. */
+export const remnantsOf = (name: string): string[] => [
+  ...withoutMiddle(name.split(' '), ' '),
+  ...withoutMiddle(characters(name), ''),
+]
+
+const withoutMiddle = (all: readonly string[], between: string): string[] =>
+  all
+    .map((_, kept) => [
+      ...all.slice(0, Math.ceil(kept / 2)),
+      '...',
+      ...all.slice(all.length - Math.floor(kept / 2)),
+    ])
+    .slice(1)
+    .map((kept) => kept.join(between))
+    .toReversed()

@@ -11,7 +11,6 @@ import type { Blocklist, CheckResult } from '../../../common/wire/deliverability
 import type { Health, InboxSource, Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { CauseFacts, Doubt } from '../incidents/cause-facts.ts'
 import { shortTime } from '../notifications/short-time.ts'
-import type { SmsText } from '../sms/fit-text.ts'
 
 const connectionReasons: readonly [RegExp, ReasonCode][] = [
   [/\bECONNREFUSED\b/, 'connection_refused'],
@@ -111,10 +110,9 @@ export function releasedWarningIn(timeZone: string, warning: { text: string; sin
 }
 
 /** An SMS that was queued before version 0.3. */
-export function releasedSms(text: string): SmsText {
-  const [, head = '', tail = ''] = /^(.*?\d\d:\d\d [A-Z]{3}\S* \d+ \w+|).*?(\. Code \w+|)$/.exec(text) ?? []
-  const mark = /^\(repeat\) /.exec(text)?.[0] ?? ''
-  return { text, headLength: head.length, tailLength: tail.length, markLength: mark.length }
+export function releasedSms(text: string): { body: string; ending: string } {
+  const [, body = '', ending = ''] = /^(?:\(repeat\) )?(.*?)(\. Code \w+|)$/s.exec(text) ?? []
+  return { body, ending }
 }
 
 /** An import row that 0.3 stored has only a label for each thing that it creates. */

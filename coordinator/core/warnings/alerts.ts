@@ -4,25 +4,27 @@ import type { Situation, SubjectType } from './evidence.ts'
 import type { Wording } from './kind.ts'
 import { kindOf, ownKindOf } from './kinds.ts'
 import { situationOf, type Warning } from './warning.ts'
-import { type WarningSource, warningText } from './warning-text.ts'
+import { type WarningSource, warningBrief, warningText } from './warning-text.ts'
 
 /** Only a monitor and a reporter have a `name` here. The other kinds keep it in their facts. */
-export type NamedSubject = { type: SubjectType; id: string | null; name?: string }
+export type NamedSubject = { type: SubjectType; id: string | null; name?: string; domain?: string | null }
 
 /** The opening or the end, whichever the warning has come to. */
 export function alertOf(
   warning: Warning,
-  { type, id, name = '' }: NamedSubject,
+  { type, id, name = '', domain }: NamedSubject,
   situation: Situation,
 ): WarningAlert | FaultAlert | KeywordAlert {
-  if (type === 'monitor') return warningAlertOf(warning, { monitor_id: id ?? '', name }, situation)
+  if (type === 'monitor')
+    return { ...warningAlertOf(warning, { monitor_id: id ?? '', name }, situation), domain }
   if (type === 'reporter') return warningAlertOf(warning, { reporter_id: id ?? '', name }, situation)
   const { kind, facts, since_ms, closed_ms } = warning
   const own = ownKindOf(kind)
   const named = { name: own?.nameOf(facts) ?? '' }
   if (own?.wording === undefined) {
     const text = kindOf(kind).describe(facts, situation)
-    const fault = { fault_id: warning.id, fault_kind: kind, ...named, text, since_ms }
+    const brief = kindOf(kind).brief(facts, situation)
+    const fault = { fault_id: warning.id, fault_kind: kind, ...named, text, brief, since_ms }
     return { type: closed_ms === null ? 'fault' : 'fault_over', ...fault }
   }
   return closed_ms === null
@@ -45,6 +47,7 @@ export function warningAlertOf(
     monitor_name: name,
     urgency: warning.urgency,
     text: warningText(source),
+    brief: warningBrief(source),
     ...(kindOf(kind).namesTime && { source }),
     since_ms: warning.since_ms,
   }

@@ -1,5 +1,7 @@
 /** How a monitor's locations fail at present, for the warnings that quote it. */
 
+import { causeBrief } from '../incidents/cause-brief.ts'
+import { shortestOf } from '../notifications/brief.ts'
 import { isPass } from '../evaluation/verdict.ts'
 import { causeFactsOf, causeOfTest } from '../incidents/cause.ts'
 import type { CauseFacts } from '../incidents/cause-facts.ts'
@@ -37,3 +39,9 @@ export const byFailure =
   <Facts extends { failures: FailedTest[] }>(describe: (facts: Facts) => string) =>
   (facts: Facts): LocalWarning[] =>
     facts.failures.map((failure) => ({ ...failure, text: describe({ ...facts, failures: [failure] }) }))
+
+/** The newest failure as a sentence of an SMS. */
+export function failureNote([newest]: readonly FailedTest[]): string[] {
+  const brief = newest && causeBrief(newest.cause)
+  return brief ? [`Cause: ${shortestOf(brief)}`] : []
+}

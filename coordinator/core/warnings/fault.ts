@@ -1,4 +1,5 @@
 /** A fault is a warning to the operator about a part of the installation that has stopped working. */
+import type { Brief } from '../notifications/brief.ts'
 import { minuteMs } from '../../../common/durations.ts'
 import { type OwnKind, seenNow, type Timing } from './kind.ts'
 
@@ -6,9 +7,13 @@ import { type OwnKind, seenNow, type Timing } from './kind.ts'
  * `key` tells several faults of one subject apart. `text` says what is wrong. It is null if that cannot be
  * told now, which neither opens nor ends the fault. `within_ms` shortens its delay.
  */
-export type Sighting = { key?: string; name: string; text: string | null; within_ms?: number }
+export type Sighting = { key?: string; name: string; within_ms?: number } & (
+  | { text: string | null; brief: Brief }
+  | { text: null }
+)
 
-export type FaultFacts = { key: string; name: string; text: string; within_ms?: number }
+/** `brief` is absent in rows of versions up to 0.6. */
+export type FaultFacts = { key: string; name: string; text: string; brief?: Brief; within_ms?: number }
 
 /** The delays keep it from flapping. They rely on a review every few seconds. */
 const timing: Timing = {
@@ -36,6 +41,7 @@ export const fault = <Evidence extends { now_ms: number }>({
     ),
   isOver: (facts, evidence) => !find(evidence).some(({ key = '' }) => key === facts.key),
   describe: ({ text }) => text,
+  brief: ({ brief }) => brief,
   nameOf: ({ name }) => name,
   timing: { ...timing, opensAfterMs },
   opensWithinMs: ({ within_ms }) => within_ms,

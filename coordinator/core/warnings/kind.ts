@@ -1,8 +1,8 @@
 /** What the file of a kind of warning says: its detection, delay, severity, recipients and words. */
 import { dayMs, hourMs } from '../../../common/durations.ts'
 import type { Urgency } from '../monitors/certificates.ts'
+import type { Brief } from '../notifications/brief.ts'
 import type { DetailName } from '../notifications/detail-labels.ts'
-import type { Piece } from '../sms/fit-text.ts'
 import type { Location, MonitorEvidence, Situation, TestOutcome } from './evidence.ts'
 
 /** One problem as a person sees it, however many locations report it. `key` is unique within its kind. */
@@ -40,6 +40,8 @@ export type Kind<Facts, Evidence = MonitorEvidence> = {
   isOver(facts: Facts, evidence: Evidence): boolean
   /** What was observed and, unless it has `advice`, what to do. */
   describe(facts: Facts, situation: Situation): string
+  /** The same for an SMS. Undefined only for facts that an earlier version has stored. */
+  brief(facts: Facts, situation: Situation): Brief | undefined
   /** `describe` names a time, so a notification keeps the facts, to be worded in its reader's zone. */
   namesTime?: true
   /** Left out by a kind that no probe observes. */
@@ -68,7 +70,11 @@ export type Kind<Facts, Evidence = MonitorEvidence> = {
 }
 
 /** An opening message, for all channels and for SMS. */
-export type Wording = { title: string; details: Partial<Record<DetailName, string>>; sms: (Piece | string)[] }
+export type Wording = {
+  title: string
+  details: Partial<Record<DetailName, string>>
+  sms: { keyword: string; before?: string; name: string; brief: Brief; code?: string | null }
+}
 
 /** A kind about Mailscout's own means to watch and alert: a probe, a destination or the installation. */
 export type OwnKind<Facts, Evidence> = Kind<Facts, Evidence> & {

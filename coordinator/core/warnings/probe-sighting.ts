@@ -3,6 +3,7 @@ import { minuteMs } from '../../../common/durations.ts'
 import { impairmentText, remedies } from '../fleet/impairment-text.ts'
 import type { Impairment } from '../fleet/impairments.ts'
 import type { Cause, QuorumLoss } from '../fleet/quorum-loss.ts'
+import { type Brief, ledBy, notesOf } from '../notifications/brief.ts'
 import { several } from '../text/numbers.ts'
 import type { ProbeEvidence } from './evidence.ts'
 import type { Sighting } from './fault.ts'
@@ -18,8 +19,13 @@ export function overdueLosses({ probe, missing_results }: ProbeEvidence): Loss[]
   return monitors === 0 ? [] : [{ monitors, timeout_s: 0 }]
 }
 
-/** An SMS is cut at the end, so a reason that quotes another program, and has no remedy, comes last. */
-type Words = { reason: string; remedy?: string } | { quoting: string }
+/** A reason that is `quoting` another program has no remedy, and `brief` says the same in our own words. */
+type Words = { reason: string; remedy?: string } | { quoting: string; brief: Brief }
+
+function briefOf(words: Words, cost: string | false): Brief {
+  if ('quoting' in words) return cost ? ledBy(`${cost} `, words.brief) : words.brief
+  return { forms: [words.reason.replace(/\.$/, '')], notes: notesOf(cost, words.remedy) }
+}
 
 export function sighting(
   { probe }: ProbeEvidence,
@@ -33,10 +39,11 @@ export function sighting(
   const cost = count > 0 && `${several(count, 'monitor')} lost ${count === 1 ? 'its' : 'their'} quorum.`
   const sentences = 'quoting' in words ? [cost, words.quoting] : [words.reason, cost, words.remedy]
   const text = sentences.filter(Boolean).join(' ')
-  if (count === 0) return { name, text }
+  const brief = briefOf(words, cost)
+  if (count === 0) return { name, text, brief }
   // A test may have been due just as the probe failed. The operator hears before its result is overdue.
   const timeoutMs = Math.min(...losses.map(({ timeout_s }) => timeout_s * 1000))
-  return { name, text, within_ms: Math.max(0, timeoutMs - minuteMs) }
+  return { name, text, brief, within_ms: Math.max(0, timeoutMs - minuteMs) }
 }
 
 export function impairmentSighting(
@@ -47,11 +54,16 @@ export function impairmentSighting(
 ): Sighting {
   const losses = predicted.length > 0 ? predicted : overdueLosses(evidence)
   const reason = impairmentText(code, evidence.probe)
-  const isQuoting = code === 'inbox_failing' || code === 'relay_failing'
+  const { inbox_detail = null, abilities } = evidence.probe
+  const quoted: Partial<Record<Impairment, Brief>> = {
+    inbox_failing: { forms: ['It cannot receive mail'], quote: inbox_detail },
+    relay_failing: { forms: ['It cannot send'], quote: abilities?.relay_problem ?? null },
+  }
+  const brief = quoted[code]
   return sighting(
     evidence,
     name,
-    isQuoting ? { quoting: reason } : { reason, remedy: remedies[code] },
+    brief ? { quoting: reason, brief } : { reason, remedy: remedies[code] },
     losses,
   )
 }

@@ -52,6 +52,7 @@ export const endOfSummary = ({ source: _, ...opening }: WarningAlert): WarningAl
   ...opening,
   type: 'warning_cleared',
   text: 'All of these warnings have closed. The dashboard says for each whether it was fixed',
+  brief: { forms: ['all these warnings have closed'], notes: ['The dashboard says which were fixed'] },
 })
 
 /** What follows the first monitor's name. */

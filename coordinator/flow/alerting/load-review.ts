@@ -111,6 +111,7 @@ export async function loadReview(
       customer: { id: row.customer_id, name: row.customer_name },
       monitor_id: row.monitor_id,
       monitor_name: row.monitor_name,
+      domain: row.domain,
       mail_system_id: row.mail_system_id,
       mail_system_name: row.mail_system_name,
       server: row.server,

@@ -73,7 +73,7 @@ export async function attemptNotification(
 
 function outgoingOf(
   notification: ClaimedNotification,
-  { customer_name, monitor_id, escalated, time_zone, has_one_customer, identifiers }: SendingFacts,
+  { customer_name, monitor_id, escalated, time_zone, has_one_customer, identifiers, now_ms }: SendingFacts,
   link: string | null,
 ): OutgoingMessage {
   const { id, created_ms, customer_id, incident_id } = notification
@@ -86,15 +86,18 @@ function outgoingOf(
       ? null
       : { id: customer_id, name: customer_name }
   const customer = ('customer' in alert ? alert.customer : undefined) ?? owner
+  const customerName = customerToName(customer, has_one_customer)
+  // The operator looks after all customers, as its team does.
+  const isForStaff = notification.recipient === 'operator' && 'cause' in alert && customerName !== null
   return {
     id,
     created_ms,
-    alert,
+    alert: { ...alert, now_ms, ...(isForStaff && customer && { customer }) },
     customer: customer && { ...customer, ...identifiers?.customer },
     monitor: identifiers?.monitor ?? null,
     link,
     escalated,
-    message: describeAlert(alert, customerToName(customer, has_one_customer)),
+    message: describeAlert(alert, customerName),
     incident: incident_id === null || monitor_id === null ? null : { id: incident_id, monitor_id },
   }
 }

@@ -10,7 +10,7 @@ import { insertNotifications, type NewNotification } from '../../store/notificat
 import type { Transaction } from '../context.ts'
 import { logIncidentEvent } from '../incidents/incident-log.ts'
 import { operatorsOf } from './operators.ts'
-import { linkRoom } from './phone-link.ts'
+import { linkedKinds, linkRoom } from './phone-link.ts'
 
 type NotificationScope = { customer_id: string | null; id: string | null; finding_id?: string }
 type Draft = { kind: NotificationKind; alert: Alert; round?: number }
@@ -36,7 +36,10 @@ export function buildNotification(
     facts: alert,
     about_id: ('customer' in alert ? alert.customer?.id : undefined) ?? scope.customer_id,
     finding_id: 'finding_id' in alert ? alert.finding_id : (scope.finding_id ?? null),
-    text: channel === 'sms' ? smsText(alert, linkRoom(tx)) : wholeText(describeAlert(alert, null)),
+    text:
+      channel === 'sms'
+        ? smsText(alert, linkedKinds.includes(kind) ? linkRoom(tx) : 0)
+        : wholeText(describeAlert(alert, null)),
   }
 }
 

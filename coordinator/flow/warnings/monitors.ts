@@ -66,6 +66,7 @@ async function review(tx: Transaction, monitor: ReviewedMonitor, known: Warning<
     type: 'monitor',
     id: monitor_id,
     name,
+    domain: monitor.domain,
     owner_id: customer_id,
     customer: { id: customer_id, name: monitor.customer_name },
     situation: evidence ?? { now_ms, mail_arrives: false },

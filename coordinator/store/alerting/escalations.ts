@@ -1,4 +1,5 @@
 /** Escalation state for each subject and owner. Changing it requires the owner's lock (reviews.ts). */
+import { namedDomain } from '../monitors/monitor-columns.ts'
 import { storable } from '../../../common/storable.ts'
 import { teamId } from '../../core/access/team.ts'
 import type { Acknowledger, Progress } from '../../core/alerting/inputs.ts'
@@ -112,9 +113,10 @@ export async function listUnreached(sql: Sql): Promise<UnreachedIncident[]> {
     (UnreachedIncident & { customer: { id: string; name: string }; is_team: boolean })[]
   >`
     select u.*, e.monitor_id, m.name, jsonb_build_object('id', c.id, 'name', c.name) as customer,
-      e.owner_id = ${teamId} as is_team
+      ${namedDomain(sql)} as domain, e.owner_id = ${teamId} as is_team
     from escalations e
-    cross join jsonb_to_record(e.progress->'unreached') as u (since_ms float8, reason text, is_nobody boolean)
+    cross join jsonb_to_record(e.progress->'unreached')
+      as u (since_ms float8, reason text, brief jsonb, is_nobody boolean)
     join monitors m on m.customer_id = e.customer_id and m.id = e.monitor_id
     join customers c on c.id = e.customer_id
     where e.progress ? 'unreached' order by u.since_ms desc, e.subject_id`

@@ -1,5 +1,6 @@
 /** Reads the inputs for one run of the alerting engine, in a fixed number of statements. */
 
+import { namedDomain } from '../monitors/monitor-columns.ts'
 import { teamId } from '../../core/access/team.ts'
 import type { LiveSubject } from '../../core/alerting/failed-runs.ts'
 import type { Groupable } from '../../core/alerting/groups.ts'
@@ -41,6 +42,7 @@ type EscalationRow = Groupable &
     customer_id: string
     customer_name: string
     monitor_name: string
+    domain: string | null
     mail_system_name: string | null
     progress: Progress
     /** Null until the engine has looked at it. */
@@ -58,6 +60,7 @@ export function readSubjects(sql: Sql, ownerId: string, ids: readonly string[]):
   const endings = ['resolved', ...Object.keys(closings)]
   return sql<SubjectRow[]>`
     select ${groupable(sql)}, e.customer_id, c.name as customer_name, m.name as monitor_name,
+      ${namedDomain(sql)} as domain,
       (select name from mail_systems where customer_id = m.customer_id and id = m.mail_system_id)
         as mail_system_name,
       e.progress, e.held, e.acknowledged_at as acknowledged_ms, e.acknowledged_by, e.acknowledged_contact_id,

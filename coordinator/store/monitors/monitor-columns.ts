@@ -59,3 +59,7 @@ export const activeLocations = (
     where customer_id = m.customer_id and monitor_id = m.id and withdrawn_at is null and last_slot is null
     offset 0) a
   join probes p on p.id = a.probe_id`
+
+/** What messages name `monitors m` by: its mail domain, or else its host. */
+export const namedDomain = (sql: Sql) =>
+  sql`lower(coalesce(split_part(m.target->>'address', '@', -1), m.target->>'domain', m.target->>'host'))`

@@ -73,6 +73,7 @@ export async function problemsOfOperator(sql: Sql): Promise<Map<string, Destinat
 }
 
 export type SendingFacts = {
+  now_ms: number
   customer_name: string | null
   /** Of the customer that the notification is about. */
   time_zone: string | null
@@ -144,7 +145,7 @@ export async function readSendingFacts(
       (select monitor_id from incidents where id = ${incident_id}) as monitor_id,
       (select disabled_reason from destination_states where ${isState(sql, key)}) as disabled_reason,
       ${escalated} as escalated, ${acceptedToday} as accepted_today, ${undeliveredBy} as undelivered_by,
-      ${identifiers} as identifiers`
+      ${identifiers} as identifiers, now() as now_ms`
   return facts as SendingFacts
 }
 

@@ -25,7 +25,7 @@ import { listSharedRefusals } from '../monitors/forward-refusals.ts'
 import { junkOfMonitors } from '../monitors/junk-returns.ts'
 import { routesOfMonitors } from '../monitors/mail-routes.ts'
 import { readMaintenanceOf } from '../monitors/maintenance.ts'
-import { ofTarget } from '../monitors/monitor-columns.ts'
+import { namedDomain, ofTarget } from '../monitors/monitor-columns.ts'
 import type { Tables } from '../tables.ts'
 import { pendingOfMonitors } from './pending.ts'
 import type { OfMonitor } from './reviews.ts'
@@ -36,6 +36,7 @@ export type ReviewedPolicy = EscalationPolicy &
 
 export type ReviewedMonitor = OfMonitor & {
   name: string
+  domain: string | null
   customer_name: string
   now_ms: number
   maintenance: Maintenance | null
@@ -50,6 +51,7 @@ type Row = OfMonitor &
     customer_name: string
     policy: ReviewedMonitor['policy']
     port: number | null
+    domain: string | null
     target: MonitorTarget
     is_tested: boolean
     decision: string | null
@@ -73,7 +75,7 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
         from escalation_policies p
         where p.customer_id = case when m.escalation_policy_id is null then m.team_id else m.customer_id end
           and p.id = coalesce(m.escalation_policy_id, ${teamPolicyOf(sql)})) as policy,
-      (select name from customers where id = m.customer_id) as customer_name
+      (select name from customers where id = m.customer_id) as customer_name, ${namedDomain(sql)} as domain
     from monitors m left join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
     where m.id = any(${monitorIds}::uuid[])
     order by m.id`
@@ -122,6 +124,7 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
       customer_id,
       monitor_id,
       name,
+      domain: monitor.domain,
       customer_name,
       policy,
       now_ms,

@@ -1,6 +1,6 @@
 /** A destination keeps failing. The rules are the same for every channel and owner. */
+import type { Brief } from '../../../notifications/brief.ts'
 import { minuteMs } from '../../../../../common/durations.ts'
-import { causeOf, nameOf } from '../../../sms/fit-text.ts'
 import type { DestinationEvidence, NamedDestination } from '../../evidence.ts'
 import { dailyTiming, type OwnKind, seenNow } from '../../kind.ts'
 
@@ -20,6 +20,11 @@ export const nameOfDestination = ({ channel, owner }: NamedDestination): string 
 
 const advice = 'Alerts do not reach it. Fix the cause, and send it a test message.'
 
+const brief = ({ reason }: Pick<DestinationFacts, 'reason'>): Brief => ({
+  forms: ['alerts do not reach it'],
+  quote: reason,
+})
+
 export const destinationFailing: OwnKind<DestinationFacts, DestinationEvidence> = {
   title: 'Destination failing',
   observe({ destination, failing_reason: reason, failing_since_ms: since_ms, ...state }, open = []) {
@@ -31,11 +36,12 @@ export const destinationFailing: OwnKind<DestinationFacts, DestinationEvidence> 
   isOver: () => true,
   timing: dailyTiming,
   nameOf: nameOfDestination,
+  brief,
   describe: ({ address, reason }) => `It keeps failing: ${reason} (${address})`,
   advice,
   wording: ({ channel, owner, address, reason }) => ({
     title: `DESTINATION FAILING: ${channel} of ${owner}`,
     details: { address, response: reason, advice },
-    sms: [`FAILING ${channel} of `, nameOf({ monitor_name: owner }), ': ', causeOf({ cause: reason })],
+    sms: { keyword: 'FAILING', before: `${channel} of `, name: owner, brief: brief({ reason }) },
   }),
 }

@@ -12,11 +12,17 @@ export const workFailing = fault<InstallationEvidence>({
       const key = `${queue} ${item}`
       const others = count - place
       return place <= namedMax || others === 0
-        ? { key, name, text: `It keeps failing: ${error}` }
+        ? {
+            key,
+            name,
+            text: `It keeps failing: ${error}`,
+            brief: { forms: ['It keeps failing'], quote: error },
+          }
         : {
             key,
             name: `${name} and ${several(others, 'other')}`,
             text: `They keep failing, the first with: ${error}`,
+            brief: { forms: ['They keep failing'], quote: error },
           }
     }),
 })

@@ -8,7 +8,11 @@ export const backupFailing = fault<InstallationEvidence>({
   find({ backups }) {
     if (backups === null || (backups.was_tried && backups.problem === null)) return []
     return [
-      { name: 'Daily backup', text: backups.problem === null ? null : `It failed: ${backups.problem}.` },
+      {
+        name: 'Daily backup',
+        text: backups.problem === null ? null : `It failed: ${backups.problem}.`,
+        brief: { forms: ['It failed'], quote: backups.problem },
+      },
     ]
   },
 })

@@ -14,9 +14,13 @@ export const certificateExpiring = fault<InstallationEvidence>({
   find: ({ offline_certificates = [], now_ms }) =>
     offline_certificates
       .filter(({ probe, until_ms }) => until_ms < now_ms + noticeMs[probe ? 'probe' : 'coordinator'])
-      .map(({ probe, until_ms }) => ({
-        key: probe?.id ?? '',
-        name: `Certificate of ${probe ? probe.name : 'the coordinator'}`,
-        text: `It ${until_ms > now_ms ? 'expires' : 'expired'} on ${calendarDay(until_ms)}.`,
-      })),
+      .map(({ probe, until_ms }) => {
+        const end = `It ${until_ms > now_ms ? 'expires' : 'expired'} on ${calendarDay(until_ms)}`
+        return {
+          key: probe?.id ?? '',
+          name: `Certificate of ${probe ? probe.name : 'the coordinator'}`,
+          text: `${end}.`,
+          brief: { forms: [end], notes: ['Sign a new one with the offline root key'] },
+        }
+      }),
 })

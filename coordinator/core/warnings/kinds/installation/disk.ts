@@ -11,13 +11,16 @@ const formatBytes = (bytes: number): string =>
 export const freeSpaceText = ({ free_bytes }: DiskUse): string =>
   `The disk of the database has ${formatBytes(free_bytes)} free.`
 
+function whenOf(leftMs: number): string {
+  const days = Math.floor(leftMs / dayMs)
+  return days === 0 ? 'within a day' : `in about ${several(days, 'day')}`
+}
+
 /** Null if there is enough room. */
 export function shortageText(disk: DiskUse, nowMs: number): string | null {
   const leftMs = timeUntilFull(disk, nowMs)
   if (leftMs === null) return null
-  const days = Math.floor(leftMs / dayMs)
-  const when = days === 0 ? 'within a day' : `in about ${several(days, 'day')}`
-  return `${freeSpaceText(disk)} At the current rate it will be full ${when}.`
+  return `${freeSpaceText(disk)} At the current rate it will be full ${whenOf(leftMs)}.`
 }
 
 export const diskFilling = fault<InstallationEvidence>({
@@ -28,6 +31,10 @@ export const diskFilling = fault<InstallationEvidence>({
     const text = shortageText(disk, now_ms)
     // The forecast wavers, so the fault ends only with room to spare.
     const isTight = timeUntilFull({ ...disk, free_bytes: disk.free_bytes * 0.8 }, now_ms) !== null
-    return text !== null || isTight ? [{ name: 'Disk space', text }] : []
+    const brief = {
+      forms: ['The database disk is filling up'],
+      notes: [`${formatBytes(disk.free_bytes)} free, full ${whenOf(timeUntilFull(disk, now_ms) ?? 0)}`],
+    }
+    return text !== null || isTight ? [{ name: 'Disk space', text, brief }] : []
   },
 })

@@ -36,6 +36,7 @@ export const forwardMailboxFailing = fault<InstallationEvidence>({
     const text = forwardMailboxProblem(probes)
     const readers = readersOf(probes)
     const isUnknown = readers.length > 0 && readers.every(reportsProblem)
-    return text === null && !isUnknown ? [] : [{ name: 'Forward mailbox', text }]
+    const brief = { forms: ['Forwards are not watched'], quote: text }
+    return text === null && !isUnknown ? [] : [{ name: 'Forward mailbox', text, brief }]
   },
 })

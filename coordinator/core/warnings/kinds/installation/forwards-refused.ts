@@ -10,5 +10,13 @@ export const forwardsRefused = fault<InstallationEvidence>({
     'Exempt the forward mailbox from the check that the response names. For SPF or DMARC, publish the ' +
     "probes' DKIM records. Until then, these tests do not count.",
   find: ({ shared_refusals: [first] = [] }) =>
-    first ? [{ name, text: `${first.customers} customers get the same response: ${first.response}` }] : [],
+    first
+      ? [
+          {
+            name,
+            text: `${first.customers} customers get the same response: ${first.response}`,
+            brief: { forms: [`${first.customers} customers get the same response`], quote: first.response },
+          },
+        ]
+      : [],
 })

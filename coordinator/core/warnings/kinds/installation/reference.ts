@@ -13,6 +13,11 @@ export const referenceSilent = fault<InstallationEvidence>({
         .flatMap(({ selfChecks }) => selfChecks.filter(({ reference }) => reference === address).slice(0, 2))
       if (newest.some(({ returned }) => returned)) return []
       const text = newest.length < 2 ? null : 'It replies to no probe.'
-      return { key: address, name: `Reference server ${address}`, text }
+      return {
+        key: address,
+        name: `Reference server ${address}`,
+        text,
+        brief: { forms: ['It replies to no probe'] },
+      }
     }),
 })

@@ -6,5 +6,13 @@ export const replicaUnused = fault<InstallationEvidence>({
   title: 'Read replica not used',
   advice: 'Check the standby, its replication, and DATABASE_READ_URL.',
   find: ({ replica }) =>
-    replica?.problem ? [{ name: 'Read replica', text: `It is not used, because ${replica.problem}.` }] : [],
+    replica?.problem
+      ? [
+          {
+            name: 'Read replica',
+            text: `It is not used, because ${replica.problem}.`,
+            brief: { forms: [`It is not used, because ${replica.problem}`, 'It is not used'] },
+          },
+        ]
+      : [],
 })

@@ -15,5 +15,6 @@ export const silentMonitors = fault<InstallationEvidence>({
       key: String(found_ms),
       name: `${customer_name}: ${monitor_name}${count > 1 ? ` and ${several(count - 1, 'other')}` : ''}`,
       text,
+      brief: { forms: ['No alert although tests stopped passing'], notes: ['Look at the monitor now'] },
     })),
 })

@@ -7,6 +7,7 @@ import {
   expiryWarning,
   needsExpiryWarning,
   type SeenCertificate,
+  timeLeft,
   urgencyOf,
 } from '../../../monitors/certificates.ts'
 import { type Kind, withOthers } from '../../kind.ts'
@@ -47,6 +48,11 @@ export const certificateExpires: Kind<{ servers: SeenCertificate[] }> = {
       return presented.length > 0 && presented.every((certificate) => keyOf(certificate) !== keyOf(server))
     }),
 
+  brief({ servers: [first] }, { now_ms }) {
+    const when = first && first.valid_until > now_ms ? `expires ${timeLeft(first, now_ms)}` : 'has expired'
+    const named = first ? [`certificate of ${serverOf(first)} ${when}`] : []
+    return { forms: [...named, `certificate ${when}`], notes: ['Renew it'] }
+  },
   describe: ({ servers }, { now_ms }) =>
     withOthers(
       servers.map((server) => expiryWarning(server, now_ms)),

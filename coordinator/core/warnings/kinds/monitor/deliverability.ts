@@ -2,6 +2,7 @@
  * Confirmed problems of the deliverability checks. A broken record and the messages that fail because of it
  * are one warning.
  */
+import { problemBrief } from './deliverability-briefs.ts'
 import type { CheckName } from '../../../../../common/deliverability/checks.ts'
 import { problemOf } from '../../../../../common/deliverability/problems.ts'
 import { errorsOf, type Tally } from '../../../domains/tally.ts'
@@ -53,6 +54,7 @@ const kindOf = (title: string, ...checks: CheckName[]): Kind<Facts> => ({
       }
     }),
   isOver: ({ key }, evidence) => !problemsOf(checks, evidence).has(key),
+  brief: (facts) => problemBrief(title, facts),
   describe,
   byLocation: (facts) => facts.locations.map((location) => ({ ...location, text: describe(facts) })),
   spansMonitors: true,

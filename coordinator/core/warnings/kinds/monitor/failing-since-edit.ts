@@ -4,7 +4,7 @@ import { greylistingMsMax } from '../../../evaluation/greylisting.ts'
 import { isPass } from '../../../evaluation/verdict.ts'
 import { isGreylisted } from '../../../loss/rejections.ts'
 import type { MonitorEvidence, Pending } from '../../evidence.ts'
-import { byFailure, type FailedTest, failedTestsOr, newestFailure } from '../../failed-tests.ts'
+import { byFailure, type FailedTest, failedTestsOr, failureNote, newestFailure } from '../../failed-tests.ts'
 import { type Kind, usualTiming } from '../../kind.ts'
 
 type Facts = Pick<Pending, 'cause'> & { failures: FailedTest[] }
@@ -48,6 +48,16 @@ export const failingSinceEdit: Kind<Facts> = {
     const dueMs = dueMsOf(evidence)
     return dueMs === null ? [] : [Math.min(dueMs, evidence.now_ms + recheckMs)]
   },
+  brief: ({ cause, failures }) =>
+    cause === 'forward_mailbox'
+      ? {
+          forms: ['no alerts, our forward mailbox changed'],
+          notes: ["Point the forward at the monitor's new address"],
+        }
+      : {
+          forms: ['no pass since an edit, so no alerts'],
+          notes: [...failureNote(failures), 'Check its target'],
+        },
   describe,
   byLocation: byFailure(describe),
   isSevere: () => true,

@@ -12,6 +12,13 @@ export const filedAsJunk: Kind<{ locations: JunkLocation[]; in_mailbox?: true }>
   },
   // A location stays in the evidence until a reply reaches its inbox.
   isOver: () => true,
+  brief: ({ in_mailbox }) =>
+    in_mailbox
+      ? { forms: ['incoming tests land in the spam folder'], notes: ["Check the mailbox's filter"] }
+      : {
+          forms: ['outgoing mail lands in the spam folder'],
+          notes: ['Check SPF, DKIM, DMARC and blocklists'],
+        },
   describe: ({ locations, in_mailbox }) =>
     in_mailbox
       ? ownSpamFolderWarning

@@ -34,6 +34,10 @@ export const forwardRefused: Kind<Facts> = {
     return [{ key: code, urgency, since_ms, facts: { probe_id, region, code, response } }]
   },
   isOver: (_, evidence) => decidingTest(evidence) !== undefined,
+  brief: ({ code, response: quote }) =>
+    code === 'sender_refused'
+      ? { forms: ['your sending server is rejected'], quote, notes: ['Check its reverse DNS and blocklists'] }
+      : { forms: ['forward refused, tests do not count'], quote },
   describe,
   byLocation: (facts) => [{ probe_id: facts.probe_id, region: facts.region, text: describe(facts) }],
   isSuggestedBy: ({ detail }) => isForwardRefusal(detail.reason_code),

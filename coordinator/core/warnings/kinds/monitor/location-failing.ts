@@ -3,7 +3,7 @@ import { isPass } from '../../../evaluation/verdict.ts'
 import { findRejections, isRejected } from '../../../loss/rejections.ts'
 import type { FailingLocation } from '../../../monitors/failing-locations.ts'
 import type { MonitorEvidence } from '../../evidence.ts'
-import { byFailure, type FailedTest, failedTests, newestFailure } from '../../failed-tests.ts'
+import { byFailure, type FailedTest, failedTests, failureNote, newestFailure } from '../../failed-tests.ts'
 import type { Kind } from '../../kind.ts'
 import { routeFailing } from './route-failing.ts'
 
@@ -25,8 +25,11 @@ function isCovered({ probe_id, is_proven }: FailingLocation, evidence: MonitorEv
     .some(({ facts }) => facts.mx === mx?.toLowerCase() && facts.family === family)
 }
 
+const regionsOf = (failures: readonly FailedTest[]): string =>
+  [...new Set(failures.map(({ region }) => region))].toSorted().join(', ')
+
 function describe({ failures, is_proven }: Facts): string {
-  const regions = [...new Set(failures.map(({ region }) => region))].toSorted().join(', ')
+  const regions = regionsOf(failures)
   const doubt = is_proven ? '' : '. No self-check has ruled out that our probe is the cause'
   return (
     `Tests keep failing from ${regions} while other locations pass: ${newestFailure(failures)}. ` +
@@ -53,6 +56,10 @@ export const locationFailing: Kind<Facts> = {
     tests.every(
       (test) => isPass(test.outcome) || !failures.some(({ probe_id }) => probe_id === test.probe_id),
     ),
+  brief: ({ failures }) => ({
+    forms: [`tests fail only from ${regionsOf(failures)}`, 'tests fail from some locations'],
+    notes: [...failureNote(failures), 'Check firewall, DNS and routes'],
+  }),
   describe,
   byLocation: byFailure(describe),
   isSummarized: true,

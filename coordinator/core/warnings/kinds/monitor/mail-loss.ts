@@ -26,6 +26,11 @@ export const mailLoss: Kind<Loss> = {
     loss ? [{ key: loss.servers[0] ?? '', urgency: 'high', since_ms: loss.since_ms, facts: loss }] : [],
   // The loss stays in the evidence until enough messages have arrived.
   isOver: () => true,
+  brief: (loss) => ({
+    forms: [`${shareOf(loss)} test messages accepted, then lost`, `${shareOf(loss)} messages lost`],
+    host: loss.by_mx.find(({ lost }) => lost === loss.lost)?.mx,
+    notes: ['Check log, queue and spam filter'],
+  }),
   describe,
   byLocation: (loss) => [{ probe_id: loss.probe_id, region: loss.region, text: describe(loss) }],
   isSevere: () => true,

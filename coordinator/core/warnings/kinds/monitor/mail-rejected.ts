@@ -21,6 +21,11 @@ export const mailRejected: Kind<Rejections> = {
   },
   // The messages are not read during an incident.
   isOver: (_, { offered }) => offered !== undefined,
+  brief: ({ lost, sent, response }) => ({
+    forms: [`${lost} of ${sent} messages rejected`],
+    quote: response,
+    notes: ["Check the server's log"],
+  }),
   describe,
   byLocation: (facts) => [{ probe_id: facts.probe_id, region: facts.region, text: describe(facts) }],
   isSevere: () => true,

@@ -32,6 +32,7 @@ export const nearLimit: Kind<Location & Reading> = {
     return test !== undefined && !test.detail.findings?.some((reading) => reading.what === what)
   },
 
+  brief: (facts) => ({ forms: [limitWarning(facts), 'mailbox near its limit'] }),
   describe: limitWarning,
   byLocation: (facts) => [{ ...facts, text: limitWarning(facts) }],
   isSuggestedBy: ({ detail }) => detail.findings?.some(({ level }) => level === 'warn') === true,

@@ -1,7 +1,7 @@
 /** A new monitor is still pending after a day, so its setup was probably never finished. */
 import { dayMs } from '../../../../../common/durations.ts'
 import { isPass } from '../../../evaluation/verdict.ts'
-import { byFailure, type FailedTest, failedTestsOr, newestFailure } from '../../failed-tests.ts'
+import { byFailure, type FailedTest, failedTestsOr, failureNote, newestFailure } from '../../failed-tests.ts'
 import type { Kind } from '../../kind.ts'
 
 type Facts = { failures: FailedTest[] }
@@ -30,6 +30,10 @@ export const neverPassed: Kind<Facts> = {
   },
   isOver: (_, { pending }) => pending === undefined,
   changesAt: ({ pending }) => (pending?.cause === 'new' ? [pending.since_ms + setupMsMax] : []),
+  brief: ({ failures }) => ({
+    forms: ['never passed, so no alerts'],
+    notes: [...failureNote(failures), 'Finish its setup'],
+  }),
   describe,
   byLocation: byFailure(describe),
   isSummarized: true,

@@ -14,6 +14,7 @@ export const oauthRejected: Kind<{ locations: { since_ms: number; reason: string
         .map(({ finished_ms, detail }) => ({ since_ms: finished_ms, reason: detail.reason ?? '' })),
     ),
   isOver: (_, { tests }) => tests.some(({ outcome }) => outcome !== 'not_run'),
+  brief: () => ({ forms: ['OAuth login rejected, nothing is tested'], notes: ["Edit the monitor's login"] }),
   describe: ({ locations: [first] }) =>
     `The monitor cannot log in, so nothing is tested until you edit its login. ${first?.reason ?? ''}`,
   isSuggestedBy: isRejected,

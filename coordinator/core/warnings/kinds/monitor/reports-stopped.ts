@@ -30,6 +30,10 @@ export const reportsStopped: Kind<Of<Rhythm>> = {
     if (trends === undefined || !has_mailbox) return true
     return trends.rhythms.some((rhythm) => rhythm.kind === kind && rhythm.last_ms > last_ms)
   },
+  brief: ({ kind, last_ms }) => ({
+    forms: [`no ${kind.toUpperCase()} report since ${calendarDay(last_ms)}`],
+    notes: ['Check the rua address and the report mailbox'],
+  }),
   describe: (facts) =>
     `No ${facts.kind.toUpperCase()} report for ${facts.domain} has arrived from its usual reporting ` +
     `organizations since ${calendarDay(facts.last_ms)}. Check the rua address at ${recordOf(facts)}, and ` +

@@ -20,6 +20,10 @@ export const responderOutdated: Kind<{ root_key: string; servers: string[] }> = 
       ? [{ key: '', urgency: 'high', since_ms: awaited.since_ms, facts: { root_key: awaited.key, servers } }]
       : [],
   isOver: () => true,
+  brief: () => ({
+    forms: ['responder needs the new root key'],
+    notes: ['No alerts until then', 'The dashboard has the command'],
+  }),
   describe: ({ root_key }) =>
     "Mailscout's root key was replaced, so round trips send no alerts until their responder has the new " +
     'one. On each mail server, download /responder/install.sh from Mailscout again, and run ' +

@@ -28,6 +28,11 @@ export const routeFailing: Kind<SeenRoute & { probe_id: string }> = {
     return route === undefined ? mail_arrives : statusOf(route, now_ms) === 'ok'
   },
 
+  brief({ mx, family, words, is_service }, { mail_arrives }) {
+    const fails = `fails over ${family === 'ipv6' ? 'IPv6' : 'IPv4'}`
+    const rest = is_service ? 'Other routes work' : 'Mail still arrives'
+    return { forms: [`${mx} ${fails}`, `one host ${fails}`], quote: words, notes: mail_arrives ? [rest] : [] }
+  },
   describe: (route, { mail_arrives, time_zone }) => routeWarning(route, mail_arrives, time_zone),
   namesTime: true,
   byLocation: (route, { mail_arrives }) => [{ ...route, text: routeWarning(route, mail_arrives) }],

@@ -13,6 +13,10 @@ export const searchUnfinished: Kind<object> = {
     return tests.length > 0 && tests.every(isUnfinished) ? [seenNow({}, now_ms)] : []
   },
   isOver: (_, { tests }) => tests.some(({ outcome }) => outcome !== 'not_run'),
+  brief: () => ({
+    forms: ['mail missing, mailbox not searchable'],
+    notes: ['No alerts meanwhile', 'Check its spam folders'],
+  }),
   describe: () =>
     'Test messages are missing, but not all folders could be searched, so no alert is sent. Check that the ' +
     "mailbox's spam folders can be opened, and empty them if they are flooded",

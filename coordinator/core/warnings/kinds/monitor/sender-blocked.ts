@@ -8,6 +8,14 @@ export const senderBlocked: Kind<{ locations: BlockedLocation[] }> = {
   observe: ({ blocks }) => acrossLocations(blocks),
   // The evaluation remembers a rejection until a test from that location passes.
   isOver: () => true,
+  brief: ({ locations }) => ({
+    forms: [
+      `server rejects our probe in ${[...new Set(locations.map(({ region }) => region))].join(', ')}`,
+      'server rejects our probe',
+    ],
+    quote: locations[0]?.words,
+    notes: ['Allowlist it'],
+  }),
   describe: ({ locations }) =>
     withOthers(
       locations.map(blockedWarning),

@@ -15,6 +15,10 @@ export const senderFailing: Kind<Of<FailingSender>> = {
     ),
   isOver: ({ domain, sender }, evidence) =>
     evidenceOf(domain, evidence)?.trends.passing.includes(sender) ?? true,
+  brief: ({ sender, failed, total }) => ({
+    forms: [`mail from ${sender} now fails DMARC`, 'a sender now fails DMARC'],
+    notes: [`${amount(failed)} of ${several(total, 'message')} failed`],
+  }),
   describe({ domain, sender, since, failed, total, cause }) {
     const { detail, fix } = adviceFor(cause, domain)
     return (

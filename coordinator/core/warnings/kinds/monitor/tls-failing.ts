@@ -14,6 +14,10 @@ export const tlsFailing: Kind<Of<FailingTls>> = {
       tls ? ifRecent(domain, { ...tls, domain }, now_ms) : [],
     ),
   isOver: ({ domain }, evidence) => !evidenceOf(domain, evidence)?.trends.tls,
+  brief: ({ failed, total }) => ({
+    forms: ['senders report TLS failures'],
+    notes: [`${amount(failed)} of ${several(total, 'session')} failed`],
+  }),
   describe(facts) {
     const { domain, since, failed, total, reason } = facts
     const { detail, fix } = tlsAdviceFor(facts, domain)

@@ -1,12 +1,17 @@
 /** A probe's address is on one of the blocklists that the operator has switched on. */
 
-import { causeOf, nameOf } from '../../../sms/fit-text.ts'
+import type { Brief } from '../../../notifications/brief.ts'
 import type { ProbeEvidence } from '../../evidence.ts'
 import { dailyTiming, type OwnKind, seenNow } from '../../kind.ts'
 
 export type ListedFacts = { name: string; listings: string }
 
 const advice = "Servers that use the list reject its tests. Ask for removal on the list's website."
+
+const brief = ({ listings }: Pick<ListedFacts, 'listings'>): Brief => ({
+  forms: [listings.replace(/\.$/, ''), 'its address is on a blocklist'],
+  notes: ['Ask for removal'],
+})
 
 export const probeListed: OwnKind<ListedFacts, ProbeEvidence> = {
   title: 'Probe on a blocklist',
@@ -16,11 +21,12 @@ export const probeListed: OwnKind<ListedFacts, ProbeEvidence> = {
   timing: dailyTiming,
   recipients: 'operator',
   nameOf: ({ name }) => `Probe ${name}`,
+  brief,
   describe: ({ listings }) => listings,
   advice,
   wording: ({ name, listings }) => ({
     title: `PROBE LISTED: ${name}`,
     details: { cause: listings, advice },
-    sms: ['PROBE LISTED ', nameOf({ monitor_name: name }), ': ', causeOf({ cause: listings })],
+    sms: { keyword: 'PROBE LISTED', name, brief: brief({ listings }) },
   }),
 }

@@ -27,7 +27,10 @@ export const probeOffline = fault<ProbeEvidence>({
     const name = `Probe ${probe.name}`
     const losses = lossesBy(evidence, 'offline', ...disabling)
     const stop = stopOf(evidence)
-    if (stop !== null) return [sighting(evidence, name, { quoting: stop }, losses)]
+    if (stop !== null) {
+      const brief = { forms: ['It has stopped'], quote: evidence.built_in?.problem ?? null }
+      return [sighting(evidence, name, { quoting: stop, brief }, losses)]
+    }
     const code = impairmentAmong(probe, disabling)
     if (code !== undefined) return [impairmentSighting(evidence, name, code, losses)]
     return isOffline(probe) ? [sighting(evidence, name, { reason: 'It is offline.' }, losses)] : []

@@ -1,6 +1,6 @@
 /** Many unrelated mail systems reject a probe as a sender. */
+import type { Brief } from '../../../notifications/brief.ts'
 import { isRejectedWidely } from '../../../evaluation/verdict.ts'
-import { nameOf } from '../../../sms/fit-text.ts'
 import type { ProbeEvidence } from '../../evidence.ts'
 import { dailyTiming, type OwnKind, seenNow } from '../../kind.ts'
 
@@ -8,6 +8,8 @@ export type RejectedFacts = { name: string; rejected_by: number }
 
 const advice = 'Check blocklists, reverse DNS and SPF'
 const describe = ({ rejected_by }: RejectedFacts): string => `${rejected_by} domains reject its mail`
+
+const brief = (facts: RejectedFacts): Brief => ({ forms: [describe(facts)], notes: [advice] })
 
 export const probeRejected: OwnKind<RejectedFacts, ProbeEvidence> = {
   title: 'Probe rejected by many domains',
@@ -17,11 +19,12 @@ export const probeRejected: OwnKind<RejectedFacts, ProbeEvidence> = {
   timing: dailyTiming,
   recipients: 'operator',
   nameOf: ({ name }) => `Probe ${name}`,
+  brief,
   describe,
   advice: `${advice}.`,
   wording: (facts) => ({
     title: `PROBE REJECTED: ${facts.name}`,
     details: { cause: describe(facts), advice: `${advice}.` },
-    sms: ['PROBE REJECTED ', nameOf({ monitor_name: facts.name }), `: ${describe(facts)}. ${advice}`],
+    sms: { keyword: 'PROBE REJECTED', name: facts.name, brief: brief(facts) },
   }),
 }

@@ -1,6 +1,6 @@
 /** A probe skips tests, because a customer has used up its hourly share of the relay. */
+import type { Brief } from '../../../notifications/brief.ts'
 import { hourMs } from '../../../../../common/durations.ts'
-import { causeOf, nameOf } from '../../../sms/fit-text.ts'
 import type { ProbeEvidence } from '../../evidence.ts'
 import { type OwnKind, seenNow, usualTiming } from '../../kind.ts'
 
@@ -11,6 +11,13 @@ const advice = 'Use longer intervals, or raise MAILSCOUT_RELAY_PER_HOUR on the p
 const skipped = ({ customer_name, per_hour }: CappedFacts, verb: string): string =>
   `Tests of ${customer_name} ${verb} skipped at ${per_hour} relayed messages an hour`
 
+const brief = ({ per_hour, customer_name }: CappedFacts): Brief => ({
+  forms: [
+    `over ${per_hour} messages an hour, tests are skipped for ${customer_name}`,
+    "a customer's tests are skipped",
+  ],
+})
+
 export const relayCapped: OwnKind<CappedFacts, ProbeEvidence> = {
   title: 'Relay cap reached',
   observe: ({ probe: { name, relay_cap: cap }, now_ms }) =>
@@ -20,16 +27,12 @@ export const relayCapped: OwnKind<CappedFacts, ProbeEvidence> = {
   timing: { ...usualTiming, clearsAfterMs: 23 * hourMs, flappingMs: 0 },
   recipients: 'operator',
   nameOf: ({ name }) => `Probe ${name}`,
+  brief,
   describe: (facts) => skipped(facts, 'were'),
   advice,
   wording: (facts) => ({
     title: `RELAY CAP: ${facts.name}`,
     details: { cause: skipped(facts, 'are'), advice },
-    sms: [
-      'RELAY CAP ',
-      nameOf({ monitor_name: facts.name }),
-      `: over ${facts.per_hour} messages an hour, tests are skipped for `,
-      causeOf({ cause: facts.customer_name }),
-    ],
+    sms: { keyword: 'RELAY CAP', name: facts.name, brief: brief(facts) },
   }),
 }

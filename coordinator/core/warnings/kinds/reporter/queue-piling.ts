@@ -38,6 +38,11 @@ export const queuePiling: Kind<Facts, ServerEvidence> = {
     if (!queue || queue.is_partial) return false
     return queue.messages < restMax(peak) || evidence.reported_ms - seen_ms >= retryMs
   },
+  brief({ messages, domains, response, is_partial }) {
+    const count = `${is_partial ? 'at least ' : ''}${several(messages, 'message')}`
+    const where = domains.length === 1 ? domains[0] : several(domains.length, 'domain')
+    return { forms: [`${count} for ${where} deferred`, `${count} deferred`], quote: response }
+  },
   describe({ messages, domains: [first, ...others], oldest_s, response, host, system, is_partial }) {
     const count = `${is_partial ? 'At least ' : ''}${several(messages, 'message')}`
     const where = others.length === 0 ? first : `${first} and ${several(others.length, 'other domain')}`

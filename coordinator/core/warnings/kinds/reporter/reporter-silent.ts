@@ -12,6 +12,10 @@ export const reporterSilent: Kind<{ host: string; reported_ms: number }, ServerE
     return [{ key: '', urgency: 'normal', since_ms: reported_ms, facts: { host: state.host, reported_ms } }]
   },
   isOver: () => true,
+  brief: () => ({
+    forms: ['reporter silent, queue not watched'],
+    notes: ['Check that the server runs and can reach Mailscout'],
+  }),
   describe: ({ host, reported_ms }, { time_zone }) =>
     `No report from ${host} since ${shortTime(reported_ms, time_zone)}, so its queue is not watched. Check ` +
     'that the server is running and can reach Mailscout. If it is gone for good, revoke its reporter',

@@ -21,6 +21,12 @@ export const spoolFull: Kind<Facts, ServerEvidence> = {
     return [{ key: '', urgency, since_ms: evidence.reported_ms, facts }]
   },
   isOver: (_, evidence) => Boolean(currentState(evidence)?.spool),
+  brief(facts) {
+    const { host, short_of, free_bytes, free_inodes } = facts
+    const left = short_of === 'inodes' ? several(free_inodes ?? 0, 'inode') : bytesText(free_bytes)
+    const what = refusesMail(facts) ? 'queue disk full, mail refused' : 'queue disk nearly full'
+    return { forms: [what], host, notes: [`${left} left`] }
+  },
   describe(facts) {
     const { host, short_of, free_bytes, total_bytes, needed_bytes, free_inodes } = facts
     const start = `The disk of the mail queue on ${host} is ${refusesMail(facts) ? 'full' : 'nearly full'}`
