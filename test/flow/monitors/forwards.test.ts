@@ -273,6 +273,31 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('the 
     expect(['new', 'cur'].flatMap((name) => readdirSync(join(filed.path, name)))).toEqual([])
   })
 
+  test('saving the account that serves as it tries a plus address too, and keeps the result', async () => {
+    const { api } = await start()
+    const host = { mailVariable: null, testAccount: async () => ({ ok: true, steps: [] }) }
+    Object.assign(api.context.setup, { builtIn: { host } })
+    const sender = await mailProvider(certificate ?? expect.unreachable())
+    onTestFinished(sender.close)
+    const smtp = { host: 'localhost', port: sender.account('').smtp.port }
+    const save = () => api.operator('PUT', '/v1/settings/mail-account', { ...mailboxOf('serving'), smtp })
+    const kept = async () => (await api.operator('GET', path)).body.plus_address
+    const plus_address = { outcome: 'rejected', detail: expect.stringContaining('Turn on plus addressing') }
+    expect(await save()).toMatchObject({ status: 200, body: { ok: true, plus_address } })
+    expect(await kept()).toEqual(plus_address)
+
+    const tagged = join(sender.dovecot.mailDirectory, `forwards+${'0'.repeat(15)}@operator.example`)
+    symlinkSync(maildirOf(dovecot, 'serving').path, tagged)
+    await api.operator('POST', `${path}/test`)
+    expect(await kept()).toMatchObject({ outcome: 'arrived' })
+
+    await api.operator('PUT', path, { ...mailboxOf('own', 'own@operator.example'), restart_monitors: true })
+    expect((await save()).body).toEqual({ ok: true, steps: [] })
+    expect(await kept()).toEqual(plus_address)
+    await api.operator('DELETE', `${path}?restart_monitors=true`)
+    expect(await kept()).toBeUndefined()
+  })
+
   test.each(['password', 'oauth'])(
     'with a %s, a probe deletes its own tests and old ones, and nothing else',
     async (user) => {

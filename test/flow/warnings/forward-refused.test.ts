@@ -56,6 +56,16 @@ test("unrelated customers that are refused alike are the operator's fault", asyn
   ).toEqual([{ text: `3 customers get the same response: ${listed('192.0.2.1')}` }])
 })
 
+test('storing a refusal does no work for the other refused monitors', async () => {
+  const { api, add, refuse } = await begin()
+  await refuse(await add(), 'sender_refused', listed('192.0.2.1'))
+  const detail = { reason_code: 'sender_refused', dsn_words: listed('192.0.2.2') } as const
+  await (await add()).report('eu', [{ outcome: 'not_run', detail, agoS: 10, tookS: 1, cause: 'open' }])
+  const reviewsOfWarned = () => api.admin`
+    select from finding_reviews join findings using (monitor_id) where due_at <= now()`
+  expect(await reviewsOfWarned()).toHaveLength(0)
+})
+
 test.each([
   [5, 1, false],
   [3001, 3000, false],
