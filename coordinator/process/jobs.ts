@@ -6,6 +6,7 @@ import type { DatabaseContext } from '../flow/context.ts'
 import { reviewListedProbes } from '../flow/domains/listed-probes.ts'
 import { reviewAssignments } from '../flow/fleet/assign.ts'
 import { reviewFleet } from '../flow/fleet/fleet.ts'
+import { compareRefusals } from '../flow/forwards/refusals.ts'
 import type { HeavyWork } from '../flow/heavy-work.ts'
 import { rotateWeeks } from '../flow/history/history.ts'
 import type { SetupFacts } from '../flow/monitors/installation.ts'
@@ -32,6 +33,7 @@ export function declareJobs(context: JobContext, queues: readonly Queue[]): Job[
     review('reviewing the fleet', () => reviewFleet(context)),
     review('reviewing listed probes', () => reviewListedProbes(context)),
     review('checking the domains of incidents', () => expediteChecksForIncidents(database.system)),
+    review('comparing refused forwards', () => compareRefusals(database.system)),
     review('involving the team', () => involveTeam(database.system)),
     review('reporting alerts that reach nobody', () => reportUnreached(context)),
     {

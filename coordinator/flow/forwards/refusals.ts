@@ -13,8 +13,14 @@ export async function noteRefusals(sql: Sql, results: Records['results']): Promi
     const refusal = refusalOf(detail)
     return refusal === undefined ? [] : { ...refusal, customer_id, monitor_id }
   })
-  if (refusals.length === 0) return
-  await saveRefusals(sql, refusals)
+  if (refusals.length > 0) await saveRefusals(sql, refusals)
+}
+
+/**
+ * Withdraws the warnings of customers whose refusal has turned out to be the mailbox's fault. It reads all
+ * refusals, so it is a job, and no batch of results waits for it.
+ */
+export async function compareRefusals(sql: Sql): Promise<void> {
   const likenesses = (await listSharedRefusals(sql)).map(({ likeness }) => likeness)
   if (likenesses.length > 0) await requestReviewsOfRefused(sql, likenesses)
 }

@@ -42,5 +42,6 @@ export async function requestReviewsOfRefused(sql: Sql, likenesses: string[]): P
     insert into finding_reviews (customer_id, monitor_id)
     select r.customer_id, r.monitor_id from forward_refusals r
     join findings f on f.monitor_id = r.monitor_id and f.kind = 'forward_refused' and f.closed_at is null
-    where r.likeness = any(${likenesses}::text[])`
+    where r.likeness = any(${likenesses}::text[])
+      and not exists (select from finding_reviews q where q.monitor_id = r.monitor_id and q.due_at <= now())`
 }

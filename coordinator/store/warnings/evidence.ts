@@ -90,12 +90,15 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
     reportsOfMonitors(sql, monitorIds),
   ])
   const tested = monitors.filter(({ is_tested }) => is_tested)
-  const isAnyRefused = [...tests.values()].flat().some(({ detail }) => isForwardRefusal(detail.reason_code))
+  // Comparing reads all refusals. It must be current where a customer might be warned, and only there.
+  const mayWarnOfRefusal = [...tests.values()]
+    .flat()
+    .some(({ detail: { reason_code } }) => isForwardRefusal(reason_code) && reason_code !== 'mailbox_refused')
   const [pending, offered, troubled_probes, shared_refusals] = await Promise.all([
     pendingOfMonitors(sql, tested.filter(isPending)),
     offeredMailOfMonitors(sql, tested.filter(isDeliveringMail)),
     tested.some(({ failing_locations }) => failing_locations !== null) ? listTroubledProbes(sql) : [],
-    isAnyRefused ? listSharedRefusals(sql) : [],
+    mayWarnOfRefusal ? listSharedRefusals(sql) : [],
   ])
   return monitors.map((monitor) => {
     const { customer_id, monitor_id, name, customer_name, policy, kind, port, is_tested, now_ms } = monitor

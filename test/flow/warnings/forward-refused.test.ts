@@ -2,6 +2,7 @@
 import { expect, onTestFinished, test } from 'vitest'
 import type { ForwardRefusal } from '../../../common/reason-codes.ts'
 import { isMailboxFault } from '../../../coordinator/core/forwards/refusals.ts'
+import { compareRefusals } from '../../../coordinator/flow/forwards/refusals.ts'
 import { queueContextOf } from '../../support/coordinator/all-queues.ts'
 import { type Json, startTestApi } from '../../support/coordinator/api.ts'
 import { type ResultSpec, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
@@ -17,6 +18,7 @@ async function begin() {
   async function report(monitor: WatchedMonitor, result: Omit<ResultSpec, 'agoS'>): Promise<Json[]> {
     agoS -= 10
     expect(await monitor.report('eu', [{ ...result, agoS, tookS: 1, cause: 'open' }])).toEqual([])
+    await compareRefusals(api.database.system)
     await monitor.reviewWarnings()
     return (await api.operator('GET', '/v1/findings?state=open&kind=forward_refused')).body.data
   }
@@ -64,6 +66,8 @@ test('storing a refusal does no work for the other refused monitors', async () =
   const reviewsOfWarned = () => api.admin`
     select from finding_reviews join findings using (monitor_id) where due_at <= now()`
   expect(await reviewsOfWarned()).toHaveLength(0)
+  for (const _ of ['once', 'again']) await compareRefusals(api.database.system)
+  expect(await reviewsOfWarned()).toHaveLength(1)
 })
 
 test.each([
