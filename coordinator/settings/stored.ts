@@ -7,6 +7,7 @@ import type { SmtpAccount } from '../channels/email/account.ts'
 import type { GatewaySettings } from '../channels/sms/gateways/config.ts'
 import type { ShownDestination } from '../channels/stored-destination.ts'
 import type { VoiceAccount } from '../channels/voice/account.ts'
+import type { PlusAddressTest } from '../contract/settings/plus-address.ts'
 import type { SecretKeys } from '../keys/secret-keys.ts'
 import type { SettingRow } from '../store/settings/settings.ts'
 import type { ImapMailbox } from './imap-mailbox.ts'
@@ -35,6 +36,8 @@ export type StoredSettings = {
   mail_account: MailAccount | null
   report_mailbox: ImapMailbox | null
   forward_mailbox: ImapMailbox | null
+  /** `mailbox` identifies the one that was tested, which may have been replaced since. */
+  plus_address_test: { mailbox: string; test: PlusAddressTest } | null
   heartbeat_url: string | null
   smtp_refresh_token: RotatedToken | null
   mail_account_refresh_token: RotatedToken | null
@@ -57,6 +60,7 @@ export const noSettings: StoredSettings = {
   mail_account: null,
   report_mailbox: null,
   forward_mailbox: null,
+  plus_address_test: null,
   heartbeat_url: null,
   smtp_refresh_token: null,
   mail_account_refresh_token: null,

@@ -5,15 +5,18 @@ import {
   ForwardMailbox,
   ForwardMailboxRestart,
   ForwardMailboxStatus,
-  PlusAddressTest,
 } from '../../contract/settings/forward-mailbox.ts'
+import { PlusAddressTest } from '../../contract/settings/plus-address.ts'
+import { hasFailed } from '../../core/forwards/plus-address.ts'
 import { forwardMailboxProblem } from '../../core/warnings/kinds/installation/forward-mailbox.ts'
 import { tryPlusAddress } from '../../flow/forwards/plus-address.ts'
 import { showMailAccount } from '../../manage/access/account-login.ts'
 import { fieldError } from '../../manage/errors.ts'
 import { saveForwardMailbox } from '../../manage/settings/forward-mailbox.ts'
 import { readImapMailbox, testLogin } from '../../manage/settings/imap-mailbox.ts'
+import { lastPlusAddressTest, savePlusAddressTest } from '../../manage/settings/plus-address.ts'
 import { forwardAccountOf } from '../../settings/forward-mailbox.ts'
+import type { ImapMailbox } from '../../settings/imap-mailbox.ts'
 import { readProbeFacts } from '../../store/fleet/probe-facts.ts'
 import { countForwards } from '../../store/monitors/forwards.ts'
 import { change } from '../change.ts'
@@ -46,11 +49,12 @@ export function registerForwardMailbox(app: ApiServer, context: ApiContext): voi
     const mailbox = readImapMailbox(typed, settings.stored.forward_mailbox)
     await testLogin(context, mailbox)
     const plus_address = await tryPlusAddress(context, mailbox)
-    if (require_plus_address && ['rejected', 'not_found'].includes(plus_address.outcome))
+    if (require_plus_address && hasFailed(plus_address))
       throw fieldError('address', `failed the test: ${plus_address.detail.replace(/\.$/, '')}`)
-    await change(context, { request, reply }, (tx) =>
-      saveForwardMailbox(tx, request.identity, mailbox, { mayRestart }),
-    )
+    await change(context, { request, reply }, async (tx) => {
+      await saveForwardMailbox(tx, request.identity, mailbox, { mayRestart })
+      await savePlusAddressTest(tx, mailbox, plus_address)
+    })
     await settings.load(database.system)
     return { ...(await showStatus(context)), plus_address }
   })
@@ -66,7 +70,7 @@ export function registerForwardMailbox(app: ApiServer, context: ApiContext): voi
     const mailbox = forwardAccountOf(settings.stored)
     if (mailbox === null)
       throw new MailscoutError('CONFLICT', 'There is no forward mailbox yet: set one first')
-    return await tryPlusAddress(context, mailbox)
+    return await testSavedMailbox(context, mailbox)
   })
 
   const remove = {
@@ -86,12 +90,23 @@ export function registerForwardMailbox(app: ApiServer, context: ApiContext): voi
   })
 }
 
+/** Tries a plus address, and keeps the result. */
+export async function testSavedMailbox(context: ApiContext, mailbox: ImapMailbox): Promise<PlusAddressTest> {
+  const { system } = context.database
+  const test = await tryPlusAddress(context, mailbox)
+  await system.begin((sql) => savePlusAddressTest({ ...context, sql }, mailbox, test))
+  await context.settings.load(system)
+  return test
+}
+
 async function showStatus({ database: { system }, settings }: ApiContext): Promise<ForwardMailboxStatus> {
   const { forward_mailbox: mailbox } = settings.stored
+  const plus_address = lastPlusAddressTest(settings.stored)
   return {
     mailbox: mailbox && showMailAccount(mailbox),
     address: settings.forwardMailbox?.address ?? null,
     monitors: await countForwards(system),
     problem: forwardMailboxProblem(await readProbeFacts(system, false)),
+    ...(plus_address && { plus_address }),
   }
 }

@@ -6,10 +6,12 @@ import type { ProbeHost, AccountTest as Tested } from '../../built-in/host.ts'
 import { AccountTest, MailAccount, Provider, ProviderQuery } from '../../contract/settings/mail-account.ts'
 import { RequestError } from '../../manage/errors.ts'
 import { readMailAccount, saveMailAccount } from '../../manage/settings/mail-account.ts'
+import { forwardAccountOf } from '../../settings/forward-mailbox.ts'
 import type { MailAccount as Account } from '../../settings/mail-account.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { RateLimited } from '../problem.ts'
+import { testSavedMailbox } from './forward-mailbox.ts'
 
 const path = '/settings/mail-account'
 /** How long a passed test is reused, so that saving right after a test does not send a second message. */
@@ -98,7 +100,9 @@ export function registerMailAccount(app: ApiServer, context: ApiContext): void {
         summary: "Set the built-in probe's account for test messages",
         description:
           'The account is tested first, unless it has just passed a test. If a step fails, nothing is ' +
-          'saved and the error names it. The probe restarts with the new account and keeps its history.',
+          'saved and the error names it. The probe restarts with the new account and keeps its history. ' +
+          'If the account also serves as the forward mailbox, `plus_address` says whether a message to a ' +
+          'plus address arrived. That never prevents saving.',
         body: MailAccount,
         response: { 200: AccountTest },
       },
@@ -116,7 +120,8 @@ export function registerMailAccount(app: ApiServer, context: ApiContext): void {
         )
       await change(context, { request, reply }, (tx) => saveMailAccount(tx, request.identity, account))
       await settings.load(database.system)
-      return result
+      const mailbox = settings.stored.forward_mailbox === null ? forwardAccountOf(settings.stored) : null
+      return mailbox === null ? result : { ...result, plus_address: await testSavedMailbox(context, mailbox) }
     },
   )
 

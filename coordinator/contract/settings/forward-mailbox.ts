@@ -1,8 +1,8 @@
 import { type Static, Type } from 'typebox'
-import { literals } from '../../../common/wire/schema.ts'
 import { ReportMailbox } from '../aggregate-reports/mailbox.ts'
 import { nameSchemas } from '../names.ts'
 import { field, Int, orNull, query, Text, Truth } from '../schemas.ts'
+import { PlusAddressTest } from './plus-address.ts'
 import { line, mailbox } from './setting-fields.ts'
 
 export const ForwardMailboxRestart = query({
@@ -26,23 +26,6 @@ export const ForwardMailbox = query({
   ),
 })
 
-export const PlusAddressTest = Type.Object(
-  {
-    outcome: field(
-      literals('arrived', 'rejected', 'not_found', 'not_sent'),
-      'What became of a message to a plus address. `not_sent` says nothing about the mailbox',
-      'arrived',
-    ),
-    detail: field(
-      Text,
-      'What happened, and what to change',
-      'Mail for forwards+0@example.net arrives in INBOX.',
-    ),
-  },
-  { description: 'The test of a plus address, after saving or on request' },
-)
-export type PlusAddressTest = Static<typeof PlusAddressTest>
-
 export const ForwardMailboxStatus = Type.Object({
   mailbox: Type.Union([ForwardMailbox, Type.Null()], { description: 'Its settings; null if none are set' }),
   address: field(
@@ -56,4 +39,4 @@ export const ForwardMailboxStatus = Type.Object({
 })
 export type ForwardMailboxStatus = Static<typeof ForwardMailboxStatus>
 
-nameSchemas({ ForwardMailbox, ForwardMailboxStatus, PlusAddressTest })
+nameSchemas({ ForwardMailbox, ForwardMailboxStatus })

@@ -6,6 +6,7 @@ import { readPastedHost } from '../monitors/pasted-host.ts'
 import { tlsOptions } from '../monitors/tls-options.ts'
 import { nameSchemas } from '../names.ts'
 import { field, oneOf, orNull, query, Text, Truth } from '../schemas.ts'
+import { PlusAddressTest } from './plus-address.ts'
 import { line, mailbox, port, secret } from './setting-fields.ts'
 
 /** A port pasted with the host is used unless `port` is also given. */
@@ -76,6 +77,7 @@ export const AccountTest = Type.Object({
     }),
     { description: 'The steps that were tried, in order' },
   ),
+  plus_address: Type.Optional(PlusAddressTest),
 })
 
 export const ProviderQuery = query({ address })

@@ -12,7 +12,7 @@ import { machineName, submitByMx, submitMail } from '../../../common/smtp/submit
 import { readMailbox } from '../../../common/typed.ts'
 import type { SmtpAccount } from '../../channels/email/account.ts'
 import { sessionOf } from '../../channels/email/channel.ts'
-import type { PlusAddressTest } from '../../contract/settings/forward-mailbox.ts'
+import type { PlusAddressTest } from '../../contract/settings/plus-address.ts'
 import { isUnknownAddress } from '../../core/incidents/unknown-address.ts'
 import type { ImapMailbox } from '../../settings/imap-mailbox.ts'
 import type { InstallationSettings } from '../../settings/installation-settings.ts'

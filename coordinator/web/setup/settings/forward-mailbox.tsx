@@ -1,13 +1,16 @@
 /** The mailbox for forwarded test messages: its line in the settings, its page and its form. */
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
-import type { ForwardMailboxStatus, PlusAddressTest } from '../../../contract/settings/forward-mailbox.ts'
+import type { ForwardMailboxStatus } from '../../../contract/settings/forward-mailbox.ts'
+import type { PlusAddressTest } from '../../../contract/settings/plus-address.ts'
+import { hasFailed } from '../../../core/forwards/plus-address.ts'
 import { errorSentence } from '../../api/problem.ts'
 import { Field } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
 import { forwardMailboxPath, settingsHref } from '../../links.ts'
 import { Confirm } from '../../parts/dialog.tsx'
 import { Page } from '../../parts/page.tsx'
+import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { ImapMailboxFields, initialMailbox } from './imap-mailbox-fields.tsx'
 import type { Row } from './row.tsx'
@@ -55,7 +58,7 @@ export function ForwardMailboxPage({ status }: { status: ForwardMailboxStatus })
             mail for its plus addresses, or if other probes must not get its login.
           </p>
         )}
-        {address !== null && <TryPlusAddress />}
+        {address !== null && <TryPlusAddress last={status.plus_address} />}
         <ForwardMailboxForm mailbox={mailbox} onDone={leave} beside={<Cancel />}>
           {address !== null && monitors > 0 && (
             <Field
@@ -70,7 +73,15 @@ export function ForwardMailboxPage({ status }: { status: ForwardMailboxStatus })
   )
 }
 
-function TryPlusAddress() {
+/** For an operator who sets up a forward. The form that saved the account may be long gone. */
+export function FailedPlusAddress() {
+  const { api } = useSession()
+  const [loading] = useLoad(() => api.get<ForwardMailboxStatus>(forwardMailboxRequest), '')
+  const last = loading.state === 'ready' ? loading.value.plus_address : undefined
+  return last && hasFailed(last) ? <TryPlusAddress last={last} /> : null
+}
+
+function TryPlusAddress({ last }: { last: PlusAddressTest | undefined }) {
   const { api, mayAct } = useSession()
   const [test, setTest] = useState<PlusAddressTest | 'running'>()
   const run = async () => {
@@ -83,6 +94,9 @@ function TryPlusAddress() {
   if (!mayAct) return null
   return (
     <>
+      {test === undefined && last && hasFailed(last) && (
+        <p class="notice tone-warn">Forwards need a plus address, and its last test failed. {last.detail}</p>
+      )}
       <div class="actions">
         <button type="button" class="button" aria-disabled={test === 'running'} onClick={run}>
           Try a plus address

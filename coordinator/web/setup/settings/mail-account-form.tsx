@@ -1,6 +1,7 @@
 /** The form that tests and saves the built-in probe's mail account, in the settings and in "Add monitors". */
 import type { ComponentChildren } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
+import { hasFailed } from '../../../core/forwards/plus-address.ts'
 import type { AccountTest, MailProvider, Settings } from '../../api/resources.ts'
 import { Field, Group } from '../../forms/fields.tsx'
 import { Form, useForm } from '../../forms/form.tsx'
@@ -132,7 +133,7 @@ function useProvider(): string | null {
 
 const stepNames = { mailbox: 'IMAP', relay: 'SMTP', delivery: 'Delivery' }
 
-function Steps({ test: { ok, steps } }: { test: AccountTest }) {
+function Steps({ test: { ok, steps, plus_address } }: { test: AccountTest }) {
   return (
     <>
       <p class={`strong tone-${ok ? 'good' : 'bad'}`}>
@@ -152,6 +153,11 @@ function Steps({ test: { ok, steps } }: { test: AccountTest }) {
           </div>
         ))}
       </dl>
+      {plus_address && hasFailed(plus_address) && (
+        <p>
+          Only monitors of the type Forward need a plus address, and its test failed. {plus_address.detail}
+        </p>
+      )}
     </>
   )
 }

@@ -8,7 +8,7 @@ import { Loaded } from '../../parts/panel.tsx'
 import { Select } from '../../parts/select.tsx'
 import { mayAddAccount } from '../../setup/discovery/ask-account.tsx'
 import { AccountByAddress } from '../../setup/settings/account-by-address.tsx'
-import { ForwardMailboxForm } from '../../setup/settings/forward-mailbox.tsx'
+import { FailedPlusAddress, ForwardMailboxForm } from '../../setup/settings/forward-mailbox.tsx'
 import { useLoad, useNow, usePoll } from '../../state/hooks.ts'
 import { useFetchMonitor } from '../../state/monitors.ts'
 import { useSession } from '../../state/session.tsx'
@@ -61,12 +61,13 @@ function NoMailbox({ monitor }: { monitor: Monitor }) {
 }
 
 function Instructions({ monitor, address }: { monitor: Monitor; address: string }) {
-  const { api, mayAct, route, setParams } = useSession()
+  const { api, me, mayAct, route, setParams } = useSession()
   const tests = useSetupTests(monitor)
   const path = `/monitors/${encodeURIComponent(monitor.id)}/forward`
   const loading = useLoad(() => api.get<Guide>(path), `${path} ${address} ${targetName(monitor)}`)
   return (
     <div class="guide">
+      {me.scope === 'operator' && monitor.decision === 'pending' && <FailedPlusAddress />}
       <p class="strong">Forward {targetName(monitor)} to this address:</p>
       <CopyBlock text={address} label="address" onCopy={tests.hurry} />
       <Loaded of={loading} what="the steps">

@@ -1,0 +1,3 @@
+/** Whether a test shows that plus addresses do not work. `not_sent` says nothing about the mailbox. */
+export const hasFailed = ({ outcome }: { outcome: string }): boolean =>
+  outcome === 'rejected' || outcome === 'not_found'
