@@ -63,7 +63,8 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('the 
     const dns = await dnsServer(
       Object.fromEntries(Object.entries(googleKey).map(([name, text]) => [name, { TXT: [text] }])),
     )
-    const api = await startTestApi({ setup: testSetup({ dnsServers: [dns.address] }) })
+    const setup = testSetup({ dnsServers: [dns.address] })
+    const api = await startTestApi({ setup })
     onTestFinished(async () => {
       dns.close()
       await api.stop()
@@ -72,7 +73,7 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('the 
     const { id } = (await acme.ask('POST', '/v1/monitors', forward)).body
     const monitor = async (): Promise<Json> => (await acme.ask('GET', `/v1/monitors/${id}`)).body
     const context = api.context as unknown as HubContext & { settings: InstallationSettings }
-    return { api, acme, id, monitor, context }
+    return { api, acme, id, monitor, context, setup }
   }
 
   test("an operator's read-only key cannot read confirmations", async () => {
@@ -274,9 +275,9 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('the 
   })
 
   test('saving the account that serves as it tries a plus address too, and keeps the result', async () => {
-    const { api } = await start()
+    const { api, setup } = await start()
     const host = { mailVariable: null, testAccount: async () => ({ ok: true, steps: [] }) }
-    Object.assign(api.context.setup, { builtIn: { host } })
+    Object.assign(setup, { builtIn: { host } })
     const sender = await mailProvider(certificate ?? expect.unreachable())
     onTestFinished(sender.close)
     const smtp = { host: 'localhost', port: sender.account('').smtp.port }
