@@ -43,8 +43,20 @@ const body: Schemas['Onboarding'] = {
   service_level: 'standard',
   labels: { server: 'mx7' },
   contacts: [{ external_id: 'billing', name: 'Billing system', methods: [webhook] }],
+  escalation_policy: {
+    steps: [
+      { after_s: 0, contacts: ['billing'] },
+      { after_s: 600, contacts: ['billing'] },
+    ],
+  },
   monitors: [
-    { external_id: 'mail', name: 'Acme mail', kind: 'roundtrip', target: { address, ...(host && { host }) } },
+    {
+      external_id: 'mail',
+      name: 'Acme mail',
+      kind: 'roundtrip',
+      preset: 'quick',
+      target: { address, ...(host && { host }) },
+    },
   ],
 }
 const { created, contacts, monitors, notes } = ok(await api.POST('/v1/customers/onboard', { body }))

@@ -2,6 +2,7 @@ import { MailscoutError } from '../../../common/errors.ts'
 import { Applied, ApplyQuery, Config, ExportQuery } from '../../contract/config/config.ts'
 import { nouns } from '../../core/config/entries.ts'
 import { configBytesMax, configTooLarge } from '../../core/config/limits.ts'
+import { coverageNotes } from '../../core/time-to-alert/coverage-notes.ts'
 import type { Tx } from '../../manage/actor.ts'
 import { applyConfig, loadSnapshot } from '../../manage/config/apply.ts'
 import { exportConfig } from '../../manage/config/export.ts'
@@ -10,6 +11,7 @@ import { type Change, newLinkNotes } from '../../manage/config/plan.ts'
 import { fieldError } from '../../manage/errors.ts'
 import { tryLockConfig } from '../../store/config/snapshot.ts'
 import { dryRun } from '../../store/db/dry-run.ts'
+import { readCoverage } from '../../store/monitors/coverage.ts'
 import { change } from '../change.ts'
 import { type ApiServer, type RouteContext, read } from '../context.ts'
 import { validatorCompiler } from '../validation.ts'
@@ -68,12 +70,21 @@ export function registerConfig(app: ApiServer, context: RouteContext): void {
       const { desired, errors } = readConfig(request.body, actor.customer_id === null)
       const applyEntries = async (tx: Tx): Promise<Applied> => {
         const snapshot = await loadSnapshot(tx, actor, desired)
-        const { steps, unchanged, kept } = await applyConfig(tx, actor, desired, snapshot, {
-          ...pruning,
-          errors,
-        })
+        const { steps, unchanged, kept, monitorIds, finish } = await applyConfig(
+          tx,
+          actor,
+          desired,
+          snapshot,
+          {
+            ...pruning,
+            errors,
+          },
+        )
         const changes = steps.map(showChange)
-        return { dry_run, changes, unchanged, kept: kept.length, notes: newLinkNotes(steps) }
+        const monitors = await readCoverage(tx.sql, monitorIds)
+        const notes = [...newLinkNotes(steps), ...coverageNotes(monitors)]
+        await finish()
+        return { dry_run, changes, unchanged, kept: kept.length, monitors, notes }
       }
       const apply = async (tx: Tx): Promise<Applied> => {
         if (!(await tryLockConfig(tx.sql, actor.customer_id)))

@@ -12,6 +12,7 @@ import { importBytesMax, importState } from '../../core/imports/rows.ts'
 import type { Sheet } from '../../core/imports/sheet.ts'
 import { readTable } from '../../core/imports/table.ts'
 import { releasedCreation } from '../../core/text/released-wording.ts'
+import { coverageNotes } from '../../core/time-to-alert/coverage-notes.ts'
 import { fieldError } from '../../manage/errors.ts'
 import { createImport, readImport, removeImport, startImport } from '../../manage/imports/imports.ts'
 import { readFleetAbilities } from '../../store/monitors/discoveries.ts'
@@ -174,6 +175,7 @@ function showRow({ outcome, domain, ...row }: Stored['rows'][number]): Import['r
     left_out,
     error,
     warnings,
+    notes: coverageNotes(outcome.details?.flatMap(({ coverage }) => coverage ?? []) ?? []),
     mail_system,
     recommended_test: domain === null ? null : recommendedFor(row),
     details: details.map((one) => ({ ...one, name: one.label.slice(one.type.length + 1) })),

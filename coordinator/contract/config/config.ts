@@ -8,6 +8,7 @@ import { NewContact } from '../alerting/contacts.ts'
 import { NewPolicy } from '../alerting/escalation-policies.ts'
 import { NewSchedule } from '../alerting/schedules.ts'
 import { type Node, nodeOf } from '../expectation.ts'
+import { coverageFields } from '../monitors/coverage.ts'
 import { SystemName } from '../monitors/mail-systems.ts'
 import { NewWindow } from '../monitors/maintenance-windows.ts'
 import { NewMonitor } from '../monitors/monitors.ts'
@@ -113,6 +114,14 @@ export const Applied = Type.Object({
   changes: Type.Array(Change, { description: 'The changes, in the order of the configuration' }),
   unchanged: field(Int, 'How many entries are stored as they are described', 12),
   kept: field(Int, 'How many stored things are missing from its lists, and were not deleted', 0),
+  monitors: Type.Array(
+    Type.Object({
+      name: field(Text, 'Its name', 'Mail'),
+      customer: field(Text, "Its customer's name", 'Acme'),
+      ...coverageFields,
+    }),
+    { description: 'The monitors that it creates or changes' },
+  ),
   notes: Type.Array(Text, {
     description: 'Consequences to check, such as who gets alerts about Mailscout',
     examples: [[]],

@@ -114,6 +114,7 @@ const Row = Type.Object({
   existing: sentences('What it names that exists already, or that an earlier row creates'),
   duplicate_of: field(orNull(Int), 'The earlier row that it repeats; otherwise null', null),
   warnings: sentences('What to check, such as a phone number that cannot be used'),
+  notes: sentences('How its new monitors could alert sooner or more surely'),
   left_out: sentences('What it does not create, and why'),
   error: field(orNull(Text), 'Why it failed; otherwise null', null),
 })

@@ -5,8 +5,9 @@ import { Customer, CustomerChange } from '../access/customers.ts'
 import { NewContact } from '../alerting/contacts.ts'
 import { PolicyChange } from '../alerting/escalation-policies.ts'
 import { ExternalId, LabelChanges } from '../labels.ts'
+import { coverageFields } from '../monitors/coverage.ts'
 import { ForwardAddress } from '../monitors/forwards.ts'
-import { monitorSettings } from '../monitors/monitor-settings.ts'
+import { monitorSettings, Preset } from '../monitors/monitor-settings.ts'
 import { System } from '../monitors/responder.ts'
 import { nameSchemas } from '../names.ts'
 import { ContactId, field, MonitorId, orNull, PolicyId, partial, query, Text, Truth } from '../schemas.ts'
@@ -51,7 +52,7 @@ const OnboardingPolicy = partial({
 const { escalation_policy_id: __, mail_system_id: ___, ...ownSettings } = monitorSettings
 const OnboardingMonitor = query({
   external_id: keyed('monitor, unique within the customer', 'mail'),
-  ...partial({ ...ownSettings, labels: LabelChanges }).properties,
+  ...partial({ ...ownSettings, labels: LabelChanges, preset: Preset }).properties,
 })
 
 const { adjust_monitors, ...customerSettings } = CustomerChange.properties
@@ -124,12 +125,15 @@ export const Onboarded = Type.Object({
         'curl -fsSLO https://mailscout.example/responder/install.sh && sh install.sh …',
       ),
       forward_address: ForwardAddress,
+      ...coverageFields,
     }),
     { description: 'The monitors of the request, in its order' },
   ),
   changes: field(Applied.properties.changes, 'What was changed. Empty if everything was as described'),
   notes: Type.Array(Text, {
-    description: 'What a person should know, such as what was restored, or that a monitor alerts nobody',
+    description:
+      'What a person should know, such as what was restored, that Quick would be faster, or that ' +
+      'nobody is alerted a second time',
     examples: [[]],
   }),
 })

@@ -10,6 +10,7 @@
 import type { Kind, ServiceKind } from '../../../common/monitor-types/kinds.ts'
 import type { List } from '../config/entries.ts'
 import type { Stack } from '../discovery/stacks.ts'
+import type { Coverage } from '../time-to-alert/coverage.ts'
 
 export const rowStates = ['queued', 'discovering', 'checking', 'ready', 'imported', 'failed'] as const
 export type RowState = (typeof rowStates)[number]
@@ -52,7 +53,14 @@ export type RowRequest = {
 export type Planned = { kind: Kind; target: { domain?: string; port?: number; dns_only?: boolean } }
 
 /** Within a customer, `key` is equal for the same thing. */
-export type Creation = { list: List; key: string; label: string; settings: string; monitor?: Planned }
+export type Creation = {
+  list: List
+  key: string
+  label: string
+  settings: string
+  monitor?: Planned
+  coverage?: Coverage
+}
 
 /** Sentences and labels for people. In a preview, `created` is what would be created. */
 export type RowOutcome = {

@@ -11,8 +11,16 @@ import { execute } from './execute.ts'
 import { refuseIfMany } from './many-errors.ts'
 import { type Plan, type Pruning, planSteps } from './plan.ts'
 import { loadOwned, loadSecrets, loadUnowned } from './stored.ts'
+import { finishMonitors } from './write-monitors.ts'
 
 export type Snapshot = { stored: Stored[]; nowMs: number }
+
+type AppliedPlan = Plan & {
+  /** The monitors that were created or changed. */
+  monitorIds: string[]
+  /** Must be called, and as late as possible, because it takes the locks that alerting waits for. */
+  finish: () => Promise<void>
+}
 
 /** Loads owned objects only for the customers that `desired` lists. */
 export async function loadSnapshot({ sql }: Tx, actor: Actor, desired: Desired): Promise<Snapshot> {
@@ -37,15 +45,16 @@ export async function applyConfig(
   desired: Desired,
   { stored, nowMs }: Snapshot,
   { errors: known = [], ...pruning }: Pruning & { errors?: FieldError[] } = {},
-): Promise<Plan> {
+): Promise<AppliedPlan> {
   const planning = { ...pruning, context: tx, actor, nowMs, openSecret: await loadSecrets(tx, stored) }
   const plan = planSteps(matchEntries(desired, stored), stored, planning)
   // Skip deletions after an error. An invalid entry may not match its object, and deleting that object would
   // add a misleading "in use" error.
   const isValid = known.length + plan.errors.length === 0
   const steps = plan.steps.filter(({ action }) => isValid || action !== 'delete')
-  const errors = await execute(tx, actor, { ...plan, steps }, [...known, ...plan.errors])
+  const { errors, written, moved } = await execute(tx, actor, { ...plan, steps }, [...known, ...plan.errors])
   refuseIfMany(errors)
   if (errors.length > 0) throw new RequestError(errors)
-  return plan
+  const monitorIds = [...moved, ...written].map(({ id }) => id)
+  return { ...plan, monitorIds, finish: () => finishMonitors(tx, written) }
 }

@@ -28,14 +28,7 @@ import { changeMonitor, createMonitor, removeMonitor } from '../monitors/monitor
 import { changeStatusPage, createStatusPage, removeStatusPage } from '../status/status-pages.ts'
 import { refuseIfMany } from './many-errors.ts'
 import { errorsAt, type Plan, type PlanStep } from './plan.ts'
-import {
-  finishMonitors,
-  inGroups,
-  isMoved,
-  paceMonitors,
-  writeChangedMonitor,
-  writeNewMonitors,
-} from './write-monitors.ts'
+import { inGroups, isMoved, paceMonitors, writeChangedMonitor, writeNewMonitors } from './write-monitors.ts'
 
 /** The input has passed the schema of its list. */
 type Operation<T> = (tx: Tx, actor: Actor, input: never) => Promise<T>
@@ -59,14 +52,14 @@ const manyCreated = 500
 
 /**
  * Continues after a rejected step, to find all errors at once. If it returns any, the caller must roll back.
- * `known`: the errors found so far.
+ * `known`: the errors found so far. `written` and `moved`: its new and changed monitors, with their ids.
  */
 export async function execute(
   tx: Tx,
   actor: Actor,
   { steps }: Plan,
   known: FieldError[],
-): Promise<FieldError[]> {
+): Promise<{ errors: FieldError[]; written: PlanStep[]; moved: PlanStep[] }> {
   refuseIfMany(known)
   const run = new Run({ ...tx, countsAtEnd: true }, actor, [...known])
   const excessBefore = await run.excess(steps)
@@ -75,7 +68,8 @@ export async function execute(
     lists.flatMap((list) => groups.get(`${action} ${list}`) ?? [])
   const moved = new Set(of('change', 'monitors').filter(isMoved))
   const disruptive = moved.size + of('delete', 'monitors').length
-  if (disruptive > movedOrDeletedMax) return [...known, tooDisruptive(disruptive)]
+  if (disruptive > movedOrDeletedMax)
+    return { errors: [...known, tooDisruptive(disruptive)], written: [], moved: [] }
   const monitors = [
     ...of('change', 'monitors').filter((step) => !moved.has(step)),
     ...of('create', 'monitors'),
@@ -102,7 +96,7 @@ export async function execute(
 
   await run.each([...of('change', ...small), ...moved, ...of('change', 'maintenance_windows')])
   await run.each(of('delete', 'maintenance_windows', 'monitors'))
-  if (!isWritten) return run.errors
+  if (!isWritten) return { errors: run.errors, written: [], moved: [] }
   await run.each(of('change', 'customers'))
   await run.each(of('delete', 'customers', 'service_levels', ...small.toReversed()))
   // Checked last, so that a file can replace the monitors of a customer that has reached its quota.
@@ -115,8 +109,7 @@ export async function execute(
   const excess = grownExcess(excessBefore, await run.excess(steps))
   if (excess !== undefined)
     run.errors.push({ field: 'customers', message: `is refused. ${excessText(excess)}` })
-  if (run.errors.length === 0) await finishMonitors(tx, written)
-  return run.errors
+  return { errors: run.errors, written, moved: [...moved] }
 }
 
 const tooDisruptive = (count: number): FieldError => ({

@@ -8,19 +8,34 @@ import type { Preset } from '../../contract/monitors/monitor-settings.ts'
 import { type Fields, nameKey } from '../../core/config/entries.ts'
 import type { Creation, Planned, RowContact, RowMonitor } from '../../core/imports/rows.ts'
 import { several } from '../../core/text/numbers.ts'
+import type { Coverage } from '../../core/time-to-alert/coverage.ts'
+import { boundText } from '../../core/time-to-alert/coverage-notes.ts'
 import type { PlanStep } from '../config/plan.ts'
 import { label, monitorKey, policyName } from './desired-row.ts'
 import { describeMethods } from './row-contact.ts'
 
-export function describeStep(step: PlanStep, contact: RowContact | undefined, preset: Preset): Creation {
+export function describeStep(
+  step: PlanStep,
+  contact: RowContact | undefined,
+  preset: Preset,
+  coverage: readonly Coverage[],
+): Creation {
   const { list, name, fields } = step
+  const own = list === 'monitors' ? coverage.find((one) => one.name === name) : undefined
   return {
     list,
     key: list === 'monitors' ? monitorKey(fields as RowMonitor) : nameKey(label(list, name)),
     label: label(list, name),
-    settings: settingsOf(step, contact, preset).filter(Boolean).join(', '),
+    settings: [...settingsOf(step, contact, preset), own && timeOf(own, preset)].filter(Boolean).join(', '),
     ...(list === 'monitors' && { monitor: withCompleteTarget(fields as RowMonitor) }),
+    ...(own && { coverage: preset === 'quick' ? { ...own, quick: null } : own }),
   }
+}
+
+/** In a preview, Quick has not been applied yet. */
+function timeOf(coverage: Coverage, preset: Preset): string {
+  const quick = preset === 'quick' ? coverage.quick : null
+  return `time to alert ${boundText(quick ?? coverage)}${quick?.period_s ? ' if sending limits allow' : ''}`
 }
 
 const withCompleteTarget = ({ kind, target }: RowMonitor): Planned => ({

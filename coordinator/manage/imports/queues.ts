@@ -28,7 +28,6 @@ import {
   countLaterRoundTrips,
   type DiscoveredRow,
   discoveredRows,
-  findMonitorIds,
   keyOfRow,
   lockRow,
   nextRowsToApply,
@@ -43,6 +42,7 @@ import { announce } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { dryRun } from '../../store/db/dry-run.ts'
 import { isConnectionError, isLostRace } from '../../store/db/errors.ts'
+import { readCoverage } from '../../store/monitors/coverage.ts'
 import { insertDiscovery, lockDiscoveryLoad, readFleetAbilities } from '../../store/monitors/discoveries.ts'
 import type { ManageContext, Tx } from '../actor.ts'
 import { applyConfig, loadSnapshot } from '../config/apply.ts'
@@ -167,21 +167,12 @@ export async function applyRow(context: ManageContext, row: RowToApply): Promise
       row.service_level,
       snapshot.stored,
     )
-    const { steps } = await applyConfig(tx, row.actor, desired, snapshot)
-    const names = steps.flatMap(({ list, name }) => (list === 'monitors' ? name : []))
-    if (row.preset === 'quick' && row.is_started) {
-      const monitor_ids = await findMonitorIds(
-        sql,
-        steps.find(({ list }) => list === 'monitors')?.customer ?? '',
-        names,
-      )
-      await applyPreset(
-        tx,
-        row.actor,
-        { preset: row.preset, monitor_ids },
-        await countLaterRoundTrips(sql, row),
-      )
-    }
+    const { steps, monitorIds: monitor_ids, finish } = await applyConfig(tx, row.actor, desired, snapshot)
+    const { preset } = row
+    if (preset === 'quick' && row.is_started)
+      await applyPreset(tx, row.actor, { preset, monitor_ids }, await countLaterRoundTrips(sql, row))
+    const coverage = await readCoverage(sql, monitor_ids)
+    await finish()
     const outcome = {
       created: steps.map(({ list, name }) => label(list, name)),
       existing,
@@ -189,7 +180,7 @@ export async function applyRow(context: ManageContext, row: RowToApply): Promise
       error: null,
       mail_system,
       alerts_nobody,
-      details: steps.map((step) => describeStep(step, contact, row.preset)),
+      details: steps.map((step) => describeStep(step, contact, preset, coverage)),
       warnings: [...(row.request.warnings ?? []), ...warnings],
     }
     await advanceRow(sql, row, { state: 'imported', outcome })

@@ -119,11 +119,12 @@ async function fittingPeriodsS(
       }
     }),
   )
+  // A probe's accounts are shared with customers whose rows this transaction may not see.
+  const ofAll = tx.seesAllCustomers ? tx.sql : tx.database.system
   return quickPeriodsS(candidates, {
     others: stored.filter(({ id }) => !ids.includes(id)),
-    // A probe's accounts are shared with customers whose rows this transaction may not see.
-    probes: await listLoadedProbes(tx.database.system, ids),
-    forward_load: await readForwardLoad(tx.database.system, tx.settings.forwardMailbox, ids),
+    probes: await listLoadedProbes(ofAll, ids),
+    forward_load: await readForwardLoad(ofAll, tx.settings.forwardMailbox, ids),
     relay_loads: await listRelayLoads(
       tx.sql,
       [...new Set(drafts.map(({ customer_id }) => customer_id))],

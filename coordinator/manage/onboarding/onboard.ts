@@ -5,6 +5,8 @@ import { teamId } from '../../core/access/team.ts'
 import { type List, nameKey } from '../../core/config/entries.ts'
 import { placeholderOf } from '../../core/config/match.ts'
 import { referencesIn } from '../../core/config/references.ts'
+import type { Coverage } from '../../core/time-to-alert/coverage.ts'
+import { coverageNotes } from '../../core/time-to-alert/coverage-notes.ts'
 import { type CustomerRow, findCustomer } from '../../store/access/customers.ts'
 import { findByExternalId } from '../../store/access/external-ids.ts'
 import {
@@ -12,7 +14,6 @@ import {
   lockOnboarded,
   markOnboardedMethods,
   monitorsWithoutPolicy,
-  nameUnalerted,
   type OnboardedRow,
   readOnboarded,
   readRecords,
@@ -20,13 +21,15 @@ import {
 } from '../../store/config/onboarding.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
+import { readCoverage } from '../../store/monitors/coverage.ts'
 import { changeCustomer } from '../access/customers.ts'
 import type { Actor, Tx } from '../actor.ts'
 import { applyConfig, type Snapshot } from '../config/apply.ts'
-import type { Change } from '../config/plan.ts'
+import type { Change, PlanStep } from '../config/plan.ts'
 import { loadOwned, loadSecrets, loadUnowned } from '../config/stored.ts'
 import { found } from '../errors.ts'
 import { listsPolicy, policyExternalId, translate } from './desired.ts'
+import { fillPresets } from './presets.ts'
 import { Records } from './records.ts'
 
 export type OnboardingOutcome = {
@@ -34,7 +37,7 @@ export type OnboardingOutcome = {
   customer: CustomerRow
   contacts: OnboardedRow[]
   escalation_policy_id: string | null
-  monitors: OnboardedRow[]
+  monitors: (OnboardedRow & Coverage)[]
   changes: Change[]
   notes: string[]
 }
@@ -44,18 +47,51 @@ export async function onboard(
   actor: Actor,
   { adjust_monitors = true, ...request }: Omit<Onboarding, 'responder_system'>,
 ): Promise<OnboardingOutcome> {
-  const tx: Tx = { ...given, keepsOperatorContact: true }
+  const tx: Tx = { ...given, keepsOperatorContact: true, seesAllCustomers: true }
   const { sql } = tx
   const knownId = await lockCustomerOf(sql, request.external_id)
   const moved = knownId && adjust_monitors ? await moveToLevel(tx, actor, knownId, request.service_level) : []
 
-  const monitors = [...(request.monitors ?? []), ...(await awaitingPolicy(sql, knownId, request))]
+  const saved = await save(tx, actor, knownId, request)
+  const { id } = saved
+  const filled = await fillPresets(tx, request.monitors ?? [], saved)
+  const ofPresets =
+    filled && (await save(tx, actor, id, { external_id: request.external_id, monitors: filled }))
+
+  const { rowsOf } = ofPresets ?? saved
+  const listed = rowsOf('monitors', request.monitors)
+  const coverage = await readCoverage(
+    sql,
+    listed.map((row) => row.id),
+  )
+  await saved.finish()
+  await ofPresets?.finish()
+  return {
+    created: knownId === undefined,
+    customer: found(await findCustomer(sql, null, id), 'customer'),
+    contacts: rowsOf('contacts', request.contacts),
+    escalation_policy_id: rowsOf('escalation_policies', [{ external_id: policyExternalId }])[0]?.id ?? null,
+    monitors: listed.map((row, index) => ({ ...row, ...found(coverage[index], 'monitor') })),
+    changes: [...moved, ...joinSteps(saved.steps, ofPresets?.steps ?? [])],
+    notes: [
+      ...saved.notes,
+      ...(ofPresets?.notes ?? []),
+      ...coverageNotes(coverage, { namedMax: listed.length }),
+    ],
+  }
+}
+
+/** Applies the request without its presets, and records what it asked for. */
+async function save(tx: Tx, actor: Actor, knownId: string | undefined, request: Onboarding) {
+  const { sql } = tx
+  const listed = (request.monitors ?? []).map(({ preset: _, ...monitor }) => monitor)
+  const monitors = [...listed, ...(await awaitingPolicy(sql, knownId, request))]
   const monitorIds = monitors.map(({ external_id }) => external_id)
   const snapshot = await loadOneCustomer(sql, knownId, monitorIds)
   const around = { context: tx, openSecret: await loadSecrets(tx, snapshot.stored) }
   const records = new Records(knownId === undefined ? [] : await readRecords(sql, knownId, monitorIds))
   const { desired, errors, added } = translate({ ...request, monitors }, snapshot.stored, records, around)
-  const { steps } = await applyConfig(tx, actor, desired, snapshot, { errors })
+  const { steps, finish } = await applyConfig(tx, actor, desired, snapshot, { errors })
 
   const id = found(
     knownId ?? (await findByExternalId(sql, 'customers', null, request.external_id)),
@@ -84,20 +120,18 @@ export async function onboard(
     id,
     records.changed(own, (contactId) => newIds.get(contactId) ?? contactId),
   )
-  const listedIds = rowsOf('monitors', request.monitors).map((row) => row.id)
-  const unalerted = await nameUnalerted(sql, id, listedIds)
-  return {
-    created: knownId === undefined,
-    customer: found(await findCustomer(sql, null, id), 'customer'),
-    contacts: rowsOf('contacts', request.contacts),
-    escalation_policy_id: rowsOf('escalation_policies', [{ external_id: policyExternalId }])[0]?.id ?? null,
-    monitors: rowsOf('monitors', request.monitors),
-    changes: [...moved, ...steps],
-    notes: [
-      ...records.notes,
-      ...unalerted.map((name) => `The monitor "${name}" has no escalation policy, so it alerts nobody.`),
-    ],
-  }
+  return { id, steps, stored: own, rowsOf, notes: records.notes, finish }
+}
+
+/** One change for each object. `later` has only changes of monitors. */
+function joinSteps(first: readonly PlanStep[], later: readonly PlanStep[]): Change[] {
+  const isSame = (a: PlanStep, b: PlanStep) =>
+    a.list === b.list && a.fields.external_id === b.fields.external_id
+  const joined = first.map((step) => {
+    const more = step.action === 'change' ? later.find((one) => isSame(one, step))?.differences : undefined
+    return { ...step, differences: [...step.differences, ...(more ?? [])] }
+  })
+  return [...joined, ...later.filter((step) => !first.some((one) => isSame(one, step)))]
 }
 
 /** Returns the customer's id, if it exists. */

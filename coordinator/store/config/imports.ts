@@ -152,18 +152,6 @@ export const nextRowsToApply = (sql: Sql, { isDue }: Selection) => sql<RowToAppl
   from import_rows r join imports i on i.id = r.import_id
   where ${isDue} order by r.import_id, r.number limit 1`
 
-/** Finds only monitors that were created in this transaction. */
-export async function findMonitorIds(
-  sql: Sql,
-  customer: string,
-  names: readonly string[],
-): Promise<string[]> {
-  const rows = await sql<Pick<Tables['monitors'], 'id'>[]>`
-    select m.id from monitors m join customers c on c.id = m.customer_id
-    where c.name = ${customer} and m.name = any(${names}::text[]) and m.created_at >= now()`
-  return rows.map(({ id }) => id)
-}
-
 /** Counts the other rows that have a delivery test and are still to be imported. */
 export async function countLaterRoundTrips(sql: Sql, { import_id, number, customer }: OpenRow) {
   const [row] = await sql<{ all: number; of_customer: number }[]>`

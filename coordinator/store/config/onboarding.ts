@@ -1,5 +1,4 @@
 import type { RecordedObject } from '../../core/config/onboarding-record.ts'
-import { teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { forwardTag } from '../monitors/monitor-columns.ts'
 
@@ -73,14 +72,4 @@ export async function saveRecords(sql: Sql, customerId: string, records: Recorde
     select ${customerId}, * from jsonb_to_recordset(${sql.json(records)})
       as r (list text, external_id text, record jsonb)
     on conflict (customer_id, list, external_id) do update set record = excluded.record`
-}
-
-/** The names of those of these monitors that have neither their own policy nor the team's. */
-export async function nameUnalerted(sql: Sql, customerId: string, ids: string[]): Promise<string[]> {
-  const rows = await sql<{ name: string }[]>`
-    select name from monitors m
-    where customer_id = ${customerId} and id = any(${ids}::uuid[]) and escalation_policy_id is null
-      and ${teamPolicyOf(sql)} is null
-    order by name`
-  return rows.map(({ name }) => name)
 }

@@ -220,7 +220,9 @@ Zwei,mx2.other.example,Bo,c@else.example,,`)
     'contact a@else.example: e-mail a@else.example, SMS +4915112345678',
     'escalation policy Alert a@else.example: alerts a@else.example at once',
     'mail system Eins: ',
-    expect.stringMatching(/^monitor SMTP .*: mx.other.example port 25, .*every .*Alert a@else.example$/),
+    expect.stringMatching(
+      /^monitor SMTP .*: mx.other.example port 25, .*every .*Alert a@else.example, time to/,
+    ),
   ])
   expect(rows[1]).toMatchObject({ state: 'ready', warnings: [expect.stringContaining('+4915112345678?')] })
   expect(rows[2].warnings).toEqual([expect.stringContaining('c@else.example')])
@@ -353,4 +355,17 @@ test('a domain whose MX is silent for one probe is looked up by another before i
       }
   const { rows } = await settled(id)
   expect(rows.map(({ state }: Json) => state)).toEqual([...Array(6).fill('ready'), 'failed'])
+})
+
+test.each([
+  ['classic', /time to alert \d+ min( \d+ s)?$/, true],
+  ['quick', /time to alert .* if sending limits allow$/, false],
+])('a preview with the preset %s has the time to alert, and notes', async (preset, time, advisesQuick) => {
+  const csv = 'customer,address,types,contact phone\nTimed,scout@timed.example,round trip,+61412345678'
+  const [{ details, notes }] = (
+    await settled((await upload(csv, `?service_level=single&preset=${preset}`)).id)
+  ).rows
+  expect(details.find(({ type }: Json) => type === 'monitor').settings).toMatch(time)
+  expect(notes.join()).toContain('second time')
+  expect(notes.join().includes('With Quick')).toBe(advisesQuick)
 })

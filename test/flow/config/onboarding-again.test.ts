@@ -1,11 +1,13 @@
 /** Repeating an onboarding request keeps what the customer has added or moved, and says what it restores. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type Json, startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
+import { addWorkingProbes } from '../../support/samples/working-probes.ts'
 
 let api: TestApi
 let count = 0
 beforeAll(async () => {
   api = await startTestApi({ setup: testSetup({ returnDomains: ['probe.example'] }) })
+  await addWorkingProbes(api.admin)
 })
 afterAll(() => api.stop())
 

@@ -83,12 +83,13 @@ function Recommendation({ state, subject, stack, recommended_test }: Row) {
   )
 }
 
-function Notes({ details, existing, warnings, left_out, error }: Row) {
+function Notes({ details, existing, warnings, notes, left_out, error }: Row) {
   const contact = details.find(({ type }) => type === 'contact')
   const lines = [
     ...details.map(({ label, settings }) => `New ${label}${settings && `: ${settings}`}`),
     ...existing.map((label) => `Exists, or is in an earlier row: ${label}`),
     ...left_out.map((sentence) => `Left out: ${sentence}`),
+    ...notes,
   ]
   return (
     <div>

@@ -1,0 +1,102 @@
+/** What a monitor's saved settings provide: how soon it alerts, from where, and whether more than once. */
+
+import { followUpTimes } from '../../../common/follow-up.ts'
+import { sendsMail } from '../../../common/monitor-types/kinds.ts'
+import type { TestPlan } from '../../../common/wire/assignment.ts'
+import { independentCount } from '../evaluation/failure-domain.ts'
+import { chooseHolders, type HeldPhase, type ProbeCandidate } from '../fleet/succession.ts'
+import { quickLocationsEnough, quickPeriodMinS } from '../quotas/quick-interval.ts'
+import type { Timing } from './detection-bound.ts'
+import { contractS, type Reach } from './time-to-alert.ts'
+
+export type SavedMonitor = Timing &
+  Pick<TestPlan, 'kind' | 'target'> & {
+    id: string
+    name: string
+    customer: string
+    follow_up: boolean
+    /** Also while follow-up tests are off. */
+    overdue_s: number
+    is_paused: boolean
+    /** Of its service level. */
+    period_min_s: number
+    /** Its assignments. */
+    held: HeldPhase[]
+    /** They are for its present target. */
+    is_placed: boolean
+    /** Its own first, then the team's. They run side by side. */
+    policies: { steps: NonNullable<Reach>; repeats: boolean }[]
+    now_ms: number
+  }
+
+export type CoveringProbe = ProbeCandidate & { follows_up: boolean }
+
+export type Coverage = Pick<
+  SavedMonitor,
+  'id' | 'name' | 'customer' | 'vantages' | 'quorum' | 'is_paused'
+> & {
+  detection_bound_s: number
+  locations: string[]
+  independent_locations: number
+  alerts: 'no_policy' | 'nobody' | 'once' | 'again'
+  /** Null unless Quick is faster. It has `period_s` if that is shorter, which a sending limit may forbid. */
+  quick: { detection_bound_s: number; period_s?: number } | null
+}
+
+export function coverageOf(monitor: SavedMonitor, probes: readonly CoveringProbe[]): Coverage {
+  const { id, name, customer, vantages, quorum, is_paused, follow_up, policies } = monitor
+  const holders = is_paused ? [] : holdersOf(monitor, probes)
+  const working = holders.filter(({ healthy }) => healthy)
+  const overdue_s = holders.every(({ follows_up }) => follows_up) ? monitor.overdue_s : null
+  const reach = policies[0]?.steps ?? null
+  const detection_bound_s = contractS({ ...monitor, overdue_s: follow_up ? overdue_s : null }, reach)
+  const quick = withQuick(monitor, overdue_s, reach)
+  return {
+    id,
+    name,
+    customer,
+    vantages,
+    quorum,
+    is_paused,
+    detection_bound_s,
+    locations: working.map(({ region }) => region).toSorted(),
+    independent_locations: independentCount(working.map((domain) => ({ domain }))),
+    alerts: alertsOf(policies),
+    quick: quick !== null && quick.detection_bound_s < detection_bound_s ? quick : null,
+  }
+}
+
+/** Probes are assigned only after the commit, so open places are filled here by the same rule. */
+function holdersOf(monitor: SavedMonitor, probes: readonly CoveringProbe[]): CoveringProbe[] {
+  const { id, held, is_placed, vantages } = monitor
+  const holders: readonly { probe_id: string }[] =
+    is_placed && held.length === vantages
+      ? held
+      : chooseHolders({ ...monitor, plan: { ...monitor, monitor_id: id } }, held, probes).holders
+  return probes.filter((probe) => holders.some(({ probe_id }) => probe_id === probe.probe_id))
+}
+
+function withQuick(monitor: SavedMonitor, overdue_s: number | null, reach: Reach): Coverage['quick'] {
+  const { kind, follow_up, daily_budget, vantages, period_min_s } = monitor
+  if (!sendsMail(kind) || follow_up || daily_budget || followUpTimes(monitor) === null) return null
+  const period_s = Math.max(quickPeriodMinS, period_min_s)
+  const shorter = vantages < quickLocationsEnough && period_s < monitor.period_s && { period_s }
+  return { detection_bound_s: contractS({ ...monitor, ...shorter, overdue_s }, reach), ...shorter }
+}
+
+/** Alerts at the same moment count as one, because nothing follows if all of them are missed. */
+function alertsOf(policies: SavedMonitor['policies']): Coverage['alerts'] {
+  if (policies.length === 0) return 'no_policy'
+  const timesS = new Set<number>()
+  for (const { steps, repeats } of policies) {
+    let waitS = 0
+    for (const { after_s, has_phone, channels = [] } of steps) {
+      waitS += after_s
+      if (!has_phone && channels.length === 0) continue
+      if (repeats) return 'again'
+      timesS.add(waitS)
+    }
+  }
+  if (timesS.size === 0) return 'nobody'
+  return timesS.size === 1 ? 'once' : 'again'
+}

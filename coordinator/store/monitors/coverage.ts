@@ -1,0 +1,67 @@
+/** Reads the coverage of monitors, with the same few statements for any number of them. */
+
+import { teamId } from '../../core/access/team.ts'
+import {
+  type Coverage,
+  type CoveringProbe,
+  coverageOf,
+  type SavedMonitor,
+} from '../../core/time-to-alert/coverage.ts'
+import { asTeam, teamPolicyOf } from '../access/team.ts'
+import type { Sql } from '../db/connection.ts'
+import { candidates } from '../fleet/assignments.ts'
+import { settingColumns } from './monitor-columns.ts'
+import { stepsOfPolicies } from './time-to-alert.ts'
+
+type PolicyUse = { customer_id: string; escalation_policy_id: string | null }
+type Row = Omit<SavedMonitor, 'policies'> & PolicyUse & { team_policy_id: string | null }
+
+/** In the order of `ids`. `sql` is the transaction that saved them, so it also serves a dry run. */
+export async function readCoverage(sql: Sql, ids: string[]): Promise<Coverage[]> {
+  if (ids.length === 0) return []
+  const [rows, probes] = await Promise.all([readMonitors(sql, ids), readProbes(sql)])
+  const own = await readPolicies(sql, rows)
+  const ofTeam = rows.flatMap(({ team_policy_id: id }) =>
+    id === null ? [] : { customer_id: teamId, escalation_policy_id: id },
+  )
+  const team = ofTeam.length === 0 ? undefined : await asTeam(sql, () => readPolicies(sql, ofTeam))
+  return rows.map((row) => {
+    const policies = [own.get(row.escalation_policy_id ?? ''), team?.get(row.team_policy_id ?? '')]
+    return coverageOf({ ...row, policies: policies.filter((one) => one !== undefined) }, probes)
+  })
+}
+
+/** Laterally, because the statistics may be from before an import. */
+const readMonitors = (sql: Sql, ids: string[]) => sql<Row[]>`
+  select m.id, m.customer_id, c.name as customer, ${settingColumns(sql)}, m.overdue_s,
+    m.pause is not null as is_paused, ${teamPolicyOf(sql)} as team_policy_id, a.held, a.is_placed,
+    (select period_min_s from service_levels where id = c.service_level_id), now() as now_ms
+  from unnest(${ids}::uuid[]) with ordinality as wanted (id, place)
+  cross join lateral (select * from monitors where id = wanted.id offset 0) m
+  cross join lateral (select * from customers where id = m.customer_id offset 0) c
+  cross join lateral (
+    select coalesce(bool_and(generation >= m.target_generation), false) as is_placed,
+      coalesce(json_agg(
+        json_build_object('probe_id', probe_id, 'phase_ms', phase_ms, 'period_s', plan->'period_s')
+        order by phase_ms, id), '[]') as held
+    from assignments
+    where customer_id = m.customer_id and monitor_id = m.id and last_slot is null and withdrawn_at is null) a
+  order by wanted.place`
+
+async function readProbes(sql: Sql): Promise<CoveringProbe[]> {
+  const rows = await sql<{ probe: CoveringProbe }[]>`
+    select to_json(probe) as probe from (
+      select c.*, coalesce('follow_ups' = any(p.capabilities), false) as follows_up
+      from ${candidates(sql)} join probes p on p.id = c.probe_id) probe
+    order by probe_id`
+  return rows.map(({ probe }) => probe)
+}
+
+async function readPolicies(sql: Sql, uses: readonly PolicyUse[]) {
+  const steps = await stepsOfPolicies(sql, uses)
+  const rows = await sql<{ id: string; repeats: boolean }[]>`
+    select id, repeat > 0 or repeat_until_acknowledged as repeats from escalation_policies
+    where customer_id = any(${[...new Set(uses.map(({ customer_id }) => customer_id))]}::uuid[])
+      and id = any(${[...steps.keys()]}::uuid[])`
+  return new Map(rows.map(({ id, repeats }) => [id, { steps: steps.get(id) ?? [], repeats }]))
+}
