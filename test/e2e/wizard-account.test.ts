@@ -60,6 +60,14 @@ test.skipIf(chromiumPath === undefined || certificate === undefined || whyNoDove
     const settings = (await served.ask('GET', '/v1/settings')).body
     expect(settings.mail_account.ca).toContain('BEGIN CERTIFICATE')
     expect((await served.ask('PATCH', '/v1/settings', settings)).status).toBe(200)
+
+    // This provider has no plus addresses, which stopped nothing above.
+    const [{ id: customer_id }] = (await served.ask('GET', '/v1/customers')).body.data
+    const forward = { customer_id, name: 'Mail', kind: 'forward', target: { address: 'scout@acme.example' } }
+    const { id } = (await served.ask('POST', '/v1/monitors', forward)).body
+    await ann.page.goto(`/#/monitors/${id}`)
+    await ann.see('Turn on plus addressing')
+    await ann.look('forward-plus-address')
     expect(ann.faults).toEqual([])
   },
 )
