@@ -82,14 +82,14 @@ describe.skipIf(chromiumPath === undefined)('the demo', () => {
   test('each button has its alert, or none, and its recovery', { timeout: 12 * minuteMs }, async () => {
     for (const name of ['Kill the spam filter', 'Stop the server', 'Lose some mail', 'Cut off one region'])
       await press(name)
-    const stuck = message(/DOWN shop\.example/)
+    const stuck = message(/DOWN shop\.example[^:]*: queue stuck, content filter down/)
     await stuck.getByText(/stuck in the queue on mail\.shop\.example.*repair the content filter/).waitFor()
     await row('shop.example SMTP').getByText('Up').waitFor()
     await stuck.getByRole('button', { name: 'Acknowledge' }).click()
     await stuck.getByText('Acknowledged.').waitFor()
     await message(/DOWN Demo customer mail.*connection refused/).waitFor()
     await row('hotel.example delivery').getByText('Partial').waitFor()
-    await message(/WARNING school\.example.*accepted and then lost/).waitFor({ timeout: 2 * patienceMs })
+    await message(/WARNING school\.example.*accepted, then lost/).waitFor({ timeout: 2 * patienceMs })
     await row('school.example delivery').getByText('1 warning').waitFor()
     expect(await checkPage(page)).toEqual([])
 

@@ -49,7 +49,7 @@ try {
 
   await page.goto(`${demo.url}/#/`)
   await page.getByRole('button', { name: 'Kill the spam filter' }).click()
-  await page.locator('#demo-phone').getByText('content filter').waitFor()
+  await page.locator('#demo-phone').getByText('content filter down').waitFor()
   await page.getByText('Alerted Night shift').waitFor()
   await save(page, 'dashboard', 1010)
 } finally {

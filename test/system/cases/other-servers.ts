@@ -98,7 +98,7 @@ describe('other servers', { timeout }, () => {
       runner.map(async ({ name }) => {
         const { detection_bound_s } = await monitorOf(name).monitor()
         const [alarm] = await monitorOf(name).awaitSms(1, detection_bound_s * 1000)
-        assert.match(alarm?.text ?? '', /login failed: (BYE|-ERR) Temporary problem/)
+        assert.match(alarm?.text ?? '', /login failed: "(BYE|-ERR) Temporary problem/)
       }),
     )
     servers.runner.authdaemon.start()

@@ -124,7 +124,7 @@ describe('failures', () => {
       lab.sms.behave('accept', watched.phones[0])
       const texts = (await watched.awaitSms(2, 60_000)).map(({ text }) => text)
       assert.match(texts[0] ?? '', /^DOWN doubtful\b/)
-      assert.equal(texts[1]?.slice(0, 140), `(repeat) ${texts[0]}`.slice(0, 140))
+      assert.match(texts[1] ?? '', new RegExp(`^\\(repeat\\) DOWN doubtful\\b.*Code ${texts[0]?.slice(-4)}$`))
       lab.customer.accept(user)
       assert.match((await watched.awaitSms(3, recoveryWithinMs))[2]?.text ?? '', /^UP doubtful /)
       await never('a fourth SMS', () => watched.sms().length > 3, calmMs)
@@ -260,7 +260,7 @@ async function assertOneIncident(watched: Watched, { outcome, begin, end }: Outa
   assert.equal((await watched.monitor()).decision, 'down')
   assert.match(
     alarm.text,
-    new RegExp(`^DOWN ${watched.user}(, last OK| after) \\d\\d:\\d\\d UTC .*Code ${open.code}$`),
+    new RegExp(`^DOWN ${watched.user}\\b.*\\. Last OK \\d\\d:\\d\\d UTC.*Code ${open.code}$`),
   )
   assert.ok(alarm.text.length <= 160, alarm.text)
   await end()
@@ -268,7 +268,10 @@ async function assertOneIncident(watched: Watched, { outcome, begin, end }: Outa
     (await watched.incidents()).every(({ resolved_at }) => resolved_at !== null),
   )
   const [, recovery] = await watched.awaitSms(2, 15_000)
-  assert.match(recovery?.text ?? '', new RegExp(`^UP ${watched.user} since .*Code ${open.code}$`))
+  assert.match(
+    recovery?.text ?? '',
+    new RegExp(`^UP ${watched.user}( \\(\\S+\\))? since .*Code ${open.code}$`),
+  )
   await never(`${watched.user}: a third SMS`, () => watched.sms().length > 2, calmMs)
   const [incident, ...more] = await watched.incidents()
   assert.deepEqual(more, [])

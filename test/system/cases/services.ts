@@ -27,18 +27,18 @@ const atOnce = { concurrency: true }
 
 /** The outcome, and how the SMS names it. */
 const siteOutages: [Trouble, string, RegExp][] = [
-  ['stopped', 'unreachable', /connection refused by stopped\.services\.test/],
-  ['hanging', 'unreachable', /timed out at banner \(hanging\.services\.test\)/],
-  ['expired', 'tls', /(certificate|no TLS).* \(expired\.services\.test\)/],
-  ['misnamed', 'tls', /certificate is for mail\.services\.test, not for misnamed\.services\.test/],
-  ['plain', 'tls', /no TLS.* \(plain\.services\.test\)/],
+  ['stopped', 'unreachable', /\(stopped\.services\.test\): connection refused/],
+  ['hanging', 'unreachable', /\(hanging\.services\.test\): session timed out at banner/],
+  ['expired', 'tls', /\(expired\.services\.test\): (certificate|TLS handshake failed)/],
+  ['misnamed', 'tls', /\(misnamed\.services\.test\): certificate (is for mail\.services\.test|not valid)/],
+  ['plain', 'tls', /\(plain\.services\.test\): TLS not offered/],
 ]
 
 const accountOutages: [Service, Account, string, RegExp][] = [
-  ['smtp', 'locked', 'auth', /login failed: 535 5\.7\.8 /],
-  ['imap', 'locked', 'auth', /login failed: Authentication failed/],
-  ['pop3', 'locked', 'auth', /login failed: Authentication failed/],
-  ['smtp', 'full', 'deferred', /SMTP deferred: 452 4\.2\.2 /],
+  ['smtp', 'locked', 'auth', /login failed: ".*authentication failed/],
+  ['imap', 'locked', 'auth', /login failed: "Authentication failed/],
+  ['pop3', 'locked', 'auth', /login failed: "Authentication failed/],
+  ['smtp', 'full', 'deferred', /session deferred, mailbox full/],
   ['imap', 'full', 'over_limit', /mailbox is \d+ % full/],
   ['pop3', 'full', 'over_limit', /mailbox has 4 messages/],
 ]
@@ -137,7 +137,7 @@ describe('services', () => {
         const [alarm] = await watched.awaitSms(1, detection_bound_s * 1000)
         const { cause } = await watched.awaitIncident(5000)
         assert.equal(cause.outcome, outcome)
-        assert.match(alarm?.text ?? '', new RegExp(`^DOWN ${name},? `))
+        assert.match(alarm?.text ?? '', new RegExp(`^DOWN ${name} `))
         assert.match(alarm?.text ?? '', words)
       })
     }
@@ -206,7 +206,7 @@ describe('services', () => {
 
     sites.setPassword('unsteady', changedPassword)
     const [alert] = await watched.awaitSms(1, (await watched.monitor()).detection_bound_s * 1000)
-    assert.match(alert?.text ?? '', /^DOWN imap-unsteady,? .*login failed/)
+    assert.match(alert?.text ?? '', /^DOWN imap-unsteady .*login failed/)
     sites.setPassword('unsteady', password)
     await testNow()
     const [, recovery] = await watched.awaitSms(2, recoveryWithinMs)

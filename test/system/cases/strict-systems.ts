@@ -65,7 +65,7 @@ describe('strict mail systems', { concurrency: true }, () => {
     // Later the last location is rejected too, with a response that blames its address.
     lab.customer.refuse('554 5.7.1 Your address is on a blocklist', user)
     const [alert] = await watched.awaitSms(1, (await watched.monitor()).detection_bound_s * 1000)
-    assert.match(alert?.text ?? '', /^DOWN listed,? .*all our locations are rejected/)
+    assert.match(alert?.text ?? '', /^DOWN listed\b.*server rejects all our probes/)
     lab.customer.accept(user)
     const [, recovery] = await watched.awaitSms(2, 90_000)
     assert.match(recovery?.text ?? '', /^UP listed /)

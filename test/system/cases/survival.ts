@@ -96,7 +96,7 @@ describe('survival', () => {
     mailscout.coordinator.start()
     await mailscout.coordinator.awaitLog(/coordinator ready/)
     const [second] = await watched.awaitSms(1, 60_000, 1)
-    assert.match(second?.text ?? '', /^DOWN interrupted(, last OK| after) \d\d:\d\d UTC /)
+    assert.match(second?.text ?? '', /^DOWN interrupted\b.*[uU]nacknowledged .*Last OK \d\d:\d\d UTC/)
     // The time counts from when the step was taken, a moment before the gateway got the first SMS.
     const betweenMs = Date.parse(second?.at ?? '') - Date.parse(watched.sms()[0]?.at ?? '')
     assert.ok(betweenMs > 34_000, `the second step came ${betweenMs} ms after the first`)

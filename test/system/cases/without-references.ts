@@ -71,7 +71,7 @@ describe('without reference servers, and without an operator phone', { concurren
       const { detection_bound_s } = await watched.monitor()
       await begin()
       const [first] = await watched.awaitSms(1, detection_bound_s * 1000 + givenUpMs)
-      assert.match(first?.text ?? '', new RegExp(`^(MAYBE )?DOWN ${user},? `))
+      assert.match(first?.text ?? '', new RegExp(`^(MAYBE )?DOWN ${user}[: ]`))
       await never('a second SMS', () => watched.sms().length > 1, 30_000)
       await end()
       const texts = (await watched.awaitSms(2, 120_000)).map(({ text }) => text)

@@ -55,8 +55,8 @@ describe('a bounced forward', { concurrency: true }, () => {
   })
 
   for (const [name, expected] of [
-    ['unrelayed', /^DOWN .*outgoing mail bounced: 554 5\.7\.1/],
-    ['blocked', /^DOWN .*outgoing mail bounced: 550 5\.7\.708/],
+    ['unrelayed', /^DOWN .*outgoing mail bounced, relaying denied/],
+    ['blocked', /^DOWN .*outgoing mail bounced: "550 5\.7\.708/],
   ] as const)
     test(`is an outgoing outage if the smart host refuses it: ${name}`, async (t) => {
       const [{ text = '' } = {}] = await monitorOf(name).awaitSms(1, withinMs)

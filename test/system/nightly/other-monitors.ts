@@ -75,7 +75,7 @@ test('an outage of outgoing mail, its end and a stopped coordinator reach the ot
   await sendBy('discard')
   const [alert] = await watched.awaitSms(1, withinMs)
   context.diagnostic(alert?.text ?? '')
-  assert.match(alert?.text ?? '', /^DOWN .*outgoing: mail accepted, not received in 18 s/)
+  assert.match(alert?.text ?? '', /^DOWN .*outgoing mail accepted, not received in 18 s/)
   const [incident] = await api.all<{ diagnosis: { direction: string; step: string } }>('/v1/incidents')
   assert.deepEqual([incident?.diagnosis.direction, incident?.diagnosis.step], ['outgoing', 'submission'])
   await allSay(/^CRITICAL CRITICAL - .*down: outgoing: mail accepted/, ['Lab, invoices: down'])

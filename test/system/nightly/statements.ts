@@ -150,7 +150,7 @@ describe('statements about an outage', { concurrency: true, timeout: 35 * minute
     assert.deepEqual([...new Set((await watched.results()).map(({ outcome }) => outcome))], ['ok'])
     on.setForward('scout', 'gone@customer.test')
     const [sms] = await watched.awaitSms(1, alertMsMax)
-    assert.match(sms?.text ?? '', /copy for gone@customer\.test bounced: 550/)
+    assert.match(sms?.text ?? '', /copy for gone@customer\.test bounced/)
   })
 
   test('an alert names the preferred MX and the backup that has the mail', async () => {
