@@ -11,8 +11,8 @@ import { gistOf, isUnreachable, withGist } from './response-gist.ts'
 import { vanishedBrief } from './unknown-address.ts'
 
 /**
- * `knownHost`: a server that the message has already named. Undefined if only an earlier version's sentence is
- * known, or the code is a later version's.
+ * `knownHost`: a server that the message has already named. Undefined if only an earlier version's sentence
+ * is known, or the code is a later version's.
  */
 export function causeBrief(facts: CauseFacts, knownHost?: string): Brief | undefined {
   const { code, doubt, silent, uncounted } = facts
@@ -80,8 +80,11 @@ function sided({ direction, in_mailbox, service }: CauseFacts, brief: Brief): Br
 const missing = ({ direction, in_mailbox }: CauseFacts): string =>
   direction === 'outgoing' || in_mailbox ? 'not delivered' : 'not back'
 
-const late = (event: string, { late_ms }: CauseFacts): Brief =>
-  late_ms === undefined ? briefly(event) : followedBy(briefly(event), `, took ${formatDuration(late_ms)}`)
+/** A notice of delay may have said why. */
+function late(event: string, { late_ms, response }: CauseFacts): Brief {
+  const brief = { forms: [event], quote: response }
+  return late_ms === undefined ? brief : followedBy(brief, `, took ${formatDuration(late_ms)}`)
+}
 
 const refusals: Record<ForwardRefusal, string> = {
   mailbox_refused: 'our mailbox refused the forward',

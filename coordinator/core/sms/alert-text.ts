@@ -2,6 +2,7 @@
 import type { Alert, UnreachedAlert, WarningAlert } from '../notifications/alert.ts'
 import { type Brief, shortestOf } from '../notifications/brief.ts'
 import { releasedSms } from '../text/released-wording.ts'
+import { tidy } from '../text/tidy.ts'
 import { hasKeyword, wordingOf } from '../warnings/alerts.ts'
 import { andMore } from '../warnings/summary.ts'
 import { compose, part, type SmsText } from './compose.ts'
@@ -10,7 +11,6 @@ import { installationOutline } from './installation-text.ts'
 import { impliedDomainOf, type Named, namesOf, wholeNameOf } from './names.ts'
 import { causeParts, codeOf, escalationOf, namedOf, type Outline, storedBrief } from './outline.ts'
 import { beginningsOf } from './quote.ts'
-import { tidy } from '../text/tidy.ts'
 import { selfOutline } from './self-alert-text.ts'
 import { remnantsOf } from './short-name.ts'
 import { summaryOutline } from './summary-text.ts'
@@ -19,8 +19,8 @@ import { monthlyTestSmsText, testSmsText } from './test-sms.ts'
 export const smsText = (alert: Alert, linkRoom = 0): string => composeSms(alert, linkRoom).text
 
 /**
- * `linkRoom`: how much to leave free for a link. `isRepeat`: it may have been delivered before. A duplicate is
- * better than a lost alert.
+ * `linkRoom`: how much to leave free for a link. `isRepeat`: it may have been delivered before. A duplicate
+ * is better than a lost alert.
  */
 export function composeSms(alert: Alert, linkRoom = 0, isRepeat = false): SmsText {
   const { keyword, before = '', named, more = '', parts } = outlineOf(alert)
@@ -36,8 +36,8 @@ export function composeSms(alert: Alert, linkRoom = 0, isRepeat = false): SmsTex
 }
 
 /**
- * `DOWN: Mail (acme.example)` and `queue stuck, content filter down`, for a call or a push message. Null if the
- * message's own title says it all.
+ * `DOWN: Mail (acme.example)` and `queue stuck, content filter down`, for a call or a push message. Null if
+ * the message's own title says it all.
  */
 export function shortTitleOf(alert: Alert): { title: string; why: string | null } | null {
   const { keyword, before = '', named, more = '', why } = outlineOf(alert)

@@ -2,8 +2,9 @@
  * Builds an SMS from whole parts. Each part offers its wordings, and this only chooses among them, so it
  * cannot cut a word.
  */
-import { septets, toGsm7 } from './gsm7.ts'
+
 import { onOneLine, tidy } from '../text/tidy.ts'
+import { septets, toGsm7 } from './gsm7.ts'
 
 /** These are always sent, at least in their last form. A name keeps its first form for as long as it can. */
 const required = ['fixed', 'name', 'cause', 'monitors', 'escalation'] as const

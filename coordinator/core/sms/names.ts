@@ -1,8 +1,8 @@
 /** How a short message names a monitor: with its domain and, for staff, its customer. */
 import { organizationOf } from '../aggregate-reports/organization.ts'
 import { inUnicode } from '../text/international-domains.ts'
-import { septets, toGsm7 } from './gsm7.ts'
 import { tidy } from '../text/tidy.ts'
+import { septets, toGsm7 } from './gsm7.ts'
 import { contractionsOf } from './short-name.ts'
 
 export type Named = { name: string; domain?: string | null | undefined; customer?: string | undefined }

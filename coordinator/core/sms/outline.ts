@@ -4,10 +4,10 @@ import type { Agreement, Unacknowledged, Zoned } from '../notifications/alert.ts
 import { type Brief, briefly } from '../notifications/brief.ts'
 import { startOf, type Timed } from '../notifications/outage-times.ts'
 import { clockTime, isSameDay, shortTime } from '../notifications/short-time.ts'
+import { tidy } from '../text/tidy.ts'
 import { type Part, part } from './compose.ts'
 import type { Named } from './names.ts'
 import { beginningsOf, quotesOf } from './quote.ts'
-import { tidy } from '../text/tidy.ts'
 
 /** An SMS has these in this order. `why` is among the `parts`, and is repeated for titles. */
 export type Outline = {
@@ -48,7 +48,8 @@ export const codeToAcknowledge = ({ code }: { code: string }): Part => part('fix
 
 /** The date is left out for today, and may be left out for last night. */
 export function timesOf(wallMs: number, { time_zone = 'UTC', now_ms }: Zoned): string[] {
-  const [dated, plain] = [shortTime(wallMs, time_zone), clockTime(wallMs, time_zone)]
+  const dated = shortTime(wallMs, time_zone)
+  const plain = clockTime(wallMs, time_zone)
   if (now_ms === undefined) return [dated]
   if (isSameDay(wallMs, now_ms, time_zone)) return [plain]
   return Math.abs(now_ms - wallMs) < 12 * hourMs ? [dated, plain] : [dated]

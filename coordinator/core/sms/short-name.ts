@@ -1,7 +1,7 @@
 /**
- * Shortens a name, as a last resort. Names of a customer's monitors often begin or end alike, or differ only in
- * the middle, as in "Acme Melbourne mail" and "Acme Sydney mail". So long words lose letters from their
- * middle, and every word, number and host stays.
+ * Shortens a name, as a last resort. Names of a customer's monitors often begin or end alike, or differ
+ * only in the middle, as in "Acme Melbourne mail" and "Acme Sydney mail". So long words lose letters from
+ * their middle, and every word, number and host stays.
  */
 import { characters } from '../text/tidy.ts'
 

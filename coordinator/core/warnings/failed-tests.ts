@@ -1,12 +1,12 @@
 /** How a monitor's locations fail at present, for the warnings that quote it. */
 
-import { causeBrief } from '../incidents/cause-brief.ts'
-import { shortestOf } from '../notifications/brief.ts'
 import { isPass } from '../evaluation/verdict.ts'
 import { causeFactsOf, causeOfTest } from '../incidents/cause.ts'
+import { causeBrief } from '../incidents/cause-brief.ts'
 import type { CauseFacts } from '../incidents/cause-facts.ts'
 import { causeText } from '../incidents/cause-text.ts'
 import { serviceOf } from '../incidents/failure-table.ts'
+import { shortestOf } from '../notifications/brief.ts'
 import type { Location, MonitorEvidence } from './evidence.ts'
 import type { LocalWarning } from './kind.ts'
 

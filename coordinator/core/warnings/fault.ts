@@ -1,6 +1,7 @@
 /** A fault is a warning to the operator about a part of the installation that has stopped working. */
-import type { Brief } from '../notifications/brief.ts'
+
 import { minuteMs } from '../../../common/durations.ts'
+import type { Brief } from '../notifications/brief.ts'
 import { type OwnKind, seenNow, type Timing } from './kind.ts'
 
 /**

@@ -1,5 +1,5 @@
 /** Escalation state for each subject and owner. Changing it requires the owner's lock (reviews.ts). */
-import { namedDomain } from '../monitors/monitor-columns.ts'
+
 import { storable } from '../../../common/storable.ts'
 import { teamId } from '../../core/access/team.ts'
 import type { Acknowledger, Progress } from '../../core/alerting/inputs.ts'
@@ -8,6 +8,7 @@ import type { UnreachedAlert } from '../../core/notifications/alert.ts'
 import { fullNameOf } from '../../core/notifications/summary.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Part, Sql } from '../db/connection.ts'
+import { namedDomain } from '../monitors/monitor-columns.ts'
 import type { Tables } from '../tables.ts'
 
 export type Escalation = Pick<Tables['escalations'], 'held' | 'acknowledged_by_unnamed_key'> & {

@@ -1,6 +1,5 @@
 /** Reads the inputs for one run of the alerting engine, in a fixed number of statements. */
 
-import { namedDomain } from '../monitors/monitor-columns.ts'
 import { teamId } from '../../core/access/team.ts'
 import type { LiveSubject } from '../../core/alerting/failed-runs.ts'
 import type { Groupable } from '../../core/alerting/groups.ts'
@@ -10,6 +9,7 @@ import { closings } from '../../core/notifications/alert.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { causeOf } from '../incidents/incidents.ts'
+import { namedDomain } from '../monitors/monitor-columns.ts'
 import { disabledReason } from '../notifications/destinations.ts'
 import { alertReviews } from './reviews.ts'
 

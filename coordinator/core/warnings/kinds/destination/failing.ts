@@ -1,6 +1,7 @@
 /** A destination keeps failing. The rules are the same for every channel and owner. */
-import type { Brief } from '../../../notifications/brief.ts'
+
 import { minuteMs } from '../../../../../common/durations.ts'
+import type { Brief } from '../../../notifications/brief.ts'
 import type { DestinationEvidence, NamedDestination } from '../../evidence.ts'
 import { dailyTiming, type OwnKind, seenNow } from '../../kind.ts'
 

@@ -1,6 +1,7 @@
 /** The mailbox for DMARC and TLS reports cannot be read, or gets none. */
-import type { Brief } from '../../../notifications/brief.ts'
+
 import { calendarDay, dayMs, minuteMs } from '../../../../../common/durations.ts'
+import type { Brief } from '../../../notifications/brief.ts'
 import type { InstallationEvidence } from '../../evidence.ts'
 import { fault } from '../../fault.ts'
 

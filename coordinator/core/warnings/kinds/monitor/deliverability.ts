@@ -2,12 +2,13 @@
  * Confirmed problems of the deliverability checks. A broken record and the messages that fail because of it
  * are one warning.
  */
-import { problemBrief } from './deliverability-briefs.ts'
+
 import type { CheckName } from '../../../../../common/deliverability/checks.ts'
 import { problemOf } from '../../../../../common/deliverability/problems.ts'
 import { errorsOf, type Tally } from '../../../domains/tally.ts'
 import type { Location, MonitorEvidence } from '../../evidence.ts'
 import type { Kind } from '../../kind.ts'
+import { problemBrief } from './deliverability-briefs.ts'
 
 type Facts = { key: string; code: string; detail: string; locations: Location[] }
 

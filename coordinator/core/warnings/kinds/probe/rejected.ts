@@ -1,6 +1,7 @@
 /** Many unrelated mail systems reject a probe as a sender. */
-import type { Brief } from '../../../notifications/brief.ts'
+
 import { isRejectedWidely } from '../../../evaluation/verdict.ts'
+import type { Brief } from '../../../notifications/brief.ts'
 import type { ProbeEvidence } from '../../evidence.ts'
 import { dailyTiming, type OwnKind, seenNow } from '../../kind.ts'
 

@@ -1,6 +1,7 @@
 /** A probe skips tests, because a customer has used up its hourly share of the relay. */
-import type { Brief } from '../../../notifications/brief.ts'
+
 import { hourMs } from '../../../../../common/durations.ts'
+import type { Brief } from '../../../notifications/brief.ts'
 import type { ProbeEvidence } from '../../evidence.ts'
 import { type OwnKind, seenNow, usualTiming } from '../../kind.ts'
 
