@@ -155,7 +155,10 @@ test('names never become markup, and the longest alert fits with its code spelle
   const say = (text: string) => {
     const details = ['Customer', 'Status', 'Cause', 'Failing from'].map((label) => [label, text] as const)
     return twimlOf(
-      { message: { level: 'alert', title: text, details: [...details, ['Code', 'K7QX']] } },
+      {
+        alert: { type: 'test' },
+        message: { level: 'alert', title: text, details: [...details, ['Code', 'K7QX']] },
+      },
       `${publicUrl}/r/${'x'.repeat(200)}`,
     )
   }

@@ -1,4 +1,4 @@
-/** A sample of every cause. The records are exhaustive, so a new code fails the type check until it is here. */
+/** A sample of every cause. The records are exhaustive, so a missing code fails the type check. */
 import type { CauseCode, CauseFacts, Doubt } from '../../../coordinator/core/incidents/cause-facts.ts'
 import type { OfReporter, Problem } from '../../../coordinator/core/incidents/reporter-explanation.ts'
 import { domain, host } from './scene.ts'

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { causeBrief } from '../../../coordinator/core/incidents/cause-brief.ts'
 import type { CauseFacts } from '../../../coordinator/core/incidents/cause-facts.ts'
 import { causeText } from '../../../coordinator/core/incidents/cause-text.ts'
 
@@ -18,8 +19,8 @@ test.each([
 )
 
 test('a failed connection does not repeat a server that is already named', () => {
-  expect(causeText(unreachable, 'mx1')).not.toContain('mx1')
-  expect(causeText(unreachable, 'mx2')).toContain('mx1')
+  expect(causeBrief(unreachable, 'mx1')?.forms[0]).not.toContain('mx1')
+  expect(causeBrief(unreachable, 'mx2')?.forms[0]).toContain('mx1')
 })
 
 test('the relay cap is named', () =>

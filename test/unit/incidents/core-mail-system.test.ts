@@ -1,10 +1,11 @@
 /** What an alert about one monitor of a mail system says of the others. */
 import { describe, expect, test } from 'vitest'
 import { minuteMs } from '../../../common/durations.ts'
+import { causeBrief } from '../../../coordinator/core/incidents/cause-brief.ts'
 import { type Member, systemFacts } from '../../../coordinator/core/monitors/mail-system.ts'
 import type { NotificationFacts } from '../../../coordinator/core/notifications/alert.ts'
+import { smsText } from '../../../coordinator/core/sms/alert-text.ts'
 import { septets } from '../../../coordinator/core/sms/gsm7.ts'
-import { downText, resolvedText } from '../../../coordinator/core/sms/text.ts'
 
 const nowMs = Date.UTC(2026, 10, 24, 3, 14)
 
@@ -34,6 +35,8 @@ describe('an SMS about a monitor of a mail system', () => {
     monitor_name: 'Acme mail smtp',
     code: 'K7QX',
     cause: 'no connection to mx.acme.example',
+    brief: causeBrief({ code: 'no_connection', host: 'mx.acme.example' }),
+    now_ms: nowMs,
     since_ms: Date.UTC(2026, 10, 24, 3, 12),
     resolved_ms: Date.UTC(2026, 10, 24, 3, 40),
     failing_regions: ['eu', 'us'],
@@ -45,9 +48,9 @@ describe('an SMS about a monitor of a mail system', () => {
 
   test('names the mail system, the failing monitor, and the status of the others', () => {
     const others = [failing('imap'), member('pop3'), member('roundtrip', { decision: 'suspected' })]
-    expect(downText({ ...facts, system: among(...others) }).text).toBe(
-      'DOWN Acme mail since 03:12 UTC 24 Nov: SMTP: no connection to mx.acme.example; IMAP down; round trip ' +
-        'unknown; POP3 up. Seen by: eu, us. Ack Code K7QX',
+    expect(smsText({ ...facts, type: 'down', system: among(...others) })).toBe(
+      'DOWN Acme mail SMTP: no connection to mx.acme.example; IMAP down; round trip unknown; POP3 up. ' +
+        'Seen by 2 of 2 locations (eu, us). Since 03:12 UTC. Ack Code K7QX',
     )
   })
 
@@ -61,7 +64,7 @@ describe('an SMS about a monitor of a mail system', () => {
 
   test('calls no monitor healthy that has not passed a test since the outage began', () => {
     const system = among(member('imap', { passed_ms: nowMs - 11 * minuteMs }), member('pop3'))
-    expect(downText({ ...facts, system }).text).toContain('; IMAP unknown; POP3 up')
+    expect(smsText({ ...facts, type: 'down', system })).toContain('; IMAP unknown; POP3 up')
   })
 
   test.each([
@@ -69,35 +72,36 @@ describe('an SMS about a monitor of a mail system', () => {
     [500, 'up'],
   ])('calls what passed %i s ago %s: a server takes a minute to shut down', (passedS, status) => {
     const system = among(member('imap', { passed_ms: nowMs - passedS * 1000 }))
-    expect(downText({ ...facts, system }).text).toContain(`; IMAP ${status}`)
+    expect(smsText({ ...facts, type: 'down', system })).toContain(`; IMAP ${status}`)
   })
 
   test('omits monitors that have never passed', () => {
-    const text = downText({ ...facts, system: among(member('imap', { decision: 'pending' })) }).text
-    expect(text).toContain(': SMTP: no connection to mx.acme.example. Seen by')
+    const text = smsText({ ...facts, type: 'down', system: among(member('imap', { decision: 'pending' })) })
+    expect(text).toContain(' SMTP: no connection to mx.acme.example. Seen by')
   })
 
   test('tells several monitors of one kind apart by their names', () => {
     const system = among(member('smtp', { monitor_id: 'second', name: 'Acme mail submission' }))
-    expect(downText({ ...facts, system }).text).toContain(
-      ': smtp: no connection to mx.acme.example; submission up',
+    expect(smsText({ ...facts, type: 'down', system })).toContain(
+      ' smtp: no connection to mx.acme.example; submission up',
     )
   })
 
   test('does not repeat the name of the service', () => {
-    expect(downText({ ...facts, system: among(), cause: 'SMTP rejected: 554 no' }).text).toContain(
-      ': SMTP: rejected: 554 no.',
+    const brief = causeBrief({ code: 'refused', service: 'SMTP', response: '554 no' })
+    expect(smsText({ ...facts, type: 'down', system: among(), brief })).toContain(
+      'DOWN Acme mail SMTP: session rejected: "554 no".',
     )
   })
 
   test('reports the mail system as recovered only if all its monitors are healthy', () => {
     const untested = member('imap', { passed_ms: null })
     const system = systemFacts('Acme mail', member('smtp'), [member('smtp'), untested])
-    expect(resolvedText({ ...facts, system }).text).toBe(
-      'UP Acme mail since 03:40 UTC 24 Nov, after 28 min. Code K7QX',
+    expect(smsText({ ...facts, type: 'resolved', system })).toBe(
+      'UP Acme mail since 03:40 UTC, after 28 min. Code K7QX',
     )
-    expect(resolvedText({ ...facts, system: among(failing('imap'), member('pop3')) }).text).toBe(
-      'UP Acme mail smtp since 03:40 UTC 24 Nov, after 28 min; IMAP still down. Code K7QX',
+    expect(smsText({ ...facts, type: 'resolved', system: among(failing('imap'), member('pop3')) })).toBe(
+      'UP Acme mail smtp since 03:40 UTC, after 28 min; IMAP still down. Code K7QX',
     )
   })
 
@@ -105,9 +109,9 @@ describe('an SMS about a monitor of a mail system', () => {
     const others = Array.from({ length: 8 }, (_, index) =>
       failingNamed(`Acme mail server number ${index} in Melbourne`),
     )
-    const text = downText({ ...facts, system: among(...others) }, 50).text
+    const text = smsText({ ...facts, type: 'down', system: among(...others) }, 50)
     expect(text).toContain('; 8 more down')
-    expect(text).toMatch(/^DOWN Acme mail 03:12 UTC 24 Nov: .*smtp: no connection to .*Code K7QX$/)
+    expect(text).toMatch(/^DOWN Acme mail smtp: no connection.* 03:12 UTC.*Code K7QX$/)
     expect(septets(text)).toBeLessThanOrEqual(110)
   })
 

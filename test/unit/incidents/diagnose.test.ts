@@ -3,7 +3,7 @@ import type { ResultDetail } from '../../../common/wire/results.ts'
 import type { ReportedTest, ServerReport, Trace } from '../../../common/wire/server-report.ts'
 import type { VoteView } from '../../../coordinator/core/evaluation/evidence.ts'
 import { type Cause, causeFactsOf, describeCause } from '../../../coordinator/core/incidents/cause.ts'
-import { briefCauseText } from '../../../coordinator/core/incidents/cause-text.ts'
+import { causeBrief } from '../../../coordinator/core/incidents/cause-brief.ts'
 import { certificateChanges } from '../../../coordinator/core/incidents/certificate-changes.ts'
 import { type CauseEvidence, causeFor, explainCause } from '../../../coordinator/core/incidents/explain.ts'
 import type { TestEvidence } from '../../../coordinator/core/incidents/failure-table.ts'
@@ -264,21 +264,21 @@ describe('with a reporter', () => {
     })
   })
 
-  test('an SMS with a link has the direction, the step and the reason', () => {
+  test('an SMS with a link has the step and the reason', () => {
     const cause = causeOf({ seen: { incoming: filterDown } })
     const alert = {
       type: 'down' as const,
       monitor_name: 'acme.example',
       code: '8GAZ',
       cause: cause.text,
-      brief_cause: briefCauseText(causeFactsOf(cause)),
+      brief: causeBrief(causeFactsOf(cause)),
       since_ms,
       failing_regions: ['eu', 'us'],
       passing_regions: [],
       flapping: false,
     }
     expect(smsText(alert, ' https://scout.example/a/k3J9wQ2vXb7R'.length)).toContain(
-      ': incoming mail stuck in queue: 127.0.0.1:10024 refuses connections',
+      ': queue stuck, content filter down',
     )
   })
 })

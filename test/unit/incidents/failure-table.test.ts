@@ -5,7 +5,8 @@ import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { outcomes, type ResultDetail } from '../../../common/wire/results.ts'
 import type { VoteView } from '../../../coordinator/core/evaluation/evidence.ts'
-import { describeCause, publicCause } from '../../../coordinator/core/incidents/cause.ts'
+import { causeFactsOf, describeCause, publicCause } from '../../../coordinator/core/incidents/cause.ts'
+import { causeBrief } from '../../../coordinator/core/incidents/cause-brief.ts'
 import {
   classify,
   type FailureCause,
@@ -14,10 +15,9 @@ import {
   failureTable,
   type TestEvidence,
 } from '../../../coordinator/core/incidents/failure-table.ts'
-import type { NotificationFacts } from '../../../coordinator/core/notifications/alert.ts'
-import type { SmsText } from '../../../coordinator/core/sms/fit-text.ts'
+import type { Alert, NotificationFacts } from '../../../coordinator/core/notifications/alert.ts'
+import { smsText } from '../../../coordinator/core/sms/alert-text.ts'
 import { septets } from '../../../coordinator/core/sms/gsm7.ts'
-import { downText, pastText, unconfirmedText } from '../../../coordinator/core/sms/text.ts'
 
 const accepted: ResultDetail = {
   server_words: '250 2.0.0 Ok: queued as 4F1',
@@ -522,65 +522,71 @@ describe('the cause in an SMS', () => {
   const settings = hosts.flatMap((mx) =>
     names.flatMap((monitor_name) => splits.map((split) => ({ mx, monitor_name, ...split }))),
   )
-  const anHour = 3_600_000
-  const texts: [string, number, (facts: NotificationFacts) => SmsText, Partial<VoteView>][] = [
-    ['DOWN', 10, downText, {}],
-    ['UNSTABLE', 6, (facts) => downText({ ...facts, flapping: true }), {}],
+  const alerts: [string, (facts: NotificationFacts) => Alert, Partial<VoteView>][] = [
+    ['DOWN', (facts) => ({ ...facts, type: 'down' }), {}],
+    ['UNSTABLE', (facts) => ({ ...facts, type: 'down', flapping: true }), {}],
+    ['WAS DOWN', (facts) => ({ ...facts, type: 'past', ended_ms: (23 * 60 + 59) * 60_000 }), {}],
+    ['UNCONFIRMED', (facts) => ({ ...facts, type: 'unconfirmed' }), {}],
     [
-      'WAS DOWN',
-      3,
-      (facts) => pastText({ ...facts, ended_ms: facts.since_ms + 23 * anHour + 59 * 60_000 }),
-      {},
+      'UNCONFIRMED',
+      (facts) => ({ ...facts, type: 'unconfirmed' }),
+      { vote: 'abstain', reason: 'probe_unproven' },
     ],
-    ['UNCONFIRMED', 10, unconfirmedText, {}],
-    ['UNCONFIRMED', 6, unconfirmedText, { vote: 'abstain', reason: 'probe_unproven' }],
   ]
+  const factsOf = (test: TestEvidence, changes: Partial<VoteView> = {}): NotificationFacts => {
+    const cause = describeCause([voteOf(test, changes)], new Map([['t1', test]]), 600)
+    return {
+      monitor_name: 'Acme',
+      code: 'K7QX',
+      cause: cause.text,
+      brief: causeBrief(causeFactsOf(cause)),
+      since_ms: 0,
+      now_ms: 0,
+      failing_regions: ['eu', 'us'],
+      passing_regions: [],
+      flapping: false,
+    }
+  }
   const spoken = cases.flatMap(([name, , , given]) => {
     const { response: words = null, cause } = classify(testOf(given)) ?? {}
     // The SMS of a blocked forward has the remedy instead.
     return words === null || cause === 'forward_blocked' ? [] : [{ name, given, words }]
   })
 
-  it.each(texts)(
-    '%s has at least %i characters of the server response, however long the rest is',
-    (word, least, write, changes) => {
-      for (const { given, words, name } of spoken) {
-        for (const { mx, ...facts } of settings) {
-          const test = testOf({ ...given, detail: { ...given.detail, mx } })
-          const { text } = describeCause([voteOf(test, changes)], new Map([['t1', test]]), 600)
-          const sms = write({ ...facts, cause: text, code: 'K7QX', since_ms: 0, flapping: false }).text
-          expect(sms, name).toContain(words.slice(0, least))
-          expect(sms.startsWith(`${word} `)).toBe(true)
-          expect(sms).toMatch(/ Code K7QX$/)
-          expect(septets(sms)).toBeLessThanOrEqual(160)
-        }
+  it.each(alerts)('%s has a whole cause, however long the rest is', (word, alertOf, changes) => {
+    for (const { given } of spoken) {
+      for (const { mx, ...setting } of settings) {
+        const facts = factsOf(testOf({ ...given, detail: { ...given.detail, mx } }), changes)
+        const sms = smsText(alertOf({ ...facts, ...setting }))
+        expect(
+          facts.brief?.forms.some((form) => sms.includes(`: ${form}`)),
+          sms,
+        ).toBe(true)
+        expect(sms.startsWith(`${word} `)).toBe(true)
+        expect(sms).toMatch(/ Code K7QX$/)
+        expect(septets(sms)).toBeLessThanOrEqual(160)
       }
-    },
-  )
+    }
+  })
+
+  it.each(spoken)('quotes the server response where there is room: $name', ({ given, words }) => {
+    expect(smsText({ ...factsOf(testOf(given)), type: 'down' })).toContain(words.slice(0, 10))
+  })
 
   it('omits the server name with the longest response, and includes it with a short one', () => {
-    const facts = {
-      monitor_name: 'Acme',
-      code: 'K7QX',
-      since_ms: 0,
-      failing_regions: ['eu'],
-      passing_regions: [],
-      flapping: false,
-    }
     const smsOf = (server_words: string) => {
       const test = testOf({ outcome: 'refused', detail: { server_words, mx: 'mx.example' } })
-      return downText({ ...facts, cause: describeCause([voteOf(test)], new Map([['t1', test]]), 600).text })
-        .text
+      return smsText({ ...factsOf(test), type: 'down' })
     }
-    expect(smsOf('554 5.7.1 Relay denied')).toBe(
-      'DOWN Acme since 00:00 UTC 1 Jan: incoming mail rejected: 554 5.7.1 Relay denied (mx.example). Seen by: eu. Ack Code K7QX',
+    expect(smsOf('554 5.7.1 Access denied')).toBe(
+      'DOWN Acme: mail rejected: "554 5.7.1 Access denied" (mx.example). Seen by 2 of 2 locations (eu, us). Since 00:00 UTC. Ack Code K7QX',
     )
     expect(
       smsOf(
         `550 5.1.1 The email account that you tried to reach does not exist. ${'Please check it. '.repeat(9)}`,
       ),
     ).toBe(
-      'DOWN Acme 00:00 UTC 1 Jan: test address vanished: 550 5.1.1 The email account that you tried to reach does not exist. Please check it. Ple.. (eu). Ack Code K7QX',
+      'DOWN Acme: test address vanished, other mail may work: "550 5.1.1 The email account that you tried...". Seen by 2 of 2 locations. Since 00:00 UTC. Ack Code K7QX',
     )
   })
 })

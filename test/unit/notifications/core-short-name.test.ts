@@ -2,32 +2,22 @@
 
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import type { NotificationFacts } from '../../../coordinator/core/notifications/alert.ts'
-import type { SmsText } from '../../../coordinator/core/sms/fit-text.ts'
-import { shortenName } from '../../../coordinator/core/sms/short-name.ts'
-import {
-  downText,
-  maybeDownText,
-  notWatchedText,
-  resolvedText,
-  unconfirmedText,
-} from '../../../coordinator/core/sms/text.ts'
-
-const plain = { size: (text: string) => text.length }
+import type { Alert, NotificationFacts } from '../../../coordinator/core/notifications/alert.ts'
+import { smsText } from '../../../coordinator/core/sms/alert-text.ts'
+import { contractionsOf, remnantsOf } from '../../../coordinator/core/sms/short-name.ts'
 
 describe('a shortened name', () => {
   test.each([
     ['Acme head office Melbourne', 26, 'Acme head office Melbourne'],
     ['Acme head office Melbourne', 24, "Acme head office Melb'ne"],
-    ['Acme head office Melbourne', 16, 'Acme he..lbourne'],
+    ['Acme head office Melbourne', 18, 'Acme ... Melbourne'],
     ['Northwind Traders GmbH - Exchange Online 02', 34, "Nor'd Tra's GmbH - Exc'e Onl'e 02"],
-    ['x'.repeat(120), 16, "xxxxxxxxxxxxx'xx"],
+    ['x'.repeat(120), 16, "xxxxxxxxxxx'xx"],
     ['東京本社メールサーバー第二', 8, "東京本社メ'第二"],
-    ['a b c d e f g h i j k l m n o p', 12, 'a b c..n o p'],
+    ['a b c d e f g h i j k l m n o p', 12, 'a b ... o p'],
   ])('%s in %i characters', (name, room, expected) => {
-    const short = shortenName(name, room, plain)
-    expect(short).toBe(expected)
-    expect(short.length).toBeLessThanOrEqual(room)
+    const forms = [...contractionsOf(name), ...remnantsOf(name)]
+    expect(forms.find(({ length }) => length <= room)).toBe(expected)
   })
 })
 
@@ -75,21 +65,25 @@ describe('two names that differ', () => {
     since_ms: 0,
     failing_regions: ['eu', 'us', 'ap'],
     passing_regions: [],
-    cause: `mail rejected: 550 5.1.1 ${'The account that you tried to reach does not exist. '.repeat(3)}`,
+    cause: 'mail rejected',
+    brief: {
+      forms: ['mail rejected'],
+      quote: `550 5.1.1 ${'The account that you tried to reach does not exist. '.repeat(3)}`,
+    },
   }
   const names = [...new Set(fc.sample(realistic, { seed: 7, numRuns: 400 }))]
 
-  test.each<[string, (facts: NotificationFacts, linkRoom: number) => SmsText]>([
-    ['DOWN', downText],
-    ['UNSTABLE', (told, linkRoom) => downText({ ...told, flapping: true, up_from_ms: 0 }, linkRoom)],
-    ['MAYBE DOWN', maybeDownText],
-    ['UNCONFIRMED', unconfirmedText],
-    ['NOT WATCHED', (told, linkRoom) => notWatchedText({ ...told, others: 12 }, linkRoom)],
-    ['UP', (told) => resolvedText({ ...told, resolved_ms: 1 })],
-  ])('stay different in %s, with any server response and with a link', (_, write) => {
+  test.each<[string, (facts: NotificationFacts) => Alert]>([
+    ['DOWN', (told) => ({ ...told, type: 'down' })],
+    ['UNSTABLE', (told) => ({ ...told, type: 'down', flapping: true, up_from_ms: 0 })],
+    ['MAYBE DOWN', (told) => ({ ...told, type: 'maybe_down' })],
+    ['UNCONFIRMED', (told) => ({ ...told, type: 'unconfirmed' })],
+    ['NOT WATCHED', (told) => ({ ...told, type: 'not_watched', others: 12 })],
+    ['UP', (told) => ({ ...told, type: 'resolved', resolved_ms: 1 })],
+  ])('stay different in %s, with any server response and with a link', (_, alertOf) => {
     for (const linkRoom of [0, 51]) {
       const texts = new Set(
-        names.map((monitor_name) => write({ ...facts, monitor_name, flapping: false }, linkRoom).text),
+        names.map((monitor_name) => smsText(alertOf({ ...facts, monitor_name, flapping: false }), linkRoom)),
       )
       expect(texts.size).toBe(names.length)
     }

@@ -5,10 +5,10 @@ import type { Alert } from '../../../coordinator/core/notifications/alert.ts'
 import { describeAlert, wholeText } from '../../../coordinator/core/notifications/message.ts'
 import { inTimeZone } from '../../../coordinator/core/notifications/reader.ts'
 import { shortTime } from '../../../coordinator/core/notifications/short-time.ts'
-import { addLink, markRepeat } from '../../../coordinator/core/sms/additions.ts'
-import { composeSms, smsText } from '../../../coordinator/core/sms/alert-text.ts'
+import { smsText } from '../../../coordinator/core/sms/alert-text.ts'
 import { warningAlertOf } from '../../../coordinator/core/warnings/alerts.ts'
 import type { Warning } from '../../../coordinator/core/warnings/warning.ts'
+import { sentText } from '../../support/sms/scene.ts'
 
 const since_ms = Date.UTC(2026, 10, 24, 3, 12)
 const later = since_ms + 3_030_000
@@ -63,8 +63,8 @@ test.each(alerts)('$type has local times, and does not name the only location', 
 test.each(alerts)('$type fits one SMS with a long zone, name and cause', (stored) => {
   const long = { ...stored, monitor_name: '1234567890'.repeat(10), cause: 'mail rejected '.repeat(20) }
   const link = 'https://scout.hosting.example/a/k3J9wQ2vXb7R'
-  const sms = composeSms(inTimeZone(long, 'sms', 'Pacific/Marquesas'), link.length + 1)
-  for (const sent of [sms.text, addLink(sms, link), addLink(markRepeat(sms), link)])
+  const alert = inTimeZone(long, 'sms', 'Pacific/Marquesas')
+  for (const sent of [smsText(alert), sentText(alert, link), sentText(alert, link, true)])
     expect(sent.length, sent).toBeLessThanOrEqual(160)
 })
 
@@ -82,8 +82,8 @@ test("a warning is worded anew in its reader's zone, whatever text was stored", 
 })
 
 test('an SMS that version 0.2 queued keeps its time and code when it is marked as a repeat', () => {
-  const text = `DOWN Acme since 03:12 UTC 24 Nov: ${'x'.repeat(115)}. Code K7QX`
-  const marked = markRepeat(composeSms({ type: 'text', text })).text
-  expect(marked).toHaveLength(160)
-  expect(marked).toMatch(/DOWN Acme since 03:12 UTC 24 Nov: x+\.\.\. Code K7QX$/)
+  const text = `DOWN Acme since 03:12 UTC 24 Nov:${' word'.repeat(23)}. Code K7QX`
+  expect(sentText({ type: 'text', text }, null, true)).toBe(
+    `(repeat) DOWN Acme since 03:12 UTC 24 Nov:${' word'.repeat(20)}... Code K7QX`,
+  )
 })
