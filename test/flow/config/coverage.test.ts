@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { type Json, startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
 import { assignNext } from '../../support/coordinator/queues.ts'
+import { testSettings } from '../../support/coordinator/settings.ts'
 import { addWorkingProbes } from '../../support/samples/working-probes.ts'
 
 let api: TestApi
@@ -127,4 +128,14 @@ test("apply says the same in a dry run, with a customer's key, and once for moni
     expect.stringMatching(/"E" and 2 more takes up to 27 min 40 s .* 10 min 40 s/),
   ])
   expect((await ask('POST', '/v1/config/apply', config)).body).toEqual({ ...tried, dry_run: false })
+})
+
+test('a note names the channels that are not set up', async () => {
+  const bare = await startTestApi({ settings: testSettings({ gateways: [] }) })
+  onTestFinished(() => bare.stop())
+  const method = { kind: 'email', address: 'ann@other.example' }
+  const contacts = [{ external_id: 'ann', name: 'Ann', methods: [...methods, method] }]
+  const request = { external_id: 'a', name: 'A', service_level: 'standard', contacts, monitors: [mail] }
+  const { body } = await bare.operator('POST', '/v1/customers/onboard', request)
+  expect(body.notes.join()).toMatch(/alerts nobody, .* cannot alert by SMS or e-?mail until/i)
 })

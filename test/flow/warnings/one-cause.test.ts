@@ -5,6 +5,8 @@ import { sendDue } from '../../support/alerting/phone-links.ts'
 import { dropEarlierAlerts } from '../../support/alerting/time.ts'
 import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { reviewReporterNext } from '../../support/coordinator/queues.ts'
+import { sendingThrough } from '../../support/coordinator/settings.ts'
+import { sendNextNotification } from '../../support/notifications/sending.ts'
 import { checkedDomain, result } from '../../support/samples/checked-domain.ts'
 import { roomySpool, serverReport } from '../../support/samples/server-reports.ts'
 import type { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
@@ -128,4 +130,92 @@ test('an outage that a reporter explains by its full disk covers that warning', 
   expect(await smsAfter(3600)).toEqual([])
   await monitor.recover()
   expect(await smsAfter(1300)).toContain('WARNING')
+})
+
+/** DOWN has been sent, and the warning waits. */
+async function held(given?: Awaited<ReturnType<typeof watch>>) {
+  const story = given ?? (await watch())
+  for (const step of [story.deleteMx, story.fail, story.confirm]) await step()
+  expect(await story.smsAfter(0)).toEqual(['DOWN'])
+  return story
+}
+
+test('an alert goes before the held warnings that are due for another look', async () => {
+  const { deleteMx, fail, confirm, smsAfter, monitor } = await watch()
+  await deleteMx()
+  await smsAfter(0)
+  await monitor.passTime(10)
+  for (const step of [fail, confirm]) await step()
+  await sendNextNotification(sendingThrough(monitor.context, monitor.context.settings.gateways))
+  expect(await monitor.pages()).toMatchObject([{ kind: 'down', state: 'accepted' }])
+})
+
+test('a Classic monitor is tested at once, and only once, so that its failure comes in time', async () => {
+  const { deleteMx, smsAfter, monitor } = await watch()
+  await deleteMx()
+  for (const seconds of [0, 10]) await smsAfter(seconds)
+  expect(await monitor.askedRegions()).toEqual(both)
+  await monitor.report('eu', [{ outcome: 'dns', agoS: 0, tookS: 0, ...(await monitor.job('eu')) }])
+  await monitor.evaluate()
+  expect(await monitor.state()).toMatchObject({ decision: 'suspected' })
+})
+
+test.each(['acknowledged', 'over'])('once the outage is %s, its warning spares step 2', async (how) => {
+  const story = await watch({ escalate_warnings: true })
+  const { monitor, smsAfter } = story
+  const methods = [{ kind: 'sms', address: '+61400000002' }]
+  const boss = await api.operator('POST', '/v1/contacts', {
+    customer_id: monitor.customerId,
+    name: 'Boss',
+    methods,
+  })
+  const steps = [monitor.contactId, boss.body.id].map((id, step) => ({
+    after_s: step * 300,
+    contact_ids: [id],
+  }))
+  await api.operator('PATCH', `/v1/escalation-policies/${monitor.policyId}`, { steps })
+  await held(story)
+  if (how === 'over') await monitor.recover()
+  else await monitor.acknowledge(String((await monitor.incidents())[0]?.id), 'Alice')
+  expect([...(await smsAfter(310)), ...(await smsAfter(610))]).not.toContain('WARNING')
+  if (how !== 'over') await monitor.recover()
+  expect((await smsAfter(1300)).filter((keyword) => keyword === 'WARNING')).toHaveLength(2)
+})
+
+test.each([false, true])('maintenance prolongs the hold (with a relapse: %s)', async (relapses) => {
+  const { deleteMx, restoreMx, smsAfter, monitor } = await watch()
+  await deleteMx()
+  await smsAfter(0)
+  const { body: window, status } = await api.operator('POST', '/v1/maintenance-windows', {
+    customer_id: monitor.customerId,
+    name: 'Move',
+    starts_at: new Date().toISOString(),
+    ends_at: new Date(Date.now() + 3_600_000).toISOString(),
+  })
+  expect(status).toBe(201)
+  if (relapses) await restoreMx()
+  expect(await smsAfter(600)).toEqual([])
+  await deleteMx()
+  await api.operator('DELETE', `/v1/maintenance-windows/${window.id}`)
+  await monitor.reviewWarnings('forced')
+  expect(await smsAfter(600)).toEqual(['WARNING'])
+})
+
+test('a warning that closes and reopens while held is sent once, and not followed by CLEARED', async () => {
+  const { deleteMx, restoreMx, smsAfter, monitor } = await held()
+  for (const step of [restoreMx, deleteMx]) await step()
+  await monitor.recover()
+  expect([await smsAfter(0), await smsAfter(1300)]).toEqual([['UP'], ['WARNING']])
+})
+
+test('a number that is replaced during the hold gets nothing, and the new one gets the warning', async () => {
+  const { deleteMx, smsAfter, monitor } = await watch()
+  await deleteMx()
+  await smsAfter(0)
+  const address = '+61400000003'
+  await api.admin`update contact_methods set address = ${address} where id = ${monitor.methodId}`
+  expect(await smsAfter(130)).toEqual([])
+  await monitor.reviewWarnings()
+  await monitor.passTime(130)
+  expect(await sendDue(monitor)).toMatchObject([{ to: address }])
 })

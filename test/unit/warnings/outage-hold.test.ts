@@ -32,6 +32,9 @@ function fateOf(changes: Partial<QueuedWarning>[]): number | string {
   return 'held'
 }
 
+const relayed = (code: 'no_route' | 'refused', is_certain = true) =>
+  down('timeout', { facts: { code: 'relayed', finding: { source: 'mx', answer: { code }, is_certain } } })
+
 const rejected = { kind: 'mail_rejected', ...down('refused') } as const
 const route = { kind: 'route_failing', facts: { outcome: 'tls' } } as const
 const location = { kind: 'location_failing', facts: { failures: [{ cause: { code: 'no_tls' } }] } } as const
@@ -46,6 +49,9 @@ test.each<[string, number | string, ...Partial<QueuedWarning>[]]>([
   ['it outlasts the outage', 50, down('dns', { resolved_ms: 30 * minuteMs })],
   ['an expired certificate', 'held', { kind: 'certificate_expires', ...down('tls') }],
   ['a certificate during another outage', 0, { kind: 'certificate_expires', ...down('timeout') }],
+  ['no MX, seen through a relay', 'held', relayed('no_route')],
+  ['an MX that may refuse only the probe', 2, relayed('refused', false)],
+  ['a timeout that does not name the MX', 2, down('timeout')],
   ['lost mail', 'held', { kind: 'mail_loss', ...down('timeout') }],
   ['a rejected token', 'held', { kind: 'oauth_rejected', ...down('auth') }],
   ['a route after the recovery', 75, { ...route, ...down('tls', { resolved_ms: 0 }) }],
