@@ -3,7 +3,7 @@ import { accountChannels, type Saturated } from '../../core/notifications/capaci
 import type { Part, Sql } from '../db/connection.ts'
 import { type Due, type DueRows, readNextDue, type Selection } from '../queues/due-rows.ts'
 import { addressIn } from '../queues/names.ts'
-import type { ClaimedNotification } from './outbox.ts'
+import { type ClaimedNotification, isHeld } from './outbox.ts'
 
 export const notificationsToSend: DueRows = {
   queue: 'notifications',
@@ -27,9 +27,9 @@ export type Claim = {
  * have reached the provider. The same applies to our own claims that are not in `inHand`: the database
  * connection was lost before we received the claim or stored the outcome.
  */
-export function claimDueNotifications(
+export async function claimDueNotifications(
   sql: Sql,
-  { inTurn }: Selection,
+  selection: Selection,
   claim: Claim,
 ): Promise<ClaimedNotification[]> {
   const { coordinatorId, leaseMs, inHand, saturated } = claim
@@ -60,7 +60,12 @@ export function claimDueNotifications(
       created_at as created_ms,
       (extract(epoch from now() - created_at) * 1000)::float8 as age_ms`
   // Always search from the head of the queue, so that a notification committed late keeps its position.
-  return inTurn(find, () => 0)
+  const claimed = await selection.inTurn(
+    (isDue) => find(sql`${isDue} and not ${isHeld(sql)}`),
+    () => 0,
+  )
+  // Thousands of held warnings may be due for another look just when their outages are confirmed.
+  return claimed.length > 0 ? claimed : await find(sql`${selection.isDue} and ${isHeld(sql)}`)
 }
 
 /** Sent in this order, after all other kinds. Timestamps and ids need not follow the commit order. */
