@@ -19,7 +19,7 @@ export type ManageContext = DatabaseContext & {
   keys: Pick<CoordinatorKeys, 'rootX' | 'rootKid'>
   secretKeys: ReadSecretKeys
   /** Without it, nothing is looked up in DNS. */
-  setup?: Pick<SetupFacts, 'dnsServers' | 'publicUrl'>
+  setup?: Pick<SetupFacts, 'dnsServers' | 'publicUrl' | 'isDemo'>
 }
 
 /** An open transaction. The caller commits it, or rolls it back for a dry run. */

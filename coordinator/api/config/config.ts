@@ -9,9 +9,9 @@ import { exportConfig } from '../../manage/config/export.ts'
 import { withOperatorContact } from '../../manage/config/operator-contact.ts'
 import { type Change, newLinkNotes } from '../../manage/config/plan.ts'
 import { fieldError } from '../../manage/errors.ts'
+import { coverageOfSaved } from '../../manage/monitors/coverage.ts'
 import { tryLockConfig } from '../../store/config/snapshot.ts'
 import { dryRun } from '../../store/db/dry-run.ts'
-import { readCoverage } from '../../store/monitors/coverage.ts'
 import { change } from '../change.ts'
 import { type ApiServer, type RouteContext, read } from '../context.ts'
 import { validatorCompiler } from '../validation.ts'
@@ -81,7 +81,7 @@ export function registerConfig(app: ApiServer, context: RouteContext): void {
           },
         )
         const changes = steps.map(showChange)
-        const monitors = await readCoverage(tx.sql, monitorIds)
+        const monitors = await coverageOfSaved(tx, monitorIds)
         const notes = [...newLinkNotes(steps), ...coverageNotes(monitors)]
         await finish()
         return { dry_run, changes, unchanged, kept: kept.length, monitors, notes }

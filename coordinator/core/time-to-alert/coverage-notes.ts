@@ -1,6 +1,7 @@
 /** What onboarding, imports and `apply` say about the coverage of their monitors. */
 
 import { formatDuration, secondMs } from '../../../common/durations.ts'
+import { channelNames } from '../notifications/channels.ts'
 import { amount, several } from '../text/numbers.ts'
 import type { Coverage } from './coverage.ts'
 
@@ -12,6 +13,12 @@ const ofAlerts: Record<Coverage['alerts'], string | null> = {
   nobody: 'alerts nobody, because no contact in its escalation policy can be reached.',
   once: 'alerts nobody a second time if the first alert is missed. Give its policy a later step, or repeats.',
   again: null,
+}
+
+function ofChannels({ missing_channels }: Coverage): string | null {
+  if (missing_channels.length === 0) return null
+  const names = missing_channels.map((channel) => channelNames[channel]).join(' or ')
+  return `cannot alert by ${names} until the operator sets that up in the settings.`
 }
 
 function ofLocations({ independent_locations: count, vantages, quorum, is_paused }: Coverage): string | null {
@@ -36,7 +43,7 @@ function ofSpeed(coverage: Coverage): string | null {
 export function coverageNotes(monitors: readonly Coverage[], { namedMax = 5 } = {}): string[] {
   const hasOneCustomer = new Set(monitors.map(({ customer }) => customer)).size === 1
   const nameOf = ({ name, customer }: Coverage) => (hasOneCustomer ? `"${name}"` : `"${name}" of ${customer}`)
-  return [({ alerts }: Coverage) => ofAlerts[alerts], ofLocations, ofSpeed].flatMap((describe) =>
+  return [({ alerts }: Coverage) => ofAlerts[alerts], ofChannels, ofLocations, ofSpeed].flatMap((describe) =>
     [...Map.groupBy(monitors, describe)].flatMap(([text, alike]) =>
       text === null ? [] : `${subjectOf(alike.map(nameOf), namedMax)} ${text}`,
     ),

@@ -5,6 +5,7 @@ import { sendsMail } from '../../../common/monitor-types/kinds.ts'
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import { independentCount } from '../evaluation/failure-domain.ts'
 import { chooseHolders, type HeldPhase, type ProbeCandidate } from '../fleet/succession.ts'
+import type { ChannelKind } from '../notifications/channels.ts'
 import { quickLocationsEnough, quickPeriodMinS } from '../quotas/quick-interval.ts'
 import type { Timing } from './detection-bound.ts'
 import { contractS, type Reach } from './time-to-alert.ts'
@@ -39,11 +40,17 @@ export type Coverage = Pick<
   locations: string[]
   independent_locations: number
   alerts: 'no_policy' | 'nobody' | 'once' | 'again'
+  /** The channels of its contacts for which the installation has no gateway or account. */
+  missing_channels: ChannelKind[]
   /** Null unless Quick is faster. It has `period_s` if that is shorter, which a sending limit may forbid. */
   quick: { detection_bound_s: number; period_s?: number } | null
 }
 
-export function coverageOf(monitor: SavedMonitor, probes: readonly CoveringProbe[]): Coverage {
+export function coverageOf(
+  monitor: SavedMonitor,
+  probes: readonly CoveringProbe[],
+  notSetUp: readonly ChannelKind[],
+): Coverage {
   const { id, name, customer, vantages, quorum, is_paused, follow_up, policies } = monitor
   const holders = is_paused ? [] : holdersOf(monitor, probes)
   const working = holders.filter(({ healthy }) => healthy)
@@ -51,6 +58,7 @@ export function coverageOf(monitor: SavedMonitor, probes: readonly CoveringProbe
   const reach = policies[0]?.steps ?? null
   const detection_bound_s = contractS({ ...monitor, overdue_s: follow_up ? overdue_s : null }, reach)
   const quick = withQuick(monitor, overdue_s, reach)
+  const used = new Set(policies.flatMap(({ steps }) => steps.flatMap(channelsOf)))
   return {
     id,
     name,
@@ -61,7 +69,8 @@ export function coverageOf(monitor: SavedMonitor, probes: readonly CoveringProbe
     detection_bound_s,
     locations: working.map(({ region }) => region).toSorted(),
     independent_locations: independentCount(working.map((domain) => ({ domain }))),
-    alerts: alertsOf(policies),
+    alerts: alertsOf(policies, notSetUp),
+    missing_channels: notSetUp.filter((channel) => used.has(channel)),
     quick: quick !== null && quick.detection_bound_s < detection_bound_s ? quick : null,
   }
 }
@@ -84,15 +93,18 @@ function withQuick(monitor: SavedMonitor, overdue_s: number | null, reach: Reach
   return { detection_bound_s: contractS({ ...monitor, ...shorter, overdue_s }, reach), ...shorter }
 }
 
+const channelsOf = ({ has_phone, channels = [] }: NonNullable<Reach>[number]): readonly ChannelKind[] =>
+  has_phone ? ['sms', ...channels] : channels
+
 /** Alerts at the same moment count as one, because nothing follows if all of them are missed. */
-function alertsOf(policies: SavedMonitor['policies']): Coverage['alerts'] {
+function alertsOf(policies: SavedMonitor['policies'], notSetUp: readonly ChannelKind[]): Coverage['alerts'] {
   if (policies.length === 0) return 'no_policy'
   const timesS = new Set<number>()
   for (const { steps, repeats } of policies) {
     let waitS = 0
-    for (const { after_s, has_phone, channels = [] } of steps) {
-      waitS += after_s
-      if (!has_phone && channels.length === 0) continue
+    for (const step of steps) {
+      waitS += step.after_s
+      if (channelsOf(step).every((channel) => notSetUp.includes(channel))) continue
       if (repeats) return 'again'
       timesS.add(waitS)
     }

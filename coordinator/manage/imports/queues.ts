@@ -42,11 +42,11 @@ import { announce } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { dryRun } from '../../store/db/dry-run.ts'
 import { isConnectionError, isLostRace } from '../../store/db/errors.ts'
-import { readCoverage } from '../../store/monitors/coverage.ts'
 import { insertDiscovery, lockDiscoveryLoad, readFleetAbilities } from '../../store/monitors/discoveries.ts'
 import type { ManageContext, Tx } from '../actor.ts'
 import { applyConfig, loadSnapshot } from '../config/apply.ts'
 import { type FieldError, RequestError } from '../errors.ts'
+import { coverageOfSaved } from '../monitors/coverage.ts'
 import { applyPreset } from '../monitors/monitors.ts'
 import { describeStep } from './describe-step.ts'
 import { customerOnly, desiredOf, label } from './desired-row.ts'
@@ -171,7 +171,7 @@ export async function applyRow(context: ManageContext, row: RowToApply): Promise
     const { preset } = row
     if (preset === 'quick' && row.is_started)
       await applyPreset(tx, row.actor, { preset, monitor_ids }, await countLaterRoundTrips(sql, row))
-    const coverage = await readCoverage(sql, monitor_ids)
+    const coverage = await coverageOfSaved(tx, monitor_ids)
     await finish()
     const outcome = {
       created: steps.map(({ list, name }) => label(list, name)),

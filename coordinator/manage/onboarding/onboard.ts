@@ -21,13 +21,13 @@ import {
 } from '../../store/config/onboarding.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import { readCoverage } from '../../store/monitors/coverage.ts'
 import { changeCustomer } from '../access/customers.ts'
 import type { Actor, Tx } from '../actor.ts'
 import { applyConfig, type Snapshot } from '../config/apply.ts'
 import type { Change, PlanStep } from '../config/plan.ts'
 import { loadOwned, loadSecrets, loadUnowned } from '../config/stored.ts'
 import { found } from '../errors.ts'
+import { coverageOfSaved } from '../monitors/coverage.ts'
 import { listsPolicy, policyExternalId, translate } from './desired.ts'
 import { fillPresets } from './presets.ts'
 import { Records } from './records.ts'
@@ -60,8 +60,8 @@ export async function onboard(
 
   const { rowsOf } = ofPresets ?? saved
   const listed = rowsOf('monitors', request.monitors)
-  const coverage = await readCoverage(
-    sql,
+  const coverage = await coverageOfSaved(
+    tx,
     listed.map((row) => row.id),
   )
   await saved.finish()

@@ -1,6 +1,7 @@
 /** Reads the coverage of monitors, with the same few statements for any number of them. */
 
 import { teamId } from '../../core/access/team.ts'
+import type { ChannelKind } from '../../core/notifications/channels.ts'
 import {
   type Coverage,
   type CoveringProbe,
@@ -17,7 +18,11 @@ type PolicyUse = { customer_id: string; escalation_policy_id: string | null }
 type Row = Omit<SavedMonitor, 'policies'> & PolicyUse & { team_policy_id: string | null }
 
 /** In the order of `ids`. `sql` is the transaction that saved them, so it also serves a dry run. */
-export async function readCoverage(sql: Sql, ids: string[]): Promise<Coverage[]> {
+export async function readCoverage(
+  sql: Sql,
+  ids: string[],
+  notSetUp: readonly ChannelKind[],
+): Promise<Coverage[]> {
   if (ids.length === 0) return []
   const [rows, probes] = await Promise.all([readMonitors(sql, ids), readProbes(sql)])
   const own = await readPolicies(sql, rows)
@@ -27,7 +32,7 @@ export async function readCoverage(sql: Sql, ids: string[]): Promise<Coverage[]>
   const team = ofTeam.length === 0 ? undefined : await asTeam(sql, () => readPolicies(sql, ofTeam))
   return rows.map((row) => {
     const policies = [own.get(row.escalation_policy_id ?? ''), team?.get(row.team_policy_id ?? '')]
-    return coverageOf({ ...row, policies: policies.filter((one) => one !== undefined) }, probes)
+    return coverageOf({ ...row, policies: policies.filter((one) => one !== undefined) }, probes, notSetUp)
   })
 }
 
