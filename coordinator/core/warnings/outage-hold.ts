@@ -13,12 +13,18 @@ const usualClearingMs = 20 * minuteMs
 const recheckMsMin = 5 * secondMs
 const recheckMsMax = 5 * minuteMs
 
-/** `is_alerted`: its alert has been delivered to this phone. */
-export type RelatedOutage = OutageCause & { is_alerted: boolean; resolved_ms: number | null }
+export type RelatedOutage = OutageCause & {
+  /** Its alert has been delivered to this phone. */
+  is_alerted: boolean
+  /** The warning is at a later step, but the alert has reached somebody, and is acknowledged or over. */
+  is_handled: boolean
+  resolved_ms: number | null
+}
 
 export type QueuedWarning = Pick<Warning, 'kind' | 'urgency' | 'facts'> & {
   /** `dormant`: it is flapping and closed, and would reopen without another message. */
   state: 'open' | 'dormant' | 'over'
+  in_maintenance: boolean
   /** When it was first queued for this phone, so that a later step does not start the wait again. */
   queued_ms: number
   /** Of its monitor. Null for a reporter's warning. */
@@ -29,7 +35,7 @@ export type QueuedWarning = Pick<Warning, 'kind' | 'urgency' | 'facts'> & {
   outages: RelatedOutage[]
 }
 
-export type HoldDecision = { action: 'send' | 'drop' } | { action: 'wait'; until_ms: number }
+export type HoldDecision = { action: 'send' } | { action: 'drop' } | { action: 'wait'; until_ms: number }
 
 /** `warnings`: all that the message reports. It is sent as soon as one of them is news. */
 export function decideHold(
@@ -48,16 +54,16 @@ export function decideHold(
   return { action: 'wait', until_ms: Math.min(untilMs, nowMs + pauseMs) }
 }
 
-/** Infinite if the hold ends with an event: the recovery, or the end of the flapping. */
+/** Infinite if the hold ends with an event: the recovery, or the end of the flapping or maintenance. */
 function heldUntilMs(warning: QueuedWarning): number {
   const { kind, state, urgency, facts, queued_ms, period_s, suspected_ms, outages } = warning
   const shared = sharedCauseOf(kind)
   if (shared === null) return 0
-  if (state === 'dormant') return Number.POSITIVE_INFINITY
+  if (state === 'dormant' || warning.in_maintenance) return Number.POSITIVE_INFINITY
   const same = outages.filter((outage) => shared.matches(outage, facts))
   const clearingMs = shared.clearsWithinMs ?? usualClearingMs
   const ends = same
-    .filter(({ is_alerted }) => is_alerted)
+    .filter(({ is_alerted, is_handled }) => is_alerted || is_handled)
     .map(({ resolved_ms }) => (resolved_ms ?? Number.POSITIVE_INFINITY) + clearingMs)
   const failsByMs = queued_ms + firstFailureMs(period_s)
   // A server that loses some mail is suspected again and again, which must not prolong the wait.
@@ -67,6 +73,14 @@ function heldUntilMs(warning: QueuedWarning): number {
   if (shared.leadsAt === urgency) ends.push(failsByMs)
   return ends.reduce((a, b) => Math.max(a, b), 0)
 }
+
+/** Whether it waits for a first failure, which the next scheduled test may show too late. */
+export const needsTest = ({ kind, urgency, state, in_maintenance, outages }: QueuedWarning): boolean =>
+  state === 'open' &&
+  !in_maintenance &&
+  outages.length === 0 &&
+  urgency !== 'normal' &&
+  sharedCauseOf(kind)?.leadsAt === urgency
 
 /** One interval for the next test to start, and another for its result. */
 const firstFailureMs = (periodS: number | null): number =>

@@ -2,6 +2,7 @@
 import { minuteMs } from '../../../common/durations.ts'
 import type { Outcome } from '../../../common/wire/results.ts'
 import type { Cause } from '../incidents/cause.ts'
+import type { CauseCode } from '../incidents/cause-facts.ts'
 import type { SeenRoute } from '../monitors/mail-routes.ts'
 import { causeOf, type Pile } from '../reporters/piles.ts'
 import type { FailedTest } from './failed-tests.ts'
@@ -19,10 +20,23 @@ export type SharedCause = {
   clearsWithinMs?: number
 }
 
+const outcomesOfMx: Partial<Record<CauseCode, Outcome>> = {
+  no_route: 'dns',
+  no_connection: 'unreachable',
+  refused: 'refused',
+  unknown_address: 'refused',
+}
+
+/** Through a relay a test only times out, but its alert names what the probe then found at the MX. */
+const outcomeAtMx = ({ facts }: OutageCause): Outcome | undefined =>
+  facts?.finding?.source === 'mx' && facts.finding.is_certain
+    ? outcomesOfMx[facts.finding.answer.code]
+    : undefined
+
 const failsWith =
   (...outcomes: Outcome[]) =>
-  ({ outcome }: OutageCause): boolean =>
-    outcomes.some((one) => one === outcome)
+  (outage: OutageCause): boolean =>
+    outcomes.some((one) => one === outage.outcome || one === outcomeAtMx(outage))
 
 const reported = ({ facts }: OutageCause) => (facts?.finding?.source === 'reporter' ? facts.finding : null)
 

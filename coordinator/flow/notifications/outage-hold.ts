@@ -1,14 +1,30 @@
 /** Applies core/warnings/outage-hold.ts to a claimed notification. */
 import { isPaid } from '../../core/notifications/channels.ts'
-import { decideHold, type HoldDecision } from '../../core/warnings/outage-hold.ts'
+import { decideHold, type HoldDecision, needsTest } from '../../core/warnings/outage-hold.ts'
 import { sharedCauseOf } from '../../core/warnings/shared-cause.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { type ClaimedNotification, releaseUnsent } from '../../store/notifications/outbox.ts'
-import { isOpeningCancelled, readQueuedWarnings, wasHeld } from '../../store/warnings/outage-hold.ts'
+import {
+  isOpeningCancelled,
+  isPhoneRemoved,
+  markUnsent,
+  readQueuedWarnings,
+  wasHeld,
+} from '../../store/warnings/outage-hold.ts'
 import { type DatabaseContext, inTransaction } from '../context.ts'
+import { testEarly } from '../monitors/follow-ups.ts'
 
-export async function holdOf(sql: Sql, notification: ClaimedNotification): Promise<HoldDecision> {
+/** `redirect`: the phone was removed during the wait. `toTest`: the monitors to test now. */
+type Hold = (HoldDecision | { action: 'redirect' }) & { toTest?: { customer_id: string; id: string }[] }
+
+const reasons = {
+  wait: 'it waits, because an alert may cover the same problem',
+  drop: 'the warning ended before it was sent to this phone',
+  redirect: 'the destination has been removed',
+}
+
+export async function holdOf(sql: Sql, notification: ClaimedNotification): Promise<Hold> {
   const { channel, facts } = notification
   if (!isPaid(channel)) return { action: 'send' }
   // The outbox keeps an end behind its opening, so that has been decided by now.
@@ -20,17 +36,19 @@ export async function holdOf(sql: Sql, notification: ClaimedNotification): Promi
     wasHeld(sql, notification),
     databaseNowMs(sql),
   ])
-  return decideHold(warnings, hasWaited, nowMs)
+  if (hasWaited && (await isPhoneRemoved(sql, notification))) return { action: 'redirect' }
+  return { ...decideHold(warnings, hasWaited, nowMs), toTest: hasWaited ? [] : warnings.filter(needsTest) }
 }
 
 export async function recordHold(
   context: DatabaseContext,
   notification: ClaimedNotification,
-  hold: HoldDecision,
+  hold: Exclude<Hold, { action: 'send' }>,
 ): Promise<void> {
-  const release =
-    hold.action === 'wait'
-      ? { dueMs: hold.until_ms, reason: 'it waits, because an alert may cover the same problem' }
-      : { dueMs: null, reason: 'the warning ended before it was sent to this phone' }
-  await inTransaction(context, ({ sql }) => releaseUnsent(sql, notification, context.coordinatorId, release))
+  const release = { dueMs: hold.action === 'wait' ? hold.until_ms : null, reason: reasons[hold.action] }
+  await inTransaction(context, async (tx) => {
+    for (const { customer_id, id } of hold.toTest ?? []) await testEarly(tx, { customer_id, monitor_id: id })
+    await releaseUnsent(tx.sql, notification, context.coordinatorId, release)
+    if (hold.action === 'redirect') await markUnsent(tx.sql, notification)
+  })
 }

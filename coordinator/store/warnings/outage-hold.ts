@@ -4,7 +4,9 @@ import { kindOf, warningKinds } from '../../core/warnings/kinds.ts'
 import type { QueuedWarning } from '../../core/warnings/outage-hold.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { reportedOf } from '../incidents/reported-tests.ts'
+import { readMaintenanceOf } from '../monitors/maintenance.ts'
 import { type ClaimedNotification, isHeld } from '../notifications/outbox.ts'
+import { isOpening } from './notifications.ts'
 
 const spanningKinds = warningKinds.filter((kind) => kindOf(kind).spansMonitors)
 
@@ -30,15 +32,24 @@ function suspectedSince(sql: Sql): Part {
 }
 
 /** A reporter's outages are those that it has explained. The limit of a week lets an index find them. */
-function outagesOf(sql: Sql, address: string): Part {
+function outagesOf(sql: Sql, { address, customer_id, step, round }: ClaimedNotification): Part {
+  const isDelivered = (to: Part) => sql`exists (
+    select from pages n
+    where n.incident_id = i.id and ${to} and n.kind in ('down', 'reminder', 'past')
+      and n.state = 'accepted' and n.delivery is distinct from 'failed' offset 0)`
+  const isHandled =
+    step + round === 0
+      ? sql`false`
+      : sql`exists (
+        select from escalations e
+        where e.subject_id = i.id and e.owner_id = ${customer_id}
+          and coalesce(e.acknowledged_at, i.resolved_at) is not null
+          and ${isDelivered(sql`n.customer_id = e.owner_id and n.recipient <> 'operator'`)} offset 0)`
   const cause = sql`coalesce(i.cause->'for_operator', i.cause)`
   return sql`(
     select coalesce(jsonb_agg(jsonb_build_object('outcome', i.cause->'outcome', 'facts', ${cause}->'facts',
       'resolved_ms', floor(extract(epoch from i.resolved_at) * 1000),
-      'is_alerted', exists (
-        select from pages n
-        where n.incident_id = i.id and n.address = ${address} and n.kind in ('down', 'reminder', 'past')
-          and n.state = 'accepted' and n.delivery is distinct from 'failed' offset 0))), '[]')
+      'is_alerted', ${isDelivered(sql`n.address = ${address}`)}, 'is_handled', ${isHandled})), '[]')
     from (
       select * from incidents i where i.customer_id = f.customer_id and i.monitor_id = any(${monitorsOf(sql)})
       union all
@@ -62,16 +73,52 @@ const stateOf = (sql: Sql, ownerId: string | null): Part => sql`case
   when f.flapping then 'dormant'
   else 'over' end`
 
+/** `id` is that of its monitor or reporter. */
+type Subject = { customer_id: string; id: string; now_ms: number }
+
 /** The warning of the message, or all of a summary. */
-export const readQueuedWarnings = (sql: Sql, { id, address, customer_id }: ClaimedNotification) =>
-  sql<QueuedWarning[]>`
+export async function readQueuedWarnings(
+  sql: Sql,
+  notification: ClaimedNotification,
+): Promise<(QueuedWarning & Subject)[]> {
+  const { id, address, customer_id } = notification
+  const rows = await sql<(Omit<QueuedWarning, 'in_maintenance'> & Subject)[]>`
     select f.kind, f.urgency, f.facts, ${stateOf(sql, customer_id)} as state, queued.at as queued_ms,
+      f.customer_id, coalesce(f.monitor_id, f.reporter_id) as id, now() as now_ms,
       (select period_s from monitors where customer_id = f.customer_id and id = f.monitor_id) as period_s,
-      ${suspectedSince(sql)} as suspected_ms, ${outagesOf(sql, address)} as outages
+      ${suspectedSince(sql)} as suspected_ms, ${outagesOf(sql, notification)} as outages
     from findings f cross join lateral (
       select min(created_at) as at from pages where finding_id = f.id and address = ${address}
       offset 0) queued
-    where f.id = any(array(select finding_id from pages where id = ${id} or merged_into = ${id}))`
+    where ${isReportedBy(sql, id)}`
+  const maintenanceOf = await readMaintenanceOf(sql, rows)
+  return rows.map((row) => ({ ...row, in_maintenance: maintenanceOf(row) !== null }))
+}
+
+const isReportedBy = (sql: Sql, id: string): Part =>
+  sql`f.id = any(array(select finding_id from pages where id = ${id} or merged_into = ${id}))`
+
+/** By number, because contacts may share a phone. The operator's destinations are checked when sending. */
+export async function isPhoneRemoved(sql: Sql, to: ClaimedNotification): Promise<boolean> {
+  if (to.recipient === 'operator') return false
+  const rows = await sql`
+    select from contact_methods
+    where customer_id = ${to.customer_id} and kind = ${to.channel} and address = ${to.address} limit 1`
+  return rows.length === 0
+}
+
+/** Makes the warnings of a cancelled message due again, unless somebody else gets them. */
+export async function markUnsent(sql: Sql, { id }: ClaimedNotification): Promise<void> {
+  // Two phones may be removed at once, and the second must see the first one's cancellation.
+  await sql`select from findings f where ${isReportedBy(sql, id)} order by f.id for no key update`
+  await sql`
+    with unsent as (
+      update findings f set notified = false
+      where ${isReportedBy(sql, id)} and f.notified and not f.escalates
+        and not exists (select from pages where finding_id = f.id and ${isOpening(sql)})
+      returning f.customer_id, f.monitor_id)
+    insert into finding_reviews (customer_id, monitor_id) select * from unsent where monitor_id is not null`
+}
 
 export const wasHeld = async (sql: Sql, { id }: ClaimedNotification): Promise<boolean> =>
   (await sql`select from pages where id = ${id} and ${isHeld(sql)}`).length > 0

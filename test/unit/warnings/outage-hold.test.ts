@@ -11,6 +11,7 @@ const usual: QueuedWarning = {
   urgency: 'high',
   facts: {},
   state: 'open',
+  in_maintenance: false,
   queued_ms: 0,
   period_s: 300,
   suspected_ms: null,
@@ -18,7 +19,7 @@ const usual: QueuedWarning = {
 }
 
 const down = (outcome: RelatedOutage['outcome'], changes: Partial<RelatedOutage> = {}) => ({
-  outages: [{ outcome, is_alerted: true, resolved_ms: null, ...changes }],
+  outages: [{ outcome, is_alerted: true, is_handled: false, resolved_ms: null, ...changes }],
 })
 
 /** The minute at which the message is sent if nothing changes, or else what has become of it after 3 hours. */
