@@ -1,7 +1,8 @@
 /** Builds the facts of a message, for one subject or as a summary of several. */
 
-import { minuteMs } from '../../../common/durations.ts'
+import { minuteMs, secondMs } from '../../../common/durations.ts'
 import { isService } from '../../../common/monitor-types/kinds.ts'
+import { organizationOf } from '../aggregate-reports/organization.ts'
 import type { VoteView } from '../evaluation/evidence.ts'
 import { sawFailure } from '../evaluation/votes.ts'
 import { causeFactsOf, withoutDoubt } from '../incidents/cause.ts'
@@ -107,13 +108,16 @@ export function eventAbout(input: RunInput, line: Line): Alert {
 type Contents = { named: Subject[]; stillDown?: Subject[]; ended?: Subject[] }
 
 /** A later step says how long the first alert has gone unanswered. */
-function waitOf({ subject, step = 0, round = 0 }: Line, nowMs: number): Unacknowledged {
+function waitOf({ subject, kind, step = 0, round = 0 }: Line, nowMs: number): Unacknowledged {
   if (step + round === 0) return {}
-  const { progress, incident, opened_ms } = subject
-  const waitedMs = nowMs - (progress.alerted_ms ?? progress.from_ms ?? incident?.down_ms ?? opened_ms)
-  if (waitedMs >= minuteMs) return { unacknowledged_ms: Math.round(waitedMs / minuteMs) * minuteMs }
+  const { progress, log } = subject
+  const alerts = log.filter((entry) => entry.kind === kind && entry.recipient !== 'operator')
+  const firstMs = progress.alerted_ms ?? Math.min(...alerts.map(({ written_ms }) => written_ms))
   // An outage that has just joined an escalation, or a step without a delay, has waited for nobody.
-  return progress.alerted_ms === undefined ? {} : { unacknowledged_ms: waitedMs }
+  if ((progress.last?.taken_ms ?? 0) < firstMs + secondMs) return {}
+  const waitedMs = nowMs - firstMs
+  const unitMs = waitedMs < minuteMs ? secondMs : minuteMs
+  return { unacknowledged_ms: Math.round(waitedMs / unitMs) * unitMs }
 }
 
 /** Only what holds for all of them. */
@@ -125,6 +129,12 @@ function sharedAgreement(subjects: readonly Subject[]): { agreement?: Agreement 
     one && `${one.location_count} ${one.failing_regions.toSorted()} ${one.passing_regions.toSorted()}`
   const [agreement] = all
   return agreement && new Set(all.map(keyOf)).size === 1 ? { agreement } : {}
+}
+
+/** A mail system's monitors have different hosts, and the first one's may be the one that works. */
+function sharedDomain(subjects: readonly Subject[]): string | undefined {
+  const domains = subjects.flatMap(({ domain }) => domain ?? [])
+  return [domains, domains.map(organizationOf)].find((names) => new Set(names).size === 1)?.[0]
 }
 
 export function alertAbout(input: RunInput, line: Line, contents?: Contents): Alert {
@@ -171,7 +181,7 @@ export function alertAbout(input: RunInput, line: Line, contents?: Contents): Al
     of: kind === 'down' && isUnconfirmed ? 'maybe_down' : (kind as SummaryAlert['of']),
     place,
     is_server: title === null,
-    ...(title !== null && { ...ofCustomer, domain: subject.domain }),
+    ...(title !== null && { ...ofCustomer, domain: sharedDomain(all) }),
     named: list(kind === 'resolved' ? [] : named),
     still_down: list(stillDown),
     up: list(oncePerMonitor(over.filter(({ end }) => end?.by === 'resolved'))),

@@ -3,6 +3,7 @@ import { formatDuration, hourMs } from '../../../common/durations.ts'
 import type { Agreement, Unacknowledged, Zoned } from '../notifications/alert.ts'
 import { type Brief, briefly } from '../notifications/brief.ts'
 import { startOf, type Timed } from '../notifications/outage-times.ts'
+import { customerToName } from '../notifications/reader.ts'
 import { clockTime, isSameDay, shortTime } from '../notifications/short-time.ts'
 import { tidy } from '../text/tidy.ts'
 import { type Part, part } from './compose.ts'
@@ -22,8 +23,12 @@ export type Outline = {
 export const namedOf = (alert: {
   monitor_name: string
   domain?: string | null | undefined
-  customer?: { name: string }
-}): Named => ({ name: alert.monitor_name, domain: alert.domain, customer: alert.customer?.name })
+  customer?: { id: string; name: string } | undefined
+}): Named => ({
+  name: alert.monitor_name,
+  domain: alert.domain,
+  customer: customerToName(alert.customer ?? null, false) ?? undefined,
+})
 
 export const sentence = (text: string): string => `. ${text.trim().replace(/\.$/, '')}`
 

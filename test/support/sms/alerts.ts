@@ -51,7 +51,10 @@ export const alertOn = (
 ): Alert => alertAbout({ now_ms, is_team } as RunInput, { subject, kind: 'down', ...line }, contents)
 
 const subject = subjectWith()
-const waiting = subjectWith(refused, { progress: { alerted_ms: now_ms - 10 * minuteMs } })
+const waiting = subjectWith(refused, {
+  log: [],
+  progress: { alerted_ms: now_ms - 10 * minuteMs, last: { step: 1, round: 0, taken_ms: now_ms } },
+})
 const facts = factsOf(subject)
 const ended = {
   ...facts,
