@@ -117,7 +117,7 @@ const briefs: Record<CauseCode, (facts: CauseFacts) => Brief> = {
   }),
   not_run: () => briefly('our probe could not run the test'),
   blocked: (facts) => served('our probe is blocked', facts),
-  refuses_all: (facts) => served('server rejects all our probes', facts),
+  refuses_all: (facts) => refusal('server rejects all our probes', facts),
   late_on_the_way_back: (facts) => late('outgoing mail is late', facts),
   late: (facts) => late('mail came back late', facts),
   no_route: (facts) => sided(facts, briefly('no mail server found in DNS')),

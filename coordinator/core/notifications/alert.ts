@@ -115,7 +115,7 @@ export type WarningAlert = OfCustomer & {
   OfDomain &
   Unacknowledged
 
-/** `text` lists the first few names. `first` has fewer, for an SMS. */
+/** `text` lists the first few names. `first` has them as an SMS writes them. */
 export type Monitors = { count: number; text: string; first?: string[] }
 
 /** One message about several monitors of a group. */

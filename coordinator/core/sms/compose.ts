@@ -10,13 +10,16 @@ import { septets, toGsm7 } from './gsm7.ts'
 const required = ['fixed', 'name', 'cause', 'monitors', 'escalation'] as const
 type Role = (typeof required)[number] | 'others' | 'locations' | 'time' | 'quote' | 'note' | 'host' | 'extra'
 
-/** `forms` has the fullest first, each with the punctuation that leads up to it. */
-export type Part = { role: Role; forms: readonly string[] }
+/**
+ * `forms` has the fullest first, each with the punctuation that leads up to it. `spare` has still fuller
+ * ones, which must not push out another part.
+ */
+export type Part = { role: Role; forms: readonly string[]; spare?: readonly string[] }
 
 export const part = (role: Role, ...forms: string[]): Part => ({ role, forms })
 
 /** Who gets the room that is left, in this order, and for which of their forms. */
-const turns: readonly [Role, 'shortest' | 'any'][] = [
+const turns: readonly [Role, 'shortest' | 'any' | 'spare'][] = [
   ['others', 'shortest'],
   ['monitors', 'any'],
   ['others', 'any'],
@@ -26,6 +29,8 @@ const turns: readonly [Role, 'shortest' | 'any'][] = [
   ['quote', 'any'],
   ['note', 'any'],
   ['host', 'any'],
+  ['monitors', 'spare'],
+  ['others', 'spare'],
   ['escalation', 'any'],
   ['time', 'any'],
   ['locations', 'any'],
@@ -75,9 +80,10 @@ const leastOf = (parts: readonly Part[], name: string): string[] =>
 function fill(parts: readonly Part[], least: readonly string[], fits: Fits): string[] {
   const texts = [...least]
   for (const [turn, which] of turns) {
-    for (const [index, { role, forms }] of parts.entries()) {
+    for (const [index, { role, forms, spare = [] }] of parts.entries()) {
       if (role !== turn) continue
-      const form = (which === 'any' ? forms : forms.slice(-1)).find((one) => fits(texts.with(index, one)))
+      const offered = { shortest: forms.slice(-1), any: forms, spare }[which]
+      const form = offered.find((one) => fits(texts.with(index, one)))
       if (form !== undefined) texts[index] = form
     }
   }

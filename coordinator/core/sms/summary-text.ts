@@ -12,14 +12,16 @@ import {
   codeOf,
   codeToAcknowledge,
   escalationOf,
+  namedOf,
   type Outline,
   sentence,
   since,
   storedBrief,
 } from './outline.ts'
 
-/** More names would push out the locations and the time. */
-const listedMax = 3
+const listedMax = 10
+/** More names would push out the locations and the time, so they get only the room that is left. */
+const preferredMax = 3
 
 /** The first few names. Monitors that share one go by their customers or domains. */
 export function firstNamesOf(monitors: readonly Named[]): string[] {
@@ -46,18 +48,26 @@ function listsOf({ count, text, first }: Monitors): string[] {
     .toReversed()
 }
 
+/** `unnamed`: the form without any name. */
+const listPart = (role: Part['role'], lists: string[], unnamed: string): Part => ({
+  role,
+  forms: [...lists.slice(-preferredMax), unnamed],
+  spare: lists.slice(0, -preferredMax),
+})
+
 function listParts({ named, still_down, up, closed, delay, is_server }: SummaryAlert): Part[] {
   const [main, ...rest] = [named, still_down, up, closed].filter(({ count }) => count > 0)
   if (main === undefined) return []
   const beside = (list: Monitors, how: string): Part[] => {
     if (!rest.includes(list)) return []
-    const forms = [...listsOf(list), `${list.count} more`].map((names) => `; ${names} ${how}`)
-    return [part('others', ...forms)]
+    const forms = listsOf(list).map((names) => `; ${names} ${how}`)
+    return [listPart('others', forms, `; ${list.count} more ${how}`)]
   }
+  const mainForms = listsOf(main).map((names) => `: ${names}`)
   // A server's headline has the count.
   const unnamed = is_server ? '' : `: ${main.count} monitor${main.count === 1 ? '' : 's'}`
   return [
-    part('monitors', ...listsOf(main).map((names) => `: ${names}`), unnamed),
+    listPart('monitors', mainForms, unnamed),
     ...beside(still_down, 'still down'),
     ...beside(up, delay?.state === 'ongoing' ? 'up but slow' : 'up'),
     ...beside(closed, 'closed'),
@@ -69,7 +79,7 @@ export function summaryOutline(alert: SummaryAlert & Zoned): Outline {
   const { word: keyword, counted } = headlineOf(alert)
   const head = is_server
     ? { keyword, before: counted, named: { name: place } }
-    : { keyword, named: { name: place, domain, customer: customer?.name } }
+    : { keyword, named: namedOf({ monitor_name: place, domain, customer }) }
   const lists = listParts(alert)
   if (named.count + still_down.count === 0)
     return { ...head, parts: [...lists, ...(delay ? [part('cause', sentence(delayText(delay)))] : [])] }

@@ -3,7 +3,7 @@ import { minuteMs } from '../../../common/durations.ts'
 import { impairmentText, remedies } from '../fleet/impairment-text.ts'
 import type { Impairment } from '../fleet/impairments.ts'
 import type { Cause, QuorumLoss } from '../fleet/quorum-loss.ts'
-import { type Brief, ledBy, notesOf } from '../notifications/brief.ts'
+import { type Brief, notesOf } from '../notifications/brief.ts'
 import { several } from '../text/numbers.ts'
 import type { ProbeEvidence } from './evidence.ts'
 import type { Sighting } from './fault.ts'
@@ -22,9 +22,12 @@ export function overdueLosses({ probe, missing_results }: ProbeEvidence): Loss[]
 /** A reason that is `quoting` another program has no remedy, and `brief` says the same in our own words. */
 type Words = { reason: string; remedy?: string } | { quoting: string; brief: Brief }
 
+/** The cost says how urgent it is, so it is never left out. */
 function briefOf(words: Words, cost: string | false): Brief {
-  if ('quoting' in words) return cost ? ledBy(`${cost} `, words.brief) : words.brief
-  return { forms: [words.reason.replace(/\.$/, '')], notes: notesOf(cost, words.remedy) }
+  if ('quoting' in words)
+    return { ...words.brief, forms: words.brief.forms.map((form) => (cost ? `${form}, so ${cost}` : form)) }
+  const reason = words.reason.replace(/\.$/, '')
+  return { forms: [cost ? `${reason}. ${cost}` : reason], notes: notesOf(words.remedy) }
 }
 
 export function sighting(
@@ -36,8 +39,9 @@ export function sighting(
   // A drain opens no fault, and ends none that the operator already knows of.
   if (probe.drained) return { name, text: null }
   const count = losses.reduce((sum, { monitors }) => sum + monitors, 0)
-  const cost = count > 0 && `${several(count, 'monitor')} lost ${count === 1 ? 'its' : 'their'} quorum.`
-  const sentences = 'quoting' in words ? [cost, words.quoting] : [words.reason, cost, words.remedy]
+  const cost = count > 0 && `${several(count, 'monitor')} lost ${count === 1 ? 'its' : 'their'} quorum`
+  const lost = cost && `${cost}.`
+  const sentences = 'quoting' in words ? [lost, words.quoting] : [words.reason, lost, words.remedy]
   const text = sentences.filter(Boolean).join(' ')
   const brief = briefOf(words, cost)
   if (count === 0) return { name, text, brief }

@@ -163,7 +163,12 @@ const samples: Record<WarningKind, object[]> = {
     ],
   }),
   silence: found('silence', {
-    silent_monitors: [{ count: 3, text: '', customer_name: customer.name, monitor_name: 'Mail' }],
+    silent_monitors: ['* BYE Maximum number of connections exceeded', '* BYE disk full'].map((response) => ({
+      count: 3,
+      text: `No alert after 30 min without a pass (refused: ${response}). Last decision: status down, opened.`,
+      customer_name: customer.name,
+      monitor_name: 'Mail',
+    })),
   }),
   sms_exceeded: [{ name: customer.name, service_level: 'basic', sms: 21, sms_per_day: 20, code: 'K7QX' }],
 }

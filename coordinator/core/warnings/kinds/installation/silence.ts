@@ -1,7 +1,17 @@
 /** The safety net has found monitors that have stopped passing, and nobody has been told. */
+import type { Brief } from '../../../notifications/brief.ts'
 import { several } from '../../../text/numbers.ts'
 import type { InstallationEvidence } from '../../evidence.ts'
 import { fault } from '../../fault.ts'
+
+/** A longer text may have a response that was cut in the middle of a word. */
+const wholeLengthMax = 130
+
+/** The text says for how long and why, which no other message has told anybody. */
+const briefOf = (text: string): Brief => ({
+  forms: [...(text.length <= wholeLengthMax ? [text] : []), 'No alert although tests stopped passing'],
+  notes: ['Look at the monitor now'],
+})
 
 export const silentMonitors = fault<InstallationEvidence>({
   title: 'Outage not reported',
@@ -15,6 +25,6 @@ export const silentMonitors = fault<InstallationEvidence>({
       key: String(found_ms),
       name: `${customer_name}: ${monitor_name}${count > 1 ? ` and ${several(count - 1, 'other')}` : ''}`,
       text,
-      brief: { forms: ['No alert although tests stopped passing'], notes: ['Look at the monitor now'] },
+      brief: briefOf(text),
     })),
 })
