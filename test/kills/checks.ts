@@ -125,7 +125,7 @@ function unmarkedDuplicates({ sms, pages, monitors }: History): string[] {
   )
   const often = (groups: Map<string, readonly unknown[]>, allowed: number) =>
     [...groups].flatMap(([what, same]) => (same.length > allowed ? [`${what}: ${same.length} times`] : []))
-  // Each round of a policy repeats the text of the first.
+  // Each round of a policy may repeat the text of an earlier one.
   const allowed = (what: string) => (/: (DOWN|UNSTABLE) /.test(what) ? rounds : 1)
   return [
     ...[...byText].flatMap(([what, same]) =>

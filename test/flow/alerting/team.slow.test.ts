@@ -46,7 +46,9 @@ test('both policies run, and each acknowledgement stops only its own', async () 
     team: { acknowledged_at: null },
   })
   expect(byOperator).toMatchObject({ acknowledged_at: null, team: { acknowledged_by: expect.any(String) } })
-  expect(lines(await team.sentAfter(900))).toEqual([expect.stringMatching(/^\+61491570157 DOWN a since/)])
+  expect(lines(await team.sentAfter(900))).toEqual([
+    expect.stringMatching(/^\+61491570157 DOWN a\b.*nacknowledged (after )?15 min/),
+  ])
   await a.recover()
   expect((await team.sentAfter(0)).map(({ to }) => to).sort()).toEqual([alicesPhone, annsPhone, bensPhone])
 })
@@ -135,7 +137,7 @@ test('an alert does not wait behind one whose incident is over', async () => {
   await a.recover()
   expect(lines(await team.sentAfter(0))).toEqual([expect.stringContaining('UP a')])
   await fail(b)
-  expect(lines(await team.sentAfter(0))).toEqual([expect.stringContaining('DOWN b since')])
+  expect(lines(await team.sentAfter(0))).toEqual([expect.stringMatching(/ DOWN b\b/)])
 })
 
 test('one server: the first alert at once, one summary, one acknowledgement, one recovery', async () => {
@@ -157,9 +159,9 @@ test('one server: the first alert at once, one summary, one acknowledgement, one
   }
   sent.push(...(await team.sentAfter(120)))
   expect(lines(sent)).toEqual([
-    expect.stringMatching(/^\+61491570156 DOWN b since/),
+    expect.stringMatching(/^\+61491570156 DOWN b\b/),
     expect.stringMatching(
-      /^\+61491570156 DOWN 5 more monitors at mx\.host\.example: c, d, e, f, g; b still down\. Ack Code \w+ https:/,
+      /^\+61491570156 DOWN 5 more monitors at mx\.host\.example: c, d, e, f, g; b still down\. Cause: mail accepted, not back\. Ack Code \w+ https:/,
     ),
   ])
   expect(await api.admin`select from pages where channel = 'webhook' and due_at <= now()`).toHaveLength(6)
@@ -216,7 +218,7 @@ test("a customer's own summary has only its own monitors, and survives a failed 
   await fail(a)
   const [first] = await team.sentAfter(0)
   for (const monitor of [...more, stranger]) await fail(monitor)
-  expect(lines(await team.sentAfter(0))).toEqual([expect.stringContaining('DOWN stranger since')])
+  expect(lines(await team.sentAfter(0))).toEqual([expect.stringMatching(/ DOWN stranger\b/)])
   await passAlertTime(api.admin, 120)
   expect(await sendDue(a, () => Promise.reject(new Error('the gateway is down')))).not.toEqual([])
   expect(lines(await team.sentAfter(60))).toEqual([
@@ -248,7 +250,7 @@ test('an override gets the alert, and a gap in the rota escalates at once and sh
   const readiness = (await team.must('GET', 'readiness')).items.find(({ id }: Json) => id === 'on_call_gaps')
   expect(readiness.finding).toBe('Nobody is on call in a step of “Staff” now.')
   await b.goDown()
-  expect(lines(await team.sentAfter(0))).toEqual([expect.stringMatching(/^\+61491570157 DOWN b /)])
+  expect(lines(await team.sentAfter(0))).toEqual([expect.stringMatching(/^\+61491570157 DOWN b\b/)])
 })
 
 test("maintenance also suppresses the team's alerts, and warnings reach the team if the customer has no policy", async () => {
@@ -256,7 +258,9 @@ test("maintenance also suppresses the team's alerts, and warnings reach the team
   await team.must('PATCH', `escalation-policies/${team.policy.id}`, { warnings: 'all_channels' })
   await monitor.report('eu', [{ outcome: 'ok', agoS: 2000, cause: 'open', detail: withQuota(81) }])
   await monitor.reviewWarnings()
-  expect(lines(await team.sentAfter(0))).toEqual([expect.stringMatching(/^\+61491570156 WARNING a: /)])
+  expect(lines(await team.sentAfter(0))).toEqual([
+    expect.stringMatching(/^\+61491570156 WARNING a \(a\.example\): /),
+  ])
   const [starts_at, ends_at] = [-0.01, 1].map((hours) =>
     new Date(Date.now() + hours * 3_600_000).toISOString(),
   )

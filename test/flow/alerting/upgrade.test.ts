@@ -10,6 +10,7 @@ import { findTeamContactOf } from '../../../coordinator/store/access/people.ts'
 import { openDatabase } from '../../../coordinator/store/db/database.ts'
 import { migrationsFolder } from '../../../coordinator/store/db/migrate.ts'
 import { findIncidents } from '../../../coordinator/store/incidents/incidents.ts'
+import { linkIn, publicUrl, sendDue } from '../../support/alerting/phone-links.ts'
 import { sendingThrough, testSettings } from '../../support/coordinator/settings.ts'
 import { clockedDatabase } from '../../support/database/clock.ts'
 import { freshDatabase } from '../../support/database/database.ts'
@@ -37,9 +38,7 @@ test('incidents that were open in 0.3 continue from their steps, with nothing re
   const sent: string[] = []
   let minute = 0
   const send = async ({ to, text }: { to: string; text: string }) => {
-    sent.push(
-      `${minute} ${to.slice(-3)} ${text.replace(/ since .*?(: silent|$).*|: The dane.*|\. Cause.*/, '$1')}`,
-    )
+    sent.push(`${minute} ${to.slice(-3)} ${text.replace(/( since | \(|: mail accepted|\. Cause).*/, '')}`)
     return {}
   }
   const context = sendingThrough(
@@ -65,7 +64,7 @@ test('incidents that were open in 0.3 continue from their steps, with nothing re
     // These were waiting for a summary, and the team had been alerted to the first.
     '2 156 DOWN 2 more monitors at 192.0.2.25: hostb, hostc; hosta still down',
     // Both had joined, but only `named` was in an alert.
-    '2 001 DOWN System: silent',
+    '2 001 DOWN System silent',
     '10 001 DOWN step',
     '10 001 WARNING warned',
     '15 157 DOWN 3 monitors at 192.0.2.25: hosta, hostb, hostc',
@@ -130,6 +129,24 @@ test('an SMS that 0.2 had queued or was sending, as a bare text, goes out with i
     expect.stringMatching(/^\+61400000002 \(repeat\) DOWN Mail. Code K7QX/),
   ])
   expect(await admin`select from phone_links`).toHaveLength(3)
+})
+
+test('an alert that 0.6 had queued, without a short form, goes out with its cause, code and link', async () => {
+  const own = await freshDatabase()
+  onTestFinished(own.drop)
+  const monitor = await WatchedMonitor.create(own)
+  monitor.context.publicUrl = publicUrl
+  await monitor.goDown()
+  const cause = `incoming mail rejected: 550 5.7.1 ${'Not today. '.repeat(20)}`
+  const [queued] = await own.admin`
+    update pages set facts = facts - 'brief' - 'domain' - 'location_count' || ${own.admin.json({ cause })}
+    returning facts->>'code' as code`
+  const [sms] = await sendDue(monitor)
+  expect(sms?.text).toMatch(
+    /^DOWN Mail of Example: incoming mail rejected: 550 5\.7\.1( Not| today\.?)*\.{3} /,
+  )
+  expect(sms?.text).toContain(`. Ack Code ${queued?.code} ${publicUrl}/a/`)
+  expect(linkIn(sms)).not.toBe('')
 })
 
 test.each([

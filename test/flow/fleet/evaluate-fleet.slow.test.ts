@@ -156,7 +156,9 @@ describe('monitors that cannot be evaluated', () => {
     expect(await last.events()).toEqual(['opened', 'page_suppressed_by_blind_spell'])
     expect(await tell(last)).toEqual([
       expect.stringMatching(/^BLIND 5 or more monitors have unknown status: /),
-      ...['a', 'b', 'c', 'd'].map((name) => expect.stringMatching(new RegExp(`^UNCONFIRMED ${name} `))),
+      ...['a', 'b', 'c', 'd'].map((name) =>
+        expect.stringMatching(new RegExp(`^UNCONFIRMED Example: ${name}[: ]`)),
+      ),
     ])
 
     for (const monitor of monitors) {
@@ -167,7 +169,9 @@ describe('monitors that cannot be evaluated', () => {
     }
     expect(await tell(last)).toEqual([
       expect.stringMatching(/^BLIND OVER at .*: monitoring has resumed, 4 still unknown/),
-      ...['a', 'b', 'c', 'd'].map((name) => expect.stringMatching(new RegExp(`^CONFIRMED OK ${name} `))),
+      ...['a', 'b', 'c', 'd'].map((name) =>
+        expect.stringMatching(new RegExp(`^CONFIRMED OK Example: ${name}[: ]`)),
+      ),
     ])
   })
 
@@ -348,7 +352,7 @@ describe('an outage that ended before it was reported', () => {
       send: async ({ text }: { text: string }) => ({ providerId: String(sent.push(text)) }),
     }
     expect(await sendNextNotification(sendingThrough(monitor.context, [gateway]))).toBe(true)
-    expect(sent).toEqual([notifications[0]?.text])
+    expect(sent).toEqual([expect.stringMatching(/^WAS DOWN late .* Over after 1 h 5\d min, began /)])
     await monitor.report('eu', [{ outcome: 'ok', agoS: 5, cause: 'open' }])
     await monitor.evaluate()
     expect(await monitor.incidents()).toHaveLength(1)

@@ -109,7 +109,7 @@ test('a lost probe that costs a quorum is one fault, after a minute', async () =
   await WatchedMonitor.create(own, { beside: monitor, regions: ['eu', 'us'] })
   await WatchedMonitor.create(own, { beside: monitor, regions: ['eu', 'us'], settings: { quorum: 1 } })
   delete reports.eu
-  expect(await after(70)).toEqual(['MAILSCOUT FAULT Probe eu: It is offline. 2 monitors lost their quorum.'])
+  expect(await after(70)).toEqual(['MAILSCOUT FAULT Probe eu: It is offline. 2 monitors lost their quorum'])
   expect(await after(420)).toEqual([])
 })
 
@@ -117,7 +117,7 @@ test('a lost probe that another replaces is a fault only after five minutes', as
   await addSpare()
   delete reports.eu
   expect(await after(300)).toEqual([])
-  expect(await after(120)).toEqual(['MAILSCOUT FAULT Probe eu: It is offline.'])
+  expect(await after(120)).toEqual(['MAILSCOUT FAULT Probe eu: It is offline'])
 })
 
 test('probes that have yet to reconnect after a coordinator restart are no fault', async () => {
@@ -143,7 +143,7 @@ test('a probe with a full disk is replaced at once', async () => {
 test('a full disk and the crash that follows are one fault', async () => {
   reports.eu = fullDisk
   expect(await after(10)).toEqual([
-    'MAILSCOUT FAULT Probe eu: Its disk is full. 1 monitor lost its quorum. Free some space in its DATA_DIR.',
+    'MAILSCOUT FAULT Probe eu: Its disk is full. 1 monitor lost its quorum. Free some space in its DATA_DIR',
   ])
   delete reports.eu
   expect(await after(420)).toEqual([])
@@ -157,7 +157,7 @@ test('the SMS keeps the reason and the number beside the longest name', async ()
   delete reports.eu
   await noteClock(own.admin, id, -300_000)
   expect(await after(10)).toEqual([
-    expect.stringMatching(/Frankfurt.*: Its clock is 5 min ahead\. 1 monitor lost its quorum/),
+    expect.stringMatching(/Probe Fra.*rt: Its clock is 5 min ahead\. 1 monitor lost its quorum/),
   ])
 })
 
@@ -165,7 +165,7 @@ test('a return domain that is not in DNS is a fault of that inbox', async () => 
   reports = { eu: sees({ us: 'answered' }), us: sees({ eu: 'not_found' }) }
   expect(await after(420)).toEqual([
     'MAILSCOUT FAULT Inbox of eu: Its return domain has no MX or A record. 1 monitor lost its quorum. ' +
-      'Publish the DNS records on its page.',
+      'Publish the DNS records on its page',
   ])
   expect(await readiness('inboxes')).toMatchObject({ status: 'failing' })
 })
@@ -192,7 +192,7 @@ test('a blocked port is not blamed on the forward mailbox, even after the repair
   const stale = { forward_mailbox_problem: 'A control message was not delivered: timed out' }
   await blockPort(stale)
   expect(await after(420)).toEqual([
-    'MAILSCOUT FAULT Port 25 of eu: Its outgoing port 25 is blocked. Have it opened, or use a relay.',
+    'MAILSCOUT FAULT Port 25 of eu: Its outgoing port 25 is blocked. Have it opened, or use a relay',
   ])
   reports.eu = { ...sees({ us: 'answered' }), ...stale }
   expect(await after(480)).toEqual(['MAILSCOUT FAULT OVER Port 25 of eu'])
@@ -218,10 +218,10 @@ test('readiness names the probes that a quorum depends on, until there is a spar
 })
 
 test.each([
-  [{}, 'Results of eu: It is connected, but has no usable results. 1 monitor lost its quorum.'],
+  [{}, 'Results of eu: It is connected, but has no usable results. 1 monitor lost its quorum'],
   [
     { abilities: { ...abilities, relay: 'relay.example', relay_problem: '535 wrong password' } },
-    'Relay of eu: 1 monitor lost its quorum. 535 wrong password',
+    'Relay of eu: It cannot send, so 1 monitor lost its quorum: "535 wrong password"',
   ],
 ])('a probe without results that reports %j is one fault', async (report, text) => {
   const laterS = 3 * 3600

@@ -72,7 +72,7 @@ test('a quorum of one without a reference server: a plain DOWN', async () => {
   const monitor = await alone()
   await failsTwice(monitor, stopped)
   expect(await toCustomer(monitor)).toEqual([
-    expect.stringMatching(/^DOWN .*connection refused by mx\S+ Ack Code/),
+    expect.stringMatching(/^DOWN .*connection refused by mx\S+ Last OK [^.]+\. Ack Code/),
   ])
 })
 
@@ -105,13 +105,17 @@ test('the only probe is rejected: MAYBE DOWN', async () => {
   const monitor = await alone()
   await failsTwice(monitor, rejected)
   expect(await toCustomer(monitor)).toEqual([
-    expect.stringMatching(/^MAYBE DOWN .*all our locations are rejected: 554/),
+    expect.stringMatching(/^MAYBE DOWN .*server rejects all our probes: ".*Service unavailable"/),
   ])
 })
 
 test.each([
   ['ok', 'up', []],
-  ['blocked', 'down', [expect.stringMatching(/^DOWN .*all our locations are rejected: 554/)]],
+  [
+    'blocked',
+    'down',
+    [expect.stringMatching(/^DOWN .*server rejects all our probes: ".*Service unavailable"/)],
+  ],
 ] as const)(
   'a spare probe is asked, and if its test is %s the monitor is %s',
   async (outcome, decision, sent) => {

@@ -99,7 +99,9 @@ test('a server that rejects all locations is down, and the customer is alerted',
     { kind: 'down', recipient: expect.not.stringMatching('operator') },
   ])
   const [notification] = await monitor.pages()
-  expect(notification?.text).toMatch(/all our locations are rejected: 554 5\.7\.1 .*\(ap, eu, us\)/)
+  expect(notification?.text).toMatch(
+    /server rejects all our probes, blocklisted: "554 5\.7\.1.* 3 of 3 locations/,
+  )
 })
 
 describe('a location whose address is rejected by policy', () => {

@@ -17,40 +17,46 @@ const mx = 'mx.example'
 const taken: ResultDetail = { server_words: '250 2.0.0 Ok: queued as 4F1', mx }
 const lateS = 700
 
-/** What both probes report, and the expected text. */
-const cases: [(typeof failureStages)[number], Seen, string][] = [
+/** What both probes report, the expected text, and that of the SMS if it differs. */
+const cases: [(typeof failureStages)[number], Seen, string, string?][] = [
   ['name_resolution', { outcome: 'dns' }, 'no mail server found in DNS'],
   ['connection', { outcome: 'unreachable', detail: { stage: 'connect', mx } }, 'no connection to mx.example'],
   [
     'tls',
     { outcome: 'tls', detail: { server_words: '454 4.7.0 TLS not available', mx } },
     'no TLS: 454 4.7.0 TLS not available (mx.example)',
+    'TLS handshake failed: "454 4.7.0 TLS not available" (mx.example)',
   ],
   [
     'refused',
     { outcome: 'refused', detail: { server_words: '550 5.1.1 no such user', mx } },
     'test address vanished: 550 5.1.1 no such user (mx.example); other mail may work',
+    'test address vanished, other mail may work: "550 5.1.1 no such user"',
   ],
   [
     'deferred',
     { outcome: 'deferred', detail: { server_words: '452 4.3.1 disk full', mx } },
     'incoming mail deferred: 452 4.3.1 disk full (mx.example)',
+    'mail deferred: "452 4.3.1 disk full" (mx.example)',
   ],
   [
     'accepted_then_lost',
     { outcome: 'timeout', detail: taken },
     'mail accepted, not back in 10 min: 250 2.0.0 Ok: queued as 4F1 (mx.example)',
+    'mail accepted, not back in 10 min: "250 2.0.0 Ok: queued as 4F1"',
   ],
   ['responder_silent', { outcome: 'echo', detail: taken }, 'mail came back, but not through the responder'],
   [
     'returned_late',
     { outcome: 'timeout', detail: taken, lateStampMs: 600_000 },
     'mail came back late, after 11 min 40 s',
+    'mail came back late, took 11 min 40 s',
   ],
   [
     'return_leg',
     { outcome: 'timeout', detail: taken, lateStampMs: 500 },
     'reply delayed on its way back, after 11 min 40 s',
+    'outgoing mail is late, took 11 min 40 s',
   ],
 ]
 
@@ -109,7 +115,7 @@ async function toldOf(monitor: WatchedMonitor) {
   }
 }
 
-test.each(cases)('%s', async (place, seen, text) => {
+test.each(cases)('%s', async (place, seen, text, short = text) => {
   const monitor = await watchedFor(3)
   await tell(monitor, 'eu', seen, { agoS: 1600, cause: 'open' })
   await monitor.evaluate()
@@ -117,11 +123,11 @@ test.each(cases)('%s', async (place, seen, text) => {
   await tell(monitor, 'eu', seen, { agoS: 900, cause: 'retest', attempt: 2 })
   await monitor.evaluate()
   const sms = expect.stringMatching(
-    /^DOWN Acme, last OK \d\d:\d\d UTC .*\. Seen by: eu, us\. Ack Code \w{4}$/,
+    /^DOWN Acme \(customer\.example\): .* 2 of 3 locations.*\. Last OK \d\d:\d\d UTC \d+ \w+\. Ack Code \w{4}$/,
   )
   const told = await toldOf(monitor)
   expect(told).toEqual({ kind: 'down', outcome: seen.outcome, place, text, sms })
-  expect(told.sms).toContain(`: ${text}. Seen by`)
+  expect(told.sms).toContain(`: ${short}`)
 })
 
 test('our_side', async () => {

@@ -43,7 +43,7 @@ describe('from results to an incident', () => {
       { kind: 'down', state: 'pending', address: '+61400000001', step: 0, round: 0 },
     ])
     expect(notifications[0]?.text).toMatch(
-      /^DOWN Mail of Example since \d\d:\d\d UTC .*: mail accepted, not back in 10 min\. Seen by: eu, us\. Ack Code \w{4}$/,
+      /^DOWN Mail of Example \(customer\.example\): mail accepted, not back in 10 min\. Seen by 2 of 3 locations \(eu, us\)\. Since \d\d:\d\d UTC \d+ \w+\. Ack Code \w{4}$/,
     )
     expect((await monitor.state()).decision).toBe('down')
   })

@@ -77,13 +77,9 @@ async function recover(monitor: WatchedMonitor): Promise<void> {
   await work(monitor)
 }
 
-/** `DOWN Acme mail: SMTP`, `UP Acme mail`, … in the order in which they were sent. */
+/** `DOWN Acme mail SMTP`, `UP Acme mail`, … in the order in which they were sent. */
 const told = () =>
-  sent.map((text) => {
-    const [, begin = text, cause = ''] =
-      /^(.*?)(?: since|, last OK) .{5} UTC \d+ \w+(?:: (\w+):)?/.exec(text) ?? []
-    return cause === '' ? begin : `${begin}: ${cause}`
-  })
+  sent.map((text) => text.replace(' (customer.example)', '').replace(/(: mail accepted| since ).*/, ''))
 
 type Two = [WatchedMonitor, WatchedMonitor]
 type Four = [...Two, WatchedMonitor, WatchedMonitor]
@@ -96,7 +92,7 @@ describe('an outage of several monitors of one mail system', () => {
     await fail(smtp)
     expect(sent).toEqual([
       expect.stringMatching(
-        /^DOWN Acme mail since \d\d:\d\d UTC \d+ \w+: SMTP: mail accepted, not back in 10 min; IMAP, POP3, flow unknown/,
+        /^DOWN Acme mail SMTP \(customer\.example\): mail accepted, not back in 10 min; IMAP, POP3, flow unknown/,
       ),
     ])
     for (const monitor of others) {
@@ -118,9 +114,9 @@ describe('an outage of several monitors of one mail system', () => {
     await work(smtp, 120)
     await fail(pop3)
     await work(smtp, 280)
-    expect(told()).toEqual(['DOWN Acme mail: SMTP', 'DOWN Acme mail: IMAP'])
+    expect(told()).toEqual(['DOWN Acme mail SMTP', 'DOWN Acme mail IMAP'])
     await work(smtp, 20)
-    expect(told().slice(2)).toEqual(['DOWN Acme mail: POP3'])
+    expect(told().slice(2)).toEqual(['DOWN Acme mail POP3'])
     expect(sent[2]).toContain('; IMAP, SMTP down; flow unknown')
   })
 
@@ -167,7 +163,7 @@ describe('an outage of several monitors of one mail system', () => {
     await recover(imap)
     expect(sent).toHaveLength(1)
     await recover(smtp)
-    expect(told()).toEqual(['DOWN Acme mail: SMTP', 'UP Acme mail: IMAP, SMTP'])
+    expect(told()).toEqual(['DOWN Acme mail SMTP', 'UP Acme mail: IMAP, SMTP'])
   })
 
   test('also if the other opened a moment earlier, but was committed later', async () => {
@@ -179,7 +175,7 @@ describe('an outage of several monitors of one mail system', () => {
       where id = ${id}`
     await recover(imap)
     await recover(smtp)
-    expect(told()).toEqual(['DOWN Acme mail: SMTP', 'UP Acme mail: IMAP, SMTP'])
+    expect(told()).toEqual(['DOWN Acme mail SMTP', 'UP Acme mail: IMAP, SMTP'])
   })
 
   test('gives a webhook the events of each incident at once', async () => {
@@ -201,7 +197,7 @@ describe('a monitor that an SMS reports as healthy', () => {
     expect(sent).toEqual([expect.stringContaining('; IMAP up')])
     await failLater(imap)
     await work(imap, 120)
-    expect(told()).toEqual(['DOWN Acme mail: SMTP', 'DOWN Acme mail: IMAP'])
+    expect(told()).toEqual(['DOWN Acme mail SMTP', 'DOWN Acme mail IMAP'])
   })
 
   test('is in the next update when it fails, even if a later step reported it', async () => {
@@ -212,7 +208,7 @@ describe('a monitor that an SMS reports as healthy', () => {
     expect(sent).toEqual([expect.stringContaining('; IMAP unknown'), expect.stringContaining('; IMAP up')])
     await failLater(imap)
     await work(imap, 300)
-    expect(told().slice(2)).toEqual(['DOWN Acme mail: IMAP'])
+    expect(told().slice(2)).toEqual(['DOWN Acme mail IMAP'])
   })
 
   test('is in the next update when it fails, even if an update reported its recovery', async () => {
@@ -225,7 +221,7 @@ describe('a monitor that an SMS reports as healthy', () => {
     expect(sent.at(-1)).toMatch(/^STILL DOWN Acme mail.*SMTP.*IMAP/)
     await failLater(imap)
     await work(imap, 300)
-    expect(sent.slice(3)).toEqual([expect.stringMatching(/^(DOWN|UNSTABLE) Acme mail,? .*: IMAP: /)])
+    expect(sent.slice(3)).toEqual([expect.stringMatching(/^(DOWN|UNSTABLE) Acme mail IMAP /)])
   })
 
   test('is never one whose last pass was just as the server went down', async () => {
@@ -246,7 +242,7 @@ describe('somebody who has acknowledged', () => {
     await work(smtp, 120)
     await fail(pop3)
     await work(smtp, 300)
-    expect(told()).toEqual(['DOWN Acme mail: SMTP', 'DOWN Acme mail: IMAP', 'DOWN Acme mail: POP3'])
+    expect(told()).toEqual(['DOWN Acme mail SMTP', 'DOWN Acme mail IMAP', 'DOWN Acme mail POP3'])
   })
 
   test('is notified once when everything has recovered', async () => {
@@ -309,7 +305,7 @@ describe('an incident has its own escalation', () => {
   async function expectOwnEscalation(imap: WatchedMonitor): Promise<void> {
     await fail(imap)
     await work(imap, 120)
-    expect(told()).toEqual(['DOWN Acme mail: SMTP', 'DOWN Acme mail: IMAP'])
+    expect(told()).toEqual(['DOWN Acme mail SMTP', 'DOWN Acme mail IMAP'])
     expect((await imap.events()).slice(0, 2)).toEqual(['opened', 'paged'])
   }
 
@@ -352,7 +348,8 @@ describe('an incident has its own escalation', () => {
     await own.admin`update monitors set mail_system_id = null where id = ${imap.id}`
     await reviewAfterEdit(own.database.system, imap.customerId)
     await work(imap)
-    expect(told()).toEqual(['DOWN Acme mail: SMTP', 'DOWN Acme mail IMAP'])
+    expect(told()).toEqual(['DOWN Acme mail SMTP', 'DOWN Acme mail IMAP'])
+    expect(sent[1]).not.toContain('SMTP')
     expect((await imap.escalations()).map(({ progress }) => progress.joined)).toEqual([undefined])
   })
 })

@@ -39,7 +39,7 @@ function planted(): never {
 /** `told`: what the operator reads. */
 type Part = { name: string; told: RegExp; plant(jobs: Job[], brokenId: string): unknown }
 
-const fault = (name: string) => new RegExp(`^MAILSCOUT FAULT ${name}: It keeps failing: planted`, 'i')
+const fault = (name: string) => new RegExp(`^MAILSCOUT FAULT ${name}: It keeps failing: "planted`, 'i')
 const down = (cause: string) => new RegExp(`^MAILSCOUT DOWN .*: ${cause}. An outage may go unreported`)
 const noFaults = down('it cannot report faults')
 

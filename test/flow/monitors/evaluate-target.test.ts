@@ -109,7 +109,9 @@ describe('a monitor whose target changes', () => {
       { kind: 'down' },
       {
         kind: 'resolved',
-        text: expect.stringMatching(/^CLOSED Mail of Example at .*: the target was changed\. Code/),
+        text: expect.stringMatching(
+          /^CLOSED Mail of Example \(elsewhere\.example\) at .*: the target was changed\. Code/,
+        ),
       },
     ])
     expect(await shown()).toMatchObject({ decision: 'pending', incident_id: null })

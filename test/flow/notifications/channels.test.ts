@@ -88,7 +88,8 @@ test("people read the customer's time zone, programs get UTC, and the only custo
   await sendTest()
   await api.customer('Second')
   await sendTest()
-  expect(providers.of('ntfy').map(({ raw }) => providerWords.test(raw))).toEqual([false, false, true])
+  const withoutDomain = providers.of('ntfy').map(({ raw }) => raw.replace('customer.example', ''))
+  expect(withoutDomain.map((text) => providerWords.test(text))).toEqual([false, false, true])
 })
 
 test('a chat that answered 500 to every alert gets the whole story instead of UP', async () => {
@@ -139,6 +140,18 @@ test('every channel gets the alert, its acknowledgement via the link, and the re
     { type: 'incident.opened', data: about({ failing_locations: expect.arrayContaining(['eu']) }) },
     { type: 'incident.acknowledged', data: about({ acknowledged_by: 'Alice' }) },
     { type: 'incident.resolved', data: about({ ended_at: expect.any(String) }) },
+  ])
+  // The short forms are for phones. A program gets the released fields, with the plain name and whole cause.
+  const opened = providers.of('webhook')[0]?.body.data
+  expect(opened).toMatchObject({
+    title: 'DOWN: Mail of Example',
+    monitor: { name: 'Mail of Example' },
+    incident: { cause: 'mail accepted, not back in 10 min' },
+  })
+  expect([opened, opened.monitor, opened.incident].map((fields) => Object.keys(fields).join(' '))).toEqual([
+    'title text customer monitor incident acknowledge_url',
+    'id name external_id labels',
+    'id code status cause diagnosis since outage failing_locations passing_locations acknowledged_by ended_at',
   ])
   const shown = await Promise.all(
     ['pages', `incidents/${incidentId}/events`, 'audit-log', 'contacts'].map((path) =>
@@ -238,7 +251,7 @@ test('a destination that returns 410 is disabled, another destination is notifie
   await monitor.goDown()
   await settled()
   expect(providers.of('ntfy').map(({ body }) => body.title)).toEqual([
-    'DOWN: Mail of Example',
+    'DOWN: Mail of Example (customer.example) - mail accepted, not back',
     'DESTINATION DISABLED: slack of Alice',
   ])
   const slack = async () => (await api.operator('GET', `/v1/contacts/${contact.id}`)).body.methods[0]
@@ -276,7 +289,9 @@ test('an acknowledged incident that stays open gets one reminder', async () => {
   await settled()
   await monitor.passTime(3600)
   for (const _ of ['first', 'again']) expect(await reminders()).toEqual(['ntfy', 'sms'])
-  await until(() => providers.of('ntfy').at(-1)?.body.title).toBe('STILL DOWN: Mail of Example')
+  await until(() => providers.of('ntfy').at(-1)?.body.title).toBe(
+    'STILL DOWN: Mail of Example (customer.example) - mail accepted, not back',
+  )
 })
 
 test("a customer's e-mail is capped", async () => {

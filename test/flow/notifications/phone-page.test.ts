@@ -70,7 +70,7 @@ describe('the link', () => {
   test('appears only in the SMS', async () => {
     const { monitor, incident, sms, link } = await woken()
     expect(sms?.text).toMatch(
-      /^DOWN Mail of Example since .* Code \w{4} https:\/\/scout\.example\/a\/[\w-]{12,13}$/,
+      /^DOWN Mail of Example \(customer\.example\): .* Code \w{4} https:\/\/scout\.example\/a\/[\w-]{12,13}$/,
     )
     expect(link).not.toBe('')
     const token = link.slice('/a/'.length)

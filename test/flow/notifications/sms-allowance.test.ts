@@ -62,7 +62,7 @@ test('the operator is notified once, and the alerts are still sent', async () =>
   await own.admin`update pages set accepted_at = accepted_at - interval '25 hours'`
   await review()
   expect(await sendAll()).toEqual([
-    expect.stringMatching(/^\+61400000000 CLEARED SMS limit of Example: 2 SMS/),
+    expect.stringMatching(/^\+61400000000 CLEARED SMS limit of Example: resolved\. Was: 2 in 24 h/),
   ])
 })
 

@@ -78,7 +78,7 @@ test('a call names customer, cause, locations and code, and only a signed 1 ackn
   const { send, page, incident, audit } = await outage()
   expect(await send()).toMatchObject({ state: 'accepted', provider_id: 'CA1', delivery: 'awaited' })
   expect(calls[0]?.Twiml).toMatch(
-    /<Gather .*rate="slow">This is Mailscout\. down: Mail of Example\. Cause: .+ Failing from: E U, U S\. The code is: ([\w-]+, ){3}[\w-]+\..*Press 1/,
+    /<Gather .*rate="slow">This is Mailscout\. down: Mail of Example \(customer\.example\)\. Cause: mail accepted, not back\. .+ Failing from: E U, U S\. The code is: ([\w-]+, ){3}[\w-]+\..*Press 1/,
   )
   expect((await press('1', 'wrong')).statusCode).toBe(403)
   expect((await press('5')).body).toMatch(/<Gather [^>]*action="https:.*Press 1/)

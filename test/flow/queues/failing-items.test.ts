@@ -219,7 +219,7 @@ test('a job that keeps throwing is a fault too', async () => {
   await scene.failTwice()
   await scene.expectFaults('fault', ['Tidying up'])
   expect(scene.sent).toMatchObject([
-    { text: expect.stringContaining('Tidying up: It keeps failing: planted') },
+    { text: expect.stringContaining('Tidying up: It keeps failing: "planted"') },
   ])
   isBroken = false
   await expect.poll(scene.failures).toEqual([])

@@ -186,7 +186,7 @@ export class Model {
     const mayCover = new RegExp(`\\b${monitor.name}\\b|and \\d+ (more|other)`)
     const covers = ({ text }: Delivered) =>
       text.includes('BLIND') ||
-      (/No alert after|WARNING.*No test has passed/.test(text) && mayCover.test(text))
+      (/No alert (after|although)|WARNING.*no pass since an edit/.test(text) && mayCover.test(text))
     const { minute: passMinute = 0, host } = this.#story.passes.get(monitor.id) ?? {}
     // The previous target may pass once more after a further edit, which does not clear the warning.
     const lastOfEdit = this.#story.delivered.findLast(

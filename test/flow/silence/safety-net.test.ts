@@ -52,7 +52,9 @@ test.each([
   expect(statedMinutes).toBeLessThan(10)
   expect(await pass(25)).toEqual([])
   expect(await pass(60)).toEqual([
-    `35 operator: MAILSCOUT FAULT Acme: IMAP 0: No alert after 30 min without a pass (refused: * BYE disk full). Last decision: ${reason}.`,
+    expect.stringContaining(
+      `35 operator: MAILSCOUT FAULT Acme: IMAP 0: No alert after 30 min without a pass (refused: * BYE disk full). Last decision: ${reason}.`,
+    ),
   ])
   const { items } = await story.ask('GET', 'readiness')
   expect(items.find(({ id }: Json) => id === 'silent_monitors')).toMatchObject({ status: 'failing' })

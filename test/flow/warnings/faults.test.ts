@@ -51,15 +51,15 @@ test('each lost probe is reported after five minutes, once, and so is its return
   offline = ['eu']
   expect(await after(5)).toEqual([])
   offline = ['eu', 'us']
-  expect(await after(1)).toEqual(['MAILSCOUT FAULT Probe eu-1: It is offline.'])
-  expect(await after(10)).toEqual(['MAILSCOUT FAULT Probe us-1: It is offline.'])
+  expect(await after(1)).toEqual(['MAILSCOUT FAULT Probe eu-1: It is offline'])
+  expect(await after(10)).toEqual(['MAILSCOUT FAULT Probe us-1: It is offline'])
   offline = ['us']
   expect(await after(3)).toEqual(['MAILSCOUT FAULT OVER Probe eu-1'])
   await own.admin`update probes set retired_at = now() where region = 'us'`
   offline = ['eu']
   expect(await after(6)).toEqual([
     'MAILSCOUT FAULT OVER Probe us-1',
-    'MAILSCOUT FAULT Probe eu-1: It is offline.',
+    'MAILSCOUT FAULT Probe eu-1: It is offline',
   ])
 })
 
@@ -67,7 +67,7 @@ test('a drained probe is reported only if it is still offline after the drain', 
   await own.admin`update probes set drained_until = ${nowMs + 10 * minuteMs} where region = 'eu'`
   offline = ['eu']
   expect(await after(14)).toEqual([])
-  expect(await after(1)).toEqual(['MAILSCOUT FAULT Probe eu-1: It is offline.'])
+  expect(await after(1)).toEqual(['MAILSCOUT FAULT Probe eu-1: It is offline'])
   await own.admin`update probes set drained_until = ${nowMs + 10 * minuteMs} where region = 'eu'`
   expect(await after(3)).toEqual([])
   offline = []
@@ -86,7 +86,7 @@ test('a shorter fault sends nothing, even around an hour without a coordinator',
 test('a failing backup is over only when one succeeds, not after a restart', async () => {
   const backups = { folder: '/backups', newest: null, problem: null, was_tried: true }
   setup.backups = { ...backups, problem: 'the disk is full' }
-  expect(await after(6)).toEqual(['MAILSCOUT FAULT Daily backup: It failed: the disk is full.'])
+  expect(await after(6)).toEqual(['MAILSCOUT FAULT Daily backup: It failed: "the disk is full"'])
   setup.backups = { ...backups, was_tried: false }
   expect(await after(6)).toEqual([])
   setup.backups = backups
@@ -95,9 +95,9 @@ test('a failing backup is over only when one succeeds, not after a restart', asy
 
 test('a broken inbox is not over because its probe goes offline', async () => {
   await own.admin`update probes set health = '{"inbox_ok": false, "inbox_detail": "login failed"}' where region = 'eu'`
-  expect(await after(6)).toEqual(['MAILSCOUT FAULT Inbox of eu-1: It cannot receive mail: login failed'])
+  expect(await after(6)).toEqual(['MAILSCOUT FAULT Inbox of eu-1: It cannot receive mail: "login failed"'])
   offline = ['eu']
-  expect(await after(6)).toEqual(['MAILSCOUT FAULT Probe eu-1: It is offline.'])
+  expect(await after(6)).toEqual(['MAILSCOUT FAULT Probe eu-1: It is offline'])
 })
 
 test('a destination that is added later gets the fault, and an undelivered report is repeated', async () => {

@@ -47,7 +47,9 @@ test('a working monitor that is pointed at a dead server warns by SMS, until it 
   const { story, move, warnings } = await begin()
   await move('dead.example')
   expect(await story.pass(5, 5)).toEqual([])
-  expect(await story.pass(15, 5)).toEqual(sms('WARNING Mail 0: No test has passed since it was edited'))
+  expect(await story.pass(15, 5)).toEqual(
+    sms('WARNING Mail 0 (dead.example): no pass since an edit, so no alerts. Cause: no connection'),
+  )
   expect(await warnings()).toMatchObject([
     { kind: 'failing_since_edit', urgency: 'high', text: expect.stringContaining('to dead.example') },
   ])
@@ -55,7 +57,7 @@ test('a working monitor that is pointed at a dead server warns by SMS, until it 
   expect(await story.pass(30, 15)).toEqual([])
   await move('mail.example')
   expect(await story.pass(10, 5)).toEqual(
-    sms('CLEARED Mail 0: No test has passed since it was edited: no connection'),
+    sms('CLEARED Mail 0 (mail.example): resolved. Was: no pass since an edit'),
   )
 })
 
@@ -68,7 +70,7 @@ test('a mailbox check whose searches stay unfinished warns, until a test counts'
   await story.step(10)
   expect(await warnings()).toEqual([])
   expect(await story.pass(50, 10)).toEqual(
-    expect.arrayContaining(sms('WARNING Mail 0: Test messages are missing')),
+    expect.arrayContaining(sms('WARNING Mail 0 (mail.example): mail missing, mailbox not searchable')),
   )
   server.isUp = true
   await story.step(10)
@@ -91,7 +93,7 @@ test('one location that keeps failing is named after an hour, and an outage does
   const { story, server, warnings } = await begin({ regions: ['eu', 'us'], policy: allChannels })
   server.allows = ['eu']
   expect(await story.pass(60, 15)).toEqual([])
-  expect(await story.pass(30, 15)).toEqual(sms('WARNING Mail 0: Tests keep failing from us'))
+  expect(await story.pass(30, 15)).toEqual(sms('WARNING Mail 0 (mail.example): tests fail only from us'))
   expect(await warnings()).toMatchObject([{ kind: 'location_failing', regions: ['us'] }])
   server.isUp = false
   expect(await story.pass(10, 5)).toEqual(sms('DOWN'))
@@ -136,27 +138,31 @@ test('warnings that open together are one message, logged for each, with one end
   await story.step(1)
   await mute('Mail 0')
   story.gateway = 'works'
-  expect(await story.pass(1)).toEqual(sms('WARNING Mail 0 and 2 more: No test has passed'))
+  expect(await story.pass(1)).toEqual(sms('WARNING Mail 0 (dead.example) and 2 more: no pass since an edit'))
   expect(await story.admin`select from pages where kind = 'warning' and state = 'accepted'`).toHaveLength(3)
   for (const index of [0, 1]) await move('mail.example', index)
   expect(await story.pass(5, 5)).toEqual([])
   await move('mail.example', 2)
-  expect(await story.pass(5, 5)).toEqual(sms('CLEARED Mail 0 and 2 more'))
+  expect(await story.pass(5, 5)).toEqual(sms('CLEARED Mail 0 (dead.example) and 2 more'))
 })
 
 test('of warnings that open together, only one escalates', async () => {
   const { story, move } = await begin({ count: 3, policy: { escalate_warnings: true, warnings: 'none' } })
   for (const index of [0, 1, 2]) await move('dead.example', index)
   const escalated = await story.pass(15, 15)
-  expect(escalated).toEqual([expect.stringMatching(/WARNING Mail \d: /)])
-  expect(await story.pass(1)).toEqual([expect.stringMatching(/WARNING Mail \d and 1 more: /)])
+  expect(escalated).toEqual([expect.stringMatching(/WARNING Mail \d \(dead\.example\): /)])
+  expect(await story.pass(1)).toEqual([
+    expect.stringMatching(/WARNING Mail \d \(dead\.example\) and 1 more: /),
+  ])
 
   // Its repair does not pass the escalation on to one that the summary has reported.
   const first = Number(/Mail (\d)/.exec(escalated.join())?.[1])
   await move('mail.example', first)
   expect(await story.pass(15, 5)).toEqual(sms(`CLEARED Mail ${first}`))
   for (const index of [0, 1, 2]) await move('mail.example', index)
-  expect(await story.pass(10, 5)).toEqual([expect.stringMatching(/CLEARED Mail \d and 1 more: /)])
+  expect(await story.pass(10, 5)).toEqual([
+    expect.stringMatching(/CLEARED Mail \d \(dead\.example\) and 1 more: /),
+  ])
 })
 
 test('a summary waits while the daily allowance of SMS is used up', async () => {
@@ -177,7 +183,7 @@ test('a new forward mailbox gives one message, whatever the intervals', async ()
   await story.admin`update monitors set kind = 'forward', target = '{"address": "scout@mail.example"}'`
   await inTransaction(host.api.context, restartForwards)
   expect(await story.pass(20, 10)).toEqual(
-    sms("WARNING Mail 0 and 1 more: No test has passed since Mailscout's forward mailbox"),
+    sms('WARNING Mail 0 (mail.example) and 1 more: no alerts, our forward mailbox changed'),
   )
 })
 
@@ -195,7 +201,7 @@ test('conditions of several kinds that are older than the upgrade give one messa
   await story.admin.unsafe(await readFile(migration, 'utf8'))
   story.work.disabled.clear()
   const sent = (await story.pass(10, 5)).filter((line) => line.includes('WARNING'))
-  expect(sent).toEqual(sms('WARNING Mail 1 and 1 more'))
+  expect(sent).toEqual(sms('WARNING Mail 1 (dead.example) and 1 more'))
 })
 
 test('a location that keeps failing without a self-check is named too, with that doubt', async () => {
@@ -223,7 +229,9 @@ test.each([{}, { escalate_warnings: true }])(
       sent.push(...(await story.pass(10, 10)))
     }
     expect(await warnings()).toMatchObject([{ kind: 'mail_rejected' }, { kind: 'mail_rejected' }])
-    expect(sent).toEqual([expect.stringMatching(/WARNING Mail \d: 3 of .* 550 No such user/)])
+    expect(sent).toEqual([
+      expect.stringMatching(/WARNING Mail \d \(mail\.example\): 3 of .* "550 No such user"/),
+    ])
   },
 )
 

@@ -107,8 +107,8 @@ test('an end that is no repair says so, and the history stays', async () => {
   })
   await story.admin`update probes set retired_at = now() where region = 'sa'`
   expect(await story.until(3 * 60)).toEqual([
-    expect.stringMatching(/^2:00 Alice: CLEARED teams of Alice: \(it was removed\) /),
-    expect.stringMatching(/^2:00 operator: CLEARED Probe sa-1: \(the probe was retired\) /),
+    expect.stringMatching(/^2:00 Alice: CLEARED teams of Alice: it was removed\. Was: /),
+    expect.stringMatching(/^2:00 operator: CLEARED Probe sa-1: the probe was retired\. Was: /),
   ])
   await tidyUp(story.api.database.system)
   expect(await kinds(story.api.operator, 'about=everything&state=closed')).toHaveLength(2)

@@ -43,7 +43,7 @@ test('what 0.5 has sent is not sent again, and its end goes to the same destinat
     await enableDestination(story.admin, key)
   const ends = [...(await story.until(50 * 3600 + 60)), ...(await story.until(80 * 3600, 6 * 3600))]
   expect(headlines(ends)).toEqual([
-    'Alice: CLEARED Mail',
+    'Alice: CLEARED Mail (acme.example)',
     'Alice: CLEARED mx1',
     'Alice: CLEARED slack of Alice',
     'Alice: CLEARED teams of Alice',
