@@ -50,7 +50,7 @@ export function factsOf(
     domain,
     code,
     cause: cause.text,
-    brief: causeBrief(causeFactsOf(cause)),
+    brief: causeBrief(causeFactsOf(cause), domain ?? undefined),
     ...(diagnosis && { diagnosis }),
     since_ms,
     ...(outage && { outage }),
@@ -90,7 +90,7 @@ function incidentAlert(subject: IncidentSubject, kind: Line['kind'], nowMs: numb
       type: 'maybe_down',
       ...facts,
       cause: causeText(cause),
-      brief: causeBrief(cause),
+      brief: causeBrief(cause, subject.domain ?? undefined),
       failing_regions,
     }
   }

@@ -46,7 +46,7 @@ function explained(facts: CauseFacts): Brief {
       preferred.code === 'no_route' ? { forms: ['no address in DNS'], host } : explained(preferred)
     return { ...ledBy('primary MX: ', first), notes: [`Backup MX: ${shortestOf(own)}`] }
   }
-  if (finding?.source === 'mx') return served(`mail ${missing(facts)}, MX refuses probe`, finding.answer)
+  if (finding?.source === 'mx') return served(`mail ${missing(facts)}, MX turns us away`, finding.answer)
   if (finding?.source !== 'monitor' || !finding.failure) return own
   const also = `${finding.name} fails too: ${shortestOf(explained(finding.failure))}`
   return { ...own, notes: [...(own.notes ?? []), also] }
@@ -101,7 +101,7 @@ const briefs: Record<CauseCode, (facts: CauseFacts) => Brief> = {
     forms: [`only ${passing.join(', ')} reporting, too few for a quorum`, 'too few locations report'],
     notes: ['Add a location'],
   }),
-  mail_returns: () => briefly('mail returns'),
+  mail_returns: () => briefly('tests pass'),
   verbatim: ({ reason }) => ({ forms: ['tests fail'], notes: notesOf(reason) }),
   no_token: ({ reason }) => ({ forms: ['no OAuth access token'], notes: notesOf(reason) }),
   own_network: () => briefly('our probe has no DNS or uplink'),

@@ -11,9 +11,14 @@ export function reporterBrief(finding: OfReporter): Brief {
   const event = events[code](finding)
   const ignored = ignoreReasonOf(finding)
   if (ignored !== undefined) return { forms: [`${event}: ${ignored}`, event], host }
-  const quote = problem && 'text' in problem ? plainResponse(problem.text) : responseOf(finding)
+  const logged = problem && 'text' in problem ? problem.text : null
+  const said = logged === null ? responseOf(finding) : plainResponse(logged)
+  // A refused connection is reworded, so it is no quote.
+  const isReworded = /Connection refused$/i.test(logged ?? finding.response ?? '')
+  const quote = isReworded ? undefined : said
   if (lacksAddress(finding)) return { ...vanishedBrief, quote, host }
   const notes = notesOf(
+    isReworded && said,
     code === 'sent' && next === 'server' && !!next_name && `Next hop: ${next_name.split('[')[0]}`,
     !!queued && `${several(queued, 'message')} queued`,
   )

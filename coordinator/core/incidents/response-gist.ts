@@ -2,11 +2,11 @@
 
 /** Only words that leave no doubt. The first match applies, and each has a sample in the tests. */
 const gists: readonly (readonly [RegExp, string])[] = [
-  [/insufficient system storage|no space left on device/i, 'disk full'],
+  [/insufficient system storage|no space left on device|UsedDiskSpace/i, 'disk full'],
   [/mailbox (for user )?(is )?full|over ?quota|out of storage space/i, 'mailbox full'],
   [/relay(ing)? (access )?(denied|not permitted)|unable to relay/i, 'relaying denied'],
-  [/\bblocked using\b|\b(black|block)listed\b/i, 'blocklisted'],
-  [/\bgr[ae]y-?list/i, 'greylisted'],
+  [/\bblocked using\b|\b(ip|host|client)\b.{0,40}\b(black|block)listed\b/i, 'blocklisted'],
+  [/\bgr[ae]y-?list(ed|ing in)\b/i, 'greylisted'],
   [/server configuration (problem|error)/i, 'server misconfigured'],
   [/temporary lookup failure/i, 'lookup failing'],
   [/loops back to myself|hop count exceeded|too many hops|mail forwarding loop/i, 'mail loop'],

@@ -63,7 +63,10 @@ const responseLengthMax = 60
 export function silenceText({ since_ms, newest, status, reason }: Suspect, nowMs: number): string {
   const length = formatDuration(Math.floor((nowMs - since_ms) / minuteMs) * minuteMs)
   const { outcome = 'no results', response = '' } = newest ?? {}
-  const failure = [outcome, [...response].slice(0, responseLengthMax).join('')].filter(Boolean).join(': ')
+  const start = response.slice(0, Math.max(0, response.lastIndexOf(' ', responseLengthMax)))
+  const failure = [outcome, response.length <= responseLengthMax ? response : `${start}...`]
+    .filter(Boolean)
+    .join(': ')
   return `No alert after ${length} without a pass (${failure}). Last decision: status ${status}, ${reason}.`
 }
 

@@ -7,6 +7,7 @@ import { endedOutage, startOf } from '../notifications/outage-times.ts'
 import { clockTime } from '../notifications/short-time.ts'
 import { outageDuration } from '../text/uptime.ts'
 import { type Part, part } from './compose.ts'
+import { mentions } from './names.ts'
 import {
   agreementOf,
   causeParts,
@@ -37,7 +38,7 @@ export function incidentOutline(alert: IncidentAlert): Outline {
       ])
     case 'unconfirmed':
       return withCause('UNCONFIRMED', alert, [
-        part('note', '. Too few healthy probes'),
+        part('note', '. Too few usable results'),
         since(alert),
         codeToAcknowledge(alert),
       ])
@@ -93,9 +94,7 @@ function down(facts: NotificationFacts): Outline {
   const { system, flapping, up_from_ms, time_zone = 'UTC' } = facts
   // The recovery notification of a flapping monitor waits.
   const upFrom = flapping && up_from_ms !== undefined ? clockTime(up_from_ms, time_zone) : null
-  // What a reporter has seen says which mail is affected.
-  const own = facts.diagnosis?.source === 'reporter' && !facts.is_service ? '' : ` ${system?.part}`
-  const monitor_name = system ? system.name + own : facts.monitor_name
+  const monitor_name = system ? nameIn(system, facts) : facts.monitor_name
   return withCause(flapping ? 'UNSTABLE' : 'DOWN', { ...facts, monitor_name }, [
     ...(system ? [...othersOf(system, 'down'), part('note', ...statusOf(system.others.well, 'up'))] : []),
     escalationOf(facts),
@@ -104,6 +103,13 @@ function down(facts: NotificationFacts): Outline {
     since(facts),
     codeToAcknowledge(facts),
   ])
+}
+
+/** `Acme SMTP` */
+function nameIn({ name, part: own }: SystemFacts, { diagnosis, is_service }: NotificationFacts): string {
+  // What a reporter has seen says which mail is affected.
+  if (diagnosis?.source === 'reporter' && !is_service) return name
+  return mentions(own, name) ? own : `${name} ${own}`
 }
 
 const statusOf = (names: readonly string[], how: string): string[] =>

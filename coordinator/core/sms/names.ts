@@ -8,11 +8,11 @@ import { contractionsOf } from './short-name.ts'
 export type Named = { name: string; domain?: string | null | undefined; customer?: string | undefined }
 
 /** A longer name says by itself which monitor is meant. */
-const genericLengthMax = 20
+const genericLengthMax = 25
 
 const lettersOf = (text: string): string => text.toLowerCase().replace(/[^\p{L}\d]/gu, '')
 const wordsOf = (text: string): string => ` ${text.toLowerCase().replace(/[^\p{L}\d]+/gu, ' ')} `
-const mentions = (name: string, text: string): boolean => wordsOf(name).includes(wordsOf(text))
+export const mentions = (name: string, text: string): boolean => wordsOf(name).includes(wordsOf(text))
 
 /** `acme` for `mx.acme.co.uk`. */
 const ownLabelOf = (domain: string): string => inUnicode(organizationOf(domain)).split('.')[0] ?? ''
@@ -31,9 +31,11 @@ function domainText(named: Named): string {
     : ` (${writtenDomain(named)})`
 }
 
-/** "Acme mail" needs no `acme.example` to be understood. */
-const impliesDomain = ({ name, domain }: Named): boolean =>
-  Boolean(domain) && mentions(name, ownLabelOf(domain ?? ''))
+/** "Acme mail" needs no `acme.example` to be understood, but "Mail" does not suggest `mail.example`. */
+function impliesDomain({ name, domain }: Named): boolean {
+  const label = ownLabelOf(domain ?? '')
+  return !/^(e?-?mail|\d*)$/.test(label) && mentions(name, label)
+}
 
 /** The domain, where it is only worth spare room. */
 export const impliedDomainOf = (named: Named): string => (impliesDomain(named) ? domainText(named) : '')
@@ -56,12 +58,17 @@ export function wholeNameOf(named: Named): string {
 /** The whole name, and then those that still tell it from others. Whole pieces go before any letter does. */
 export function namesOf(named: Named): string[] {
   const { customer, name, domain } = piecesOf(named)
-  const whole = customer + name + domain
-  if (domain === '' || name.length > genericLengthMax)
-    return [whole, customer + name, ...contractionsOf(customer + name)]
-  const words = lettersOf(domain).includes(lettersOf(customer)) ? [] : customer.trim().split(' ')
-  const customers = words.map((_, count) => words.slice(0, count).join(' ')).toReversed()
-  // Staff can find the customer by its domain.
-  const shorter = customers.filter(Boolean).map((start) => `${start}...: ${name}${domain}`)
-  return [whole, ...shorter, name + domain, writtenDomain(named)]
+  const customers = customersOf(customer, name + domain)
+  const shortest = customers.at(-1) ?? ''
+  const isGeneric = domain !== '' && name.length <= genericLengthMax
+  const rests = isGeneric ? [writtenDomain(named)] : [name, ...contractionsOf(name)]
+  return [...customers.map((one) => one + name + domain), ...rests.map((rest) => shortest + rest)]
+}
+
+/** With fewer and fewer words. The first goes only if `rest` spells it, as that may be a provider's host. */
+function customersOf(customer: string, rest: string): string[] {
+  const words = customer.trim().split(' ')
+  const starts = words.map((_, count) => `${words.slice(0, count).join(' ')}...: `).slice(1)
+  const isSpelled = lettersOf(rest).includes(lettersOf(words[0] ?? ''))
+  return [customer, ...starts.toReversed(), ...(isSpelled ? [''] : [])]
 }

@@ -4,7 +4,7 @@ import { tidy } from '../text/tidy.ts'
 /** `550 5.1.1 <scout@acme.example>: `. Exchange writes `[…]: `, sendmail `<…>... `. */
 const echoedAddress = /(?<=\b[45]\d\d[ -](?:\d\.\d+\.\d+ )?)[<[][^\s@]+@\S+?[>\]](?::|\.{3})? (?=\S)/g
 /** Postfix's prefix to the reason. It is removed only if a reason follows. */
-const preamble = /\b(?:Recipient address rejected:|Service unavailable;) (?=\S)/g
+const preamble = /(?:Recipient address rejected:|Service unavailable;|<DATA>: Data command rejected:) (?=\S)/g
 /** These keep their first word, or `Domain not found` would seem to be about the recipient. */
 const otherPreamble = /(?:<\S+>: )?\b(Sender|Client|Helo) (?:address|host|command) rejected: /g
 
@@ -16,7 +16,7 @@ const queueId = /\b(?:queued as |id=|InternalId=)[^\s,;\])]+/i
 /** No SMS has room for more. */
 const lengthMax = 180
 /** Fewer words, or one of these at the end, leave the reader guessing. */
-const wordsMin = 2
+const wordsMin = 3
 const dangling =
   / (?:a|an|the|as|at|by|for|from|in|of|on|to|with|using|and|or|is|has|was|that|[^\p{L}\d]+)$/iu
 const openBracket = /\([^)]*$/
@@ -32,9 +32,18 @@ export function beginningsOf(text: string): string[] {
     .toReversed()
 }
 
+/** A response of several lines repeats its code on each. */
+function withOneCode(response: string): string {
+  const code = /^(\d{3})-(\d\.\d+\.\d+ )?/.exec(response)
+  if (code === null) return response
+  const [start, basic, enhanced = ''] = code
+  const rest = response.slice(start.length).replaceAll(new RegExp(` ${basic}[ -]${enhanced}`, 'g'), ' ')
+  return `${basic} ${enhanced}${rest}`
+}
+
 /** The fullest first. */
 export function quotesOf(response: string): string[] {
-  const whole = tidy(response).replace(echoedAddress, '')
+  const whole = withOneCode(tidy(response)).replace(echoedAddress, '')
   if (whole === '') return []
   // Of an acceptance, only the ID helps to find the message.
   if (acceptance.test(whole)) return [whole, ...(queueId.exec(whole) ?? [])]

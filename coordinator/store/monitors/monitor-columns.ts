@@ -60,6 +60,7 @@ export const activeLocations = (
     offset 0) a
   join probes p on p.id = a.probe_id`
 
-/** What messages name `monitors m` by: its mail domain, or else its host. */
+/** What messages name `monitors m` by: its mail domain, its login's, or else its host. */
 export const namedDomain = (sql: Sql) =>
-  sql`lower(coalesce(split_part(m.target->>'address', '@', -1), m.target->>'domain', m.target->>'host'))`
+  sql`lower(coalesce(split_part(m.target->>'address', '@', -1), m.target->>'domain',
+    substring(m.target#>>'{auth,user}' from '@([[:alnum:].-]+[.][[:alnum:]-]+)$'), m.target->>'host'))`

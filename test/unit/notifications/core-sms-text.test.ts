@@ -28,7 +28,7 @@ describe('the text of an SMS alert', () => {
     ],
     [
       { ...down, type: 'unconfirmed' },
-      'UNCONFIRMED Acme: mail accepted, not back in 10 min. Too few healthy probes. Since 03:12 UTC. Ack Code K7QX',
+      'UNCONFIRMED Acme: mail accepted, not back in 10 min. Too few usable results. Since 03:12 UTC. Ack Code K7QX',
     ],
     [
       { ...down, type: 'maybe_down' },

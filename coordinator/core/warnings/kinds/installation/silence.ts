@@ -4,12 +4,9 @@ import { several } from '../../../text/numbers.ts'
 import type { InstallationEvidence } from '../../evidence.ts'
 import { fault } from '../../fault.ts'
 
-/** A longer text may have a response that was cut in the middle of a word. */
-const wholeLengthMax = 130
-
 /** The text says for how long and why, which no other message has told anybody. */
 const briefOf = (text: string): Brief => ({
-  forms: [...(text.length <= wholeLengthMax ? [text] : []), 'No alert although tests stopped passing'],
+  forms: [text, 'No alert although tests stopped passing'],
   notes: ['Look at the monitor now'],
 })
 
