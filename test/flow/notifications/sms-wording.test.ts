@@ -42,10 +42,8 @@ test('only a later step says how long the alert has been unacknowledged', async 
   await edit({ escalation_policy_id: await addPolicy(story, customer_id, 'Ann', 'Ben') })
   server.isUp = false
   expect(await story.pass(16, 2)).toEqual([
-    expect.stringMatching(/Ann: DOWN Mail \S+ no connection to north\.example\. Seen by/),
-    expect.stringMatching(
-      /Ben: DOWN Mail \S+ no connection to north\.example\. Still unacknowledged after 10 min\./,
-    ),
+    expect.stringMatching(/Ann: DOWN Mail \S+ no connection\. Seen by/),
+    expect.stringMatching(/Ben: DOWN Mail \S+ no connection\. Still unacknowledged after 10 min\./),
   ])
 })
 
