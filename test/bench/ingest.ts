@@ -53,6 +53,8 @@ async function measure(database: Database, admin: Sql): Promise<Row> {
     ours.push(oursPerSecond)
     floor.push(floorPerSecond)
   }
+  const [failed] = await admin`select step from step_retries limit 1`
+  if (failed) throw new Error(`the step "${failed.step}" failed, so its retries were measured`)
   const ratio = median(ours.map((value, index) => value / (floor[index] ?? Number.NaN)))
   return {
     row: 'ingest',
@@ -93,7 +95,7 @@ async function receive(database: Database, { id, key }: BenchProbe, text: string
     maxAgeMs: 600_000,
   })
   const refused = await ingestBatch(
-    { database, logger: silentLogger } as DatabaseContext,
+    { database, logger: silentLogger, runtime: systemRuntime } as DatabaseContext,
     { id, region: 'eu' },
     body,
   )
