@@ -25,6 +25,8 @@ export type QueuedWarning = Pick<Warning, 'kind' | 'urgency' | 'facts'> & {
   /** `dormant`: it is flapping and closed, and would reopen without another message. */
   state: 'open' | 'dormant' | 'over'
   in_maintenance: boolean
+  /** Its monitor has a severe warning about the MX records or DNSSEC. */
+  is_domain_broken?: boolean
   /** When it was first queued for this phone, so that a later step does not start the wait again. */
   queued_ms: number
   /** Of its monitor. Null for a reporter's warning. */
@@ -58,7 +60,7 @@ export function decideHold(
 function heldUntilMs(warning: QueuedWarning): number {
   const { kind, state, urgency, facts, queued_ms, period_s, suspected_ms, outages } = warning
   const shared = sharedCauseOf(kind)
-  if (shared === null) return 0
+  if (shared === null || shared.appliesTo?.(warning) === false) return 0
   if (state === 'dormant' || warning.in_maintenance) return Number.POSITIVE_INFINITY
   const same = outages.filter((outage) => shared.matches(outage, facts))
   const clearingMs = shared.clearsWithinMs ?? usualClearingMs

@@ -1,4 +1,5 @@
 /** Which outages can have the same cause as a warning. outage-hold.ts decides what follows from that. */
+import type { ProblemCode } from '../../../common/deliverability/problems.ts'
 import { minuteMs } from '../../../common/durations.ts'
 import type { Outcome } from '../../../common/wire/results.ts'
 import type { Cause } from '../incidents/cause.ts'
@@ -18,6 +19,8 @@ export type SharedCause = {
   leadsAt?: Warning['urgency']
   /** How long a repair can take to clear it, if that is longer than usual. */
   clearsWithinMs?: number
+  /** For a kind that shares a cause only sometimes. */
+  appliesTo?(warning: { facts: object; is_domain_broken?: boolean }): boolean
 }
 
 const outcomesOfMx: Partial<Record<CauseCode, Outcome>> = {
@@ -40,9 +43,29 @@ const failsWith =
 
 const reported = ({ facts }: OutageCause) => (facts?.finding?.source === 'reporter' ? facts.finding : null)
 
+/** Without MX records, mail goes to the domain's own address, which is usually a web server. */
+const mx: SharedCause = { matches: failsWith('dns', 'unreachable', 'refused', 'bounced'), leadsAt: 'high' }
+
+const absences: readonly ProblemCode[] = [
+  'spf_missing',
+  'spf_void_lookups',
+  'dkim_key_missing',
+  'dmarc_missing',
+  'lookup_failing',
+]
+
+/** A domain that expires, or whose zone is replaced, loses these together with its MX records. */
+const otherRecord: SharedCause = {
+  ...mx,
+  appliesTo: ({ facts, is_domain_broken = false }) =>
+    is_domain_broken && 'code' in facts && absences.some((code) => code === facts.code),
+}
+
 const byKind: Record<WarningKind<'monitor' | 'reporter'>, SharedCause | null> = {
-  // Without MX records, mail goes to the domain's own address, which is usually a web server.
-  mx: { matches: failsWith('dns', 'unreachable', 'refused', 'bounced'), leadsAt: 'high' },
+  mx,
+  spf: otherRecord,
+  dkim: otherRecord,
+  dmarc: otherRecord,
   dnssec: { matches: failsWith('dns'), leadsAt: 'high' },
   mta_sts: { matches: failsWith('dns', 'tls'), leadsAt: 'high' },
   dane: { matches: failsWith('dns', 'tls'), leadsAt: 'high' },
@@ -78,9 +101,6 @@ const byKind: Record<WarningKind<'monitor' | 'reporter'>, SharedCause | null> = 
   search_unfinished: null,
   // These are about how other servers treat the mail, which an outage does not show.
   filed_as_junk: null,
-  spf: null,
-  dkim: null,
-  dmarc: null,
   blocklisted: null,
   reverse_dns: null,
   outgoing_tls: null,

@@ -86,6 +86,10 @@ export async function readQueuedWarnings(
     select f.kind, f.urgency, f.facts, ${stateOf(sql, customer_id)} as state, queued.at as queued_ms,
       f.customer_id, coalesce(f.monitor_id, f.reporter_id) as id, now() as now_ms,
       (select period_s from monitors where customer_id = f.customer_id and id = f.monitor_id) as period_s,
+      exists (
+        select from findings
+        where customer_id = f.customer_id and monitor_id = f.monitor_id and kind in ('mx', 'dnssec')
+          and urgency <> 'normal' and closed_at is null) as is_domain_broken,
       ${suspectedSince(sql)} as suspected_ms, ${outagesOf(sql, notification)} as outages
     from findings f cross join lateral (
       select min(created_at) as at from pages where finding_id = f.id and address = ${address}

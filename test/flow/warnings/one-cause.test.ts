@@ -38,6 +38,8 @@ async function watch(policy: object = { severe_warnings_by_sms: true }) {
   return {
     monitor,
     deleteMx: () => report(both, [result('mx', 'bad', 'mx_missing')]),
+    expire: () => report(both, [result('mx', 'bad', 'mx_missing'), result('spf', 'bad', 'spf_missing')]),
+    deleteSpf: () => report(both, [result('spf', 'bad', 'spf_missing')]),
     restoreMx: () => report(both, [result('mx', 'good')]),
     breakSpf: () => report(both, [result('mx', 'bad', 'mx_missing'), result('spf', 'bad', 'spf_duplicate')]),
     fail: () => failOnce(monitor),
@@ -72,6 +74,20 @@ for (const setting of ['severe_warnings_by_sms', 'escalate_warnings'])
     expect(await story.smsAfter(3600)).toEqual([])
     expect(await api.admin`select from pages where state in ('pending', 'sending')`).toHaveLength(0)
   })
+
+test('a domain that has expired gives only DOWN, although all its records are missing', async () => {
+  const { expire, fail, confirm, smsAfter } = await watch()
+  await expire()
+  expect(await smsAfter(4)).toEqual([])
+  for (const step of [fail, confirm]) await step()
+  expect([await smsAfter(0), await smsAfter(3600)]).toEqual([['DOWN'], []])
+})
+
+test('a record that is missing by itself is reported at once', async () => {
+  const { deleteSpf, smsAfter } = await watch()
+  await deleteSpf()
+  expect(await smsAfter(0)).toEqual(['WARNING'])
+})
 
 test('the warning is sent if no test fails, and so is its end', async () => {
   const { deleteMx, restoreMx, smsAfter } = await watch()
