@@ -103,7 +103,7 @@ describe("one host with the wizard's defaults", { concurrency: true, timeout: 24
     await noDown(served, minuteMs)
     await served.awaitAllUp(4 * minuteMs)
     assert.deepEqual(served.texts(/DOWN/), [])
-    assert.notDeepEqual(served.texts(/our probe has no working DNS or uplink/), [])
+    assert.notDeepEqual(served.texts(/our probe has no DNS or uplink/), [])
     assert.deepEqual(new Set((await served.incidents()).map(({ kind }) => kind)), new Set(['unconfirmed']))
     for (const { id, name } of await served.monitors()) {
       const { down_max_s } = await served.api.get<{ down_max_s: number }>(`/v1/monitors/${id}/availability`)
