@@ -108,6 +108,8 @@ test('its results are in the charts before any roll-up is made', async () => {
 
 test('its results are rolled up, and again after a delayed one arrives', async () => {
   await Promise.all([rollUp(upgraded), rollUp(upgraded)])
+  // Each may have stopped because the other held the lock. This is the next poll.
+  await rollUp(upgraded)
   expect(await rollups(upgraded, 'hour')).toEqual([{ 'ok 80': 2 }, { timeout: 1 }])
   const late = { outcome: 'ok', startedMs: daysAgo(2) + hourMs, rttMs: 2047 } as const
   await addResult(upgraded.database.system, { id, customer_id: id }, { id, region: 'eu' }, late)
