@@ -109,7 +109,7 @@ describe('forwards', () => {
     const causes: Partial<Record<Name, RegExp>> = {
       alias: /test address vanished/,
       exim: /test address vanished/,
-      redirect: /forward blocked by your own policy: allow automatic forwarding/,
+      redirect: /your policy blocks forwarding\. Allow it in the outbound spam/,
     }
     await all(async (watched, name) => {
       if (name === 'redirect') forwarders.redirect.forwardTo(to, { isBlocked: true })
