@@ -80,8 +80,13 @@ const safeRequestId = (header: string | string[] | undefined): string | undefine
   typeof header === 'string' && /^[A-Za-z0-9._-]{1,64}$/.test(header) ? header : undefined
 
 /** Responds to input that is not valid HTTP, and so never reaches the error handler for requests. */
-function clientErrorHandler(error: NodeJS.ErrnoException, socket: Socket): void {
+export function clientErrorHandler(error: NodeJS.ErrnoException, socket: Socket): void {
   if (error.code === 'ECONNRESET' || socket.destroyed) return
+  // A browser opens spare connections, and would take this response for that of its next request.
+  if (socket.bytesRead === 0) {
+    socket.destroy()
+    return
+  }
   const body = JSON.stringify(describeProblem('REQUEST_INVALID', 'This is not a readable HTTP request'))
   socket.end(
     'HTTP/1.1 400 Bad Request\r\ncontent-type: application/problem+json\r\ncontent-length: ' +
