@@ -23,6 +23,7 @@ import { watchReturnDomain } from './inbox/return-domain.ts'
 import { type Coordination, createCoordination } from './link/coordination.ts'
 import { identify } from './link/identify.ts'
 import { serveLocalStatus } from './local-status.ts'
+import { createNetworkReport } from './network-report.ts'
 import { createTester, type Tester } from './schedule/tester.ts'
 import { OwnSending } from './sending/sending.ts'
 import { readStatus } from './status.ts'
@@ -125,10 +126,12 @@ async function startParts(options: ProbeOptions): Promise<RunningProbe> {
   tester.start()
   void sending.start()
   const returnDomain = watchReturnDomain(config, runtime)
+  const network = createNetworkReport(config, runtime)
   coordination.start({
     health: () => ({
       ...healthOf(tester, inbox, coordination),
       sending: sending.report(),
+      network: network(),
       traffic: traffic.report(tester.port25AnsweredMs()),
       ...returnDomain.report(),
     }),
@@ -141,6 +144,12 @@ async function startParts(options: ProbeOptions): Promise<RunningProbe> {
         notePort25: tester.notePort25,
       }),
     checkDomain: (request) => deliverability.checkDomain(request),
+    requests: {
+      async doctor(request, signal) {
+        const { examineForCoordinator } = await import('./doctor/remote.ts')
+        return await examineForCoordinator(request, signal, { config, runtime, store, tester })
+      },
+    },
   })
   const parts = { identity, coordination, tester, inbox, deliverability, runtime }
   const status = config.status && (await startStatusServer(config.status, () => readStatus(parts)))

@@ -30,11 +30,19 @@ export function printFindings(findings: readonly Finding[], write: (text: string
 export const examineDisk = (dataDir: string): Promise<Finding> =>
   examine('disk', 'Run this with sudo, check DATA_DIR, and keep 1 GB free.', async () => {
     accessSync(dataDir, constants.W_OK)
-    const { bavail, bsize } = statfsSync(dataDir)
-    const text = `${((bavail * bsize) / 1e9).toFixed(1)} GB free in ${dataDir}`
-    if (bavail * bsize < freeBytesMin) throw new Error(`only ${text}`)
-    return text
+    return describeFreeSpace(dataDir, dataDir)
   })
+
+/** For a reader on another machine, who is not shown the path. */
+export const examineFreeSpace = (dataDir: string): Promise<Finding> =>
+  examine('disk', 'Keep 1 GB free.', async () => describeFreeSpace(dataDir, 'its data folder'))
+
+function describeFreeSpace(folder: string, name: string): string {
+  const { bavail, bsize } = statfsSync(folder)
+  const text = `${((bavail * bsize) / 1e9).toFixed(1)} GB free in ${name}`
+  if (bavail * bsize < freeBytesMin) throw new Error(`only ${text}`)
+  return text
+}
 
 export function evaluateClock(behindMs: number, by: string): Finding {
   if (Math.abs(behindMs) <= clockErrorMsMax) return passed(`clock: agrees with ${by}`)

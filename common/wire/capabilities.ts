@@ -48,6 +48,10 @@ export const capabilities = [
   'impairments',
   // `attempts` in a batch.
   'attempts',
+  // The frames `request` and `response`.
+  'requests',
+  // `network` in a health report.
+  'network',
 ] as const
 export type Capability = (typeof capabilities)[number]
 export type Capabilities = readonly Capability[]

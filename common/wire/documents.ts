@@ -7,6 +7,7 @@ import { Assignment, ForwardMailbox, Job, Reference } from './assignment.ts'
 import { DomainCheckRequest, DomainCheckResults, MessageSample } from './deliverability.ts'
 import { DiscoveryRequest, DiscoveryResult } from './discovery.ts'
 import { Peer, peersMax } from './peers.ts'
+import { ProbeRequest, ProbeResponse } from './requests.ts'
 import {
   AttemptNote,
   BootId,
@@ -101,6 +102,8 @@ export const documents = {
   message_sample: { typ: 'mailscout-message-sample+jwt', schema: MessageSample },
   token_request: { typ: 'mailscout-token-request+jwt', schema: TokenRequest },
   token: { typ: 'mailscout-access-token+jwt', schema: TokenAnswer },
+  request: { typ: 'mailscout-request+jwt', schema: ProbeRequest },
+  response: { typ: 'mailscout-response+jwt', schema: ProbeResponse },
   result_batch: { typ: 'mailscout-results+jwt', schema: ResultBatch },
 } as const
 

@@ -23,6 +23,8 @@
  *   discovered                    ──►
  *                                 ◄──    check_domain
  *   domain_checked, sample        ──►
+ *                                 ◄──    request
+ *   response                      ──►
  *   either side: error
  */
 
@@ -80,6 +82,8 @@ export const probeFrames = {
   domain_checked: frame('domain_checked', { report: CompactJws }),
   /** Capability `deliverability`. */
   sample: frame('sample', { sample: CompactJws }),
+  /** Answers `request`. */
+  response: frame('response', { response: CompactJws }),
   error: errorFrame,
 } as const
 
@@ -117,6 +121,8 @@ export const coordinatorFrames = {
   discover: frame('discover', { request: CompactJws }),
   /** Only to probes with the capability `deliverability`. */
   check_domain: frame('check_domain', { request: CompactJws }),
+  /** Only to probes with the capability `requests`. */
+  request: frame('request', { request: CompactJws }),
   /** Answers `want_token`. */
   token: frame('token', { token: CompactJws }),
   certificate: frame('certificate', { certificate: ProbeCertificate }),

@@ -287,6 +287,14 @@ export const Sending = strict({
 })
 export type Sending = Static<typeof Sending>
 
+export const ProbeNetwork = strict({
+  /** Those of its interfaces that are public, or in a network that it may test. */
+  addresses: Sending.properties.addresses,
+  /** If so, the coordinator sees the proxy's address instead of the probe's. */
+  uses_proxy: Type.Boolean(),
+})
+export type ProbeNetwork = Static<typeof ProbeNetwork>
+
 /** Where a probe receives replies: its own SMTP listener, or a mailbox elsewhere. */
 export const InboxSource = Type.Union([
   strict({ kind: Type.Literal('listener') }),
@@ -313,6 +321,8 @@ export const Health = strict({
   abilities: Type.Optional(Abilities),
   /** Capability `deliverability`. */
   sending: Type.Optional(Sending),
+  /** Capability `network`. */
+  network: Type.Optional(ProbeNetwork),
   /** How many messages an hour it relays for one customer. Capability `relay_cap`. */
   relay_per_hour: Type.Optional(RelayPerHour),
   /** Null if it works. Omitted while the probe does not use the forward mailbox. Capability `forwards`. */

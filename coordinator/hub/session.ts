@@ -22,6 +22,7 @@ import { receiveDiscovery, sendDiscoveries } from './discoveries.ts'
 import { receiveCheckFrame } from './domain-checks.ts'
 import { type Challenged, challenge, checkProof, currentCertificate, enrol, signedBy } from './handshake.ts'
 import { noteJobTaken, sendJobs } from './jobs.ts'
+import { receiveResponse, sendRequests } from './requests.ts'
 import { sendSecrets } from './secrets.ts'
 
 export type Connection = Session['socket'] & {
@@ -56,6 +57,7 @@ export async function receive(
     )
     connection.opened(connection.session)
     await sendJobs(context, connection.session)
+    await sendRequests(context, connection.session)
     return await sendDiscoveries(context, connection.session)
   }
   throw new MailscoutError('FRAME_UNEXPECTED', `A frame ${frame.type} must follow hello, challenge and prove`)
@@ -101,6 +103,8 @@ async function receiveResults(context: LinkContext, session: Session, frame: Pro
       return await sendToken(context, session, frame)
     case 'discovered':
       return await receiveDiscovery(context, session, frame)
+    case 'response':
+      return await receiveResponse(context, session, frame)
     case 'domain_checked':
     case 'sample':
       return receiveCheckFrame(context, session, frame)

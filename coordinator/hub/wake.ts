@@ -9,8 +9,9 @@ import type { HubContext, Session } from './context.ts'
 import { sendDiscoveries } from './discoveries.ts'
 import { sendDomainChecks } from './domain-checks.ts'
 import { sendJobs } from './jobs.ts'
+import { sendRequests } from './requests.ts'
 
-type Also = Pick<Channels['probe'], 'orders' | 'discoveries' | 'domains'>
+type Also = Omit<Channels['probe'], 'probe_id'>
 
 const retryMs = 2_000
 
@@ -41,6 +42,7 @@ export async function wakeSessions(
     await sendJobs(context, session)
     if (also.discoveries) await sendDiscoveries(context, session)
     if (also.domains) await sendDomainChecks(context, session)
+    if (also.requests) await sendRequests(context, session)
     await updateManifest(session, also.orders !== undefined)
   }
   // Retry on failure, because the notification is not repeated and the manifest is renewed only once an hour.
@@ -55,7 +57,7 @@ export async function wakeSessions(
     })
   const catchUp = (session: Session) => {
     stale.set(session, 'all')
-    wakeOrRetry(session, { discoveries: true, domains: true })
+    wakeOrRetry(session, { discoveries: true, domains: true, requests: true })
   }
   // Notifications may have been missed before the listening connection was established.
   const onListening = () => {

@@ -775,6 +775,12 @@ create policy customer on junk_returns using (customer_matches(customer_id))
   with check (customer_matches(customer_id));
 grant select, insert, update, delete on junk_returns to mailscout_app;
 
+create table late_return_domains (
+  domain text primary key,
+  named_at timestamptz not null default now()
+);
+grant select, insert, update, delete on late_return_domains to mailscout_app;
+
 create table late_returns (
   customer_id uuid not null,
   test_id uuid not null,
@@ -1161,6 +1167,19 @@ create index probe_proofs_by_uptime on probe_proofs (probe_id, boot_id, started_
 create index probe_proofs_of_references on probe_proofs (probe_id) where control;
 grant select, insert, update, delete on probe_proofs to mailscout_app;
 
+create table probe_requests (
+  id uuid primary key,
+  probe_id uuid not null references probes(id) on delete cascade,
+  kind text not null,
+  params jsonb not null,
+  created_at timestamptz not null default now(),
+  answer_by timestamptz not null,
+  result jsonb,
+  error text,
+  unique (probe_id, kind)
+);
+grant select, insert, update, delete on probe_requests to mailscout_app;
+
 create table probes (
   id uuid primary key,
   name text not null unique,
@@ -1202,7 +1221,10 @@ create table probes (
   health_at timestamptz,
   clock_rejected boolean not null default false,
   displaced_at timestamptz,
-  ran_twice_at timestamptz
+  ran_twice_at timestamptz,
+  link_address text,
+  replaced_enrolment_hashes text[] not null default '{}',
+  enrolment_refusal jsonb
 );
 grant select, insert, update, delete on probes to mailscout_app;
 

@@ -492,6 +492,10 @@ export type Tables = {
     since: number
     newest_at: number
   }
+  late_return_domains: {
+    domain: string
+    named_at: number
+  }
   late_returns: {
     customer_id: string
     test_id: string
@@ -707,6 +711,16 @@ export type Tables = {
     started_uptime_ms: number | null
     reached: string[] | null
   }
+  probe_requests: {
+    id: string
+    probe_id: string
+    kind: string
+    params: unknown
+    created_at: number
+    answer_by: number
+    result: unknown
+    error: string | null
+  }
   probes: {
     id: string
     name: string
@@ -749,6 +763,9 @@ export type Tables = {
     clock_rejected: boolean
     displaced_at: number | null
     ran_twice_at: number | null
+    link_address: string | null
+    replaced_enrolment_hashes: string[]
+    enrolment_refusal: unknown
   }
   queue_samples: {
     reporter_id: string

@@ -1,23 +1,21 @@
 /** `mailscout doctor probe [ADDRESS …]`. Its SMTP sessions stop after RCPT, so no mail is sent. */
 
-import {
-  answerMsMax,
-  evaluateClock,
-  examine,
-  examineDisk,
-  reachCoordinator,
-} from '../../common/doctor/examine.ts'
+import { answerMsMax, examine, examineDisk } from '../../common/doctor/examine.ts'
 import { type Finding, remark } from '../../common/doctor/finding.ts'
-import { silentLogger as logger } from '../../common/log.ts'
 import { domainOf } from '../../common/mail/headers.ts'
 import type { Runtime } from '../../common/runtime.ts'
+import { createResolver } from '../../common/smtp/mx.ts'
 import { readMailbox } from '../../common/typed.ts'
-import { createClock } from '../clock.ts'
+import { serversOf } from '../../common/wire/doctor.ts'
 import type { ProbeConfig } from '../config.ts'
 import { askLocalStatus } from '../local-status.ts'
-import { machineTimeServers } from '../machine-time-servers.ts'
-import { examineMail } from './mail.ts'
+import { credentialsOf } from '../relay/credentials.ts'
+import { openStore } from '../store.ts'
+import { examineLinkAndClock } from './link.ts'
+import { examineInbox, examineReference, examineRelay, sessionOptions } from './mail.ts'
 import { examineNames } from './names.ts'
+import { port25Finding, tryPort25 } from './port-25.ts'
+import { storedManifest, storedPort25 } from './stored.ts'
 
 /** `others`: the return addresses of other probes, or any address that should accept our mail. */
 export async function examineProbe(
@@ -33,7 +31,7 @@ export async function examineProbe(
       const mail = returnAddress === undefined ? 'runs service checks only' : 'can receive mail'
       return `is running, has its assignments and ${mail}`
     }),
-    examineLinkAndClock(config, runtime),
+    examineLinkAndClock(config, runtime).then(({ links, clock }) => [...links, clock]),
     // Mail servers look up the relay's name and address, not ours.
     returnAddress === undefined || relay !== undefined
       ? []
@@ -43,21 +41,27 @@ export async function examineProbe(
   return findings.flat()
 }
 
-async function examineLinkAndClock(config: ProbeConfig, runtime: Runtime): Promise<Finding[]> {
-  let behindMs = Number.NaN
-  const advice = 'Check MAILSCOUT_COORDINATORS, the firewall, and that the proxy forwards WebSockets.'
-  const links = await Promise.all(
-    config.coordinators.map((link) =>
-      examine(`coordinator ${link}`, advice, async () => {
-        behindMs = (await reachCoordinator(link, config.proxies)) - runtime.wallMs()
-        return 'answers'
-      }),
+async function examineMail(config: ProbeConfig, runtime: Runtime, others: string[]): Promise<Finding[]> {
+  const { returnAddress, relay, dataDir, proxies } = config
+  const options = sessionOptions(config, runtime, AbortSignal.timeout(3 * answerMsMax))
+  const { references = [], peers = [] } = storedManifest(dataDir) ?? {}
+  const servers = serversOf([...references, ...peers, ...others.map((address) => ({ address }))])
+  const sendsDirectly = returnAddress !== undefined && relay === undefined
+  const checks = [
+    ...(sendsDirectly ? references : []).map((reference) => examineReference(reference, options)),
+    ...(sendsDirectly ? [returnAddress, ...others] : others).map((one) => examineInbox(one, options)),
+    tryPort25(servers, storedPort25(dataDir, runtime.wallMs()), options).then((evidence) =>
+      port25Finding(evidence, config),
     ),
-  )
-  const clock = createClock({ runtime, logger, servers: config.ntpServers ?? machineTimeServers(logger) })
-  await clock.check()
-  const reading = clock.reading()
-  if (reading !== null) return [...links, evaluateClock(reading.offsetMs, 'the time servers')]
-  if (Number.isNaN(behindMs)) return [...links, remark('clock: no time source replied', 'Set MAILSCOUT_NTP.')]
-  return [...links, evaluateClock(behindMs, 'the coordinator')]
+  ]
+  if (relay !== undefined) {
+    const credentials = credentialsOf(relay, { runtime, proxies, store: openStore(':memory:') })
+    // The host's administrator chose this server.
+    const admit = () => ({ allowed: true }) as const
+    checks.push(examineRelay(relay, credentials, { ...options, resolver: createResolver(), admit }))
+  }
+  const findings = await Promise.all(checks)
+  if (!sendsDirectly) return findings
+  const elsewhere = `On another probe: mailscout doctor probe ${returnAddress}`
+  return [...findings, remark("this probe's inbox was only tested from this machine", elsewhere)]
 }

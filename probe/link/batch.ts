@@ -89,6 +89,7 @@ const detailOfCapability: Partial<Record<Capability, readonly (keyof ResultDetai
 const healthOfCapability: Partial<Record<Capability, readonly (keyof Health)[]>> = {
   abilities: ['abilities'],
   deliverability: ['sending'],
+  network: ['network'],
   relay_cap: ['relay_per_hour'],
   inbox_source: ['inbox_source'],
   forwards: ['forward_mailbox_problem'],

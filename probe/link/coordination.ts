@@ -26,6 +26,7 @@ import type { Identity } from './identity.ts'
 import { JobIntake } from './job-intake.ts'
 import { createJobs } from './jobs.ts'
 import { Link } from './link.ts'
+import { type RequestHandlers, Requests } from './requests.ts'
 import { Secrets } from './secrets.ts'
 import { Reporter } from './send-results.ts'
 import { createSpool, type Spool } from './spool.ts'
@@ -36,6 +37,7 @@ type Parts = {
   onJob: (job: Job, startBeforeMs: number) => void
   discover: Discover
   checkDomain: CheckDomain
+  requests?: RequestHandlers
 }
 
 export type Coordination = {
@@ -129,6 +131,14 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     capabilities: () => shared,
     logger,
   })
+  const requests = new Requests({
+    runtime,
+    identity,
+    keys,
+    handlers: () => started().requests ?? {},
+    send: (response) => shared.includes('requests') && link.send(response),
+    logger,
+  })
   const passwordOf: Coordination['passwordOf'] = (secret, waitMs) =>
     // Wait longer for a token, which may have to be fetched from the provider first.
     secrets.isOAuth(secret) ? tokens.tokenOf(secret, 2 * waitMs) : secrets.passwordOf(secret, waitMs)
@@ -150,6 +160,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     tokens,
     discoveries,
     domainChecks,
+    requests,
     send: (answer) => link.send(answer),
     logger,
   })
@@ -199,6 +210,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
       await link.stop()
       assignments.stop()
       discoveries.stop()
+      requests.stop()
     },
   }
 }

@@ -8,6 +8,7 @@ import type { Discoveries } from './discoveries.ts'
 import type { DomainChecks } from './domain-checks.ts'
 import type { Identity } from './identity.ts'
 import type { JobIntake } from './job-intake.ts'
+import type { Requests } from './requests.ts'
 import type { Secrets } from './secrets.ts'
 import type { Reporter } from './send-results.ts'
 import type { Delivery } from './session.ts'
@@ -25,6 +26,7 @@ export type FrameHandlerOptions = {
   tokens: AccessTokens
   discoveries: Discoveries
   domainChecks: DomainChecks
+  requests: Requests
   send: (frame: ProbeFrame) => void
   logger: Logger
 }
@@ -73,6 +75,8 @@ export function createFrameHandler(options: FrameHandlerOptions): (frame: Delive
         return await discoveries.accept(frame.request)
       case 'check_domain':
         return await options.domainChecks.accept(frame.request)
+      case 'request':
+        return await options.requests.accept(frame.request)
       case 'ack':
         return reporter.acknowledged(frame)
       case 'error':

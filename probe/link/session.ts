@@ -29,6 +29,7 @@ export type Delivery = Extract<
       | 'token'
       | 'discover'
       | 'check_domain'
+      | 'request'
       | 'certificate'
       | 'error'
   }
@@ -119,6 +120,7 @@ function isOpenSessionFrame(frame: CoordinatorFrame): frame is Exclude<Delivery,
     'token',
     'discover',
     'check_domain',
+    'request',
     'certificate',
     'error',
   ].includes(frame.type)

@@ -1,5 +1,6 @@
-/** The addresses that mail servers see this probe connect from, as far as it can tell. Pure. */
+/** The addresses that mail servers see this probe connect from, as far as it can tell. */
 import { isIP } from 'node:net'
+import { networkInterfaces } from 'node:os'
 import { type AddressPolicy, classifyAddress } from '../../common/smtp/address-policy.ts'
 import { isOutsideAddress } from '../deliverability/provider-headers.ts'
 
@@ -17,4 +18,13 @@ export function sendingAddresses(
     isOutsideAddress(one, policy),
   )
   return [...new Set(usable)].toSorted((a, b) => isIP(a) - isIP(b)).slice(0, addressesMax)
+}
+
+export function interfaceAddresses(): string[] {
+  try {
+    return Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address))
+  } catch {
+    // A sandbox may forbid the netlink socket that lists them.
+    return []
+  }
 }

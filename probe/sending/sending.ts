@@ -3,7 +3,6 @@
  * its key is in DNS, because some filters treat a signature that cannot be verified worse than none.
  */
 
-import { networkInterfaces } from 'node:os'
 import { createDnsClient, type DnsClient } from '../../common/dns/client.ts'
 import { minuteMs } from '../../common/durations.ts'
 import { errorMessage } from '../../common/errors.ts'
@@ -13,7 +12,7 @@ import type { Runtime } from '../../common/runtime.ts'
 import { createAddressPolicy } from '../../common/smtp/address-policy.ts'
 import type { Sending } from '../../common/wire/results.ts'
 import type { ProbeConfig } from '../config.ts'
-import { sendingAddresses } from './addresses.ts'
+import { interfaceAddresses, sendingAddresses } from './addresses.ts'
 import { type DkimKey, isPublished, loadDkimKey } from './dkim-key.ts'
 import { createSigner, type Sign } from './dkim-signer.ts'
 
@@ -111,14 +110,5 @@ export class OwnSending {
       this.#ofDomain,
       createAddressPolicy(config.allowTargets),
     )
-  }
-}
-
-function interfaceAddresses(): string[] {
-  try {
-    return Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address))
-  } catch {
-    // A sandbox may forbid the netlink socket that lists them.
-    return []
   }
 }

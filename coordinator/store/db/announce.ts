@@ -29,7 +29,7 @@ export type Channels = {
   /** Monitors need assignments. */
   assign: undefined
   /** A probe or its jobs changed, and its session must reload them. `orders`: so have its assignments. */
-  probe: { probe_id: string; orders?: Spots; discoveries?: true; domains?: true }
+  probe: { probe_id: string; orders?: Spots; discoveries?: true; domains?: true; requests?: true }
   /** Something that the dashboards show has changed. */
   live:
     | { kind: LiveKind; customer_id: string | null; id: string; monitor_id?: string }

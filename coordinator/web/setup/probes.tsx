@@ -11,9 +11,9 @@ import { useSession } from '../state/session.tsx'
 import { abilityText, isDrained } from '../text/probe-health.ts'
 import { probeMark } from '../text/verdicts.ts'
 import type { Collection } from './collection.tsx'
-import { DnsRecords } from './probes/dns-records.tsx'
 import { Enrolment, useLive } from './probes/enrolment.tsx'
 import { ProbeFacts, ProbeProblems } from './probes/facts.tsx'
+import { MailPanel } from './probes/mail.tsx'
 import { RolloutPanel } from './probes/rollout.tsx'
 
 const DrainPanel = lazy('the drain', async () => (await import('./probes/drain.tsx')).DrainPanel)
@@ -66,7 +66,6 @@ function Extra({ item }: { item: Probe }) {
   const reset = probe.state !== 'pending'
   const enrol = async () =>
     setEnrolling(await api.post<Probe>(`/probes/${item.id}/enrolment-token`, { reset }))
-  const ownDomain = probe.abilities?.relay ? undefined : probe.return_address?.split('@')[1]
   return (
     <>
       <Panel
@@ -83,7 +82,7 @@ function Extra({ item }: { item: Probe }) {
         <ProbeFacts probe={probe} />
       </Panel>
       {probe.state !== 'pending' && <DrainPanel probe={probe} />}
-      {ownDomain && <DnsRecords probeId={item.id} domain={ownDomain} />}
+      <MailPanel probe={probe} />
     </>
   )
 }

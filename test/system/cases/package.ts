@@ -33,6 +33,7 @@ ok SPF
 ok outbound SMTP to scout@reference.example
 ok inbox rt@eu.probe.example
 ok inbox rt@us.probe.example
+ok port 25
 ok disk
 ok keys
 ok database

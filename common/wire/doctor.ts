@@ -1,0 +1,41 @@
+/** The doctor's checks, run over the link (requests.ts). */
+import { type Static, Type } from 'typebox'
+import { domainOf } from '../mail/headers.ts'
+import type { Reference } from './assignment.ts'
+import { HostName, literals, strict } from './schema.ts'
+
+export const doctorServersMax = 6
+export const findingLengthMax = 1000
+
+/** A mail server, or those of a domain. */
+const Server = Type.Union([strict({ host: HostName }), strict({ domain: HostName })])
+export type DoctorServer = Static<typeof Server>
+
+/** The servers that receive mail for these addresses on port 25. */
+export const serversOf = (recipients: readonly Reference[]): DoctorServer[] =>
+  recipients
+    .filter(({ port = 25 }) => port === 25)
+    .map(({ address, host }) => (host === undefined ? { domain: domainOf(address) } : { host }))
+
+export const DoctorRequest = strict({
+  /** Servers that should answer on port 25. Sessions with them end after EHLO. */
+  servers: Type.Array(Server, { maxItems: doctorServersMax }),
+})
+export type DoctorRequest = Static<typeof DoctorRequest>
+
+const Sentence = Type.String({ maxLength: findingLengthMax })
+
+export const DoctorReport = strict({
+  findings: Type.Array(
+    strict({
+      /** What was checked, such as `disk` or `relay`. */
+      check: Type.String({ pattern: '^[a-z0-9_]{1,40}$' }),
+      kind: literals('ok', 'fault', 'note'),
+      found: Sentence,
+      advice: Type.Optional(Sentence),
+    }),
+    { maxItems: 200 },
+  ),
+  port_25: literals('open', 'blocked', 'unknown'),
+})
+export type DoctorReport = Static<typeof DoctorReport>
