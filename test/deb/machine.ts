@@ -1,4 +1,5 @@
 /** A minimal Debian system that boots with systemd. Only the downloads of `apt` use this machine's network. */
+
 import assert from 'node:assert/strict'
 import { type ChildProcess, execFileSync, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
@@ -8,13 +9,15 @@ import {
   existsSync,
   mkdirSync,
   openSync,
+  readFileSync,
   renameSync,
   rmSync,
   writeFileSync,
 } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import type { TestContext } from 'node:test'
 import { setTimeout } from 'node:timers/promises'
+import type { Host } from '../system/lab/network.ts'
 import { createCgroup, isEmptyCgroup, removeCgroup } from './cgroup.ts'
 
 export const suites = { 12: 'bookworm', 13: 'trixie' } as const
@@ -39,34 +42,51 @@ export class Machine {
   readonly #base: string
   readonly #folder: string
   readonly #log: string
+  readonly #namespace: string
   #running: { container: ChildProcess; exited: Promise<unknown[]>; cgroup: string } | undefined
 
-  private constructor(release: Release, name: string) {
+  private constructor(release: Release, name: string, folder = cache, namespace = '') {
     this.#base = bootstrap(suites[release])
-    this.#folder = join(cache, `machine-${name}`)
-    this.#log = join(cache, `${name}.log`)
+    this.#folder = join(folder, `machine-${name}`)
+    this.#log = join(folder, `${name}.log`)
+    this.#namespace = namespace
   }
 
   /** Its commands and their output are logged in a file called `name`. It is deleted after the test. */
   static async start(test: TestContext, release: Release, name: string): Promise<Machine> {
     const machine = new Machine(release, name)
-    rmSync(machine.#folder, { recursive: true, force: true })
-    mkdirSync(join(downloads, 'partial'), { recursive: true })
-    writeFileSync(machine.#log, '')
-    test.after(async () => {
-      machine.#execute('journalctl --no-pager --lines=300')
-      await machine.#cutPower()
-      rmSync(machine.#folder, { recursive: true })
-    })
-    await machine.#boot()
+    test.after(() => machine.remove())
+    await machine.#create()
     machine.run(`echo '127.0.0.1 mail.acme.test acme.test localhost' >/etc/hosts
       echo mail.acme.test >/etc/hostname; hostname mail.acme.test
-      echo 'Acquire::Languages "none";' >/etc/apt/apt.conf.d/no-translations
-      echo force-unsafe-io >/etc/dpkg/dpkg.cfg.d/no-sync
-      echo 'nameserver 127.0.0.1' >/etc/resolv.conf
-      echo 'Binary::apt::APT::Keep-Downloaded-Packages "true";' >/etc/apt/apt.conf.d/keep-downloads`)
+      echo 'nameserver 127.0.0.1' >/etc/resolv.conf`)
     machine.updatePackageLists()
     return machine
+  }
+
+  /** Boots as a lab's host, with its files and its log in `folder`. The caller removes it. */
+  static async startAs({ name, namespace, etc }: Host, release: Release, folder: string): Promise<Machine> {
+    const machine = new Machine(release, name, folder, namespace)
+    await machine.#create()
+    machine.run(`echo '127.0.0.1 localhost ${name}' >/etc/hosts; echo ${name} >/etc/hostname; hostname ${name}
+      echo '${readFileSync(join(etc, 'resolv.conf'))}' >/etc/resolv.conf`)
+    return machine
+  }
+
+  async remove(): Promise<void> {
+    this.#execute('journalctl --no-pager --lines=300')
+    await this.#cutPower()
+    rmSync(this.#folder, { recursive: true })
+  }
+
+  async #create(): Promise<void> {
+    rmSync(this.#folder, { recursive: true, force: true })
+    for (const folder of [join(downloads, 'partial'), shared]) mkdirSync(folder, { recursive: true })
+    writeFileSync(this.#log, '')
+    await this.#boot()
+    this.run(`echo 'Acquire::Languages "none";' >/etc/apt/apt.conf.d/no-translations
+      echo force-unsafe-io >/etc/dpkg/dpkg.cfg.d/no-sync
+      echo 'Binary::apt::APT::Keep-Downloaded-Packages "true";' >/etc/apt/apt.conf.d/keep-downloads`)
   }
 
   /** Runs a shell script as root, and returns all that it printed. Every command in it must succeed. */
@@ -115,13 +135,14 @@ export class Machine {
   }
 
   async #boot(): Promise<void> {
-    const cgroup = createCgroup('mailscout-deb')
+    const cgroup = createCgroup(`mailscout-${basename(this.#folder)}`)
     const binds = [`--bind=${shared}:/shared`, `--bind=${downloads}:/var/cache/apt/archives`]
     const boot = [join(import.meta.dirname, 'boot.sh'), this.#base, this.#folder, ...binds]
     // The system also ends if this process is killed.
     const script = 'echo $$ >"$0/cgroup.procs" && exec setpriv --pdeathsig KILL sh -e "$@"'
     const container = spawn('sh', ['-c', script, cgroup, ...boot], {
       stdio: ['ignore', 'ignore', openSync(this.#log, 'a')],
+      env: { ...process.env, NETWORK_NAMESPACE: this.#namespace },
     })
     this.#running = { container, exited: once(container, 'exit'), cgroup }
     // A container lacks devices that some of Debian's own units want, so "degraded" is enough.
