@@ -130,6 +130,7 @@ function createSettings(
       operator_phone: config.operatorPhone,
       public_url: config.hasPublicUrl ? config.publicUrl : null,
       heartbeat_url: config.heartbeatUrl?.href ?? null,
+      return_domains: config.returnDomains.length === 0 ? null : config.returnDomains,
       destination_networks: config.allowTargets,
     },
     network,
@@ -219,7 +220,7 @@ async function startOnce(
     const backups = options.oneHost?.backups
     const replica = config.databaseReadUrl === null ? undefined : openReplica(config.databaseReadUrl, context)
     if (replica) stops.push(replica.close)
-    const setup = setupOf(config, { publicUrl, builtIn, backups, replica, keys })
+    const setup = setupOf(config, { publicUrl, settings, builtIn, backups, replica, keys })
     const parts = { ...managing, replica, setup }
     options.onStep?.('services')
     const pools = startWorkerPools(parts, config)
@@ -277,7 +278,6 @@ const createContext = (
   coordinatorId: uuidv7(runtime),
   settings,
   operatorWaitMs: config.operatorWaitMs,
-  returnDomains: config.returnDomains,
   publicUrl: config.publicUrl,
 })
 

@@ -11,10 +11,10 @@ import {
 } from '../common/config.ts'
 import { readProxies } from '../common/http/proxies.ts'
 import { referencesMax } from '../common/limits.ts'
-import { isMailAddress, isPinnableDomain } from '../common/mail/headers.ts'
+import { isMailAddress } from '../common/mail/headers.ts'
 import { type UnreadSetting, unreadSettings } from '../common/setting-names.ts'
 import { createAddressPolicy, parseAllowedTargets } from '../common/smtp/address-policy.ts'
-import { mailboxError, readMailbox, readServer } from '../common/typed.ts'
+import { mailboxError, readMailbox } from '../common/typed.ts'
 import { brokenLoginError, hasBrokenLogin } from '../common/url-login.ts'
 import type { Reference } from '../common/wire/assignment.ts'
 import type { SmtpAccount } from './channels/email/account.ts'
@@ -26,6 +26,7 @@ import { readPhone } from './core/sms/phone-numbers.ts'
 import { parseSecretKeys, type SecretKeySettings } from './keys/secret-keys.ts'
 import { type BackupSettings, readBackupSettings } from './settings/backup.ts'
 import { parsePublicUrl } from './settings/public-url.ts'
+import { readReturnDomains } from './settings/return-domains.ts'
 import { readSingleSignOn, type SingleSignOn } from './settings/single-sign-on.ts'
 import { readSmtpVariables } from './settings/smtp-variables.ts'
 import { defaultProxies, parseTrustedProxies, type TrustedProxies } from './settings/trusted-proxies.ts'
@@ -113,7 +114,7 @@ export function readCoordinatorConfig(environment: Environment): CoordinatorConf
     ),
     secretKeyFile: settings.verbatim('MAILSCOUT_SECRET_KEY_FILE') ?? null,
     references: settings.parsed('MAILSCOUT_REFERENCES', [], parseReferences),
-    returnDomains: settings.parsed('MAILSCOUT_RETURN_DOMAINS', [], parseReturnDomains),
+    returnDomains: settings.parsed('MAILSCOUT_RETURN_DOMAINS', [], (text) => readReturnDomains(listed(text))),
     dnsServers: readDnsServers(settings),
     gateways: settings.parsed('MAILSCOUT_SMS_GATEWAYS', defaultGateways, parseGateways),
     smtp: readSmtpVariables(settings),
@@ -200,14 +201,6 @@ function parseOperatorKey(text: string): string {
 const parsePhone = (text: string): string => (/^\+[1-9]\d{6,14}$/.test(text) ? text : readPhone(text))
 
 const listed = (text: string): string[] => text.split(/[,;]/).filter((item) => item.trim() !== '')
-
-function parseReturnDomains(text: string): string[] {
-  const domains = listed(text).map((item) => readServer(item.replace(/^.*@/, '')).host)
-  for (const domain of domains)
-    if (!isPinnableDomain(domain))
-      throw new Error(`contains ${JSON.stringify(domain)}: expected domains like probe.example`)
-  return [...new Set(domains)]
-}
 
 /**
  * `scout@reference.example, other@reference2.example=192.0.2.1:2525`. What follows `=` is the server to

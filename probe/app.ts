@@ -145,6 +145,8 @@ async function startParts(options: ProbeOptions): Promise<RunningProbe> {
       }),
     checkDomain: (request) => deliverability.checkDomain(request),
     requests: {
+      reach: async (request, signal) =>
+        (await import('./doctor/reach.ts')).reachInbox(request, signal, { config, runtime }),
       async doctor(request, signal) {
         const { examineForCoordinator } = await import('./doctor/remote.ts')
         return await examineForCoordinator(request, signal, { config, runtime, store, tester })

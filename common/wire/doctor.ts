@@ -2,7 +2,7 @@
 import { type Static, Type } from 'typebox'
 import { domainOf } from '../mail/headers.ts'
 import type { Reference } from './assignment.ts'
-import { HostName, literals, strict } from './schema.ts'
+import { HostName, literals, MailAddress, strict } from './schema.ts'
 
 export const doctorServersMax = 6
 export const findingLengthMax = 1000
@@ -39,3 +39,10 @@ export const DoctorReport = strict({
   port_25: literals('open', 'blocked', 'unknown'),
 })
 export type DoctorReport = Static<typeof DoctorReport>
+
+/** Asks for a session with another probe's inbox, which ends after RCPT. */
+export const ReachRequest = strict({ address: MailAddress })
+
+/** `silent`: no connection. `not_tried`: there was no server to try, or the session broke off. */
+export const Reach = strict({ outcome: literals('accepted', 'rejected', 'silent', 'not_tried') })
+export type Reach = Static<typeof Reach>

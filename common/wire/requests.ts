@@ -3,11 +3,12 @@
  * session until it is answered, so running it twice must be harmless.
  */
 import { type Static, Type } from 'typebox'
-import { DoctorReport, DoctorRequest } from './doctor.ts'
+import { DoctorReport, DoctorRequest, Reach, ReachRequest } from './doctor.ts'
 import { checker, strict, Uuid } from './schema.ts'
 
 /** `msMax`: how long the coordinator waits for the result. */
 export const requestKinds = {
+  reach: { params: ReachRequest, result: Reach, msMax: 30_000 },
   doctor: { params: DoctorRequest, result: DoctorReport, msMax: 50_000 },
 } as const
 

@@ -1,4 +1,5 @@
-/** The one rule for the address of a request's client. No other header of a proxy is read. */
+/** The one rule for the address of a request's client. No other header of a proxy can set it. */
+import type { IncomingMessage } from 'node:http'
 import { isIP, SocketAddress } from 'node:net'
 import type { FastifyInstance } from 'fastify'
 import { ipv6Groups, unmapped } from '../../common/smtp/address-policy.ts'
@@ -33,6 +34,16 @@ export function clientOf(peer: string, forwardedFor: string, proxies: TrustedPro
     address = before
   }
   return { address, network: networkOf(address) }
+}
+
+/** The client's address, or null if that is known to be an untrusted proxy's or a CDN's (RFC 8586). */
+export function originOf({ headers, socket }: IncomingMessage, proxies: TrustedProxies): string | null {
+  const forwardedFor = String(headers['x-forwarded-for'] ?? '')
+  const { address } = clientOf(socket.remoteAddress ?? '', forwardedFor, proxies)
+  const first = readAddress(forwardedFor.replace(/,.*/, '').trim())
+  if (first !== undefined && first !== address) return null
+  const mayBeCdn = headers['cdn-loop'] !== undefined && !forwardedFor.includes(',')
+  return mayBeCdn || isIP(address) === 0 ? null : address
 }
 
 /** Some proxies add the port, as in `192.0.2.1:4711` and `[2001:db8::1]:4711`. A zone is dropped. */

@@ -45,9 +45,11 @@ import { serveDashboard } from './dashboard.ts'
 import { registerDomainChanges } from './domains/changes.ts'
 import { registerDomainSummaries } from './domains/domain-summaries.ts'
 import { registerDomains } from './domains/domains.ts'
+import { registerProbeChecks } from './fleet/probe-checks.ts'
 import { registerProbeRecords } from './fleet/probe-records.ts'
 import { registerProbes } from './fleet/probes.ts'
 import { registerRollout } from './fleet/rollout.ts'
+import { registerSendingAddresses } from './fleet/sending-addresses.ts'
 import { serveForms } from './forms.ts'
 import { forwardHeavyRoutes } from './forward.ts'
 import { createFramework } from './framework.ts'
@@ -216,6 +218,8 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerBranding(app, context)
   registerProbes(app, context)
   registerProbeRecords(app, context)
+  registerProbeChecks(app, context)
+  registerSendingAddresses(app, context)
   registerRollout(app, context)
   registerSmsTests(app, context)
   registerSmsGateways(app, context)

@@ -8,6 +8,7 @@ import type { Notification } from '../contract/notifications/notifications.ts'
 import { failsWidely } from '../core/evaluation/verdict.ts'
 import { impairmentText, remedies } from '../core/fleet/impairment-text.ts'
 import { has } from '../core/fleet/impairments.ts'
+import { addressesOf } from '../core/fleet/probe-addresses.ts'
 import { showHops } from '../core/history/hops.ts'
 import type { Legs } from '../core/history/legs.ts'
 import { classify } from '../core/incidents/failure-table.ts'
@@ -72,6 +73,7 @@ export const showProbe = (row: ProbeRow): Probe => ({
   provider: row.provider,
   return_address:
     row.return_address !== null && isReturnAddress(row.return_address) ? row.return_address : null,
+  addresses: addressesOf(row),
   state: stateOf(row),
   drained_until: isoOrNull(row.drained_until),
   health: row.health,

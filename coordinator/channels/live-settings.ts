@@ -20,6 +20,8 @@ export type LiveSettings = Outlets & {
   /** Recipients of alerts about Mailscout itself. If there are none, these alerts are only logged. */
   readonly operator: readonly OperatorDestination[]
   readonly references: readonly Reference[]
+  /** Responders are given these domains even before a probe uses them. */
+  readonly returnDomains: readonly string[]
   readonly forwardMailbox: ForwardMailbox | null
   /** Its password, or the source of its access tokens. */
   readonly forwardLogin: string | AccessTokens | undefined

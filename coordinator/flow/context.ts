@@ -20,8 +20,6 @@ export type DatabaseContext = {
   publicUrl: string | null
   /** If missing, providers are not asked for callbacks. */
   callbackUrls?: CallbackUrls
-  /** MAILSCOUT_RETURN_DOMAINS. Responders are given these domains even before a probe uses them. */
-  returnDomains?: readonly string[]
   /** Shared by the hub, the evaluation and the alerting engine of one process. */
   precedence?: Precedence
   /** Shared by all batches of results that one process takes. */

@@ -1,83 +1,25 @@
-/** Enrollment of new probes, and mutual authentication. common/wire/frames.ts shows the frame order. */
+/** Mutual authentication with an enrolled probe. common/wire/frames.ts shows the frame order. */
 import { MailscoutError } from '../../common/errors.ts'
 import { batchAgeMsMax, certificateRenewMs, clockToleranceMs } from '../../common/limits.ts'
-import { publicKeyFromX, thumbprint } from '../../common/mail/jws.ts'
+import { publicKeyFromX } from '../../common/mail/jws.ts'
 import { capabilities } from '../../common/wire/capabilities.ts'
-import { readEnrolmentToken } from '../../common/wire/enrolment-token.ts'
 import { type CoordinatorFrame, type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
-import { sha256 } from '../../common/wire/keys.ts'
 import { knowsCapabilities } from '../../common/wire/knows.ts'
 import { datedAheadMs, type OpenOptions, open, seal } from '../../common/wire/seal.ts'
 import { announce } from '../store/db/announce.ts'
 import type { Sql } from '../store/db/connection.ts'
 import {
   findCertificate,
-  findEnrolment,
   findProbe,
   type LinkedProbe,
   needsNewToken,
   noteClock,
   saveCertificate,
-  saveEnrolment,
 } from '../store/fleet/probe-link.ts'
 import { isReplacedRootKey } from '../store/operations/root-keys.ts'
 import type { HubContext } from './context.ts'
 
 type Frame<T extends ProbeFrame['type']> = Extract<ProbeFrame, { type: T }>
-
-/**
- * Binds a new probe's key to the record that its token was created for. Only the same key may reuse the
- * token, in case our response was lost.
- */
-export async function enrol(context: HubContext, frame: Frame<'enrol'>): Promise<CoordinatorFrame> {
-  const { keys, database, runtime, logger } = context
-  const key = publicKeyFromX(frame.x)
-  const kid = thumbprint(frame.x)
-  const { body } = await open('enrolment', frame.enrolment, {
-    trustedKey: (named) => (named === kid ? key : undefined),
-    issuer: kid,
-    audience: keys.installation,
-    nowMs: runtime.wallMs(),
-    maxAgeMs: batchAgeMsMax,
-  })
-  if (body.x !== frame.x) throw refusal('The enrollment names a key other than the one that signed it')
-  if (readEnrolmentToken(body.token).rootKid !== keys.rootKid)
-    throw refusal('The enrollment token belongs to another installation')
-  return await database.system.begin(async (sql) => {
-    const row = await findEnrolment(sql, sha256(body.token))
-    if (row === null)
-      throw refusal('The enrollment token is unknown: copy it again from the response that created the probe')
-    if (row.public_key !== null && row.public_key !== frame.x)
-      throw refusal(`The token has been used: probe ${row.name} has enrolled with another key`)
-    if (row.expired && row.public_key === null)
-      throw refusal('The enrollment token has expired: create a new one')
-    await saveEnrolment(sql, {
-      id: row.id,
-      x: frame.x,
-      kid,
-      returnAddress: body.return_address,
-      version: frame.version,
-    })
-    const certificate = await currentCertificate(context, sql, {
-      id: row.id,
-      public_key: frame.x,
-      return_address: body.return_address,
-    })
-    await announce(sql, 'live', { kind: 'probe', customer_id: null, id: row.id })
-    logger.info(
-      { probe: row.id, name: row.name, key: kid, return_address: body.return_address },
-      'a probe has enrolled',
-    )
-    return {
-      v: wireVersion,
-      type: 'enrolled',
-      probe_id: row.id,
-      root_x: keys.rootX,
-      return_address: body.return_address,
-      certificate,
-    }
-  })
-}
 
 export type Challenged = { probe: LinkedProbe; nonce: string; version: string }
 
@@ -200,5 +142,3 @@ export async function currentCertificate(
     'The root key is offline and no certificate was issued for this probe in advance',
   )
 }
-
-const refusal = (message: string) => new MailscoutError('ENROLMENT_REFUSED', message)

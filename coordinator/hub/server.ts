@@ -29,6 +29,7 @@ export async function startHub(
   context: HubContext,
   httpServer: Server,
   isForOtherHost: (request: IncomingMessage) => boolean = () => false,
+  addressOf: (request: IncomingMessage) => string | null = () => null,
 ): Promise<Hub> {
   const { database, logger, runtime } = context
   const sockets = new WebSocketServer({
@@ -57,7 +58,7 @@ export async function startHub(
       return dismiss(socket, '503 Service Unavailable\r\nRetry-After: 10')
     // From here on, `ws` handles errors.
     socket.off('error', note)
-    sockets.handleUpgrade(request, socket, head, (webSocket) => webSocket.serve(open))
+    sockets.handleUpgrade(request, socket, head, (webSocket) => webSocket.serve(open, addressOf(request)))
   }
   httpServer.on('upgrade', onUpgrade)
   const stopWaking = await wakeSessions(context, open.sessions)

@@ -20,12 +20,15 @@ import { closeCodes } from './close-codes.ts'
 import type { HubContext, LinkContext, Session } from './context.ts'
 import { receiveDiscovery, sendDiscoveries } from './discoveries.ts'
 import { receiveCheckFrame } from './domain-checks.ts'
-import { type Challenged, challenge, checkProof, currentCertificate, enrol, signedBy } from './handshake.ts'
+import { enrol } from './enrolment.ts'
+import { type Challenged, challenge, checkProof, currentCertificate, signedBy } from './handshake.ts'
 import { noteJobTaken, sendJobs } from './jobs.ts'
 import { receiveResponse, sendRequests } from './requests.ts'
 import { sendSecrets } from './secrets.ts'
 
 export type Connection = Session['socket'] & {
+  /** Where it comes from, if that is known. */
+  address: string | null
   challenged: Challenged | null
   /** Null until the probe has proved its identity. */
   session: Session | null
@@ -40,7 +43,7 @@ export async function receive(
 ): Promise<void> {
   const { session, challenged } = connection
   if (session !== null) return await receiveResults(context, session, frame)
-  if (frame.type === 'enrol') return connection.sendFrame(await enrol(context, frame))
+  if (frame.type === 'enrol') return connection.sendFrame(await enrol(context, frame, connection.address))
   if (frame.type === 'hello') {
     const { challenged: next, answer } = await challenge(context, frame)
     connection.challenged = next
@@ -67,7 +70,7 @@ async function welcome(
   context: HubContext,
   { probe, version }: Challenged,
   capabilities: Capabilities,
-  socket: Session['socket'],
+  socket: Connection,
 ): Promise<Session> {
   const { database, runtime, coordinatorId } = context
   const session: Session = {
@@ -81,7 +84,13 @@ async function welcome(
     takenUntilMore: 0,
   }
   const certificate = await database.system.begin(async (sql) => {
-    await openSession(sql, probe.id, { id: session.id, coordinatorId, version, capabilities })
+    await openSession(sql, probe.id, {
+      id: session.id,
+      coordinatorId,
+      version,
+      capabilities,
+      address: socket.address,
+    })
     await announce(sql, 'live', { kind: 'probe', customer_id: null, id: probe.id })
     await announce(sql, 'probe', { probe_id: probe.id })
     return await currentCertificate(context, sql, probe)

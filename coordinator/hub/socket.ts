@@ -30,6 +30,7 @@ export type Open = {
 }
 
 export class ProbeSocket extends WebSocket implements Connection {
+  address: string | null = null
   challenged: Challenged | null = null
   session: Session | null = null
   /** Monotonic times, for heartbeat.ts. */
@@ -41,7 +42,8 @@ export class ProbeSocket extends WebSocket implements Connection {
   #open!: Open
   #waiting = 0
 
-  serve(open: Open): void {
+  serve(open: Open, address: string | null): void {
+    this.address = address
     this.#open = open
     open.all.add(this)
     open.unauthenticated.add(this)

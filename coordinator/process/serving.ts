@@ -1,11 +1,14 @@
 /** Opens the port that the API, the dashboard and the probe link share. */
+
 import { join } from 'node:path'
 import { errorMessage, MailscoutError } from '../../common/errors.ts'
+import { originOf } from '../api/client-address.ts'
 import type { Setup } from '../api/context.ts'
 import { buildServer, type ServerOptions } from '../api/server.ts'
 import type { Stop } from '../background.ts'
 import type { DailyBackup } from '../backup/daily.ts'
 import type { BuiltInProbe } from '../built-in/supervisor.ts'
+import type { LiveSettings } from '../channels/live-settings.ts'
 import type { CoordinatorConfig } from '../config.ts'
 import { logReadiness, readinessFrom } from '../flow/operations/readiness.ts'
 import { startHub } from '../hub/server.ts'
@@ -17,6 +20,7 @@ import { createMetrics } from './metrics.ts'
 
 type Parts = {
   publicUrl: () => string
+  settings: LiveSettings
   builtIn: BuiltInProbe | undefined
   backups: DailyBackup | undefined
   replica: Replica | undefined
@@ -24,14 +28,16 @@ type Parts = {
 }
 
 export function setupOf(config: CoordinatorConfig, parts: Parts): Setup {
-  const { publicUrl, builtIn, backups, replica, keys } = parts
+  const { publicUrl, settings, builtIn, backups, replica, keys } = parts
   // Pick the fields explicitly, because other settings contain secrets and this object feeds API responses.
-  const { returnDomains, dnsServers, isDemo, unread, dataDir, retentionDays } = config
+  const { dnsServers, isDemo, unread, dataDir, retentionDays } = config
   return {
     get publicUrl() {
       return publicUrl()
     },
-    returnDomains,
+    get returnDomains() {
+      return settings.returnDomains
+    },
     dnsServers,
     isDemo,
     unread,
@@ -64,7 +70,9 @@ export async function serve(context: Serving, config: CoordinatorConfig, stops: 
     responderPath: join(built, 'mailscout-responder.cjs'),
   })
   stops.push(() => server.close())
-  const hub = await startHub(context, server.server, server.isForStatusHost)
+  const hub = await startHub(context, server.server, server.isForStatusHost, (request) =>
+    originOf(request, config.trustedProxies),
+  )
   stops.push(() => hub.close())
   metrics.watch(hub)
   await server.listen({ port: config.port, host: config.host }).catch((error: unknown) => {

@@ -36,6 +36,7 @@ export type FromEnvironment = {
   operator_phone: string | null
   public_url: string | null
   heartbeat_url: string | null
+  return_domains: string[] | null
   /** MAILSCOUT_ALLOW_TARGETS, which is also the address policy of `network`. */
   destination_networks: string[] | null
 }
@@ -95,6 +96,10 @@ export class InstallationSettings implements LiveSettings {
 
   get publicUrl(): string | null {
     return this.environment.public_url ?? this.#stored.public_url
+  }
+
+  get returnDomains(): readonly string[] {
+    return this.environment.return_domains ?? this.#stored.return_domains
   }
 
   get heartbeat(): Heartbeat | null {

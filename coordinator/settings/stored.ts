@@ -33,6 +33,7 @@ export type StoredSettings = {
   /** Null until the operator has been asked. */
   monitored_networks: string[] | null
   destination_networks: string[]
+  return_domains: string[]
   mail_account: MailAccount | null
   report_mailbox: ImapMailbox | null
   forward_mailbox: ImapMailbox | null
@@ -57,6 +58,7 @@ export const noSettings: StoredSettings = {
   public_url: null,
   monitored_networks: null,
   destination_networks: [],
+  return_domains: [],
   mail_account: null,
   report_mailbox: null,
   forward_mailbox: null,

@@ -74,7 +74,6 @@ function open({ settings: given }: TaskMessage) {
     coordinatorId: given.coordinatorId,
     operatorWaitMs: config.operatorWaitMs,
     publicUrl: config.publicUrl,
-    returnDomains: current.setup.returnDomains,
     // Routes keep the context that they were registered with, so this proxy always reads from the current
     // task.
     setup: new Proxy(current.setup, { get: (_, name) => Reflect.get(current.setup, name) }),

@@ -1,27 +1,32 @@
 /** Checks the DNS records that mail servers look up before accepting a probe's mail. */
 import { isIPv6 } from 'node:net'
-import { networkInterfaces } from 'node:os'
 import { checkSenderSpf } from '../../common/deliverability/sender-spf.ts'
 import { type AskDns, createDnsAsker } from '../../common/dns/resolver.ts'
 import { examine } from '../../common/doctor/examine.ts'
 import { type Finding, failed, passed, remark } from '../../common/doctor/finding.ts'
 import { checkTarget, createAddressPolicy } from '../../common/smtp/address-policy.ts'
+import { interfaceAddresses } from '../sending/addresses.ts'
 
 export async function examineNames(domain: string, servers: readonly string[]): Promise<Finding[]> {
   const dns = recordsOf(createDnsAsker(servers))
   const exchangers = await dns.exchangers(domain)
   const named = [...new Set((await Promise.all([domain, ...exchangers].map(dns.addresses))).flat())]
+  const lack = exchangers.length === 0 ? 'no MX record' : 'no mail server address'
   if (named.length === 0)
     return [
       failed(
-        `DNS: ${(await dns.servers()).join(', ')} returns no mail server address for ${domain}`,
+        `DNS: ${(await dns.servers()).join(', ')} returns ${lack} for ${domain}`,
         'Add an MX and an A record. If they exist, check MAILSCOUT_DNS or /etc/resolv.conf.',
       ),
     ]
   const findings = [passed(`DNS: ${domain} resolves to ${named.join(', ')}`)]
-  const own = Object.values(networkInterfaces())
-    .flatMap((addresses = []) => addresses.map(({ address }) => address))
-    .filter((ip) => named.includes(ip) || checkTarget(ip, 25, createAddressPolicy()).allowed)
+  if (exchangers.length === 0)
+    findings.push(
+      remark(`DNS: ${domain} has no MX record`, 'Add one: some servers reject senders without it.'),
+    )
+  const own = interfaceAddresses().filter(
+    (ip) => named.includes(ip) || checkTarget(ip, 25, createAddressPolicy()).allowed,
+  )
   if (own.length === 0)
     findings.push(remark(`no public IP address here: assuming that mail leaves from that of ${domain}`))
   for (const ip of own.length > 0 ? own : named)

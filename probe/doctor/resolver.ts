@@ -11,7 +11,7 @@ export async function examineResolver(
   const root = await createDnsClient({ runtime, servers, signal, lookupsMax: 1 }).ask('', 'SOA')
   if (root.status !== 'failed' && root.secure) return passed('resolver: validates DNSSEC')
   return remark(
-    `resolver: ${root.status === 'failed' ? 'gives no answer for the root zone' : 'does not validate DNSSEC'}`,
+    `resolver: ${root.status === 'failed' ? 'no answer for the root zone' : 'does not validate DNSSEC'}`,
     'Checks of DNSSEC and DANE from here stay unknown. To have them, name a validating one in MAILSCOUT_DNS.',
   )
 }

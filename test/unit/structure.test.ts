@@ -183,7 +183,8 @@ test('the core has no I/O: it imports itself, pure parts of common, a hash and t
     /^common\/wire\/(abilities|assignment|deliverability|discovery|hops|knows|peers|relay-cap|results)\.ts/.test(
       target,
     ) ||
-    target === 'common/wire/server-report.ts' ||
+    /^common\/wire\/(doctor|server-report)\.ts/.test(target) ||
+    target === 'common/smtp/address-policy.ts' ||
     target.startsWith('common/monitor-types/') ||
     target === 'common/dialogue/login-advice.ts' ||
     target === 'common/greylisting.ts' ||

@@ -2,7 +2,8 @@ import { isIP, SocketAddress } from 'node:net'
 import { domainOf } from '../../../common/mail/headers.ts'
 import { ProbeRecords, RecordsQuery } from '../../contract/fleet/probe-records.ts'
 import { ById } from '../../contract/schemas.ts'
-import { checkRecords, showDkimRecord } from '../../core/fleet/probe-records.ts'
+import { recordAddresses } from '../../core/fleet/probe-addresses.ts'
+import { checkRecords, joinRecords, showDkimRecord } from '../../core/fleet/probe-records.ts'
 import { lookUpRecords } from '../../flow/fleet/probe-records.ts'
 import { fieldError, found } from '../../manage/errors.ts'
 import { findProbe } from '../../store/fleet/probes.ts'
@@ -33,12 +34,18 @@ export function registerProbeRecords(app: ApiServer, context: ApiContext): void 
         probe.return_address === null || probe.abilities?.relay ? null : domainOf(probe.return_address)
       const domain = query.domain ?? own?.toLowerCase() ?? null
       if (domain === null) return { domain, records: [], dkim: null }
-      const address = query.address === undefined ? undefined : canonicalIp(query.address)
+      const addresses =
+        query.address === undefined ? recordAddresses(probe.addresses) : [canonicalIp(query.address)]
+      const answers = await Promise.all(
+        (addresses.length > 0 ? addresses : [undefined]).map((address) =>
+          lookUpRecords(domain, address, context.setup.dnsServers ?? []),
+        ),
+      )
       const dkim = domain === own ? row.health?.sending?.dkim : null
       return {
         domain,
         dkim: dkim ? showDkimRecord(dkim) : null,
-        records: checkRecords(await lookUpRecords(domain, address, context.setup.dnsServers ?? [])),
+        records: joinRecords(answers.map(checkRecords)),
       }
     },
   )

@@ -20,7 +20,7 @@ export const RecordsQuery = query({
       maxLength: 45,
       pattern: '^[0-9A-Fa-f.:]+$',
       expects: 'an IP address',
-      description: "The probe's public IP address. Default: the first address of the domain",
+      description: "The probe's public IP address. Default: those known, or else the domain's first",
       examples: ['192.0.2.21'],
     }),
   ),

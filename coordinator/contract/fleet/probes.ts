@@ -72,6 +72,9 @@ export const Probe = Type.Object({
     'The address that replies to its test messages go to; null until it has enrolled, or if it has none',
     'rt@us.probe.example',
   ),
+  addresses: field(Type.Array(Text), 'The IP addresses that it connects from, as far as they are known', [
+    '192.0.2.21',
+  ]),
   state: field(
     oneOf('pending', 'connected', 'lost', 'retired'),
     'The connection status. `pending`: not enrolled yet. `lost`: offline, with no contact for 45 seconds',

@@ -105,6 +105,15 @@ const settings = {
   destination_networks: networks(
     "The private networks that the webhooks and ntfy servers of all customers' contacts may be in",
   ),
+  return_domains: Type.Array(
+    Type.String({ minLength: 1, maxLength: 253, expects: 'a domain', examples: ['probe.example'] }),
+    {
+      maxItems: 100,
+      description:
+        'The domains under which probes will receive replies. Responders that are installed afterwards ' +
+        'reply to them and their subdomains, besides those of the enrolled probes',
+    },
+  ),
   sms_gateways: Type.Array(
     Type.With(Detail, { examples: [{ kind: 'kannel', account: 'scout', secret: '********' }] }),
     {
@@ -170,6 +179,7 @@ const readOnly = {
       public_url: lock('the public URL'),
       heartbeat_url: lock('the heartbeat URL'),
       destination_networks: lock('the networks for destinations'),
+      return_domains: lock('the return domains'),
       smtp: lock('the account for alert e-mails'),
       mail_account: lock("the built-in probe's mail"),
     },

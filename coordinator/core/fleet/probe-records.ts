@@ -39,6 +39,12 @@ export function checkRecords(answers: Answers): ProbeRecord[] {
   ]
 }
 
+/** A second address adds its own records. The MX and SPF records then cover it, if they are as suggested. */
+export function joinRecords([first = [], ...more]: readonly ProbeRecord[][]): ProbeRecord[] {
+  const added = more.flat().filter(({ type }) => type !== 'MX' && type !== 'TXT')
+  return [...first, ...added].sort((a, b) => recordTypes.indexOf(a.type) - recordTypes.indexOf(b.type))
+}
+
 export type DkimRecord = { name: string; value: string; signing: boolean; detail: string }
 
 /** The probe's own lookup decides whether it signs, so the coordinator does not look this record up. */
@@ -55,6 +61,8 @@ export function showDkimRecord({ name, value, signing }: Omit<DkimRecord, 'detai
 function checkAddress({ addresses, address }: Answers): Checked {
   if (addresses === null) return noAnswer
   if (addresses.length === 0) return checked('missing', 'The domain has no address.')
+  if (address !== null && addresses.every((other) => other.includes(':') !== address.includes(':')))
+    return checked('missing', `The domain resolves only to ${addresses.join(', ')}.`)
   const found = `The domain resolves to ${addresses.join(', ')}.`
   return checked(address !== null && addresses.includes(address) ? 'ok' : 'wrong', found)
 }

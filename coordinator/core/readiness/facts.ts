@@ -23,7 +23,7 @@ export type ReadinessFacts = InstallationEvidence & {
   /** By probe id, how many monitors would lose their quorum without it. */
   quorum_risks: ReadonlyMap<string, number>
   relay_loads: readonly RelayLoad[]
-  /** The value of MAILSCOUT_RETURN_DOMAINS. */
+  /** The domains that the operator has named for probes. */
   return_domains: readonly string[]
   /** Monitors tested by probes outside these domains, to which their responders may not reply. */
   unanswered: Some<Named>

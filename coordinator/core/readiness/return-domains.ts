@@ -22,14 +22,15 @@ export const probesOutside = (probes: readonly ProbeFact[], named: readonly stri
 export function returnDomains({ return_domains: named, probes, unanswered }: ReadinessFacts): ReadinessItem {
   const title = 'Return domains'
   const outside = probesOutside(probes, named)
-  if (outside.length === 0)
+  // The instructions also list the domains in use, so a probe outside matters only to older responders.
+  if (outside.length === 0 || unanswered.count === 0)
     return item(
       'return_domains',
       title,
       'ok',
       named.length === 0
         ? 'Responders are configured with the return domains of the enrolled probes.'
-        : `Replies go to ${listed(named)}, as set in MAILSCOUT_RETURN_DOMAINS.`,
+        : `Responders are configured with ${listed(named)}, and the return domains of the enrolled probes.`,
     )
   const domains = [...new Set(outside.flatMap(({ return_domain }) => return_domain ?? []))]
   const where = listed(outside.map(({ name, return_domain }) => `${name} (${return_domain})`))
@@ -40,18 +41,16 @@ export function returnDomains({ return_domains: named, probes, unanswered }: Rea
   return item(
     'return_domains',
     title,
-    unanswered.count === 0 ? 'warning' : 'failing',
-    `MAILSCOUT_RETURN_DOMAINS does not cover the return address of ${where}.`,
+    'failing',
+    `The domains for probes do not cover the return address of ${where}.`,
     {
       consequence:
         'Responders configured with only the listed domains do not reply to that address. ' +
-        (unanswered.count === 0
-          ? 'No monitor is tested from there yet.'
-          : `This affects ${plural(unanswered.count, 'monitor')}: ${monitors}.`),
+        `This affects ${plural(unanswered.count, 'monitor')}: ${monitors}.`,
       steps: [
-        step("Set the probe's MAILSCOUT_RETURN_ADDRESS to an address in a listed domain."),
+        step(`Give the probe a return address below ${listed(named)}.`),
         step(
-          `Or add ${listed(domains)} to MAILSCOUT_RETURN_DOMAINS and to "return_domains" in the ` +
+          `Or add ${listed(domains)} to "return_domains" in the ` +
             'responder.json of each affected monitor. Their installation instructions already include it.',
         ),
       ],

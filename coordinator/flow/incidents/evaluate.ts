@@ -27,7 +27,7 @@ export async function evaluateMonitors(tx: Transaction, claimed: readonly OfMoni
   const { sql } = tx
   const loaded = await loadEvidence(sql, await readMonitors(sql, claimed), {
     withoutReferences: tx.settings.references.length === 0,
-    returnDomains: tx.returnDomains ?? [],
+    returnDomains: tx.settings.returnDomains,
   })
   const all = loaded.map(({ monitor, evidence }): Evaluated => {
     return { monitor, evidence, ...evaluate(monitor.state, monitor.rules, evidence, monitor.now_ms) }

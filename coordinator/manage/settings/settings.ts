@@ -23,6 +23,7 @@ import { readPhone } from '../../core/sms/phone-numbers.ts'
 import type { FromEnvironment } from '../../settings/installation-settings.ts'
 import { maskedUrl, withMasks, withoutMasks } from '../../settings/masks.ts'
 import { readPublicUrl } from '../../settings/public-url.ts'
+import { readReturnDomains } from '../../settings/return-domains.ts'
 import {
   accountNames,
   alertAccountOf,
@@ -33,6 +34,7 @@ import {
 } from '../../settings/stored.ts'
 import { announce } from '../../store/db/announce.ts'
 import { clearFailures } from '../../store/notifications/destination-failures.ts'
+import { noteNamedDomains } from '../../store/settings/late-return-domains.ts'
 import { lockSettings, readSettingRows, saveSetting } from '../../store/settings/settings.ts'
 import { closeWarningsOf } from '../../store/warnings/warnings.ts'
 import { readAccountSecret, showAccount, showMailAccount } from '../access/account-login.ts'
@@ -55,6 +57,7 @@ export const variables = {
   public_url: 'PUBLIC_URL',
   heartbeat_url: 'MAILSCOUT_HEARTBEAT_URL',
   destination_networks: 'MAILSCOUT_ALLOW_TARGETS',
+  return_domains: 'MAILSCOUT_RETURN_DOMAINS',
 }
 
 export const readStored = async ({ sql, secretKeys }: Tx): Promise<StoredSettings> => ({
@@ -86,6 +89,10 @@ export async function changeSettings(
     await saveSetting(tx.sql, sealSetting(tx.secretKeys(), 'operator_contact_id', 'none'))
   await enableChanged(tx.sql, null, changed.operator_destinations ?? [], before.operator_destinations)
   await afterAccountChanges(tx, before, { ...before, ...changed })
+  await noteNamedDomains(
+    tx.sql,
+    changed.return_domains?.filter((one) => !before.return_domains.includes(one)) ?? [],
+  )
   await announce(tx.sql, 'settings')
   await audit(tx, actor, 'settings.change', { id: 'installation' }, { changed: Object.keys(changed) })
   return { ...before, ...changed }
@@ -143,6 +150,7 @@ function withoutLocked(change: Change, environment: FromEnvironment): Change {
 function readChange(tx: Tx, change: Change, before: StoredSettings): Partial<SavedSettings> {
   const { sms_gateways, smtp, voice, references, operator_destinations: destinations } = change
   const { public_url: url, monitored_networks: monitored, destination_networks: allowed } = change
+  const { return_domains: domains } = change
   const reading = { list: 'operator_destinations', country: null, isCustomers: false }
   return {
     ...(url !== undefined && { public_url: url && readField('public_url', () => readPublicUrl(url)) }),
@@ -153,6 +161,7 @@ function readChange(tx: Tx, change: Change, before: StoredSettings): Partial<Sav
     ...(smtp !== undefined && { smtp: smtp && readSmtp(smtp, before.smtp) }),
     ...readSharing(change, before),
     ...(voice !== undefined && { voice: voice && readVoice(unmasked('voice', voice, before.voice)) }),
+    ...(domains && { return_domains: readField('return_domains', () => readReturnDomains(domains)) }),
     ...(references && { references }),
     ...(change.blocklists && { blocklists: readBlocklists(change.blocklists, before.blocklists) }),
     ...(destinations && {
@@ -164,7 +173,7 @@ function readChange(tx: Tx, change: Change, before: StoredSettings): Partial<Sav
   }
 }
 
-function readField(field: string, reader: () => string): string {
+function readField<T>(field: string, reader: () => T): T {
   try {
     return reader()
   } catch (error) {

@@ -41,7 +41,7 @@ export async function saveEnrolment(
 ): Promise<void> {
   await sql`
     update probes set public_key = ${probe.x}, key_id = ${probe.kid}, return_address = ${probe.returnAddress},
-      version = ${probe.version}, needs_new_token = false,
+      version = ${probe.version}, needs_new_token = false, enrolment_refusal = null,
       return_address_since = case when return_address <> ${probe.returnAddress} then now()
         else return_address_since end,
       enrolled_at = coalesce(enrolled_at, now())
@@ -75,11 +75,18 @@ export async function saveCertificate(
 export async function openSession(
   sql: Sql,
   probeId: string,
-  session: { id: string; coordinatorId: string; version: string; capabilities: Capabilities },
+  session: {
+    id: string
+    coordinatorId: string
+    version: string
+    capabilities: Capabilities
+    address?: string | null
+  },
 ): Promise<void> {
   await sql`
     update probes set session_id = ${session.id}, coordinator_id = ${session.coordinatorId},
       version = ${session.version}, capabilities = ${[...session.capabilities]}::text[],
+      link_address = ${session.address ?? null},
       connected_at = now(), last_seen_at = now(), clock_rejected = false,
       recovered_at = case when last_seen_at < now() - interval '60 seconds' then now() else recovered_at end
     where id = ${probeId}`

@@ -19,6 +19,7 @@ export type ProbeRow = Pick<
   | 'asn'
   | 'provider'
   | 'return_address'
+  | 'link_address'
   | 'enrolled_at'
   | 'retired_at'
   | 'clock_offset_ms'
@@ -98,7 +99,7 @@ export async function listProbeAccounts<More = unknown>(sql: Sql, more = sql``) 
 }
 
 const columns = (sql: Sql) => sql`
-  id, name, region, asn, provider, return_address, enrolled_at, retired_at,
+  id, name, region, asn, provider, return_address, link_address, enrolled_at, retired_at,
   coalesce(${isConnected(sql)}, false) as connected, health, impairments, clock_offset_ms,
   contradicted, monitors_held, last_seen_at, version, created_at, ${loadOf(sql)} as load,
   case when ${isDrained(sql)} then drained_until end as drained_until`
@@ -145,7 +146,9 @@ export async function updateProbe(
 /** Only a hash of the token is stored. It works once, within 24 h. */
 export async function setEnrolmentToken(sql: Sql, id: string, tokenHash: string): Promise<void> {
   await sql`
-    update probes set enrolment_hash = ${tokenHash}, enrolment_expires_at = now() + interval '24 hours'
+    update probes set enrolment_hash = ${tokenHash}, enrolment_expires_at = now() + interval '24 hours',
+      replaced_enrolment_hashes = (array_remove(enrolment_hash || replaced_enrolment_hashes, null))[:10],
+      enrolment_refusal = null
     where id = ${id}`
 }
 

@@ -19,7 +19,7 @@ export type RequestRow<K extends RequestKind> = Request<K> & {
   error: string | null
 }
 
-const isRunning = (sql: Sql): Part => sql`(result is null and error is null and answer_by > now())`
+export const isRunning = (sql: Sql): Part => sql`(result is null and error is null and answer_by > now())`
 
 export async function readRequestability(sql: Sql, probeId: string) {
   const [row] = await sql<{ is_connected: boolean; takes_requests: boolean }[]>`

@@ -33,7 +33,10 @@ export function isUnanswered(sql: Sql, named: readonly string[]): Part {
   const isAbove = isWithin(sql, domainOf(sql, 'p'), domainOf(sql, 'q'))
   const isBelowParent = isWithin(sql, domainOf(sql, 'p'), sql`parent`)
   const wasListed = sql`(
-    exists (select from unnest(${[...named]}::text[]) parent where ${isBelowParent})
+    exists (
+      select from unnest(${[...named]}::text[]) parent
+      where ${isBelowParent} and not exists (
+        select from late_return_domains late where late.domain = parent and late.named_at > m.created_at))
     or exists (
       select from probes q
       where ${isAbove} and greatest(q.enrolled_at, q.return_address_since) <= m.created_at

@@ -244,6 +244,8 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       'GET /v1/reports',
       'GET /v1/reports/{id}',
       'GET /v1/rollout',
+      ...['GET', 'POST'].map((method) => `${method} /v1/probes/{id}/checks`),
+      'GET /v1/sending-addresses',
       'POST /v1/rollout/tests',
       'POST /v1/rollout/quorum',
       'GET /v1/api-keys',

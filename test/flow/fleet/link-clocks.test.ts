@@ -73,6 +73,7 @@ async function meet(identity: Identity, aheadMs: () => number) {
     tokens: { of: () => Promise.reject(new Error('no monitor here uses OAuth')) },
   }
   const connection: Connection = {
+    address: null,
     challenged: null,
     session: null,
     sendFrame: (frame) => heard.push(frame),

@@ -98,6 +98,18 @@ describe('the responder is known to reply to', () => {
     expect(await isKnown('us')).toBe(true)
   })
 
+  test('a domain that was named before its first reply, but not one that was named later', async () => {
+    const name = (...return_domains: string[]) => api.operator('PATCH', '/v1/settings', { return_domains })
+    for (const region of ['us', 'ap']) await monitor.addProbe(region)
+    await api.admin`update monitor_states set watched_since = null`
+    expect((await name(' *.US.Probe.example. ')).body.return_domains).toEqual(['us.probe.example'])
+    expect((await name('example')).body.errors).toMatchObject([{ field: 'return_domains' }])
+    await api.admin`update monitor_states set watched_since = now()`
+    const named = (await name('us.probe.example', 'ap.probe.example')).body.return_domains
+    expect([await isKnown('us', named), await isKnown('ap', named)]).toEqual([true, false])
+    await name()
+  })
+
   test('a domain that was configured in advance, until only other locations get replies', async () => {
     await monitor.addProbe('us')
     await take('tests')

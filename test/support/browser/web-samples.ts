@@ -170,6 +170,7 @@ export const sampleNotification = (given: Partial<Notification> = {}): Notificat
 
 export const sampleProbe = (given: Partial<Probe> = {}): Probe => ({
   etag: '"1"',
+  addresses: [],
   id: 'p1',
   name: 'eu-1',
   region: 'eu',

@@ -43,6 +43,7 @@ export function testSettings({
       operator_phone: operatorPhone,
       public_url: null,
       heartbeat_url: null,
+      return_domains: null,
       destination_networks: null,
     },
     network,

@@ -1,9 +1,11 @@
 /** What the readiness list says about an installation, and that it is green only if nothing is missing. */
+
 import { describe, expect, it } from 'vitest'
 import { builtInProbeId } from '../../../coordinator/core/operations/built-in.ts'
 import type { ReadinessFacts } from '../../../coordinator/core/readiness/facts.ts'
 import type { ReadinessItem } from '../../../coordinator/core/readiness/item.ts'
 import { evaluateReadiness } from '../../../coordinator/core/readiness/readiness.ts'
+import { returnDomains } from '../../../coordinator/core/readiness/return-domains.ts'
 import { providerWords } from '../../support/browser/provider-words.ts'
 import {
   bareFacts,
@@ -219,21 +221,14 @@ describe('the readiness list', () => {
       'Cannot receive mail: eu-1 (login refused).',
     ],
     [
-      'a probe outside the return domains that were named',
-      { return_domains: ['eu.probe.example'] },
-      'return_domains',
-      'warning',
-      'MAILSCOUT_RETURN_DOMAINS does not cover the return address of us-1 (us.probe.example).',
-    ],
-    [
-      'monitors that are tested from there',
+      'responders that do not know a probe outside the named domains',
       {
         return_domains: ['eu.probe.example'],
         unanswered: { count: 7, first: [{ id: readyFacts.probes[0]?.id ?? '', name: 'Acme' }] },
       },
       'return_domains',
       'failing',
-      'MAILSCOUT_RETURN_DOMAINS does not cover the return address of us-1 (us.probe.example).',
+      'The domains for probes do not cover the return address of us-1 (us.probe.example).',
     ],
     [
       'passwords whose key is lost',
@@ -352,4 +347,8 @@ describe('for a lone administrator', () => {
     expect(text).not.toMatch(providerWords)
     expect(text).not.toMatch(/location|reference server|add a probe/i)
   })
+})
+
+it('naming a domain for future probes does not make the present ones a problem', () => {
+  expect(returnDomains({ ...readyFacts, return_domains: ['future.example'] }).status).toBe('ok')
 })

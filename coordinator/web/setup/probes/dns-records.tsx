@@ -47,7 +47,7 @@ export function DnsRecords({ probeId, domain }: { probeId: string; domain: strin
         <div class="fields">
           <TextInput
             label="IP address of the probe (optional)"
-            hint="Without it, the records are checked against the domain’s own address"
+            hint="Only if mail leaves from another address than the one below"
             error={address === '' || isAddress(address) ? undefined : 'Enter an address like 192.0.2.21.'}
             value={typed}
             onInput={setTyped}
@@ -57,7 +57,7 @@ export function DnsRecords({ probeId, domain }: { probeId: string; domain: strin
           {({ records, dkim }) => (
             <ul class="rows" aria-live="polite">
               {records.map(({ type, name, value, status, detail }) => (
-                <li key={type}>
+                <li key={`${type} ${name}`}>
                   <code>
                     {name} {type} {value}
                   </code>

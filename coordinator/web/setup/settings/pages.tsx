@@ -30,6 +30,7 @@ import { destinationNetworks, monitoredNetworks } from './networks.tsx'
 import { publicUrl } from './public-url.tsx'
 import { references } from './references.tsx'
 import { ReportMailboxPage, reportMailboxRow, title as reportMailboxTitle } from './report-mailbox.tsx'
+import { returnDomains } from './return-domains.tsx'
 import { type Row, Rows } from './row.tsx'
 import { lockOf, SectionPage } from './section-page.tsx'
 import { smsGateways } from './sms-gateways.tsx'
@@ -48,6 +49,7 @@ const sections = [
   destinationNetworks,
   blocklists,
   references,
+  returnDomains,
 ]
 
 /** For the search. */

@@ -35,6 +35,7 @@ import { MonitorChart } from './monitor-chart.tsx'
 import { MonitorFigures } from './monitor-figures.tsx'
 import { ResponderPanel } from './responder-panel.tsx'
 import { ResultsTable } from './results-table.tsx'
+import { SendingAddressesPanel } from './sending-addresses.tsx'
 
 const tabs = [
   { id: '', title: 'Summary', View: SummaryTab },
@@ -119,6 +120,7 @@ function SetupTab({ monitor }: { monitor: Monitor }) {
       {needsForward(monitor) && <ForwardPanel monitor={monitor} />}
       <Configuration monitor={monitor} />
       {monitor.kind === 'roundtrip' && <ResponderPanel monitor={monitor} />}
+      <SendingAddressesPanel />
     </>
   )
 }

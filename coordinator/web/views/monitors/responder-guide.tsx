@@ -18,6 +18,7 @@ import { BounceMailbox } from './bounce-mailbox.tsx'
 import { DownloadAddress } from './download-address.tsx'
 import { GuideSteps } from './guide-steps.tsx'
 import { SystemSelect, useSystem, usesAgent } from './responder-systems.tsx'
+import { ReturnDomainsOffer } from './return-domains-offer.tsx'
 
 export function Guide({ monitor }: { monitor: Monitor }) {
   const { api, publicUrl, mayAct, route, setParams } = useSession()
@@ -75,6 +76,7 @@ export function Guide({ monitor }: { monitor: Monitor }) {
       </div>
       {offersReporter && <ReporterOffer offer={offer} />}
       <DownloadAddress />
+      <ReturnDomainsOffer onNamed={loading[1]} />
       <Loaded of={loading} what="the steps">
         {(guide) => (
           <Instructions guide={withFlag(guide, flag)} onCopy={tests.hurry}>

@@ -1,0 +1,21 @@
+import type { Place } from './facts.ts'
+
+/** A free domain for the probe's inbox, below one that responders know. Null if none is named. */
+export function suggestDomain(
+  place: Place,
+  others: readonly Place[],
+  named: readonly string[],
+): string | null {
+  const taken = new Set(others.map(({ return_domain }) => return_domain))
+  // A named domain that a probe uses as it is belongs to that probe, or to its mail provider.
+  const parent = named.find((domain) => !taken.has(domain) && domain !== place.return_domain)
+  if (parent === undefined) return null
+  const labels = [place.region, place.name].flatMap(
+    (text) =>
+      text
+        .toLowerCase()
+        .match(/[a-z0-9]+/g)
+        ?.join('-') ?? [],
+  )
+  return labels.map((label) => `${label}.${parent}`).find((domain) => !taken.has(domain)) ?? null
+}

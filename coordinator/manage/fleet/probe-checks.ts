@@ -1,0 +1,21 @@
+import { doctorServersMax, serversOf } from '../../../common/wire/doctor.ts'
+import { peersOf } from '../../core/fleet/peers.ts'
+import { readFleet } from '../../store/fleet/peers.ts'
+import { findReachingProbe, listMonitoredServers, readOwnFacts } from '../../store/fleet/probe-checks.ts'
+import type { ById, Tx } from '../actor.ts'
+import { found } from '../errors.ts'
+import { askProbe } from './requests.ts'
+
+/** Has the probe run its doctor, and another probe try its inbox. Checks that are running go on instead. */
+export async function startChecks(tx: Tx, { id }: ById): Promise<void> {
+  const { sql, settings } = tx
+  const { return_address: address, health } = found(await readOwnFacts(sql, id), 'probe')
+  // Servers of both kinds, because a peer's own firewall would look like a blocked port.
+  const ours = serversOf([...settings.references, ...peersOf(id, await readFleet(sql))])
+  const monitored = await listMonitoredServers(sql, doctorServersMax / 2)
+  const servers = [...ours.slice(0, doctorServersMax / 2), ...monitored]
+  const request = await askProbe(tx, id, 'doctor', { servers })
+  if (request === null || address === null || health?.inbox_source?.kind !== 'listener') return
+  const other = await findReachingProbe(sql, id)
+  if (other !== undefined) await askProbe(tx, other, 'reach', { address })
+}

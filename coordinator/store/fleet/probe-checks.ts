@@ -1,0 +1,83 @@
+/** The facts for a probe's checks (core/probe-checks), and whom its doctor can try. */
+import { noReturnDomain } from '../../../common/wire/abilities.ts'
+import type { DoctorServer } from '../../../common/wire/doctor.ts'
+import type { Health } from '../../../common/wire/results.ts'
+import { addressesOf } from '../../core/fleet/probe-addresses.ts'
+import type { CheckFacts, OwnFacts, Place } from '../../core/probe-checks/facts.ts'
+import type { Part, Sql } from '../db/connection.ts'
+import { isConnected, relayOf } from './probes.ts'
+import { isRunning } from './requests.ts'
+
+const returnAddress = (sql: Sql): Part =>
+  sql`case when return_address not like ${`%.${noReturnDomain}`} then return_address end`
+
+export async function readOwnFacts(sql: Sql, id: string): Promise<OwnFacts | undefined> {
+  const [row] = await sql<OwnFacts[]>`
+    select now() as now_ms, health, impairments, clock_offset_ms, enrolment_refusal,
+      case when retired_at is not null then 'retired' when enrolled_at is null then 'pending'
+        when ${isConnected(sql)} then 'connected' else 'lost' end as state,
+      (enrolment_expires_at > now()) is true as has_valid_token,
+      'requests' = any(capabilities) as takes_requests, ${returnAddress(sql)} as return_address,
+      coalesce(return_address_since, created_at) as return_address_since_ms,
+      greatest(created_at, connected_at, return_address_since) as changed_ms,
+      coalesce(health_at, created_at) as health_ms
+    from probes p where id = ${id}`
+  return row
+}
+
+type PlaceRow = Omit<Place, 'addresses'> & {
+  return_address: string | null
+  link_address: string | null
+  health: Pick<Health, 'sending' | 'network'>
+}
+
+/** The probes in service, and `alsoId` in any state. */
+export async function listPlaces(sql: Sql, alsoId: string | null = null) {
+  const rows = await sql<PlaceRow[]>`
+    select id, name, region, asn, provider, link_address, ${relayOf(sql)} as relay,
+      ${returnAddress(sql)} as return_address,
+      coalesce(lower(split_part(return_address, '@', 2)), id::text) as return_domain,
+      jsonb_strip_nulls(jsonb_build_object('sending', health->'sending', 'network', health->'network'))
+        as health
+    from probes p
+    where (retired_at is null and return_address is not null) or id = ${alsoId}
+    order by region, name`
+  return rows.map(({ health, link_address, ...place }) => ({
+    ...place,
+    addresses: addressesOf({ health, link_address }),
+  }))
+}
+
+/** Another probe that can try this one's inbox. Each keeps only its latest session, so they take turns. */
+export async function findReachingProbe(sql: Sql, id: string): Promise<string | undefined> {
+  const [row] = await sql<{ id: string }[]>`
+    select p.id from probes p left join probe_requests r on r.probe_id = p.id and r.kind = 'reach'
+    where p.id <> ${id} and retired_at is null and ${isConnected(sql)} and 'requests' = any(capabilities)
+      and health#>>'{abilities,port_25}' = 'open' and impairments = '{}'
+    order by r.created_at nulls first limit 1`
+  return row?.id
+}
+
+export async function findReach(sql: Sql, address: string, sinceMs: number): Promise<CheckFacts['reach']> {
+  const [row] = await sql<NonNullable<CheckFacts['reach']>[]>`
+    select p.name as "from", r.created_at, ${isRunning(sql)} as is_running, result, error
+    from probe_requests r join probes p on p.id = r.probe_id
+    where kind = 'reach' and params->>'address' = ${address} and r.created_at >= ${sinceMs}
+    order by r.created_at desc limit 1`
+  return row
+}
+
+/** Servers of some monitors that are not failing, which should answer any probe on port 25. */
+export async function listMonitoredServers(sql: Sql, limit: number): Promise<DoctorServer[]> {
+  const rows = await sql<{ host: string | null; domain: string }[]>`
+    select distinct host, case when host is null then domain end as domain from (
+      select target->>'host' as host,
+        coalesce(target->>'domain', split_part(target->>'address', '@', 2)) as domain
+      from monitors m left join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
+      where deleted_at is null and pause is null and coalesce(decision, 'pending') in ('up', 'pending')
+        and target ?| array['address', 'domain', 'host'] and coalesce(target->>'port', '25') = '25'
+        and kind in ('smtp', 'roundtrip', 'mailbox', 'forward')
+      limit 100) sample
+    where coalesce(host, domain) not like '[%' limit ${limit}`
+  return rows.map(({ host, domain }) => (host === null ? { domain } : { host }))
+}

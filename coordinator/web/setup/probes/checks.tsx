@@ -1,0 +1,85 @@
+/** Whether a probe is ready, with the next thing to do on top. */
+import { useEffect } from 'preact/hooks'
+import type { ProbeChecks } from '../../../contract/fleet/probe-checks.ts'
+import type { Probe } from '../../api/resources.ts'
+import { Mark, StateShape } from '../../parts/mark.tsx'
+import { ActionError } from '../../parts/panel.tsx'
+import { Age } from '../../parts/time.tsx'
+import { useAction } from '../../state/hooks.ts'
+import { useSession } from '../../state/session.tsx'
+import type { Mark as MarkText } from '../../text/verdicts.ts'
+
+type Check = ProbeChecks['checks'][number]
+
+const headings: Record<ProbeChecks['status'], Omit<MarkText, 'meaning'>> = {
+  waiting: { word: 'Waiting for the probe to connect…', tone: 'idle', shape: 'ring' },
+  unchecked: { word: 'Connected', tone: 'idle', shape: 'ring' },
+  not_ready: { word: 'Not ready', tone: 'bad', shape: 'cross' },
+  service_checks_only: { word: 'Ready for service checks', tone: 'good', shape: 'check' },
+  ready: { word: 'Ready', tone: 'good', shape: 'check' },
+}
+
+const marks: Record<Check['status'], MarkText> = {
+  ok: { word: 'OK', tone: 'good', shape: 'check', meaning: '' },
+  note: { word: 'Note', tone: 'idle', shape: 'dash', meaning: '' },
+  fault: { word: 'Fault', tone: 'bad', shape: 'cross', meaning: '' },
+}
+
+type Props = { probe: Probe; setup: ProbeChecks; reload: () => void }
+
+export function Checks({ probe, setup, reload }: Props) {
+  const { api, mayAct } = useSession()
+  const { status, next, checks, due, checked_at } = setup
+  const [starting, start] = useAction(() => api.post(`/probes/${probe.id}/checks`).then(reload))
+  useEffect(() => {
+    if (due && mayAct) start()
+  }, [due, checked_at])
+  const isRunning = setup.running || starting.state === 'busy'
+  const { word, tone, shape } = headings[status]
+  const otherFaults = checks.filter((check) => check.status === 'fault').slice(1)
+  return (
+    <section class={`status progress probe-checks tone-${tone}`} aria-label="Checks">
+      <StateShape shape={shape} />
+      <div class="stack">
+        <h2 aria-live="polite">{word}</h2>
+        {next !== null && (
+          <p>
+            {next.text} <strong>{next.remedy}</strong>
+          </p>
+        )}
+        {otherFaults.length > 0 && <CheckList checks={otherFaults} />}
+        {checks.length > 1 && (
+          <details class="disclose">
+            <summary>All {checks.length} checks</summary>
+            <CheckList checks={checks} />
+          </details>
+        )}
+        {probe.state === 'connected' && mayAct && (
+          <p class="actions">
+            <button type="button" class="button" aria-disabled={isRunning} onClick={start}>
+              {isRunning ? 'Checking…' : 'Run the checks'}
+            </button>
+            {checked_at !== null && !isRunning && (
+              <span class="quiet small">
+                Last run <Age time={checked_at} />
+              </span>
+            )}
+          </p>
+        )}
+        <ActionError of={[starting]} />
+      </div>
+    </section>
+  )
+}
+
+const CheckList = ({ checks }: { checks: readonly Check[] }) => (
+  <ul class="rows">
+    {checks.map(({ status, text, remedy }) => (
+      <li key={text}>
+        <span>{text}</span>
+        <Mark mark={marks[status]} />
+        {remedy !== null && <p class="small quiet row-detail">{remedy}</p>}
+      </li>
+    ))}
+  </ul>
+)

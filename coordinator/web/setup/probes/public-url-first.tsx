@@ -1,0 +1,37 @@
+/** A probe's command contains the public URL and is shown only once, so the URL must be right before it. */
+import type { ComponentChildren } from 'preact'
+import { useState } from 'preact/hooks'
+import { isLocal } from '../../../core/readiness/commands.ts'
+import type { Settings } from '../../api/resources.ts'
+import { Form } from '../../forms/form.tsx'
+import { useSession } from '../../state/session.tsx'
+import { browserUrl, PublicUrlField } from '../settings/public-url.tsx'
+import { Question } from '../steps.tsx'
+
+export function PublicUrlFirst({ children }: { children: ComponentChildren }) {
+  const { publicUrl, reload } = useSession()
+  const [isOnThisHost, setOnThisHost] = useState(false)
+  if (!isLocal(publicUrl) || isOnThisHost) return <>{children}</>
+  return (
+    <Question
+      title="Where can the probe reach Mailscout?"
+      about={`Other hosts cannot reach ${publicUrl}. Enter the address of your HTTPS proxy.`}
+    >
+      <Form<Settings>
+        request="PATCH /settings"
+        initial={{}}
+        draft={isLocal(browserUrl()) ? {} : { public_url: browserUrl() }}
+        check={({ public_url }) => (public_url ? [] : [{ field: 'public_url', message: 'is required' }])}
+        submit="Save and continue"
+        onDone={reload}
+        beside={
+          <button type="button" class="button" onClick={() => setOnThisHost(true)}>
+            The probe runs on this host
+          </button>
+        }
+      >
+        <PublicUrlField />
+      </Form>
+    </Question>
+  )
+}

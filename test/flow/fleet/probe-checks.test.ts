@@ -1,0 +1,152 @@
+/** A probe's checks: the API of one coordinator, the probe link of another, and real probes. */
+import { once } from 'node:events'
+import { createServer } from 'node:http'
+import type { AddressInfo } from 'node:net'
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
+import { hourMs } from '../../../common/durations.ts'
+import { silentLogger as logger } from '../../../common/log.ts'
+import { systemRuntime as runtime, uuidv7 } from '../../../common/runtime.ts'
+import { createKeyPair } from '../../../common/wire/keys.ts'
+import { seal } from '../../../common/wire/seal.ts'
+import type { ProbeChecks } from '../../../coordinator/contract/fleet/probe-checks.ts'
+import type { HubContext } from '../../../coordinator/hub/context.ts'
+import { enrol } from '../../../coordinator/hub/enrolment.ts'
+import { startHub } from '../../../coordinator/hub/server.ts'
+import { loadCoordinatorKeys } from '../../../coordinator/keys/signing-keys.ts'
+import { startProbe } from '../../../probe/app.ts'
+import { readProbeConfig } from '../../../probe/config.ts'
+import { startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
+import { testKeys, testSettings } from '../../support/coordinator/settings.ts'
+import { patienceMs } from '../../support/patience.ts'
+import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
+import { dnsServer } from '../../support/servers/dns-server.ts'
+import { scriptServer } from '../../support/servers/smtp-script-server.ts'
+
+const directory = temporaryDirectory()
+const server = createServer((_, response) => response.end())
+const natAddress = '203.0.113.7'
+let api: TestApi
+let context: HubContext
+let dns: Awaited<ReturnType<typeof dnsServer>>
+let closeHub: () => Promise<void>
+
+beforeAll(async () => {
+  const keys = loadCoordinatorKeys(directory.path, runtime)
+  dns = await dnsServer({ 'mx.acme.example': { A: ['127.0.0.93'] } })
+  const setup = testSetup({ dnsServers: [dns.address], returnDomains: ['probe.example'] })
+  api = await startTestApi({ keys, setup })
+  const own = { coordinatorId: uuidv7(runtime), settings: testSettings(), operatorWaitMs: 0, publicUrl: null }
+  context = { ...own, database: api.database, runtime, logger, keys, secretKeys: testKeys }
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  closeHub = (await startHub(context, server, undefined, () => natAddress)).close
+})
+afterAll(async () => {
+  for (const stop of [closeHub, () => server.close(), dns.close, api.stop, directory.remove]) await stop()
+})
+
+const checksOf = async (id: string): Promise<ProbeChecks> =>
+  (await api.operator('GET', `/v1/probes/${id}/checks`)).body
+
+async function create(name: string): Promise<{ id: string; enrolment_token: string }> {
+  const { body } = await api.operator('POST', '/v1/probes', { name, region: name })
+  onTestFinished(async () => void (await api.operator('DELETE', `/v1/probes/${body.id}`)))
+  return body
+}
+
+async function connect(name: string, settings: Record<string, string> = {}): Promise<string> {
+  const { id, enrolment_token } = await create(name)
+  const config = readProbeConfig({
+    DATA_DIR: `${directory.path}/${name}`,
+    MAILSCOUT_COORDINATORS: `ws://127.0.0.1:${(server.address() as AddressInfo).port}`,
+    MAILSCOUT_ENROLMENT_TOKEN: enrolment_token,
+    MAILSCOUT_DNS: dns.address,
+    MAILSCOUT_NTP: 'off',
+    ...settings,
+  })
+  const probe = await startProbe({ config, runtime, logger, signal: new AbortController().signal })
+  onTestFinished(() => probe.stop())
+  await vi.waitUntil(async () => (await api.operator('GET', `/v1/probes/${id}`)).body.abilities, patienceMs)
+  return id
+}
+
+async function run(id: string): Promise<ProbeChecks> {
+  expect(await api.operator('POST', `/v1/probes/${id}/checks`)).toMatchObject({ status: 202 })
+  await vi.waitUntil(async () => !(await checksOf(id)).running, patienceMs)
+  return await checksOf(id)
+}
+
+async function tryToken(token: string, aheadMs = 0) {
+  const key = createKeyPair()
+  const enrolment = await seal(
+    'enrolment',
+    { token, x: key.x, return_address: 'rt@eu.probe.example' },
+    { key, issuer: key.kid, audience: context.keys.installation, issuedAtMs: runtime.wallMs() + aheadMs },
+  )
+  return await enrol(context, { v: 1, type: 'enrol', enrolment, x: key.x, version: '0.6.0' }, '192.0.2.9')
+}
+
+test('each refused enrollment is named on the page of the probe that the token was for', async () => {
+  const { id, enrolment_token: first } = await create('refused')
+  const refusal = async (token: string, aheadMs = 0) => {
+    await expect(tryToken(token, aheadMs)).rejects.toThrow()
+    return (await checksOf(id)).checks.find(({ check }) => check === 'enrollment')?.text
+  }
+  expect(await checksOf(id)).toMatchObject({ status: 'waiting', due: false })
+  expect((await api.operator('POST', `/v1/probes/${id}/checks`)).body.detail).toContain('not connected')
+  expect(await refusal(first, hourMs)).toMatch(/from 192.0.2.9 .*clock is wrong/)
+  await api.admin`update probes set enrolment_expires_at = now() where id = ${id}`
+  expect((await checksOf(id)).next?.text).toBe('Its enrollment token has expired.')
+  expect(await refusal(first)).toContain('token had expired')
+
+  const second = (await api.operator('POST', `/v1/probes/${id}/enrolment-token`, {})).body.enrolment_token
+  expect((await checksOf(id)).status).toBe('waiting')
+  expect(await refusal(first)).toContain('had been replaced')
+  expect(await refusal(second, -hourMs)).toContain('clock is wrong')
+  await tryToken(second)
+  expect((await checksOf(id)).checks.map(({ check }) => check)).toEqual(['link'])
+  expect(await refusal(second)).toContain('already been used')
+})
+
+test('a probe that gets no connection on port 25 is told to use an account, and no file is named', async () => {
+  const id = await connect('blocked', { MAILSCOUT_ALLOW_TARGETS: '127.0.0.93' })
+  expect(await checksOf(id)).toMatchObject({ status: 'unchecked', due: true })
+  expect(await run(id)).toMatchObject({ status: 'service_checks_only', due: false, recommended_mail: null })
+
+  const { ask } = await api.customer('Acme')
+  await ask('POST', '/v1/monitors', { name: 'MX', kind: 'smtp', target: { host: 'mx.acme.example' } })
+  const found = await run(id)
+  expect(found).toMatchObject({ recommended_mail: 'relay', suggested_domain: 'blocked.probe.example' })
+  expect(found.next?.remedy).toContain('mail account')
+  expect(JSON.stringify(found)).not.toContain(directory.path)
+  // A server that the host's policy forbids shows nothing.
+  expect((await run(await connect('guarded'))).recommended_mail).toBe(null)
+})
+
+const ownInbox = { MAILSCOUT_RETURN_ADDRESS: 'rt@sa.probe.example', MAILSCOUT_INBOX: 'smtp://127.0.0.1:0' }
+
+test('the remote doctor does not connect to a private relay, although the host has set it', async () => {
+  await using relay = await scriptServer([{ say: '220 ready' }])
+  const id = await connect('relayed', { ...ownInbox, MAILSCOUT_RELAY: `smtp://127.0.0.1:${relay.port}` })
+  expect((await run(id)).checks.find(({ check }) => check === 'relay')).toMatchObject({
+    status: 'note',
+    text: expect.stringContaining('MAILSCOUT_ALLOW_TARGETS'),
+  })
+  expect(relay.connections()).toBe(0)
+})
+
+test("a missing MX comes first, and the records and customers get the probe's address", async () => {
+  const id = await connect('sa', ownInbox)
+  const { status, next } = await run(id)
+  expect([status, next?.text]).toEqual(['not_ready', expect.stringContaining('no MX record for sa.probe')])
+
+  // On a machine with a public address, that is used instead of the one behind NAT.
+  const { addresses } = (await api.operator('GET', `/v1/probes/${id}`)).body
+  const [{ link_address } = {}] = await api.admin`select link_address from probes where id = ${id}`
+  expect(link_address).toBe(natAddress)
+  const { records } = (await api.operator('GET', `/v1/probes/${id}/dns`)).body
+  expect(records[0]).toMatchObject({ type: 'A', value: addresses[0], status: 'missing' })
+  expect((await (await api.customer('Reader')).ask('GET', '/v1/sending-addresses')).body).toEqual({
+    addresses,
+    locations: [{ region: 'sa', addresses, sender: 'rt@sa.probe.example', uses_relay: false }],
+  })
+})
