@@ -55,15 +55,12 @@ function run(command: Command): void {
 
 function execCommand(command: Command, settings: Environment): void {
   const environment = {
-    ...(command.semiSpaceMb && allocatorSettings),
+    ...(command.memoryFlags && allocatorSettings),
     // Node reads this as it starts, and its threads and child processes inherit it.
     NODE_USE_SYSTEM_CA: '1',
     ...settings,
   }
-  const node = [
-    process.execPath,
-    ...(command.semiSpaceMb ? [`--max-semi-space-size=${command.semiSpaceMb}`] : []),
-  ]
+  const node = [process.execPath, ...(command.memoryFlags ?? [])]
   const line = [...node, join(root, command.program), ...(command.named ? [name] : []), ...args]
   // execve keeps the process id, so that a service manager's signals reach the program itself.
   if (process.execve === undefined) usageError('this command needs Linux or macOS')

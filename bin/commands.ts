@@ -1,5 +1,6 @@
 /** The subcommands of `mailscout`, with the program and the data of each. */
 import { join } from 'node:path'
+import { probeFlags } from '../common/host/probe-flags.ts'
 import type { Unit } from './services/find.ts'
 
 export type Command = {
@@ -13,8 +14,8 @@ export type Command = {
   data?: readonly string[]
   /** The services whose settings it gets when it works on their data. */
   units?: readonly Unit[]
-  /** A smaller value saves memory but costs speed. Node's default on a large machine uses 150 MB more. */
-  semiSpaceMb?: number
+  /** Node's options that save memory but cost speed. Its defaults on a large machine use 150 MB more. */
+  memoryFlags?: readonly string[]
 }
 
 /** Released names that still work. */
@@ -44,7 +45,7 @@ export const declareCommands = (args: readonly string[]): Record<string, Command
   MAILSCOUT_BACKUP_KEEP      how many are kept (default: 7; 0 makes none)
 ${databaseUrl}`,
     program: 'bin/serve.ts',
-    semiSpaceMb: 2,
+    memoryFlags: ['--max-semi-space-size=2'],
     data: ['coordinator'],
   },
   'sign-in': {
@@ -85,7 +86,7 @@ ${databaseUrl}
   MAILSCOUT_SMS_GATEWAYS     SMS gateways (default: SMS are only printed)
   MAILSCOUT_REFERENCES       test addresses of the reference servers, for probe self-checks`,
     program: 'coordinator/main.ts',
-    semiSpaceMb: 16,
+    memoryFlags: ['--max-semi-space-size=16'],
     data: ['coordinator'],
   },
   probe: {
@@ -93,8 +94,11 @@ ${databaseUrl}
     help: `  MAILSCOUT_COORDINATORS     wss://mailscout.example/probe
   MAILSCOUT_ENROLMENT_TOKEN  needed for the first start; returned by POST /v1/probes
   MAILSCOUT_RETURN_ADDRESS   address that replies are sent to: rt@eu.probe.example
-  MAILSCOUT_INBOX            smtp://0.0.0.0:25, or imaps://user:password@host/INBOX`,
+  MAILSCOUT_INBOX            smtp://0.0.0.0:25, or imaps://user:password@host/INBOX
+
+This runs in the foreground. To install a probe as a service, paste the command from Add probe on its host.`,
     program: 'probe/main.ts',
+    memoryFlags: probeFlags,
     data: ['probe'],
   },
   responder: { usage: '…', summary: 'replies to test messages', program: 'dist/mailscout-responder.cjs' },

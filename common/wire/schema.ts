@@ -38,8 +38,11 @@ export const strict = <T extends Record<string, TSchema>>(properties: T) =>
 
 /** Compiles a schema into a check, which returns the typed value or throws `code` with the first error. */
 export function checker<T extends TSchema>(schema: T, code: ErrorCode): (value: unknown) => Static<T> {
-  const validator = Compile(schema)
+  const compile = () => Compile(schema)
+  // On first use, because each process needs only some of the checks that it imports.
+  let validator: ReturnType<typeof compile> | undefined
   return (value) => {
+    validator ??= compile()
     if (validator.Check(value)) return value as Static<T>
     const [first] = validator.Errors(value)
     const field = first === undefined ? '' : first.instancePath.replace(/^\//, '').replaceAll('/', '.')
