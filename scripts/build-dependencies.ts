@@ -30,7 +30,7 @@ export const serverFiles = globSync(
   },
 )
 
-const legal = /^(licen[cs]e|copying|notice)/i
+export const legal = /^(licen[cs]e|copying|notice)/i
 const unusedFile = /\.(map|md|markdown|[cm]?ts|tsbuildinfo|sh)$|\/\.eslintrc[^/]*$/i
 const unusedFolder = /^(\.|(node_modules|tests?|docs?|examples?|bench(marks?)?|coverage|man)$)/
 

@@ -7,6 +7,7 @@ import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { transform } from 'esbuild'
 import { copyDependencies, root, serverFiles } from './build-dependencies.ts'
+import { buildProbe } from './build-probe.ts'
 import { buildResponder } from './build-responder.ts'
 import { billOfMaterials } from './build-sbom.ts'
 import { buildWeb } from './build-web.ts'
@@ -28,5 +29,6 @@ writeFileSync(join(lib, 'sbom.cdx.json'), await billOfMaterials())
 await Promise.all([
   copyDependencies(lib),
   buildResponder(join(lib, 'dist/mailscout-responder.cjs')),
+  buildProbe(join(lib, 'dist/probe')),
   buildWeb(join(lib, 'dist/web')),
 ])

@@ -1,4 +1,4 @@
-/** `.ci/run shell`: runs ShellCheck on the responder's scripts, joined as they are delivered. */
+/** `.ci/run shell`: runs ShellCheck on the scripts of responder and probe, joined as delivered. */
 import { spawnSync } from 'node:child_process'
 import { globSync } from 'node:fs'
 import { join } from 'node:path'
@@ -6,6 +6,7 @@ import { withIncludes } from './includes.ts'
 
 const root = join(import.meta.dirname, '..')
 const installer = join(root, 'responder/install')
+const ofProbe = join(root, 'probe/install')
 const debian = join(root, 'deploy/debian')
 
 /** What ShellCheck cannot know, or takes for a mistake although it is how these scripts are written. */
@@ -26,6 +27,7 @@ const scripts = [
     path,
     folder: debian,
   })),
+  ...globSync(`${ofProbe}/{main,mailscout,uninstall}.sh`).map((path) => ({ path, folder: ofProbe })),
   { path: join(root, 'responder/responder.sh'), folder: root },
 ]
 

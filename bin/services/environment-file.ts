@@ -32,3 +32,22 @@ const withoutQuotes = (text: string): string =>
 
 /** Also drops the spaces at the end, unless they are escaped. */
 const withoutEscapes = (text: string): string => text.replace(/\\[\r\n]|\\(.)|[ \t]+$/gs, '$1')
+
+/** Sets these variables, or removes those that are undefined. Comments and the other lines stay. */
+export function editEnvironmentFile(
+  text: string,
+  changes: Readonly<Record<string, string | undefined>>,
+): string {
+  const { settings } = parseEnvironmentFile(text)
+  const changed = new Map(Object.entries(changes).filter(([name, value]) => settings[name] !== value))
+  const kept = text.replace(new RegExp(`${statements.source}\r?\n?`, 'gs'), (statement, name = '') =>
+    changed.has(name.trim()) ? '' : statement,
+  )
+  const added = [...changed].map(([name, value]) =>
+    value === undefined ? '' : `${name}=${withQuotes(value)}\n`,
+  )
+  return kept.replace(/[^\n]$/, '$&\n') + added.join('')
+}
+
+const withQuotes = (text: string): string =>
+  /^[\w@%+=:,./-]*$/.test(text) ? text : `"${text.replace(/["\\`$]/g, '\\$&')}"`

@@ -131,8 +131,8 @@ function advice(code: ErrorCode): string {
   if (isClockFault(code)) return `. ${clockAdvice}. Then restart with the same token`
   if (errorCodes[code]) return ''
   return (
-    '. Tokens are single-use and expire: create a new one (POST /v1/probes/{id}/enrolment-token), set ' +
-    'MAILSCOUT_ENROLMENT_TOKEN to it and restart'
+    ". Tokens are single-use and expire: get a new command on the probe's page, or a new " +
+    'MAILSCOUT_ENROLMENT_TOKEN from POST /v1/probes/{id}/enrolment-token'
   )
 }
 

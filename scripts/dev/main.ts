@@ -10,6 +10,7 @@ import { type EmbeddedPostgres, startEmbeddedPostgres } from '../../coordinator/
 import { Demo } from '../../demo/demo.ts'
 import { freePort } from '../../demo/free-port.ts'
 import { commands } from '../../demo/process.ts'
+import { buildProbe } from '../build-probe.ts'
 import { buildResponder } from '../build-responder.ts'
 import { startDashboard } from './dashboard.ts'
 import { problemIn } from './log.ts'
@@ -59,6 +60,7 @@ async function start(): Promise<void> {
     demo.start({ PORT: String(coordinatorPort), HOST: '127.0.0.1', PUBLIC_URL: address, DATABASE_URL }),
     startDashboard({ port, host, coordinatorPort }),
     buildResponder(),
+    buildProbe(),
   ])
   await started.addSamples()
   stopWatching = restartOnChange(watcher, root, demo.parts)

@@ -1,0 +1,65 @@
+# Fills the folder `release` with verified files.
+
+# download URL FILE: also sets `status` to the HTTP status, if there was a response.
+download() {
+  if has curl; then
+    status=$(curl -fsSL --connect-timeout 20 --speed-limit 1000 --speed-time 60 --retry 2 --retry-max-time 60 \
+      -w '%{http_code}' -o "$2" "$1" 2>"$stage/error")
+  else
+    wget -nv -S -t3 -T60 -O "$2" "$1" 2>"$stage/error" && return
+    status=$(awk '$1 ~ /^HTTP\// { status = $2 } END { print status }' "$stage/error")
+    return 1
+  fi
+}
+
+fail_download() { fail "Cannot download $1: $(tail -n 1 "$stage/error")${2:+$newline$2}"; }
+
+has_checksum() { [ -f "$1" ] && [ "$(sha256sum <"$1")" = "$2  -" ]; }
+
+get_archive() {
+  echo "Downloading the probe $version."
+  from=$url/probe/mailscout-probe.tar.gz
+  download "$from" "$stage/archive" || fail_download "$from"
+  has_checksum "$stage/archive" $archive_sha256 ||
+    fail "$from is damaged, or Mailscout was upgraded. Nothing was changed. Copy a new command."
+  mkdir "$release"
+  tar -xzmf "$stage/archive" -C "$release"
+}
+
+get_node() {
+  node=$release/bin/node
+  for present in $prefix/current/bin/node "/usr/lib/mailscout/node_modules/node-linux-$architecture/bin/node" "$stage/node"; do
+    has_checksum "$present" "$node_sha256" || continue
+    cp "$present" "$node"
+    return
+  done
+  echo "Downloading Node.js $node_version."
+  if [ -n "$node_package" ] || ! get_node_from_coordinator; then get_node_from_package; fi
+  rm -f "$stage/node.gz"
+  has_checksum "$node" "$node_sha256" ||
+    fail "$from is damaged, or is not Node.js $node_version for $architecture. Nothing was changed."
+  chmod 755 "$node"
+}
+
+# Returns 1 if the coordinator has none for this processor, or has had too many downloads.
+get_node_from_coordinator() {
+  from=$url/probe/node-linux-$architecture.gz
+  if ! download "$from" "$stage/node.gz"; then
+    case $status in 404 | 429) return 1 ;; *) fail_download "$from" ;; esac
+  fi
+  gzip -dc <"$stage/node.gz" >"$node" || true
+}
+
+get_node_from_package() {
+  package=node-linux-$architecture
+  from=${node_package:-$(npm config get registry)$package/-/$package-$node_version.tgz}
+  echo "It comes from $from."
+  case $from in
+    http://* | https://*)
+      download "$from" "$stage/node.gz" ||
+        fail_download "$from" 'Copy that file here or to a mirror, and add --node-package FILE or URL to the command.'
+      ;;
+    *) cp "$from" "$stage/node.gz" ;;
+  esac
+  tar -xzOf "$stage/node.gz" package/bin/node >"$node" || true
+}

@@ -1,0 +1,55 @@
+# What the host must have. These checks change nothing.
+
+require_tools() {
+  [ "$(uname -s)" = Linux ] || fail 'The probe needs Linux.'
+  for tool in tar gzip sha256sum; do has $tool || fail "Install $tool first."; done
+  has curl || has wget || fail 'Install curl or wget first.'
+}
+
+choose_architecture() {
+  case $(uname -m) in
+    x86_64) architecture=x64 node_sha256=$node_x64_sha256 ;;
+    aarch64 | arm64) architecture=arm64 node_sha256=$node_arm64_sha256 ;;
+    *) fail "The probe comes with Node.js for x86-64 and arm64, but this host is $(uname -m)." \
+      'Install Node.js 24, and add --node PATH to the command.' ;;
+  esac
+}
+
+require_glibc() {
+  instead='Add --container to the command, or install Node.js 24 and add --node PATH.'
+  glibc=$(getconf GNU_LIBC_VERSION 2>/dev/null) ||
+    fail "The probe needs glibc, but this host has another C library, such as musl. $instead"
+  minor=${glibc#*.}
+  [ "${minor%%.*}" -ge 28 ] || fail "The probe needs glibc 2.28 or later, but this host has $glibc. $instead"
+}
+
+require_service_host() {
+  # Only --node makes a link, and an upgrade keeps that choice.
+  [ -n "$own_node$node_package" ] || own_node=$(readlink $prefix/current/bin/node) || true
+  case $own_node in
+    '') choose_architecture && require_glibc ;;
+    /home/* | /root/* | /tmp/* | [!/]*) fail '--node needs a full path outside /home, /root and /tmp, which the service cannot see.' ;;
+  esac
+  [ -d /run/systemd/system ] ||
+    fail 'systemd is not running on this host. With Docker, add --container to the command.'
+  for tool in flock useradd; do has $tool || fail "Install $tool first."; done
+}
+
+require_container_host() {
+  has docker || fail 'Docker is not installed. Install it, or remove --container from the command.'
+  [ -z "$own_node" ] || fail 'A container cannot use --node.'
+  choose_architecture
+}
+
+# Node takes 180 MB while it is being unpacked.
+require_space() {
+  free_mb=$(df -Pk "$1" | awk 'NR == 2 { print int($4 / 1024) }')
+  [ "$free_mb" -ge 250 ] || fail "The disk is too full: $1 has $free_mb MB free, and the installer needs 250 MB."
+}
+
+require_working_node() {
+  found=$("$1" --version 2>&1) ||
+    fail "Node.js does not run here. It needs libstdc++, and /opt must not be mounted noexec.$newline$found"
+  major=${found%%.*}
+  [ "${major#v}" -ge 24 ] || fail "The probe needs Node.js 24 or later, not $found."
+}

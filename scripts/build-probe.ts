@@ -1,0 +1,131 @@
+/**
+ * Builds the probe's archive, and the installer that has its checksum. The same sources give the same bytes
+ * on every machine, because one command must work with each coordinator of a cluster.
+ */
+import { createHash } from 'node:crypto'
+import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
+import { join, relative } from 'node:path'
+import { build, type Plugin } from 'esbuild'
+import { allocatorSettings } from '../common/host/allocator.ts'
+import { probeFlags } from '../common/host/probe-flags.ts'
+import {
+  archiveName,
+  installerName,
+  nodeChecksums,
+  nodeVersion,
+} from '../coordinator/core/fleet/probe-files.ts'
+import { version } from '../probe/version.ts'
+import { legal, locked, root } from './build-dependencies.ts'
+import { withIncludes } from './includes.ts'
+import { type Member, packArchive } from './tar.ts'
+
+const read = (path: string) => readFileSync(join(root, path), 'utf8')
+
+/** A script of probe/install, with the value of each `@NAME@`. */
+const script = (name: string, values: Record<string, string> = {}): string =>
+  withIncludes(join(root, 'probe/install', name)).replace(/@(\w+)@/g, (all, key) => values[key] ?? all)
+
+const forArchive: Plugin = {
+  name: 'archive',
+  setup(bundler) {
+    // The rest of package.json differs between a checkout and a package.
+    bundler.onLoad({ filter: /\/probe\/version\.ts$/ }, () => ({
+      contents: `export const version = ${JSON.stringify(version)}`,
+    }))
+    bundler.onLoad({ filter: /\.ts$/ }, ({ path }) => ({
+      contents: readFileSync(path, 'utf8')
+        .replace("dirname, './thread.ts'", "dirname, './thread.js'")
+        // A CommonJS package in a file of its own has only a default export, where Node also gives the names.
+        .replace(/await import\('[\w@][^']*'\)/g, '$&.then((loaded) => ({ ...loaded.default, ...loaded }))'),
+      loader: 'ts',
+    }))
+  },
+}
+
+/** The files of the archive, and the paths of their sources. */
+export async function bundleProbe(): Promise<{ members: Member[]; sources: string[] }> {
+  const { outputFiles, metafile } = await build({
+    entryPoints: ['probe/main.ts', 'probe/deliverability/thread.ts', 'bin/probe/cli.ts'],
+    entryNames: '[name]',
+    absWorkingDir: root,
+    outdir: 'lib',
+    write: false,
+    metafile: true,
+    bundle: true,
+    // What is imported dynamically gets a file of its own, which costs no memory until it is used.
+    splitting: true,
+    format: 'esm',
+    platform: 'node',
+    target: 'node24',
+    // Neither a linked node_modules nor a missing tsconfig.json may change the result.
+    preserveSymlinks: true,
+    tsconfigRaw: {},
+    external: ['bufferutil', 'utf-8-validate'],
+    banner: { js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);" },
+    // V8 keeps the source in memory. Names stay, for stack traces.
+    minifyWhitespace: true,
+    minifySyntax: true,
+    lineLimit: 500,
+    legalComments: 'none',
+    logLevel: 'error',
+    plugins: [forArchive],
+  })
+  const sources = Object.keys(metafile.inputs)
+  const launcher = script('mailscout.sh', {
+    FLAGS: probeFlags.join(' '),
+    ALLOCATOR: Object.entries(allocatorSettings)
+      .map(([name, value]) => `${name}=${value}`)
+      .join(' '),
+  })
+  const members = [
+    ...outputFiles.map(({ path, text }) => ({ path: relative(root, path), content: text })),
+    { path: 'bin/mailscout', content: launcher, isProgram: true },
+    { path: 'bin/uninstall', content: script('uninstall.sh'), isProgram: true },
+    { path: 'mailscout-probe.service', content: read('deploy/systemd/mailscout-probe.service') },
+    {
+      path: 'package.json',
+      content: `${JSON.stringify({ name: 'mailscout-probe', version, type: 'module' })}\n`,
+    },
+    { path: 'LICENSE', content: read('LICENSE') },
+    { path: 'THIRD-PARTY-LICENSES', content: licensesOf(sources) },
+  ]
+  return { members, sources }
+}
+
+function licensesOf(sources: readonly string[]): string {
+  const packages = new Set(
+    sources.flatMap((path) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? []),
+  )
+  const sections = [...packages].sort().map((path) => {
+    const files = readdirSync(join(root, path)).filter((name) => legal.test(name))
+    const entry = locked[path]
+    const title = `${path.replace(/.*node_modules\//, '')} ${entry?.version} (${entry?.license})`
+    return [`==== ${title}`, ...files.sort().map((name) => read(join(path, name)))].join('\n\n')
+  })
+  const node = `==== Node.js (MIT)\n\nhttps://github.com/nodejs/node/blob/v${nodeVersion}/LICENSE\n`
+  return [...sections, node].join('\n\n')
+}
+
+export function writeProbeFiles(folder: string, members: readonly Member[]): void {
+  const archive = packArchive(members)
+  const installer = script('main.sh', {
+    VERSION: version,
+    ARCHIVE_SHA256: createHash('sha256').update(archive).digest('hex'),
+    NODE_VERSION: nodeVersion,
+    NODE_X64_SHA256: nodeChecksums.x64,
+    NODE_ARM64_SHA256: nodeChecksums.arm64,
+  })
+  mkdirSync(folder, { recursive: true })
+  // Another coordinator of this checkout may be serving or building them.
+  const draft = join(folder, `draft-${process.pid}`)
+  for (const [name, content] of Object.entries({ [archiveName]: archive, [installerName]: installer })) {
+    writeFileSync(draft, content)
+    renameSync(draft, join(folder, name))
+  }
+}
+
+export async function buildProbe(folder = join(root, 'dist/probe')): Promise<void> {
+  writeProbeFiles(folder, (await bundleProbe()).members)
+}
+
+if (import.meta.main) await buildProbe()
