@@ -36,6 +36,7 @@ export type ApiContext = RouteContext & {
   setup: Setup
   settings: InstallationSettings
   responderPath: string
+  probeFolder: string
   /** Rate-limits "Test now" per monitor, because each test sends a message from every location. */
   testNow: TokenBuckets
 }

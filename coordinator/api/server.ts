@@ -46,6 +46,8 @@ import { registerDomainChanges } from './domains/changes.ts'
 import { registerDomainSummaries } from './domains/domain-summaries.ts'
 import { registerDomains } from './domains/domains.ts'
 import { registerProbeChecks } from './fleet/probe-checks.ts'
+import { registerProbeDownloads } from './fleet/probe-downloads.ts'
+import { registerProbeInstaller } from './fleet/probe-installer.ts'
 import { registerProbeRecords } from './fleet/probe-records.ts'
 import { registerProbes } from './fleet/probes.ts'
 import { registerRollout } from './fleet/rollout.ts'
@@ -103,6 +105,8 @@ export type ServerOptions = DatabaseContext & {
   webRoot: string
   /** The built responder, for downloads. */
   responderPath: string
+  /** The folder of the probe's built archive and installer. */
+  probeFolder: string
   registry: Registry
   heavyWork: HeavyWork
   setup: Setup
@@ -166,6 +170,7 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
   await app.register(async (scope) => registerAccount(scope.withTypeProvider(), context))
   if (options.singleSignOn) registerSingleSignOn(app, context, options.singleSignOn)
   registerResponderFiles(app, context)
+  registerProbeDownloads(app, context)
   registerPhonePages(app, context)
   registerHeavyPublicRoutes(app, context)
   registerCallbacks(app, context)
@@ -216,6 +221,7 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerMaintenanceWindows(app, context)
   registerStatusPages(app, context)
   registerBranding(app, context)
+  registerProbeInstaller(app, context)
   registerProbes(app, context)
   registerProbeRecords(app, context)
   registerProbeChecks(app, context)

@@ -51,7 +51,7 @@ export function setupOf(config: CoordinatorConfig, parts: Parts): Setup {
   }
 }
 
-type Serving = Omit<ServerOptions, 'version' | 'registry' | 'webRoot' | 'responderPath'> & {
+type Serving = Omit<ServerOptions, 'version' | 'registry' | 'webRoot' | 'responderPath' | 'probeFolder'> & {
   keys: CoordinatorKeys
   dueRows: readonly DueRows[]
 }
@@ -68,6 +68,7 @@ export async function serve(context: Serving, config: CoordinatorConfig, stops: 
     trustedProxies: config.trustedProxies,
     webRoot: join(built, 'web'),
     responderPath: join(built, 'mailscout-responder.cjs'),
+    probeFolder: join(built, 'probe'),
   })
   stops.push(() => server.close())
   const hub = await startHub(context, server.server, server.isForStatusHost, (request) =>

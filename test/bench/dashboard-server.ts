@@ -102,6 +102,7 @@ async function serve<T>(
         registry: new Registry(),
         webRoot: join(folder, 'web'),
         responderPath: join(folder, 'mailscout-responder.cjs'),
+        probeFolder: folder,
         requestRate: { burst: 100_000, perSecond: 100_000 },
       }),
     )

@@ -1,6 +1,10 @@
+import type { FastifyReply, FastifyRequest } from 'fastify'
 import type { Static } from 'typebox'
-import { Enrolling, NewProbe, Probe, ProbeChange, TokenRequest } from '../../contract/fleet/probes.ts'
+import { ProbeEnrollment } from '../../contract/fleet/probe-installer.ts'
+import { NewProbe, Probe, ProbeChange, TokenRequest } from '../../contract/fleet/probes.ts'
 import { ListQuery } from '../../contract/schemas.ts'
+import { inContainer, installCommand } from '../../core/fleet/install-commands.ts'
+import type { Tx } from '../../manage/actor.ts'
 import {
   changeProbe,
   createProbe,
@@ -13,9 +17,30 @@ import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { resourceRoutes } from '../resource.ts'
 import { showProbe } from '../views.ts'
+import { readInstaller } from './probe-installer.ts'
 
-const showEnrollment = ({ row, token }: Enrollment) => ({ ...showProbe(row), enrolment_token: token })
-const secret = 'enrolment_token'
+const secret = ['enrolment_token', 'install_command', 'container_command']
+
+async function issueToken(
+  context: ApiContext,
+  request: FastifyRequest,
+  reply: FastifyReply,
+  issue: (tx: Tx) => Promise<Enrollment>,
+) {
+  // The token also serves a probe that is installed in another way.
+  const installer = await readInstaller(context).catch(() => null)
+  const response = await change(context, { request, reply: reply.code(201), secret }, async (tx) => {
+    const { row, token } = await issue(tx)
+    const command = installer && installCommand(installer, row.id, token)
+    return {
+      ...showProbe(row),
+      enrolment_token: token,
+      ...(command && { install_command: command, container_command: inContainer(command) }),
+    }
+  })
+  // A replayed response may have been stored by a release without the commands.
+  return { install_command: null, container_command: null, ...response }
+}
 
 export function registerProbes(app: ApiServer, context: ApiContext): void {
   const routes = resourceRoutes(app, context, {
@@ -30,18 +55,16 @@ export function registerProbes(app: ApiServer, context: ApiContext): void {
     listProbes(sql, paging),
   )
   routes.show({ summary: 'Show a probe', needs: 'operator' }, (sql, _, id) => findProbe(sql, id))
-  const response = { 201: Enrolling }
+  const response = { 201: ProbeEnrollment }
   const creation = {
     operationId: 'createProbe',
     summary: 'Create a probe',
-    description: 'Start the probe with the `enrolment_token` from the response.',
+    description: "Run the `install_command` from the response on the probe's host.",
     body: NewProbe,
     response,
   }
   routes.route<Static<typeof NewProbe>>('POST', '', creation, async (request, reply) =>
-    change(context, { request, reply: reply.code(201), secret }, async (tx) =>
-      showEnrollment(await createProbe(tx, request.identity, request.body)),
-    ),
+    issueToken(context, request, reply, (tx) => createProbe(tx, request.identity, request.body)),
   )
   const description =
     'After a change of region or network, its monitors are reassigned to keep their locations independent.'
@@ -54,8 +77,8 @@ export function registerProbes(app: ApiServer, context: ApiContext): void {
     response,
   }
   routes.route<Static<typeof TokenRequest>>('POST', '/:id/enrolment-token', renewal, async (request, reply) =>
-    change(context, { request, reply: reply.code(201), secret }, async (tx) =>
-      showEnrollment(await renewEnrollment(tx, request.identity, { ...request.body, ...request.params })),
+    issueToken(context, request, reply, (tx) =>
+      renewEnrollment(tx, request.identity, { ...request.body, ...request.params }),
     ),
   )
   const retirement = {

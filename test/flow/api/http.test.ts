@@ -243,6 +243,7 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       ...['GET', 'POST', 'DELETE'].map((method) => `${method} /v1/probes/{id}/drain`),
       'GET /v1/reports',
       'GET /v1/reports/{id}',
+      'GET /v1/probe-installer',
       'GET /v1/rollout',
       ...['GET', 'POST'].map((method) => `${method} /v1/probes/{id}/checks`),
       'GET /v1/sending-addresses',

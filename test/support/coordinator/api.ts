@@ -80,6 +80,7 @@ export async function startTestApi(
     setup: testSetup(),
     webRoot: '/nonexistent',
     responderPath: '/nonexistent/mailscout-responder.cjs',
+    probeFolder: '/nonexistent',
     requestRate: { burst: 100_000, perSecond: 1000 },
     ...options,
   }
