@@ -1,14 +1,26 @@
-import { cpSync, existsSync, globSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  cpSync,
+  existsSync,
+  globSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { silentLogger as logger } from '../../../common/log.ts'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
-import { type BackupOptions, backUp, restore } from '../../../coordinator/commands/backup.ts'
+import { type BackupOptions, backUp, move, restore } from '../../../coordinator/commands/backup.ts'
 import { loadCoordinatorKeys } from '../../../coordinator/keys/signing-keys.ts'
 import type { DatabaseAddress, SqlPool } from '../../../coordinator/store/db/connection.ts'
 import { openDatabase } from '../../../coordinator/store/db/database.ts'
 import { migrationsFolder } from '../../../coordinator/store/db/migrate.ts'
+import { startEmbeddedPostgres } from '../../../coordinator/store/embedded/embedded.ts'
 import { saveHeartbeat } from '../../../coordinator/store/fleet/probe-link.ts'
 import { emptyDatabase, everyRow, freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { uuidOf } from '../../support/probe/plans.ts'
@@ -186,4 +198,22 @@ test('a missing file is named in the error', async () => {
   await expect(restore(site('none', source), at('absent'))).rejects.toThrow(
     /absent cannot be read: no such file/,
   )
+})
+
+test('after a move, nothing starts on the old embedded database, or on a new one', async () => {
+  const moving = site('moving', await made(emptyDatabase))
+  const withoutUrl = { ...moving, config: { ...moving.config, databaseUrl: null } }
+  const start = async () => (await startEmbeddedPostgres({ ...withoutUrl, ...withoutUrl.config })).stop()
+  rootOf('moving')
+  for (const folder of [at(''), at('moving')]) chmodSync(folder, 0o755)
+  await restore(withoutUrl, file)
+  await move(moving)
+  await expect(start()).rejects.toThrow(/was moved.*Set DATABASE_URL/)
+  await expect(backUp(withoutUrl, at('stale'))).rejects.toThrow('was moved')
+  renameSync(at('moving/postgres'), at('moving/aside'))
+  await expect(start()).rejects.toThrow('was moved')
+
+  renameSync(at('moving/aside'), at('moving/postgres'))
+  rmSync(at('moving/database-moved'))
+  await start()
 })

@@ -352,3 +352,12 @@ describe('for a lone administrator', () => {
 it('naming a domain for future probes does not make the present ones a problem', () => {
   expect(returnDomains({ ...readyFacts, return_domains: ['future.example'] }).status).toBe('ok')
 })
+
+it('gives no advice that needs a checkout', () => {
+  const monitors = { ...readyFacts.monitors, quorum_max: 1 }
+  const withoutReference = { ...readyFacts, monitors, references: [] }
+  const advice = JSON.stringify([bareFacts, withoutReference].map((facts) => evaluateReadiness(facts).items))
+  expect(advice.match(/npm (run \w+|start)/g)).toBeNull()
+  expect(advice).toContain('install_command')
+  expect(advice).toContain('sink --listen')
+})
