@@ -16,6 +16,7 @@ import { asAdministrator } from '../store/db/database.ts'
 import { prepareRoles } from '../store/db/roles.ts'
 import { type Change, changeVersion, replaceUnreadable } from '../store/embedded/change-version.ts'
 import { runningConnection, startEmbeddedPostgres } from '../store/embedded/embedded.ts'
+import { noteMove } from '../store/embedded/moved.ts'
 
 export type BackupOptions = Pick<CoordinatorOptions, 'logger' | 'runtime' | 'write'> & {
   config: Pick<CoordinatorConfig, 'dataDir' | 'programPath' | 'secretKeys' | 'secretKeyFile'> & {
@@ -107,7 +108,8 @@ export async function move(options: BackupOptions): Promise<void> {
     await save(options, address, keys, path)
     const backup = await read(options, path)
     await atDatabase(options, (target) => load(options, backup, target))
-    options.write(restoredText(backup))
+    noteMove(config.dataDir)
+    options.write("Moved the database. Add this DATABASE_URL to Mailscout's settings, and start it.\n")
   })
   options.write(`Once that works, ${path} and ${join(config.dataDir, 'postgres')} can be deleted.\n`)
 }

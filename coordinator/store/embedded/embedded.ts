@@ -17,6 +17,7 @@ import { type Available, type Binaries, chooseBinaries, findBinaries } from './b
 import { createCluster, majorOfData, switchToNext, unfinishedIn } from './cluster.ts'
 import { fatalErrorOf } from './failures.ts'
 import { refuseUnseenServer, releaseLockFiles, stopOrphan } from './leftovers.ts'
+import { refuseIfMoved } from './moved.ts'
 import { restoreOwners } from './owners.ts'
 import { takeOwnership } from './ownership.ts'
 import { choosePlace, type Place } from './place.ts'
@@ -100,6 +101,7 @@ export async function startEmbeddedPostgres(options: EmbeddedOptions): Promise<E
 
 /** The connection details of the server that a running coordinator has started. */
 export async function runningConnection(options: EmbeddedOptions): Promise<EmbeddedPostgres['connection']> {
+  refuseIfMoved(options.dataDir)
   const place = await choosePlace(options)
   if (!place.socketsAreTemporary) return connectionAt(place.sockets)
   await removeSockets(place)
@@ -116,6 +118,7 @@ async function removeSockets(place: Place): Promise<void> {
 
 /** Takes the folder, and clears up after a kill, a power cut or a copy. `major` is that of any data. */
 export async function lockPlace(options: EmbeddedOptions) {
+  refuseIfMoved(options.dataDir)
   const place = await choosePlace(options)
   const releaseOwnership = await takeOwnership(place)
   const release = () => removeSockets(place).then(releaseOwnership)
