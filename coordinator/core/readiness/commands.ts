@@ -43,9 +43,6 @@ export const probeCommand = (
     program,
   ].join(' \\\n')
 
-export const probeRecords = (host: string): string =>
-  `${host}.  A    192.0.2.10\n${host}.  MX   10 ${host}.\n${host}.  TXT  "v=spf1 a -all"`
-
 /** Whether the URL works only on this machine. */
 export function isLocal(publicUrl: string): boolean {
   const { hostname } = new URL(publicUrl)

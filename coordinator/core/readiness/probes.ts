@@ -7,7 +7,7 @@ import { disabling, has, impairmentAmong, ofInbox } from '../fleet/impairments.t
 import { cannotReceive, type ProbeFact } from '../fleet/probe-fact.ts'
 import { builtInProbeId } from '../operations/built-in.ts'
 import { isOffline } from '../warnings/kinds/probe/offline.ts'
-import { call, ownInbox, probeCommand, probeRecords, withKey } from './commands.ts'
+import { call, withKey } from './commands.ts'
 import type { ReadinessFacts } from './facts.ts'
 import {
   item,
@@ -136,8 +136,8 @@ function reconnectSteps({ probes, public_url }: ReadinessFacts): ReadinessStep[]
   if (pending !== undefined)
     steps.push(
       withKey(
-        `${pending.name} was created but has never connected. Start it as shown below. If its ` +
-          'enrollment token is lost or more than a day old, create a new one',
+        `${pending.name} was created but has never connected. Run its install_command on its host. ` +
+          'If that is lost or more than a day old, create a new one',
         call(public_url, `probes/${pending.id}/enrolment-token`, {}),
       ),
     )
@@ -149,25 +149,17 @@ const regions = ['eu', 'us', 'ap', 'sa', 'af']
 
 function newProbe({ probes, public_url }: ReadinessFacts, missing: number): ReadinessStep[] {
   const region = regions.find((one) => probes.every((probe) => probe.region !== one)) ?? 'another-region'
-  const host = `${region}.probe.example`
   return [
     withKey(
       missing === 1
-        ? 'Add a probe in a new region and network. This command creates it and returns its enrolment_token'
+        ? 'Add a probe in a new region and network. This command creates it and returns its install_command'
         : `Add ${missing} probes, each in a different region and network. This command creates the ` +
-            'first and returns its enrolment_token',
+            'first and returns its install_command',
       call(public_url, 'probes', { name: `${region}-1`, region }),
     ),
     step(
-      "Replies are sent to the probe's own domain. Add these DNS records, using the IP address of the " +
-        "probe's host:",
-      'DNS',
-      probeRecords(host),
-    ),
-    step(
-      'Start the probe there as a user who can bind port 25. That port must be open inbound and outbound:',
-      'Command',
-      probeCommand(public_url, '…', ownInbox(host), 'npm run probe'),
+      "Run the install_command on the probe's host. Then set up its mail on its page, under Settings → " +
+        'Probes. Add probe there gives the same command.',
     ),
   ]
 }

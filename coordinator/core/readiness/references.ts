@@ -196,9 +196,11 @@ function newReference(facts: ReadinessFacts): ReadinessStep[] {
     ),
     ...responderFile(facts),
     step(
-      'Start the responder in the same directory, as a user who can bind port 25:',
+      'Start the responder in the same directory, as a user who can bind port 25. It needs Node.js 18 or ' +
+        'later. The Debian package has it as the service mailscout-reference:',
       'Command',
-      'MAILSCOUT_RESPONDER_CONFIG=responder.json npm run responder -- sink --listen 0.0.0.0:25',
+      `curl -fsSLO ${facts.public_url}/responder/mailscout-responder.cjs &&\n` +
+        'MAILSCOUT_RESPONDER_CONFIG=responder.json node mailscout-responder.cjs sink --listen 0.0.0.0:25',
     ),
     setting(
       'Add the reference server under Settings, or configure it',

@@ -268,9 +268,8 @@ describe('the readiness list', () => {
       public_url: 'https://scout.acme.example',
       newest: { ...bareFacts.newest, customer_id: 'c-17' },
     }
-    const [create = '', , start = ''] = codeOf(facts, 'independent_probes')
+    const [create = ''] = codeOf(facts, 'independent_probes')
     expect(create).toContain('https://scout.acme.example/v1/probes')
-    expect(start).toContain('MAILSCOUT_COORDINATORS=wss://scout.acme.example/probe')
     expect(codeOf(facts, 'monitors').join('\n')).toContain('"customer_id":"c-17"')
     expect(codeOf(facts, 'sms_gateways').join()).toContain('MAILSCOUT_SMS_GATEWAYS=')
     const responder =
