@@ -64,6 +64,9 @@ function usageError(): never {
   process.exit(64)
 }
 
+// An installation goes on when its terminal is gone.
+for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {})
+
 const [name = '--help', ...args] = process.argv.slice(2)
 if (!Object.hasOwn(commands, name)) usageError()
 try {

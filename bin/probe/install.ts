@@ -36,8 +36,6 @@ const giveTo = ({ uid, gid }: User, folder: string) => run('chown', '-R', `${uid
 
 /** Returns whether the new version is connected. */
 export function install({ staged, ...request }: Request & { staged: string }): boolean {
-  // A token works once, so a closed terminal must not end this between enrolling and saving the identity.
-  for (const signal of ['SIGHUP', 'SIGINT']) process.on(signal, () => {})
   finishSwitch()
   const present = findService('mailscout-probe').settings
   const dataDir = present.DATA_DIR

@@ -112,11 +112,12 @@ function tryNext({ dataDir, user, next, fallback }: Plan): string | null {
   try {
     if (propertyOfProbe('LoadState') === 'loaded') run('systemctl', 'stop', probeUnit)
     if (fallback !== null && !existsSync(saved)) saveData(dataDir, saved)
-    const since = new Date().toISOString()
+    const since = new Date()
     start(next)
-    const isLinked = runStep(next.release, ['await-link', since], { DATA_DIR: dataDir }, user)
+    const isLinked = runStep(next.release, ['await-link', since.toISOString()], { DATA_DIR: dataDir }, user)
     if (isLinked && keepsRunning()) return null
-    const log = tryRun('journalctl', `--unit=${probeUnit}`, '--lines=12', '--output=cat') ?? ''
+    const ofNext = [`--unit=${probeUnit}`, `--since=@${since.getTime() / 1000}`]
+    const log = tryRun('journalctl', ...ofNext, '--lines=12', '--output=cat') ?? ''
     return `The new version did not ${isLinked ? 'keep running' : 'connect'}. Its log:\n${printable(log)}`
   } catch (error) {
     return `The new version could not be started: ${plainMessage(error)}`

@@ -2,7 +2,7 @@
 
 require_tools() {
   [ "$(uname -s)" = Linux ] || fail 'The probe needs Linux.'
-  for tool in tar gzip sha256sum; do has $tool || fail "Install $tool first."; done
+  for tool in awk tar gzip sha256sum; do has $tool || fail "Install $tool first."; done
   has curl || has wget || fail 'Install curl or wget first.'
 }
 
@@ -32,11 +32,13 @@ require_service_host() {
   esac
   [ -d /run/systemd/system ] ||
     fail 'systemd is not running on this host. With Docker, add --container to the command.'
-  for tool in flock useradd; do has $tool || fail "Install $tool first."; done
+  for tool in flock setsid useradd; do has $tool || fail "Install $tool first."; done
 }
 
 require_container_host() {
   has docker || fail 'Docker is not installed. Install it, or remove --container from the command.'
+  [ ! -e $prefix/current ] ||
+    fail "This host already has a probe service. Remove --container from the command, or run $prefix/current/bin/uninstall."
   [ -z "$own_node" ] || fail 'A container cannot use --node.'
   choose_architecture
 }

@@ -84,6 +84,8 @@ make_stage() {
 
 set_up_service() {
   take_lock
+  [ -z "$probe_id" ] || ! exists container $container ||
+    fail "This host already has a probe in the container $container. Remove it, or add --container to the command."
   # What a killed run has left.
   rm -rf /opt/.mailscout-probe.*
   # Not /tmp, which may be small or forbid programs.
@@ -93,7 +95,8 @@ set_up_service() {
   get_archive
   if [ -n "$own_node" ]; then ln -s "$own_node" "$release/bin/node"; else get_node; fi
   require_working_node "$release/bin/node"
-  printf %s "$settings" | "$release/bin/mailscout" install "$link" "$probe_id"
+  # A token works once, so a closed terminal must not end this between enrolling and saving the identity.
+  printf %s "$settings" | setsid --wait "$release/bin/mailscout" install "$link" "$probe_id"
 }
 
 main() {

@@ -115,6 +115,12 @@ export default (release: Release) =>
       changesNothing(withEmpty('/run/systemd'), /systemd is not running/)
     })
 
+    await t.test('a host that runs `serve` is refused', (t) => {
+      machine.run('systemd-run --unit=mailscout sleep infinity')
+      t.after(() => machine.run('systemctl stop mailscout'))
+      changesNothing(install, /has a built-in probe/)
+    })
+
     await t.test('it installs from zsh with sudo, wget, a proxy, umask 077 and noexec /tmp', (t) => {
       machine.run('mount -o remount,noexec /tmp; mv /usr/bin/curl /srv')
       t.after(() => machine.run('mount -o remount,exec /tmp; mv /srv/curl /usr/bin'))
@@ -175,6 +181,16 @@ export default (release: Release) =>
       assert.notEqual(ownKey(), firstKey)
       await machine.reboot()
       await machine.until('sudo mailscout doctor probe')
+    })
+
+    await t.test('an upgrade to an installed Node ends although its terminal is closed', async () => {
+      const node = `${unpacked}/node_modules/node-linux-${process.arch}/bin/node`
+      const command = shellWord(`${upgradeTo('good')} --node ${node}`)
+      const terminal = machine.run(`script -qc ${command} /dev/null >/dev/null 2>&1 & echo $!`)
+      await machine.until("pgrep -f 'cli.js [i]nstall'")
+      machine.run(`kill -KILL ${terminal}; flock /run/mailscout-probe.lock true`)
+      assert.equal(machine.run('readlink /opt/mailscout-probe/releases/*/bin/node'), node)
+      assert.equal(machine.run('mailscout health; ls -A /opt'), 'mailscout-probe')
     })
 
     await t.test('it uninstalls without a coordinator', () => {
