@@ -1,10 +1,32 @@
 # The default image has every part; the command chooses: coordinator (default), probe, responder.
 # `--target serve` builds the image for one host, which also has the embedded PostgreSQL.
-FROM node:24-bookworm-slim AS build
+# `--target probe` builds the image with only the probe, its doctor and Node.
+FROM node:24-bookworm-slim AS source
 WORKDIR /app
 COPY package.json package-lock.json .npmrc ./
 RUN npm ci --ignore-scripts
 COPY . .
+
+FROM source AS build-probe
+WORKDIR /release
+RUN node /app/scripts/build-probe.ts && tar -xzf /app/dist/probe/mailscout-probe.tar.gz \
+  && cp /app/node_modules/node-linux-*/bin/node bin/ && cp /app/node_modules/node-linux-*/LICENSE NODE-LICENSE
+# Released Compose files and guides run these two paths.
+RUN mkdir probe && echo "import '../lib/main.js'" >probe/main.ts \
+  && echo "process.argv.splice(2, 0, 'doctor'); await import('../lib/cli.js')" >bin/doctor.ts
+
+FROM debian:bookworm-slim AS probe
+WORKDIR /app
+ENV NODE_USE_SYSTEM_CA=1 DATA_DIR=/data
+# The user has the same id as in the other images, so that a volume can move between them.
+RUN useradd --uid 1000 node && install -d -o node -g node -m 0700 /data \
+  && ln -s /app/bin/mailscout /app/bin/node /usr/local/bin/
+COPY --from=build-probe /release .
+USER node
+HEALTHCHECK --interval=15s --timeout=5s --start-period=60s CMD ["mailscout", "health"]
+CMD ["mailscout", "probe"]
+
+FROM source AS build
 RUN node scripts/build-package.ts
 
 FROM node:24-bookworm-slim AS parts
@@ -12,6 +34,8 @@ WORKDIR /app
 ENV NODE_ENV=production NODE_USE_SYSTEM_CA=1 DATA_DIR=/data
 # A new named volume takes the owner of the folder that it covers.
 RUN install -d -o node -g node -m 0700 /data /handover && ln -s /app/bin/mailscout /usr/local/bin/mailscout
+# Probes download Node from here, and accept only the locked build.
+COPY --from=build /app/node_modules/node-linux-*/bin/node /usr/local/bin/
 COPY --from=build /app/dist/lib/node_modules node_modules
 COPY --from=build /app/package.json /app/LICENSE /app/dist/lib/sbom.cdx.json ./
 COPY --from=build /app/bin bin

@@ -40,8 +40,9 @@ jobs:
           version=${GITHUB_REF_NAME#v}
           docker build -t "mailscout:$version" .
           docker build -t "mailscout-serve:$version" --target serve .
+          docker build -t "mailscout-probe:$version" --target probe .
           .ci/image "mailscout-serve:$version"
-          docker save "mailscout:$version" "mailscout-serve:$version" |
+          docker save "mailscout:$version" "mailscout-serve:$version" "mailscout-probe:$version" |
             gzip >"release/mailscout-images_${version}_${{ matrix.architecture }}.tar.gz"
       - name: Add what is the same for all architectures
         if: matrix.architecture == 'amd64'

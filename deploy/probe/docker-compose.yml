@@ -2,10 +2,9 @@
 
 services:
   probe:
-    image: mailscout
+    image: mailscout-probe
     pull_policy: never
-    build: ../..
-    command: ["node", "probe/main.ts"]
+    build: { context: ../.., target: probe }
     restart: unless-stopped
     stop_grace_period: 25s
     read_only: true

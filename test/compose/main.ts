@@ -7,7 +7,7 @@ if (spawnSync('docker', ['version']).status !== 0) {
   console.error('The compose tests were not run: no Docker engine answers.')
   process.exit(notRunStatus)
 }
-for (const file of ['one-host.ts', 'three-regions.ts']) {
+for (const file of ['one-host.ts', 'pasted-container.ts', 'three-regions.ts']) {
   const { status } = spawnSync(process.execPath, [join(import.meta.dirname, file)], { stdio: 'inherit' })
   if (status !== 0) process.exitCode = 1
 }

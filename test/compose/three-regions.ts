@@ -2,7 +2,9 @@
 
 import assert from 'node:assert/strict'
 import { after, before, test } from 'node:test'
+import type { ProbeInstaller } from '../../coordinator/contract/fleet/probe-installer.ts'
 import { demoRegions, responderConfig, setUpMonitor, setUpProbe } from '../../demo/setup.ts'
+import { builtProbe } from '../support/probe/archive.ts'
 import { folder, prefix, root, sh, soon } from './docker.ts'
 import { api, centre, network, removeAll, startMailSystem, startProbe, trustProxy } from './site.ts'
 
@@ -31,7 +33,7 @@ async function startCentre(): Promise<void> {
 }
 
 before(async () => {
-  await sh('docker build -q -t mailscout .', root)
+  await sh('docker build -q -t mailscout .; docker build -q --target probe -t mailscout-probe .', root)
   await startCentre()
   await soon('the proxy', () => trustProxy().then(() => api.get('/v1/me')))
   const config = await responderConfig(api, (region) => `${prefix}-${region}:2525`)
@@ -65,6 +67,17 @@ test('a probe without PORT is healthy, and the metrics are not public', async ()
     sh(`docker inspect -f '{{.State.Health.Status}}' ${containers.eu} | grep -x healthy`),
   )
   await assert.rejects(api.get('/metrics'), /404/)
+})
+
+test("the probe's image has no coordinator, and its doctor runs by the released path", async () => {
+  await sh(`docker exec ${containers.eu} test ! -e coordinator`)
+  assert.match(await sh(`docker exec ${containers.eu} node bin/doctor.ts probe || true`), /^ok +coordinator/m)
+})
+
+test('the coordinators serve the installer that a checkout builds, and Node', async () => {
+  const { installer_sha256, node } = await api.get<ProbeInstaller>('/v1/probe-installer')
+  assert.equal(`${installer_sha256}  -`, await sh('sha256sum <install.sh', await builtProbe()))
+  assert.ok(node.some(({ served }) => served))
 })
 
 test('coordinators that are killed in turn report an outage once', async () => {
