@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import { build, type Plugin } from 'esbuild'
+import { type BuildOptions, build, type Plugin } from 'esbuild'
 import { allocatorSettings } from '../common/host/allocator.ts'
 import { probeFlags } from '../common/host/probe-flags.ts'
 import {
@@ -42,33 +42,37 @@ const forArchive: Plugin = {
   },
 }
 
+export const bundleOptions = {
+  entryNames: '[name]',
+  absWorkingDir: root,
+  bundle: true,
+  // What is imported dynamically gets a file of its own, which costs no memory until it is used.
+  splitting: true,
+  format: 'esm',
+  platform: 'node',
+  target: 'node24',
+  // Neither a linked node_modules nor a missing tsconfig.json may change the result.
+  preserveSymlinks: true,
+  tsconfigRaw: {},
+  external: ['bufferutil', 'utf-8-validate'],
+  banner: { js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);" },
+  // V8 keeps the source in memory. Names stay, for stack traces.
+  minifyWhitespace: true,
+  minifySyntax: true,
+  lineLimit: 500,
+  legalComments: 'none',
+  logLevel: 'error',
+  plugins: [forArchive],
+} satisfies BuildOptions
+
 /** The files of the archive, and the paths of their sources. */
 export async function bundleProbe(): Promise<{ members: Member[]; sources: string[] }> {
   const { outputFiles, metafile } = await build({
+    ...bundleOptions,
     entryPoints: ['probe/main.ts', 'probe/deliverability/thread.ts', 'bin/probe/cli.ts'],
-    entryNames: '[name]',
-    absWorkingDir: root,
     outdir: 'lib',
     write: false,
     metafile: true,
-    bundle: true,
-    // What is imported dynamically gets a file of its own, which costs no memory until it is used.
-    splitting: true,
-    format: 'esm',
-    platform: 'node',
-    target: 'node24',
-    // Neither a linked node_modules nor a missing tsconfig.json may change the result.
-    preserveSymlinks: true,
-    tsconfigRaw: {},
-    external: ['bufferutil', 'utf-8-validate'],
-    banner: { js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);" },
-    // V8 keeps the source in memory. Names stay, for stack traces.
-    minifyWhitespace: true,
-    minifySyntax: true,
-    lineLimit: 500,
-    legalComments: 'none',
-    logLevel: 'error',
-    plugins: [forArchive],
   })
   const sources = Object.keys(metafile.inputs)
   const launcher = script('mailscout.sh', {

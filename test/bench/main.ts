@@ -20,6 +20,7 @@ import { benchLongOutage } from './long-outage.ts'
 import { benchHugeOutage, benchMassOutage, benchProviderOutage } from './mass-outage.ts'
 import { benchOnboarding } from './onboarding.ts'
 import { benchProbeCpu } from './probe-cpu.ts'
+import { benchProbeFootprint } from './probe-footprint.ts'
 import { print, type Row } from './report.ts'
 import { benchReport } from './report-time.ts'
 import { benchResponderCpu } from './responder-cpu.ts'
@@ -40,6 +41,7 @@ type Bench = () => Promise<Row | Row[] | string>
 
 const usual: Record<string, Bench> = {
   'probe-cpu-round-trip': benchProbeCpu,
+  'probe-footprint': benchProbeFootprint,
   'send-test': benchSendTest,
   'responder-cpu': benchResponderCpu,
   orders: benchAssignments,

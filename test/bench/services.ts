@@ -1,13 +1,17 @@
 /**
  * `smtp`, `starttls`, `imap`, `imaps`, `pop3`: CPU time per service check and checks per second, compared
  * with the Prometheus blackbox exporter. Both take turns running the same dialogues with the same Postfix and
- * Dovecot.
+ * Dovecot. Our checks are bundled and started like the probe's archive.
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { loadavg } from 'node:os'
 import { join } from 'node:path'
+import { build } from 'esbuild'
 import { errorMessage } from '../../common/errors.ts'
+import { allocatorSettings } from '../../common/host/allocator.ts'
+import { probeFlags } from '../../common/host/probe-flags.ts'
 import type { TestPlan } from '../../common/wire/assignment.ts'
+import { bundleOptions } from '../../scripts/build-probe.ts'
 import { install } from '../system/lab/install.ts'
 import { Lab, removeLeftovers, removeRun } from '../system/lab/lab.ts'
 import { awaitPort, mustRunInside, type Program } from '../system/lab/processes.ts'
@@ -103,6 +107,8 @@ async function prepare(): Promise<Ground | string> {
   const lab = new Lab(runId)
   await lab.dovecot.configure(dovecotSettings)
   await lab.start()
+  const entryPoints = [join(import.meta.dirname, 'inside/check-service.ts')]
+  await build({ ...bundleOptions, entryPoints, outdir: lab.directory, outExtension: { '.js': '.mjs' } })
   return { lab, exporter: await startExporter(lab) }
 }
 
@@ -187,7 +193,7 @@ async function measure(name: string, service: Service, { lab, exporter }: Ground
 async function checkOurselves({ kind, port, tls }: Service, lab: Lab): Promise<Measured> {
   const target = { host: lab.returns.hostname, port, tls }
   const order = { plan: { kind, target } as unknown as TestPlan, warmUp, round } satisfies CheckOrder
-  return await measured(lab, 'check-service.ts', JSON.stringify(order))
+  return await measured(lab, ...probeFlags, join(lab.directory, 'check-service.mjs'), JSON.stringify(order))
 }
 
 /** Counts only the exporter's CPU time, not its client's. */
@@ -195,13 +201,18 @@ async function askExporter(name: string, { port }: Service, lab: Lab, exporter: 
   const target = encodeURIComponent(`${lab.returns.hostname}:${port}`)
   const url = `http://127.0.0.1:${exporterPort}/probe?module=${name}&target=${target}`
   const before = cpuMsOf(exporter.pid)
-  const { perSecond } = await measured(lab, 'ask-exporter.ts', url, JSON.stringify(round))
+  const { perSecond } = await measured(
+    lab,
+    join(import.meta.dirname, 'inside/ask-exporter.ts'),
+    url,
+    JSON.stringify(round),
+  )
   return { perSecond, cpuMs: (cpuMsOf(exporter.pid) - before) / round.count }
 }
 
-async function measured(lab: Lab, script: string, ...text: string[]): Promise<Measured> {
-  const command = [process.execPath, join(import.meta.dirname, 'inside', script), ...text]
-  const env = { NODE_EXTRA_CA_CERTS: lab.authority.certificateFile }
+async function measured(lab: Lab, ...args: string[]): Promise<Measured> {
+  const command = [process.execPath, ...args]
+  const env = { ...allocatorSettings, NODE_EXTRA_CA_CERTS: lab.authority.certificateFile }
   return JSON.parse(await mustRunInside(lab.host('eu'), command, { env, timeoutMs: 300_000 })) as Measured
 }
 
