@@ -9,7 +9,7 @@
 import { constants, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { requireAccess } from '../common/data-files.ts'
-import { errorMessage, isMailscoutError, MailscoutError } from '../common/errors.ts'
+import { errorMessage, MailscoutError } from '../common/errors.ts'
 import { tryLock } from '../common/folder-lock.ts'
 import type { Logger } from '../common/log.ts'
 import { type Runtime, sleep } from '../common/runtime.ts'
@@ -17,17 +17,14 @@ import type { Health } from '../common/wire/results.ts'
 import type { ProbeConfig } from './config.ts'
 import { Deliverability } from './deliverability/deliverability.ts'
 import { runDiscovery } from './discovery/discoverer.ts'
-import { createInbox } from './inbox/create-inbox.ts'
-import type { Inbox } from './inbox/inbox.ts'
-import { watchReturnDomain } from './inbox/return-domain.ts'
+import { SharedListener } from './inbox/shared-listener.ts'
 import { type Coordination, createCoordination } from './link/coordination.ts'
 import { identify } from './link/identify.ts'
 import { serveLocalStatus } from './local-status.ts'
+import { ProbeMail } from './mail/probe-mail.ts'
 import { createNetworkReport } from './network-report.ts'
 import { createTester, type Tester } from './schedule/tester.ts'
-import { OwnSending } from './sending/sending.ts'
 import { readStatus } from './status.ts'
-import { startStatusServer } from './status-server.ts'
 import { openStore, setAsideDamagedStore } from './store.ts'
 import { Traffic } from './traffic.ts'
 import { version } from './version.ts'
@@ -97,14 +94,14 @@ async function startParts(options: ProbeOptions): Promise<RunningProbe> {
   const { dnsServers, allowTargets, proxyVariables } = config
   const deliverability: Deliverability = new Deliverability({
     runtime,
-    settings: { dnsServers, allowTargets, proxyVariables, returnAddress: identity.returnAddress },
+    settings: { dnsServers, allowTargets, proxyVariables },
+    sender: () => identity.returnAddress,
     port25Blocked: () => tester.abilities().port_25 === 'blocked',
     takesSamples,
     reportSample,
     logger,
   })
-  const sending = new OwnSending({ runtime, config, logger })
-  const tester = createTester({
+  const tester: Tester = createTester({
     runtime,
     config,
     identity,
@@ -113,33 +110,40 @@ async function startParts(options: ProbeOptions): Promise<RunningProbe> {
     assignments,
     passwordOf,
     reportProgress,
-    sign: sending.sign,
-    ...(config.inbox?.kind === 'imap' && { searchInbox: async () => (await inbox.search?.()) ?? true }),
-    onReply: (order, mail) => deliverability.noteReply(order, mail),
+    sign: (message) => mail.sign(message),
+    searchInbox: () => mail.search(),
+    onReply: (order, reply) => deliverability.noteReply(order, reply),
     logger,
   })
   const traffic = new Traffic(store, runtime)
-  const inbox: Inbox = createInbox(options, store, traffic.watching(tester.receive))
+  const mailParts = {
+    ...options,
+    store,
+    identity,
+    assignments,
+    tester,
+    listener: new SharedListener(options),
+    secretOf: coordination.mailSecretOf,
+    reportHealth: coordination.reportHealth,
+    onMail: traffic.watching(tester.receive),
+  }
+  const mail = new ProbeMail(mailParts)
 
-  await openInbox(inbox)
+  await mail.start()
   tester.onRecord((isRoutine) => coordination.wake(isRoutine))
   tester.start()
-  void sending.start()
-  const returnDomain = watchReturnDomain(config, runtime)
   const network = createNetworkReport(config, runtime)
   coordination.start({
     health: () => ({
-      ...healthOf(tester, inbox, coordination),
-      sending: sending.report(),
+      ...healthOf(tester, mail, coordination),
       network: network(),
       traffic: traffic.report(tester.port25AnsweredMs()),
-      ...returnDomain.report(),
     }),
     onJob: (job, startBeforeMs) => tester.startJob(job, startBeforeMs),
     discover: (request, signal) =>
       runDiscovery(request, signal, {
         runtime,
-        config,
+        config: mail.config,
         sender: identity.returnAddress,
         notePort25: tester.notePort25,
       }),
@@ -149,16 +153,22 @@ async function startParts(options: ProbeOptions): Promise<RunningProbe> {
         (await import('./doctor/reach.ts')).reachInbox(request, signal, { config, runtime }),
       async doctor(request, signal) {
         const { examineForCoordinator } = await import('./doctor/remote.ts')
-        return await examineForCoordinator(request, signal, { config, runtime, store, tester })
+        return await examineForCoordinator(request, signal, { config: mail.config, runtime, store, tester })
+      },
+      async mail_trial(setting, signal) {
+        const { tryCentralMail } = await import('./mail/trial/requested.ts')
+        return await tryCentralMail(setting, signal, mailParts)
       },
     },
   })
-  const parts = { identity, coordination, tester, inbox, deliverability, runtime }
-  const status = config.status && (await startStatusServer(config.status, () => readStatus(parts)))
+  const parts = { identity, coordination, tester, inbox: mail, deliverability, runtime }
+  const status =
+    config.status &&
+    (await (await import('./status-server.ts')).startStatusServer(config.status, () => readStatus(parts)))
   const closeLocalStatus = serveLocalStatus(config.dataDir, () => readStatus(parts).reasons)
   const { probeId, returnAddress } = identity
   logger.info(
-    { probe: probeId, return_address: returnAddress, inbox: inbox.state().detail, status: status?.address },
+    { probe: probeId, return_address: returnAddress, inbox: mail.state().detail, status: status?.address },
     'probe ready',
   )
 
@@ -166,10 +176,8 @@ async function startParts(options: ProbeOptions): Promise<RunningProbe> {
     async stop() {
       logger.info('the probe is stopping')
       deliverability.stop()
-      sending.stop()
-      returnDomain.stop()
       await coordination.stopTakingJobs()
-      await inbox.stop()
+      await mail.stop()
       await tester.stop()
       await Promise.race([coordination.drained(), sleep(runtime, drainMsMax)])
       const unsent = spool.depth()
@@ -182,19 +190,8 @@ async function startParts(options: ProbeOptions): Promise<RunningProbe> {
   }
 }
 
-async function openInbox(inbox: Inbox): Promise<void> {
-  try {
-    await inbox.start()
-  } catch (cause) {
-    if (isMailscoutError(cause)) throw cause
-    throw new MailscoutError('CONFIG_INVALID', `MAILSCOUT_INBOX cannot be opened: ${errorMessage(cause)}`, {
-      cause,
-    })
-  }
-}
-
-function healthOf(tester: Tester, inbox: Inbox, coordination: Coordination): Health {
-  const { ok, source, detail } = inbox.state()
+function healthOf(tester: Tester, mail: ProbeMail, coordination: Coordination): Health {
+  const { ok, source, detail } = mail.state()
   const storage_problem = coordination.storageProblem()
   return {
     version,
@@ -202,6 +199,7 @@ function healthOf(tester: Tester, inbox: Inbox, coordination: Coordination): Hea
     inbox_detail: detail.slice(0, 200),
     inbox_source: source,
     spool_depth: coordination.spool.depth(),
+    ...mail.health(),
     ...tester.health(),
     abilities: tester.abilities(),
     ...(storage_problem && { storage_problem }),

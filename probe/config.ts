@@ -25,11 +25,15 @@ export type ProbeConfig = {
   coordinators: readonly string[]
   /** Needed at the first start only. */
   enrolmentToken: string | undefined
+  /** `host`: the environment sets the next three, and central settings are ignored. */
+  mailSource: 'host' | 'central'
   /** Also the envelope sender of every test message. Without it and an inbox, only service checks run. */
   returnAddress: string | undefined
   inbox: InboxConfig | undefined
   /** Undefined: test messages go straight to the mail servers. */
   relay: RelayConfig | undefined
+  /** Set if the host fixes the relay's cap, also for a central account. */
+  relayPerHour: number | undefined
   /** `ADDRESS` or `ADDRESS:PORT` as node:dns takes them; empty means the system's. */
   dnsServers: readonly string[]
   /** Empty disables the clock check. Undefined uses this machine's time servers. */
@@ -75,8 +79,10 @@ export function readProbeConfig(environment: Environment): ProbeConfig {
   return config
 }
 
+export type MailConfig = Pick<ProbeConfig, 'mailSource' | 'returnAddress' | 'inbox' | 'relay'>
+
 /** All three are optional, but setting any of them requires both a return address and an inbox. */
-function readMailSettings(settings: SettingsReader): Pick<ProbeConfig, 'returnAddress' | 'inbox' | 'relay'> {
+function readMailSettings(settings: SettingsReader): MailConfig & Pick<ProbeConfig, 'relayPerHour'> {
   const inbox = settings.parsed('MAILSCOUT_INBOX', undefined, parseInbox)
   const login = inbox?.kind === 'imap' && isMailAddress(inbox.user) ? inbox.user : undefined
   const returnAddress = settings.parsed('MAILSCOUT_RETURN_ADDRESS', login, parseReturnAddress)
@@ -86,7 +92,8 @@ function readMailSettings(settings: SettingsReader): Pick<ProbeConfig, 'returnAd
     max: 1_000_000,
   })
   const names = ['MAILSCOUT_RETURN_ADDRESS', 'MAILSCOUT_INBOX', 'MAILSCOUT_RELAY']
-  if (names.some((name) => settings.text(name) !== undefined)) {
+  const mailSource = names.some((name) => settings.text(name) !== undefined) ? 'host' : 'central'
+  if (mailSource === 'host') {
     if (login === undefined)
       settings.required(
         'MAILSCOUT_RETURN_ADDRESS',
@@ -97,7 +104,8 @@ function readMailSettings(settings: SettingsReader): Pick<ProbeConfig, 'returnAd
       'smtp://0.0.0.0:25 for the built-in SMTP listener, or imaps://user:password@host/INBOX',
     )
   }
-  return { returnAddress, inbox, relay: account && { ...account, perHour } }
+  const relayPerHour = settings.text('MAILSCOUT_RELAY_PER_HOUR') === undefined ? undefined : perHour
+  return { mailSource, returnAddress, inbox, relay: account && { ...account, perHour }, relayPerHour }
 }
 
 export type CheckConfig = Pick<ProbeConfig, 'dnsServers' | 'proxies'> &

@@ -11,7 +11,7 @@ type Parts = {
   identity: Pick<Identity, 'certificateEndsMs'>
   coordination: Coordination
   tester: Tester
-  inbox: Inbox
+  inbox: Pick<Inbox, 'state' | 'counters'>
   deliverability: Pick<Deliverability, 'counts'>
   runtime: Runtime
 }
@@ -121,7 +121,7 @@ function ofDeliverability(deliverability: Parts['deliverability']): Figures {
   }
 }
 
-function ofInbox(inbox: Inbox): Figures {
+function ofInbox(inbox: Parts['inbox']): Figures {
   return Object.fromEntries(
     Object.entries(inbox.counters()).map(([name, value]) => [
       `inbox_${name}_total`,

@@ -1,8 +1,10 @@
 /** One process of probe-program.ts, as the coordinator sees it. It is ended if it hangs. */
+
 import { type ChildProcess, fork } from 'node:child_process'
 import { join } from 'node:path'
 import { errorMessage } from '../../common/errors.ts'
 import { readCpuWaitMs, watchForHangs } from '../../common/host/hangs.ts'
+import { probeFlags } from '../../common/host/probe-flags.ts'
 import type { AccessTokens } from '../../common/oauth.ts'
 import { systemRuntime as runtime } from '../../common/runtime.ts'
 import { Calls, type Message } from './calls.ts'
@@ -23,7 +25,7 @@ export class ProbeProcess {
 
   constructor() {
     const child = fork(join(import.meta.dirname, './probe-program.ts'), {
-      execArgv: ['--max-semi-space-size=2', '--heap-growing-percent=50'],
+      execArgv: probeFlags,
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     })
     this.#child = child

@@ -2,7 +2,9 @@
  * The process of the built-in probe, or of one test of a mail account. Unlike a thread, it can be ended while
  * it hangs in a system call, which also frees its folder and its port.
  */
+
 import { rmSync } from 'node:fs'
+import { credentialsOf } from '../../common/dialogue/credentials.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { isSystemError } from '../../common/host/failure.ts'
 import { beatMs } from '../../common/host/hangs.ts'
@@ -10,6 +12,7 @@ import type { AccessTokens } from '../../common/oauth.ts'
 import { systemRuntime as runtime } from '../../common/runtime.ts'
 import { terminalLogger } from '../../common/terminal-log.ts'
 import { isReturnAddress } from '../../common/wire/abilities.ts'
+import type { AccountTest } from '../../coordinator/built-in/host.ts'
 import type { RunningProbe } from '../../probe/app.ts'
 import { type ProbeConfig, readProbeConfig } from '../../probe/config.ts'
 import { setAsideDamagedIdentity, usableIdentity } from '../../probe/link/damaged-identity.ts'
@@ -41,8 +44,15 @@ const ofProbe: OfProbe = {
     await (await starting)?.stop()
   },
   async testAccount(task) {
-    const { tryAccount } = await import('../../probe/relay/try-account.ts')
-    return await tryAccount(configOf(task), runtime, task.hasTokens ? tokens : undefined)
+    const { tryMail } = await import('../../probe/mail/trial/try-mail.ts')
+    const config = configOf(task)
+    const login = config.relay?.login
+    // A permission that was granted since the last test is only in a new token.
+    if (task.hasTokens) tokens.forget()
+    const credentials = async () =>
+      login && credentialsOf(login, login.password ?? (await tokens.current()).text)
+    // An account with both servers has no other steps.
+    return (await tryMail(config, { runtime, credentials, signal: stopping.signal })) as AccountTest
   },
 }
 
@@ -70,7 +80,7 @@ setInterval(() => void coordinator.call('beat'), beatMs)
 function configOf({ environment, hasTokens }: Task): ProbeConfig {
   const given = readProbeConfig(environment)
   if (!hasTokens || given.inbox?.kind !== 'imap' || given.relay === undefined) return given
-  const { password: _, ...inbox } = given.inbox
+  const { password: _, readPassword: __, ...inbox } = given.inbox
   const relay = { ...given.relay, login: { user: inbox.user, oauth: tokens } }
   return { ...given, inbox: { ...inbox, oauth: tokens }, relay }
 }

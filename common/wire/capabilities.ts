@@ -52,6 +52,8 @@ export const capabilities = [
   'requests',
   // `network` in a health report.
   'network',
+  // `mail` in a manifest and in a health report, and the request `mail_trial`.
+  'central_mail',
 ] as const
 export type Capability = (typeof capabilities)[number]
 export type Capabilities = readonly Capability[]

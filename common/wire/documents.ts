@@ -7,6 +7,7 @@ import { Assignment, ForwardMailbox, Job, Reference } from './assignment.ts'
 import { DomainCheckRequest, DomainCheckResults, MessageSample } from './deliverability.ts'
 import { DiscoveryRequest, DiscoveryResult } from './discovery.ts'
 import { Peer, peersMax } from './peers.ts'
+import { MailSetting } from './probe-mail.ts'
 import { ProbeRequest, ProbeResponse } from './requests.ts'
 import {
   AttemptNote,
@@ -34,6 +35,8 @@ export const Manifest = strict({
   forward_mailbox: Type.Optional(ForwardMailbox),
   /** Capability `peer_checks`. */
   peers: Type.Optional(Type.Array(Peer, { maxItems: peersMax })),
+  /** Capability `central_mail`. */
+  mail: Type.Optional(MailSetting),
 })
 export type Manifest = Static<typeof Manifest>
 

@@ -2,14 +2,17 @@
  * What the operator can ask one probe to do now. Capability `requests`. A request is repeated in a new
  * session until it is answered, so running it twice must be harmless.
  */
+
 import { type Static, Type } from 'typebox'
 import { DoctorReport, DoctorRequest, Reach, ReachRequest } from './doctor.ts'
+import { MailSetting, MailTrial } from './probe-mail.ts'
 import { checker, strict, Uuid } from './schema.ts'
 
 /** `msMax`: how long the coordinator waits for the result. */
 export const requestKinds = {
   reach: { params: ReachRequest, result: Reach, msMax: 30_000 },
   doctor: { params: DoctorRequest, result: DoctorReport, msMax: 50_000 },
+  mail_trial: { params: MailSetting, result: MailTrial, msMax: 50_000 },
 } as const
 
 export type RequestKind = keyof typeof requestKinds

@@ -5,6 +5,7 @@ import { responseCharsMax } from '../limits.ts'
 import type { ReasonCode } from '../reason-codes.ts'
 import { Hops } from './hops.ts'
 import { PeerCheck, PeerChecks } from './peers.ts'
+import { MailState } from './probe-mail.ts'
 import {
   DurationMs,
   HostName,
@@ -335,5 +336,7 @@ export const Health = strict({
   traffic: Type.Optional(strict({ mail_ago_s: nullable(Seconds), port_25_ago_s: nullable(Seconds) })),
   /** For how long its resolver has said that its return domain has no mail server. */
   return_domain_missing_s: Type.Optional(Seconds),
+  /** Capability `central_mail`. */
+  mail: Type.Optional(MailState),
 })
 export type Health = Static<typeof Health>

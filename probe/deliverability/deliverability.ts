@@ -34,6 +34,7 @@ const drop = () => undefined
 export type DeliverabilityOptions = {
   runtime: Runtime
   settings: ThreadSettings
+  sender: () => string
   port25Blocked: () => boolean
   /** Whether a coordinator that supports samples is connected. */
   takesSamples: () => boolean

@@ -7,9 +7,7 @@ import type {
 import type { ProbeConfig } from '../config.ts'
 import type { ReturnedMail } from '../inbox/inbox.ts'
 
-export type ThreadSettings = Pick<ProbeConfig, 'dnsServers' | 'allowTargets' | 'proxyVariables'> & {
-  returnAddress: string
-}
+export type ThreadSettings = Pick<ProbeConfig, 'dnsServers' | 'allowTargets' | 'proxyVariables'>
 
 export type Reply = Pick<MessageSample, 'monitor_id' | 'test_id' | 'domain'> & {
   mail: Pick<ReturnedMail, 'raw' | 'receivedAtWallMs' | 'connection' | 'envelope'>
@@ -20,5 +18,7 @@ export type Tasks = {
   message: { input: Reply; output: MessageSample }
 }
 
-export type Task = { [K in keyof Tasks]: { id: number; kind: K; input: Tasks[K]['input'] } }[keyof Tasks]
+export type Task = {
+  [K in keyof Tasks]: { id: number; sender: string; kind: K; input: Tasks[K]['input'] }
+}[keyof Tasks]
 export type Answer = { id: number; output: unknown } | { id: number; error: string }

@@ -22,6 +22,8 @@ const resourceLimits = { maxOldGenerationSizeMb: 192, maxYoungGenerationSizeMb: 
 export type ThreadHostOptions = {
   runtime: Runtime
   settings: ThreadSettings
+  /** The probe's present return address. */
+  sender: () => string
   logger: Logger
   /** The thread's program. */
   file?: string
@@ -59,7 +61,7 @@ export class ThreadHost {
     const cancel = this.#options.runtime.setTimer(hangMs, () => this.#fail('it did not answer in time'))
     try {
       this.#worker ??= this.#start()
-      this.#worker.postMessage({ id, kind, input })
+      this.#worker.postMessage({ id, kind, input, sender: this.#options.sender() })
     } catch (error) {
       this.#fail(errorMessage(error))
     }

@@ -10,11 +10,11 @@ import { authenticate } from './message/authenticate.ts'
 import type { Answer, Task, ThreadSettings } from './tasks.ts'
 
 const settings = workerData as ThreadSettings
-const { dnsServers, returnAddress: sender } = settings
+const { dnsServers } = settings
 const policy = createAddressPolicy(settings.allowTargets)
 const proxies = readProxies(settings.proxyVariables)
 
-async function perform({ kind, input }: Task): Promise<unknown> {
+async function perform({ kind, input, sender }: Task): Promise<unknown> {
   if (kind === 'message')
     return await authenticate(input, { runtime, dnsServers, policy, returnAddress: sender })
   const { request, port25Blocked } = input

@@ -9,20 +9,22 @@ import { readMailbox } from '../../common/typed.ts'
 import { serversOf } from '../../common/wire/doctor.ts'
 import type { ProbeConfig } from '../config.ts'
 import { askLocalStatus } from '../local-status.ts'
+import { withCentralMail } from '../mail/central.ts'
 import { credentialsOf } from '../relay/credentials.ts'
 import { openStore } from '../store.ts'
 import { examineLinkAndClock } from './link.ts'
 import { examineInbox, examineReference, examineRelay, sessionOptions } from './mail.ts'
 import { examineNames } from './names.ts'
 import { port25Finding, tryPort25 } from './port-25.ts'
-import { storedManifest, storedPort25 } from './stored.ts'
+import { storedMailSetting, storedManifest, storedPort25 } from './stored.ts'
 
 /** `others`: the return addresses of other probes, or any address that should accept our mail. */
 export async function examineProbe(
-  config: ProbeConfig,
+  ofHost: ProbeConfig,
   runtime: Runtime,
   others: string[],
 ): Promise<Finding[]> {
+  const config = inEffect(ofHost, runtime)
   const { dataDir, returnAddress, relay, dnsServers } = config
   const findings = await Promise.all([
     examineDisk(dataDir),
@@ -41,6 +43,12 @@ export async function examineProbe(
   return findings.flat()
 }
 
+function inEffect(config: ProbeConfig, runtime: Runtime): ProbeConfig {
+  const setting = config.mailSource === 'central' ? storedMailSetting(config.dataDir) : undefined
+  const secretOf = () => Promise.reject(new Error('Only the running probe has the login'))
+  return setting === undefined ? config : withCentralMail(config, setting, { runtime, secretOf })
+}
+
 async function examineMail(config: ProbeConfig, runtime: Runtime, others: string[]): Promise<Finding[]> {
   const { returnAddress, relay, dataDir, proxies } = config
   const options = sessionOptions(config, runtime, AbortSignal.timeout(3 * answerMsMax))
@@ -54,7 +62,11 @@ async function examineMail(config: ProbeConfig, runtime: Runtime, others: string
       port25Finding(evidence, config),
     ),
   ]
-  if (relay !== undefined) {
+  if (relay !== undefined && config.mailSource === 'central') {
+    // Only the running probe has the login. The checks on its page try that.
+    const { login: _, ...server } = relay
+    checks.push(examineRelay(server, async () => undefined, options))
+  } else if (relay !== undefined) {
     const credentials = credentialsOf(relay, { runtime, proxies, store: openStore(':memory:') })
     // The host's administrator chose this server.
     const admit = () => ({ allowed: true }) as const

@@ -91,7 +91,7 @@ export class Forwards {
     if (this.#open === undefined) return {}
     const { inbox, controls } = this.#open
     const { ok, detail } = inbox.state()
-    const isConnecting = inbox.counters().connects === 0 && inbox.counters().connects_failed === 0
+    const isConnecting = !inbox.counters().connects && !inbox.counters().connects_failed
     const problem = ok || isConnecting ? controls.problem() : `It cannot be read: ${detail}`
     return { forward_mailbox_problem: problem?.slice(0, 300) ?? null }
   }

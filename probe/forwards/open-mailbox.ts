@@ -1,13 +1,14 @@
 /** The connection to the forward mailbox, with the login that the coordinator provides. */
+
 import { minuteMs, secondMs } from '../../common/durations.ts'
-import { MailscoutError } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import { isForwardTag } from '../../common/mail/forward-tag.ts'
 import type { AccessTokens } from '../../common/oauth.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { type AddressPolicy, checkTarget, type TargetVerdict } from '../../common/smtp/address-policy.ts'
-import { type MailResolver, resolveHost } from '../../common/smtp/mx.ts'
+import type { MailResolver } from '../../common/smtp/mx.ts'
 import type { ForwardMailbox } from '../../common/wire/assignment.ts'
+import { allowedAddress } from '../inbox/allowed-address.ts'
 import { createImapInbox } from '../inbox/imap.ts'
 import type { Inbox, OnMail } from '../inbox/inbox.ts'
 import { claimOf } from './claim.ts'
@@ -70,17 +71,10 @@ export function openForwardMailbox(mailbox: ForwardMailbox, access: MailboxAcces
   })
 }
 
-/** Each connection uses the host's next address, as the one before may be unreachable. */
-async function addressOf({ host, port }: ForwardMailbox, access: MailboxAccess, turn: number) {
+function addressOf({ host, port }: ForwardMailbox, access: MailboxAccess, turn: number) {
   const { resolver, policy, inbox } = access
   const isInbox = inbox?.host.toLowerCase() === host.toLowerCase() && inbox.port === port
-  const verdictOn = (address: string): TargetVerdict =>
+  const admit = (address: string): TargetVerdict =>
     isInbox ? { allowed: true } : checkTarget(address, port, policy)
-  const { addresses } = await resolveHost(host, resolver)
-  const verdicts = addresses.map(({ address }) => ({ address, ...verdictOn(address) }))
-  const allowed = verdicts.filter((verdict) => verdict.allowed)
-  const chosen = allowed[turn % allowed.length]
-  if (chosen !== undefined) return chosen.address
-  const reasons = verdicts.flatMap((verdict) => (verdict.allowed ? [] : verdict.reason))
-  throw new MailscoutError('TARGET_FORBIDDEN', `${host} is not allowed: ${reasons.join('; ')}`)
+  return allowedAddress({ host, port }, { resolver, admit }, turn)
 }

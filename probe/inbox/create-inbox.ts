@@ -4,12 +4,12 @@ import { domainOf } from '../../common/mail/headers.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { ProbeConfig } from '../config.ts'
 import type { Store } from '../store.ts'
+import { allowedAddress } from './allowed-address.ts'
 import { certificateIn } from './certificate.ts'
-import { createImapInbox } from './imap.ts'
 import type { Inbox, OnMail } from './inbox.ts'
+import { lazyInbox } from './lazy-inbox.ts'
 import { createAccessTokens } from './oauth.ts'
 import { selfSigned } from './self-signed.ts'
-import { createSmtpInbox } from './smtp.ts'
 
 type Options = { config: ProbeConfig; runtime: Runtime; logger: Logger }
 
@@ -20,15 +20,25 @@ export function createInbox({ config, runtime, logger }: Options, store: Store, 
   if (inbox.kind === 'smtp') {
     const { host, port, tls } = inbox
     const certificate = tls === undefined ? selfSigned(domainOf(returnAddress), runtime) : certificateIn(tls)
-    return createSmtpInbox({ host, port, returnAddress, tls: certificate, ...parts })
+    return lazyInbox(runtime, async () => {
+      const { createSmtpInbox } = await import('./smtp.ts')
+      return createSmtpInbox({ host, port, returnAddress, tls: certificate, ...parts })
+    })
   }
-  const { kind: _, oauth, ...settings } = inbox
-  const account = { ...settings, isTag: isTagOf(returnAddress) }
-  if (oauth === undefined) return createImapInbox({ ...account, ...parts })
-  return createImapInbox({
-    ...account,
-    ...parts,
-    accessTokens: createAccessTokens({ client: oauth, store, runtime, proxies }),
+  const { kind: _, oauth, guard, readPassword, ...account } = inbox
+  let connections = 0
+  return lazyInbox(runtime, async () => {
+    const { createImapInbox } = await import('./imap.ts')
+    return createImapInbox({
+      ...account,
+      ...parts,
+      isTag: isTagOf(returnAddress),
+      ...(oauth && { accessTokens: createAccessTokens({ client: oauth, store, runtime, proxies }) }),
+      prepare: async () => ({
+        ...(guard && { address: await allowedAddress(account, guard, connections++) }),
+        ...(readPassword && { password: await readPassword() }),
+      }),
+    })
   })
 }
 

@@ -1,16 +1,10 @@
 /** Parses MAILSCOUT_INBOX: a URL that says where replies arrive and how to read them. */
 
-import {
-  type AccountLogin,
-  accountOptions,
-  decoded,
-  loginOf,
-  optionsOf,
-  tlsChoicesOf,
-} from '../../common/account-url.ts'
+import { accountOptions, decoded, loginOf, optionsOf, tlsChoicesOf } from '../../common/account-url.ts'
 import type { TlsChoices } from '../../common/dialogue/tls-options.ts'
-import type { TokenSource } from '../../common/oauth.ts'
 import { brokenLoginError, hasBrokenLogin } from '../../common/url-login.ts'
+import type { ProbeLogin } from '../relay/setting.ts'
+import type { Guard } from './allowed-address.ts'
 
 export type InboxConfig =
   /** The probe's own listener for returned mail. `certificate` and `key` are files. */
@@ -24,7 +18,10 @@ export type InboxConfig =
       mailbox: string
       /** A spam folder besides the usual ones. False: none is read. */
       junk?: string | false
-    } & AccountLogin<TokenSource> &
+      /** These two are set for a mailbox that the coordinator has named. */
+      guard?: Guard
+      requiresTls?: true
+    } & ProbeLogin &
       TlsChoices)
 
 const forms =

@@ -10,7 +10,7 @@ import { headerValue, readMessage } from '../../common/mail/message.ts'
 import { printable } from '../../common/printable.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { InboxSource } from '../../common/wire/results.ts'
-import { type CertificateSource, readCertificate, renewCertificate } from './certificate.ts'
+import { type Certificate, type CertificateSource, readCertificate, renewCertificate } from './certificate.ts'
 import { type Inbox, type InboxState, inboxStateAfter, type OnMail, rawBytesMax } from './inbox.ts'
 import { openedAtMs, PromptServer } from './prompt-server.ts'
 import { connectionHandlers, connectionOf, reply } from './smtp-connections.ts'
@@ -20,6 +20,8 @@ export type SmtpInboxOptions = {
   /** 0 picks any free port, which `address()` then returns. */
   port: number
   returnAddress: string
+  /** The addresses that are accepted at present. By default only the return address. */
+  recipients?: () => readonly string[]
   /** The host name that the listener announces. Defaults to the domain of the return address. */
   name?: string
   /** STARTTLS is offered only where there is a certificate. */
@@ -32,7 +34,11 @@ export type SmtpInboxOptions = {
   connectionsMax?: number
 }
 
-export type SmtpInbox = Inbox & { address(): { host: string; port: number } | undefined }
+export type SmtpInbox = Inbox & {
+  address(): { host: string; port: number } | undefined
+  /** Changes the name that it announces, without closing the port. */
+  rename(name: string, certificate: Certificate): void
+}
 
 /** A busy Postfix uses 20 and has more closing. Once rejected, it defers all its replies for five minutes. */
 const connectionsPerAddressMaxDefault = 50
@@ -81,6 +87,11 @@ export function createSmtpInbox(options: SmtpInboxOptions): SmtpInbox {
     },
     state: () => state,
     counters: () => counters,
+    rename(name, certificate) {
+      if (server === undefined) return
+      server.options.name = name
+      server.updateSecureContext(certificate)
+    },
     address() {
       const bound = server?.server.address()
       return typeof bound === 'object' && bound !== null
@@ -133,7 +144,7 @@ function handlers(options: SmtpInboxOptions, counters: Counters): SMTPServerOpti
     ...connectionHandlers(options.connectionsPerAddressMax ?? connectionsPerAddressMaxDefault, counters),
 
     onRcptTo({ address }, _session, done) {
-      if (recipientOf(address, returnAddress) !== undefined) return done()
+      if (recipientOf(address, options) !== undefined) return done()
       counters.refused_recipients += 1
       done(reply(550, 'no such address here'))
     },
@@ -143,10 +154,14 @@ function handlers(options: SmtpInboxOptions, counters: Counters): SMTPServerOpti
 }
 
 /** RFC 5321 §4.5.1: a server must accept mail for `postmaster`, with or without its domain. */
-function recipientOf(address: string, returnAddress: string): 'return' | 'postmaster' | undefined {
+function recipientOf(address: string, options: SmtpInboxOptions): { to: string } | 'postmaster' | undefined {
+  const accepted = options.recipients?.() ?? [options.returnAddress]
   const recipient = comparable(address)
-  if (recipient === comparable(returnAddress)) return 'return'
-  const isPostmaster = ['postmaster', `postmaster@${domainOf(returnAddress)}`].includes(recipient)
+  const to = accepted.find((one) => comparable(one) === recipient)
+  if (to !== undefined) return { to }
+  const isPostmaster = ['postmaster', ...accepted.map((one) => `postmaster@${domainOf(one)}`)].includes(
+    recipient,
+  )
   return isPostmaster ? 'postmaster' : undefined
 }
 
@@ -158,9 +173,10 @@ function comparable(address: string): string {
 
 /** Passes a message to `onMail`, then responds 250 if it was recorded or is not ours, or 451 for a retry. */
 function dataHandler(
-  { runtime, logger, returnAddress, onMail, tls }: SmtpInboxOptions,
+  options: SmtpInboxOptions,
   counters: Counters,
 ): NonNullable<SMTPServerOptions['onData']> {
+  const { runtime, logger, returnAddress, onMail, tls } = options
   return (stream, session, done) => {
     const chunks: Buffer[] = []
     stream.on('data', (chunk: Buffer) => {
@@ -177,7 +193,8 @@ function dataHandler(
       const raw = Buffer.concat(chunks)
       const { mailFrom, rcptTo } = session.envelope
       const from = mailFrom === false ? '' : mailFrom.address
-      if (recipientOf(rcptTo[0]?.address ?? '', returnAddress) === 'postmaster') {
+      const recipient = recipientOf(rcptTo[0]?.address ?? '', options)
+      if (recipient === 'postmaster') {
         counters.postmaster += 1
         const subject = printable(headerValue(readMessage(raw), 'Subject') ?? '').slice(0, 200)
         logger.info({ from, subject }, 'a message to postmaster was accepted and discarded')
@@ -189,7 +206,7 @@ function dataHandler(
         receivedAtWallMs,
         receivedAtMonotonicMs,
         connectedAtMonotonicMs: openedAtMs(session) ?? receivedAtMonotonicMs,
-        envelope: { from, to: returnAddress },
+        envelope: { from, to: recipient?.to ?? returnAddress },
         connection: connectionOf(session, tls !== undefined),
         via: 'smtp' as const,
       }

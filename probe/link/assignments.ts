@@ -7,6 +7,7 @@
  *
  * A forged, misaddressed or outdated document is rejected with an error code, and the old assignments stay.
  */
+
 import { isMailscoutError, MailscoutError } from '../../common/errors.ts'
 import { clockToleranceMs } from '../../common/limits.ts'
 import type { Logger } from '../../common/log.ts'
@@ -16,6 +17,7 @@ import type { Manifest } from '../../common/wire/documents.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { sha256 } from '../../common/wire/keys.ts'
 import type { Peer } from '../../common/wire/peers.ts'
+import type { MailSetting } from '../../common/wire/probe-mail.ts'
 import { type OpenOptions, open } from '../../common/wire/seal.ts'
 import type { Store } from '../store.ts'
 import { type AssignmentStore, createAssignmentStore } from './assignment-store.ts'
@@ -27,6 +29,7 @@ export type CurrentAssignments = {
   readonly references: readonly Reference[]
   readonly forwardMailbox?: ForwardMailbox | undefined
   readonly peers?: readonly Peer[] | undefined
+  readonly mail?: MailSetting | undefined
   /** Unix time in ms, or 0 if the probe has never had assignments. */
   readonly validUntilMs: number
 }
@@ -197,6 +200,7 @@ export class AssignmentBook implements AssignmentSet {
       assignments: next.manifest.page_hashes.flatMap((hash) => this.#chunks.get(hash) ?? []),
       references: next.manifest.references,
       forwardMailbox: next.manifest.forward_mailbox,
+      mail: next.manifest.mail,
       peers: next.manifest.peers,
       validUntilMs: next.manifest.valid_until,
     }

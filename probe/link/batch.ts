@@ -90,6 +90,7 @@ const healthOfCapability: Partial<Record<Capability, readonly (keyof Health)[]>>
   abilities: ['abilities'],
   deliverability: ['sending'],
   network: ['network'],
+  central_mail: ['mail'],
   relay_cap: ['relay_per_hour'],
   inbox_source: ['inbox_source'],
   forwards: ['forward_mailbox_problem'],

@@ -13,6 +13,7 @@ import type { MessageSample } from '../../common/wire/deliverability.ts'
 import { wireVersion } from '../../common/wire/frames.ts'
 import { knowsFieldsOf02 } from '../../common/wire/knows.ts'
 import type { Health, Progress } from '../../common/wire/results.ts'
+import type { SecretOf } from '../mail/central.ts'
 import { createStorageCheck, type StorageCheck } from '../storage-check.ts'
 import type { Store } from '../store.ts'
 import { AccessTokens } from './access-tokens.ts'
@@ -45,6 +46,8 @@ export type Coordination = {
   readonly assignments: AssignmentSet
   /** Waits for a login's password or access token. Rejects with a human-readable reason. */
   passwordOf(secret: string, waitMs: number): Promise<string>
+  mailSecretOf: SecretOf
+  reportHealth(): void
   /** The report is dropped if no coordinator is connected. */
   reportProgress(jobId: string, progress: Progress): void
   /** Whether a coordinator that supports the deliverability checks is connected. */
@@ -188,6 +191,9 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     spool,
     assignments,
     passwordOf,
+    mailSecretOf: ({ id, account }, waitMs) =>
+      account?.uses_oauth ? tokens.tokenOf(id, waitMs) : secrets.handOver(id, waitMs),
+    reportHealth: () => reporter.reportHealth(),
     reportProgress(job_id, given) {
       const progress = withDetailFor(shared, given)
       if (acceptsProgress) link.send({ v: wireVersion, type: 'job_progress', job_id, progress })

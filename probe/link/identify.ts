@@ -6,7 +6,7 @@ import { writeDurably } from '../../common/data-files.ts'
 import { isMailscoutError, MailscoutError } from '../../common/errors.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import { isReturnAddress, noReturnDomain } from '../../common/wire/abilities.ts'
+import { noReturnDomain } from '../../common/wire/abilities.ts'
 import { readEnrolmentToken } from '../../common/wire/enrolment-token.ts'
 import type { KeyPair } from '../../common/wire/keys.ts'
 import type { ProbeConfig } from '../config.ts'
@@ -32,13 +32,6 @@ export async function identify(options: Options): Promise<Identity> {
         `If it has lost that file, ${newTokenAdvice}`,
     )
   }
-  if (identity.returnAddress !== returnAddress)
-    throw new MailscoutError(
-      'CONFIG_INVALID',
-      `MAILSCOUT_RETURN_ADDRESS is ${config.returnAddress ?? 'missing'}, but this probe was enrolled with ` +
-        `${isReturnAddress(identity.returnAddress) ? identity.returnAddress : 'none'}: change it back, or ` +
-        'create a new probe and start it with its own DATA_DIR',
-    )
   return token === undefined ? identity : await followRootKey(options, token, identity)
 }
 
@@ -89,5 +82,5 @@ async function enrolWith(
 }
 
 /** Uses a unique domain, because probes that share a return domain count as one location. */
-const placeholderAddress = (keyId: string): string =>
+export const placeholderAddress = (keyId: string): string =>
   `probe@${createHash('sha256').update(keyId).digest('hex').slice(0, 16)}.${noReturnDomain}`

@@ -27,6 +27,7 @@ export type Root = {
 export type Identity = {
   readonly probeId: string
   readonly keyPair: KeyPair
+  /** It changes with `moveTo`, so keep no copy. */
   readonly returnAddress: string
   readonly rootX: string
   readonly root: Root
@@ -39,9 +40,12 @@ export type Identity = {
   /**
    * Saves a newer certificate to disk, then uses it. Returns false if it is not newer. Throws
    * CERTIFICATE_INVALID, ISSUER_UNKNOWN, SIGNATURE_INVALID or DOCUMENT_MALFORMED if it is not valid for this
-   * probe.
+   * probe. One for another return address is only kept for `moveTo`.
    */
   renew(certificate: string): boolean
+  isCertifiedFor(returnAddress: string): boolean
+  /** Saves the certificate for this address, then uses both. Does nothing if there is none. */
+  moveTo(returnAddress: string): void
 }
 
 const IdentityFile = strict({
@@ -112,10 +116,23 @@ function createIdentity(dataDir: string, keyPair: KeyPair, enrolled: Enrolled): 
   const root = rootFromX(enrolled.rootX)
   let certificate = enrolled.certificate
   let claims = certifiedClaims(certificate, enrolled, keyPair)
+  if (claims.ret !== enrolled.returnAddress)
+    throw new MailscoutError(
+      'CERTIFICATE_INVALID',
+      `The probe certificate is for another return address, ${claims.ret}`,
+    )
+  let offered: { certificate: string; claims: CertificateClaims } | undefined
+  const use = (next: string, nextClaims: CertificateClaims): void => {
+    save(dataDir, { ...enrolled, returnAddress: nextClaims.ret, certificate: next })
+    certificate = next
+    claims = nextClaims
+  }
   return {
     probeId: enrolled.probeId,
     keyPair,
-    returnAddress: enrolled.returnAddress,
+    get returnAddress() {
+      return claims.ret
+    },
     rootX: root.x,
     root,
     installation: installationName(root.kid),
@@ -123,11 +140,19 @@ function createIdentity(dataDir: string, keyPair: KeyPair, enrolled: Enrolled): 
     certificateEndsMs: () => claims.exp * 1000,
     renew(candidate) {
       const candidateClaims = certifiedClaims(candidate, enrolled, keyPair)
+      if (candidateClaims.ret !== claims.ret) {
+        offered = { certificate: candidate, claims: candidateClaims }
+        return false
+      }
       if (candidateClaims.exp <= claims.exp) return false
-      save(dataDir, { ...enrolled, certificate: candidate })
-      certificate = candidate
-      claims = candidateClaims
+      use(candidate, candidateClaims)
       return true
+    },
+    isCertifiedFor: (address) => address === claims.ret || address === offered?.claims.ret,
+    moveTo(address) {
+      if (offered?.claims.ret !== address) return
+      use(offered.certificate, offered.claims)
+      offered = undefined
     },
   }
 }
@@ -141,7 +166,6 @@ function certifiedClaims(
   const errors = [
     claims.x === keyPair.x ? undefined : 'a key other than keys/probe.pem',
     claims.sub === enrolled.probeId ? undefined : `another probe, ${claims.sub}`,
-    claims.ret === enrolled.returnAddress ? undefined : `another return address, ${claims.ret}`,
   ].filter((error) => error !== undefined)
   if (errors.length > 0)
     throw new MailscoutError(

@@ -86,6 +86,15 @@ export class Secrets {
     throw new MailscoutError('NOT_READY', this.#refusals.get(secret) ?? this.#noPasswordReason())
   }
 
+  /** Like `passwordOf`, but keeps no copy. For a login that no assignment names. */
+  async handOver(secret: string, waitMs: number): Promise<string> {
+    try {
+      return await this.passwordOf(secret, waitMs)
+    } finally {
+      this.#passwords.delete(secret)
+    }
+  }
+
   /** Handles the coordinator's response. Throws a coded error if it is not addressed to this probe. */
   async accept(jws: string): Promise<void> {
     const { runtime, identity, keys, logger } = this.#options

@@ -83,6 +83,12 @@ export class Reporter {
     this.#wake = { atMs, cancel }
   }
 
+  /** Call when the coordinator should not wait for the next health report. */
+  reportHealth(): void {
+    this.#healthDue = true
+    this.wake()
+  }
+
   /** Call when a session opens. Resends all unacknowledged records, along with the probe's health. */
   opened(version: string | undefined, capabilities: Capabilities = []): void {
     this.closed()

@@ -2,13 +2,11 @@
 import { setMaxListeners } from 'node:events'
 import { minuteMs } from '../../common/durations.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import { isReturnAddress } from '../../common/wire/abilities.ts'
 import type { PeerChecks } from '../../common/wire/peers.ts'
-import type { ProbeConfig } from '../config.ts'
 import type { AssignmentSet } from '../link/assignments.ts'
 import type { Identity } from '../link/identity.ts'
 import type { MailAccess } from '../runner/mail-access.ts'
-import type { Routing } from '../runner/routing.ts'
+import type { MailInUse, Routing } from '../runner/routing.ts'
 import type { Store } from '../store.ts'
 import { dailyBound } from './daily-bound.ts'
 import { PeerMessages } from './messages.ts'
@@ -17,7 +15,7 @@ import { PeerSessions } from './sessions.ts'
 
 type Options = Pick<MailAccess, 'resolver' | 'policy' | 'port25' | 'runner'> & {
   runtime: Runtime
-  config: Partial<Pick<ProbeConfig, 'inbox' | 'relay'>>
+  mail: () => MailInUse
   identity: Pick<Identity, 'returnAddress' | 'rootX'>
   store: Store
   routing: Routing
@@ -29,6 +27,7 @@ export type Peers = {
   receive(raw: Buffer): boolean
   health(): PeerChecks
   start(): void
+  mailChanged(): void
   stop(): void
 }
 
@@ -38,14 +37,16 @@ export function createPeers(options: Options): Peers {
   const { signal } = stopping
   // Each open session listens to it.
   setMaxListeners(0, signal)
-  const sessions = new PeerSessions({ ...options, signal, sender: identity.returnAddress })
+  const sessions = new PeerSessions({ ...options, signal, sender: () => identity.returnAddress })
   const bound = dailyBound(store, runtime)
   const messages = new PeerMessages({ ...options, signal, mayUseAccount: bound.take })
   const checker = new PeerChecker({
     runtime,
     openSession: sessions.open,
     exchangeMessages: messages.exchange,
-    inbox: inboxOf(options),
+    get inbox() {
+      return inboxOf(options)
+    },
   })
   const takePeers = () => {
     const { peers = [], references } = assignments.current()
@@ -75,6 +76,7 @@ export function createPeers(options: Options): Peers {
       takePeers()
       keepLookingUp()
     },
+    mailChanged: takePeers,
     stop() {
       checker.stop()
       cancelLookUp()
@@ -83,8 +85,9 @@ export function createPeers(options: Options): Peers {
   }
 }
 
-function inboxOf({ identity, config }: Options) {
-  if (!isReturnAddress(identity.returnAddress)) return 'none'
-  if (config.relay !== undefined) return 'relay'
-  return config.inbox?.kind === 'imap' ? 'mailbox' : 'listener'
+function inboxOf({ mail }: Options) {
+  const { returnAddress, obstacle, relay, inbox } = mail()
+  if (returnAddress === undefined || obstacle !== undefined) return 'none'
+  if (relay !== undefined) return 'relay'
+  return inbox?.kind === 'imap' ? 'mailbox' : 'listener'
 }

@@ -13,7 +13,7 @@ import type { AskPeer } from './ask-peers.ts'
 type Options = Pick<MailAccess, 'resolver' | 'policy'> & {
   port25: Pick<MailAccess['port25'], 'note'>
   runtime: Runtime
-  sender: string
+  sender: () => string
   signal: AbortSignal
   /** Default: 25. */
   port?: number
@@ -66,7 +66,7 @@ export class PeerSessions {
           runtime,
           resolver,
           signal,
-          sender,
+          sender: sender(),
           deadlineMs,
           login: undefined,
           admit: (candidate) => checkTarget(candidate, port, policy),

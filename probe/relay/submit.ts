@@ -38,7 +38,7 @@ const textCharsMax = 250
 
 /** Never rejects. */
 export async function submitToRelay(
-  { host, port, tls, ca, legacy_tls }: RelayAccount,
+  { host, port, tls, ca, legacy_tls, guard }: RelayAccount,
   { from, to, text, envelopeId: envid }: RelayMessage,
   { runtime, credentials, budgetMs, signal }: SubmitHow,
 ): Promise<Submission> {
@@ -51,6 +51,7 @@ export async function submitToRelay(
   }
   try {
     const { stages, reply } = await submitMail({
+      ...guard,
       host,
       port,
       ca,

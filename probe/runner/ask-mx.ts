@@ -20,7 +20,7 @@ type Options = {
   resolver: MailResolver
   policy: AddressPolicy
   port25: Pick<Port25, 'state' | 'note'>
-  sender: string
+  sender: () => string
 }
 
 const deadlineMs = 45_000
@@ -35,7 +35,7 @@ export const createAskMx =
         runtime,
         resolver,
         signal,
-        sender,
+        sender: sender(),
         deadlineMs,
         login: undefined,
         admit: (candidate, port) => checkTarget(candidate, port, policy),

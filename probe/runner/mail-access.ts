@@ -13,6 +13,7 @@ import type { Identity } from '../link/identity.ts'
 import { Port25 } from '../port-25.ts'
 import { credentialsOf } from '../relay/credentials.ts'
 import { Relay } from '../relay/relay.ts'
+import type { RelayConfig } from '../relay/setting.ts'
 import type { Sign } from '../sending/dkim-signer.ts'
 import type { Store } from '../store.ts'
 import { type AskMx, createAskMx } from './ask-mx.ts'
@@ -42,7 +43,9 @@ export type MailAccess = {
   askMx: AskMx
   lookUp: LookUp
   port25: Port25
-  relay: Relay | undefined
+  relay(): Relay | undefined
+  /** The new relay starts without the problems and the login back-off of the old one. */
+  useRelay(account: RelayConfig | undefined): void
 }
 
 export function mailAccess(options: MailAccessOptions): MailAccess {
@@ -50,8 +53,9 @@ export function mailAccess(options: MailAccessOptions): MailAccess {
   const policy = createAddressPolicy(config.allowTargets)
   const resolver = createResolver(config.dnsServers)
   const { proxies = noProxies } = config
-  const relay =
-    config.relay && new Relay(config.relay, runtime, credentialsOf(config.relay, { runtime, store, proxies }))
+  const relayOf = (account: RelayConfig | undefined) =>
+    account && new Relay(account, runtime, credentialsOf(account, { runtime, store, proxies }))
+  let relay = relayOf(config.relay)
   const port25: Port25 = new Port25({
     runtime,
     store,
@@ -80,7 +84,7 @@ export function mailAccess(options: MailAccessOptions): MailAccess {
       resolver,
       policy,
       passwordOf,
-      relay,
+      relay: () => relay,
       sign,
       onFoundLate: options.onFoundLate,
       onUncounted: options.onUncounted,
@@ -91,9 +95,12 @@ export function mailAccess(options: MailAccessOptions): MailAccess {
     }),
     findRoutes: createRouteCheck({ runtime, resolver }),
     findServer: createFindServer({ runtime, resolver }),
-    askMx: createAskMx({ runtime, resolver, policy, port25, sender: identity.returnAddress }),
+    askMx: createAskMx({ runtime, resolver, policy, port25, sender: () => identity.returnAddress }),
     lookUp: resolver.resolve4,
     port25,
-    relay,
+    relay: () => relay,
+    useRelay(account) {
+      relay = relayOf(account)
+    },
   }
 }

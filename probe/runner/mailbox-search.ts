@@ -19,7 +19,7 @@ export type MailboxSearch = {
 type Parts = {
   forwards: Pick<Forwards, 'search'>
   runner: Pick<Runner, 'hasSearched'>
-  /** Undefined if the probe has no IMAP inbox. */
+  hasImapInbox: () => boolean
   searchInbox: (() => Promise<boolean>) | undefined
 }
 
@@ -27,11 +27,11 @@ const beforeOverdueMsMax = 10_000
 /** Failed forwards wait for the control message, and do not count if it takes long. */
 const afterControlMs = 2000
 
-export function createMailboxSearch({ forwards, runner, searchInbox }: Parts): MailboxSearch {
+export function createMailboxSearch({ forwards, runner, hasImapInbox, searchInbox }: Parts): MailboxSearch {
   return {
     rulesFor(order, { slowMs, followUp, forwarded, inMailbox }) {
       if (isMailboxControl(order)) return { searchAfterMs: afterControlMs }
-      const canSearch = forwarded || searchInbox || (inMailbox && runner.hasSearched)
+      const canSearch = forwarded || hasImapInbox() || (inMailbox && runner.hasSearched)
       if (!isMailOrder(order) || !canSearch) return {}
       const overdueMs = Math.min(slowMs, (followUp?.overdueS ?? Number.POSITIVE_INFINITY) * 1000)
       return { searchAfterMs: overdueMs - Math.min(beforeOverdueMsMax, overdueMs / 2) }
@@ -44,7 +44,7 @@ export function createMailboxSearch({ forwards, runner, searchInbox }: Parts): M
         if (found === undefined && runner.hasSearched?.(order) === false) return false
         if (!course.bothWays || echo !== null) return true
       }
-      return (await searchInbox?.()) ?? true
+      return !hasImapInbox() || ((await searchInbox?.()) ?? true)
     },
   }
 }

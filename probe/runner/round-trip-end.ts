@@ -39,6 +39,7 @@ export function end(state: RoundTrip, how: Omit<Ending, 'finishedAt'>, now: Inst
   const short_timeout_s = Math.round((timedOutMs - state.startedAt.monotonicMs) / 1000)
   const isShort = isFailure(how.outcome) && timedOutMs >= shortDeadlineOf(state)
   const ending = isShort ? { ...blamed, detail: { ...blamed.detail, short_timeout_s } } : blamed
+  if (state.mailChanged && state.back === null) return report(state, ending)
   if (!dependsOnMailbox(state, ending)) return reportOrAwaitRelay(state, ending)
   const sinceMs = selfCheckSinceMs(state, ending)
   return {
@@ -137,7 +138,15 @@ export function whileHeld(before: RoundTrip, held: Ending, event: TestEvent, now
 
 const asksForSelfCheck = ({ kind }: RoundTripRules): boolean => kind === 'test' || kind === 'check'
 
-function report(state: RoundTrip, ending: Ending): Transition {
+/** Self-checks use the new settings, so nothing can show that the old ones still worked. */
+function unlessMailChanged({ mailChanged, back }: RoundTrip, ending: Ending): Ending {
+  if (!mailChanged || back !== null) return ending
+  const reason = "The test did not pass, but the probe's mail settings were changed while it ran."
+  return { outcome: 'not_run', hard: false, detail: { reason }, finishedAt: ending.finishedAt }
+}
+
+function report(state: RoundTrip, found: Ending): Transition {
+  const ending = unlessMailChanged(state, found)
   const effects: TestEffect[] = [{ kind: 'report_result', ending }]
   if (asksForSelfCheck(state.course) && isFailure(ending.outcome)) {
     effects.push({ kind: 'self_check', sinceMs: state.startedAt.monotonicMs })

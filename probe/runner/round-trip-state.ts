@@ -104,6 +104,8 @@ export type RoundTrip = {
   readonly uncounted?: Uncounted
   /** Set if the probe restarted during the test. After a reboot, neither clock is continuous. */
   readonly resumed?: 'same_boot' | 'new_boot'
+  /** The probe's mail settings have changed during the test. */
+  readonly mailChanged?: true
   /** Two-way tests only: set once the incoming message is found in its mailbox. */
   readonly found?: { readonly back: ReceivedReply; readonly outgoing: ResultDetail }
   /** Relayed tests only: the outcome of the self-checks sent since the test started. */
@@ -147,6 +149,7 @@ export type TestEvent =
   | { kind: 'follow_up_sent' }
   | { kind: 'mx_answered'; answer: MxAnswer | 'accepts' }
   | { kind: 'timer' }
+  | { kind: 'mail_changed' }
   /** The process has restarted. */
   | { kind: 'resume'; sameBoot: boolean }
   /** Ends the test as not run. */

@@ -67,6 +67,8 @@ export function begin(course: RoundTripRules, now: Instant): Transition {
 
 export function step(state: RoundTrip, event: TestEvent, now: Instant): Transition {
   if (state.phase === 'over') return { state, effects: [], reason: 'nothing_to_do' }
+  if (event.kind === 'mail_changed')
+    return { state: { ...state, mailChanged: true }, effects: [], reason: 'nothing_to_do' }
   if (state.held !== undefined) return whileHeld(state, state.held, event, now)
   if (event.kind === 'resume') return resume(state, event.sameBoot, now)
   const searched = afterSearch(state, event, now)
@@ -265,7 +267,7 @@ function dueEffects(state: RoundTrip, effects: TestEffect[], now: Instant): Omit
     next = { ...next, told: { ...next.told, search: true } }
     effects.push({ kind: 'search', isAwaited: false })
   }
-  const isTest = next.course.kind === 'test'
+  const isTest = next.course.kind === 'test' && !next.mailChanged
   if (!next.told.slow && nowMs >= slowMarkOf(next)) {
     next = { ...next, told: { ...next.told, slow: true } }
     if (isTest) effects.push({ kind: 'report_overdue' }, { kind: 'self_check', sinceMs: nowMs })

@@ -1,8 +1,9 @@
 /** How this probe sends its messages: directly, through its relay, or not at all. */
 
 import { usesInbox } from '../../common/monitor-types/peer-steps.ts'
-import { isRelayable, isReturnAddress } from '../../common/wire/abilities.ts'
+import { isRelayable } from '../../common/wire/abilities.ts'
 import type { Reference } from '../../common/wire/assignment.ts'
+import type { MailConfig } from '../config.ts'
 import type { CurrentAssignments } from '../link/assignments.ts'
 import { Allowance } from '../relay/allowance.ts'
 import type { RelayConfig } from '../relay/setting.ts'
@@ -16,6 +17,9 @@ import {
 } from './test-order.ts'
 
 type Given = Pick<CurrentAssignments, 'references' | 'peers'>
+
+/** `obstacle`: why no message can be sent with these settings at present. */
+export type MailInUse = MailConfig & { obstacle?: string | undefined }
 
 export type Routing = {
   /** Returns the order as it should be run, with a reason if it cannot be. */
@@ -37,14 +41,11 @@ export const direct: Routing = {
   grantsControl: () => true,
 }
 
-const withoutMail: Routing = {
-  ...direct,
-  test: (order) =>
-    isMailOrder(order)
-      ? { order, refusal: { reason: 'This probe has no return address, so it runs service checks only.' } }
-      : { order },
+const withoutMail = (routing: Routing, reason: string): Routing => ({
+  ...routing,
+  test: (order) => (isMailOrder(order) ? { order, refusal: { reason } } : { order }),
   references: () => [],
-}
+})
 
 const atRelayCap = (perHour: number): Refusal => ({
   reason: `This customer has used its ${perHour} relayed messages an hour. Use longer intervals.`,
@@ -80,7 +81,24 @@ function relayed({ host: relay, perHour }: RelayConfig, returnAddress: string): 
   }
 }
 
-export function createRouting(returnAddress: string, relay: RelayConfig | undefined): Routing {
-  if (!isReturnAddress(returnAddress)) return withoutMail
-  return relay === undefined ? direct : relayed(relay, returnAddress)
+export function createRouting(
+  returnAddress: string | undefined,
+  relay: RelayConfig | undefined,
+  obstacle?: string,
+): Routing {
+  if (returnAddress === undefined)
+    return withoutMail(direct, 'This probe has no return address, so it runs service checks only.')
+  const routing = relay === undefined ? direct : relayed(relay, returnAddress)
+  return obstacle === undefined ? routing : withoutMail(routing, obstacle)
 }
+
+/** For the parts that outlast a change of the mail settings. */
+export const followRouting = (current: () => Routing): Routing => ({
+  test: (order, nowMs) => current().test(order, nowMs),
+  control: (order) => current().control(order),
+  references: (given) => current().references(given),
+  get controlsWhenIdle() {
+    return current().controlsWhenIdle
+  },
+  grantsControl: (test, given, nowMs) => current().grantsControl(test, given, nowMs),
+})

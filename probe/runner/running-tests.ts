@@ -224,6 +224,13 @@ export class RunningTests {
       if (state.course.relayed) this.dispatch(order.id, event)
   }
 
+  /** Returns the ids of the tests that it concerns. */
+  reportMailChange(): string[] {
+    const ids = [...this.#tests.values()].flatMap(({ order }) => (isMailOrder(order) ? order.id : []))
+    for (const id of ids) this.dispatch(id, { kind: 'mail_changed' })
+    return ids
+  }
+
   /** Sends a timer event to every test that is due. */
   wake(nowMs: number): void {
     for (let id = this.#queue.popDue(nowMs); id !== undefined; id = this.#queue.popDue(nowMs)) {

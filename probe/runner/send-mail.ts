@@ -37,18 +37,19 @@ export type MailerOptions = {
   identity: Sender
   resolver: MailResolver
   policy: AddressPolicy
-  relay?: Pick<Relay, 'send'> | undefined
+  relay?: () => Pick<Relay, 'send'> | undefined
   notePort25?: NotePort25
   /** Signs messages that are sent directly. Must not reject. */
   sign?: Sign | undefined
 }
 
 export function createMailer(options: MailerOptions): Mailer {
-  const { runtime, identity, relay } = options
+  const { runtime, identity } = options
   const parts = { ...options, brokenTls: new BrokenTls(runtime) }
   return {
     async send(order, startedAt, how) {
       const begunAt = instantNow(runtime)
+      const relay = options.relay?.()
       try {
         if (relay !== undefined && isRelayed(order)) {
           const envelope = { from: identity.returnAddress, to: targetOf(order).address }

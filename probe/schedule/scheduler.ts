@@ -90,6 +90,11 @@ export class Scheduler {
     this.#wakeAtMs = Number.NaN
   }
 
+  /** Self-checks may now go elsewhere. */
+  routingChanged(): void {
+    if (this.#running) this.#takeAssignments()
+  }
+
   counts(): SchedulerCounts {
     const { missed: missedSlots, late: lateSlots } = this.#timetable
     const pendingRetests = this.#options.sequences.size

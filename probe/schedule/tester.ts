@@ -6,7 +6,7 @@
  */
 
 import type { Logger } from '../../common/log.ts'
-import { arrivalOf } from '../../common/monitor-types/kinds.ts'
+import { arrivalOf, sendsMail } from '../../common/monitor-types/kinds.ts'
 import { instantNow, uuidv7 } from '../../common/runtime.ts'
 import type { NotePort25 } from '../../common/smtp/try-hosts.ts'
 import { isReturnAddress } from '../../common/wire/abilities.ts'
@@ -17,8 +17,8 @@ import type { ProbeConfig } from '../config.ts'
 import { ControlLookups, type LookUp } from '../control-lookups.ts'
 import { Forwards } from '../forwards/forwards.ts'
 import { mailboxServers } from '../forwards/mailbox-servers.ts'
-import { openForwardMailbox } from '../forwards/open-mailbox.ts'
 import type { OnMail } from '../inbox/inbox.ts'
+import { lazyInbox } from '../inbox/lazy-inbox.ts'
 import type { AssignmentSet } from '../link/assignments.ts'
 import type { Spool } from '../link/spool.ts'
 import { machineTimeServers } from '../machine-time-servers.ts'
@@ -32,7 +32,7 @@ import { type MailAccess, type MailAccessOptions, mailAccess } from '../runner/m
 import { createMailboxSearch } from '../runner/mailbox-search.ts'
 import { createMatcher, type MailOutcome, type MatcherOptions, noteFoundLate } from '../runner/match-mail.ts'
 import { createOwnChecks } from '../runner/own-checks.ts'
-import { createRouting } from '../runner/routing.ts'
+import { createRouting, followRouting, type MailInUse, type Routing } from '../runner/routing.ts'
 import type { Runner } from '../runner/runner.ts'
 import { RunningTests } from '../runner/running-tests.ts'
 import {
@@ -57,7 +57,7 @@ export type TesterOptions = MailAccessOptions & {
   logger: Logger
   reportProgress?: ReportProgress
   onReply?: MatcherOptions['onReply']
-  /** Set if the probe's inbox is an IMAP mailbox. */
+  /** Used while the probe's inbox is an IMAP mailbox. */
   searchInbox?: () => Promise<boolean>
   /** Sends the messages. Defaults to SMTP to the target's mail servers. */
   runner?: Runner
@@ -100,6 +100,8 @@ export class Tester {
   readonly #mails: Partial<Record<MailOutcome, number>> = {}
   readonly #listeners = new Set<(isRoutine: boolean) => void>()
   readonly #started = Promise.withResolvers<void>()
+  #mail: MailInUse
+  #routing: Routing
 
   constructor(options: TesterOptions) {
     const { runtime, config, identity, store, spool, assignments, logger } = options
@@ -111,7 +113,10 @@ export class Tester {
       onPort25Answer: () => this.#peers.checker.serverAnswered(),
     })
     const { runner, findRoutes, findServer, lookUp } = { ...this.#access, ...options }
-    const routing = createRouting(identity.returnAddress, config.relay)
+    const returnAddress = isReturnAddress(identity.returnAddress) ? identity.returnAddress : undefined
+    this.#mail = { mailSource: 'host', returnAddress, inbox: config.inbox, relay: config.relay }
+    this.#routing = createRouting(returnAddress, config.relay)
+    const routing = followRouting(() => this.#routing)
     const journal = createJournal({ store, bootId: runtime.bootId })
     const onRecord = (isRoutine = false) => {
       for (const callback of this.#listeners) callback(isRoutine)
@@ -122,14 +127,24 @@ export class Tester {
     const timeServers = config.ntpServers ?? machineTimeServers(logger)
     this.#clock = createClock({ runtime, servers: timeServers, logger })
     this.#lookups = new ControlLookups({ runtime, lookUp, logger })
-    this.#peers = createPeers({ ...this.#access, ...options, routing })
+    this.#peers = createPeers({ ...this.#access, ...options, routing, mail: () => this.#mail })
     const trusted = { rootX: identity.rootX, probeX: identity.keyPair.x }
+    // Only the host's own setting exempts a server from the address policy.
     const inbox = config.inbox?.kind === 'imap' ? config.inbox : undefined
     this.#forwards = new Forwards({
       runtime,
       assignments,
       open: (mailbox) =>
-        openForwardMailbox(mailbox, { ...options, ...this.#access, inbox, trusted, onMail: this.receive }),
+        lazyInbox(runtime, async () => {
+          const { openForwardMailbox } = await import('../forwards/open-mailbox.ts')
+          return openForwardMailbox(mailbox, {
+            ...options,
+            ...this.#access,
+            inbox,
+            trusted,
+            onMail: this.receive,
+          })
+        }),
       begin: (order) => this.#tests.begin(routing.control(order)),
       logger,
     })
@@ -156,13 +171,13 @@ export class Tester {
       mailboxSearch: createMailboxSearch({
         forwards: this.#forwards,
         runner,
+        hasImapInbox: () => this.#mail.inbox?.kind === 'imap',
         searchInbox: options.searchInbox,
       }),
       ownChecks: createOwnChecks({
         lookups: this.#lookups,
         peers: this.#peers.checker,
-        hasReferences: () =>
-          assignments.current().references.length > 0 && isReturnAddress(identity.returnAddress),
+        hasReferences: () => assignments.current().references.length > 0 && this.#sendsMail(),
       }),
       followUp: (first) => {
         const id = uuidv7(runtime)
@@ -248,6 +263,21 @@ export class Tester {
     this.#peers.stop()
   }
 
+  /** For the tests that start from now on. Returns the ids of those that began with other settings. */
+  useMail(mail: MailInUse): string[] {
+    const testIds = this.#tests.reportMailChange()
+    this.#mail = mail
+    this.#routing = createRouting(mail.returnAddress, mail.relay, mail.obstacle)
+    this.#access.useRelay(mail.relay)
+    if (this.#scheduler.isRunning) this.#peers.mailChanged()
+    this.#scheduler.routingChanged()
+    return testIds
+  }
+
+  isRunning(testId: string): boolean {
+    return this.#tests.underWay(testId) !== undefined
+  }
+
   /**
    * Runs a confirmation at once, and other jobs in their turn. One that arrives too late is reported as not
    * run.
@@ -258,7 +288,7 @@ export class Tester {
     const refusal = isLate ? { reason: 'The test request arrived after its start deadline.' } : undefined
     if (job.cause === 'routes') {
       // A late route check is dropped without a report, because the next one is due in an hour.
-      if (!isLate) this.#testRoutes(job)
+      if (!isLate && (this.#sendsMail() || !sendsMail(job.plan.kind))) this.#testRoutes(job)
       return
     }
     if (arrivalOf(job.plan.kind) === 'forward_mailbox') this.#forwards.jobTaken()
@@ -292,7 +322,7 @@ export class Tester {
     | 'peer_checks'
   > {
     const reading = this.#clock.reading()
-    const { relay } = this.#options.config
+    const { relay } = this.#mail
     return {
       tests_running: this.#tests.running('test'),
       clock_offset_ms: reading?.offsetMs ?? null,
@@ -304,11 +334,11 @@ export class Tester {
   }
 
   abilities(): Abilities {
-    const { identity, config } = this.#options
+    const { returnAddress, relay } = this.#mail
     return {
-      return_mail: isReturnAddress(identity.returnAddress),
-      relay: config.relay?.host ?? null,
-      relay_problem: this.#access.relay?.problem() ?? null,
+      return_mail: returnAddress !== undefined,
+      relay: relay?.host ?? null,
+      relay_problem: this.#access.relay()?.problem() ?? null,
       port_25: this.#access.port25.state(),
     }
   }
@@ -324,6 +354,10 @@ export class Tester {
     return { ...this.#scheduler.counts(), mails: this.#mails }
   }
 
+  #sendsMail(): boolean {
+    return this.#mail.returnAddress !== undefined && this.#mail.obstacle === undefined
+  }
+
   /** Handles the end of a test, which may lead to a re-test or another self-check. */
   #ended({ order, state }: RunningTest, afterCommit: AfterCommit): void {
     const { ending, startedAt } = state
@@ -333,7 +367,7 @@ export class Tester {
     }
     if (state.course.forwarded && state.back !== null) afterCommit(() => this.#forwards.forwardArrived())
     if (order.kind === 'control') afterCommit(() => this.#selfChecks.ended(order.id, state.back !== null))
-    if (isRelayed(order)) afterCommit(() => this.#relayedEnded({ order, state }))
+    if (isRelayed(order) && !state.mailChanged) afterCommit(() => this.#relayedEnded({ order, state }))
     if (ending === null || order.kind === 'control') return
     const { id, plan } = order
     const level = isFailure(ending.outcome) ? 'info' : 'debug'
@@ -351,7 +385,7 @@ export class Tester {
 
   #relayedEnded({ order, state }: RunningTest): void {
     const returned = state.back !== null
-    if (returned || order.kind === 'control') this.#access.relay?.noteDelivery(returned)
+    if (returned || order.kind === 'control') this.#access.relay()?.noteDelivery(returned)
     if (order.kind === 'control')
       this.#tests.reportRelayed({ kind: 'control_ended', startedMs: state.startedAt.monotonicMs, returned })
   }

@@ -1,6 +1,5 @@
 /** Signs test messages with nodemailer's DKIM. */
 import { createPublicKey, hash, verify } from 'node:crypto'
-import DKIM from 'nodemailer/lib/dkim'
 import { tokenHeaderName } from '../../common/mail/message.ts'
 import type { DkimKey } from './dkim-key.ts'
 
@@ -14,6 +13,7 @@ const headerFieldNames = [
 
 /** Rejects unless a trial signature verifies, because nodemailer fails silently when it cannot sign. */
 export async function createSigner({ privateKey, domain, selector }: DkimKey): Promise<Sign> {
+  const { default: DKIM } = await import('nodemailer/lib/dkim')
   const dkim = new DKIM({ domainName: domain, keySelector: selector, privateKey, headerFieldNames })
   const sign: Sign = (message) =>
     new Promise((resolve, reject) => {

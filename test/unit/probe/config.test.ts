@@ -25,6 +25,7 @@ describe("the probe's configuration", () => {
       coordinators: ['wss://a.example/probe', 'ws://127.0.0.1:8080/probe'],
       enrolmentToken: undefined,
       proxies: noProxies,
+      mailSource: 'host',
       returnAddress: 'rt@eu.probe.example',
       inbox: { kind: 'smtp', host: '0.0.0.0', port: 2525 },
       dnsServers: [],

@@ -11,9 +11,9 @@ describe('the deliverability thread', () => {
   function host() {
     const runtime = new FakeRuntime()
     const { logger, logged } = recordingLogger()
-    const settings = { dnsServers: [], allowTargets: [], proxyVariables: {}, returnAddress }
+    const settings = { dnsServers: [], allowTargets: [], proxyVariables: {} }
     const file = join(import.meta.dirname, '../../support/probe/faulty-thread.ts')
-    const thread = new ThreadHost({ runtime, settings, logger, file })
+    const thread = new ThreadHost({ runtime, settings, sender: () => returnAddress, logger, file })
     onTestFinished(() => thread.stop())
     return { runtime, thread, logged, run: (domain: string) => thread.run('message', { domain } as Reply) }
   }

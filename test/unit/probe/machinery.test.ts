@@ -200,6 +200,19 @@ it('does not wake at the latency threshold of a test that has passed', async () 
   expect(setTimer).not.toHaveBeenCalled()
 })
 
+it.each([
+  ['lost', ['10:00 slot 1 not_run', '30:00 slot 1 timeout']],
+  [{ returnedAfterMs: 30_000 }, ['0:30 slot 1 ok', '20:30 slot 1 ok']],
+] as const)('a test that outlasts its mail settings can only pass: %o', async (fate, expected) => {
+  const { runtime, world, machinery, outcomes } = probe([ordered()])
+  world.fate = fate
+  await runtime.advanceAsync(10_000)
+  const mail = { returnAddress: 'rt@new.example', inbox: undefined, relay: undefined }
+  expect(machinery().useMail({ mailSource: 'central', ...mail })).toEqual([world.lastId])
+  await runtime.advanceAsync(minutes(30))
+  expect(outcomes()).toEqual(expected)
+})
+
 describe('a clock that is set back', () => {
   const everyMinute = { period_s: 60, timeout_s: 30, slow_s: 10 }
 
