@@ -1,17 +1,8 @@
 /** Implements the coordinator's `ProbeHost` interface. Only the probe's own process touches its folder. */
 import type { Environment } from '../../common/config.ts'
 import { errorMessage } from '../../common/errors.ts'
-import { domainOf } from '../../common/mail/headers.ts'
-import { providerOf } from '../../common/mail-providers.ts'
 import type { AccessTokens } from '../../common/oauth.ts'
-import { createResolver } from '../../common/smtp/mx.ts'
-import type {
-  AccountTest,
-  KnownProvider,
-  ProbeHost,
-  ProbePlan,
-  ProbeRun,
-} from '../../coordinator/built-in/host.ts'
+import type { AccountTest, ProbeHost, ProbePlan, ProbeRun } from '../../coordinator/built-in/host.ts'
 import type { CoordinatorConfig } from '../../coordinator/config.ts'
 import { readProbeConfig } from '../../probe/config.ts'
 import { mailVariableOf, probeEnvironment } from './probe-environment.ts'
@@ -23,7 +14,7 @@ const stopMsMax = 10_000
 /** Throws CONFIG_INVALID if the probe's variables are invalid, so that errors show at startup. */
 export function createProbeHost(config: CoordinatorConfig, given: Environment): ProbeHost {
   const environmentOf = (plan: ProbePlan) => probeEnvironment(config, given, plan)
-  const { dnsServers } = readProbeConfig(environmentOf({ account: null, networks: [] }))
+  readProbeConfig(environmentOf({ account: null, networks: [] }))
   let latest: ProbeProcess | undefined
   /** The process of the running probe, or else one that the next probe will run in. */
   const current = (): ProbeProcess => {
@@ -41,7 +32,6 @@ export function createProbeHost(config: CoordinatorConfig, given: Environment): 
       return runProbe(probe, environment, enrollment?.rootKids ?? null)
     },
     testAccount: (account, tokens) => testAccount(environmentOf({ account, networks: [] }), tokens),
-    findProvider: (address) => findProvider(domainOf(address), dnsServers),
   }
 }
 
@@ -76,17 +66,4 @@ async function testAccount(environment: Environment, tokens?: AccessTokens): Pro
   } finally {
     probe.kill('the test is over')
   }
-}
-
-async function findProvider(domain: string, dnsServers: readonly string[]): Promise<KnownProvider | null> {
-  const records = await createResolver(dnsServers)
-    .resolveMx(domain)
-    .catch(() => [])
-  const [preferred] = records.toSorted((a, b) => a.priority - b.priority)
-  const provider = preferred && providerOf(preferred.exchange.toLowerCase())
-  const [smtp, imap] = (['submission', 'imap'] as const).map((role) => {
-    const { host, port, tls } = provider?.endpoints?.find((one) => one.role === role) ?? {}
-    return host && port && tls ? { host, port, tls } : undefined
-  })
-  return provider && smtp && imap ? { provider: provider.name, smtp, imap } : null
 }

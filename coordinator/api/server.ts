@@ -48,6 +48,7 @@ import { registerDomains } from './domains/domains.ts'
 import { registerProbeChecks } from './fleet/probe-checks.ts'
 import { registerProbeDownloads } from './fleet/probe-downloads.ts'
 import { registerProbeInstaller } from './fleet/probe-installer.ts'
+import { registerProbeMail } from './fleet/probe-mail.ts'
 import { registerProbeRecords } from './fleet/probe-records.ts'
 import { registerProbes } from './fleet/probes.ts'
 import { registerRollout } from './fleet/rollout.ts'
@@ -89,6 +90,7 @@ import { registerReporters } from './reporters/reporters.ts'
 import { registerServerReports } from './reporters/server-reports.ts'
 import { addSecurityHeaders } from './security-headers.ts'
 import { registerBranding, serveLogo } from './settings/branding.ts'
+import { BuiltInAccount } from './settings/built-in-account.ts'
 import { registerForwardMailbox } from './settings/forward-mailbox.ts'
 import { registerMailAccount } from './settings/mail-account.ts'
 import { registerSettings } from './settings/settings.ts'
@@ -231,7 +233,9 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerSmsGateways(app, context)
   registerTestMessages(app, context)
   registerSettings(app, context)
-  registerMailAccount(app, context)
+  const builtInAccount = new BuiltInAccount(context)
+  registerMailAccount(app, context, builtInAccount)
+  registerProbeMail(app, context, builtInAccount)
   registerReportMailbox(app, context)
   registerForwardMailbox(app, context)
   registerForwards(app, context)

@@ -5,7 +5,7 @@
 
 import type { AccessTokens } from '../../common/oauth.ts'
 import type { Stop } from '../background.ts'
-import type { MailAccount, MailServer } from '../settings/mail-account.ts'
+import type { MailAccount } from '../settings/mail-account.ts'
 
 export type ProbePlan = { account: MailAccount | null; networks: readonly string[] }
 
@@ -13,8 +13,6 @@ export type AccountTest = {
   ok: boolean
   steps: { name: 'mailbox' | 'relay' | 'delivery'; ok: boolean; detail: string; reason_code?: string }[]
 }
-
-export type KnownProvider = { provider: string; smtp: MailServer; imap: MailServer }
 
 /** `rootKids`: the thumbprints of the installation's root key and of those that it replaced. */
 export type Enrollment = { token: string; rootKids: readonly string[] }
@@ -36,6 +34,4 @@ export type ProbeHost = {
   start(plan: ProbePlan, enrollment: Enrollment | null, tokens?: AccessTokens): ProbeRun
   /** Never rejects. */
   testAccount(account: MailAccount, tokens?: AccessTokens): Promise<AccountTest>
-  /** Null if the address's domain is not hosted by a known provider. */
-  findProvider(address: string): Promise<KnownProvider | null>
 }

@@ -11,7 +11,7 @@ import type { SetupFacts } from './monitors/installation.ts'
 
 /** What a task can use. It includes none of the coordinator's in-memory state. */
 export type TaskContext = DatabaseContext & {
-  keys: Pick<CoordinatorKeys, 'rootX' | 'rootKid'>
+  keys: Pick<CoordinatorKeys, 'rootX' | 'rootKid' | 'certifiedUntilMs'>
   secretKeys: ReadSecretKeys
   setup: SetupFacts
   replica?: Pick<Replica, 'problem' | 'asCustomer'> | undefined

@@ -12,6 +12,7 @@ import { oauthSecretForProbe } from '../store/monitors/secrets.ts'
 import type { LinkContext, Session } from './context.ts'
 import { forwardLoginFor } from './forward-login.ts'
 import { signedBy } from './handshake.ts'
+import { mailTokensFor } from './mail-logins.ts'
 
 export async function sendToken(
   context: LinkContext,
@@ -40,7 +41,9 @@ export async function sendToken(
     socket.sendFrame({ v: wireVersion, type: 'token', token })
   }
   const { login } = (await forwardLoginFor(context, probe.id, [secret])) ?? {}
-  const issuing = typeof login === 'object' ? tokenOfMailbox(context, login) : stored && tokens.of(stored)
+  const ofMailbox =
+    typeof login === 'object' ? login : !stored && (await mailTokensFor(context, probe.id, secret))
+  const issuing = ofMailbox ? tokenOfMailbox(context, ofMailbox) : stored && tokens.of(stored)
   if (issuing === undefined)
     return await answer({ reason: 'the login has been replaced or deleted', rejected: false, renewAtMs: 0 })
   // Not awaited: the probe's results must not wait behind a slow provider.
@@ -52,7 +55,10 @@ export async function sendToken(
 }
 
 /** The coordinator renews its own tokens shortly before they expire. Never rejects. */
-async function tokenOfMailbox({ runtime }: LinkContext, tokens: AccessTokens): Promise<Issued> {
+async function tokenOfMailbox(
+  { runtime }: LinkContext,
+  tokens: Pick<AccessTokens, 'current'>,
+): Promise<Issued> {
   try {
     const { text, renewAtMs } = await tokens.current()
     return { token: text, renewAtMs, endsAtMs: renewAtMs + minuteMs }

@@ -7,6 +7,7 @@ import { sha256 } from '../../common/wire/keys.ts'
 import { seal } from '../../common/wire/seal.ts'
 import type { Spots } from '../store/db/announce.ts'
 import { versionManifest } from '../store/fleet/assignment-buckets.ts'
+import { findSavedMail } from '../store/fleet/probe-mail.ts'
 import { chunksOn, currentBuckets, hashesOn } from './assignment-chunks.ts'
 import type { HubContext, Session } from './context.ts'
 import { currentPeers } from './peers.ts'
@@ -39,8 +40,10 @@ async function makeManifest(
   const page_hashes = hashesOn(buckets)
   const forward_mailbox = session.capabilities.includes('forwards') ? settings.forwardMailbox : null
   const peers = await currentPeers(context, session)
+  const takesMail = session.capabilities.includes('central_mail')
+  const mail = takesMail ? (await findSavedMail(database.system, session.probe.id))?.setting : undefined
   const hash = sha256(
-    JSON.stringify([page_hashes, references, ...(forward_mailbox ? [forward_mailbox] : []), ...peers]),
+    JSON.stringify([page_hashes, references, forward_mailbox, ...peers, mail].filter(Boolean)),
   )
   const version = await versionManifest(database.system, session.probe.id, hash)
   session.buckets = buckets
@@ -57,6 +60,7 @@ async function makeManifest(
       references,
       ...(forward_mailbox && { forward_mailbox }),
       ...(peers.length > 0 && { peers }),
+      ...(mail && { mail }),
     },
     {
       key: keys.signing,

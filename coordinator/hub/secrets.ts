@@ -9,6 +9,7 @@ import { type EncryptedSecret, secretsForProbe } from '../store/monitors/secrets
 import type { HubContext, Session } from './context.ts'
 import { forwardLoginFor } from './forward-login.ts'
 import { signedBy } from './handshake.ts'
+import { mailLoginsOf } from './mail-logins.ts'
 
 export async function sendSecrets(
   context: HubContext,
@@ -24,6 +25,9 @@ export async function sendSecrets(
   const passwords = readPasswords(context, probe.id, stored)
   const ofForwards = await forwardLoginFor(context, probe.id, request.secrets)
   if (typeof ofForwards?.login === 'string') passwords.set(ofForwards.secret, ofForwards.login)
+  const ofMail = await mailLoginsOf(context, probe.id)
+  for (const { id, login } of ofMail)
+    if (request.secrets.includes(id) && login?.password !== undefined) passwords.set(id, login.password)
   const boxes = [...passwords].map(([secret, password]) => ({
     secret,
     box: encrypt(key, password, [probe.id, secret], runtime).toString('base64url'),
@@ -32,7 +36,7 @@ export async function sendSecrets(
     .filter((secret) => !passwords.has(secret))
     .map((secret) => ({
       secret,
-      detail: stored.some(({ id }) => id === secret)
+      detail: [...stored, ...ofMail].some(({ id }) => id === secret)
         ? 'The coordinator cannot decrypt the password of this login. See its log.'
         : 'The password of this login has been replaced or deleted.',
     }))

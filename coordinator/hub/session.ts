@@ -23,6 +23,7 @@ import { receiveCheckFrame } from './domain-checks.ts'
 import { enrol } from './enrolment.ts'
 import { type Challenged, challenge, checkProof, currentCertificate, signedBy } from './handshake.ts'
 import { noteJobTaken, sendJobs } from './jobs.ts'
+import { followReturnAddress, takeMailState } from './mail-state.ts'
 import { receiveResponse, sendRequests } from './requests.ts'
 import { sendSecrets } from './secrets.ts'
 
@@ -152,10 +153,17 @@ async function receiveBatch(
   if (id !== frame.id)
     throw new MailscoutError('DOCUMENT_REPLAYED', 'The signed batch is not the one that the frame names')
   const batch = await withClockKnown(context.database.system, body, issuedAtMs)
+  const { mail } = batch.health
+  if (mail !== undefined) await followReturnAddress(context, session, mail, issuedAtMs)
   const refused = await ingestOrSetAside(context, probe, batch)
   // The next batch brings a newer report, so this one needs no retry.
-  await withoutHoldingUp(context, { key: probe.id, title: `Storing the health of ${probe.name}` }, () =>
-    takeHealth(context.database.system, probe.id, batch.health),
+  await withoutHoldingUp(
+    context,
+    { key: probe.id, title: `Storing the health of ${probe.name}` },
+    async () => {
+      await takeHealth(context.database.system, probe.id, batch.health)
+      if (mail !== undefined) await takeMailState(context, session, mail)
+    },
   )
   session.socket.sendFrame({ v: wireVersion, type: 'ack', batch_id: frame.id, refused })
 }

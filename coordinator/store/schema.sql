@@ -1152,6 +1152,20 @@ create table probe_greetings (
 );
 grant select, insert, update, delete on probe_greetings to mailscout_app;
 
+create table probe_mail (
+  id uuid primary key,
+  probe_id uuid not null references probes(id) on delete cascade,
+  is_trial boolean not null,
+  setting jsonb not null,
+  key_id text,
+  box bytea,
+  created_at timestamptz not null default now(),
+  applied_at timestamptz,
+  unique (probe_id, is_trial),
+  check ((key_id is null) = (box is null))
+);
+grant select, insert, update, delete on probe_mail to mailscout_app;
+
 create table probe_proofs (
   probe_id uuid not null references probes(id),
   domain text not null,

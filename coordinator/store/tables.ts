@@ -701,6 +701,16 @@ export type Tables = {
     started_uptime_ms: number
     reached: string[] | null
   }
+  probe_mail: {
+    id: string
+    probe_id: string
+    is_trial: boolean
+    setting: unknown
+    key_id: string | null
+    box: Uint8Array | null
+    created_at: number
+    applied_at: number | null
+  }
   probe_proofs: {
     probe_id: string
     domain: string

@@ -1,61 +1,19 @@
 /** The built-in probe's mail account. It is saved only after it has passed a test. */
-import { isDeepStrictEqual } from 'node:util'
 import { Type } from 'typebox'
-import { MailscoutError } from '../../../common/errors.ts'
-import type { ProbeHost, AccountTest as Tested } from '../../built-in/host.ts'
+import { domainOf } from '../../../common/mail/headers.ts'
+import { providerOf } from '../../../common/mail-providers.ts'
+import { createResolver } from '../../../common/smtp/mx.ts'
 import { AccountTest, MailAccount, Provider, ProviderQuery } from '../../contract/settings/mail-account.ts'
-import { RequestError } from '../../manage/errors.ts'
-import { readMailAccount, saveMailAccount } from '../../manage/settings/mail-account.ts'
-import { forwardAccountOf } from '../../settings/forward-mailbox.ts'
-import type { MailAccount as Account } from '../../settings/mail-account.ts'
-import { change } from '../change.ts'
+import { readMailAccount } from '../../manage/settings/mail-account.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
-import { RateLimited } from '../problem.ts'
-import { testSavedMailbox } from './forward-mailbox.ts'
+import type { BuiltInAccount } from './built-in-account.ts'
 
 const path = '/settings/mail-account'
-/** How long a passed test is reused, so that saving right after a test does not send a second message. */
-const passLastsMs = 5 * 60_000
-const fieldOfStep = { mailbox: 'imap', relay: 'smtp', delivery: 'address' }
 
-export function registerMailAccount(app: ApiServer, context: ApiContext): void {
-  const { database, runtime, settings } = context
+export function registerMailAccount(app: ApiServer, context: ApiContext, builtIn: BuiltInAccount): void {
+  const { settings, setup } = context
   const config = { needs: 'operator' } as const
   const tags = ['settings']
-  let passed: { account: Account; test: Tested; untilMs: number } | null = null
-  let isTesting = false
-
-  function host(): ProbeHost {
-    const { builtIn } = context.setup
-    if (builtIn === undefined)
-      throw new MailscoutError(
-        'CONFLICT',
-        'Only "mailscout serve" has a built-in probe. Give other probes an account with MAILSCOUT_RELAY',
-      )
-    const { mailVariable } = builtIn.host
-    if (mailVariable === null) return builtIn.host
-    throw new MailscoutError(
-      'CONFLICT',
-      `The built-in probe's mail is set by ${mailVariable}: change it there, or remove that variable`,
-    )
-  }
-
-  async function test(account: Account): Promise<Tested> {
-    const tester = host()
-    // Each test uses a thread, and providers lock an account after a few wrong passwords.
-    if (isTesting) throw new RateLimited('Another test of the account is still running', 10)
-    isTesting = true
-    const result = await tester.testAccount(account, settings.tokensOf(account)).finally(() => {
-      isTesting = false
-    })
-    passed = result.ok ? { account, test: result, untilMs: runtime.monotonicMs() + passLastsMs } : null
-    return result
-  }
-
-  const recentPass = (account: Account): Tested | null =>
-    passed !== null && runtime.monotonicMs() < passed.untilMs && isDeepStrictEqual(passed.account, account)
-      ? passed.test
-      : null
 
   app.get(
     `${path}/provider`,
@@ -71,7 +29,11 @@ export function registerMailAccount(app: ApiServer, context: ApiContext): void {
       },
     },
     async ({ query }) =>
-      (await host().findProvider(query.address)) ?? { provider: null, smtp: null, imap: null },
+      (await findProvider(domainOf(query.address), setup.dnsServers)) ?? {
+        provider: null,
+        smtp: null,
+        imap: null,
+      },
   )
 
   app.post(
@@ -87,7 +49,7 @@ export function registerMailAccount(app: ApiServer, context: ApiContext): void {
         response: { 200: AccountTest },
       },
     },
-    async ({ body }) => test(readMailAccount(body, settings.mailAccount)),
+    async ({ body }) => builtIn.test(readMailAccount(body, settings.mailAccount)),
   )
 
   app.put(
@@ -107,22 +69,8 @@ export function registerMailAccount(app: ApiServer, context: ApiContext): void {
         response: { 200: AccountTest },
       },
     },
-    async (request, reply) => {
-      const account = readMailAccount(request.body, settings.mailAccount)
-      const result = recentPass(account) ?? (await test(account))
-      const failed = result.steps.filter(({ ok }) => !ok)
-      if (!result.ok)
-        throw new RequestError(
-          failed.map(({ name, detail }) => ({
-            field: fieldOfStep[name],
-            message: `failed the test: ${detail}`,
-          })),
-        )
-      await change(context, { request, reply }, (tx) => saveMailAccount(tx, request.identity, account))
-      await settings.load(database.system)
-      const mailbox = settings.stored.forward_mailbox === null ? forwardAccountOf(settings.stored) : null
-      return mailbox === null ? result : { ...result, plus_address: await testSavedMailbox(context, mailbox) }
-    },
+    async (request, reply) =>
+      builtIn.save({ request, reply }, readMailAccount(request.body, settings.mailAccount)),
   )
 
   app.delete(
@@ -137,9 +85,22 @@ export function registerMailAccount(app: ApiServer, context: ApiContext): void {
       },
     },
     async (request, reply) => {
-      await change(context, { request, reply }, (tx) => saveMailAccount(tx, request.identity, null))
-      await settings.load(database.system)
+      await builtIn.remove({ request, reply })
       return reply.code(204).send(null)
     },
   )
+}
+
+/** Null if the domain is not hosted by a known provider. */
+async function findProvider(domain: string, dnsServers: readonly string[] = []) {
+  const records = await createResolver(dnsServers)
+    .resolveMx(domain)
+    .catch(() => [])
+  const [preferred] = records.toSorted((a, b) => a.priority - b.priority)
+  const provider = preferred && providerOf(preferred.exchange.toLowerCase())
+  const [smtp, imap] = (['submission', 'imap'] as const).map((role) => {
+    const { host, port, tls } = provider?.endpoints?.find((one) => one.role === role) ?? {}
+    return host && port && tls ? { host, port, tls } : undefined
+  })
+  return provider && smtp && imap ? { provider: provider.name, smtp, imap } : null
 }

@@ -14,10 +14,10 @@ export type MonitorGroup = Test & { vantages: number; quorum: number; monitors: 
 export type Cause = Impairment | 'offline'
 export type QuorumLoss = Pick<MonitorGroup, 'monitors' | 'timeout_s'> & { cause: Cause }
 
-const countLocations = (probes: readonly ProbeCandidate[]): number =>
+export const countLocations = (probes: readonly ProbeCandidate[]): number =>
   new Set(independentLocations(probes)).size
 
-const runs = (probe: ProbeCandidate, test: Test): boolean =>
+export const runs = (probe: ProbeCandidate, test: Test): boolean =>
   probe.healthy && knowsPlan(probe.version, test) && canRun(probe, test) === 'yes'
 
 export const isFaultless = ({ healthy, impairments = [] }: ProbeCandidate): boolean =>
@@ -35,7 +35,7 @@ export const assuredLocations = (probes: readonly ProbeCandidate[], newestVersio
     ),
   )
 
-const repaired = ({ abilities = null, ...probe }: ProbeCandidate): ProbeCandidate => ({
+export const repaired = ({ abilities = null, ...probe }: ProbeCandidate): ProbeCandidate => ({
   ...probe,
   healthy: true,
   impairments: [],

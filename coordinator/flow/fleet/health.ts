@@ -32,7 +32,7 @@ export async function reviewImpairments(pool: SqlPool): Promise<void> {
   }
 }
 
-async function reconsider(sql: Sql, probeId: string): Promise<void> {
+export async function reconsider(sql: Sql, probeId: string): Promise<void> {
   await reassignMonitorsOf(sql, probeId)
   await announce(sql, 'assign')
   await announce(sql, 'live', { kind: 'probe', customer_id: null, id: probeId })

@@ -3,9 +3,11 @@
 import { isMailscoutError, MailscoutError } from '../../../common/errors.ts'
 import type { Logger } from '../../../common/log.ts'
 import { type ReadSecretKeys, type SecretKeys, whereKeysAre } from '../../keys/secret-keys.ts'
+import { openLogin, sealLogin } from '../../settings/probe-mail.ts'
 import { openSetting, sealSetting } from '../../settings/stored.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Database } from '../../store/db/database.ts'
+import { lockLoginsWithKeys, replaceLogin } from '../../store/fleet/probe-mail.ts'
 import {
   countSecretsWithOtherKeys,
   lockSecretsWithOtherKeys,
@@ -58,6 +60,7 @@ export async function rotateSecrets(database: Database, keys: SecretKeys): Promi
     })
   } while (last !== undefined)
   rotated += await database.system.begin((sql) => rotateSettings(sql, keys))
+  rotated += await database.system.begin((sql) => rotateProbeLogins(sql, keys))
   const left = await countSecretsWithOtherKeys(database.system, keys.ids)
   if (left > 0) throw unreadable(left)
   return rotated
@@ -69,6 +72,13 @@ async function rotateSettings(sql: Sql, keys: SecretKeys): Promise<number> {
   const old = rows.filter(({ key_id }) => key_id !== keys.current && keys.ids.includes(key_id))
   for (const row of old) await saveSetting(sql, sealSetting(keys, row.name, openSetting(keys, row)))
   return old.length
+}
+
+async function rotateProbeLogins(sql: Sql, keys: SecretKeys): Promise<number> {
+  const oldIds = keys.ids.filter((id) => id !== keys.current)
+  const rows = await lockLoginsWithKeys(sql, oldIds)
+  for (const row of rows) await replaceLogin(sql, sealLogin(keys, row.id, openLogin(keys, row)))
+  return rows.length
 }
 
 const unreadable = (count: number): MailscoutError =>

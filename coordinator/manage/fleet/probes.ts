@@ -6,6 +6,7 @@ import { sha256 } from '../../../common/wire/keys.ts'
 import type { NewProbe, ProbeChange, TokenRequest } from '../../contract/fleet/probes.ts'
 import { announce } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
+import { deleteProbeMail } from '../../store/fleet/probe-mail.ts'
 import {
   forgetProbeKey,
   insertProbe,
@@ -71,6 +72,7 @@ export async function removeProbe(tx: Tx, actor: Actor, { id }: ById): Promise<P
   const { sql } = tx
   await lockedProbe(sql, id)
   const row = await retireProbe(sql, id)
+  await deleteProbeMail(sql, id)
   await announce(sql, 'assign')
   await announce(sql, 'probe', { probe_id: id })
   await announce(sql, 'live', { kind: 'probe', customer_id: null, id })

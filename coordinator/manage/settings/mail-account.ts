@@ -17,7 +17,7 @@ type TypedAccount = Static<typeof Typed>
 /** Fills in the defaults, and the stored secrets that the request keeps. */
 export function readMailAccount(typed: TypedAccount, stored: MailAccount | null): MailAccount {
   const { address, user = address } = typed
-  const smtp = completeServer('smtp', typed.smtp, { implicit: 465, starttls: 587 }, 'starttls')
+  const smtp = completeSmtp(typed.smtp)
   const imap = completeImap(typed.imap)
   const ca = typed.ca === undefined ? undefined : readAccountCa(typed.ca)
   // With another CA, the same name can be another server.
@@ -36,6 +36,9 @@ export function readAccountCa(pasted: string): string {
     throw fieldError('ca', errorMessage(error))
   }
 }
+
+export const completeSmtp = (typed: TypedAccount['smtp']): MailServer =>
+  completeServer('smtp', typed, { implicit: 465, starttls: 587 }, 'starttls')
 
 export const completeImap = (typed: TypedAccount['imap']): MailServer =>
   completeServer('imap', typed, { implicit: 993, starttls: 143 }, 'implicit')

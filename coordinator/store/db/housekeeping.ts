@@ -8,6 +8,7 @@ import { aggregateLimits } from '../../core/aggregate-reports/limits.ts'
 import { keptMs } from '../../core/history/history.ts'
 import { purgeIdempotencyKeys } from '../access/idempotency.ts'
 import { isExpiredImport } from '../config/imports.ts'
+import { isAbandonedTrial } from '../fleet/probe-mail.ts'
 import { isExpiredDiscovery } from '../monitors/discoveries.ts'
 import { purgeJunk } from '../monitors/junk-returns.ts'
 import type { Part, Sql } from './connection.ts'
@@ -52,6 +53,7 @@ const expiryConditions = (sql: Sql): Record<string, Part> => ({
       select from contact_methods m where m.customer_id = t.customer_id and m.address = t.address))
     and review_at is null and not exists (select from findings where destination_id = t.id)`,
   discoveries: isExpiredDiscovery(sql),
+  probe_mail: isAbandonedTrial(sql),
   imports: isExpiredImport(sql),
   domain_requests: sql`created_at < now() - interval '1 hour'`,
   domain_changes: sql`noticed_at < now() - interval '400 days'`,

@@ -6,6 +6,9 @@ const isActive = (sql: Sql): Part => sql`deleted_at is null and pause is null`
 const usesPort25 = (sql: Sql): Part =>
   sql`(coalesce(target->>'port', '25') = '25' and target->>'dns_only' is distinct from 'true')`
 
+const groupKey = (sql: Sql): Part =>
+  sql`kind, vantages, quorum, ${usesPort25(sql)}, target ? 'host', target ? 'submission'`
+
 export const readMonitorGroups = (sql: Sql, quorumMin: number): Promise<MonitorGroup[]> => sql<
   MonitorGroup[]
 >`
@@ -15,7 +18,14 @@ export const readMonitorGroups = (sql: Sql, quorumMin: number): Promise<MonitorG
     select kind, vantages, quorum, count(*)::int as monitors, min(timeout_s) as timeout_s,
       min(id::text collate "C") as member
     from monitors where ${isActive(sql)} and quorum >= ${quorumMin}
-    group by kind, vantages, quorum, ${usesPort25(sql)}, target ? 'host', target ? 'submission') groups`
+    group by ${groupKey(sql)}) groups`
+
+/** For a row of `monitors`. */
+export const isInGroups = (sql: Sql, groups: readonly MonitorGroup[]): Part => sql`(
+  ${isActive(sql)} and (${groupKey(sql)}) in (
+    select ${groupKey(sql)}
+    from jsonb_to_recordset(${sql.json([...groups])})
+      as g (kind text, vantages int, quorum int, target jsonb)))`
 
 export const isPort25Used = async (sql: Sql): Promise<boolean> =>
   (await sql`select from monitors where ${isActive(sql)} and ${usesPort25(sql)} limit 1`).length > 0

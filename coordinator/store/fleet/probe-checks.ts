@@ -19,7 +19,8 @@ export async function readOwnFacts(sql: Sql, id: string): Promise<OwnFacts | und
       (enrolment_expires_at > now()) is true as has_valid_token,
       'requests' = any(capabilities) as takes_requests, ${returnAddress(sql)} as return_address,
       coalesce(return_address_since, created_at) as return_address_since_ms,
-      greatest(created_at, connected_at, return_address_since) as changed_ms,
+      greatest(created_at, connected_at, return_address_since,
+        (select max(applied_at) from probe_mail where probe_id = p.id)) as changed_ms,
       coalesce(health_at, created_at) as health_ms
     from probes p where id = ${id}`
   return row

@@ -61,7 +61,9 @@ async function namedForProbe(
 /** Counts the secrets and settings that are encrypted with keys other than these. */
 export async function countSecretsWithOtherKeys(sql: Sql, keyIds: readonly string[]): Promise<number> {
   const [row] = await sql<{ count: number }[]>`
-    select count(*) as count from (select key_id from secrets union all select key_id from settings) boxes
+    select count(*) as count from (
+      select key_id from secrets union all select key_id from settings
+      union all select key_id from probe_mail where key_id is not null) boxes
     where key_id <> all(${keyIds}::text[])`
   return row?.count ?? 0
 }

@@ -119,6 +119,7 @@ export type Contact = Static<typeof contacts.Contact>
 export type Destination = Static<typeof destinations.ShownDestination>
 export type NewTestMessage = Static<typeof testMessages.NewTestMessage>
 export type TestMessage = Static<typeof testMessages.TestMessage>
+export type { ProbeMail, ProbeMailPreview, ProbeMailTest } from '../../contract/fleet/probe-mail.ts'
 export type AccountTest = Static<typeof mailAccount.AccountTest>
 export type MailProvider = Static<typeof mailAccount.Provider>
 export type Settings = Static<typeof settings.Settings>

@@ -1,8 +1,8 @@
-/** The form that tests and saves the built-in probe's mail account, in the settings and in "Add monitors". */
+/** The form that tests and saves the built-in probe's mail account. Every probe's page has its fields too. */
 import type { ComponentChildren } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { hasFailed } from '../../../core/forwards/plus-address.ts'
-import type { AccountTest, MailProvider, Settings } from '../../api/resources.ts'
+import type { AccountTest, MailProvider, ProbeMailTest, Settings } from '../../api/resources.ts'
 import { Field, Group } from '../../forms/fields.tsx'
 import { Form, useForm } from '../../forms/form.tsx'
 import { TextArea } from '../../forms/text-area.tsx'
@@ -37,7 +37,7 @@ export function MailAccountForm({ account, draft = {}, beside, onSaved }: Props)
   }
   const onDone = (test: AccountTest) => {
     setOutcome(test)
-    if (test.steps.some(({ reason_code }) => reason_code === 'unknown_authority')) setAsksForCa(true)
+    if (needsCa(test)) setAsksForCa(true)
     if (!test.ok) return
     reload()
     onSaved()
@@ -58,13 +58,8 @@ export function MailAccountForm({ account, draft = {}, beside, onSaved }: Props)
           onDone={onDone}
           beside={beside}
         >
-          <Fields isNew={account === null} />
-          {asksForCa && (
-            <TextArea
-              name="ca"
-              hint="Paste the certificate of the servers’ CA, or their own if it is self-signed (PEM)"
-            />
-          )}
+          <AccountFields isNew={account === null} />
+          {asksForCa && <CaField />}
         </Form>
       )}
       <div role="status" class="stack">
@@ -78,23 +73,35 @@ export function MailAccountForm({ account, draft = {}, beside, onSaved }: Props)
   )
 }
 
-function Fields({ isNew }: { isNew: boolean }) {
-  const provider = useProvider()
+export const needsCa = ({ steps }: ProbeMailTest): boolean =>
+  steps.some(({ reason_code }) => reason_code === 'unknown_authority')
+
+export const CaField = () => (
+  <TextArea
+    name="ca"
+    hint="Paste the certificate of the servers’ CA, or their own if it is self-signed (PEM)"
+  />
+)
+
+type FieldsProps = { isNew: boolean; hasSmtp?: boolean; hasImap?: boolean }
+
+export function AccountFields({ isNew, hasSmtp = true, hasImap = true }: FieldsProps) {
+  const provider = useProvider({ hasSmtp, hasImap })
   const hint = isNew ? 'Many providers require an app password' : 'Enter it again if you change a server'
   const known = provider === null ? '' : `Filled in for ${provider}`
   return (
     <>
       <Field name="address" label="E-mail address" hint="Replies to test messages arrive here" />
       <LoginMethod prefix="" password={{ hint }} />
-      <Field name="smtp.host" label="SMTP server" hint={known} />
-      <Field name="imap.host" label="IMAP server" hint={known} />
+      {hasSmtp && <Field name="smtp.host" label="SMTP server" hint={known} />}
+      {hasImap && <Field name="imap.host" label="IMAP server" hint={known} />}
       <details class="disclose field-wide">
         <summary>Ports, encryption and user name</summary>
         <Group title="Optional">
-          <Field name="smtp.port" label="SMTP port" hint="Default: 587" />
-          <Field name="smtp.tls" label="SMTP encryption" none="Default (by port)" hint="" />
-          <Field name="imap.port" label="IMAP port" hint="Default: 993" />
-          <Field name="imap.tls" label="IMAP encryption" none="Default (by port)" hint="" />
+          {hasSmtp && <Field name="smtp.port" label="SMTP port" hint="Default: 587" />}
+          {hasSmtp && <Field name="smtp.tls" label="SMTP encryption" none="Default (by port)" hint="" />}
+          {hasImap && <Field name="imap.port" label="IMAP port" hint="Default: 993" />}
+          {hasImap && <Field name="imap.tls" label="IMAP encryption" none="Default (by port)" hint="" />}
           <Field name="user" label="User name" hint="Default: the address" />
         </Group>
       </details>
@@ -103,7 +110,7 @@ function Fields({ isNew }: { isNew: boolean }) {
 }
 
 /** Fills in a known provider's servers without overwriting user input. Returns the provider's name. */
-function useProvider(): string | null {
+function useProvider({ hasSmtp, hasImap }: Omit<FieldsProps, 'isNew'>): string | null {
   const { api } = useSession()
   const form = useForm()
   const latest = useRef(form)
@@ -112,9 +119,10 @@ function useProvider(): string | null {
   const address = useDebounced(String(form.values.address ?? ''), 400)
   const hostsOf = (values: unknown) => ['smtp.host', 'imap.host'].map((name) => valueAt(values, name)).join()
   useEffect(() => {
-    if (!/@.+\../.test(address)) return
+    if (!hasImap || !/@.+\../.test(address)) return
     let isCurrent = true
-    const fill = (found: MailProvider) => {
+    const fill = (known: MailProvider) => {
+      const found = hasSmtp ? known : { ...known, smtp: null }
       const { values, set } = latest.current
       if (!isCurrent || ![hostsOf({}), hostsOf(filled)].includes(hostsOf(values))) return
       if (found.provider === null && filled === null) return
@@ -131,13 +139,25 @@ function useProvider(): string | null {
   return hostsOf(filled) === hostsOf(form.values) ? (filled?.provider ?? null) : null
 }
 
-const stepNames = { mailbox: 'IMAP', relay: 'SMTP', delivery: 'Delivery' }
+const stepNames = {
+  mailbox: 'IMAP',
+  listener: 'Inbox',
+  mx: 'MX record',
+  port_25: 'Port 25',
+  relay: 'SMTP',
+  delivery: 'Delivery',
+}
 
-function Steps({ test: { ok, steps, plus_address } }: { test: AccountTest }) {
+type StepsProps = { test: ProbeMailTest; passed?: string }
+
+export function Steps({
+  test: { ok, steps, plus_address },
+  passed = 'The account works and is saved.',
+}: StepsProps) {
   return (
     <>
       <p class={`strong tone-${ok ? 'good' : 'bad'}`}>
-        {ok ? 'The account works and is saved.' : 'The test failed, and nothing was saved.'}
+        {ok ? passed : 'The test failed, and nothing was saved.'}
       </p>
       <dl class="facts">
         {steps.map(({ name, ok, detail }) => (

@@ -1,0 +1,119 @@
+import { Type } from 'typebox'
+import {
+  ProbeMail,
+  ProbeMailPreview,
+  ProbeMailSetting,
+  ProbeMailTest,
+} from '../../contract/fleet/probe-mail.ts'
+import { ById, ListQuery } from '../../contract/schemas.ts'
+import { readMailEffect } from '../../flow/fleet/mail-effect.ts'
+import { found } from '../../manage/errors.ts'
+import { readMailPlan } from '../../manage/fleet/read-probe-mail.ts'
+import { findProbe } from '../../store/fleet/probes.ts'
+import type { ApiContext, ApiServer } from '../context.ts'
+import { pageOf, pagingOf } from '../cursor.ts'
+import type { BuiltInAccount } from '../settings/built-in-account.ts'
+import { MailChanges } from './mail-changes.ts'
+import { showProbeMail } from './probe-mail-view.ts'
+
+const path = '/probes/:id/mail'
+const config = { needs: 'operator' } as const
+const ofProbe = { tags: ['probes'], params: ById }
+
+export function registerProbeMail(app: ApiServer, context: ApiContext, builtIn: BuiltInAccount): void {
+  const changes = new MailChanges(context, builtIn)
+  const probeOf = async (id: string) => found(await findProbe(context.database.system, id), 'probe')
+
+  app.get(
+    path,
+    {
+      config,
+      schema: {
+        ...ofProbe,
+        operationId: 'getProbeMail',
+        summary: 'Show how a probe sends test messages and gets replies',
+        response: { 200: ProbeMail },
+      },
+    },
+    async ({ params }) => showProbeMail(context, await probeOf(params.id)),
+  )
+
+  app.post(
+    `${path}/preview`,
+    {
+      config,
+      schema: {
+        ...ofProbe,
+        operationId: 'previewProbeMail',
+        summary: 'Show which quorums and responders other mail settings would affect',
+        description: 'It changes nothing, and needs no password.',
+        querystring: ListQuery,
+        body: ProbeMailSetting,
+        response: { 200: ProbeMailPreview },
+      },
+    },
+    async ({ params, query, body }) => {
+      const paging = pagingOf(query)
+      const question = {
+        probe: await probeOf(params.id),
+        plan: readMailPlan(body),
+        namedDomains: context.setup.returnDomains,
+        references: context.settings.references,
+      }
+      const { monitors, ...effect } = await readMailEffect(context.database.system, question, paging)
+      return { ...effect, ...pageOf(monitors, paging.limit, (monitor) => monitor) }
+    },
+  )
+
+  app.post(
+    `${path}/test`,
+    {
+      config,
+      schema: {
+        ...ofProbe,
+        operationId: 'testProbeMail',
+        summary: 'Test mail settings on a probe without saving them',
+        description: 'The probe sends the return address a message. The response comes within 50 seconds.',
+        body: ProbeMailSetting,
+        response: { 200: ProbeMailTest },
+      },
+    },
+    ({ identity, params, body }) => changes.test(identity, params.id, body),
+  )
+
+  app.put(
+    path,
+    {
+      config,
+      schema: {
+        ...ofProbe,
+        operationId: 'setProbeMail',
+        summary: "Set a probe's return address, inbox and relay",
+        description:
+          'The settings are tested first, unless they have just passed a test. If a step fails, nothing is ' +
+          'saved and the error names it. The probe then switches to them, which ends `is_pending`.',
+        body: ProbeMailSetting,
+        response: { 200: ProbeMailTest },
+      },
+    },
+    (request, reply) => changes.save({ request, reply }, request.params.id, request.body),
+  )
+
+  app.delete(
+    path,
+    {
+      config,
+      schema: {
+        ...ofProbe,
+        operationId: 'deleteProbeMail',
+        summary: "Remove a probe's mail settings",
+        description: 'It then runs service checks only, unless its host sets its mail.',
+        response: { 204: Type.Null() },
+      },
+    },
+    async (request, reply) => {
+      await changes.remove({ request, reply }, request.params.id)
+      return reply.code(204).send(null)
+    },
+  )
+}
