@@ -1,4 +1,5 @@
 /** An installation with three locations, one customer and no reference server. */
+
 import { randomBytes } from 'node:crypto'
 import { join, resolve } from 'node:path'
 import { buildResponder } from '../../../scripts/build-responder.ts'
@@ -9,10 +10,12 @@ import type { MailHost } from './mail-host.ts'
 import { addMailProvider, type MailProvider } from './mail-provider.ts'
 import { fetchResponderConfig, operatorPhone } from './mailscout.ts'
 import type { Host } from './network.ts'
+import type { Program } from './processes.ts'
 import { responderState, Watched } from './watched.ts'
 
-export type Sending = 'own inbox' | 'relay'
-export type Location = { name: string; host: Host; provider: MailProvider | undefined }
+/** `central`: its host sets no mail, and it has no DNS records. */
+export type Sending = 'own inbox' | 'relay' | 'central'
+export type Location = { name: string; host: Host; sending: Sending; provider: MailProvider | undefined }
 export type Fleet = Awaited<ReturnType<typeof startFleet>>
 
 const root = resolve(import.meta.dirname, '../../..')
@@ -26,7 +29,7 @@ export async function startFleet(lab: Lab, sendings: Record<string, Sending>) {
   for (const [name, sending] of Object.entries(sendings))
     locations.push(await addLocation(lab, name, sending))
   const api = await startCoordinator(lab)
-  await Promise.all(locations.map((location) => startProbe(lab, api, location)))
+  const probes = await Promise.all(locations.map((location) => startProbe(lab, api, location)))
   await api.post('/v1/service-levels', { ...level, sms_per_day: 10_000 })
   const customer = await api.post<{ id: string }>('/v1/customers', { name: 'Lab', service_level: level.name })
   const make = async (collection: string, body: object) =>
@@ -54,15 +57,20 @@ export async function startFleet(lab: Lab, sendings: Record<string, Sending>) {
     return new Watched({ api, sms: lab.sms, id, user: name, phones: [phone], on, address: '' })
   }
 
-  function watchRoundTrip(user: string, on: MailHost): Promise<Watched> {
+  function watchRoundTrip(user: string, on: MailHost, return_domains?: string[]): Promise<Watched> {
     const address = on.addUser(user)
-    const config = { ...responderConfig, addresses: [address], state_dir: responderState(on, user) }
+    const config = {
+      ...responderConfig,
+      ...(return_domains && { return_domains }),
+      addresses: [address],
+      state_dir: responderState(on, user),
+    }
     const file = on.writeFor(user, 'responder.json', JSON.stringify(config), 0o644)
     on.setForward(user, `"|env MAILSCOUT_RESPONDER_CONFIG=${file} ${lab.userNode} ${bundle}"`)
     return watch(user, on, 'roundtrip', { address })
   }
 
-  return { api, locations, watch, watchRoundTrip }
+  return { api, locations, probes, watch, watchRoundTrip }
 }
 
 /** Readiness asks for this, for each phone. */
@@ -74,9 +82,15 @@ async function testSms(api: Api, to: object): Promise<void> {
 async function addLocation(lab: Lab, name: string, sending: Sending): Promise<Location> {
   const host = lab.network.addHost({ name })
   if (sending === 'relay')
-    return { name, host, provider: await addMailProvider(lab, `${name}mail`, { probe: 'app-password' }) }
-  await lab.dns.add({ domain: `${name}.probe.test`, exchanger: `mx.${name}.probe.test`, host })
-  return { name, host, provider: undefined }
+    return {
+      name,
+      host,
+      sending,
+      provider: await addMailProvider(lab, `${name}mail`, { probe: 'app-password' }),
+    }
+  if (sending === 'own inbox')
+    await lab.dns.add({ domain: `${name}.probe.test`, exchanger: `mx.${name}.probe.test`, host })
+  return { name, host, sending, provider: undefined }
 }
 
 async function startCoordinator(lab: Lab): Promise<Api> {
@@ -101,7 +115,7 @@ async function startCoordinator(lab: Lab): Promise<Api> {
   return new Api(await HttpClient.to(lab.programs, at, port, lab.directory), key)
 }
 
-async function startProbe(lab: Lab, api: Api, { name, host, provider }: Location): Promise<void> {
+async function startProbe(lab: Lab, api: Api, { name, host, sending, provider }: Location): Promise<Program> {
   const created = await api.post<{ enrolment_token: string }>('/v1/probes', { name, region: name })
   const account = provider && `probe%40${provider.domain}:app-password@${provider.hostname}`
   const mail: Record<string, string> = account
@@ -117,7 +131,7 @@ async function startProbe(lab: Lab, api: Api, { name, host, provider }: Location
     cwd: root,
     command: [process.execPath, 'probe/main.ts'],
     env: {
-      ...mail,
+      ...(sending !== 'central' && mail),
       DATA_DIR: join(lab.directory, `probe-${name}`),
       MAILSCOUT_COORDINATORS: `ws://${lab.host('coordinator').address}:${port}/probe`,
       MAILSCOUT_ENROLMENT_TOKEN: created.enrolment_token,
@@ -127,4 +141,5 @@ async function startProbe(lab: Lab, api: Api, { name, host, provider }: Location
     },
   })
   await probe.awaitLog(/probe ready/)
+  return probe
 }
