@@ -17,11 +17,18 @@ import {
 import { basename, join } from 'node:path'
 import type { TestContext } from 'node:test'
 import { setTimeout } from 'node:timers/promises'
+import type { Wanted } from '../system/lab/install.ts'
 import type { Host } from '../system/lab/network.ts'
 import { createCgroup, isEmptyCgroup, removeCgroup } from './cgroup.ts'
 
 export const suites = { 12: 'bookworm', 13: 'trixie' } as const
 export type Release = keyof typeof suites
+
+export const machinePackages: readonly Wanted[] = [
+  ['debootstrap', '/usr/sbin/debootstrap'],
+  ['procps', '/{usr/,}bin/pgrep'],
+  ['systemd-container', '/usr/bin/systemd-nspawn'],
+]
 
 /** Kept between runs, because debootstrap and the old versions take minutes. */
 export const cache = '/var/tmp/mailscout-deb'

@@ -13,7 +13,7 @@ import { checkOutRelease } from '../support/released.ts'
 import { root as rootKey } from '../support/responder/mails.ts'
 import { genuineMail } from '../system/lab/box.ts'
 import { install } from '../system/lab/install.ts'
-import { cache, type Release, shared, suites } from './machine.ts'
+import { cache, machinePackages, type Release, shared, suites } from './machine.ts'
 
 const checkout = join(import.meta.dirname, '../..')
 const { values, positionals } = parseArgs({
@@ -33,11 +33,9 @@ const sh = (script: string, cwd: string) =>
 
 install([
   ['apt-utils', '/usr/bin/apt-ftparchive'],
-  ['debootstrap', '/usr/sbin/debootstrap'],
   ['gnupg', '/usr/bin/gpg-agent'],
   ['lintian', '/usr/bin/lintian'],
-  ['procps', '/{usr/,}bin/pgrep'],
-  ['systemd-container', '/usr/bin/systemd-nspawn'],
+  ...machinePackages,
 ])
 sh('npm run deb', checkout)
 mkdirSync(shared, { recursive: true })

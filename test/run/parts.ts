@@ -54,6 +54,7 @@ const longCases = [
   'forwards',
   'wizard',
   'one-host',
+  'regions',
   'survival',
   'domains',
   'fleet-relays',

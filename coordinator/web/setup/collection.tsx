@@ -34,6 +34,10 @@ export type Collection<T extends Item> = {
   destinationsOf?: (item: T) => readonly Destination[]
   Fields: ComponentType<FieldsProps>
   Summary: ComponentType<{ item: T }>
+  /** Asks for what creating an item depends on, and then shows the form. */
+  BeforeNew?: ComponentType<{ children: ComponentChildren }>
+  /** Shown above the edit form. */
+  Lead?: ComponentType<{ item: T }>
   /** Shown below the edit form. If set, saving leads to the item's page instead of the list. */
   Extra?: ComponentType<{ item: T; reload: () => void }>
   AboveList?: ComponentType
@@ -152,9 +156,10 @@ function New<T extends Item>({ of }: Of<T>) {
       </Form>
     </div>
   )
+  const content = of.owned === 'always' ? <ForCustomer>{form}</ForCustomer> : form()
   return (
     <Page title={`Add ${of.one}`} about={of.about}>
-      {of.owned === 'always' ? <ForCustomer>{form}</ForCustomer> : form()}
+      {of.BeforeNew ? <of.BeforeNew>{content}</of.BeforeNew> : content}
     </Page>
   )
 }
@@ -245,6 +250,7 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
         )
       }
     >
+      {of.Lead && <of.Lead item={item} />}
       <div class="panel stack" onInput={() => setSaved(false)}>
         <Form<T>
           key={JSON.stringify(item)}

@@ -1,21 +1,19 @@
-import { useState } from 'preact/hooks'
 import type { Probe } from '../api/resources.ts'
 import { Field } from '../forms/fields.tsx'
-import { Confirm } from '../parts/dialog.tsx'
 import { lazy } from '../parts/lazy.tsx'
 import { Mark } from '../parts/mark.tsx'
-import { Panel } from '../parts/panel.tsx'
 import { Moment } from '../parts/time.tsx'
 import { useNow } from '../state/hooks.ts'
-import { useSession } from '../state/session.tsx'
 import { abilityText, isDrained } from '../text/probe-health.ts'
 import { probeMark } from '../text/verdicts.ts'
 import type { Collection } from './collection.tsx'
-import { Enrolment, useLive } from './probes/enrolment.tsx'
-import { ProbeFacts, ProbeProblems } from './probes/facts.tsx'
-import { MailPanel } from './probes/mail.tsx'
+import { ProbeProblems } from './probes/facts.tsx'
+import { useLive } from './probes/live.ts'
+import { PublicUrlFirst } from './probes/public-url-first.tsx'
 import { RolloutPanel } from './probes/rollout.tsx'
 
+const ProbeSetup = lazy('the checks', async () => (await import('./probes/setup.tsx')).ProbeSetup)
+const UpgradePanel = lazy('the commands', async () => (await import('./probes/install.tsx')).UpgradePanel)
 const DrainPanel = lazy('the drain', async () => (await import('./probes/drain.tsx')).DrainPanel)
 
 export const probes: Collection<Probe> = {
@@ -28,7 +26,9 @@ export const probes: Collection<Probe> = {
   Fields: () => ['name', 'region', 'provider', 'asn'].map((name) => <Field key={name} name={name} />),
   Summary,
   BelowList: RolloutPanel,
-  Created: Enrolment,
+  BeforeNew: PublicUrlFirst,
+  Created,
+  Lead: ProbeSetup,
   Extra,
   deletion: { verb: 'Retire', isDone: ({ state }) => state === 'retired' },
   DeleteWarning: () => (
@@ -57,32 +57,22 @@ function Summary({ item }: { item: Probe }) {
   )
 }
 
-function Extra({ item }: { item: Probe }) {
-  const { api } = useSession()
+function Created({ item }: { item: Probe }) {
   const probe = useLive(item)
-  const [enrolling, setEnrolling] = useState<Probe | null>(null)
-  if (enrolling !== null) return <Enrolment item={enrolling} />
-  if (probe.state === 'retired') return null
-  const reset = probe.state !== 'pending'
-  const enrol = async () =>
-    setEnrolling(await api.post<Probe>(`/probes/${item.id}/enrolment-token`, { reset }))
   return (
     <>
-      <Panel
-        title="Status"
-        tools={
-          <Confirm button="Re-enroll" title={`Re-enroll ${item.name}?`} act={enrol}>
-            <p>
-              This creates a new enrollment token and invalidates the previous one.{' '}
-              {reset && 'The probe is disconnected until you start it with the new token.'}
-            </p>
-          </Confirm>
-        }
-      >
-        <ProbeFacts probe={probe} />
-      </Panel>
-      {probe.state !== 'pending' && <DrainPanel probe={probe} />}
-      <MailPanel probe={probe} />
+      <ProbeSetup item={item} />
+      {probe.state === 'connected' && <RolloutPanel key={probe.return_address} />}
+    </>
+  )
+}
+
+function Extra({ item }: { item: Probe }) {
+  const probe = useLive(item)
+  return (
+    <>
+      {(probe.state === 'connected' || probe.state === 'lost') && <DrainPanel probe={probe} />}
+      <UpgradePanel probe={probe} />
     </>
   )
 }

@@ -67,10 +67,9 @@ const steps: Steps = {
     for (const region of demoRegions) {
       await ann.fill({ Name: `${region}-1`, Region: region.toUpperCase() })
       await ann.press('Add probe')
-      await ann.fill({ 'Probe domain': ` ${region}.Probe.example. ` })
       await ann.see('Waiting for the probe to connect…')
       await site.startProbe(region, await ann.copy('command'))
-      await ann.see(/^Connected$/)
+      await ann.see('Fixed on the host.')
       if (region === 'eu') await ann.look('probe-enrolment')
       await ann.press('Add another probe')
     }

@@ -2,6 +2,7 @@
  * An empty coordinator on loopback, and the user's steps outside the browser: starting probes and responders
  * with values from the dashboard. Local ports replace DNS and port 25.
  */
+
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { type Child, startChild } from '../../../demo/child.ts'
@@ -9,6 +10,7 @@ import { freePort } from '../../../demo/free-port.ts'
 import { type DemoRegion, responderConfig } from '../../../demo/setup.ts'
 import { startCoordinator } from '../../bench/coordinator.ts'
 import { checkout } from '../../support/checkout.ts'
+import { settingsIn } from '../../support/probe/install-command.ts'
 import { dnsServer } from '../../support/servers/dns-server.ts'
 import { ntfyPath, startNtfy } from '../../support/servers/ntfy.ts'
 import { startReceiver } from '../../support/servers/receiver.ts'
@@ -56,9 +58,9 @@ export async function startSite(more?: (publicUrl: string) => Promise<Record<str
     ntfy,
     startResponder,
     startProbe(region: DemoRegion, command: string) {
-      const settings = command.replace('mailscout.test', '127.0.0.1').matchAll(/(\w+)=(\S+)/g)
       return run(region, ['probe/main.ts'], 'probe ready', {
-        ...Object.fromEntries([...settings].map((setting) => setting.slice(1))),
+        ...settingsIn(command.replaceAll('mailscout.test', '127.0.0.1')),
+        MAILSCOUT_RETURN_ADDRESS: `rt@${region}.probe.example`,
         DATA_DIR: pathOf(region),
         PORT: '',
         MAILSCOUT_INBOX: `smtp://127.0.0.1:${ports[region]}`,

@@ -75,10 +75,9 @@ const steps: Steps = {
     for (const region of demoRegions) {
       await ann.fill({ Name: `${region}-1`, Region: region })
       await ann.press('Add probe')
-      await ann.fill({ 'Probe domain': `${region}.probe.example` })
       await ann.see('Waiting for the probe to connect…')
       await site.startProbe(region, await ann.copy('command'))
-      await ann.see(/^Connected$/)
+      await ann.see('Fixed on the host.')
       await ann.press('Add another probe')
     }
     // Use a host name, so that the self-check also covers the probe's DNS.

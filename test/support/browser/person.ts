@@ -35,9 +35,18 @@ export class Person {
    * `shots` is an optional folder for screenshots. The host is not localhost, which browsers trust like
    * https: plain http is the harder case for cookies.
    */
-  static async at(browser: Browser, port: number, shots?: string, host = 'mailscout.test'): Promise<Person> {
-    const baseURL = `http://${host}:${port}`
-    const page = await browser.newPage({ baseURL, timezoneId: 'Australia/Sydney', reducedMotion: 'reduce' })
+  static at(browser: Browser, port: number, shots?: string, host = 'mailscout.test'): Promise<Person> {
+    return Person.atUrl(browser, `http://${host}:${port}`, shots)
+  }
+
+  /** Any certificate is accepted, because Chromium does not know a test's authority. */
+  static async atUrl(browser: Browser, baseURL: string, shots?: string): Promise<Person> {
+    const page = await browser.newPage({
+      baseURL,
+      ignoreHTTPSErrors: true,
+      timezoneId: 'Australia/Sydney',
+      reducedMotion: 'reduce',
+    })
     const person = new Person(page, shots)
     watchFaults(page, baseURL, (fault) => person.faults.push(fault))
     if (process.env.TEST_DELAY_MS) await slowDown(page, Number(process.env.TEST_DELAY_MS))

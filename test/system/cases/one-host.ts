@@ -1,7 +1,9 @@
 /** From the installed package to three locations, following the README: one command, then the browser. */
+
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
 import { chromiumPath, noChromium } from '../../support/browser/chromium.ts'
+import { settingsIn } from '../../support/probe/install-command.ts'
 import { noNtfy, ntfyPath } from '../../support/servers/ntfy.ts'
 import type { Monitor, Result } from '../lab/api.ts'
 import { useLab } from '../lab/current.ts'
@@ -223,9 +225,14 @@ describe('one host without port 25', { skip }, () => {
         await anna.press('Probes', 'Add probe')
         await anna.fill({ Name: host.name, Region: host.name })
         await anna.press('Add probe')
-        await anna.fill({ 'Probe domain': domain, 'Private networks (optional)': '10.77.0.0/16' })
-        world.run(host, await anna.copy('command'))
-        await anna.page.getByRole('heading', { name: 'Connected', exact: true }).waitFor({ timeout: 60_000 })
+        const settings = Object.entries({
+          ...settingsIn(await anna.copy('command')),
+          MAILSCOUT_RETURN_ADDRESS: `rt@${domain}`,
+          MAILSCOUT_INBOX: 'smtp://0.0.0.0:25',
+          MAILSCOUT_ALLOW_TARGETS: '10.77.0.0/16',
+        })
+        world.run(host, `${settings.map((setting) => setting.join('=')).join(' ')} mailscout probe`)
+        await anna.see('Fixed on the host.', 60_000)
       }
       await anna.see('Responders to update')
       await anna.press('Test from the new locations')
@@ -268,4 +275,15 @@ describe('one host without port 25', { skip }, () => {
       assert.deepEqual(anna.faults, [])
     },
   )
+
+  step("another probe finds a probe's incoming port 25 closed, and open again", async () => {
+    const { anna, remotes } = world
+    const { host } = remotes[0] ?? assert.fail()
+    const open = lab.network.faults.dropPort(host, 25)
+    await anna.press('Probes', host.name, 'Run the checks')
+    await anna.see('west gets no connection to its incoming port 25', 120_000)
+    open()
+    await anna.press('Run the checks')
+    await anna.see(/^Ready$/, 120_000)
+  })
 })

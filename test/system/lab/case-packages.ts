@@ -2,6 +2,7 @@
  * The Debian packages that single cases need. They are installed before the lab starts: a package that adds a
  * user replaces /etc/passwd, which detaches the copy that each running mail host has mounted over it.
  */
+import { machinePackages } from '../../deb/machine.ts'
 import { faketimePackage } from './fake-clock.ts'
 import type { Wanted } from './install.ts'
 import { kannelPackages } from './kannel.ts'
@@ -9,6 +10,7 @@ import { smsdPackages } from './smsd.ts'
 import { winePackages } from './wine.ts'
 
 const systemd: Wanted = ['systemd', '/lib/systemd/systemd']
+const caddy: Wanted = ['caddy', '/usr/bin/caddy']
 const dnssec: Wanted[] = [
   ['nsd', '/usr/sbin/nsd'],
   ['unbound', '/usr/sbin/unbound'],
@@ -35,7 +37,9 @@ const casePackages: Readonly<Record<string, readonly Wanted[]>> = {
     ['zabbix-frontend-php', '/usr/share/zabbix/api_jsonrpc.php'],
     ['zabbix-server-pgsql', '/usr/sbin/zabbix_server'],
   ],
-  package: [systemd, ['caddy', '/usr/bin/caddy'], ['jq', '/usr/bin/jq']],
+  package: [systemd, caddy, ['jq', '/usr/bin/jq']],
+  regions: [...machinePackages, caddy],
+  'regions-debian': machinePackages,
   reporter: [systemd],
   'reporter-limits': [systemd],
   'responder-units': [systemd],

@@ -60,7 +60,7 @@ export function Checks({ probe, setup, reload }: Props) {
               {isRunning ? 'Checking…' : 'Run the checks'}
             </button>
             {checked_at !== null && !isRunning && (
-              <span class="quiet small">
+              <span class="quiet small action-note">
                 Last run <Age time={checked_at} />
               </span>
             )}

@@ -60,6 +60,12 @@ export function ProbeFacts({ probe }: { probe: Probe }) {
           ))}
         </div>
       )}
+      {probe.addresses.length > 0 && (
+        <div class="field-wide">
+          <dt>IP addresses</dt>
+          <dd>{probe.addresses.join(', ')}</dd>
+        </div>
+      )}
       <div>
         <dt>Last seen</dt>
         <dd>

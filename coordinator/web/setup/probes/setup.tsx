@@ -1,0 +1,82 @@
+/** The way to "ready": the command while the probe waits for it, then its checks and its mail settings. */
+
+import { useState } from 'preact/hooks'
+import type { ProbeChecks } from '../../../contract/fleet/probe-checks.ts'
+import { builtInProbeId } from '../../../core/operations/built-in.ts'
+import { isLocal } from '../../../core/readiness/commands.ts'
+import type { Probe } from '../../api/resources.ts'
+import { settingsHref } from '../../links.ts'
+import { Confirm } from '../../parts/dialog.tsx'
+import { Loaded, Panel } from '../../parts/panel.tsx'
+import { useLoad, useRound } from '../../state/hooks.ts'
+import { useSession } from '../../state/session.tsx'
+import { Checks } from './checks.tsx'
+import { ProbeFacts } from './facts.tsx'
+import { InstallCommand } from './install.tsx'
+import { useLive } from './live.ts'
+import { MailPanel } from './mail.tsx'
+
+const reloadMs = 2000
+
+/** `item` has the command if the probe has just been created. */
+export function ProbeSetup({ item }: { item: Probe }) {
+  const { api } = useSession()
+  const probe = useLive(item)
+  const [enrollment, setEnrollment] = useState(item.enrolment_token === undefined ? null : item)
+  const path = `/probes/${item.id}/checks`
+  const key = probe.state === 'retired' ? null : path
+  const [loading, reload] = useLoad(() => api.get<ProbeChecks>(path), key, useRound(reloadMs))
+  if (probe.state === 'retired') return null
+  const setup = loading.state === 'ready' ? loading.value : undefined
+  const reEnroll = probe.id !== builtInProbeId && <ReEnroll probe={probe} onDone={setEnrollment} />
+  return (
+    <>
+      {probe.state === 'pending' && (
+        <Panel title="Install" tools={reEnroll}>
+          {enrollment === null ? (
+            <p class="quiet">The command is shown only once. Re-enroll the probe to get a new one.</p>
+          ) : (
+            <InstallCommand item={enrollment} />
+          )}
+        </Panel>
+      )}
+      <Loaded of={[loading, reload]} what="the checks">
+        {(shown) => <Checks probe={probe} setup={shown} reload={reload} />}
+      </Loaded>
+      {probe.state !== 'pending' && (
+        <>
+          <MailPanel
+            probe={probe}
+            recommended={setup?.recommended_mail ?? undefined}
+            suggestedDomain={setup?.suggested_domain ?? undefined}
+          />
+          <Panel title="Status" tools={reEnroll}>
+            <ProbeFacts probe={probe} />
+          </Panel>
+        </>
+      )}
+    </>
+  )
+}
+
+function ReEnroll({ probe, onDone }: { probe: Probe; onDone: (enrollment: Probe) => void }) {
+  const { api, publicUrl } = useSession()
+  const reset = probe.state !== 'pending'
+  const enrol = async () => onDone(await api.post<Probe>(`/probes/${probe.id}/enrolment-token`, { reset }))
+  return (
+    <Confirm button="Re-enroll" title={`Re-enroll ${probe.name}?`} act={enrol}>
+      <p>
+        This creates a new command, and the previous one stops working.{' '}
+        {reset && 'The probe is disconnected until you have run the new one.'}
+      </p>
+      {isLocal(publicUrl) && (
+        <p class="notice tone-warn">
+          <span>
+            Other hosts cannot reach {publicUrl}. <a href={settingsHref('public-url')}>Set the public URL</a>{' '}
+            first.
+          </span>
+        </p>
+      )}
+    </Confirm>
+  )
+}

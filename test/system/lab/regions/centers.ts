@@ -1,0 +1,78 @@
+/** Two ways to run `mailscout serve` behind Caddy. */
+import { execFileSync } from 'node:child_process'
+import { readFileSync, writeFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { buildResponder } from '../../../../scripts/build-responder.ts'
+import { shared } from '../../../deb/machine.ts'
+import { checkout } from '../../../support/checkout.ts'
+import { installPackage } from '../package.ts'
+import { awaitPort } from '../processes.ts'
+import { centerName, type StartCenter } from './world.ts'
+
+const link = /\/#link=\w+/
+
+/** That of the manual, with the lab's certificate. */
+const caddyfile = (certificate: string) => `${centerName} {
+  tls ${certificate} ${certificate}
+  respond /metrics 404
+  reverse_proxy 127.0.0.1:8080
+}
+`
+
+/** The npm package, which other tests have built already. Its "upgrade" keeps the version. */
+export const fromNpm: StartCenter = async (lab, at) => {
+  const folder = join(lab.directory, 'center')
+  await installPackage(folder)
+  const env = {
+    PATH: `${folder}/prefix/bin:/usr/sbin:/usr/bin:/bin`,
+    HOME: folder,
+    HOST: '127.0.0.1',
+    DATA_DIR: join(folder, 'data'),
+    NODE_EXTRA_CA_CERTS: lab.authority.certificateFile,
+    // The short intervals would reach the default cap.
+    MAILSCOUT_RELAY_PER_HOUR: '10000',
+  }
+  const config = join(folder, 'Caddyfile')
+  writeFileSync(config, caddyfile(lab.authority.issue(centerName)))
+  lab.programs.start({ name: 'caddy', at, env, command: ['caddy', 'run', '--config', config] })
+  const serve = lab.programs.start({ name: 'coordinator-center', at, env, command: ['mailscout', 'serve'] })
+  const [signInLink] = await serve.awaitLog(link)
+  await awaitPort(at, 443)
+  const responder = join(folder, 'prefix/lib/node_modules/mailscout/dist/lib/dist/mailscout-responder.cjs')
+  return { signInLink, responder, async upgrade() {} }
+}
+
+export const laterVersion = '99.0.0'
+
+/** The Debian package on a booted host. It is upgraded to the same code with a later version. */
+export const fromDebian: StartCenter = async (lab, host, boot) => {
+  const packages = join(shared, 'regions')
+  const build = `rm -rf ${packages}; mkdir -p ${packages} source; cd source
+    git -C "${checkout}" ls-files -co --exclude-standard | tar -C "${checkout}" -cT - | tar -x
+    cp -a "${checkout}/node_modules" .
+    npm run deb; mv dist/mailscout_*.deb ${packages}/now.deb
+    sed -i '0,/"version": ".*"/s//"version": "${laterVersion}"/' package.json
+    npm run deb; mv dist/mailscout_*.deb ${packages}/later.deb`
+  execFileSync('sh', ['-ec', build], { cwd: lab.directory, stdio: 'pipe', maxBuffer: 2 ** 26 })
+  const responder = join(lab.directory, 'bin/mailscout-responder.cjs')
+  await buildResponder(responder)
+
+  const machine = await boot(host)
+  machine.updatePackageLists()
+  machine.apt('install ./regions/now.deb caddy')
+  machine.run(`echo '${readFileSync(lab.authority.issue(centerName))}' >/etc/caddy/site.pem
+    echo '${caddyfile('/etc/caddy/site.pem')}' >/etc/caddy/Caddyfile
+    systemctl reload caddy
+    echo HOST=127.0.0.1 >>/etc/mailscout/serve.env
+    systemctl restart mailscout`)
+  const untilReady = () => machine.until(`curl -fsS https://${centerName}/readyz`)
+  await untilReady()
+  return {
+    signInLink: link.exec(machine.run('mailscout sign-in'))?.[0] ?? '',
+    responder,
+    async upgrade() {
+      machine.apt('install ./regions/later.deb')
+      await untilReady()
+    },
+  }
+}

@@ -1,0 +1,66 @@
+/**
+ * The world of docs/getting-started/three-regions.md. The probes' hosts are booted Debian systems without Node.
+ *
+ *   laptop (Chromium) ─► center (Caddy, mailscout serve; port 25 blocked) ─► first.test, its mail account
+ *                          ▲  ▲
+ *     east (port 25 open) ─┘  └─ west (port 25 blocked) ─► second.test, its mail account
+ *
+ * All three test own.test.
+ */
+import { mkdirSync, readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { Machine } from '../../../deb/machine.ts'
+import { Person } from '../../../support/browser/person.ts'
+import type { Lab } from '../lab.ts'
+import { launchOnLaptop } from '../laptop.ts'
+import { addMailProvider } from '../mail-provider.ts'
+import type { Host } from '../network.ts'
+
+export const centerName = 'mailscout.hosting.test'
+export const labNetwork = '10.77.0.0/16'
+export const password = 'an app p@ssword'
+
+/** The installation that grows. `signInLink` is the one that it has printed. */
+export type Center = { signInLink: string; responder: string; upgrade(): Promise<void> }
+export type StartCenter = (lab: Lab, host: Host, boot: (host: Host) => Promise<Machine>) => Promise<Center>
+
+export async function startWorld(lab: Lab, chromium: string, startCenter: StartCenter) {
+  const machines: Machine[] = []
+  const boot = async (host: Host) => {
+    const machine = await Machine.startAs(host, 12, lab.directory)
+    machines.push(machine)
+    machine.run(`echo '${readFileSync(lab.authority.certificateFile)}' >/usr/local/share/ca-certificates/lab.crt
+      update-ca-certificates`)
+    return machine
+  }
+  const addHost = (name: string) => lab.network.addHost({ name })
+  const hosts = { center: addHost('center'), east: addHost('east'), west: addHost('west') }
+  await lab.dns.add({ host: hosts.center, domain: centerName, exchanger: centerName })
+  for (const host of [hosts.center, hosts.west]) {
+    lab.network.faults.dropPort(host, 25)
+    lab.network.faults.dropOutbound(host, 25)
+  }
+  const own = await lab.addCustomer('own')
+  await addMailProvider(lab, 'first', { probe: password })
+  const second = await addMailProvider(lab, 'second', { probe: password })
+  const center = await startCenter(lab, hosts.center, boot)
+  const remotes = { east: await boot(hosts.east), west: await boot(hosts.west) }
+
+  const browser = await launchOnLaptop(lab, 'laptop', chromium)
+  const shots = join(lab.directory, 'screenshots')
+  mkdirSync(shots, { recursive: true })
+  return {
+    own,
+    second,
+    hosts,
+    center,
+    remotes,
+    anna: await Person.atUrl(browser, `https://${centerName}`, shots),
+    async stop(): Promise<void> {
+      await browser.close()
+      for (const machine of machines) await machine.remove()
+    },
+  }
+}
+
+export type World = Awaited<ReturnType<typeof startWorld>>
