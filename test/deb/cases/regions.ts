@@ -1,4 +1,4 @@
-/** docs/getting-started/three-regions.md on one machine, with each of its units. */
+/** docs/guides/separate-services.md on one machine, with each of its units. */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
