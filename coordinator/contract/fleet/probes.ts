@@ -164,5 +164,4 @@ nameSchemas({
   ProbeAbilities,
   ProbeImpairment,
   NewEnrollment: TokenRequest,
-  ProbeEnrollment: Enrolling,
 })

@@ -20,29 +20,6 @@ export const withKey = (text: string, code: string): ReadinessStep =>
 export const setting = (text: string, ...lines: string[]): ReadinessStep =>
   step(`${text}. Add this to Mailscout's environment and restart it:`, 'Setting', lines.join('\n'))
 
-/** The probe link has the same address as everything else. */
-export const probeLink = (publicUrl: string): string => `${publicUrl.replace(/^http/, 'ws')}/probe`
-
-/** The settings of a probe that receives its replies on port 25 of `host`. */
-export const ownInbox = (host: string): Record<string, string> => ({
-  MAILSCOUT_RETURN_ADDRESS: `rt@${host}`,
-  MAILSCOUT_INBOX: 'smtp://0.0.0.0:25',
-})
-
-/** The values of `settings` must need no quotes. */
-export const probeCommand = (
-  publicUrl: string,
-  token: string,
-  settings: Record<string, string>,
-  program: string,
-): string =>
-  [
-    `MAILSCOUT_COORDINATORS=${probeLink(publicUrl)}`,
-    `MAILSCOUT_ENROLMENT_TOKEN=${token}`,
-    ...Object.entries(settings).map(([name, value]) => `${name}=${value}`),
-    program,
-  ].join(' \\\n')
-
 /** Whether the URL works only on this machine. */
 export function isLocal(publicUrl: string): boolean {
   const { hostname } = new URL(publicUrl)

@@ -6,7 +6,7 @@ import { CopyBlock } from '../../parts/copy.tsx'
 import { Mark } from '../../parts/mark.tsx'
 import { Loaded, Panel } from '../../parts/panel.tsx'
 import { TextInput } from '../../parts/text-input.tsx'
-import { useDebounced, useLoad } from '../../state/hooks.ts'
+import { useDebounced, useLoad, useRound } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import type { Mark as MarkText } from '../../text/verdicts.ts'
 
@@ -20,6 +20,9 @@ export const recordMarks: Record<ProbeRecords['records'][number]['status'], Mark
 const signingMark: MarkText = { word: 'Signing', tone: 'good', shape: 'check', meaning: '' }
 const optionalMark: MarkText = { word: 'Optional', tone: 'idle', shape: 'dash', meaning: '' }
 
+/** The operator may be publishing the records in another tab. */
+const reloadMs = 15_000
+
 const isAddress = (text: string): boolean =>
   /^((25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.(?!$)|$)){4}$/.test(text) ||
   (/^[\da-f.:]+$/i.test(text) && URL.canParse(`http://[${text}]`))
@@ -32,7 +35,11 @@ export function DnsRecords({ probeId, domain }: { probeId: string; domain: strin
   const path = useDebounced(withQuery(`/probes/${probeId}/dns`, query), 500)
   const [checks, setChecks] = useState(0)
   const key = `${path} ${checks}`
-  const loading = useLoad(async () => ({ key, ...(await api.get<ProbeRecords>(path)) }), key)
+  const loading = useLoad(
+    async () => ({ key, ...(await api.get<ProbeRecords>(path)) }),
+    key,
+    useRound(reloadMs),
+  )
   const isChecking = loading[0].state === 'ready' && loading[0].value.key !== key
   return (
     <Panel

@@ -143,7 +143,7 @@ export function followTutorial({ startCenter, version, timings, withinMs }: Opti
       await anna.see('so give it its own inbox')
       await anna.see(`east.probe.test A ${hosts.east.address}`)
       await anna.press('Test and save')
-      await anna.see(/east\.probe\.test has no MX/, namedMs)
+      await anna.see('Publish an MX record for east.probe.test', namedMs)
       await anna.look('east-missing-mx')
       await lab.dns.add({ host: hosts.east, domain: 'east.probe.test', exchanger: 'east.probe.test' })
       await anna.press('Test and save')
@@ -158,7 +158,7 @@ export function followTutorial({ startCenter, version, timings, withinMs }: Opti
       const servers = { 'SMTP server': 'mail.second.test', 'IMAP server': 'mail.second.test' }
       await anna.fill({ 'E-mail address': 'probe@second.test', Password: 'wrong', ...servers })
       await anna.press('Test and save')
-      await anna.see(/Authentication failed/, namedMs)
+      await anna.see('Check the user name and the password', namedMs)
       await anna.look('west-wrong-password')
       await anna.fill({ Password: password })
       await anna.press('Test and save')
