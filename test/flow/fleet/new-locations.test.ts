@@ -1,6 +1,7 @@
 /** An installation with one location gains more: what counts meanwhile, and the steps to a quorum of two. */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { loadFailures } from '../../../coordinator/store/fleet/probe-failures.ts'
+import { saveReturnAddress } from '../../../coordinator/store/fleet/probe-mail.ts'
 import { readUnanswered } from '../../../coordinator/store/incidents/unanswered.ts'
 import { type Json, startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
 import { assignNext } from '../../support/coordinator/queues.ts'
@@ -53,6 +54,30 @@ test('lost messages of two new locations count only once the working one fails t
   await monitor.report('us', [{ ...lost(650), ...(await monitor.job('us')) }])
   await monitor.evaluate()
   expect(await monitor.incidents()).toMatchObject([{ kind: 'down', since_at: monitor.startMs - 700_000 }])
+})
+
+test('timeouts at an ignored domain do not start to count when the probes move to a known one', async () => {
+  for (const region of ['us', 'ap']) await monitor.addProbe(region)
+  await api.operator('PATCH', `/v1/monitors/${monitor.id}`, { vantages: 3, quorum: 2, mode: 'fast' })
+  await assign()
+  await take('tests')
+  for (const region of ['us', 'ap']) {
+    await monitor.report(region, [{ ...lost(700), ...(await monitor.job(region)) }])
+    await saveReturnAddress(monitor.sql, monitor.probe(region).id, `rt@${region}.eu.probe.example`, 0)
+  }
+  await monitor.evaluate()
+  expect([(await shown()).decision, await monitor.incidents()]).toEqual(['up', []])
+})
+
+test('an incident stays open when its only location gets another return address', async () => {
+  await monitor.report('eu', [lost(1300), lost(650)])
+  await monitor.evaluate()
+  const open = [{ kind: 'down', resolved_at: null }]
+  expect(await monitor.incidents()).toMatchObject(open)
+  await saveReturnAddress(monitor.sql, monitor.probe('eu').id, 'rt@new.example', 0)
+  await monitor.report('eu', [{ outcome: 'not_run', agoS: 10, cause: 'open' }])
+  await monitor.evaluate()
+  expect(await monitor.incidents()).toMatchObject(open)
 })
 
 test('with accept_echo, addresses that the forward lacks are named and cannot outvote the one that it has', async () => {

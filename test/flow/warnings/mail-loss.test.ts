@@ -89,6 +89,15 @@ test.each([
   })
 })
 
+test('replies that are still awaited when the return address changes are not lost', async () => {
+  const { monitor, send, uptime } = await watch()
+  await send('...x')
+  await api.admin`
+    update probes set return_address_since = ${monitor.startMs - 19_500_000} where id = ${monitor.probe('eu').id}`
+  await send('...')
+  expect(await uptime()).toMatchObject({ lost_messages: 0 })
+})
+
 /** A monitor whose policy is made by API, for a contact with only a phone. */
 async function watchByPolicy(settings: object = {}) {
   const watched = await watch()
