@@ -76,6 +76,9 @@ function withAllVerdicts(
         self_check_waived,
         port_confirmed,
         network_confirmed,
+        maybe_ignored:
+          test.outcome === 'timeout' &&
+          test.started_ms < (location.answered_since_ms ?? Number.NEGATIVE_INFINITY),
         ...more(test),
       }
       // This runs for every test of every evaluation, and adding fields to a spread is slow.

@@ -46,6 +46,8 @@ export type LocationEvidence<Test = TestFact> = {
   address_since_ms: number | null
   /** The responder is not known to answer its return domain. */
   unanswered?: true
+  /** Earlier tests had another return address, which the responder may have ignored. */
+  answered_since_ms?: number
   contradicted: number
   rejected_by?: number
   monitors_held: number

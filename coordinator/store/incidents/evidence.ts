@@ -4,6 +4,7 @@
  */
 
 import { followUpTimes } from '../../../common/follow-up.ts'
+import { setupOf } from '../../../common/monitor-types/kinds.ts'
 import { mailSystemOf } from '../../core/evaluation/contradiction.ts'
 import type { Evidence, LocationEvidence } from '../../core/evaluation/evidence.ts'
 import { deferralOf } from '../../core/evaluation/greylisting.ts'
@@ -88,6 +89,8 @@ export async function loadEvidence(
       .map(({ test_id, started_ms }) => ({ test_id, started_ms })),
     passed_ms: passesOf(location)[0]?.started_ms ?? null,
     ...(unanswered.has(location) && { unanswered: true }),
+    ...(location.address_since_ms !== null &&
+      setupOf(location.monitor.kind) === 'responder' && { answered_since_ms: location.address_since_ms }),
   })
   return monitors.map((monitor) => ({
     monitor,

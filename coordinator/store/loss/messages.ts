@@ -27,13 +27,19 @@ export async function readSentMessages(
       select r.id as test_id, r.probe_id, r.region, r.outcome, r.detail,
         coalesce(r.rtt_ms, late.rtt_ms) as rtt_ms,
         least(r.started_at + ${clockCorrection(sql, 'r')}, r.ingested_at) as sent_ms,
-        case when r.outcome in ('ok', 'slow') or late.rtt_ms is not null then 'arrived' else coalesce((
-          select status from missing_messages where customer_id = r.customer_id and test_id = r.id),
-          'unverified') end as status
+        case when r.outcome in ('ok', 'slow') or late.rtt_ms is not null then 'arrived'
+          -- Its reply would go to an address that the probe no longer reads.
+          when r.outcome = 'timeout' and missing.status is distinct from 'lost'
+            and r.started_at < (select return_address_since from probes where id = r.probe_id) then 'excluded'
+          else coalesce(missing.status, 'unverified') end as status
       from ${latestOfMonitor(sql, { customer_id, id: monitor_id }, count, wanted)} r
       left join lateral (
         select rtt_ms from late_returns
         where r.outcome = 'timeout' and customer_id = r.customer_id and test_id = r.id offset 0) late on true
+      left join lateral (
+        select status from missing_messages
+        where r.outcome not in ('ok', 'slow') and customer_id = r.customer_id and test_id = r.id
+        offset 0) missing on true
       where r.ingested_at >= (select losses_since from history)
       order by sent_ms, r.id`,
     sql<Contacted[]>`
