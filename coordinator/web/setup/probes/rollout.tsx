@@ -25,6 +25,19 @@ async function firstNonEmptyPage(api: Api, cursor?: string, pages = 1): Promise<
   return await firstNonEmptyPage(api, page.next_cursor, pages + 1)
 }
 
+/** Each location is tried first. One that then fails does not keep the others from a quorum. */
+const isReady = ({ vantages, waiting_for }: Step): boolean =>
+  vantages !== null && waiting_for.every(({ last_outcome }) => last_outcome !== null)
+
+const outcomesOf = ({ kind, waiting_for }: Step): string =>
+  waiting_for
+    .map(({ probe_name, last_outcome: outcome }) =>
+      outcome === null
+        ? `${probe_name}: no test yet`
+        : `${probe_name}: ${outcomeMark(outcome as Outcome, kind).word.toLowerCase()}`,
+    )
+    .join(', ')
+
 export function RolloutPanel() {
   const { api, state, mayAct, reload: reloadAll } = useSession()
   const now = useNow()
@@ -40,7 +53,8 @@ export function RolloutPanel() {
   )
   const steps = loading.state === 'ready' ? loading.value.data : []
   const waiting = steps.filter(({ waiting_for }) => waiting_for.length > 0)
-  const ready = steps.filter(({ vantages }) => vantages !== null)
+  const ready = steps.filter(isReady)
+  const unready = steps.filter((step) => !isReady(step))
   const send = (path: string, chosen: Step[]) =>
     api.post<{ monitor_ids: string[] }>(path, { monitor_ids: chosen.map(({ id }) => id) })
   const [testing, test] = useAction(async () => {
@@ -61,7 +75,7 @@ export function RolloutPanel() {
         <Responders steps={steps} domains={return_domains} />
         {waiting.length > 0 && (
           <>
-            <Waiting steps={waiting} />
+            {unready.length > 0 && <Waiting steps={unready} />}
             {mayAct && (
               <div class="actions">
                 <button type="button" class="button button-primary" onClick={test}>
@@ -125,18 +139,10 @@ function Waiting({ steps }: { steps: Step[] }) {
     <>
       <h3>Not passed from every location yet</h3>
       <ul class="rows">
-        {steps.map(({ id, name, kind, waiting_for }) => (
-          <li key={id}>
-            <a href={monitorHref(id)}>{name}</a>
-            <span class="quiet">
-              {waiting_for
-                .map(({ probe_name, last_outcome: outcome }) =>
-                  outcome === null
-                    ? `${probe_name}: no test yet`
-                    : `${probe_name}: ${outcomeMark(outcome as Outcome, kind).word.toLowerCase()}`,
-                )
-                .join(', ')}
-            </span>
+        {steps.map((step) => (
+          <li key={step.id}>
+            <a href={monitorHref(step.id)}>{step.name}</a>
+            <span class="quiet">{outcomesOf(step)}</span>
           </li>
         ))}
       </ul>
@@ -150,10 +156,12 @@ function Ready({ steps, onRaise }: { steps: Step[]; onRaise: (() => void) | unde
       <h3>Ready for a quorum of two</h3>
       <p>Two locations must then see an outage before anybody is alerted. History is kept.</p>
       <ul class="rows">
-        {steps.map(({ id, name, vantages }) => (
-          <li key={id}>
-            <a href={monitorHref(id)}>{name}</a>
-            <span class="quiet">{vantages} locations</span>
+        {steps.map((step) => (
+          <li key={step.id}>
+            <a href={monitorHref(step.id)}>{step.name}</a>
+            <span class="quiet">
+              {step.vantages} locations{step.waiting_for.length > 0 && ` (${outcomesOf(step)})`}
+            </span>
           </li>
         ))}
       </ul>
