@@ -61,7 +61,14 @@ function failingRelays(failing: readonly ProbeFact[], online: readonly ProbeFact
         ...(failing.some(isBuiltIn)
           ? [step('Test the account under Settings > Account for test messages.')]
           : []),
-        ...(failing.every(isBuiltIn) ? [] : [step('Run "mailscout doctor probe" on the probe\'s host.')]),
+        ...(failing.every(isBuiltIn)
+          ? []
+          : [
+              step(
+                "Test the account under Test messages on the probe's page. If it is set on the host, run " +
+                  '"mailscout doctor probe" there.',
+              ),
+            ]),
         step("Check the account's password and sending limits at its provider."),
       ],
       concerns: concerning(failing),
@@ -75,7 +82,8 @@ function relaySteps(probes: readonly ProbeFact[]): ReadinessStep[] {
   const remote = probes.filter((probe) => !isBuiltIn(probe))
   const ofBuiltIn = step('Enter an account at any mail provider under Settings > Account for test messages.')
   const ofRemote = step(
-    `Let ${names(remote)} send through an account at any mail provider, with these settings:`,
+    `Let ${names(remote)} send through an account at any mail provider. Enter it under Test ` +
+      "messages on the probe's page, or set this on its host:",
     'Setting',
     [
       'MAILSCOUT_RELAY=smtps://USER:PASSWORD@smtp.example.net',

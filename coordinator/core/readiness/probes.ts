@@ -187,8 +187,8 @@ export function inboxes(facts: ReadinessFacts): ReadinessItem {
         ? [step('For the built-in probe, test the account under Settings > Account for test messages.')]
         : []),
       step(
-        "Check the probe's MAILSCOUT_INBOX. An SMTP listener needs a free port; an IMAP mailbox needs " +
-          'the right password and free space.',
+        "Check Test messages on the probe's page, or MAILSCOUT_INBOX if its host sets that. An SMTP " +
+          'listener needs a free port; an IMAP mailbox needs the right password and free space.',
       ),
     ],
     concerns: concerning(failing),

@@ -27,7 +27,7 @@ export function relayCaps(facts: ReadinessFacts): ReadinessItem | null {
     steps: [
       step('Give those round trips and mailbox checks longer intervals.'),
       step(
-        "Or, if the account's provider allows more, raise the cap on the probe:",
+        "Or, if the account's provider allows more, raise the cap on the probe's page, or on its host:",
         'Setting',
         'MAILSCOUT_RELAY_PER_HOUR=120',
       ),

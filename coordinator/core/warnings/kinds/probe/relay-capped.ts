@@ -7,7 +7,7 @@ import { type OwnKind, seenNow, usualTiming } from '../../kind.ts'
 
 export type CappedFacts = { name: string; customer_name: string; per_hour: number }
 
-const advice = 'Use longer intervals, or raise MAILSCOUT_RELAY_PER_HOUR on the probe.'
+const advice = "Use longer intervals, or raise the cap on the probe's page or by MAILSCOUT_RELAY_PER_HOUR."
 
 const skipped = ({ customer_name, per_hour }: CappedFacts, verb: string): string =>
   `Tests of ${customer_name} ${verb} skipped at ${per_hour} relayed messages an hour`
