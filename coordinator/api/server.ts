@@ -101,7 +101,7 @@ import { registerWarnings } from './warnings/warnings.ts'
 
 export type ServerOptions = DatabaseContext & {
   version: string
-  keys: Pick<CoordinatorKeys, 'rootX' | 'rootKid'>
+  keys: Pick<CoordinatorKeys, 'rootX' | 'rootKid' | 'certifiedUntilMs'>
   secretKeys: ReadSecretKeys
   /** The folder of the built dashboard. */
   webRoot: string

@@ -80,6 +80,13 @@ test('an incident stays open when its only location gets another return address'
   expect(await monitor.incidents()).toMatchObject(open)
 })
 
+test('the mail of a released probe cannot be set centrally, and a customer sees none', async () => {
+  const path = `/v1/probes/${monitor.probe('eu').id}/mail`
+  expect((await api.operator('GET', path)).body.source).toBe('needs_upgrade')
+  expect((await api.operator('PUT', path, { method: 'none' })).body.detail).toContain('upgrade it')
+  expect((await (await api.customer('Other')).ask('GET', path)).status).toBe(403)
+})
+
 test('with accept_echo, addresses that the forward lacks are named and cannot outvote the one that it has', async () => {
   for (const region of ['us', 'ap']) {
     const { id } = await monitor.addProbe(region)

@@ -1,5 +1,6 @@
 /** A probe whose host sets no mail gets it all from the API. Each test builds on the one before. */
 import assert from 'node:assert/strict'
+import { globSync, rmSync } from 'node:fs'
 import { before, describe, test } from 'node:test'
 import type {
   ProbeMail,
@@ -85,8 +86,28 @@ describe('central mail settings', () => {
     assert.equal((await fleet.api.get<ProbeMail>(path)).in_effect.method, 'none')
   })
 
-  test('an own inbox gets replies without another enrollment', async () => {
+  test('with outbound port 25 blocked, an own inbox passes only with a relay', async () => {
     await addMx('nyc.probe.test')
+    await probe.stop()
+    // It would remember that its peer has answered.
+    for (const file of globSync(`${lab.directory}/probe-nyc/probe.sqlite*`)) rmSync(file)
+    const undo = faults.dropOutbound(lab.host('nyc'), 25)
+    try {
+      await probe.start().awaitLog(/assignments applied/)
+      assert.match(await failureOf(inbox()), /^port_25: Outbound port 25 seems blocked/)
+      const relayed = { ...account(), ...inbox(), user: 'probe', imap: undefined }
+      await use(relayed)
+    } finally {
+      undo()
+    }
+  })
+
+  test('a mailbox can be used with direct sending', async () => {
+    const direct = { ...account(), smtp: undefined, per_hour: undefined }
+    await use(direct)
+  })
+
+  test('an own inbox gets replies without another enrollment', async () => {
     await use(inbox())
     watched = await fleet.watchRoundTrip('scout', lab.customer, ['probe.test', 'post.test'])
     await fleet.api.patch(`/v1/monitors/${watched.id}`, {

@@ -68,7 +68,17 @@ function initialOf({ method, hasRelay }: Way, { setting }: ProbeMail, domain: st
   if (method !== 'account' && !hasRelay) return { method, address: setting.address }
   // Leave the user name empty if it equals the address, so that it changes with the address.
   const user = setting.user === setting.address ? null : setting.user
-  return { ...setting, user, ...(!hasRelay && { smtp: null, per_hour: null }) }
+  const servers = {
+    smtp: withoutDefaults(setting.smtp, 587, 465),
+    imap: withoutDefaults(setting.imap, 993, 143),
+  }
+  return { ...setting, user, ...servers, ...(!hasRelay && { smtp: null, per_hour: null }) }
+}
+
+/** These ports imply the encryption, so that moving to the other one takes a single edit. */
+function withoutDefaults(server: ProbeMail['setting']['smtp'], usualPort: number, otherPort: number) {
+  if (server?.port === usualPort) return { host: server.host }
+  return server?.port === otherPort ? { host: server.host, port: otherPort } : server
 }
 
 function missingFields({ method, hasRelay }: Way, values: Values) {
