@@ -117,6 +117,8 @@ describe.skipIf(cannotRun)("a probe's central mail settings", () => {
     writeFileSync(file, `${key}\n${readFileSync(file, 'utf8')}`)
     await rotateSecrets({ system: admin } as Database, keys())
     writeFileSync(file, key)
+    // The mask shows that the coordinator has read the new key.
+    await eventually().toHaveProperty('setting.password')
     const { body } = await site.served.ask('POST', `/v1/probes/${site.id}/enrolment-token`, { reset: true })
     await site.restart({ MAILSCOUT_ENROLMENT_TOKEN: body.enrolment_token }, () =>
       rmSync(site.probeDir, { recursive: true }),
@@ -138,15 +140,18 @@ describe.skipIf(cannotRun)("a probe's central mail settings", () => {
   })
 
   test('the preview names the quorums and responders that a change affects', async () => {
-    const target = { address: 'scout@acme.example' }
-    const monitor = { customer_id: ownCustomerId, kind: 'roundtrip', target, vantages: 2 }
-    await site.served.ask('POST', '/v1/monitors', { ...monitor, name: 'Two', quorum: 2 })
-    await site.served.ask('POST', '/v1/monitors', {
-      ...monitor,
-      name: 'One',
-      quorum: 1,
-      target: { address: 'one@acme.example' },
-    })
+    for (const [name, quorum] of Object.entries({ One: 1, Two: 2 })) {
+      const target = { address: `${name}@acme.example` }
+      const monitor = {
+        customer_id: ownCustomerId,
+        name,
+        kind: 'roundtrip',
+        target,
+        vantages: quorum,
+        quorum,
+      }
+      expect((await site.served.ask('POST', '/v1/monitors', monitor)).body).toMatchObject({ name })
+    }
     const preview = async (body: object) =>
       (await site.served.ask('POST', `${path}/preview?limit=1`, body)).body
     const losing = { losing_quorum: 1, needing_update: 0, data: [{ name: 'Two' }] }
