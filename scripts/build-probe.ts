@@ -28,6 +28,13 @@ const script = (name: string, values: Record<string, string> = {}): string =>
 const forArchive: Plugin = {
   name: 'archive',
   setup(bundler) {
+    // Importing a module of Node evaluates all its lazy exports: `node:http` would load undici and HTTP/2.
+    bundler.onResolve({ filter: /^node:/ }, ({ path, kind }) =>
+      kind === 'import-statement' ? { path, namespace: 'required' } : undefined,
+    )
+    bundler.onLoad({ filter: /^/, namespace: 'required' }, ({ path }) => ({
+      contents: `module.exports = require('${path}')`,
+    }))
     // The rest of package.json differs between a checkout and a package.
     bundler.onLoad({ filter: /\/probe\/version\.ts$/ }, () => ({
       contents: `export const version = ${JSON.stringify(version)}`,
