@@ -51,8 +51,8 @@ get_node_from_coordinator() {
 }
 
 get_node_from_package() {
-  package=node-linux-$architecture
-  from=${node_package:-$(npm config get registry)$package/-/$package-$node_version.tgz}
+  package=node-v$node_version-linux-$architecture
+  from=${node_package:-https://nodejs.org/dist/v$node_version/$package.tar.gz}
   echo "It comes from $from."
   case $from in
     http://* | https://*)
@@ -61,5 +61,8 @@ get_node_from_package() {
       ;;
     *) cp "$from" "$stage/node.gz" ;;
   esac
-  tar -xzOf "$stage/node.gz" package/bin/node >"$node" || true
+  # The folder of the official release, or that of the npm package.
+  for folder in "$package" package; do
+    if tar -xzOf "$stage/node.gz" "$folder/bin/node" >"$node" 2>/dev/null; then break; fi
+  done
 }

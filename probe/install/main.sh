@@ -15,7 +15,7 @@ usage='Usage: MAILSCOUT_ENROLMENT_TOKEN=TOKEN sh install.sh URL install PROBE_ID
   NAME=VALUE               a setting of the probe, such as MAILSCOUT_ALLOW_TARGETS=10.0.0.0/8
   --container              use Docker instead of systemd
   --base-image IMAGE       build the container on this instead of debian:bookworm-slim
-  --node-package URL|FILE  take Node.js from this copy of its npm package
+  --node-package URL|FILE  take Node.js from this copy of its .tar.gz release or npm package
   --node PATH              use this installed Node.js 24 or later'
 
 #INCLUDE common.sh
