@@ -1,4 +1,5 @@
 /** The tutorial with short timings. nightly/regions-debian.ts has the defaults and a real upgrade. */
+import { labServer } from '../lab/regions/mail-servers.ts'
 import { version } from '../../../coordinator/version.ts'
 import { fromNpm } from '../lab/regions/centers.ts'
 import { followTutorial } from '../lab/regions/tutorial.ts'
@@ -12,4 +13,11 @@ const timings = {
   hard_confirm_s: 3,
 }
 
-followTutorial({ startCenter: fromNpm, version, timings, withinMs: 180_000 })
+followTutorial({
+  startCenter: fromNpm,
+  startMailServer: labServer,
+  namesDomainsLate: false,
+  version,
+  timings,
+  withinMs: 180_000,
+})

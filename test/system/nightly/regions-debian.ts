@@ -1,5 +1,13 @@
-/** The tutorial on three booted hosts, with the default timings and an upgrade to a later version. */
+/** The tutorial on four booted hosts, with the dashboard's timings and an upgrade to a later version. */
+import { bootedServer } from '../lab/regions/mail-servers.ts'
 import { fromDebian, laterVersion } from '../lab/regions/centers.ts'
 import { followTutorial } from '../lab/regions/tutorial.ts'
 
-followTutorial({ startCenter: fromDebian, version: laterVersion, timings: {}, withinMs: 900_000 })
+followTutorial({
+  startCenter: fromDebian,
+  startMailServer: bootedServer,
+  namesDomainsLate: true,
+  version: laterVersion,
+  timings: { preset: 'quick' },
+  withinMs: 900_000,
+})

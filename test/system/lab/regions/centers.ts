@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { buildResponder } from '../../../../scripts/build-responder.ts'
 import { shared } from '../../../deb/machine.ts'
-import { checkout } from '../../../support/checkout.ts'
+import { copyCheckout } from '../../../support/checkout.ts'
 import { installPackage } from '../package.ts'
 import { awaitPort } from '../processes.ts'
 import { centerName, type StartCenter } from './world.ts'
@@ -38,8 +38,7 @@ export const fromNpm: StartCenter = async (lab, at) => {
   const serve = lab.programs.start({ name: 'coordinator-center', at, env, command: ['mailscout', 'serve'] })
   const [signInLink] = await serve.awaitLog(link)
   await awaitPort(at, 443)
-  const responder = join(folder, 'prefix/lib/node_modules/mailscout/dist/lib/dist/mailscout-responder.cjs')
-  return { signInLink, responder, async upgrade() {} }
+  return { signInLink, async upgrade() {} }
 }
 
 export const laterVersion = '99.0.0'
@@ -47,15 +46,12 @@ export const laterVersion = '99.0.0'
 /** The Debian package on a booted host. It is upgraded to the same code with a later version. */
 export const fromDebian: StartCenter = async (lab, host, boot) => {
   const packages = join(shared, 'regions')
-  const build = `rm -rf ${packages}; mkdir -p ${packages} source; cd source
-    git -C "${checkout}" ls-files -co --exclude-standard | tar -C "${checkout}" -cT - | tar -x
-    cp -a "${checkout}/node_modules" .
+  const build = `rm -rf ${packages}; mkdir -p ${packages}
     npm run deb; mv dist/mailscout_*.deb ${packages}/now.deb
     sed -i '0,/"version": ".*"/s//"version": "${laterVersion}"/' package.json
     npm run deb; mv dist/mailscout_*.deb ${packages}/later.deb`
-  execFileSync('sh', ['-ec', build], { cwd: lab.directory, stdio: 'pipe', maxBuffer: 2 ** 26 })
-  const responder = join(lab.directory, 'bin/mailscout-responder.cjs')
-  await buildResponder(responder)
+  const cwd = copyCheckout(join(lab.directory, 'source'))
+  execFileSync('sh', ['-ec', build], { cwd, stdio: 'pipe', maxBuffer: 2 ** 26 })
 
   const machine = await boot(host)
   machine.updatePackageLists()
@@ -69,7 +65,6 @@ export const fromDebian: StartCenter = async (lab, host, boot) => {
   await untilReady()
   return {
     signInLink: link.exec(machine.run('mailscout sign-in'))?.[0] ?? '',
-    responder,
     async upgrade() {
       machine.apt('install ./regions/later.deb')
       await untilReady()

@@ -6,10 +6,11 @@ import { chromiumPath, noChromium } from '../../../support/browser/chromium.ts'
 import type { Monitor } from '../api.ts'
 import { useLab } from '../current.ts'
 import { until } from '../until.ts'
-import { centerName, labNetwork, password, type StartCenter, startWorld, type World } from './world.ts'
+import { centerName, labNetwork, password, type Parts, startWorld, type World } from './world.ts'
 
-type Options = {
-  startCenter: StartCenter
+type Options = Parts & {
+  /** The responder is installed before the probes' domains are named, and then once more. */
+  namesDomainsLate: boolean
   /** The probes' version after the upgrade. */
   version: string
   /** The monitor's settings, where they are not the defaults. */
@@ -21,7 +22,7 @@ const phone = '+61491570156'
 /** A mistake must be named on the probe's page within this time. */
 const namedMs = 120_000
 
-export function followTutorial({ startCenter, version, timings, withinMs }: Options): void {
+export function followTutorial({ namesDomainsLate, version, timings, withinMs, ...parts }: Options): void {
   const lab = useLab()
   const patiently = { withinMs, everyMs: 1000 }
   let world: World
@@ -62,6 +63,10 @@ export function followTutorial({ startCenter, version, timings, withinMs }: Opti
     world.anna.page.getByRole('heading', { name, exact: true }).waitFor({ timeout: namedMs })
   const texts = () => lab.sms.received(phone).map(({ text }) => text)
 
+  /** Nothing shows that the responder was installed again, so the page asks first. */
+  const saveButton = namesDomainsLate ? 'Test and save anyway' : 'Test and save'
+  const saveNewAddress = () => world.anna.press(...new Set(['Test and save', saveButton]))
+
   async function addProbe(name: 'east' | 'west'): Promise<void> {
     const { anna, remotes } = world
     await anna.fill({ Name: name, Region: name })
@@ -76,7 +81,7 @@ export function followTutorial({ startCenter, version, timings, withinMs }: Opti
 
   describe('from one host to three regions', { skip: chromiumPath === undefined && noChromium }, () => {
     before(async () => {
-      world = await startWorld(lab, chromiumPath ?? '', startCenter)
+      world = await startWorld(lab, chromiumPath ?? '', parts)
     })
     after(() => world?.stop())
 
@@ -86,7 +91,6 @@ export function followTutorial({ startCenter, version, timings, withinMs }: Opti
         await anna.page.goto(center.signInLink)
         await anna.press('Sign in')
         await anna.fill({
-          'Public URL': 'http://localhost:8080',
           'Private networks to monitor (optional)': labNetwork,
         })
         await anna.press('Continue')
@@ -106,34 +110,35 @@ export function followTutorial({ startCenter, version, timings, withinMs }: Opti
         })
         const steps = [{ after_s: 0, contact_ids: [contact.id] }]
         const policy = await api('escalation-policies', { customer_id, name: 'Anna', repeat: 0, steps })
-        const monitor = { name: 'own.test', kind: 'roundtrip', target: { address: own.addUser('scout') } }
+        const monitor = { name: 'own.test', kind: 'roundtrip', target: { address: 'scout@own.test' } }
         monitorId = (
           await api('monitors', { customer_id, escalation_policy_id: policy.id, ...monitor, ...timings })
         ).id
 
         await anna.page.goto(`/#/monitors/${monitorId}/install`)
+        if (namesDomainsLate) {
+          await own.installResponder(anna)
+          await anna.press('Copy install')
+          await passing(1)
+          await anna.page.goto(`/#/monitors/${monitorId}`)
+          await anna.press('Setup')
+          await anna.open('Installation steps')
+        }
         await anna.open('Adding locations later?')
         await anna.fill({ 'Domains for probes': 'Probe.test, second.test' })
         await anna.look('future-domains')
         await anna.press('Add to the command')
         await anna.see(/--return-domains \S*probe\.test/)
-        await anna.open('What the command does')
-        // What install.sh would do, which cannot run on a lab host: it writes below /usr/local.
-        const config = {
-          ...JSON.parse(await anna.copy('/etc/mailscout/responder.json')),
-          state_dir: own.home('scout'),
-        }
-        const file = own.writeFor('scout', 'responder.json', JSON.stringify(config), 0o644)
-        own.setForward(
-          'scout',
-          `"|env MAILSCOUT_RESPONDER_CONFIG=${file} ${lab.userNode} ${center.responder}"`,
-        )
+        await own.installResponder(anna)
         await anna.press('Copy install')
         await passing(1)
       },
     )
 
     step('with port 25 open, a probe gets its own inbox once its MX exists', async ({ anna, hosts }) => {
+      await api('settings', { public_url: null }, 'PATCH')
+      await anna.page.reload()
+      await anna.see('Live')
       await anna.press('Probes', 'Add probe')
       await heading('Where can the probe reach Mailscout?')
       assert.equal(await anna.field('Public URL').inputValue(), `https://${centerName}`)
@@ -142,11 +147,11 @@ export function followTutorial({ startCenter, version, timings, withinMs }: Opti
       await addProbe('east')
       await anna.see('so give it its own inbox')
       await anna.see(`east.probe.test A ${hosts.east.address}`)
-      await anna.press('Test and save')
+      await saveNewAddress()
       await anna.see('Publish an MX record for east.probe.test', namedMs)
       await anna.look('east-missing-mx')
       await lab.dns.add({ host: hosts.east, domain: 'east.probe.test', exchanger: 'east.probe.test' })
-      await anna.press('Test and save')
+      await anna.press(saveButton)
       await heading('Ready')
       await anna.look('east-ready')
     })
@@ -157,11 +162,11 @@ export function followTutorial({ startCenter, version, timings, withinMs }: Opti
       await anna.see('Its port 25 is blocked')
       const servers = { 'SMTP server': 'mail.second.test', 'IMAP server': 'mail.second.test' }
       await anna.fill({ 'E-mail address': 'probe@second.test', Password: 'wrong', ...servers })
-      await anna.press('Test and save')
+      await saveNewAddress()
       await anna.see('Check the user name and the password', namedMs)
       await anna.look('west-wrong-password')
       await anna.fill({ Password: password })
-      await anna.press('Test and save')
+      await anna.press(saveButton)
       await heading('Ready')
     })
 
@@ -230,6 +235,8 @@ export function followTutorial({ startCenter, version, timings, withinMs }: Opti
       )
       assert.match(alert, /^DOWN own\.test.* [23] of 3/)
       await anna.look('outage')
+      await own.start()
+      await until('the UP', async () => texts().find((text) => text.startsWith('UP')), patiently)
     })
   })
 }

@@ -20,11 +20,26 @@ export const centerName = 'mailscout.hosting.test'
 export const labNetwork = '10.77.0.0/16'
 export const password = 'an app p@ssword'
 
-/** The installation that grows. `signInLink` is the one that it has printed. */
-export type Center = { signInLink: string; responder: string; upgrade(): Promise<void> }
-export type StartCenter = (lab: Lab, host: Host, boot: (host: Host) => Promise<Machine>) => Promise<Center>
+type Boot = (host: Host) => Promise<Machine>
 
-export async function startWorld(lab: Lab, chromium: string, startCenter: StartCenter) {
+/** The installation that grows. `signInLink` is the one that it has printed. */
+export type StartCenter = (
+  lab: Lab,
+  host: Host,
+  boot: Boot,
+) => Promise<{ signInLink: string; upgrade(): Promise<void> }>
+
+/** `installResponder` follows the guide that the person has open. */
+export type StartMailServer = (
+  lab: Lab,
+  boot: Boot,
+) => Promise<
+  Record<'stop' | 'start', () => Promise<void>> & { installResponder(person: Person): Promise<void> }
+>
+
+export type Parts = { startCenter: StartCenter; startMailServer: StartMailServer }
+
+export async function startWorld(lab: Lab, chromium: string, { startCenter, startMailServer }: Parts) {
   const machines: Machine[] = []
   const boot = async (host: Host) => {
     const machine = await Machine.startAs(host, 12, lab.directory)
@@ -40,7 +55,7 @@ export async function startWorld(lab: Lab, chromium: string, startCenter: StartC
     lab.network.faults.dropPort(host, 25)
     lab.network.faults.dropOutbound(host, 25)
   }
-  const own = await lab.addCustomer('own')
+  const own = await startMailServer(lab, boot)
   await addMailProvider(lab, 'first', { probe: password })
   const second = await addMailProvider(lab, 'second', { probe: password })
   const center = await startCenter(lab, hosts.center, boot)
