@@ -1,6 +1,7 @@
 /** The tutorial on four booted hosts, with the dashboard's timings and an upgrade to a later version. */
-import { bootedServer } from '../lab/regions/mail-servers.ts'
+
 import { fromDebian, laterVersion } from '../lab/regions/centers.ts'
+import { bootedServer } from '../lab/regions/mail-servers.ts'
 import { followTutorial } from '../lab/regions/tutorial.ts'
 
 followTutorial({

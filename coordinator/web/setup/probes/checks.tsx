@@ -1,12 +1,15 @@
 /** Whether a probe is ready, with the next thing to do on top. */
+
 import { useEffect } from 'preact/hooks'
+import { minuteMs } from '../../../../common/durations.ts'
 import type { ProbeChecks } from '../../../contract/fleet/probe-checks.ts'
 import type { Probe } from '../../api/resources.ts'
 import { Mark, StateShape } from '../../parts/mark.tsx'
 import { ActionError } from '../../parts/panel.tsx'
 import { Age } from '../../parts/time.tsx'
-import { useAction } from '../../state/hooks.ts'
+import { useAction, useNow } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
+import { timeOf } from '../../text/time.ts'
 import type { Mark as MarkText } from '../../text/verdicts.ts'
 
 type Check = ProbeChecks['checks'][number]
@@ -25,6 +28,8 @@ const marks: Record<Check['status'], MarkText> = {
   fault: { word: 'Fault', tone: 'bad', shape: 'cross', meaning: '' },
 }
 
+const freshMs = 2 * minuteMs
+
 type Props = { probe: Probe; setup: ProbeChecks; reload: () => void }
 
 export function Checks({ probe, setup, reload }: Props) {
@@ -34,6 +39,12 @@ export function Checks({ probe, setup, reload }: Props) {
   useEffect(() => {
     if (due && mayAct) start()
   }, [due, checked_at])
+  const now = useNow()
+  // Only on opening the page, because a tab that stays open must not repeat a wrong password all night.
+  useEffect(() => {
+    const isOld = checked_at !== null && now - timeOf(checked_at) > freshMs
+    if (isOld && !due && mayAct && probe.state === 'connected') start()
+  }, [])
   const isRunning = setup.running || starting.state === 'busy'
   const { word, tone, shape } = headings[status]
   const otherFaults = checks.filter((check) => check.status === 'fault').slice(1)

@@ -36,8 +36,9 @@ export function ProbeProblems({ probe }: { probe: Probe }) {
     ))
 }
 
-export function ProbeFacts({ probe }: { probe: Probe }) {
-  const health = healthOf(probe)
+export function ProbeFacts({ probe, failsCheck = false }: { probe: Probe; failsCheck?: boolean }) {
+  const reported = healthOf(probe)
+  const health = failsCheck && reported.tone === 'good' ? { tone: 'bad', text: 'a check fails' } : reported
   const clock = clockText(probe)
   const abilities = abilityText(probe)
   const volume = probeVolumeText(probe)

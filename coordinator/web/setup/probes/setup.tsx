@@ -51,7 +51,7 @@ export function ProbeSetup({ item }: { item: Probe }) {
             suggestedDomain={setup?.suggested_domain ?? undefined}
           />
           <Panel title="Status" tools={reEnroll}>
-            <ProbeFacts probe={probe} />
+            <ProbeFacts probe={probe} failsCheck={setup?.status === 'not_ready'} />
           </Panel>
         </>
       )}
@@ -72,8 +72,8 @@ function ReEnroll({ probe, onDone }: { probe: Probe; onDone: (enrollment: Probe)
       {isLocal(publicUrl) && (
         <p class="notice tone-warn">
           <span>
-            Other hosts cannot reach {publicUrl}. <a href={settingsHref('public-url')}>Set the public URL</a>{' '}
-            first.
+            First <a href={settingsHref('public-url')}>set the public URL</a>, because other hosts cannot
+            reach {publicUrl}.
           </span>
         </p>
       )}

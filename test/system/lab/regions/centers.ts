@@ -2,7 +2,6 @@
 import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { buildResponder } from '../../../../scripts/build-responder.ts'
 import { shared } from '../../../deb/machine.ts'
 import { copyCheckout } from '../../../support/checkout.ts'
 import { installPackage } from '../package.ts'

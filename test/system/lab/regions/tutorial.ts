@@ -6,7 +6,7 @@ import { chromiumPath, noChromium } from '../../../support/browser/chromium.ts'
 import type { Monitor } from '../api.ts'
 import { useLab } from '../current.ts'
 import { until } from '../until.ts'
-import { centerName, labNetwork, password, type Parts, startWorld, type World } from './world.ts'
+import { centerName, labNetwork, type Parts, password, startWorld, type World } from './world.ts'
 
 type Options = Parts & {
   /** The responder is installed before the probes' domains are named, and then once more. */
