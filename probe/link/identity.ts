@@ -40,9 +40,11 @@ export type Identity = {
   /**
    * Saves a newer certificate to disk, then uses it. Returns false if it is not newer. Throws
    * CERTIFICATE_INVALID, ISSUER_UNKNOWN, SIGNATURE_INVALID or DOCUMENT_MALFORMED if it is not valid for this
-   * probe. One for another return address is only kept for `moveTo`.
+   * probe. One for the wanted return address is only kept for `moveTo`.
    */
   renew(certificate: string): boolean
+  /** Names the only other address for which a certificate is accepted. */
+  want(returnAddress: string): void
   isCertifiedFor(returnAddress: string): boolean
   /** Saves the certificate for this address, then uses both. Does nothing if there is none. */
   moveTo(returnAddress: string): void
@@ -116,11 +118,8 @@ function createIdentity(dataDir: string, keyPair: KeyPair, enrolled: Enrolled): 
   const root = rootFromX(enrolled.rootX)
   let certificate = enrolled.certificate
   let claims = certifiedClaims(certificate, enrolled, keyPair)
-  if (claims.ret !== enrolled.returnAddress)
-    throw new MailscoutError(
-      'CERTIFICATE_INVALID',
-      `The probe certificate is for another return address, ${claims.ret}`,
-    )
+  requireAddress(claims, enrolled.returnAddress)
+  let wanted = claims.ret
   let offered: { certificate: string; claims: CertificateClaims } | undefined
   const use = (next: string, nextClaims: CertificateClaims): void => {
     save(dataDir, { ...enrolled, returnAddress: nextClaims.ret, certificate: next })
@@ -141,12 +140,16 @@ function createIdentity(dataDir: string, keyPair: KeyPair, enrolled: Enrolled): 
     renew(candidate) {
       const candidateClaims = certifiedClaims(candidate, enrolled, keyPair)
       if (candidateClaims.ret !== claims.ret) {
+        requireAddress(candidateClaims, wanted)
         offered = { certificate: candidate, claims: candidateClaims }
         return false
       }
       if (candidateClaims.exp <= claims.exp) return false
       use(candidate, candidateClaims)
       return true
+    },
+    want(address) {
+      wanted = address
     },
     isCertifiedFor: (address) => address === claims.ret || address === offered?.claims.ret,
     moveTo(address) {
@@ -155,6 +158,12 @@ function createIdentity(dataDir: string, keyPair: KeyPair, enrolled: Enrolled): 
       offered = undefined
     },
   }
+}
+
+function requireAddress({ ret }: CertificateClaims, address: string): void {
+  if (ret === address) return
+  const message = `The probe certificate is for another return address, ${ret}`
+  throw new MailscoutError('CERTIFICATE_INVALID', message)
 }
 
 function certifiedClaims(

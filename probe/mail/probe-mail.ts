@@ -109,6 +109,7 @@ export class ProbeMail {
     const { runtime, identity, reportHealth } = this.#options
     this.#cancelReview()
     this.#followManifest()
+    identity.want(this.#addressOf(this.#next ?? this.#active))
     try {
       this.#advance()
       this.#writeFailure = undefined
