@@ -2,12 +2,15 @@
  * The listener of central settings. The present return address, the previous one and one that is being tried
  * all need port 25, so they share it. It is open while any of them is.
  */
+
 import { errorMessage } from '../../common/errors.ts'
 import { isSystemError } from '../../common/host/failure.ts'
 import type { Logger } from '../../common/log.ts'
 import { domainOf } from '../../common/mail/headers.ts'
 import type { Runtime } from '../../common/runtime.ts'
+import { scopeOf } from '../../common/smtp/address-policy.ts'
 import { smtpPort } from '../../common/smtp/mx.ts'
+import { interfaceAddresses } from '../sending/addresses.ts'
 import type { Inbox, InboxState, OnMail } from './inbox.ts'
 import { selfSigned } from './self-signed.ts'
 import type { SmtpInbox } from './smtp.ts'
@@ -18,7 +21,8 @@ type Recipient = { address: string; onMail: OnMail }
 export class SharedListener {
   readonly #options: Options
   #recipients: Recipient[] = []
-  #open: SmtpInbox | undefined
+  /** One for all addresses of the host, or else one for each. */
+  #open: SmtpInbox[] = []
   #changes: Promise<unknown> = Promise.resolve()
 
   constructor(options: Options) {
@@ -33,8 +37,8 @@ export class SharedListener {
     return {
       start: () => this.#inTurn(() => this.#add(recipient)),
       stop: () => this.#inTurn(() => this.#remove(recipient)),
-      state: () => (this.#recipients.includes(recipient) && this.#open?.state()) || closed,
-      counters: () => this.#open?.counters() ?? {},
+      state: () => (this.#recipients.includes(recipient) && this.#open[0]?.state()) || closed,
+      counters: () => totalsOf(this.#open),
     }
   }
 
@@ -46,11 +50,7 @@ export class SharedListener {
 
   async #add(recipient: Recipient): Promise<void> {
     try {
-      this.#open ??= await this.#listen('::', recipient).catch((error: unknown) => {
-        const lacksIpv6 = isSystemError(error, 'EAFNOSUPPORT') || isSystemError(error, 'EADDRNOTAVAIL')
-        if (lacksIpv6) return this.#listen('0.0.0.0', recipient)
-        throw error
-      })
+      if (this.#open.length === 0) this.#open = await this.#openPort(recipient)
     } catch (cause) {
       throw new Error(whyNotListening(cause), { cause })
     }
@@ -61,12 +61,38 @@ export class SharedListener {
     this.#recipients = this.#recipients.filter((other) => other !== recipient)
     const [oldest] = this.#recipients
     if (oldest === undefined) {
-      await this.#open?.stop()
-      this.#open = undefined
+      await Promise.all(this.#open.splice(0).map((inbox) => inbox.stop()))
     } else {
       const name = domainOf(oldest.address)
-      this.#open?.rename(name, selfSigned(name, this.#options.runtime))
+      for (const inbox of this.#open) inbox.rename(name, selfSigned(name, this.#options.runtime))
     }
+  }
+
+  async #openPort(recipient: Recipient): Promise<SmtpInbox[]> {
+    try {
+      const everywhere = await this.#listen('::', recipient).catch((error: unknown) => {
+        if (isUnavailable(error)) return this.#listen('0.0.0.0', recipient)
+        throw error
+      })
+      return [everywhere]
+    } catch (error) {
+      const opened = isSystemError(error, 'EADDRINUSE') ? await this.#listenOutside(recipient) : []
+      if (opened.length === 0) throw error
+      return opened
+    }
+  }
+
+  /** Debian's Exim takes the port only on loopback. Empty if another address is taken too. */
+  async #listenOutside(recipient: Recipient): Promise<SmtpInbox[]> {
+    const hosts = new Set(
+      interfaceAddresses().filter((one) => scopeOf(one) !== 'host' && !one.startsWith('fe80:')),
+    )
+    const attempts = await Promise.allSettled([...hosts].map((host) => this.#listen(host, recipient)))
+    const opened = attempts.flatMap((attempt) => (attempt.status === 'fulfilled' ? attempt.value : []))
+    if (attempts.every((attempt) => attempt.status === 'fulfilled' || isUnavailable(attempt.reason)))
+      return opened
+    await Promise.all(opened.map((inbox) => inbox.stop()))
+    return []
   }
 
   async #listen(host: string, { address }: Recipient): Promise<SmtpInbox> {
@@ -92,6 +118,16 @@ export class SharedListener {
       if ((await onMail(mail)) === 'recorded') return 'recorded'
     return 'not_ours'
   }
+}
+
+const isUnavailable = (error: unknown): boolean =>
+  isSystemError(error, 'EAFNOSUPPORT') || isSystemError(error, 'EADDRNOTAVAIL')
+
+function totalsOf(inboxes: readonly Inbox[]): Record<string, number> {
+  const totals: Record<string, number> = {}
+  for (const [name, count] of inboxes.flatMap((inbox) => Object.entries(inbox.counters())))
+    totals[name] = (totals[name] ?? 0) + count
+  return totals
 }
 
 function whyNotListening(error: unknown): string {

@@ -60,6 +60,14 @@ describe('central mail settings', () => {
     )
   }
 
+  async function takePort25(address: string): Promise<Program> {
+    const script = `require('net').createServer().listen(25, '${address}', () => console.log('listens'))`
+    const command = [process.execPath, '-e', script]
+    const server = lab.programs.start({ name: `mta-${address}`, at: lab.host('nyc'), command })
+    await server.awaitLog(/listens/)
+    return server
+  }
+
   before(async () => {
     provider = await addMailProvider(lab, 'post', { probe: 'app-password' })
     fleet = await startFleet(lab, { ams: 'own inbox', nyc: 'central' })
@@ -71,9 +79,7 @@ describe('central mail settings', () => {
 
   test('a trial names a taken port 25, a missing MX, a wrong password and a blocked port', async () => {
     const at = lab.host('nyc')
-    const listening = "require('net').createServer().listen(25, '127.0.0.1', () => console.log('listens'))"
-    const exim = lab.programs.start({ name: 'like-exim', at, command: [process.execPath, '-e', listening] })
-    await exim.awaitLog(/listens/)
+    const exim = await takePort25('0.0.0.0')
     assert.match(await failureOf(inbox()), /^listener: Port 25 is already in use/)
     await exim.stop()
     assert.match(await failureOf(inbox()), /^mx: .*Publish an MX record for nyc\.probe\.test/)
@@ -107,7 +113,10 @@ describe('central mail settings', () => {
     await use(direct)
   })
 
-  test('an own inbox gets replies without another enrollment', async () => {
+  test('an own inbox gets replies beside a mail server on loopback', async () => {
+    const exim = await until('a free port', () => takePort25('127.0.0.1').catch(() => false as const), {
+      withinMs: patienceMs,
+    })
     await use(inbox())
     watched = await fleet.watchRoundTrip('scout', lab.customer, ['probe.test', 'post.test'])
     await fleet.api.patch(`/v1/monitors/${watched.id}`, {
@@ -117,6 +126,7 @@ describe('central mail settings', () => {
       slow_s: 39,
     })
     assert.equal((await nextPass()).detail.via, 'smtp')
+    await exim.stop()
   })
 
   test('tests that run during two changes in a row still get their replies', async () => {
