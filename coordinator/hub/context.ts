@@ -32,8 +32,6 @@ export type Session = {
   peers?: readonly Peer[]
   /** The central mail setting that it last reported. */
   mailSettingId?: string
-  /** It has been sent a certificate for a new return address that its host sets. */
-  hasHostCertificate?: true
   /** Recently sent jobs with their expiry, so that none is sent twice before the probe responds. */
   jobsSent?: Map<string, number>
   /** Jobs that the probe has accepted, until that is stored. */

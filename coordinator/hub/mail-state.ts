@@ -10,18 +10,21 @@ import { reconsider } from '../flow/fleet/health.ts'
 import { audit, systemActor } from '../manage/actor.ts'
 import { saveCertificate } from '../store/fleet/probe-link.ts'
 import {
-  findSavedMail,
+  approveAddress,
+  isApprovedAddress,
   listMailOfOthers,
   noteMailApplied,
   saveReturnAddress,
 } from '../store/fleet/probe-mail.ts'
 import type { HubContext, Session } from './context.ts'
 
-const certify = ({ keys }: HubContext, { probe }: Session, returnAddress: string) =>
-  keys.certifyProbe({ id: probe.id, x: probe.public_key, returnAddress })
-
-const isFree = async ({ database }: HubContext, { probe }: Session, return_address: string) =>
-  otherUserOf({ return_address }, await listMailOfOthers(database.system, probe.id)) === undefined
+/** Null unless an operator has chosen the address: a stolen probe must not direct replies at others. */
+async function certify({ keys, database }: HubContext, { probe }: Session, address: string) {
+  if (!(await isApprovedAddress(database.system, probe.id, address))) return null
+  const others = await listMailOfOthers(database.system, probe.id)
+  if (otherUserOf({ return_address: address }, others) !== undefined) return null
+  return keys.certifyProbe({ id: probe.id, x: probe.public_key, returnAddress: address })
+}
 
 export async function takeMailState(context: HubContext, session: Session, mail: MailState): Promise<void> {
   await offerCertificate(context, session, mail)
@@ -32,22 +35,9 @@ export async function takeMailState(context: HubContext, session: Session, mail:
 
 /** The probe's page says why if there is none (api/fleet/probe-mail-view.ts). */
 async function offerCertificate(context: HubContext, session: Session, mail: MailState): Promise<void> {
-  const { system } = context.database
-  const { probe, socket } = session
-  const { wanted_address: address, source } = mail
-  if (address === null || !(await isFree(context, session, address))) return
-  const isOfHost = source === 'host'
-  // The host's settings change only with a restart, and the others are the operator's.
-  const isExpected = isOfHost
-    ? !session.hasHostCertificate
-    : !isReturnAddress(address) || address === (await findSavedMail(system, probe.id))?.setting.return_address
-  const issued = isExpected ? certify(context, session, address) : null
-  if (issued === null) return
-  if (isOfHost) {
-    await audit({ ...context, sql: system }, systemActor, 'probe.certify', probe, { return_address: address })
-    session.hasHostCertificate = true
-  }
-  socket.sendFrame({ v: wireVersion, type: 'certificate', certificate: issued.certificate })
+  const issued = mail.wanted_address && (await certify(context, session, mail.wanted_address))
+  if (issued)
+    session.socket.sendFrame({ v: wireVersion, type: 'certificate', certificate: issued.certificate })
 }
 
 /**
@@ -61,11 +51,13 @@ export async function followReturnAddress(
   probeNowMs: number,
 ): Promise<void> {
   const { probe } = session
-  if (address === probe.return_address || !(await isFree(context, session, address))) return
-  const issued = certify(context, session, address)
+  if (address === probe.return_address) return
+  const issued = await certify(context, session, address)
   if (issued === null) return
   await context.database.system.begin(async (sql) => {
     await reconsider(sql, probe.id)
+    // It may go back to the address that it enrolled with.
+    await approveAddress(sql, probe.id, probe.return_address)
     await saveReturnAddress(sql, probe.id, address, probeNowMs)
     await saveCertificate(sql, probe.id, issued)
     const return_address = isReturnAddress(address) ? address : null

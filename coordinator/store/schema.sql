@@ -1238,7 +1238,8 @@ create table probes (
   ran_twice_at timestamptz,
   link_address text,
   replaced_enrolment_hashes text[] not null default '{}',
-  enrolment_refusal jsonb
+  enrolment_refusal jsonb,
+  approved_addresses text[] not null default '{}'
 );
 grant select, insert, update, delete on probes to mailscout_app;
 

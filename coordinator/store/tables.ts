@@ -776,6 +776,7 @@ export type Tables = {
     link_address: string | null
     replaced_enrolment_hashes: string[]
     enrolment_refusal: unknown
+    approved_addresses: string[]
   }
   queue_samples: {
     reporter_id: string

@@ -182,7 +182,7 @@ export class ProbeMail {
     if (config.returnAddress === undefined) return undefined
     if (!isOpen) return failure ?? "The probe is waiting for its mail account's login from the coordinator."
     if (config.returnAddress === this.#options.identity.returnAddress) return undefined
-    return `The coordinator has not certified the return address ${config.returnAddress} yet.`
+    return `The coordinator has not accepted the address ${config.returnAddress} yet: see the probe's page.`
   }
 
   #addressOf({ config }: MailSetup): string {

@@ -57,6 +57,11 @@ describe.skipIf(chromiumPath === undefined || cannotRun)('a second probe', () =>
     await ann.press('Test and save')
     await ann.see('The settings are saved.')
     await ann.look('probe-mail-saved')
+
+    await site.restart({ MAILSCOUT_RETURN_ADDRESS: 'rt@us.example', MAILSCOUT_INBOX: 'smtp://127.0.0.1:0' })
+    await ann.see('Fixed on the host.')
+    await ann.press('Accept the address')
+    await ann.see(/^rt@us\.example$/)
     expect(ann.faults).toEqual([])
   })
 

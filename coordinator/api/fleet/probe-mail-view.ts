@@ -6,7 +6,7 @@ import { builtInProbeId } from '../../core/operations/built-in.ts'
 import { inboxSourceOf } from '../../core/text/released-wording.ts'
 import { readSavedMail } from '../../manage/fleet/probe-mail.ts'
 import { showMail } from '../../manage/fleet/read-probe-mail.ts'
-import { listMailOfOthers } from '../../store/fleet/probe-mail.ts'
+import { isApprovedAddress, listMailOfOthers } from '../../store/fleet/probe-mail.ts'
 import type { ProbeRow } from '../../store/fleet/probes.ts'
 import type { ApiContext } from '../context.ts'
 
@@ -34,6 +34,8 @@ export async function showProbeMail(context: ApiContext, probe: ProbeRow): Promi
     source === 'built_in'
       ? address !== saved.plan.return_address
       : source === 'central' && saved.id !== null && saved.id !== mail?.setting_id
+  const wanted = source === 'host' ? mail?.wanted_address : null
+  const isWaiting = wanted && !(await isApprovedAddress(context.database.system, probe.id, wanted))
   return {
     source,
     setting: showMail(saved),
@@ -44,6 +46,7 @@ export async function showProbeMail(context: ApiContext, probe: ProbeRow): Promi
     },
     is_pending: isBehind || Boolean(mail?.wanted_address),
     problem: source === 'unknown' ? null : await problemOf(context, probe, saved.id),
+    address_to_accept: isWaiting ? wanted : null,
     host_per_hour: mail?.host_per_hour ?? null,
   }
 }

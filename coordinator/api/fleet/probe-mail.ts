@@ -1,5 +1,6 @@
 import { Type } from 'typebox'
 import {
+  AcceptedAddress,
   ProbeMail,
   ProbeMailPreview,
   ProbeMailSetting,
@@ -8,8 +9,10 @@ import {
 import { ById, ListQuery } from '../../contract/schemas.ts'
 import { readMailEffect } from '../../flow/fleet/mail-effect.ts'
 import { found } from '../../manage/errors.ts'
+import { acceptHostAddress } from '../../manage/fleet/probe-mail.ts'
 import { readMailPlan } from '../../manage/fleet/read-probe-mail.ts'
 import { findProbe } from '../../store/fleet/probes.ts'
+import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { pageOf, pagingOf } from '../cursor.ts'
 import type { BuiltInAccount } from '../settings/built-in-account.ts'
@@ -97,6 +100,30 @@ export function registerProbeMail(app: ApiServer, context: ApiContext, builtIn: 
       },
     },
     (request, reply) => changes.save({ request, reply }, request.params.id, request.body),
+  )
+
+  app.post(
+    `${path}/accept`,
+    {
+      config,
+      schema: {
+        ...ofProbe,
+        operationId: 'acceptProbeAddress',
+        summary: "Accept a new return address that a probe's host sets",
+        description: 'Until then, the probe has no certificate for it, and its mail tests do not count.',
+        body: AcceptedAddress,
+        response: { 200: ProbeMail },
+      },
+    },
+    async (request, reply) => {
+      const { identity, params, body } = request
+      await change(context, { request, reply }, async (tx) => {
+        await acceptHostAddress(tx, identity, params.id, body.address)
+        // An Idempotency-Key needs an answer to store.
+        return body
+      })
+      return showProbeMail(context, await probeOf(params.id))
+    },
   )
 
   app.delete(

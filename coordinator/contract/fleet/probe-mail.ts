@@ -58,9 +58,23 @@ export const ProbeMail = Type.Object({
     'Why its newest settings do not work; null if nothing is known',
     'Port 25 is already in use.',
   ),
+  address_to_accept: field(
+    orNull(Text),
+    'A new return address that its host sets, and that an operator has yet to accept; null for none',
+    'rt@eu.probe.example',
+  ),
   host_per_hour: field(orNull(Int), 'The cap that the host sets instead of `per_hour`; null for none', 120),
 })
 export type ProbeMail = Static<typeof ProbeMail>
+
+export const AcceptedAddress = query({
+  address: Type.String({
+    maxLength: 254,
+    expects: 'a mail address',
+    description: 'The `address_to_accept`',
+    examples: ['rt@eu.probe.example'],
+  }),
+})
 
 export const ProbeMailTest = Type.Object({
   ...AccountTest.properties,
@@ -103,4 +117,11 @@ export const ProbeMailPreview = Type.Object({
 })
 export type ProbeMailPreview = Static<typeof ProbeMailPreview>
 
-nameSchemas({ ProbeMail, ProbeMailSetting, ProbeMailTest, ProbeMailPreview, AffectedMonitor })
+nameSchemas({
+  AcceptedAddress,
+  ProbeMail,
+  ProbeMailSetting,
+  ProbeMailTest,
+  ProbeMailPreview,
+  AffectedMonitor,
+})

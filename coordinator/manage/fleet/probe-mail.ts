@@ -7,7 +7,12 @@ import { builtInProbeId } from '../../core/operations/built-in.ts'
 import { hidesOwnMail } from '../../settings/forward-mailbox.ts'
 import { openLogin, sealLogin } from '../../settings/probe-mail.ts'
 import { announce } from '../../store/db/announce.ts'
-import { findSavedMail, listMailOfOthers, saveProbeMail } from '../../store/fleet/probe-mail.ts'
+import {
+  approveAddress,
+  findSavedMail,
+  listMailOfOthers,
+  saveProbeMail,
+} from '../../store/fleet/probe-mail.ts'
 import { lockSettings } from '../../store/settings/settings.ts'
 import { type Actor, audit, type Tx } from '../actor.ts'
 import { fieldError } from '../errors.ts'
@@ -74,9 +79,20 @@ export async function saveMail(tx: Tx, actor: Actor, probe_id: string, { plan, l
   const setting = { ...plan, id: uuidv7(tx.runtime) }
   const sealed = sealLogin(tx.secretKeys(), setting.id, isSameGrant ? { ...login, rotated } : login)
   await saveProbeMail(sql, { ...sealed, probe_id, is_trial: false, setting })
+  if (plan.return_address !== null) await approveAddress(sql, probe_id, plan.return_address)
   await announce(sql, 'probe', { probe_id, orders: [] })
   await announce(sql, 'live', { kind: 'probe', customer_id: null, id: probe_id })
   await audit(tx, actor, 'probe.mail', { id: probe_id }, auditDetail(plan))
+}
+
+/** The operator names the address, so that the probe cannot swap it after it was shown. */
+export async function acceptHostAddress(tx: Tx, actor: Actor, id: string, address: string): Promise<void> {
+  const probe = await lockedProbe(tx.sql, id)
+  if (probe.health?.mail?.wanted_address !== address)
+    throw fieldError('address', 'is not the one that the probe waits for', 'CONFLICT')
+  await requireUnusedMailbox(tx, id, { return_address: address })
+  await approveAddress(tx.sql, id, address)
+  await audit(tx, actor, 'probe.accept_address', probe, { return_address: address })
 }
 
 function auditDetail({ return_address, account }: MailPlan): object {

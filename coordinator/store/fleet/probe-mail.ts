@@ -1,4 +1,5 @@
 /** The probes' central mail settings. settings/probe-mail.ts decrypts their logins. */
+import { isReturnAddress } from '../../../common/wire/abilities.ts'
 import type { MailSetting } from '../../../common/wire/probe-mail.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
@@ -62,6 +63,20 @@ export const listMailOfOthers = (sql: Sql, probeId: string): Promise<OtherProbe[
     select p.id, p.name, p.return_address, m.setting from probes p
     left join probe_mail m on m.probe_id = p.id and not m.is_trial
     where p.retired_at is null and p.id <> ${probeId} order by p.name`
+
+export async function approveAddress(sql: Sql, probeId: string, address: string): Promise<void> {
+  await sql`
+    update probes set approved_addresses = array_append(approved_addresses, ${address}::text)
+    where id = ${probeId} and ${address}::text <> all(approved_addresses)`
+}
+
+/** A placeholder needs no approval, because no mail can go there. */
+export async function isApprovedAddress(sql: Sql, probeId: string, address: string): Promise<boolean> {
+  if (!isReturnAddress(address)) return true
+  const rows = await sql`
+    select from probes where id = ${probeId} and ${address}::text = any(approved_addresses || return_address)`
+  return rows.length > 0
+}
 
 /** `probeNowMs`: by the probe's clock, which dates its tests and may be ahead. */
 export async function saveReturnAddress(

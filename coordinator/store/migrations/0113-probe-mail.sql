@@ -14,3 +14,6 @@ create table probe_mail (
   check ((key_id is null) = (box is null))
 );
 grant select, insert, update, delete on probe_mail to mailscout_app;
+
+-- The return addresses that an operator has chosen for the probe. It gets certificates for no others.
+alter table probes add column approved_addresses text[] not null default '{}';

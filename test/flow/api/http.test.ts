@@ -242,7 +242,7 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       ...['', '/{id}/extend', '/{id}/end'].map((tail) => `POST /v1/server-windows${tail}`),
       ...['GET', 'POST', 'DELETE'].map((method) => `${method} /v1/probes/{id}/drain`),
       ...['GET', 'PUT', 'DELETE'].map((method) => `${method} /v1/probes/{id}/mail`),
-      ...['test', 'preview'].map((action) => `POST /v1/probes/{id}/mail/${action}`),
+      ...['test', 'preview', 'accept'].map((action) => `POST /v1/probes/{id}/mail/${action}`),
       'GET /v1/reports',
       'GET /v1/reports/{id}',
       'GET /v1/probe-installer',

@@ -103,8 +103,13 @@ describe.skipIf(cannotRun)("a probe's central mail settings", () => {
     expect((await put(account())).detail).toContain('MAILSCOUT_ALLOW_TARGETS')
   })
 
-  test('a setting on the host wins for as long as it is there', async () => {
+  test('a setting on the host wins while it is there, once its address is accepted', async () => {
     await site.restart({ MAILSCOUT_RETURN_ADDRESS: 'rt@us.example', MAILSCOUT_INBOX: 'smtp://127.0.0.1:0' })
+    await eventually().toMatchObject({ address_to_accept: 'rt@us.example', in_effect: { address } })
+    const accept = (address: string) => site.served.ask('POST', `${path}/accept`, { address })
+    expect((await accept('other@us.example')).status).toBe(409)
+    expect((await shown()).is_pending).toBe(true)
+    expect((await accept('rt@us.example')).body.address_to_accept).toBeNull()
     await isInUse('rt@us.example', 'host')
     expect(await put(account())).toMatchObject({ status: 409 })
     await site.restart()

@@ -2,8 +2,8 @@
 import { useEffect, useState } from 'preact/hooks'
 import { inUnicode } from '../../../core/text/international-domains.ts'
 import type { Probe, ProbeMail, ProbeMailTest } from '../../api/resources.ts'
-import { Loaded, Panel } from '../../parts/panel.tsx'
-import { useLoad, useRound } from '../../state/hooks.ts'
+import { ActionError, Loaded, Panel } from '../../parts/panel.tsx'
+import { useAction, useLoad, useRound } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { Steps } from '../settings/mail-account-form.tsx'
 import { DnsRecords } from './dns-records.tsx'
@@ -50,6 +50,7 @@ export function MailPanel({ probe, recommended, suggestedDomain }: Props) {
           {(shown) => (
             <div class="stack">
               {shown.source !== 'unknown' && <InEffect mail={shown} />}
+              {shown.address_to_accept && <Accept path={path} address={shown.address_to_accept} />}
               <Source source={shown.source} />
               {showsForm && (
                 <MailForm
@@ -75,8 +76,8 @@ export function MailPanel({ probe, recommended, suggestedDomain }: Props) {
 }
 
 /** A probe that sends directly needs records too. */
-const ownDomainOf = ({ in_effect: { method, address, relay } }: ProbeMail): string | undefined =>
-  method === 'inbox' || relay === null ? address?.split('@')[1] : undefined
+const ownDomainOf = ({ in_effect: { method, address, relay }, address_to_accept }: ProbeMail) =>
+  method === 'inbox' || relay === null ? (address_to_accept ?? address)?.split('@')[1] : undefined
 
 function InEffect({ mail: { in_effect, is_pending, problem } }: { mail: ProbeMail }) {
   const { method, address, relay } = in_effect
@@ -99,6 +100,26 @@ function InEffect({ mail: { in_effect, is_pending, problem } }: { mail: ProbeMai
       </dl>
       {is_pending && <p class="waiting">Waiting for the probe to switch to its new settings…</p>}
       {problem && <p class="tone-bad strong">{problem}</p>}
+    </>
+  )
+}
+
+function Accept({ path, address }: { path: string; address: string }) {
+  const { api, mayAct } = useSession()
+  const [accepting, accept] = useAction(() => api.post(`${path}/accept`, { address }))
+  return (
+    <>
+      <p class="tone-warn strong">
+        Its host now sets the return address {address}. Its mail tests do not count until you accept that.
+      </p>
+      {mayAct && (
+        <p>
+          <button type="button" class="button button-primary" onClick={accept}>
+            Accept the address
+          </button>
+        </p>
+      )}
+      <ActionError of={[accepting]} />
     </>
   )
 }
