@@ -11,9 +11,10 @@ import { exchange } from '../common/dns/exchange.ts'
 import { normalName, type RecordType } from '../common/dns/records.ts'
 import { isWithin } from '../common/domains.ts'
 import { dnsQueryMsMax } from '../common/limits.ts'
+import { domainOf } from '../common/mail/headers.ts'
 import { systemRuntime as runtime } from '../common/runtime.ts'
 import { senderNames } from './samples/reports.ts'
-import { demoDomains } from './setup.ts'
+import { demoDomains, demoRegions, returnAddress } from './setup.ts'
 
 const watchedDomains = Object.values(demoDomains).filter((domain) => domain !== demoDomains.reference)
 const zone = [
@@ -25,6 +26,16 @@ const zone = [
     { name: `mail.${domain}`, type: 'A', data: '127.0.0.1' },
     { name: `_dmarc.${domain}`, type: 'TXT', data: 'v=DMARC1; p=quarantine' },
   ]),
+  // For the checks on the probes' pages. The demo's mail does not follow these records.
+  ...demoRegions.flatMap((region, index): Answer[] => {
+    const name = domainOf(returnAddress(region))
+    return [
+      { name, type: 'A', data: `192.0.2.${121 + index}` },
+      { name, type: 'MX', data: { preference: 10, exchange: name } },
+      { name, type: 'TXT', data: 'v=spf1 a -all' },
+      { name: `${121 + index}.2.0.192.in-addr.arpa`, type: 'PTR', data: name },
+    ]
+  }),
   ...Object.entries(senderNames).flatMap(([address, name]): Answer[] => [
     { name: `${address.split('.').reverse().join('.')}.in-addr.arpa`, type: 'PTR', data: name },
     ...(name.startsWith('mx.') ? [] : [{ name, type: 'A', data: address } as const]),

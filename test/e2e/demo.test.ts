@@ -57,6 +57,12 @@ describe.skipIf(chromiumPath === undefined)('the demo', () => {
     await expect.poll(statusPage).toMatch(/sample data[\s\S]*hotel\.example/)
   })
 
+  test('its probes pass the checks of their page', async () => {
+    const path = `/v1/probes/${(await demo.api.get<List<{ id: string }>>('/v1/probes')).data[0]?.id}/checks`
+    await demo.api.post(path, {})
+    await expect.poll(() => demo.api.get(path)).toMatchObject({ status: 'ready' })
+  })
+
   test('breaks nothing without a sign-in, for a viewer, or from another site', async () => {
     const post = async (headers: Record<string, string>) =>
       (await fetch(`${demo.url}/demo/faults/stopped/break`, { method: 'POST', headers })).status
