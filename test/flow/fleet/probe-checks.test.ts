@@ -13,8 +13,11 @@ import type { HubContext } from '../../../coordinator/hub/context.ts'
 import { enrol } from '../../../coordinator/hub/enrolment.ts'
 import { startHub } from '../../../coordinator/hub/server.ts'
 import { loadCoordinatorKeys } from '../../../coordinator/keys/signing-keys.ts'
+import { listMonitoredServers } from '../../../coordinator/store/fleet/probe-checks.ts'
 import { startProbe } from '../../../probe/app.ts'
 import { readProbeConfig } from '../../../probe/config.ts'
+import { SharedListener } from '../../../probe/inbox/shared-listener.ts'
+import { tryMail } from '../../../probe/mail/trial/try-mail.ts'
 import { startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
 import { testKeys, testSettings } from '../../support/coordinator/settings.ts'
 import { patienceMs } from '../../support/patience.ts'
@@ -149,4 +152,66 @@ test("a missing MX comes first, and the records and customers get the probe's ad
     addresses,
     locations: [{ region: 'sa', addresses, sender: 'rt@sa.probe.example', uses_relay: false }],
   })
+})
+
+test('behind NAT, SPF is checked for the address that mail leaves from, not that of the MX', async () => {
+  dns.zone['nat.probe.example'] = {
+    MX: ['mx.acme.example'],
+    TXT: ['v=spf1 ip4:127.0.0.93 -all'],
+  }
+  const id = await connect('nat', { ...ownInbox, MAILSCOUT_RETURN_ADDRESS: 'rt@nat.probe.example' })
+  const { addresses } = (await api.operator('GET', `/v1/probes/${id}`)).body
+  const texts = (await run(id)).checks.map(({ text }) => text)
+  expect(texts).toContain(`SPF: ${addresses[0]} may not send for nat.probe.example.`)
+})
+
+test('a probe is ready while one of its two coordinators is down', async () => {
+  await using down = createServer((_, response) => response.writeHead(502).end())
+  await once(down.listen(0, '127.0.0.1'), 'listening')
+  const links = [server, down].map((one) => `ws://127.0.0.1:${(one.address() as AddressInfo).port}`)
+  const { status, checks } = await run(await connect('two', { MAILSCOUT_COORDINATORS: links.join(',') }))
+  expect(status).toBe('service_checks_only')
+  expect(checks).toContainEqual(expect.objectContaining({ check: 'coordinator', status: 'note' }))
+})
+
+test("one customer's untested monitors do not decide about port 25, and DNS-only ones are left alone", async () => {
+  const [careless, other] = [await api.customer('Careless'), await api.customer('Other')]
+  const add = async ({ ask }: typeof other, target: object) => {
+    const name = Object.values(target).join(' ')
+    const { status, body } = await ask('POST', '/v1/monitors', { name, kind: 'smtp', target })
+    expect(status).toBe(201)
+    return body.id
+  }
+  await add(careless, { domain: 'quiet.example', dns_only: true })
+  for (const label of 'abcdef') await add(careless, { host: `${label}.typo.example` })
+  await add(other, { host: 'new.other.example' })
+  const servers = (limit: number) => listMonitoredServers(api.database.system, limit)
+  expect.soft(await servers(20)).not.toContainEqual({ domain: 'quiet.example' })
+  expect.soft(await servers(3)).toContainEqual({ host: 'new.other.example' })
+
+  const working = await add(careless, { host: 'works.example' })
+  await api.admin`
+    insert into monitor_states (customer_id, monitor_id, state, decision, decision_reason, decision_since)
+    select customer_id, id, '{}', 'up', 'passed', now() from monitors where id = ${working}
+    on conflict (customer_id, monitor_id) do update set decision = 'up'`
+  expect(await servers(1)).toEqual([{ host: 'works.example' }])
+})
+
+test('an own inbox that cannot reach its own MX is told the way around NAT', async () => {
+  dns.zone['hairpin.probe.example'] = { MX: ['mx.acme.example'] }
+  const config = readProbeConfig({
+    ...ownInbox,
+    DATA_DIR: directory.path,
+    MAILSCOUT_COORDINATORS: 'ws://127.0.0.1:1',
+    MAILSCOUT_RETURN_ADDRESS: 'rt@hairpin.probe.example',
+    MAILSCOUT_DNS: dns.address,
+    MAILSCOUT_ALLOW_TARGETS: '127.0.0.93',
+  })
+  // Port 25 would need root.
+  const listener = new SharedListener({ runtime, logger })
+  const inbox = listener.inboxFor('rt@hairpin.probe.example', async () => 'not_ours')
+  vi.spyOn(listener, 'inboxFor').mockReturnValue({ ...inbox, start: async () => {} })
+  const { signal } = new AbortController()
+  const { steps } = await tryMail(config, { runtime, signal, listener, credentials: async () => undefined })
+  expect(steps.at(-1)).toMatchObject({ ok: false, detail: expect.stringMatching(/NAT.*SMTP server/) })
 })

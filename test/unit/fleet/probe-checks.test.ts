@@ -46,6 +46,15 @@ const ready: CheckFacts = {
   doctor: asked({ findings: [], port_25: 'open' }),
   reach: undefined,
 }
+const stuck = {
+  source: 'central',
+  setting_id: null,
+  has_listener: true,
+  certified_address: 'rt@eu.probe.example',
+  wanted_address: null,
+  problem: 'The probe cannot save its mail settings.',
+  host_per_hour: null,
+} as const
 const unanswered = { peer_checks: { port_25: null, inbox: 'unanswered' as const, peers: [] } }
 
 test.each<[string, Partial<CheckFacts>, string, RegExp]>([
@@ -54,6 +63,8 @@ test.each<[string, Partial<CheckFacts>, string, RegExp]>([
   ['no answer', { doctor: asked(null) }, 'unchecked', /did not answer/],
   ['an old version', { takes_requests: false, doctor: undefined }, 'unchecked', /before version 0.7/],
   ['a clock that keeps it offline', { state: 'lost', impairments: ['clock_wrong'] }, 'not_ready', /clock/],
+  ['an inbox that nothing has reached', { health: withMail(null) }, 'ready', /No mail has reached/],
+  ['settings that it cannot use', { health: withMail(5, { mail: stuck }) }, 'not_ready', /cannot save/],
   ['a closed incoming port', { reach: reach('silent') }, 'not_ready', /us gets no connection/],
   ['mail that has arrived since', { reach: reach('silent'), health: withMail(5) }, 'ready', /^$/],
   ["another server's MX", { reach: reach('rejected') }, 'not_ready', /rejects rt@eu/],
@@ -118,4 +129,13 @@ describe("a probe's addresses", () => {
     const request = { headers, socket: { remoteAddress } } as IncomingMessage
     expect(originOf(request, defaultProxies)).toBe(expected)
   })
+})
+
+test('a new address of the host asks to be accepted, instead of blaming the inbox', () => {
+  const mail = { ...stuck, source: 'host', wanted_address: 'new@eu.probe.example', problem: null } as const
+  const health = withMail(5, { inbox_ok: false, mail })
+  const { checks } = checkProbe({ ...ready, health, impairments: ['inbox_failing'] })
+  expect(checks.map(({ status, remedy }) => [status, remedy])).toEqual([
+    ['fault', expect.stringContaining('Accept')],
+  ])
 })

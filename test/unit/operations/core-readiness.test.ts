@@ -352,6 +352,10 @@ it('naming a domain for future probes does not make the present ones a problem',
   expect(returnDomains({ ...readyFacts, return_domains: ['future.example'] }).status).toBe('ok')
 })
 
+it('offers to name the domain of future probes, also to an operator who uses only the API', () => {
+  expect(JSON.stringify(returnDomains({ ...readyFacts, return_domains: [] }))).toContain('PATCH /v1/settings')
+})
+
 it('gives no advice that needs a checkout', () => {
   const monitors = { ...readyFacts.monitors, quorum_max: 1 }
   const withoutReference = { ...readyFacts, monitors, references: [] }
