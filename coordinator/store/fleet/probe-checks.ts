@@ -68,17 +68,22 @@ export async function findReach(sql: Sql, address: string, sinceMs: number): Pro
   return row
 }
 
-/** Servers of some monitors that are not failing, which should answer any probe on port 25. */
+/**
+ * Servers of some monitors that are not failing, which should answer any probe on port 25. Those that are up
+ * come first, and customers take turns, so that one's typos or firewall do not look like a blocked port.
+ */
 export async function listMonitoredServers(sql: Sql, limit: number): Promise<DoctorServer[]> {
   const rows = await sql<{ host: string | null; domain: string }[]>`
-    select distinct host, case when host is null then domain end as domain from (
+    select host, case when host is null then domain end as domain from (
       select target->>'host' as host,
-        coalesce(target->>'domain', split_part(target->>'address', '@', 2)) as domain
+        coalesce(target->>'domain', split_part(target->>'address', '@', 2)) as domain,
+        decision is distinct from 'up' as is_untested,
+        row_number() over (partition by m.customer_id order by decision is distinct from 'up', m.id) as turn
       from monitors m left join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
       where deleted_at is null and pause is null and coalesce(decision, 'pending') in ('up', 'pending')
         and target ?| array['address', 'domain', 'host'] and coalesce(target->>'port', '25') = '25'
-        and kind in ('smtp', 'roundtrip', 'mailbox', 'forward')
-      limit 100) sample
-    where coalesce(host, domain) not like '[%' limit ${limit}`
+        and kind in ('smtp', 'roundtrip', 'mailbox', 'forward') and not target @> '{"dns_only": true}') sample
+    where coalesce(host, domain) not like '[%'
+    group by 1, 2 order by bool_and(is_untested), min(turn) limit ${limit}`
   return rows.map(({ host, domain }) => (host === null ? { domain } : { host }))
 }
