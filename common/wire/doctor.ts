@@ -2,6 +2,7 @@
 import { type Static, Type } from 'typebox'
 import { domainOf } from '../mail/headers.ts'
 import type { Reference } from './assignment.ts'
+import { Sending } from './results.ts'
 import { HostName, literals, MailAddress, strict } from './schema.ts'
 
 export const doctorServersMax = 6
@@ -20,6 +21,8 @@ export const serversOf = (recipients: readonly Reference[]): DoctorServer[] =>
 export const DoctorRequest = strict({
   /** Servers that should answer on port 25. Sessions with them end after EHLO. */
   servers: Type.Array(Server, { maxItems: doctorServersMax }),
+  /** The public addresses in its DNS records. Behind NAT, only the coordinator knows them. */
+  addresses: Sending.properties.addresses,
 })
 export type DoctorRequest = Static<typeof DoctorRequest>
 

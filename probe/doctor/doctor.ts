@@ -25,7 +25,7 @@ export async function examineProbe(
   others: string[],
 ): Promise<Finding[]> {
   const config = inEffect(ofHost, runtime)
-  const { dataDir, returnAddress, relay, dnsServers } = config
+  const { dataDir, returnAddress, relay } = config
   const findings = await Promise.all([
     examineDisk(dataDir),
     examine('probe', 'Start it and check its log: connection errors there explain what to do.', async () => {
@@ -35,9 +35,7 @@ export async function examineProbe(
     }),
     examineLinkAndClock(config, runtime).then(({ links, clock }) => [...links, clock]),
     // Mail servers look up the relay's name and address, not ours.
-    returnAddress === undefined || relay !== undefined
-      ? []
-      : examineNames(domainOf(returnAddress), dnsServers),
+    returnAddress === undefined || relay !== undefined ? [] : examineNames(domainOf(returnAddress), config),
     examineMail(config, runtime, others.map(readMailbox)),
   ])
   return findings.flat()

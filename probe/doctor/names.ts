@@ -5,10 +5,27 @@ import { type AskDns, createDnsAsker } from '../../common/dns/resolver.ts'
 import { examine } from '../../common/doctor/examine.ts'
 import { type Finding, failed, passed, remark } from '../../common/doctor/finding.ts'
 import { checkTarget, createAddressPolicy } from '../../common/smtp/address-policy.ts'
+import type { ProbeConfig } from '../config.ts'
 import { interfaceAddresses } from '../sending/addresses.ts'
 
-export async function examineNames(domain: string, servers: readonly string[]): Promise<Finding[]> {
-  const dns = recordsOf(createDnsAsker(servers))
+const isPublic = (ip: string): boolean => checkTarget(ip, 25, createAddressPolicy()).allowed
+
+type Known = Record<'named' | 'seen' | 'interfaces', readonly string[]> & { hasListener: boolean }
+
+/** Where its mail leaves from, if that is known. `named`: the addresses of the return domain and its MX. */
+export function sourceAddresses({ named, seen, interfaces, hasListener }: Known): readonly string[] {
+  // Such an inbox serves a private network, whose servers never see the host's public addresses.
+  if (hasListener && !named.some(isPublic)) return interfaces.filter((ip) => named.includes(ip))
+  return seen.length > 0 ? seen : interfaces.filter((ip) => named.includes(ip) || isPublic(ip))
+}
+
+/** `seen`: the probe's public addresses, as the coordinator knows them. */
+export async function examineNames(
+  domain: string,
+  { dnsServers, inbox }: Pick<ProbeConfig, 'dnsServers' | 'inbox'>,
+  seen: readonly string[] = [],
+): Promise<Finding[]> {
+  const dns = recordsOf(createDnsAsker(dnsServers))
   const exchangers = await dns.exchangers(domain)
   const named = [...new Set((await Promise.all([domain, ...exchangers].map(dns.addresses))).flat())]
   const lack = exchangers.length === 0 ? 'no MX record' : 'no mail server address'
@@ -24,11 +41,12 @@ export async function examineNames(domain: string, servers: readonly string[]): 
     findings.push(
       remark(`DNS: ${domain} has no MX record`, 'Add one: some servers reject senders without it.'),
     )
-  const own = interfaceAddresses().filter(
-    (ip) => named.includes(ip) || checkTarget(ip, 25, createAddressPolicy()).allowed,
-  )
-  if (own.length === 0)
-    findings.push(remark(`no public IP address here: assuming that mail leaves from that of ${domain}`))
+  const hasListener = inbox?.kind === 'smtp'
+  const own = sourceAddresses({ named, seen, interfaces: interfaceAddresses(), hasListener })
+  // The domain of a mailbox leads to its provider, which says nothing about this host.
+  if (own.length === 0 && !hasListener)
+    return [...findings, remark('reverse DNS and SPF: not tested, because no public IP address is known')]
+  if (own.length === 0) findings.push(remark(`assuming that mail leaves from the IP address of ${domain}`))
   for (const ip of own.length > 0 ? own : named)
     findings.push(await examineReverse(ip, domain, dns), await examineSpf(ip, domain, dns))
   return findings

@@ -26,7 +26,7 @@ type Parts = {
 }
 
 export async function examineForCoordinator(
-  { servers }: DoctorRequest,
+  { servers, addresses }: DoctorRequest,
   signal: AbortSignal,
   { config, runtime, store, tester }: Parts,
 ): Promise<DoctorReport> {
@@ -39,11 +39,11 @@ export async function examineForCoordinator(
   const checks: Record<string, Promise<Finding | Finding[]> | undefined> = {
     disk: examineFreeSpace(dataDir),
     clock: linkAndClock.then(({ clock }) => clock),
-    coordinator: linkAndClock.then(({ links }) => links),
+    coordinator: linkAndClock.then(({ links }) => withSpareLinks(links)),
     resolver: examineResolver(dnsServers, runtime, signal),
     port_25: port25.then((evidence) => port25Finding(evidence, config)),
     relay: relay && examineRelay(relay, credentialsOf(relay, { runtime, proxies, store }), options),
-    dns_records: sendsDirectly ? examineNames(domainOf(returnAddress), dnsServers) : undefined,
+    dns_records: sendsDirectly ? examineNames(domainOf(returnAddress), config, addresses) : undefined,
   }
   const findings = await Promise.all(
     Object.entries(checks).map(async ([check, found]) =>
@@ -52,6 +52,12 @@ export async function examineForCoordinator(
   )
   return { findings: findings.flat(), port_25: (await port25).state }
 }
+
+/** One coordinator is enough, so the outage of another is no fault of the probe. */
+const withSpareLinks = (links: Finding[]): Finding[] =>
+  links.some(({ kind }) => kind === 'ok')
+    ? links.map((link) => (link.kind === 'fault' ? { ...link, kind: 'note' } : link))
+    : links
 
 /** A finding may quote a server's response. */
 const bounded = (finding: Finding): Finding =>

@@ -1,7 +1,13 @@
 import { doctorServersMax, serversOf } from '../../../common/wire/doctor.ts'
 import { peersOf } from '../../core/fleet/peers.ts'
+import { isPublic, recordAddresses } from '../../core/fleet/probe-addresses.ts'
 import { readFleet } from '../../store/fleet/peers.ts'
-import { findReachingProbe, listMonitoredServers, readOwnFacts } from '../../store/fleet/probe-checks.ts'
+import {
+  findReachingProbe,
+  listMonitoredServers,
+  listPlaces,
+  readOwnFacts,
+} from '../../store/fleet/probe-checks.ts'
 import type { ById, Tx } from '../actor.ts'
 import { found } from '../errors.ts'
 import { askProbe } from './requests.ts'
@@ -14,7 +20,9 @@ export async function startChecks(tx: Tx, { id }: ById): Promise<void> {
   const ours = serversOf([...settings.references, ...peersOf(id, await readFleet(sql))])
   const monitored = await listMonitoredServers(sql, doctorServersMax / 2)
   const servers = [...ours.slice(0, doctorServersMax / 2), ...monitored]
-  const request = await askProbe(tx, id, 'doctor', { servers })
+  const place = (await listPlaces(sql, id)).find((one) => one.id === id.toLowerCase())
+  const addresses = recordAddresses(place?.addresses ?? []).filter(isPublic)
+  const request = await askProbe(tx, id, 'doctor', { servers, addresses })
   if (request === null || address === null || health?.inbox_source?.kind !== 'listener') return
   const other = await findReachingProbe(sql, id)
   if (other !== undefined) await askProbe(tx, other, 'reach', { address })

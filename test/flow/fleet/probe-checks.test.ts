@@ -159,7 +159,10 @@ test('behind NAT, SPF is checked for the address that mail leaves from, not that
     MX: ['mx.acme.example'],
     TXT: ['v=spf1 ip4:127.0.0.93 -all'],
   }
-  const id = await connect('nat', { ...ownInbox, MAILSCOUT_RETURN_ADDRESS: 'rt@nat.probe.example' })
+  const id = await connect('nat', {
+    MAILSCOUT_RETURN_ADDRESS: 'rt@nat.probe.example',
+    MAILSCOUT_INBOX: `imaps://rt:secret@127.0.0.1:${(server.address() as AddressInfo).port}`,
+  })
   const { addresses } = (await api.operator('GET', `/v1/probes/${id}`)).body
   const texts = (await run(id)).checks.map(({ text }) => text)
   expect(texts).toContain(`SPF: ${addresses[0]} may not send for nat.probe.example.`)

@@ -8,6 +8,7 @@ import { checkProbe } from '../../../coordinator/core/probe-checks/checks.ts'
 import type { CheckFacts, Place } from '../../../coordinator/core/probe-checks/facts.ts'
 import { suggestDomain } from '../../../coordinator/core/probe-checks/inbox-domain.ts'
 import { defaultProxies } from '../../../coordinator/settings/trusted-proxies.ts'
+import { sourceAddresses } from '../../../probe/doctor/names.ts'
 import { healthy } from '../../support/probe/probe-parts.ts'
 
 const place = (name: string, more: Partial<Place> = {}): Place => ({
@@ -138,4 +139,14 @@ test('a new address of the host asks to be accepted, instead of blaming the inbo
   expect(checks.map(({ status, remedy }) => [status, remedy])).toEqual([
     ['fault', expect.stringContaining('Accept')],
   ])
+})
+
+test.each([
+  ['an inbox behind NAT with a wrong A record', ['11.0.0.1'], ['11.0.0.2'], ['11.0.0.2']],
+  ['an inbox in a private network', ['10.0.0.5'], ['2a00::5'], ['10.0.0.5']],
+  ['an inbox with a documentation address', ['192.0.2.1'], ['2a00::5'], []],
+  ['the command on the host', ['11.0.0.1'], [], ['2a00::5']],
+])('the addresses that need PTR and SPF, for %s', (_, named, seen, expected) => {
+  const interfaces = ['10.0.0.5', '2a00::5']
+  expect(sourceAddresses({ named, seen, interfaces, hasListener: true })).toEqual(expected)
 })
