@@ -4,7 +4,7 @@ import type { Impairment } from '../fleet/impairments.ts'
 import { type CheckFacts, fault, note, type ProbeCheck } from './facts.ts'
 import { checkIndependence } from './independence.ts'
 import { checkLink } from './link.ts'
-import { checkMail } from './mail.ts'
+import { awaitedAddress, checkMail } from './mail.ts'
 
 export const setupStatuses = ['waiting', 'not_ready', 'unchecked', 'service_checks_only', 'ready'] as const
 type SetupStatus = (typeof setupStatuses)[number]
@@ -30,14 +30,15 @@ export function checkProbe(facts: CheckFacts): ProbeSetup {
     ...checkIndependence(facts),
   ]
   const checks = ['fault', 'note', 'ok'].flatMap((wanted) => found.filter(({ status }) => status === wanted))
-  const named = (name: string) => checks.find(({ check }) => check === name) ?? null
+  const named = (name: string) =>
+    checks.find(({ check, remedy }) => check === name && remedy !== null) ?? null
   const [first] = checks
   if (first?.status === 'fault') return { status: 'not_ready', next: first, checks }
   if (facts.state === 'pending') return { status: 'waiting', next: named('enrollment'), checks }
   if (isOutdated(facts) || isRunning(facts) || facts.doctor?.result === null)
     return { status: 'unchecked', next: named('doctor'), checks }
   if (facts.return_address === null) return { status: 'service_checks_only', next: named('mail'), checks }
-  return { status: 'ready', next: named('shared_network'), checks }
+  return { status: 'ready', next: named('inbox') ?? named('shared_network'), checks }
 }
 
 function checksOfDoctor(facts: CheckFacts): ProbeCheck[] {
@@ -73,6 +74,7 @@ function checkImpairments(facts: CheckFacts, ofDoctor: readonly ProbeCheck[]): P
   const sendsDirectly = facts.return_address !== null && !health?.abilities?.relay
   return facts.impairments
     .filter((code) => code !== 'port_25_blocked' || sendsDirectly)
+    .filter((code) => code !== 'inbox_failing' || awaitedAddress(facts) === null)
     .filter((code) => !ofDoctor.some(({ check, status }) => check === checkOf[code] && status === 'fault'))
     .map((code) => fault(checkOf[code], impairmentText(code, { ...health, clock_offset_ms }), remedies[code]))
 }

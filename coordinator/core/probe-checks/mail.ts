@@ -19,7 +19,23 @@ const recommendations = {
   unknown: 'Give it its own inbox if its port 25 is open in both directions, or else a mail account.',
 }
 
+/** A new return address that its host sets. Until that is certified, the probe reports a failing inbox. */
+export const awaitedAddress = ({ health }: CheckFacts): string | null =>
+  health?.mail?.source === 'host' ? health.mail.wanted_address : null
+
 export function checkMail(facts: CheckFacts): ProbeCheck[] {
+  const awaited = awaitedAddress(facts)
+  if (awaited !== null)
+    return [
+      fault('mail', `Its host sets a new return address, ${awaited}.`, 'Accept it under Test messages.'),
+    ]
+  // With a working inbox, the problem is with the settings that should replace it.
+  const problem = facts.health?.inbox_ok && facts.health.mail?.problem
+  if (problem) return [fault('mail', problem, 'Repair that, or change the settings under Test messages.')]
+  return checkInbox(facts)
+}
+
+function checkInbox(facts: CheckFacts): ProbeCheck[] {
   const { return_address, health } = facts
   if (return_address === null)
     return [note('mail', 'It sends no test messages.', recommendations[recommendMail(facts) ?? 'unknown'])]
