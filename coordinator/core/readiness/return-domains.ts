@@ -6,6 +6,7 @@ import { isWithin } from '../../../common/domains.ts'
 import type { ProbeFact } from '../fleet/probe-fact.ts'
 import type { ReadinessFacts } from './facts.ts'
 import { item, listed, plural, type ReadinessItem, some, step } from './item.ts'
+import { isLone } from './lone.ts'
 
 /** The domains for a responder's configuration: the declared ones, and those of probes outside them. */
 export const domainsToPin = (named: readonly string[], used: readonly string[]): string[] => [
@@ -19,7 +20,13 @@ export const probesOutside = (probes: readonly ProbeFact[], named: readonly stri
     ({ return_domain }) => named.length > 0 && return_domain !== null && !isWithin(return_domain, named),
   )
 
-export function returnDomains({ return_domains: named, probes, unanswered }: ReadinessFacts): ReadinessItem {
+const nameThemFirst =
+  'If you may add locations, name their domain before you install responders: under Settings > Domains ' +
+  'for probes, or as "return_domains" in PATCH /v1/settings.'
+
+export function returnDomains(facts: ReadinessFacts): ReadinessItem {
+  const { return_domains: named, probes, unanswered } = facts
+  const offer = isLone(facts) ? '' : ` ${nameThemFirst}`
   const title = 'Return domains'
   const outside = probesOutside(probes, named)
   // The instructions also list the domains in use, so a probe outside matters only to older responders.
@@ -29,7 +36,7 @@ export function returnDomains({ return_domains: named, probes, unanswered }: Rea
       title,
       'ok',
       named.length === 0
-        ? 'Responders are configured with the return domains of the enrolled probes.'
+        ? `Responders are configured with the return domains of the enrolled probes.${offer}`
         : `Responders are configured with ${listed(named)}, and the return domains of the enrolled probes.`,
     )
   const domains = [...new Set(outside.flatMap(({ return_domain }) => return_domain ?? []))]

@@ -21,7 +21,10 @@ export async function sendByRelay(relay: RelayAccount, trial: Trial): Promise<st
   throw new StepError(`${relay.host}: ${sent.response}`, sent.reasonCode)
 }
 
-export async function sendDirectly(trial: Trial): Promise<void> {
+const behindNat =
+  'Some NAT routers keep a host from reaching its own public address: then send through an SMTP server.'
+
+export async function sendDirectly(trial: Trial, isToItself: boolean): Promise<void> {
   const { address, guard, runtime, signal } = trial
   const domain = domainOf(address)
   try {
@@ -38,9 +41,10 @@ export async function sendDirectly(trial: Trial): Promise<void> {
     if (!(error instanceof DialogueFailure)) throw error
     const tried = error.attempts.map((attempt) => attempt.address).join(', ')
     const advice = error.stage === 'connect' ? ', and that port 25 is not blocked' : ''
+    const wayOut = error.stage === 'connect' && isToItself ? ` ${behindNat}` : ''
     throw new StepError(
       `The MX of ${domain} (${tried}) did not take the message: ${error.message.replace(/\.$/, '')}. ` +
-        `Check that this is the right host${advice}.`,
+        `Check that this is the right host${advice}.${wayOut}`,
       error.reasonCode,
     )
   }

@@ -42,7 +42,7 @@ export async function tryMail(config: ProbeConfig, parts: TrialParts): Promise<M
   if (relay === undefined) await step('port_25', () => checkPort25(trial))
   else await step('relay', () => sendByRelay(relay, trial))
   await step('delivery', async () => {
-    if (relay === undefined) await sendDirectly(trial)
+    if (relay === undefined) await sendDirectly(trial, inbox.kind === 'smtp')
     return await awaitMessage(receiver, inbox.kind === 'imap' ? inbox.mailbox : undefined, trial)
   })
   await receiver?.close()
