@@ -87,12 +87,26 @@ describe.skipIf(process.platform !== 'linux')('on Linux', () => {
     ['musl', { getconf: 'exit 1' }, ''],
     ['has glibc 2.17', { getconf: 'echo glibc 2.17' }, ''],
     ['this host is armv7l', { uname: uname('armv7l') }, ''],
+    ['32-bit system', { getconf: '[ $1 = LONG_BIT ] && echo 32 || echo glibc 2.36' }, ''],
+    ['is Podman', { docker: '[ $1 = --version ] && echo podman version 5.2.2' }, '--container'],
+    ['cannot see /tmp/node', {}, '--node /proc/self/root/tmp/node'],
+    ['no program /usr/removed/node', {}, '--node=/usr/removed/node'],
     ['has 9 MB free', { df: 'echo; echo disk 0 0 10000' }, '--container'],
     ['no option --contaner', {}, '--contaner'],
     ['is not Node.js', { uname: uname(otherProcessor) }, '--container --node-package /dev/null'],
     ['Cannot download http://127.0.0.1:1/n.tgz', {}, '--container --node-package http://127.0.0.1:1/n.tgz'],
   ])('the command says "%s"', async (cause, programs, options) => {
     expect(await failsOn(programs, `${probe.install_command} ${options}`)).toContain(cause)
+  })
+
+  test('an option without a space before it is not ignored', async () => {
+    expect(await failsOn({}, `${probe.install_command}--container`)).toContain('a space before each option')
+  })
+
+  test("curl's cause is shown although advice follows it", async () => {
+    const curl = `case "$*" in *install.sh) exec cat ${probeFolder}/install.sh; esac
+      printf 'curl: (60) SSL certificate problem\\n\\nplease visit the web page\\n' >&2; exit 60`
+    expect(await failsOn({ curl }, probe.container_command)).toContain('SSL certificate problem')
   })
 
   test.each(['install.sh', 'mailscout-probe.tar.gz'])('a changed %s is not used', async (name) => {
