@@ -12,7 +12,11 @@ download() {
   fi
 }
 
-fail_download() { fail "Cannot download $1: $(tail -n 1 "$stage/error")${2:+$newline$2}"; }
+fail_download() {
+  # Without wget's response headers, and without what each attempt repeats.
+  cause=$(awk '/^[^ ]/ && !seen[$0]++' "$stage/error")
+  fail "Cannot download $1: $cause${2:+$newline$2}"
+}
 
 has_checksum() { [ -f "$1" ] && [ "$(sha256sum <"$1")" = "$2  -" ]; }
 

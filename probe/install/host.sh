@@ -13,6 +13,10 @@ choose_architecture() {
     *) fail "The probe comes with Node.js for x86-64 and arm64, but this host is $(uname -m)." \
       'Install Node.js 24, and add --node PATH to the command.' ;;
   esac
+  # Raspberry Pi OS can have 32-bit libraries on a 64-bit kernel.
+  [ "$(getconf LONG_BIT 2>/dev/null)" != 32 ] ||
+    fail 'The probe comes with a 64-bit Node.js, but this host has a 32-bit system.' \
+      'Install Node.js 24, and add --node PATH to the command.'
 }
 
 require_glibc() {
@@ -23,13 +27,22 @@ require_glibc() {
   [ "${minor%%.*}" -ge 28 ] || fail "The probe needs glibc 2.28 or later, but this host has $glibc. $instead"
 }
 
+require_own_node() {
+  # A Node from nvm is often a link into a home folder.
+  for path in "$own_node" "$(readlink -f "$own_node")"; do
+    case $path in
+      /home/* | /root/* | /tmp/* | /var/tmp/* | [!/]*)
+        fail "The service cannot see $path. --node needs a full path outside /home, /root, /tmp and /var/tmp."
+        ;;
+    esac
+  done
+  [ -f "$own_node" ] || fail "There is no program $own_node. Name another Node.js with --node or --node-package."
+}
+
 require_service_host() {
   # Only --node makes a link, and an upgrade keeps that choice.
   [ -n "$own_node$node_package" ] || own_node=$(readlink $prefix/current/bin/node) || true
-  case $own_node in
-    '') choose_architecture && require_glibc ;;
-    /home/* | /root/* | /tmp/* | [!/]*) fail '--node needs a full path outside /home, /root and /tmp, which the service cannot see.' ;;
-  esac
+  if [ -n "$own_node" ]; then require_own_node; else choose_architecture && require_glibc; fi
   [ -d /run/systemd/system ] ||
     fail 'systemd is not running on this host. With Docker, add --container to the command.'
   for tool in flock setsid useradd; do has $tool || fail "Install $tool first."; done
@@ -37,6 +50,10 @@ require_service_host() {
 
 require_container_host() {
   has docker || fail 'Docker is not installed. Install it, or remove --container from the command.'
+  # It has no daemon that would start the container after a reboot.
+  case $(docker --version 2>/dev/null) in
+    podman*) fail 'The command docker is Podman here, which is not supported. Remove --container from the command.' ;;
+  esac
   [ ! -e $prefix/current ] ||
     fail "This host already has a probe service. Remove --container from the command, or run $prefix/current/bin/uninstall."
   [ -z "$own_node" ] || fail 'A container cannot use --node.'

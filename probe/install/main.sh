@@ -34,6 +34,7 @@ read_arguments() {
     install)
       [ -n "${3-}" ] && [ -n "${MAILSCOUT_ENROLMENT_TOKEN-}" ] || fail 'The command is incomplete. Copy all of it.'
       probe_id=$3
+      [ ${#probe_id} = 36 ] || fail "The probe's id is damaged. Copy all of the command, and put a space before each option."
       shift 3
       for name in $proxy_variables; do
         if value=$(printenv "$name"); then settings=$settings$name=$value$newline; fi
@@ -48,6 +49,9 @@ read_arguments() {
       --base-image) base_image=${2:?--base-image needs a value} && shift ;;
       --node-package) node_package=${2:?--node-package needs a value} && shift ;;
       --node) own_node=${2:?--node needs a value} && shift ;;
+      --base-image=*) base_image=${1#*=} ;;
+      --node-package=*) node_package=${1#*=} ;;
+      --node=*) own_node=${1#*=} ;;
       *"$newline"*) fail 'A setting must be on one line.' ;;
       DATA_DIR=* | MAILSCOUT_ENROLMENT_TOKEN=*) fail "${1%%=*} cannot be set this way." ;;
       [A-Za-z]*=*) settings=$settings$1$newline ;;
