@@ -6,6 +6,7 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, statfsSync, symlinkSync } from 'node:fs'
 import { dirname, extname, join } from 'node:path'
 import { MailscoutError } from '../../common/errors.ts'
+import { askLocalStatus } from '../../probe/local-status.ts'
 import { version } from '../../probe/version.ts'
 import { editEnvironmentFile } from '../services/environment-file.ts'
 import { findService } from '../services/find.ts'
@@ -24,24 +25,30 @@ import {
   runStep,
   tryRun,
   type User,
+  unitPath,
 } from './system.ts'
+import { editedLines, installedUnit } from './unit.ts'
 
 const userName = 'mailscout'
 /** Until the service has a user. No account gets this id, whereas other programs may run as `nobody`. */
 const temporaryUser: User = { uid: 65_529, gid: 65_529 }
 const freeMbMin = 50
 
+const refusal = (message: string) => new MailscoutError('CONFLICT', message)
 const serviceUser = () => findUser(propertyOfProbe('User') || userName)
 const giveTo = ({ uid, gid }: User, folder: string) => run('chown', '-R', `${uid}:${gid}`, folder)
 
 /** Returns whether the new version is connected. */
-export function install({ staged, ...request }: Request & { staged: string }): boolean {
+export async function install({ staged, ...request }: Request & { staged: string }): Promise<boolean> {
   finishSwitch()
   const present = findService('mailscout-probe').settings
   const dataDir = present.DATA_DIR
   const changes = changedSettings(present, request)
   const settings = { ...present, ...changes }
+  const unit = readFileSync(join(staged, probeUnit), 'utf8')
   requireSuitableHost(dataDir)
+  requireUneditedUnit(unit)
+  await requireNoForegroundProbe(dataDir)
 
   const identity = join(dirname(staged), 'identity')
   const enroller = serviceUser() ?? temporaryUser
@@ -64,15 +71,16 @@ export function install({ staged, ...request }: Request & { staged: string }): b
     giveTo(user, identity)
     copyFiles(identity, dataDir, identityFiles)
   }
+  // A `mailscout probe` or `serve` that root once ran in a terminal has created this folder for root alone.
+  tryRun('chmod', 'go+x', '/var/lib/mailscout')
   const old = readSetup()
   const release = keepRelease(staged)
-  const unit = readFileSync(join(release, probeUnit), 'utf8')
   planSwitch({
     dataDir,
     user,
     next: {
       release,
-      unit: unit.replace('ExecStart=mailscout', `ExecStart=${launcherOf(current)}`),
+      unit: installedUnit(unit, launcherOf(current)),
       settings: editEnvironmentFile(old.settings ?? '', changes),
       isEnabled: true,
     },
@@ -86,12 +94,11 @@ export function install({ staged, ...request }: Request & { staged: string }): b
   return runStep(release, ['verdict'], settings, user)
 }
 
-/** Removing the package stops the service of that name. */
+/** Removing a package of 0.6.0 or earlier stops the service of that name. */
 const afterPackage = `The probe no longer uses the Debian packages. If nothing else here does, remove them:
   sudo apt remove mailscout && sudo systemctl enable --now mailscout-probe`
 
 function requireSuitableHost(dataDir: string): void {
-  const refusal = (message: string) => new MailscoutError('CONFLICT', message)
   if (findService('mailscout').isActive && !existsSync(join(dataDir, 'identity.json')))
     throw refusal(
       'This host runs "mailscout serve", which has a built-in probe. Run the command on another host. If ' +
@@ -107,6 +114,29 @@ function requireSuitableHost(dataDir: string): void {
     if (bavail * bsize < freeMbMin * 1e6)
       throw refusal(`The disk is too full: ${folder} needs ${freeMbMin} MB free.`)
   }
+}
+
+/** The probe could connect without such a setting, so nothing else would show that it is lost. */
+function requireUneditedUnit(next: string): void {
+  const path = unitPath(probeUnit)
+  const lines = editedLines(readIfPresent(path) ?? '', [next, readIfPresent(join(current, probeUnit)) ?? ''])
+  if (lines.length > 0)
+    throw refusal(
+      `${path} would be replaced, but has your own settings (line ${lines.join(', ')}). ` +
+        `Move them to a drop-in: sudo systemctl edit ${probeUnit}`,
+    )
+}
+
+async function requireNoForegroundProbe(dataDir: string): Promise<void> {
+  const isRunning = await askLocalStatus(dataDir, AbortSignal.timeout(4000)).then(
+    () => true,
+    () => false,
+  )
+  if (isRunning && propertyOfProbe('MainPID') === '0')
+    throw refusal(
+      `A probe is using ${dataDir} outside ${probeUnit}. Stop it, and repeat the command with that ` +
+        "probe's settings at its end, as NAME=VALUE.",
+    )
 }
 
 const nearestFolder = (path: string): string => (existsSync(path) ? path : nearestFolder(dirname(path)))

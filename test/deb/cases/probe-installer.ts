@@ -122,6 +122,8 @@ export default (release: Release) =>
     })
 
     await t.test('it installs from zsh with sudo, wget, a proxy, umask 077 and noexec /tmp', (t) => {
+      // As `sudo mailscout serve` leaves it.
+      machine.run('mkdir -m 700 /var/lib/mailscout')
       machine.run('mount -o remount,noexec /tmp; mv /usr/bin/curl /srv')
       t.after(() => machine.run('mount -o remount,exec /tmp; mv /srv/curl /usr/bin'))
       const output = machine.run(asAdmin('zsh', `export https_proxy=http://127.0.0.1:8888; ${install}`))
@@ -137,6 +139,18 @@ export default (release: Release) =>
       assert.match(machine.run(asAdmin('bash', install)), /already enrolled/)
       assert.equal(ownKey(), firstKey)
       changesNothing(add('us').install_command, /already has another probe/)
+    })
+
+    await t.test('a setting in the unit and a probe outside the service are not overridden', async () => {
+      const unit = '/etc/systemd/system/mailscout-probe.service'
+      machine.run(`sed -i '/^User=/a Environment=LOG_LEVEL=debug' ${unit}`)
+      changesNothing(install, /has your own settings/)
+      machine.run(`sed -i /LOG_LEVEL/d ${unit}; systemctl daemon-reload; systemctl stop mailscout-probe
+        systemd-run --unit=other -p EnvironmentFile=/etc/mailscout/probe.env \\
+          -E DATA_DIR=${data} mailscout probe`)
+      await machine.until('mailscout health')
+      changesNothing(install, /outside mailscout-probe/)
+      machine.run('systemctl stop other; systemctl start mailscout-probe')
     })
 
     await t.test('an upgrade keeps identity, settings, Node and queued results', async () => {
@@ -222,5 +236,8 @@ export default (release: Release) =>
       machine.run(/sudo apt remove .*/.exec(output)?.[0].replace('apt', 'apt -y') ?? 'false')
       await greets()
       assert.equal(machine.run(request(`probes/${id}`, '.version')), machine.run('mailscout --version'))
+      machine.run('apt -y purge mailscout')
+      await machine.reboot()
+      await greets()
     })
   })
