@@ -60,8 +60,8 @@ async function requireLink({ coordinators, proxies }: ProbeConfig): Promise<void
     const causes = errors.map((error, index) => `${coordinators[index]}: ${causeMessage(error)}`)
     throw new MailscoutError(
       'LINK_LOST',
-      `Cannot connect to ${causes.join('; ')}. Check the firewall, and that each proxy forwards WebSockets. ` +
-        'If the address has changed, add MAILSCOUT_COORDINATORS=wss://HOST/probe to the command.',
+      `Cannot connect to ${causes.join('; ')}. Check the firewall, and that each proxy forwards ` +
+        'WebSockets. If the address has changed, add MAILSCOUT_COORDINATORS=wss://HOST/probe to the command.',
     )
   })
   const aheadMs = runtime.wallMs() - theirMs

@@ -236,7 +236,8 @@ export default (release: Release) =>
       machine.run(/sudo apt remove .*/.exec(output)?.[0].replace('apt', 'apt -y') ?? 'false')
       await greets()
       assert.equal(machine.run(request(`probes/${id}`, '.version')), machine.run('mailscout --version'))
-      machine.run('apt -y purge mailscout')
+      // As purging 0.6.0 does. This older package would also delete the data.
+      machine.run('rm /etc/systemd/system/multi-user.target.wants/mailscout-probe.service')
       await machine.reboot()
       await greets()
     })
