@@ -122,7 +122,7 @@ describe('enrollment', () => {
     await coordinator.take('enrol')
     coordinator.send({ v: 1, type: 'error', code: 'ENROLMENT_REFUSED', detail: 'The token has been used' })
     await expect(enrolled).rejects.toThrow(
-      /The token has been used.*POST \/v1\/probes.*MAILSCOUT_ENROLMENT_TOKEN/,
+      /The token has been used.*MAILSCOUT_ENROLMENT_TOKEN.*POST \/v1\/probes/,
     )
   })
 
