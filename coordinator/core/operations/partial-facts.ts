@@ -4,19 +4,19 @@
  */
 
 export class UnreadFact extends Error {
-  constructor(key: string) {
-    super(`${key} could not be read`)
+  constructor(key: string, cause: unknown) {
+    super(`${key} could not be read`, { cause })
   }
 }
 
 /** A source or a rule that has thrown. `title` is what the operator reads. */
 export type PartFailure = { key: string; title: string; error: unknown }
 
-export function markUnread(facts: object, key: string): void {
+export function markUnread(facts: object, key: string, cause?: unknown): void {
   Object.defineProperty(facts, key, {
     enumerable: true,
     get() {
-      throw new UnreadFact(key)
+      throw new UnreadFact(key, cause)
     },
   })
 }

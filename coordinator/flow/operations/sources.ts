@@ -29,7 +29,7 @@ export async function readSources<Context extends { runtime: Runtime; database: 
     try {
       facts[key] = await withTimeLimit(runtime, sourceMsMax, read(context))
     } catch (error) {
-      markUnread(facts, key)
+      markUnread(facts, key, error)
       failures.push({ key: `read ${key}`, title: `Reading ${what}`, error })
     }
   }

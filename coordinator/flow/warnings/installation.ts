@@ -5,7 +5,7 @@
 
 import { uuidv7 } from '../../../common/runtime.ts'
 import { teamId } from '../../core/access/team.ts'
-import { causesAmong, type PartFailure, withFacts } from '../../core/operations/partial-facts.ts'
+import { causesAmong, type PartFailure, UnreadFact, withFacts } from '../../core/operations/partial-facts.ts'
 import { reconcileEachKind } from '../../core/warnings/each-kind.ts'
 import type { FleetImpact, InstallationEvidence } from '../../core/warnings/evidence.ts'
 import type { WarningKind } from '../../core/warnings/kinds.ts'
@@ -52,7 +52,8 @@ export function installationReview(context: Context): () => Promise<void> {
     await forgetExpiredFailures(sql)
     await noteFailures(causesAmong(failures))
     const vital = failures.find(({ key }) => vitalKinds.includes(key))
-    if (vital) throw vital.error
+    // The log recognizes a database outage only by the source's own error.
+    if (vital) throw (vital.error instanceof UnreadFact && vital.error.cause) || vital.error
   }
 }
 

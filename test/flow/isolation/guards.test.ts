@@ -66,6 +66,13 @@ test('a source that throws or hangs leaves its warning open, and a healthy coord
   expect(await failures()).toEqual([])
 })
 
+test('a review that lacks a vital fact fails with the error of its source', async () => {
+  await Story.begin(host, ['eu'])
+  const lost = new Error('the connection was lost')
+  using _source = vi.spyOn(installationSources.failing_work, 'read').mockRejectedValue(lost)
+  await expect(installationReview(newContext())()).rejects.toBe(lost)
+})
+
 test('whichever source throws, readiness names it, and keeps other items as they were', async () => {
   await Story.begin(host, ['eu'])
   const context = newContext()
