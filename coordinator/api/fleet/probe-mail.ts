@@ -48,7 +48,7 @@ export function registerProbeMail(app: ApiServer, context: ApiContext, builtIn: 
       schema: {
         ...ofProbe,
         operationId: 'previewProbeMail',
-        summary: 'Show which quorums and responders other mail settings would affect',
+        summary: 'Show what other mail settings of a probe would affect',
         description: 'It changes nothing, and needs no password.',
         querystring: ListQuery,
         body: ProbeMailSetting,

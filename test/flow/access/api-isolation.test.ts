@@ -144,6 +144,7 @@ test('the same reads show each customer its own data', async () => {
       url === '/v1/reports' ||
       collection === 'branding' ||
       collection === 'sending-addresses' ||
+      collection === 'probe-installer' ||
       // Its monitor is no forward. forwards.test.ts has two customers with one each.
       url.includes('/forward') ||
       /\/(availability|certificate-changes|counts|history|preview|progress|report-records)$/.test(url)
