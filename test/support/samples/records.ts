@@ -11,7 +11,6 @@ import { newIncident } from '../../../coordinator/core/evaluation/confirmation.t
 import { initialMonitorState } from '../../../coordinator/core/evaluation/evaluate.ts'
 import type { Sql } from '../../../coordinator/store/db/connection.ts'
 import { insertAssignments } from '../../../coordinator/store/fleet/assignments.ts'
-import { saveEnrolment } from '../../../coordinator/store/fleet/probe-link.ts'
 import { insertResults } from '../../../coordinator/store/history/insert-results.ts'
 import { insertIncidentEvents, insertIncidents } from '../../../coordinator/store/incidents/incident-log.ts'
 import { insertNotifications } from '../../../coordinator/store/notifications/outbox.ts'
@@ -34,9 +33,9 @@ export async function addProbe(
   // Not by the store's functions, because the benchmark also fills the database of an earlier release.
   await sql`
     insert into probes (id, name, region, session_id, coordinator_id, capabilities, connected_at,
-      last_seen_at)
-    values (${id}, ${name}, ${region}, ${newId()}, ${newId()}, '{}', now(), now())`
-  await saveEnrolment(sql, { id, x, kid, returnAddress: `rt@${region}.probe.example`, version: '1.0.0' })
+      last_seen_at, enrolled_at, public_key, key_id, return_address, version)
+    values (${id}, ${name}, ${region}, ${newId()}, ${newId()}, '{}', now(), now(), now(), ${x}, ${kid},
+      ${`rt@${region}.probe.example`}, '1.0.0')`
   return { id, region }
 }
 
