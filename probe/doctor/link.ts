@@ -16,7 +16,10 @@ export async function examineLinkAndClock(
   const links = await Promise.all(
     config.coordinators.map((link) =>
       examine(`coordinator ${link}`, advice, async () => {
-        behindMs = (await reachCoordinator(link, config.proxies)) - runtime.wallMs()
+        const askedMs = runtime.wallMs()
+        const theirMs = await reachCoordinator(link, config.proxies)
+        // It read its clock at some time during the exchange, so a slow link is no evidence against ours.
+        behindMs = theirMs - Math.min(Math.max(theirMs, askedMs), runtime.wallMs())
         return 'answers'
       }),
     ),
