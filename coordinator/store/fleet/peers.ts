@@ -1,13 +1,12 @@
-import { noReturnDomain } from '../../../common/wire/abilities.ts'
 import type { FleetMember } from '../../core/fleet/peers.ts'
 import type { Sql } from '../db/connection.ts'
-import { isLost, relayOf } from './probes.ts'
+import { isLost, relayOf, returnAddressOf } from './probes.ts'
 
 /** The probes that have enrolled under the present root key, and are not retired. */
 export const readFleet = async (sql: Sql): Promise<FleetMember[]> =>
   await sql<FleetMember[]>`
     select id as probe_id, region, asn, ${isLost(sql)} as lost, ${relayOf(sql)} is not null as has_relay,
-      case when return_address not like ${`%.${noReturnDomain}`} then return_address end as address,
+      ${returnAddressOf(sql)} as address,
       ${relayOf(sql)} is not null or health#>>'{inbox_source,kind}' is distinct from 'listener'
         as uses_account,
       coalesce('peer_checks' = any(capabilities), false) as knows_peer_checks

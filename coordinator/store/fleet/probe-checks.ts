@@ -1,15 +1,11 @@
 /** The facts for a probe's checks (core/probe-checks), and whom its doctor can try. */
-import { noReturnDomain } from '../../../common/wire/abilities.ts'
 import type { DoctorServer } from '../../../common/wire/doctor.ts'
 import type { Health } from '../../../common/wire/results.ts'
 import { addressesOf } from '../../core/fleet/probe-addresses.ts'
 import type { CheckFacts, OwnFacts, Place } from '../../core/probe-checks/facts.ts'
-import type { Part, Sql } from '../db/connection.ts'
-import { isConnected, relayOf } from './probes.ts'
+import type { Sql } from '../db/connection.ts'
+import { isConnected, relayOf, returnAddressOf } from './probes.ts'
 import { isRunning } from './requests.ts'
-
-const returnAddress = (sql: Sql): Part =>
-  sql`case when return_address not like ${`%.${noReturnDomain}`} then return_address end`
 
 export async function readOwnFacts(sql: Sql, id: string): Promise<OwnFacts | undefined> {
   const [row] = await sql<OwnFacts[]>`
@@ -17,7 +13,7 @@ export async function readOwnFacts(sql: Sql, id: string): Promise<OwnFacts | und
       case when retired_at is not null then 'retired' when enrolled_at is null then 'pending'
         when ${isConnected(sql)} then 'connected' else 'lost' end as state,
       (enrolment_expires_at > now()) is true as has_valid_token,
-      'requests' = any(capabilities) as takes_requests, ${returnAddress(sql)} as return_address,
+      'requests' = any(capabilities) as takes_requests, ${returnAddressOf(sql)} as return_address,
       coalesce(return_address_since, created_at) as return_address_since_ms,
       greatest(created_at, connected_at, return_address_since,
         (select max(applied_at) from probe_mail where probe_id = p.id)) as changed_ms,
@@ -36,7 +32,7 @@ type PlaceRow = Omit<Place, 'addresses'> & {
 export async function listPlaces(sql: Sql, alsoId: string | null = null) {
   const rows = await sql<PlaceRow[]>`
     select id, name, region, asn, provider, link_address, ${relayOf(sql)} as relay,
-      ${returnAddress(sql)} as return_address,
+      ${returnAddressOf(sql)} as return_address,
       coalesce(lower(split_part(return_address, '@', 2)), id::text) as return_domain,
       jsonb_strip_nulls(jsonb_build_object('sending', health->'sending', 'network', health->'network'))
         as health

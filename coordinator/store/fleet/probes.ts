@@ -48,6 +48,10 @@ export const fitnessColumns = (sql: Sql): Part =>
   sql`(p.health->'abilities') - 'relay_problem' as abilities, p.impairments`
 export const relayOf = (sql: Sql): Part => sql`p.health#>>'{abilities,relay}'`
 
+/** Null for a probe that runs service checks only. */
+export const returnAddressOf = (sql: Sql): Part =>
+  sql`case when return_address not like ${`%.${noReturnDomain}`} then return_address end`
+
 /**
  * The `ProbeLoad` of `probes`, excluding the given monitors. Computed only for a probe that uses a
  * third-party account, because one with its own mail server may have a hundred thousand monitors.

@@ -1,5 +1,5 @@
 /** The trial of a central setting. What is in effect stays untouched, and its back-offs do not apply. */
-import { domainOf } from '../../../common/mail/headers.ts'
+import { serversOf } from '../../../common/wire/doctor.ts'
 import type { MailSetting, MailTrial } from '../../../common/wire/probe-mail.ts'
 import { sessionOptions } from '../../doctor/mail.ts'
 import { tryPort25 } from '../../doctor/port-25.ts'
@@ -33,7 +33,7 @@ export async function tryCentralMail(
       const state = tester.abilities().port_25
       if (state === 'open') return { state, servers: [] }
       const { peers = [] } = assignments.current()
-      const servers = peers.map(({ address }) => ({ domain: domainOf(address) }))
+      const servers = serversOf(peers)
       return await tryPort25(servers, state, { ...sessionOptions(config, runtime, signal), deadlineMs })
     },
   })
