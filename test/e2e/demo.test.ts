@@ -22,6 +22,11 @@ describe.skipIf(chromiumPath === undefined)('the demo', () => {
   const row = (name: string) => page.locator('.monitor-table tr').filter({ hasText: name })
   const awaitAllUp = () => page.getByRole('heading', { name: 'All 6 monitors are up' }).waitFor()
 
+  async function barHeightAt(width: number) {
+    await page.setViewportSize({ width, height: 720 })
+    return (await page.locator('#demo').boundingBox())?.height
+  }
+
   beforeAll(async () => {
     const folder = openFolder()
     stops.push(() => rmSync(folder, { recursive: true }))
@@ -97,6 +102,8 @@ describe.skipIf(chromiumPath === undefined)('the demo', () => {
     await row('hotel.example delivery').getByText('Partial').waitFor()
     await message(/WARNING school\.example.*accepted, then lost/).waitFor({ timeout: 2 * patienceMs })
     await row('school.example delivery').getByText('1 warning').waitFor()
+    expect(await barHeightAt(390)).toBeLessThan(290)
+    expect(await barHeightAt(1280)).toBeLessThan(230)
     expect(await checkPage(page)).toEqual([])
 
     for (const name of ['Restart the filter', 'Start the server', 'Stop losing mail', 'Reconnect the region'])
