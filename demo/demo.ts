@@ -13,20 +13,25 @@ import { runningConnection } from '../coordinator/store/embedded/embedded.ts'
 import { setAsideDamagedIdentity, usableIdentity } from '../probe/link/damaged-identity.ts'
 import { type Api, createApi, patiently } from './api.ts'
 import { Controls } from './bar/controls.ts'
+import { type Switches, stoppedRegion } from './bar/faults.ts'
 import { startFront } from './bar/front.ts'
 import { type Child, startChild } from './child.ts'
 import { startDemoDns } from './dns.ts'
 import { freePort, tryPort } from './free-port.ts'
-import { type Switch, startMailSystems } from './mail/mail-systems.ts'
+import { loadDemoKey } from './mail/dkim.ts'
+import { startMailSystems } from './mail/mail-systems.ts'
 import { runningDemo } from './process.ts'
 import { addSamples } from './samples/add-samples.ts'
-import { setUpSampleMonitors } from './samples/monitors.ts'
+import { completeMailPath, setUpSampleMonitors } from './samples/monitors.ts'
+import { addSecondStep } from './samples/second-step.ts'
 import {
   type DemoRegion,
   demoDomains,
   demoRegions,
   findMonitor,
   type Monitor,
+  regionNames,
+  renameProbes,
   responderConfig,
   returnAddress,
   setUpMonitor,
@@ -34,6 +39,7 @@ import {
   setUpStatusPage,
 } from './setup.ts'
 import { type DemoState, newState, readState, saveState } from './state.ts'
+import { createSwitch, type Switch } from './switch.ts'
 
 export type DemoOptions = {
   dataDir: string
@@ -77,7 +83,7 @@ export class Demo {
   readonly #pidFile: string
   #isClaimed = false
   #isStopping = false
-  #customer: Child | undefined
+  readonly #switches: Switches = {}
   readonly #stops: (() => unknown)[] = []
 
   constructor(options: DemoOptions) {
@@ -95,7 +101,10 @@ export class Demo {
     if (pid !== undefined)
       throw new Error(`it is already running with the data in ${dataDir}, as process ${pid}`)
     // `npm run trial:break` and `trial:mend` write their command to a file and send this signal.
-    process.on('SIGUSR2', () => this.#obey(readFileSync(join(dataDir, 'trial.order'), 'utf8')))
+    process.on('SIGUSR2', () => {
+      const order = readFileSync(join(dataDir, 'trial.order'), 'utf8')
+      if (order === 'break' || order === 'mend') void this.#switches.stopped?.set(order === 'break')
+    })
     writeFileSync(this.#pidFile, String(process.pid))
     this.#isClaimed = true
     await tryPort(port, host).catch((error: unknown) => {
@@ -117,7 +126,8 @@ export class Demo {
     const api = createApi(apiUrl, state.operatorKey, null)
     const controls = new Controls({ api, apiUrl, publicUrl: settings.PUBLIC_URL })
     this.#stops.push(await startFront({ port: Number(PORT), host: HOST, coordinatorPort, controls }))
-    const dns = await startDemoDns(readDnsServers(new SettingsReader(process.env)))
+    const dkim = await loadDemoKey(dataDir)
+    const dns = await startDemoDns(readDnsServers(new SettingsReader(process.env)), dkim)
     tell(`${saved === undefined ? 'creating' : 'starting'} the database, and starting the coordinator …`)
     await this.#run('coordinator', 'coordinator', [], {
       ...settings,
@@ -139,40 +149,41 @@ export class Demo {
       saveState(dataDir, kept)
     }
     tell('starting the mail servers and three probes …')
-    const hosting = { api, apiUrl, dataDir, responderPort: state.ports.reference ?? 0 }
+    const hosting = { api, apiUrl, dataDir, ports: state.ports, dkim }
     // Before the probes, which after a restart test at once.
     const mail = await this.#whenReady(() => startMailSystems(hosting))
     this.#stops.push(mail.stop)
+    await this.#whenReady(() => renameProbes(api))
     const link = { MAILSCOUT_COORDINATORS: `ws://127.0.0.1:${coordinatorPort}/probe`, MAILSCOUT_DNS: dns }
-    const [[customer], runs] = await Promise.all([
-      this.#startResponders(api, state),
+    const [[customer], probes] = await Promise.all([
+      this.#startResponders(api, state, mail.outgoingPort),
       Promise.all(demoRegions.map((region) => this.#startProbe(api, region, state, link))),
     ])
     const server = { host: '127.0.0.1', port: state.ports.customer ?? 0 }
     const monitorId = await this.#whenReady(() => setUpMonitor(api, server))
-    this.#customer = customer
+    const probe = probes[demoRegions.indexOf(stoppedRegion)]
+    if (customer) this.#switches.stopped = switchOf(customer, serverNotes)
+    if (probe) this.#switches.probe = switchOf(probe)
     const statusUrl = await this.#whenReady(() => setUpStatusPage(api, monitorId))
 
     const add = async () => {
       const first = await this.#whenReady(() => api.get<Monitor>(`/v1/monitors/${monitorId}`))
       await this.#whenReady(() => setUpSampleMonitors(api, first, mail.servers))
+      await this.#whenReady(() => completeMailPath(api, mail.clientPorts))
+      await this.#whenReady(() => addSecondStep(api, first))
       await this.#whenReady(() => mail.startReporter(first.customer_id))
       await addSamples(await this.#findDatabase(settings.DATABASE_URL), startedMs)
     }
     const warn = (error: unknown) => {
       if (!this.#isStopping) tell(`The sample data could not be added: ${errorMessage(error)}`)
     }
-    const stopped: Switch = {
-      isBroken: () => customer?.stoppedOnPurpose() === true,
-      set: (isBroken) => this.#obey(isBroken ? 'break' : 'mend'),
-    }
     return {
       state,
-      regions: demoRegions.filter((_, at) => runs[at]),
+      regions: demoRegions.filter((_, at) => probes[at]),
       statusUrl,
-      async addSamples() {
+      addSamples: async () => {
         await add().catch(warn)
-        controls.switches = { stopped, ...mail.switches }
+        controls.switches = { ...this.#switches, ...mail.switches }
       },
     }
   }
@@ -199,11 +210,9 @@ export class Demo {
   }
 
   /** The first customer's, and the reference server, which also replies for the other domains. */
-  async #startResponders(api: Api, { ports }: DemoState): Promise<Child[]> {
+  async #startResponders(api: Api, { ports }: DemoState, outgoingPort: number): Promise<Child[]> {
     const { dataDir } = this.#options
-    const responder = await this.#whenReady(() =>
-      responderConfig(api, (region) => `127.0.0.1:${ports[region]}`),
-    )
+    const responder = await this.#whenReady(() => responderConfig(api, () => `127.0.0.1:${outgoingPort}`))
     return await Promise.all(
       ['customer', 'reference'].map(async (system) => {
         const path = join(dataDir, `${system}.json`)
@@ -214,18 +223,21 @@ export class Demo {
     )
   }
 
-  /** Returns false if the probe was retired, because the coordinator would always reject it. */
-  async #startProbe(api: Api, region: DemoRegion, { ports }: DemoState, link: object): Promise<boolean> {
+  /** Returns null if the probe was retired, because the coordinator would always reject it. */
+  async #startProbe(api: Api, region: DemoRegion, { ports }: DemoState, link: object): Promise<Child | null> {
     const { dataDir } = this.#options
     const folder = join(dataDir, `probe-${region}`)
     for (const sentence of setAsideDamagedIdentity(folder)) tell(sentence)
+    const regionName = regionNames[region]
     const hasIdentity = usableIdentity(folder) !== undefined
-    const { retired, token } = await this.#whenReady(() => setUpProbe(api, region, hasIdentity))
+    const { retired, token } = await this.#whenReady(() =>
+      setUpProbe(api, region, { hasIdentity, regionName }),
+    )
     if (retired) {
-      tell(`The probe demo-${region} was retired, so it is not started. To start over, delete ${dataDir}.`)
-      return false
+      tell(`The probe in ${regionName} was retired, so it is not started. To start over, delete ${dataDir}.`)
+      return null
     }
-    await this.#run(`probe-${region}`, 'probe', [], {
+    return await this.#run(`probe-${region}`, 'probe', [], {
       ...link,
       DATA_DIR: folder,
       // PORT is meant for the coordinator, so the probes must not inherit it.
@@ -236,7 +248,6 @@ export class Demo {
       MAILSCOUT_NTP: 'off',
       ...(token === null ? {} : { MAILSCOUT_ENROLMENT_TOKEN: token }),
     })
-    return true
   }
 
   /** Resolves once the process is ready. */
@@ -262,23 +273,20 @@ export class Demo {
     await child.ready(programs[program].readyLine)
     return child
   }
+}
 
-  #obey(command: string): void {
-    const customer = this.#customer
-    if (customer === undefined) return
-    if (command === 'break' && !customer.stoppedOnPurpose()) {
-      console.log(
-        "\n  The customer's mail server has been stopped. An incident should open in about half a " +
-          'minute.\n  If one is already open, it continues without a new alert.',
-      )
-      void customer.stop()
-    }
-    if (command === 'mend' && customer.stoppedOnPurpose()) {
-      console.log(
-        "\n  The customer's mail server is running again. The incident should resolve within seconds.\n " +
-          ' After a third outage within an hour, the recovery notification waits for 15 minutes.',
-      )
-      customer.restart()
-    }
-  }
+/** Stops and starts a process. `notes` are printed when it does. */
+const switchOf = (child: Child, notes?: typeof serverNotes): Switch =>
+  createSwitch((isBroken) => {
+    if (notes !== undefined) console.log(isBroken ? notes.stopped : notes.started)
+    return isBroken ? child.stop() : child.restart()
+  })
+
+const serverNotes = {
+  stopped:
+    "\n  The customer's mail server has been stopped. An incident should open in about half a " +
+    'minute.\n  If one is already open, it continues without a new alert.',
+  started:
+    "\n  The customer's mail server is running again. The incident should resolve within seconds.\n " +
+    ' After a third outage within an hour, the recovery notification waits for 15 minutes.',
 }

@@ -13,11 +13,11 @@ import { isWithin } from '../common/domains.ts'
 import { dnsQueryMsMax } from '../common/limits.ts'
 import { domainOf } from '../common/mail/headers.ts'
 import { systemRuntime as runtime } from '../common/runtime.ts'
+import type { DkimKey } from '../probe/sending/dkim-key.ts'
 import { senderNames } from './samples/reports.ts'
-import { demoDomains, demoRegions, returnAddress } from './setup.ts'
+import { demoRegions, returnAddress, watchedDomains } from './setup.ts'
 
-const watchedDomains = Object.values(demoDomains).filter((domain) => domain !== demoDomains.reference)
-const zone = [
+const zoneWith = (dkim: DkimKey): Answer[] => [
   ...watchedDomains.flatMap((domain): Answer[] => [
     { name: domain, type: 'MX', data: { preference: 10, exchange: `mx.${domain}` } },
     { name: domain, type: 'TXT', data: 'v=spf1 mx -all' },
@@ -25,6 +25,12 @@ const zone = [
     // The monitors name this host, because an MX on loopback would be a fault of the domain.
     { name: `mail.${domain}`, type: 'A', data: '127.0.0.1' },
     { name: `_dmarc.${domain}`, type: 'TXT', data: 'v=DMARC1; p=quarantine' },
+    // One string of a TXT record holds 255 bytes (RFC 1035 §3.3).
+    {
+      name: `${dkim.selector}._domainkey.${domain}`,
+      type: 'TXT',
+      data: dkim.record.value.match(/.{1,255}/g) ?? [],
+    },
   ]),
   // For the checks on the probes' pages. The demo's mail does not follow these records.
   ...demoRegions.flatMap((region, index): Answer[] => {
@@ -49,7 +55,8 @@ const nameError = 3
 type Response = Pick<Packet, 'answers'> & { flags: number }
 
 /** `resolvers` are the upstream servers; empty means the system's. Resolves with this server's address. */
-export async function startDemoDns(resolvers: readonly string[]): Promise<string> {
+export async function startDemoDns(resolvers: readonly string[], dkim: DkimKey): Promise<string> {
+  const zone = zoneWith(dkim)
   const socket = createSocket('udp4').on('message', async (message, from) => {
     try {
       const { id, flag_cd, questions = [] } = packet.decode(message)
@@ -57,7 +64,9 @@ export async function startDemoDns(resolvers: readonly string[]): Promise<string
       if (question === undefined) return
       const name = normalName(question.name)
       const isOurs = name === '' || isWithin(name, ownZones)
-      const response = isOurs ? ownAnswer(name, question) : await realAnswer(question, flag_cd, resolvers)
+      const response = isOurs
+        ? ownAnswer(zone, name, question)
+        : await realAnswer(question, flag_cd, resolvers)
       const flags = response.flags | packet.RECURSION_DESIRED | packet.RECURSION_AVAILABLE
       socket.send(
         packet.encode({ ...response, type: 'response', id, flags, questions }),
@@ -73,7 +82,7 @@ export async function startDemoDns(resolvers: readonly string[]): Promise<string
   return `127.0.0.1:${socket.address().port}`
 }
 
-function ownAnswer(name: string, { type }: Question): Response {
+function ownAnswer(zone: readonly Answer[], name: string, { type }: Question): Response {
   const records = zone.filter((record) => record.name === name)
   const exists = records.length > 0 || name === ''
   return { flags: exists ? 0 : nameError, answers: records.filter((record) => record.type === type) }

@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path'
 import { errorMessage } from '../common/errors.ts'
 import { Demo, type Part, type Started } from './demo.ts'
 import { commands } from './process.ts'
-import { demoDomains } from './setup.ts'
+import { demoDomains, regionNames } from './setup.ts'
 
 const dataDir = resolve(process.env.DATA_DIR ?? join(import.meta.dirname, '../data'))
 const port = Number(process.env.PORT ?? 8080)
@@ -34,6 +34,7 @@ function onExit({ name, child }: Part, how: string): void {
 function greet({ state, regions, statusUrl }: Started): void {
   // The other commands find the demo by its data folder.
   const dataDirPrefix = process.env.DATA_DIR === undefined ? '' : `DATA_DIR='${dataDir}' `
+  const names = regions.map((region) => regionNames[region]).join(', ')
   console.log(`
   Mailscout is running.
 
@@ -43,8 +44,8 @@ function greet({ state, regions, statusUrl }: Started): void {
     Operator's key  ${state.operatorKey}
     Logs            ${join(dataDir, 'logs')}
 
-  Every 10 s, each probe (${regions.join(', ')}) sends a test message to five domains, and waits for
-  the replies. Open the dashboard, and use the buttons at its top to break things.
+  Every 10 s, each probe (${names}) sends a test message to five domains, and
+  waits for the replies. Open the dashboard, and use the buttons at its top to break things.
   From a second terminal, you can also stop the server of ${demoDomains.customer}:
 
     Break its mail    ${dataDirPrefix}${commands.break}

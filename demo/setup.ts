@@ -2,10 +2,13 @@
  * Sets up the demo through the public API: three probes, a customer with a contact, and one monitor with
  * short intervals. Anything that already exists is reused.
  */
+import { type PathStep, stepsOf, type Tested } from '../coordinator/core/incidents/steps.ts'
 import type { Api } from './api.ts'
 
 export const demoRegions = ['eu', 'us', 'ap'] as const
 export type DemoRegion = (typeof demoRegions)[number]
+/** What `npm start` calls them. Its folders, ports and addresses keep the short keys. */
+export const regionNames: Record<DemoRegion, string> = { eu: 'frankfurt', us: 'virginia', ap: 'sydney' }
 
 export const demoDomains = {
   customer: 'customer.example',
@@ -15,6 +18,7 @@ export const demoDomains = {
   cutOff: 'hotel.example',
   reported: 'clinic.example',
 }
+export const watchedDomains = Object.values(demoDomains).filter((domain) => domain !== demoDomains.reference)
 export const returnDomain = (region: DemoRegion): string => `${region}.probe.example`
 export const returnAddress = (region: DemoRegion): string => `rt@${returnDomain(region)}`
 
@@ -39,13 +43,13 @@ export async function findOrCreate<T extends Named>(
 export async function setUpProbe(
   api: Api,
   region: DemoRegion,
-  hasIdentity = true,
+  { hasIdentity = true, regionName = region }: { hasIdentity?: boolean; regionName?: string } = {},
 ): Promise<{ retired: boolean; token: string | null }> {
   const created = await findOrCreate<Probe & { enrolment_token?: string }>(
     api,
     '/v1/probes',
-    `demo-${region}`,
-    { region },
+    `demo-${regionName}`,
+    { region: regionName },
   )
   if (created.enrolment_token !== undefined) return { retired: false, token: created.enrolment_token }
   if (created.state === 'retired') return { retired: true, token: null }
@@ -58,17 +62,33 @@ export async function setUpProbe(
   return { retired: false, token: enrolment_token }
 }
 
-export type Monitor = Named & {
-  customer_id: string
-  escalation_policy_id: string | null
-  created_at: string
-  target: { port?: number | null }
+/** A demo from before 0.7 has named its probes and their regions by the keys. */
+export async function renameProbes(api: Api): Promise<void> {
+  const { data } = await api.get<{ data: Probe[] }>('/v1/probes?limit=500')
+  for (const [key, region] of Object.entries(regionNames)) {
+    const probe = data.find(({ name }) => name === `demo-${key}`)
+    if (probe !== undefined) await api.patch(`/v1/probes/${probe.id}`, { name: `demo-${region}`, region })
+  }
 }
+
+export type Monitor = Named &
+  Tested & {
+    customer_id: string
+    escalation_policy_id: string | null
+    created_at: string
+    mail_system_id: string | null
+  }
 
 /** Searches by address, because the user may have renamed the monitor. */
 export async function findMonitor(api: Api, domain = demoDomains.customer): Promise<Monitor | undefined> {
   const { data } = await api.get<{ data: Monitor[] }>(`/v1/monitors?search=scout@${domain}`)
   return data[0]
+}
+
+/** The monitor that tests only this step of the main domain's mail path. */
+export async function findCheckOf(api: Api, step: PathStep): Promise<Monitor | undefined> {
+  const { data } = await api.get<{ data: Monitor[] }>(`/v1/monitors?search=${demoDomains.stuck}`)
+  return data.findLast((monitor) => stepsOf(monitor).every((tested) => tested === step))
 }
 
 /** By default a test runs every 20 min and times out after 10 min. */

@@ -4,7 +4,7 @@ import type { IncomingMessage } from 'node:http'
 import { join } from 'node:path'
 import { requireOwnOrigin } from '../../coordinator/api/access/session-cookie.ts'
 import type { Api } from '../api.ts'
-import { isFaultName, type Switches } from './faults.ts'
+import { type FaultName, isFaultName, type Switches } from './faults.ts'
 import { readMessages } from './phone.ts'
 import { barParts, preparing, signedOut } from './view.ts'
 
@@ -22,6 +22,7 @@ export class Controls {
   switches: Switches | null = null
   readonly #options: Options
   readonly #startedMs = Date.now()
+  #lastPressed: FaultName | undefined
 
   constructor(options: Options) {
     this.#options = options
@@ -38,10 +39,12 @@ export class Controls {
     if (path === '/demo/bar')
       return { status: 200, type: 'application/json', body: JSON.stringify(await this.#parts(request)) }
     const [, name = '', action] = /^\/demo\/faults\/(\w+)\/(break|repair)$/.exec(path) ?? []
-    const chosen = isFaultName(name) ? this.switches?.[name] : undefined
+    if (!isFaultName(name)) return { status: 404 }
+    const chosen = this.switches?.[name]
     if (request.method !== 'POST' || chosen === undefined) return { status: 404 }
     if (!(await this.#isOperator(request))) return { status: 401 }
     if (!this.#isOwnRequest(request)) return { status: 403 }
+    this.#lastPressed = name
     await chosen.set(action === 'break')
     return { status: 204 }
   }
@@ -50,7 +53,7 @@ export class Controls {
     const { switches } = this
     if (switches === null) return preparing
     if (!(await this.#isOperator(request))) return signedOut
-    return barParts(switches, await readMessages(this.#options.api, this.#startedMs))
+    return barParts(switches, this.#lastPressed, await readMessages(this.#options.api, this.#startedMs))
   }
 
   /** The coordinator decides, by the request's own session or key. */

@@ -1,21 +1,14 @@
-/** The SMS that the night shift has been sent, from the notification log. */
+/** The SMS that the demo's people have been sent, from the notification log. */
 import type { Static } from 'typebox'
-import type { Diagnosis } from '../../coordinator/contract/incidents/diagnosis.ts'
 import type { Notification } from '../../coordinator/contract/notifications/notifications.ts'
 import type { Api } from '../api.ts'
 
 type Sent = Static<typeof Notification>
-export type Incident = {
-  id: string
-  acknowledged_at: string | null
-  resolved_at: string | null
-  diagnosis: Static<typeof Diagnosis> | null
-}
-export type Message = { id: string; text: string; sentMs: number; incident: Incident | null }
+export type Incident = { id: string; acknowledged_at: string | null }
+/** `incident`: the one that it is about, while that is open. */
+export type Message = { id: string; to: string; text: string; incident: Incident | undefined }
 
-const messagesMax = 4
-
-/** The newest about each incident or warning, newest first. */
+/** Each person's latest about each incident or warning, newest first. */
 export async function readMessages(api: Api, sinceMs: number): Promise<Message[]> {
   const list = async <T>(path: string) => (await api.get<{ data: T[] }>(path)).data
   const warnings = await list<{ id: string }>('/v1/findings?kind=mail_loss&limit=1')
@@ -25,15 +18,13 @@ export async function readMessages(api: Api, sinceMs: number): Promise<Message[]
     .map((one) => ({ ...one, sentMs: Date.parse(one.accepted_at ?? '') }))
     .filter(({ channel, sentMs }) => channel === 'sms' && sentMs >= sinceMs)
     .sort((a, b) => b.sentMs - a.sentMs)
-  const newest = [...Map.groupBy(sent, (one) => one.incident_id ?? one.finding_id).values()]
+  const open = await list<Incident>('/v1/incidents?open=true')
+  return [...Map.groupBy(sent, (one) => `${one.address} ${one.incident_id ?? one.finding_id}`).values()]
     .flatMap((its) => its.slice(0, 1))
-    .slice(0, messagesMax)
-  return await Promise.all(
-    newest.map(async ({ id, text, sentMs, incident_id }) => ({
+    .map(({ id, contact_name, contact_method_id, address, text, incident_id }) => ({
       id,
+      to: contact_name ?? (contact_method_id === null ? 'the operator' : address),
       text,
-      sentMs,
-      incident: incident_id === null ? null : await api.get<Incident>(`/v1/incidents/${incident_id}`),
-    })),
-  )
+      incident: open.find((one) => one.id === incident_id),
+    }))
 }

@@ -3,7 +3,7 @@ import { type Html, html } from '../../coordinator/html.ts'
 import { type FaultName, faults, type Switches } from './faults.ts'
 import type { Incident, Message } from './phone.ts'
 
-export type BarParts = { is_preparing: boolean; buttons: string; effects: string; phone: string }
+export type BarParts = { is_preparing: boolean; buttons: string; note: string; phone: string }
 
 const entries = Object.entries(faults) as [FaultName, (typeof faults)[FaultName]][]
 
@@ -11,54 +11,51 @@ const entries = Object.entries(faults) as [FaultName, (typeof faults)[FaultName]
 export const barHead =
   '<link rel="stylesheet" href="/demo/bar.css"><script type="module" src="/demo/bar.js"></script>'
 export const barFrame = html`<aside id="demo" aria-label="Demo">
-  <p><strong>This is the demo.</strong> The history before its first start is sample data. What happens now is
-    real mail through real probes.</p>
+  <p><strong>Demo:</strong> sample data before its first start, real mail since.
+    <span id="demo-note" aria-live="polite"></span></p>
   <div id="demo-buttons"></div>
-  <ul id="demo-effects" aria-live="polite"></ul>
-  <ol id="demo-phone" aria-label="Text messages to the night shift" aria-live="polite"></ol>
+  <ol id="demo-phone" aria-label="The latest text messages" aria-live="polite" tabindex="0"></ol>
 </aside>`.text
 
-const note = (sentence: string): string => html`<p class="quiet">${sentence}</p>`.text
-const empty = { is_preparing: false, effects: '', phone: '' }
+const empty = { is_preparing: false, buttons: '', phone: '' }
 
-export const signedOut: BarParts = {
-  ...empty,
-  buttons: note("To break things, sign in with the operator's key."),
-}
-export const preparing: BarParts = { ...empty, is_preparing: true, buttons: note('Adding the sample data …') }
+export const signedOut: BarParts = { ...empty, note: "To break things, sign in with the operator's key." }
+export const preparing: BarParts = { ...empty, is_preparing: true, note: 'Adding the sample data …' }
 
-export function barParts(switches: Switches, messages: readonly Message[]): BarParts {
+/** Only the button that was pressed last is explained, which keeps the bar small. */
+export function barParts(
+  switches: Switches,
+  lastPressed: FaultName | undefined,
+  messages: readonly Message[],
+): BarParts {
   const usable = entries.filter(([name]) => switches[name] !== undefined)
   const isBroken = (name: FaultName) => switches[name]?.isBroken() === true
-  const buttons = usable.map(([name, { domain, breaks, repairs }]) => {
+  const buttons = usable.map(([name, { subject, breaks, repairs }]) => {
     const [action, label, look] = isBroken(name)
       ? ['repair', repairs, 'button-primary']
       : ['break', breaks, '']
     return html`<button type="button" class="button ${look}" id="demo-${name}"
-      data-post="/demo/faults/${name}/${action}">${label} <small>${domain}</small></button>`
+      data-post="/demo/faults/${name}/${action}">${label} <small>${subject}</small></button>`
   })
-  const effects = usable
-    .filter(([name]) => isBroken(name))
-    .map(([, { domain, effect }]) => html`<li><strong>${domain}:</strong> ${effect}</li>`)
+  const explained = lastPressed !== undefined && isBroken(lastPressed) ? faults[lastPressed] : null
   return {
     is_preparing: false,
     buttons: html`${buttons}`.text,
-    effects: html`${effects}`.text,
-    phone: html`${messages.map(messageView)}`.text,
+    note: explained === null ? '' : html`<strong>${explained.subject}:</strong> ${explained.effect}`.text,
+    phone: html`${messages.map((message, at) => messageView(message, at + 1, messages.length))}`.text,
   }
 }
 
-const messageView = ({ text, incident }: Message): Html => html`<li>
-  <p class="demo-sms"><small>SMS to the night shift</small> ${text}</p>
-  ${incident === null || incident.resolved_at !== null ? null : openView(incident)}
+const messageView = ({ id, to, text, incident }: Message, place: number, count: number): Html => html`<li>
+  <p class="demo-to">
+    <span>SMS to <strong>${to}</strong>${count > 1 ? ` · ${place} of ${count}` : null}</span>
+    ${incident === undefined ? null : actionsView(id, incident)}</p>
+  <p>${text}</p>
 </li>`
 
-function openView({ id, diagnosis, acknowledged_at }: Incident): Html {
-  const acknowledge = html`<button type="button" class="button" id="demo-${id}"
+function actionsView(messageId: string, { id, acknowledged_at }: Incident): Html {
+  const acknowledge = html`<button type="button" class="button" id="demo-${messageId}"
     data-post="/v1/incidents/${id}/acknowledge">Acknowledge</button>`
-  return html`<div>
-    ${diagnosis && html`<p><strong>Diagnosis:</strong> ${diagnosis.reason}. ${diagnosis.advice}</p>`}
-    <p class="demo-actions">${acknowledged_at === null ? acknowledge : html`<span>Acknowledged.</span>`}
-      <a href="#/incidents/${id}">Open the incident</a></p>
-  </div>`
+  return html`<a href="#/incidents/${id}" aria-label="Open the incident">Open</a>
+    ${acknowledged_at === null ? acknowledge : html`<span>Acknowledged</span>`}`
 }

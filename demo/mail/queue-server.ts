@@ -27,8 +27,9 @@ export type QueueServerOptions = {
   hostName: string
   port: number
   folder: string
-  /** Where on this machine the messages go. */
-  nextPort: number
+  /** Where on this machine a message goes. Undefined if there is no route, which refuses the recipient. */
+  nextPortFor: (recipient: string) => number | undefined
+  sign?: (message: string) => Promise<string>
   /** Such a sender gets no answer, as if its network were cut off. */
   ignores?: (sender: string) => boolean
   /** Whether the message that has just been accepted is thrown away. */
@@ -58,8 +59,12 @@ export class QueueServer {
       onMailFrom({ address }, _, answer) {
         if (!options.ignores?.(address)) answer()
       },
+      onRcptTo({ address }, _, answer) {
+        answer(options.nextPortFor(address) === undefined ? new Error('Relay access denied') : null)
+      },
       onData: (stream, session, answer) => {
         text(stream)
+          .then((message) => options.sign?.(message) ?? message)
           .then((message) => this.#accept(message, session))
           .then((id) => answer(null, `Ok: queued as ${id}`), answer)
       },
@@ -113,9 +118,11 @@ export class QueueServer {
   }
 
   async #deliver(mail: QueuedMail): Promise<void> {
-    const { hostName, nextPort, onDelivered } = this.#options
+    const { hostName, nextPortFor, onDelivered } = this.#options
+    const nextPort = nextPortFor(mail.to)
     if (this.#isStopped) return
-    if (Date.now() > mail.acceptedMs + lifetimeMs) return await this.#remove(mail.id)
+    if (nextPort === undefined || Date.now() > mail.acceptedMs + lifetimeMs)
+      return await this.#remove(mail.id)
     this.#queue.set(mail.id, mail)
     try {
       const next = createTransport({ host: '127.0.0.1', port: nextPort, name: hostName, ignoreTLS: true })

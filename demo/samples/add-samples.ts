@@ -11,7 +11,7 @@ import { insertHistory, type Probe, type Subject } from './history.ts'
 import { sampleReports } from './reports.ts'
 
 type NewMonitor = Omit<Subject, 'domain'> & {
-  target: { address?: string; host?: string }
+  target: { address?: string; domain?: string; host?: string }
   created_at: number
 }
 

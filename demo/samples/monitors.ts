@@ -1,7 +1,8 @@
 /** The monitors of the demo's further domains. Whatever exists is left as it is. */
 import type { Api } from '../api.ts'
+import { type ClientPorts, submissionLogin } from '../mail/client-services.ts'
 import { type HostedRole, hostNameOf } from '../mail/mail-systems.ts'
-import { demoDomains, findMonitor, type Monitor, shortTimes } from '../setup.ts'
+import { demoDomains, findCheckOf, findMonitor, type Monitor, shortTimes } from '../setup.ts'
 
 type Server = { role: HostedRole; port: number }
 type StatusPage = { id: string; slug: string | null; monitors: { monitor_id: string; name: string }[] }
@@ -46,4 +47,20 @@ export async function setUpSampleMonitors(
   const shown = page.monitors.map(({ monitor_id, name }) => ({ monitor_id, name }))
   const title = 'Demo customer e-mail (its history is sample data)'
   await api.patch(`/v1/status-pages/${page.id}`, { title, monitors: [...shown, ...added] })
+}
+
+/** Adds a check for each step of the main domain's mail path that its round trip does not test. */
+export async function completeMailPath(api: Api, ports: ClientPorts): Promise<void> {
+  const domain = demoDomains.stuck
+  const { customer_id, escalation_policy_id, mail_system_id } = (await findMonitor(api, domain)) ?? {}
+  const shared = { customer_id, escalation_policy_id, mail_system_id, ...shortTimes }
+  const server = { host: hostNameOf('stuck'), tls: 'none' }
+  const submission = { ...server, port: ports.submission, auth: submissionLogin, verify_tls: false }
+  const checks = [
+    ['dns', { name: `${domain} DNS`, kind: 'smtp', target: { domain, dns_only: true } }],
+    ['imap', { name: `${domain} IMAP`, kind: 'imap', target: { ...server, port: ports.imap } }],
+    ['submission', { name: `${domain} submission`, kind: 'smtp', target: submission }],
+  ] as const
+  for (const [step, check] of checks)
+    if ((await findCheckOf(api, step)) === undefined) await api.post('/v1/monitors', { ...shared, ...check })
 }

@@ -1,9 +1,10 @@
-/** The demo as a new user meets it. All four buttons are pressed together, as an impatient one would. */
+/** The demo as a new user meets it. The domains' buttons are pressed together. */
 import { rmSync } from 'node:fs'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { WebSocket } from 'ws'
 import { isoTime, minuteMs } from '../../common/durations.ts'
+import { tryPort } from '../../demo/free-port.ts'
 import { findMonitor } from '../../demo/setup.ts'
 import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
 import { checkPage } from '../support/browser/page-checks.ts'
@@ -18,9 +19,9 @@ describe.skipIf(chromiumPath === undefined)('the demo', () => {
   let demo: Awaited<ReturnType<typeof startDemo>>
   let page: Page
   const press = (name: string) => page.getByRole('button', { name }).click()
-  const message = (text: RegExp) => page.locator('#demo-phone > li').filter({ hasText: text })
+  const message = (text: RegExp) => page.locator('#demo-phone > li').filter({ hasText: text }).first()
   const row = (name: string) => page.locator('.monitor-table tr').filter({ hasText: name })
-  const awaitAllUp = () => page.getByRole('heading', { name: 'All 6 monitors are up' }).waitFor()
+  const awaitAllUp = () => page.getByRole('heading', { name: 'All 9 monitors are up' }).waitFor()
 
   async function barHeightAt(width: number) {
     await page.setViewportSize({ width, height: 720 })
@@ -62,6 +63,17 @@ describe.skipIf(chromiumPath === undefined)('the demo', () => {
     await expect.poll(statusPage).toMatch(/sample data[\s\S]*hotel\.example/)
   })
 
+  test('tests every step of its main domain, whose replies pass DKIM', async () => {
+    const { id } = (await findMonitor(demo.api, 'shop.example')) ?? {}
+    await page.goto(`${demo.url}/#/monitors/${id}`)
+    await expect.poll(() => page.locator('.path-state').allTextContents()).toEqual(Array(8).fill('Passed'))
+    await page.goBack()
+    const summary = expect.arrayContaining([{ check: 'message_dkim', status: 'good' }])
+    await expect
+      .poll(() => demo.api.get(`/v1/domains?monitor_id=${id}`))
+      .toMatchObject({ data: [{ summary }] })
+  })
+
   test('its probes pass the checks of their page', async () => {
     const path = `/v1/probes/${(await demo.api.get<List<{ id: string }>>('/v1/probes')).data[0]?.id}/checks`
     await demo.api.post(path, {})
@@ -94,11 +106,15 @@ describe.skipIf(chromiumPath === undefined)('the demo', () => {
     for (const name of ['Kill the spam filter', 'Stop the server', 'Lose some mail', 'Cut off one region'])
       await press(name)
     const stuck = message(/DOWN shop\.example[^:]*: queue stuck, content filter down/)
-    await stuck.getByText(/stuck in the queue on mail\.shop\.example.*repair the content filter/).waitFor()
-    await row('shop.example SMTP').getByText('Up').waitFor()
     await stuck.getByRole('button', { name: 'Acknowledge' }).click()
-    await stuck.getByText('Acknowledged.').waitFor()
-    await message(/DOWN Demo customer mail.*connection refused/).waitFor()
+    await stuck.getByText('Acknowledged').waitFor()
+    await page
+      .getByText(/stuck in the queue on mail\.shop\.example/)
+      .first()
+      .waitFor()
+    await row('shop.example SMTP').getByText('Up').waitFor()
+    await message(/Night shift.*DOWN Demo customer mail.*connection refused/s).waitFor()
+    await message(/Team lead.*DOWN Demo customer mail/s).waitFor({ timeout: 2 * patienceMs })
     await row('hotel.example delivery').getByText('Partial').waitFor()
     await message(/WARNING school\.example.*accepted, then lost/).waitFor({ timeout: 2 * patienceMs })
     await row('school.example delivery').getByText('1 warning').waitFor()
@@ -119,6 +135,21 @@ describe.skipIf(chromiumPath === undefined)('the demo', () => {
     const sent = await demo.api.get<List<{ text: string }>>('/v1/pages')
     expect(sent.data.filter(({ text }) => /hotel|school|clinic/.test(text))).toEqual([])
   })
+
+  test('stops a probe, and starts it again', async () => {
+    await press('Stop a probe')
+    await page.getByRole('button', { name: 'Start the probe virginia' }).waitFor()
+    // The port of its inbox is free.
+    await tryPort(demo.ports.us, '127.0.0.1')
+    const stoppedMs = Date.now()
+    await press('Start the probe')
+    await expect.poll(() => regionsSeenSince(stoppedMs)).toContain('virginia')
+  })
+
+  const regionsSeenSince = async (ms: number) =>
+    (await demo.api.get<List<{ region: string; last_seen_at: string }>>('/v1/probes')).data
+      .filter(({ last_seen_at }) => Date.parse(last_seen_at) > ms)
+      .map(({ region }) => region)
 
   const levelId = async () =>
     (await demo.api.get<List<{ id: string; name: string }>>('/v1/service-levels')).data.find(

@@ -8,7 +8,7 @@ import { Box } from '../lab/box.ts'
 import { useLab } from '../lab/current.ts'
 import { installPackage } from '../lab/package.ts'
 
-const expected = `monitors: 6
+const expected = `monitors: 9
 installed: round trips from three regions
 PORT=8081 mailscout demo
 after the backup: round trips from three regions
