@@ -54,7 +54,8 @@ const questions = [
     (part) => `/v1/monitors/{monitor}${part}`,
   ),
   ...[1 / 24, 1, 7, 30, 90, 365].map(
-    (days) => `/v1/monitors/{monitor}/history?${historyQuery(nowMs - days * dayMs, nowMs)}`,
+    (days) =>
+      `/v1/monitors/{monitor}/history?${new URLSearchParams(historyQuery(nowMs - days * dayMs, nowMs))}`,
   ),
   ...[
     '',

@@ -20,7 +20,7 @@ import type { Account } from './types.ts'
 
 export function AccountPage() {
   const { api, me, hasOneCustomer } = useSession()
-  const [loading, reload] = useLoad(() => api.account<Account>('GET', ''), me.key_id)
+  const [loading, reload] = useLoad(() => api.get('/account'), me.key_id)
   return (
     <Page title="Your account" about={[...new Set([me.name, roleOf(me, hasOneCustomer)])].join(' · ')}>
       <Loaded of={[loading, reload]} what="your account">
@@ -40,7 +40,7 @@ export function AccountPage() {
             )}
             <SessionsPanel
               sessions={account.sessions}
-              end={(which) => api.account('POST', '/sign-out', which).then(reload)}
+              end={(which) => api.post('/account/sign-out', which).then(reload)}
             />
           </>
         )}
@@ -72,8 +72,8 @@ function NoPassword({ reload }: { reload: () => void }) {
 function Password({ email, reload }: { email: string; reload: () => void }) {
   const { api } = useSession()
   const [step, setStep] = useState<'closed' | 'open' | 'changed'>('closed')
-  const send = async ({ password, new_password }: Entered) => {
-    await api.account('PATCH', '', { password, new_password })
+  const send = async ({ password = '', new_password = '' }: Entered) => {
+    await api.send('PATCH', '/account', { password, new_password })
     setStep('changed')
     reload()
   }
@@ -118,7 +118,7 @@ function SecondFactor({ account, reload }: { account: Account; reload: () => voi
       <CredentialForm
         submit="Switch off"
         beside={cancel}
-        send={(entered) => api.account('POST', '/second-factor/remove', entered).then(close)}
+        send={({ password = '' }) => api.post('/account/second-factor/remove', { password }).then(close)}
       >
         <PasswordField label="Your password" takesFocus />
       </CredentialForm>

@@ -1,10 +1,9 @@
 import { useEffect } from 'preact/hooks'
 import { teamId } from '../../core/access/team.ts'
 import { ownCustomerId } from '../../core/operations/built-in.ts'
-import type { Contact } from '../api/resources.ts'
+import { apiUrl } from '../api/routes.ts'
 import { Field } from '../forms/fields.tsx'
 import { useForm } from '../forms/form.tsx'
-import { withQuery } from '../links.ts'
 import { Loaded } from '../parts/panel.tsx'
 import { useLoad } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
@@ -15,9 +14,7 @@ export function ContactField({ customerId }: { customerId: string | null }) {
   const owners = customerId === null ? [teamId, hasOneCustomer ? undefined : ownCustomerId] : [customerId]
   const load = async () => {
     const lists = await Promise.all(
-      owners.map((customer_id) =>
-        api.list<Contact>(withQuery('/contacts', { customer_id }), Number.POSITIVE_INFINITY),
-      ),
+      owners.map((customer_id) => api.list(apiUrl('/contacts', { customer_id }), Number.POSITIVE_INFINITY)),
     )
     return lists.flatMap(({ items }) => items).sort((a, b) => a.name.localeCompare(b.name))
   }

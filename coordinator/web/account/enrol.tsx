@@ -31,7 +31,7 @@ export function Enrol({ api, onDone, cancel }: Props & { cancel: ComponentChildr
       <CredentialForm
         submit="Continue"
         beside={cancel}
-        send={(entered) => api.account<Enrolment>('POST', '/second-factor', entered).then(setEnrolment)}
+        send={({ password = '' }) => api.post('/account/second-factor', { password }).then(setEnrolment)}
       >
         <PasswordField label="Your password" takesFocus />
       </CredentialForm>
@@ -41,7 +41,7 @@ export function Enrol({ api, onDone, cancel }: Props & { cancel: ComponentChildr
       key="code"
       submit="Confirm"
       beside={cancel}
-      send={(entered) => api.account<RecoveryCodes>('POST', '/second-factor/confirm', entered).then(setCodes)}
+      send={({ code = '' }) => api.post('/account/second-factor/confirm', { code }).then(setCodes)}
     >
       <p>
         Scan this with an authenticator app, <a href={enrolment.uri}>open it on this device</a>, or enter the

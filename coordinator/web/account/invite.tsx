@@ -28,7 +28,7 @@ export function Invite() {
   return (
     <Page title="Invite a person" about="You get a link at which they choose their password.">
       <div class="panel">
-        <Form<InvitedPerson>
+        <Form
           request="POST /people"
           initial={{ scope: 'read', customer_id: customer }}
           submit="Create invitation"

@@ -1,4 +1,5 @@
 import { roleOf } from '../../core/access/roles.ts'
+import { apiUrl } from '../api/routes.ts'
 import { withQuery } from '../links.ts'
 import { Confirm } from '../parts/dialog.tsx'
 import { CustomerFilter } from '../parts/filters.tsx'
@@ -14,7 +15,7 @@ import { Invite } from './invite.tsx'
 import { PersonPage } from './person-page.tsx'
 import { signInText } from './person-text.ts'
 import { RemovePerson } from './remove-person.tsx'
-import type { Person, SignInRules } from './types.ts'
+import type { Person } from './types.ts'
 
 export function PeoplePage() {
   const { id } = useSession().route
@@ -23,7 +24,7 @@ export function PeoplePage() {
 
 function One({ id }: { id: string }) {
   const { api, route } = useSession()
-  const [loading, reload] = useLoad(() => api.get<Person>(`/people/${encodeURIComponent(id)}`), id)
+  const [loading, reload] = useLoad(() => api.get(apiUrl('/people/:id', { id })), id)
   if (loading.state !== 'ready') return <LoadingPage what="the person" loading={loading} onRetry={reload} />
   const View = route.action === 'remove' ? RemovePerson : PersonPage
   return <View person={loading.value} />
@@ -33,7 +34,7 @@ function List() {
   const { me, route, mayAct, hasOneCustomer } = useSession()
   const customers = useCustomers()
   const { customer } = route.params
-  const path = withQuery('/people', { customer_id: customer })
+  const path = apiUrl('/people', { customer_id: customer })
   const hasCustomers = me.customer_id === null && !hasOneCustomer
   const columns: (Column<Person> | false)[] = [
     {
@@ -64,7 +65,7 @@ function List() {
   return (
     <Page title="People" about="Who can sign in to this dashboard." tools={mayAct && invite}>
       <div class="filters">{hasCustomers && <CustomerFilter customers={customers} />}</div>
-      <PagedList<Person> key={path} path={path} empty="Nobody has an account yet.">
+      <PagedList key={path} path={path} empty="Nobody has an account yet.">
         {(people) => <Table label="People" columns={columns} rows={people} keyOf={byId} />}
       </PagedList>
       {me.customer_id === null && <Rules />}
@@ -74,7 +75,7 @@ function List() {
 
 function Rules() {
   const { api, onRead } = useSession()
-  const [loading, reload] = useLoad(() => api.get<SignInRules>('/sign-in-rules'), '')
+  const [loading, reload] = useLoad(() => api.get('/sign-in-rules'), '')
   const save = async (require_second_factor: boolean) => {
     await api.send('PATCH', '/sign-in-rules', { require_second_factor })
     onRead(await api.entrance())

@@ -1,5 +1,6 @@
 import { useState } from 'preact/hooks'
 import { roleOf, roles } from '../../core/access/roles.ts'
+import { apiUrl } from '../api/routes.ts'
 import { Field } from '../forms/fields.tsx'
 import { Form } from '../forms/form.tsx'
 import { Page } from '../parts/page.tsx'
@@ -11,13 +12,12 @@ import { Button } from './credential-form.tsx'
 import { InvitationLink } from './invite.tsx'
 import { signInText } from './person-text.ts'
 import { SessionsPanel } from './sessions.tsx'
-import type { InvitedPerson, Person, PersonSessions } from './types.ts'
+import type { InvitedPerson, Person } from './types.ts'
 
 export function PersonPage({ person }: { person: Person }) {
   const { api, me, mayAct, hasOneCustomer, reload } = useSession()
   const { id, customer_id } = person
-  const path = `/people/${id}`
-  const [sessions, reloadSessions] = useLoad(() => api.get<PersonSessions>(`${path}/sessions`), id)
+  const [sessions, reloadSessions] = useLoad(() => api.get(apiUrl('/people/:id/sessions', { id })), id)
   const hasAccount = person.sign_in !== 'single_sign_on'
   const mayManage = mayAct && id !== me.key_id
   const offered = roles
@@ -33,7 +33,7 @@ export function PersonPage({ person }: { person: Person }) {
       about={`${roleOf(person, hasOneCustomer)} · ${signInText(person)}`}
       tools={
         mayManage && (
-          <a class="button" href={`#${path}/remove`}>
+          <a class="button" href={`#${id}/remove`}>
             Remove…
           </a>
         )
@@ -53,7 +53,11 @@ export function PersonPage({ person }: { person: Person }) {
         {(loaded) => (
           <SessionsPanel
             sessions={loaded.sessions}
-            end={mayAct ? (which) => api.post(`${path}/sign-out`, which).then(reloadSessions) : null}
+            end={
+              mayAct
+                ? (which) => api.post(apiUrl('/people/:id/sign-out', { id }), which).then(reloadSessions)
+                : null
+            }
           />
         )}
       </Loaded>
@@ -65,7 +69,7 @@ function NewLink({ person }: { person: Person }) {
   const { api } = useSession()
   const [invited, setInvited] = useState<InvitedPerson | null>(null)
   const [doing, create] = useAction(async () =>
-    setInvited(await api.post<InvitedPerson>(`/people/${person.id}/invitation`)),
+    setInvited(await api.post(apiUrl('/people/:id/invitation', { id: person.id }))),
   )
   const isNew = person.sign_in === 'invited'
   return (

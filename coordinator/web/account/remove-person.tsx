@@ -1,6 +1,6 @@
 /** Shows what removing a person ends, asks for what is needed, and then shows the new secrets. */
 import { useState } from 'preact/hooks'
-import type { Contact } from '../api/resources.ts'
+import { apiUrl } from '../api/routes.ts'
 import { Field } from '../forms/fields.tsx'
 import { Form, useForm } from '../forms/form.tsx'
 import { CopyBlock } from '../parts/copy.tsx'
@@ -16,8 +16,8 @@ const kinds = { schedule: 'the schedule ', escalation_policy: 'the policy ', sys
 
 export function RemovePerson({ person }: { person: Person }) {
   const { api } = useSession()
-  const path = `/people/${person.id}/removal`
-  const preview = useLoad(() => api.get<RemovalPreview>(path), path)
+  const path = apiUrl('/people/:id/removal', { id: person.id })
+  const preview = useLoad(() => api.get(path), path)
   const [removed, setRemoved] = useState<Removed | null>(null)
   if (removed !== null) return <Result name={person.name} {...removed} />
   return (
@@ -25,7 +25,7 @@ export function RemovePerson({ person }: { person: Person }) {
       <Loaded of={preview} what="what would change">
         {(shown) => (
           <Panel title="What ends" class="removal">
-            <Form<Removed>
+            <Form
               request="POST /people/:id/removal"
               initial={{}}
               send={(body) => api.sendSlow('POST', path, body)}
@@ -99,7 +99,7 @@ function Consequences({ person, sessions, contact, places }: RemovalPreview & { 
 function Replacement({ id, customer_id }: { id: string; customer_id: string }) {
   const { values } = useForm()
   return (
-    <Loaded of={useAll<Contact>('/contacts', customer_id)} what="the contacts">
+    <Loaded of={useAll('/contacts', customer_id)} what="the contacts">
       {(contacts) => (
         <>
           <Field

@@ -17,7 +17,7 @@ export function Role() {
     if (hasOneCustomer && values.customer_id === undefined) set('customer_id', null)
   }, [hasOneCustomer])
   return (
-    <Loaded of={useAll<Customer>('/customers')} what="the roles">
+    <Loaded of={useAll('/customers')} what="the roles">
       {(customers) => <RoleFields customers={customers} />}
     </Loaded>
   )

@@ -5,8 +5,8 @@ import { CredentialForm, EmailField, type Entered, NewPasswordField } from './cr
 /** For `me.may_set_password`. The session continues as the account, so the page keeps its state. */
 export function SetPassword({ onDone, beside }: { onDone: () => void; beside?: ComponentChildren }) {
   const { api, onRead } = useSession()
-  const send = async (entered: Entered) => {
-    await api.account('POST', '', entered)
+  const send = async ({ email = '', password = '' }: Entered) => {
+    await api.post('/account', { email, password })
     onRead(await api.entrance())
     onDone()
   }

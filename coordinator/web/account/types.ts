@@ -9,7 +9,5 @@ export type RecoveryCodes = Static<typeof account.RecoveryCodes>
 export type Sessions = Static<typeof account.Sessions>
 export type InvitedPerson = Static<typeof people.InvitedPerson>
 export type Person = Static<typeof people.Person>
-export type PersonSessions = Static<typeof people.PersonSessions>
 export type RemovalPreview = Static<typeof people.RemovalPreview>
 export type Removed = Static<typeof people.Removed>
-export type SignInRules = Static<typeof people.SignInRules>

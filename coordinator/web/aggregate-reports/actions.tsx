@@ -1,7 +1,7 @@
 /** Assigning and deleting a domain's reports. */
 import { useState } from 'preact/hooks'
 import type { ReportDomain } from '../../contract/aggregate-reports/domains.ts'
-import type { Customer } from '../api/resources.ts'
+import { apiUrl } from '../api/routes.ts'
 import { reportDomainHref } from '../links.ts'
 import { Confirm, Dialog } from '../parts/dialog.tsx'
 import { ActionError, Loaded } from '../parts/panel.tsx'
@@ -14,7 +14,7 @@ import { useSession } from '../state/session.tsx'
 export function Actions({ domain }: { domain: ReportDomain }) {
   const session = useSession()
   const remove = async () => {
-    await session.api.sendSlow('DELETE', `/report-domains/${domain.id}`, undefined)
+    await session.api.sendSlow('DELETE', apiUrl('/report-domains/:id', { id: domain.id }), undefined)
     location.assign(reportDomainHref(''))
   }
   return (
@@ -48,7 +48,7 @@ function Assign({ domain, close }: { domain: ReportDomain; close: () => void }) 
   const { api } = useSession()
   const [customer_id, choose] = useState(domain.customer_id ?? onlySuggested(domain) ?? '')
   const [doing, assign] = useAction(async () => {
-    const { id } = await api.sendSlow<ReportDomain>('POST', `/report-domains/${domain.id}/assign`, {
+    const { id } = await api.sendSlow('POST', apiUrl('/report-domains/:id/assign', { id: domain.id }), {
       customer_id,
     })
     close()
@@ -66,7 +66,7 @@ function Assign({ domain, close }: { domain: ReportDomain; close: () => void }) 
         </p>
       )}
       {domain.suggested_customers.length > 0 && <p class="strong">{suggestionText(domain)}</p>}
-      <Loaded of={useAll<Customer>('/customers')} what="the customers">
+      <Loaded of={useAll('/customers')} what="the customers">
         {(customers) => (
           <Select label="Customer" none="Choose…" options={customers} value={customer_id} onChange={choose} />
         )}

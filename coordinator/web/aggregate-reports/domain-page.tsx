@@ -1,7 +1,7 @@
 /** Reports that no customer has yet. Those of a customer are on the page of their domain. */
 import { useEffect } from 'preact/hooks'
-import type { ReportDomain } from '../../contract/aggregate-reports/domains.ts'
 import { inUnicode } from '../../core/text/international-domains.ts'
+import { apiUrl } from '../api/routes.ts'
 import { domainHref, withQuery } from '../links.ts'
 import { LoadingPage } from '../parts/loading-page.tsx'
 import { Page } from '../parts/page.tsx'
@@ -13,8 +13,8 @@ import { reloadMs } from './senders-tab.tsx'
 
 export function ReportDomainPage({ id }: { id: string }) {
   const { api, route } = useSession()
-  const path = `/report-domains/${encodeURIComponent(id)}`
-  const [loading, reload] = useLoad(() => api.get<ReportDomain>(path), path, useRound(reloadMs))
+  const path = apiUrl('/report-domains/:id', { id })
+  const [loading, reload] = useLoad(() => api.get(path), path, useRound(reloadMs))
   const domain = loading.state === 'ready' ? loading.value : null
   useEffect(() => {
     if (domain?.customer_id == null) return

@@ -3,7 +3,8 @@ import { useState } from 'preact/hooks'
 import type { ReportDomain } from '../../contract/aggregate-reports/domains.ts'
 import { dateText } from '../../core/text/dates.ts'
 import { inUnicode } from '../../core/text/international-domains.ts'
-import { domainHref, reportDomainHref, withQuery } from '../links.ts'
+import { apiUrl } from '../api/routes.ts'
+import { domainHref, reportDomainHref } from '../links.ts'
 import { CustomerFilter, TextFilter } from '../parts/filters.tsx'
 import { Page, PagedList } from '../parts/page.tsx'
 import { optionsFrom, Select } from '../parts/select.tsx'
@@ -30,7 +31,7 @@ function List() {
   const reload = () => setChanges((count) => count + 1)
   const { customer, unassigned, search = '' } = session.route.params
   const query = { customer_id: customer, unassigned, search: useDebounced(search, 300) }
-  const path = withQuery('/report-domains', query)
+  const path = apiUrl('/report-domains', query)
   return (
     <Page title="DMARC and TLS reports" about={about}>
       {session.me.customer_id === null && <MailboxPanel onRead={reload} />}
@@ -47,7 +48,7 @@ function List() {
           />
         )}
       </div>
-      <PagedList<ReportDomain> key={`${path} ${changes}`} path={path} empty="No reports found.">
+      <PagedList key={`${path} ${changes}`} path={path} empty="No reports found.">
         {(domains) => {
           const hasOwners = servesSeveral(session) || domains.some(({ customer_id }) => customer_id === null)
           const columns = [name, hasOwners && owner, latest]

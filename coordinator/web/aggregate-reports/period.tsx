@@ -6,7 +6,7 @@ import { rejectionText, shareText } from '../../core/aggregate-reports/text.ts'
 import { periodText } from '../../core/monthly-reports/text.ts'
 import { dateText } from '../../core/text/dates.ts'
 import { amount, several } from '../../core/text/numbers.ts'
-import { withQuery } from '../links.ts'
+import { apiUrl } from '../api/routes.ts'
 import { TextFilter } from '../parts/filters.tsx'
 import { Fold } from '../parts/fold.tsx'
 import { Empty, Loaded, Panel } from '../parts/panel.tsx'
@@ -34,8 +34,8 @@ export function Period({ domain }: { domain: ReportDomain }) {
   const { days: asked, until, trusted } = route.params
   const days = lengths.find(({ id }) => id === asked)?.id ?? '30'
   const period = periodOf(Number(days), until, domain.last_day, nowMs)
-  const query = withQuery(`/report-domains/${domain.id}/summary`, { ...period, trusted })
-  const summary = useLoad(() => api.get<ReportSummary>(query), query, `${domain.reviewed} ${domain.last_day}`)
+  const query = apiUrl('/report-domains/:id/summary', { id: domain.id, ...period, trusted })
+  const summary = useLoad(() => api.get(query), query, `${domain.reviewed} ${domain.last_day}`)
   return (
     <>
       <div class="filters">

@@ -1,7 +1,7 @@
 /** How far the report mailbox has been read, for the operator. */
 
 import { useEffect, useState } from 'preact/hooks'
-import type { ReportMailboxStatus, SkippedMessage } from '../../contract/aggregate-reports/mailbox.ts'
+import type { ReportMailboxStatus } from '../../contract/aggregate-reports/mailbox.ts'
 import { amount, several } from '../../core/text/numbers.ts'
 import { reportMailboxHref } from '../links.ts'
 import { PagedList } from '../parts/page.tsx'
@@ -19,11 +19,7 @@ const reloadMs = 3000
 /** `onRead` is called when a reading has brought new reports. */
 export function MailboxPanel({ onRead }: { onRead: () => void }) {
   const { api } = useSession()
-  const [loading, reload] = useLoad(
-    () => api.get<ReportMailboxStatus>(mailboxRequest),
-    '',
-    useRound(reloadMs),
-  )
+  const [loading, reload] = useLoad(() => api.get(mailboxRequest), '', useRound(reloadMs))
   const { mailbox, reading } = loading.state === 'ready' ? loading.value : { mailbox: null, reading: null }
   const finished = reading?.busy === false ? reading.reports : null
   const [known, setKnown] = useState<number | null>(null)
@@ -85,7 +81,7 @@ function Skipped({ count }: { count: number }) {
     <details class="disclose" onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
       <summary>{several(count, 'message')} skipped, and left in the mailbox</summary>
       {isOpen && (
-        <PagedList<SkippedMessage> path={`${mailboxRequest}/skipped`} pageSize={20} empty="None.">
+        <PagedList path={`${mailboxRequest}/skipped`} pageSize={20} empty="None.">
           {(messages) => (
             <ul class="record-rows">
               {messages.map(({ id, uid, from, received_at, reason, retry_at }) => (

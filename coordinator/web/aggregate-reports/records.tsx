@@ -1,6 +1,7 @@
 /** The DNS records that ask for a domain's reports. */
 import { useState } from 'preact/hooks'
 import type { ReportRecords } from '../../contract/aggregate-reports/domains.ts'
+import { apiUrl } from '../api/routes.ts'
 import { reportMailboxHref } from '../links.ts'
 import { CopyBlock } from '../parts/copy.tsx'
 import { Mark } from '../parts/mark.tsx'
@@ -16,7 +17,7 @@ export function RecordsPanel({ domainId }: { domainId: string }) {
   const [checks, setChecks] = useState(0)
   const load = async () => ({
     checks,
-    ...(await api.get<ReportRecords>(`/domains/${domainId}/report-records`)),
+    ...(await api.get(apiUrl('/domains/:id/report-records', { id: domainId }))),
   })
   return (
     <Panel title="Records that ask for reports">

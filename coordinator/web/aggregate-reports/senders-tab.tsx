@@ -1,6 +1,7 @@
 /** Who sends as a domain, by its DMARC and TLS reports, and the records that ask for those. */
 import type { ReportDomain } from '../../contract/aggregate-reports/domains.ts'
 import { inUnicode } from '../../core/text/international-domains.ts'
+import { apiUrl } from '../api/routes.ts'
 import { domainHref, reportDomainHref, withQuery } from '../links.ts'
 import { Empty, Loaded } from '../parts/panel.tsx'
 import { useLoad, useRound } from '../state/hooks.ts'
@@ -18,8 +19,8 @@ export function SendersTab({ of, checks: [checked] }: TabProps) {
   const { api } = useSession()
   const domain = checked.state === 'ready' ? checked.value : null
   const name = inUnicode(domain?.name ?? of.group)
-  const path = withQuery('/report-domains', { customer_id: of.customer_id, related_to: name })
-  const related = useLoad(() => api.list<ReportDomain>(path, relatedMax), path, useRound(reloadMs))
+  const path = apiUrl('/report-domains', { customer_id: of.customer_id, related_to: name })
+  const related = useLoad(() => api.list(path, relatedMax), path, useRound(reloadMs))
   return (
     <Loaded of={related} what="the reports">
       {({ items }) => {

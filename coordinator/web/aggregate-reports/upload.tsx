@@ -1,10 +1,9 @@
 /** Uploads report files, one request for each, and says what became of them. */
 import { useId, useState } from 'preact/hooks'
-import type { Upload } from '../../contract/aggregate-reports/reports.ts'
 import { aggregateLimits, inMebibytes } from '../../core/aggregate-reports/limits.ts'
 import { amount, several } from '../../core/text/numbers.ts'
 import { errorSentence } from '../api/problem.ts'
-import { withQuery } from '../links.ts'
+import { apiUrl } from '../api/routes.ts'
 import { Panel } from '../parts/panel.tsx'
 import { servesSeveral } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
@@ -20,8 +19,8 @@ export function UploadPanel({ customerId, onDone }: { customerId: string | undef
     if (file.size > aggregateLimits.packedBytes)
       return refused(`${file.name} is larger than ${inMebibytes(aggregateLimits.packedBytes)}: compress it.`)
     try {
-      const path = withQuery('/aggregate-reports', { name: file.name, customer_id: customerId })
-      const upload = await session.api.upload<Upload>(path, file)
+      const path = apiUrl('/aggregate-reports', { name: file.name, customer_id: customerId })
+      const upload = await session.api.upload(path, file)
       return {
         ...upload,
         problems: upload.files.flatMap(({ name, reason }) => (reason ? `${name} ${reason}.` : [])),

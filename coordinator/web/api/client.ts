@@ -5,6 +5,7 @@ import type { Invitee, NewSession } from '../../contract/access/account.ts'
 import { dashboardHeader } from '../../core/access/dashboard-header.ts'
 import { ApiError, readProblem } from './problem.ts'
 import type { Forms, List, SessionInfo } from './resources.ts'
+import type { Answer, Body, ItemOf, ListUrl, Method, UrlFor } from './routes.ts'
 
 export type Credentials = Static<typeof NewSession>
 
@@ -20,34 +21,45 @@ export type ApiOptions = {
   onServerClock(offsetMs: number): void
 }
 
+/** The body may be left out if it has no required field. */
+type WithBody<B, Rest extends unknown[] = []> = undefined extends B
+  ? [body?: B, ...Rest]
+  : Record<never, never> extends B
+    ? [body?: B, ...Rest]
+    : [body: B, ...Rest]
+
 export type Api = {
-  get<T>(path: string): Promise<T>
-  post<T>(path: string, body?: unknown): Promise<T>
+  get<U extends UrlFor<'GET'>>(url: U): Promise<Answer<'GET', U>>
+  post<U extends UrlFor<'POST'>>(url: U, ...body: WithBody<Body<'POST', U>>): Promise<Answer<'POST', U>>
   /** A POST that is repeated with the same `idempotencyKey` takes effect only once. */
-  send<T>(method: string, path: string, body?: unknown, idempotencyKey?: string): Promise<T>
+  send<M extends Method, U extends UrlFor<M>>(
+    method: M,
+    url: U,
+    ...body: WithBody<Body<M, U>, [idempotencyKey?: string]>
+  ): Promise<Answer<M, U>>
   /** Fails with the code PRECONDITION_FAILED if the resource no longer has this ETag. */
-  patch<T>(path: string, body: unknown, etag: string): Promise<T>
+  patch<U extends UrlFor<'PATCH'>>(url: U, body: Body<'PATCH', U>, etag: string): Promise<Answer<'PATCH', U>>
   /** Like `send`, with a longer timeout for requests that wait for other servers. */
-  sendSlow<T>(method: string, path: string, body: unknown): Promise<T>
+  sendSlow<M extends Method, U extends UrlFor<M>>(method: M, url: U, body: Body<M, U>): Promise<Answer<M, U>>
   /** Sends a file as the body. */
-  upload<T>(path: string, file: Blob): Promise<T>
+  upload<U extends UrlFor<'POST'>>(url: U, file: Blob): Promise<Answer<'POST', U>>
   entrance(): Promise<SessionInfo>
   signIn(key: string, keep: boolean): Promise<SessionInfo>
   signInWith(credentials: Credentials): Promise<SessionInfo>
   invitee(token: string): Promise<Static<typeof Invitee>>
-  /** `path` is below /account. */
-  account<T>(method: string, path: string, body?: unknown): Promise<T>
   signOut(): Promise<SessionInfo>
   forms(): Promise<Forms>
   /** Reads pages from `cursor` until the list ends or `itemsMax` are read. `next` continues from there. */
-  list<T>(
-    path: string,
+  list<U extends ListUrl>(
+    url: U,
     itemsMax: number,
     cursor?: string | null,
-  ): Promise<{ items: T[]; complete: boolean; next: string | null }>
-  stream(path: string, signal: AbortSignal): Promise<ReadableStream<Uint8Array>>
+  ): Promise<{ items: ItemOf<U>[]; complete: boolean; next: string | null }>
+  stream(path: '/stream', signal: AbortSignal): Promise<ReadableStream<Uint8Array>>
 }
 
+/** What only browsers use is outside /v1. */
+const unversioned = /^\/(account|session|forms\.json)(\/|$)/
 const pageItemsMax = 500
 const answerMsMax = 20_000
 const slowAnswerMsMax = 180_000
@@ -73,7 +85,12 @@ export function createApi(options: ApiOptions): Api {
     const sentMs = options.clock.wallMs()
     const headers = { accept: 'application/json', [dashboardHeader]: '1', ...init.headers }
     const response = await options
-      .fetch(`${options.base}${path}`, { ...init, headers, cache: 'no-store', redirect: 'manual' })
+      .fetch(`${options.base}${unversioned.test(path) ? '' : '/v1'}${path}`, {
+        ...init,
+        headers,
+        cache: 'no-store',
+        redirect: 'manual',
+      })
       .catch(() => {
         throw new ApiError(readProblem(0, null))
       })
@@ -95,7 +112,7 @@ export function createApi(options: ApiOptions): Api {
 
   const send = <T>(method: string, path: string, body: unknown, headers: object, waitMs?: number) =>
     json<T>(
-      `/v1${path}`,
+      path,
       {
         method,
         headers: { ...jsonHeaders, 'idempotency-key': options.randomId(), ...headers },
@@ -103,10 +120,8 @@ export function createApi(options: ApiOptions): Api {
       },
       waitMs,
     ).catch(askToRetry)
-  const sendOutsideV1 = <T>(method: string, path: string, body: unknown) =>
-    json<T>(path, { method, headers: jsonHeaders, body: JSON.stringify(body) }).catch(askToRetry)
   const openSession = async (body: Credentials): Promise<SessionInfo> => {
-    await sendOutsideV1('POST', '/session', body)
+    await send('POST', '/session', body, {})
     const entrance = await json<SessionInfo>('/session', {})
     if (entrance.me === null) throw new ApiError(readProblem(401, cookieBlocked))
     return entrance
@@ -114,21 +129,19 @@ export function createApi(options: ApiOptions): Api {
   let forms: Forms | undefined
 
   return {
-    get: (path) => json(`/v1${path}`, {}),
-    post: (path, body = {}) => send('POST', path, body, {}),
-    send: (method, path, body, key) => send(method, path, body, key ? { 'idempotency-key': key } : {}),
+    get: (path) => json(path, {}),
+    post: (path: string, body: unknown = {}) => send('POST', path, body, {}),
+    send: (method: Method, path: string, body?: unknown, key?: string) =>
+      send(method, path, body, key ? { 'idempotency-key': key } : {}),
     patch: (path, body, etag) => send('PATCH', path, body, { 'if-match': etag }),
     sendSlow: (method, path, body) => send(method, path, body, {}, slowAnswerMsMax),
     upload: <T>(path: string, body: Blob) =>
-      json<T>(`/v1${path}`, { method: 'POST', headers: fileHeaders, body }, slowAnswerMsMax).catch(
-        askToRetry,
-      ),
+      json<T>(path, { method: 'POST', headers: fileHeaders, body }, slowAnswerMsMax).catch(askToRetry),
     entrance: () => json('/session', {}),
     // Not in Authorization, which a proxy with its own login needs for itself.
     signIn: (key, keep) => openSession({ key, keep }),
     signInWith: openSession,
-    invitee: (token) => sendOutsideV1('POST', '/session/invitation', { token }),
-    account: (method, path, body) => sendOutsideV1(method, `/account${path}`, body),
+    invitee: (token) => send('POST', '/session/invitation', { token }, {}),
     signOut: () => json('/session', { method: 'DELETE' }),
     async forms() {
       forms ??= await json<Forms>('/forms.json', {})
@@ -140,14 +153,14 @@ export function createApi(options: ApiOptions): Api {
       do {
         const limit = Math.min(pageItemsMax, itemsMax - items.length)
         const query = `limit=${limit}${cursor === null ? '' : `&cursor=${encodeURIComponent(cursor)}`}`
-        const page: List<T> = await json(`/v1${path}${path.includes('?') ? '&' : '?'}${query}`, {})
+        const page: List<T> = await json(`${path}${path.includes('?') ? '&' : '?'}${query}`, {})
         items.push(...page.data)
         cursor = page.next_cursor
       } while (cursor !== null && items.length < itemsMax)
       return { items, complete: cursor === null, next: cursor }
     },
     async stream(path, signal) {
-      const response = await call(`/v1${path}`, { headers: { accept: 'text/event-stream' }, signal })
+      const response = await call(path, { headers: { accept: 'text/event-stream' }, signal })
       if (response.body === null) throw new ApiError(readProblem(0, null))
       return response.body
     },

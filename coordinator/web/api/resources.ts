@@ -32,7 +32,6 @@ import type * as serverWindows from '../../contract/monitors/server-windows.ts'
 import type * as summary from '../../contract/monitors/summary.ts'
 import type * as destinations from '../../contract/notifications/destinations.ts'
 import type * as notifications from '../../contract/notifications/notifications.ts'
-import type * as smsGateways from '../../contract/notifications/sms-gateways.ts'
 import type * as smsTests from '../../contract/notifications/sms-tests.ts'
 import type * as testMessages from '../../contract/notifications/test-messages.ts'
 import type * as readiness from '../../contract/operations/readiness.ts'
@@ -49,6 +48,8 @@ type Merged<T> = { [K in T extends unknown ? keyof T : never]?: T extends unknow
 
 export type List<T> = { data: T[]; next_cursor: string | null }
 
+export type { FieldError } from '../../core/text/field-errors.ts'
+
 export type SessionInfo = Static<typeof keys.Session>
 export type Me = NonNullable<SessionInfo['me']>
 /** `key` is returned only when the key is created. */
@@ -58,11 +59,11 @@ export type Customer = Static<typeof customers.Customer>
 export type CustomerSummary = customerSummaries.CustomerSummary
 export type MonthlyReport = reports.MonthlyReport
 export type CustomerUsage = reports.CustomerUsage
-export type LevelPresets = Static<typeof levels.LevelPresets>
 export type ServiceLevel = Static<typeof levels.ShownServiceLevel>
 
 /** The API's target type has only the fields that all kinds share. */
 type Target = With<Merged<MonitorTarget>, Merged<monitors.Monitor['target']>>
+export type SentTarget = Static<typeof monitors.NewMonitor>['target']
 export type Monitor = With<monitors.Monitor, { target: Target }>
 export type Summary = summary.Summary
 export type ListedMonitor = Monitor & { summary?: Summary }
@@ -95,7 +96,6 @@ export type Figures = Omit<History['steps'][number], 'from'>
 export type Gap = History['gaps'][number]
 
 export type Incident = With<Static<typeof incidents.Incident>, { monitor_kind: Monitor['kind'] }>
-export type CertificateChange = Static<typeof incidents.CertificateChange>
 export type IncidentLocation = Static<typeof incidents.IncidentLocation>
 export type IncidentEvent = Static<typeof incidents.IncidentEvent>
 export type Outage = Static<typeof incidents.Outage>
@@ -111,9 +111,7 @@ export type DomainSummary = domainSummaries.DomainSummary
 export type DomainDetail = Static<typeof domains.DomainDetail>
 export type DomainCheck = DomainDetail['checks'][number]
 export type DomainChange = Static<typeof domains.DomainChange>
-export type IncidentChange = Static<typeof domains.IncidentChange>
 
-export type SmsGateway = Static<typeof smsGateways.SmsGateway>
 export type Notification = Static<typeof notifications.Notification>
 export type Contact = Static<typeof contacts.Contact>
 export type Destination = Static<typeof destinations.ShownDestination>

@@ -1,7 +1,8 @@
 /** A customer's page: its domains, incidents, contacts and last report. */
 import { minuteMs } from '../../../common/durations.ts'
 import { several } from '../../core/text/numbers.ts'
-import type { Contact, Customer, CustomerSummary, DomainSummary } from '../api/resources.ts'
+import type { Contact, Customer, CustomerSummary } from '../api/resources.ts'
+import { apiUrl } from '../api/routes.ts'
 import { customerHref, withQuery } from '../links.ts'
 import { LoadingPage } from '../parts/loading-page.tsx'
 import { Badge } from '../parts/mark.tsx'
@@ -24,11 +25,10 @@ export function CustomerHome({ id }: { id: string }) {
   const { api, state, mayAct } = useSession()
   const now = useNow()
   const version = `${versionOf(state)} ${useRound(minuteMs)}`
-  const of = (path: string) => withQuery(path, { customer_id: id })
   const link = (page: string, text: string) => <a href={withQuery(page, { customer: id })}>{text}</a>
   const load = async () => {
-    const customer = await api.get<Customer>(`/customers/${encodeURIComponent(id)}`)
-    const { items } = await api.list<CustomerSummary>(of('/customer-summaries'), 1)
+    const customer = await api.get(apiUrl('/customers/:id', { id }))
+    const { items } = await api.list(apiUrl('/customer-summaries', { customer_id: id }), 1)
     return { customer, summary: items[0] }
   }
   const [loading, reload] = useLoad(load, id, version)
@@ -37,14 +37,14 @@ export function CustomerHome({ id }: { id: string }) {
   return (
     <main class="page">
       <Head customer={customer} summary={summary} reload={reload} />
-      <PagedList<DomainSummary>
+      <PagedList
         title="Domains"
         tools={
           <p class="actions">
             {link('#/', 'Show monitors')} {mayAct && link('#/monitors/new', 'Add monitor')}
           </p>
         }
-        path={of('/domain-summaries')}
+        path={apiUrl('/domain-summaries', { customer_id: id })}
         pageSize={20}
         version={version}
         empty="No monitor tests a domain."
@@ -54,14 +54,14 @@ export function CustomerHome({ id }: { id: string }) {
       <Incidents
         title="Incidents"
         tools={link('#/incidents', 'All incidents')}
-        path={of('/incidents')}
+        path={apiUrl('/incidents', { customer_id: id })}
         pageSize={10}
         empty="No incidents."
       />
-      <PagedList<Contact>
+      <PagedList
         title="Contacts"
         tools={mayAct && link('#/contacts/new', 'Add contact')}
-        path={of('/contacts')}
+        path={apiUrl('/contacts', { customer_id: id })}
         pageSize={10}
         empty="No contacts, so nobody at this customer is alerted."
       >

@@ -4,6 +4,7 @@ import { statuses } from '../../core/monitors/display-status.ts'
 import { uptimeText } from '../../core/monthly-reports/text.ts'
 import { amount } from '../../core/text/numbers.ts'
 import type { CustomerSummary } from '../api/resources.ts'
+import { apiUrl } from '../api/routes.ts'
 import { customerHref, withQuery } from '../links.ts'
 import { TextFilter } from '../parts/filters.tsx'
 import { LabelFilter } from '../parts/labels.tsx'
@@ -22,7 +23,7 @@ export function CustomerList() {
   const { route, state, mayAct } = useSession()
   const search = useDebounced(route.params.search ?? '', 250)
   const label = usableLabel(useDebounced(route.params.label ?? '', 250))
-  const path = withQuery('/customer-summaries', { search, label })
+  const path = apiUrl('/customer-summaries', { search, label })
   const add = mayAct && (
     <a class="button button-primary" href="#/customers/new">
       Add customer
@@ -34,7 +35,7 @@ export function CustomerList() {
         <TextFilter name="search" label="Search" type="search" />
         <LabelFilter known={useCustomers().map(({ labels }) => labels)} />
       </div>
-      <PagedList<CustomerSummary>
+      <PagedList
         key={path}
         path={path}
         pageSize={100}

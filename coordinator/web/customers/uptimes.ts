@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks'
 import { addDays, dateOf } from '../../core/aggregate-reports/report.ts'
 import { filterIdsMax } from '../../core/monitors/search-words.ts'
 import type { CustomerUsage } from '../api/resources.ts'
-import { withQuery } from '../links.ts'
+import { apiUrl } from '../api/routes.ts'
 import { useLoad, useNow } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
 
@@ -19,7 +19,7 @@ export function useUptimes(customerIds: readonly string[]): Uptimes {
   const wanted = customerIds.filter((id) => !known.has(id)).slice(0, filterIdsMax)
   const load = async () => {
     const query = { ids: wanted.join(), first_day: addDays(last_day, 1 - uptimeDays), last_day }
-    const { items } = await api.list<CustomerUsage>(withQuery('/reports', query), filterIdsMax)
+    const { items } = await api.list(apiUrl('/reports', query), filterIdsMax)
     const uptimeOf = (id: string) => items.find(({ customer_id }) => customer_id === id)?.uptime ?? null
     setKnown((before) => new Map([...before, ...wanted.map((id) => [id, uptimeOf(id)] as const)]))
   }

@@ -1,6 +1,5 @@
 /** Offers to allow the private address that a field was refused for, and then submits the form again. */
 import { useRef } from 'preact/hooks'
-import type { Settings } from '../api/resources.ts'
 import { ActionError } from '../parts/panel.tsx'
 import { useAction, useLoad } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
@@ -17,10 +16,10 @@ export function AllowAddress({ name }: { name: string }) {
 function Offer({ addresses }: { addresses: string[] }) {
   const { api, hasOneCustomer } = useSession()
   const button = useRef<HTMLButtonElement>(null)
-  const [loading] = useLoad(() => api.get<Settings>('/settings'), '')
+  const [loading] = useLoad(() => api.get('/settings'), '')
   const [doing, allow] = useAction(async () => {
     // Read again, because the request replaces the whole list.
-    const { destination_networks: before, etag } = await api.get<Settings>('/settings')
+    const { destination_networks: before, etag } = await api.get('/settings')
     await api.patch('/settings', { destination_networks: [...before, ...addresses] }, etag)
     button.current?.form?.requestSubmit()
   })

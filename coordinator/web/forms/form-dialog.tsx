@@ -1,25 +1,25 @@
 /** A button that opens a short form in a dialog. */
 
 import type { ComponentChildren } from 'preact'
+import type { ApiRequest, BodyOf } from '../api/routes.ts'
 import { Dialog } from '../parts/dialog.tsx'
 import { Form } from './form.tsx'
-import type { Values } from './values.ts'
 
-type Props = {
+type Props<R> = {
   button: string
   title: string
   /** Shown above the form. */
   intro?: ComponentChildren
-  request: string
+  request: R
   id?: string
   initial: object
-  send?: (body: Values) => Promise<unknown>
+  send?: (body: BodyOf<R>) => Promise<unknown>
   submit: string
   onDone?: () => void
   children: ComponentChildren
 }
 
-export function FormDialog({ button, title, intro, onDone, ...form }: Props) {
+export function FormDialog<R extends ApiRequest>({ button, title, intro, onDone, ...form }: Props<R>) {
   return (
     <Dialog button={button} title={title}>
       {(close) => (

@@ -6,12 +6,13 @@ import { type Node, settable } from '../../contract/expectation.ts'
 import { notPublic, unusableUrl } from '../../core/text/field-errors.ts'
 import { ApiError, errorSentence } from '../api/problem.ts'
 import type { Forms } from '../api/resources.ts'
+import type { AnswerTo, ApiRequest, BodyOf } from '../api/routes.ts'
 import { browser } from '../browser.ts'
 import { Loaded } from '../parts/panel.tsx'
 import { useLoad } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
 import { fieldErrorSentence, labelOf } from './labels.ts'
-import { saveChanges, type Version } from './save-changes.ts'
+import { type FormApi, saveChanges, type Version } from './save-changes.ts'
 import { changes, errorsOf, type FieldError, type Values, withValue } from './values.ts'
 
 type FormState = {
@@ -32,9 +33,8 @@ export function useForm(): FormState {
   return form
 }
 
-type Props<T> = {
-  /** As in `PATCH /contacts/:id`. */
-  request: string
+type Props<R, T> = {
+  request: R
   id?: string
   /** With an `etag`, a PATCH does not overwrite somebody else's change. */
   initial: object
@@ -43,14 +43,14 @@ type Props<T> = {
   /** Additional validation that the schema cannot express. */
   check?: ((values: Values, forms: Forms) => FieldError[]) | undefined
   /** Called instead of sending the request directly. */
-  send?: (body: Values) => Promise<T>
+  send?: (body: BodyOf<R>) => Promise<T>
   submit: string
-  onDone: (answer: T) => unknown
+  onDone: (answer: NoInfer<T>) => unknown
   beside?: ComponentChildren
   children: ComponentChildren
 }
 
-export function Form<T>(props: Props<T>) {
+export function Form<R extends ApiRequest, T = AnswerTo<R>>(props: Props<R, T>) {
   const { api } = useSession()
   return (
     <Loaded of={useLoad(api.forms, '')} what="the form">
@@ -59,7 +59,7 @@ export function Form<T>(props: Props<T>) {
   )
 }
 
-function Ready<T>({
+function Ready<R extends ApiRequest, T>({
   forms,
   request,
   id = '',
@@ -71,8 +71,9 @@ function Ready<T>({
   onDone,
   beside,
   children,
-}: Props<T> & { forms: Forms }) {
-  const { api, me, mayAct } = useSession()
+}: Props<R, T> & { forms: Forms }) {
+  const { api: typedApi, me, mayAct } = useSession()
+  const api = typedApi as FormApi
   const schema = forms.requests[request] ?? {}
   const [before, setBefore] = useState(() => settable(schema, initial) as Values)
   const [values, setValues] = useState({ ...before, ...draft })
@@ -118,7 +119,10 @@ function Ready<T>({
     setBusy(true)
     try {
       if (method === 'PATCH' && !sendInstead) await patch(path, body)
-      else await onDone(await (sendInstead?.(body) ?? api.send<T>(method, path, body, idempotencyKey)))
+      else
+        await onDone(
+          await (sendInstead?.(body as BodyOf<R>) ?? api.send<T>(method, path, body, idempotencyKey)),
+        )
     } catch (error) {
       const ofFields =
         error instanceof ApiError ? error.errors.filter(({ code }) => code !== 'request_refused') : []

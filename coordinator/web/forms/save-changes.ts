@@ -1,8 +1,14 @@
 /** Saves a form's changes without overwriting what somebody else has changed since it was opened. */
 import { type Node, settable } from '../../contract/expectation.ts'
-import type { Api } from '../api/client.ts'
 import { isStale } from '../api/problem.ts'
 import { changes, type Values } from './values.ts'
+
+/** The compiler checks a form's `request`. What the user enters is checked by that request's schema. */
+export type FormApi = {
+  get<T>(path: string): Promise<T>
+  send<T>(method: string, path: string, body: Values, idempotencyKey: string): Promise<T>
+  patch<T>(path: string, body: Values, etag: string): Promise<T>
+}
 
 /** A resource as the form last saw it. It may have only the fields of the form. */
 export type Version = { etag?: string }
@@ -12,7 +18,7 @@ export type Version = { etag?: string }
  * so the request is repeated with the new ETag.
  */
 export async function saveChanges<T>(
-  api: Api,
+  api: FormApi,
   { path, schema }: { path: string; schema: Node },
   seen: Version,
   body: Values,

@@ -4,6 +4,7 @@ import type { ComponentChildren } from 'preact'
 import { useEffect, useState } from 'preact/hooks'
 import { teamId } from '../../core/access/team.ts'
 import { amount } from '../../core/text/numbers.ts'
+import { apiUrl } from '../api/routes.ts'
 import { Icon } from '../parts/icon.tsx'
 import { SearchDialog } from '../search/dialog.tsx'
 import { useSearchShortcut } from '../search/shortcut.ts'
@@ -116,7 +117,7 @@ function OpenCount({ state }: { state: State }) {
 function useInUse(): InUse {
   const { api, state, hasOneCustomer } = useSession()
   const [staff] = useLoad(
-    () => api.list(`/contacts?customer_id=${teamId}`, 1),
+    () => api.list(apiUrl('/contacts', { customer_id: teamId }), 1),
     hasOneCustomer && state.loaded ? String(state.loads) : null,
   )
   return {

@@ -1,6 +1,7 @@
 /** The Acknowledge and Resolve buttons. */
 
 import type { Incident } from '../api/resources.ts'
+import { apiUrl } from '../api/routes.ts'
 import { useAction } from '../state/hooks.ts'
 import { acknowledgementFor } from '../state/incident-groups.ts'
 import { useSession } from '../state/session.tsx'
@@ -10,7 +11,7 @@ import { ActionError } from './panel.tsx'
 export function IncidentActions({ incident }: { incident: Incident }) {
   const { api, dispatch, mayAct, me } = useSession()
   const post = (verb: 'acknowledge' | 'resolve') => async () => {
-    const answer = await api.post<Incident>(`/incidents/${encodeURIComponent(incident.id)}/${verb}`)
+    const answer = await api.post(apiUrl(`/incidents/:id/${verb}`, { id: incident.id }))
     dispatch({ type: 'incidents_loaded', incidents: [answer] })
   }
   const [acknowledging, acknowledge] = useAction(post('acknowledge'))

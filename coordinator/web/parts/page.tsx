@@ -1,5 +1,6 @@
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
+import type { ItemOf, ListUrl } from '../api/routes.ts'
 import { useAction, useLoad } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
 import { ActionError, Empty, Loaded, Panel } from './panel.tsx'
@@ -26,8 +27,8 @@ export function Page({ title, about, tools, children }: Props) {
   )
 }
 
-type ListProps<T> = {
-  path: string
+type ListProps<U> = {
+  path: U
   pageSize?: number | undefined
   /** The loaded rows are renewed when this changes. */
   version?: string | number
@@ -36,16 +37,17 @@ type ListProps<T> = {
   tools?: ComponentChildren
   empty: string
   /** `isPartial`: the list has further rows. */
-  children: (items: T[], isPartial: boolean) => ComponentChildren
+  children: (items: ItemOf<U>[], isPartial: boolean) => ComponentChildren
 }
 
 /** Change the `key` whenever `path` changes. */
-export function PagedList<T>({ path, pageSize = 50, version, title, tools, empty, children }: ListProps<T>) {
+export function PagedList<U extends ListUrl>(props: ListProps<U>) {
+  const { path, pageSize = 50, version, title, tools, empty, children } = props
   const { api } = useSession()
-  const [{ items, next }, setRead] = useState({ items: [] as T[], next: null as string | null })
-  const renew = async () => setRead(await api.list<T>(path, Math.max(pageSize, items.length)))
+  const [{ items, next }, setRead] = useState({ items: [] as ItemOf<U>[], next: null as string | null })
+  const renew = async () => setRead(await api.list(path, Math.max(pageSize, items.length)))
   const [doing, more] = useAction(async () => {
-    const part = await api.list<T>(path, pageSize, next)
+    const part = await api.list(path, pageSize, next)
     setRead({ items: [...items, ...part.items], next: part.next })
   })
   const content = (

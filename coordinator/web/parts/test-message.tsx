@@ -19,7 +19,7 @@ export function TestButton({ name, request, onChange, onArrived }: Props) {
   const [test, setTest] = useState<TestMessage | null>(null)
   const [sending, send] = useAction(async () => {
     setTest(null)
-    setTest(await api.post<TestMessage>('/test-messages', request))
+    setTest(await api.post('/test-messages', request))
     onChange()
   })
   if (!mayAct) return null

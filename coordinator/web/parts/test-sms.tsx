@@ -1,6 +1,7 @@
 /** A button that sends a test SMS, shows the gateway's response, and asks whether the SMS arrived. */
 import { useState } from 'preact/hooks'
 import type { SmsTest, Testable } from '../api/resources.ts'
+import { apiUrl } from '../api/routes.ts'
 import { useAction } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
 import { awaitsAnswer, testText } from '../text/readiness.ts'
@@ -13,7 +14,7 @@ export function TestSms({ what, onChange, onArrived }: Props) {
   const [test, setTest] = useState<SmsTest | null>(null)
   const [sending, send] = useAction(async () => {
     setTest(null)
-    setTest(await api.post<SmsTest>('/sms-tests', what.request))
+    setTest(await api.post('/sms-tests', what.request))
     onChange()
   })
   if (!mayAct) return null
@@ -47,7 +48,7 @@ export function TestSms({ what, onChange, onArrived }: Props) {
 function Arrival({ id, onAnswer }: { id: string; onAnswer: (test: SmsTest) => void }) {
   const { api } = useSession()
   const answer = async (arrived: boolean) =>
-    onAnswer(await api.post<SmsTest>(`/sms-tests/${encodeURIComponent(id)}/answer`, { arrived }))
+    onAnswer(await api.post(apiUrl('/sms-tests/:id/answer', { id }), { arrived }))
   const [yes, sayYes] = useAction(() => answer(true))
   const [no, sayNo] = useAction(() => answer(false))
   return (

@@ -1,9 +1,9 @@
 /** The checkbox in the responder's guide that creates a reporter, whose flag then joins the command. */
 import { useEffect, useRef, useState } from 'preact/hooks'
-import type { CreatedReporter, Reporter } from '../../contract/reporters/reporters.ts'
 import { whoCanReport } from '../../core/reporters/address.ts'
 import { ApiError } from '../api/problem.ts'
 import type { Monitor } from '../api/resources.ts'
+import { apiUrl } from '../api/routes.ts'
 import { storedInTab } from '../browser.ts'
 import { valueAt } from '../forms/values.ts'
 import { ActionError } from '../parts/panel.tsx'
@@ -34,7 +34,7 @@ export function useReporterOffer(monitor: Monitor, isForAll: boolean) {
     setOffered(next)
   }
   const isUnused = async ({ id }: Offered) => {
-    const reporter = await api.get<Reporter>(`/reporters/${id}`).catch(nullIfGone)
+    const reporter = await api.get(apiUrl('/reporters/:id', { id })).catch(nullIfGone)
     return reporter !== null && reporter.reported_at === null
   }
   useLoad(async () => {
@@ -43,11 +43,12 @@ export function useReporterOffer(monitor: Monitor, isForAll: boolean) {
   }, item)
   const fits = offered?.flag != null && offered.owner === owner && offered.publicUrl === publicUrl
   const [doing, toggle] = useAction(async () => {
-    if (offered !== null && (await isUnused(offered))) await api.send('DELETE', `/reporters/${offered.id}`)
+    if (offered !== null && (await isUnused(offered)))
+      await api.send('DELETE', apiUrl('/reporters/:id', { id: offered.id }))
     keep(null)
     if (fits) return
     const body = { name: serverNameOf(monitor), customer_id: owner }
-    const { id, install_flag: flag } = await api.post<CreatedReporter>('/reporters', body)
+    const { id, install_flag: flag } = await api.post('/reporters', body)
     keep({ id, flag, owner, publicUrl })
     // The first reporter changes the navigation.
     reload()

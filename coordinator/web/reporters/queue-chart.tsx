@@ -3,6 +3,7 @@ import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import type { QueueHistory } from '../../contract/reporters/queue-history.ts'
 import { amount, several } from '../../core/text/numbers.ts'
+import { apiUrl } from '../api/routes.ts'
 import { countTicks, timeLabels, timeTicks } from '../charts/ticks.ts'
 import { useWidth } from '../charts/use-width.ts'
 import { Loaded, Panel } from '../parts/panel.tsx'
@@ -22,12 +23,12 @@ const ranges = [
   { value: 168, label: '7 d' },
 ]
 
-type Props = { path: string; reportedAt: string | null; children: ComponentChildren }
+type Props = { id: string; reportedAt: string | null; children: ComponentChildren }
 
-export function QueuePanel({ path, reportedAt, children }: Props) {
+export function QueuePanel({ id, reportedAt, children }: Props) {
   const { api } = useSession()
   const [hours, setHours] = useState(24)
-  const load = () => api.get<QueueHistory>(`${path}/history?hours=${hours}`)
+  const load = () => api.get(apiUrl('/reporters/:id/history', { id, hours }))
   const range = (
     <Segments legend="Time range" name="hours" options={ranges} value={hours} onChange={setHours} />
   )

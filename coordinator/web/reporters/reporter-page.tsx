@@ -2,6 +2,7 @@
 
 import type { Reporter } from '../../contract/reporters/reporters.ts'
 import { isCurrent } from '../../core/reporters/evidence.ts'
+import { apiUrl } from '../api/routes.ts'
 import { Confirm } from '../parts/dialog.tsx'
 import { LoadingPage } from '../parts/loading-page.tsx'
 import { Page } from '../parts/page.tsx'
@@ -23,8 +24,8 @@ const systemNames = { postfix: 'Postfix', exim: 'Exim' }
 export function ReporterPage({ id }: { id: string }) {
   const { api, hasOneCustomer, reload: reloadAll } = useSession()
   const customers = useCustomers()
-  const path = `/reporters/${encodeURIComponent(id)}`
-  const [loading, reload] = useLoad(() => api.get<Reporter>(path), path, useRound(pollMs))
+  const path = apiUrl('/reporters/:id', { id })
+  const [loading, reload] = useLoad(() => api.get(path), path, useRound(pollMs))
   if (loading.state !== 'ready') return <LoadingPage what="the reporter" loading={loading} onRetry={reload} />
   const reporter = loading.value
   const { name, state, customer_id, reported_at } = reporter
@@ -61,7 +62,7 @@ export function ReporterPage({ id }: { id: string }) {
         <>
           <OpenWarnings of={{ reporter_id: id }} />
           <Problems state={state} reportedMs={timeOf(reported_at)} />
-          <QueuePanel path={path} reportedAt={reported_at}>
+          <QueuePanel id={id} reportedAt={reported_at}>
             <Figures state={state} />
           </QueuePanel>
           <Deferrals queue={state.queue} />

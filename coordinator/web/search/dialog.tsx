@@ -1,7 +1,7 @@
 /** The one search. It is a combobox: the arrow keys choose, and Enter opens. */
 import { useEffect, useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { SearchResults } from '../../contract/operations/search.ts'
-import { withQuery } from '../links.ts'
+import { apiUrl } from '../api/routes.ts'
 import { pagesFor } from '../navigation/sections.ts'
 import { useDebounced, useLoad, useNow } from '../state/hooks.ts'
 import { servesSeveral } from '../state/select.ts'
@@ -108,7 +108,7 @@ function useEntries(typed: string): { entries: Entry[]; isCurrent: boolean; note
   const asked = useDebounced(typed, searchDelayMs)
   const find = async () => ({
     asked,
-    ...(asked === '' ? nothing : await api.get<SearchResults>(withQuery('/search', { q: asked }))),
+    ...(asked === '' ? nothing : await api.get(apiUrl('/search', { q: asked }))),
   })
   const [found] = useLoad(find, '', asked)
   const [settings] = useLoad(

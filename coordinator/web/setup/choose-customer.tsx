@@ -16,7 +16,7 @@ type Props = {
 
 export function ChooseCustomer({ onAdded, children }: Props) {
   const { route, setParams, reload: reloadAll } = useSession()
-  const [loading, reload] = useAll<Customer>('/customers')
+  const [loading, reload] = useAll('/customers')
   const added = ({ id }: Customer) => {
     setParams({ customer: id })
     reloadAll()
@@ -42,7 +42,7 @@ export function ChooseCustomer({ onAdded, children }: Props) {
               </div>
             )}
             {chosen === 'new' ? (
-              <Form<Customer> request="POST /customers" initial={blankCustomer} submit="Next" onDone={added}>
+              <Form request="POST /customers" initial={blankCustomer} submit="Next" onDone={added}>
                 <CustomerFields />
               </Form>
             ) : (

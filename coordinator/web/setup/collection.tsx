@@ -3,7 +3,8 @@
 import type { ComponentChildren, ComponentType } from 'preact'
 import { useRef, useState } from 'preact/hooks'
 import { teamId } from '../../core/access/team.ts'
-import type { Customer, Destination } from '../api/resources.ts'
+import type { Destination } from '../api/resources.ts'
+import { type ApiRequest, apiUrl, type ListUrl } from '../api/routes.ts'
 import { Form } from '../forms/form.tsx'
 import { type Params, withQuery } from '../links.ts'
 import { Confirm } from '../parts/dialog.tsx'
@@ -16,12 +17,17 @@ import { useLoad, useNow } from '../state/hooks.ts'
 import { useAll, useCustomers } from '../state/lists.ts'
 import { type Session, useSession } from '../state/session.tsx'
 
-type Item = { id: string; name?: string | null; title?: string; customer_id?: string | null }
+type Item = { id: string; name?: string | null; title?: string | null; customer_id?: string | null }
 export type FieldsProps = { customerId: string | undefined; isNew: boolean }
+
+type Listed<U = ListUrl> = U extends `/${infer P}` ? P : never
+type Deleted<R = ApiRequest> = R extends `DELETE /${infer P}/:id` ? P : never
+type Created<R = ApiRequest> = R extends `POST /${infer P}` ? P : never
+type CollectionPath = Listed & Created & Deleted
 
 export type Collection<T extends Item> = {
   /** The path below /v1, and in the dashboard's URL. */
-  path: string
+  path: CollectionPath
   title: string
   one: string
   about: string
@@ -74,7 +80,7 @@ function List<T extends Item>({ of }: Of<T>) {
   const { route, mayAct } = useSession()
   const customers = useCustomers()
   const href = useHref(of)
-  const path = withQuery(`/${of.path}`, {
+  const path = apiUrl<`/${CollectionPath}`>(`/${of.path}`, {
     customer_id: of.owned === 'never' ? '' : route.params.customer,
   })
   const ownerOf = (item: T) => customers.find(({ id }) => id === item.customer_id)?.name
@@ -84,7 +90,9 @@ function List<T extends Item>({ of }: Of<T>) {
     hasOwners && { label: 'Customer', cell: ownerOf },
     { label: 'Details', cell: (item) => <of.Summary item={item} /> },
   ]
-  const rows = (items: T[]) => <Table label={of.title} columns={columns} rows={items} keyOf={byId} />
+  const rows = (items: Item[]) => (
+    <Table label={of.title} columns={columns} rows={items as T[]} keyOf={byId} />
+  )
   return (
     <Page
       title={of.title}
@@ -99,7 +107,7 @@ function List<T extends Item>({ of }: Of<T>) {
     >
       {of.AboveList && <of.AboveList />}
       <div class="filters">{of.owned !== 'never' && <CustomerFilter customers={customers} />}</div>
-      <PagedList<T>
+      <PagedList
         key={path}
         path={path}
         pageSize={of.pageSize}
@@ -141,7 +149,7 @@ function New<T extends Item>({ of }: Of<T>) {
   }
   const form = (customer_id?: string) => (
     <div class="panel" key={customer_id}>
-      <Form<T>
+      <Form<`POST /${CollectionPath}`, T>
         request={`POST /${of.path}`}
         initial={{ customer_id, ...of.blank(session.route.params, now, session) }}
         submit={`Add ${of.one}`}
@@ -168,7 +176,7 @@ function New<T extends Item>({ of }: Of<T>) {
 function ForCustomer({ children }: { children: (customerId: string) => ComponentChildren }) {
   const { route } = useSession()
   return (
-    <Loaded of={useAll<Customer>('/customers')} what="the form">
+    <Loaded of={useAll('/customers')} what="the form">
       {(customers) => {
         const id = route.params.customer ?? (customers.length === 1 ? customers[0]?.id : undefined)
         if (customers.length === 0 && id !== teamId)
@@ -194,8 +202,8 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
   const { api, dispatch, reload: reloadAll } = useSession()
   const showSecrets = useShowSecrets()
   const href = useHref(of)
-  const path = `/${of.path}/${encodeURIComponent(id)}`
-  const [loading, reload] = useLoad(() => api.get<T>(path), path)
+  const path = apiUrl<`/${CollectionPath}/:id`>(`/${of.path}/:id`, { id })
+  const [loading, reload] = useLoad<Item>(() => api.get(path), path)
   const customers = useCustomers()
   const [saved, setSaved] = useState(false)
   const status = useRef<HTMLParagraphElement>(null)
@@ -207,7 +215,7 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
         </Loaded>
       </Page>
     )
-  const item = loading.value
+  const item = loading.value as T
   const owner = customers.length > 1 && customers.find((customer) => customer.id === item.customer_id)
   const about = (
     <>
@@ -252,9 +260,9 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
     >
       {of.Lead && <of.Lead item={item} />}
       <div class="panel stack" onInput={() => setSaved(false)}>
-        <Form<T>
+        <Form<ApiRequest, T>
           key={JSON.stringify(item)}
-          request={`PATCH /${of.path}/:id`}
+          request={`PATCH /${of.path}/:id` as ApiRequest}
           id={id}
           initial={item}
           submit="Save"

@@ -1,4 +1,5 @@
-import type { Contact, SmsTest } from '../api/resources.ts'
+import type { Contact } from '../api/resources.ts'
+import { apiUrl } from '../api/routes.ts'
 import { blankDestination, DestinationList } from '../forms/destination-fields.tsx'
 import { Field } from '../forms/fields.tsx'
 import { Methods, testsRead } from '../parts/destinations.tsx'
@@ -36,7 +37,7 @@ export const contacts: Collection<Contact> = {
   Extra({ item, reload }) {
     const { api } = useSession()
     const [tests, reloadTests] = useLoad(
-      () => api.list<SmsTest>(`/sms-tests?customer_id=${item.customer_id}`, testsRead),
+      () => api.list(apiUrl('/sms-tests', { customer_id: item.customer_id }), testsRead),
       item.id,
     )
     const onChange = () => {

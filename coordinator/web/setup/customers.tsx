@@ -1,18 +1,18 @@
 import { useMemo } from 'preact/hooks'
 import { withoutNull } from '../../contract/expectation.ts'
 import { several } from '../../core/text/numbers.ts'
-import type { Customer, ServiceLevel } from '../api/resources.ts'
+import type { Customer } from '../api/resources.ts'
+import { apiUrl } from '../api/routes.ts'
 import { countryOptions } from '../forms/countries.ts'
 import { Field } from '../forms/fields.tsx'
 import { useForm } from '../forms/form.tsx'
 import { IdentifierFields } from '../forms/identifier-fields.tsx'
 import { ListField } from '../forms/list-field.tsx'
 import { nodeAt } from '../forms/values.ts'
-import { withQuery } from '../links.ts'
 import { LabelLinks } from '../parts/labels.tsx'
 import { Loaded } from '../parts/panel.tsx'
 import { useDebounced, useLoad } from '../state/hooks.ts'
-import { useAll } from '../state/lists.ts'
+import { type NamedList, useAll } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
 import type { Collection } from './collection.tsx'
 import { levelText } from './service-levels.tsx'
@@ -67,7 +67,7 @@ export const customers: Collection<Customer> = {
 const monitorText = ({ monitors, monitors_paused }: Customer): string =>
   `${several(monitors, 'monitor')}${monitors_paused > 0 ? `, ${monitors_paused} paused` : ''}`
 
-function Named({ path, what, of }: { path: string; what: string; of: Customer }) {
+function Named({ path, what, of }: { path: NamedList; what: string; of: Customer }) {
   return (
     <li>
       <Loaded of={useAll(path, of.id)} what={what}>
@@ -85,7 +85,7 @@ export function CustomerFields() {
       <Field name="name" label="Customer name" hint="Use your own name if you monitor your own mail" />
       <DuplicateNameWarning />
       <Field name="country" options={countries} none="None" />
-      <Loaded of={useAll<ServiceLevel>('/service-levels')} what="the service levels">
+      <Loaded of={useAll('/service-levels')} what="the service levels">
         {(levels) => (
           <Field
             name="service_level"
@@ -107,10 +107,7 @@ function DuplicateNameWarning() {
       .replace(/\s+/g, ' '),
     300,
   )
-  const [loading] = useLoad(
-    () => api.list<Customer>(withQuery('/customers', { search: name }), 100),
-    name || null,
-  )
+  const [loading] = useLoad(() => api.list(apiUrl('/customers', { search: name }), 100), name || null)
   const duplicate =
     loading.state === 'ready' &&
     loading.value.items.find((one) => one.id !== route.id && one.name.toLowerCase() === name.toLowerCase())

@@ -1,7 +1,7 @@
 /** The first screen of `mailscout serve`: asks for the settings that cannot be detected. */
-import type { Customer, Settings } from '../api/resources.ts'
+import type { Customer } from '../api/resources.ts'
+import { apiUrl, type BodyOf } from '../api/routes.ts'
 import { Form } from '../forms/form.tsx'
-import type { Values } from '../forms/values.ts'
 import { Page } from '../parts/page.tsx'
 import { Loaded } from '../parts/panel.tsx'
 import { useLoad } from '../state/hooks.ts'
@@ -11,13 +11,15 @@ import { MonitoredNetworksField } from './settings/networks.tsx'
 import { browserUrl, PublicUrlField } from './settings/public-url.tsx'
 import { browserZone, loadOnlyCustomer, TimeZoneField } from './settings/time-zone.tsx'
 
+type Entered = BodyOf<'PATCH /settings'> & { time_zone?: string }
+
 export function FirstRun() {
   const session = useSession()
   const { api, state, onRead } = session
-  const loading = useLoad(() => Promise.all([api.get<Settings>('/settings'), loadOnlyCustomer(session)]), '')
+  const loading = useLoad(() => Promise.all([api.get('/settings'), loadOnlyCustomer(session)]), '')
   /** The settings go last, because saving them ends the first run. */
-  const save = async (customer: Customer | undefined, { time_zone, ...settings }: Values) => {
-    if (customer) await api.send('PATCH', `/customers/${customer.id}`, { time_zone })
+  const save = async (customer: Customer | undefined, { time_zone, ...settings }: Entered) => {
+    if (customer) await api.send('PATCH', apiUrl('/customers/:id', { id: customer.id }), { time_zone })
     await api.send('PATCH', '/settings', settings)
   }
   const onDone = async () => {

@@ -1,6 +1,6 @@
 import { hourMs, isoTime, minuteMs } from '../../../common/durations.ts'
 import { several } from '../../core/text/numbers.ts'
-import type { MaintenanceWindow, Monitor } from '../api/resources.ts'
+import type { MaintenanceWindow } from '../api/resources.ts'
 import { Choices, Field } from '../forms/fields.tsx'
 import { useForm } from '../forms/form.tsx'
 import { lazy } from '../parts/lazy.tsx'
@@ -88,7 +88,7 @@ function Fields({ customerId }: FieldsProps) {
       ) : (
         ['starts_at', 'ends_at'].map((name) => <Field key={name} name={name} hint="" />)
       )}
-      <Loaded of={useAll<Monitor>('/monitors', customerId, monitorsMax)} what="the monitors">
+      <Loaded of={useAll('/monitors', customerId, monitorsMax)} what="the monitors">
         {(monitors) => (
           <Choices
             name="monitor_ids"

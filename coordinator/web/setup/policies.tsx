@@ -1,6 +1,6 @@
 import { several } from '../../core/text/numbers.ts'
 import { asSentence } from '../api/problem.ts'
-import type { Contact, EscalationPolicy, Schedule } from '../api/resources.ts'
+import type { EscalationPolicy } from '../api/resources.ts'
 import { Choices, Entries, Field } from '../forms/fields.tsx'
 import { withQuery } from '../links.ts'
 import { Empty, Loaded } from '../parts/panel.tsx'
@@ -40,7 +40,7 @@ export const policies: Collection<EscalationPolicy> = {
 }
 
 function Fields({ customerId }: FieldsProps) {
-  const [schedules] = useAll<Schedule>('/schedules', customerId)
+  const [schedules] = useAll('/schedules', customerId)
   return (
     <>
       <Field name="name" />
@@ -66,7 +66,7 @@ function Fields({ customerId }: FieldsProps) {
         name="escalate_warnings"
         hint="Yes: a problem for which large providers reject mail, such as a listing, takes all steps."
       />
-      <Loaded of={useAll<Contact>('/contacts', customerId)} what="the contacts">
+      <Loaded of={useAll('/contacts', customerId)} what="the contacts">
         {(contacts) =>
           contacts.length === 0 ? (
             <Empty title="No contacts yet.">

@@ -3,6 +3,7 @@
 import { useState } from 'preact/hooks'
 import { coverageText, selectorText } from '../../core/monitors/server-windows.ts'
 import type { ServerWindow } from '../api/resources.ts'
+import { apiUrl } from '../api/routes.ts'
 import { Field } from '../forms/fields.tsx'
 import { FormDialog } from '../forms/form-dialog.tsx'
 import { LabelsField } from '../forms/labels-field.tsx'
@@ -24,7 +25,7 @@ export function ServerWindows() {
   const session = useSession()
   const { api, me, route } = session
   const open = useLoad(
-    () => api.list<ServerWindow>('/server-windows?active=true', Number.POSITIVE_INFINITY),
+    () => api.list(apiUrl('/server-windows', { active: true }), Number.POSITIVE_INFINITY),
     me.customer_id === null ? '' : null,
     useRound(reloadMs),
   )
@@ -61,9 +62,9 @@ export function ServerWindows() {
         </Loaded>
       </Panel>
       {showsEnded && (
-        <PagedList<ServerWindow>
+        <PagedList
           title="Ended"
-          path="/server-windows?active=false"
+          path={apiUrl('/server-windows', { active: false })}
           pageSize={20}
           version={ids.join()}
           empty="None yet."
@@ -136,7 +137,7 @@ function Actions({ window, onChange }: { window: ServerWindow; onChange: () => v
       <Confirm
         button="End"
         title={`End the maintenance of ${selectorText(window)}?`}
-        act={() => api.post(`/server-windows/${window.id}/end`, {}).then(onChange)}
+        act={() => api.post(apiUrl('/server-windows/:id/end', { id: window.id })).then(onChange)}
       >
         <p>Monitors that are still down alert after a short grace period.</p>
       </Confirm>

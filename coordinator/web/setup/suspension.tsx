@@ -1,5 +1,6 @@
 /** Suspends a customer, or lifts its suspension. */
 import type { Customer } from '../api/resources.ts'
+import { apiUrl } from '../api/routes.ts'
 import { Field } from '../forms/fields.tsx'
 import { FormDialog } from '../forms/form-dialog.tsx'
 import { Confirm } from '../parts/dialog.tsx'
@@ -8,7 +9,7 @@ import { useSession } from '../state/session.tsx'
 export function SuspensionButtons({ customer, onChange }: { customer: Customer; onChange: () => void }) {
   const { api } = useSession()
   const { id, name, suspension } = customer
-  const lift = () => api.post(`/customers/${id}/unsuspend`).then(onChange)
+  const lift = () => api.post(apiUrl('/customers/:id/unsuspend', { id })).then(onChange)
   return (
     <>
       {suspension && (
@@ -28,7 +29,7 @@ export function SuspensionButtons({ customer, onChange }: { customer: Customer; 
         request="POST /customers/:id/suspend"
         id={id}
         initial={suspension ?? {}}
-        send={({ notice = null }) => api.post(`/customers/${id}/suspend`, { notice })}
+        send={({ notice = null }) => api.post(apiUrl('/customers/:id/suspend', { id }), { notice })}
         submit={suspension ? 'Save' : 'Suspend now'}
         onDone={onChange}
       >

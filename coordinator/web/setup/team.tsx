@@ -5,7 +5,7 @@ import { withQuery } from '../links.ts'
 import { Page } from '../parts/page.tsx'
 import { Loaded, Panel } from '../parts/panel.tsx'
 import { byId, type Column, Table } from '../parts/table.tsx'
-import { useAll } from '../state/lists.ts'
+import { type NamedList, useAll } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
 import type { Collection } from './collection.tsx'
 import { contacts } from './contacts.tsx'
@@ -42,12 +42,12 @@ function OfTeam<T extends { id: string; name: string }>({ of }: { of: Collection
   ]
   return (
     <Panel title={of.title} tools={add}>
-      <Loaded of={useAll<T>(`/${of.path}`, teamId)} what="the list">
-        {(items) =>
+      <Loaded of={useAll(`/${of.path}` as NamedList, teamId)} what="the list">
+        {(items: { id: string }[]) =>
           items.length === 0 ? (
             <p class="quiet">None yet.</p>
           ) : (
-            <Table label={of.title} columns={columns} rows={items} keyOf={byId} />
+            <Table label={of.title} columns={columns} rows={items as T[]} keyOf={byId} />
           )
         }
       </Loaded>

@@ -116,7 +116,7 @@ export type ActionState =
   | { state: 'failed'; sentence: string }
 
 /** Tracks a button's action: busy while it runs, with an error message if it fails. */
-export function useAction(run: () => Promise<void>): [ActionState, () => void] {
+export function useAction(run: () => Promise<unknown>): [ActionState, () => void] {
   const [doing, setDoing] = useState<ActionState>({ state: 'idle' })
   const start = () => {
     if (doing.state === 'busy') return

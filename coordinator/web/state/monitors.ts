@@ -2,8 +2,8 @@
 
 import { useRef, useState } from 'preact/hooks'
 import { filterIdsMax } from '../../core/monitors/search-words.ts'
-import type { Monitor, Result } from '../api/resources.ts'
-import { withQuery } from '../links.ts'
+import type { Monitor } from '../api/resources.ts'
+import { apiUrl } from '../api/routes.ts'
 import { type Loading, useDebounced, useLoad, useNow, useRound } from './hooks.ts'
 import {
   type Group,
@@ -23,7 +23,7 @@ import { needsSummary, type Summaries } from './summaries.ts'
 export function useFetchMonitor(id: string): () => Promise<void> {
   const { api, dispatch } = useSession()
   return async () => {
-    const monitor = await api.get<Monitor>(`/monitors/${encodeURIComponent(id)}`)
+    const monitor = await api.get(apiUrl('/monitors/:id', { id }))
     dispatch({ type: 'monitors_loaded', monitors: [monitor] })
   }
 }
@@ -32,8 +32,8 @@ export function useFetchMonitor(id: string): () => Promise<void> {
 export function useFetchResults() {
   const { api, dispatch } = useSession()
   return async (monitorId: string, countMax: number, since?: string) => {
-    const path = withQuery(`/monitors/${encodeURIComponent(monitorId)}/results`, { since })
-    const page = await api.list<Result>(path, countMax)
+    const path = apiUrl('/monitors/:id/results', { id: monitorId, since })
+    const page = await api.list(path, countMax)
     dispatch({ type: 'results_loaded', monitorId, results: page.items })
     return page
   }
@@ -72,10 +72,7 @@ export function useSummaries(monitors: readonly Monitor[]): Summaries {
   const ids = monitors.filter((monitor) => needsSummary(state, monitor)).map(({ id }) => id)
   useLoad(
     async () => {
-      const { items } = await api.list<Monitor>(
-        listPath({ ids: ids.slice(0, filterIdsMax).join() }),
-        pageRows,
-      )
+      const { items } = await api.list(listPath({ ids: ids.slice(0, filterIdsMax).join() }), pageRows)
       dispatch({ type: 'summaries_loaded', monitors: items })
     },
     ids.length > 0 && state.link.state === 'live' ? '' : null,
@@ -91,7 +88,7 @@ export function useGroup(of: Group) {
   const isListed = state.listed.next === null
   const [loading, reload] = useLoad(
     async () => {
-      const page = await api.list<Monitor>(listPath({ customer_id: of.customer_id, group: of.group }), rows)
+      const page = await api.list(listPath({ customer_id: of.customer_id, group: of.group }), rows)
       dispatch({ type: 'monitors_loaded', monitors: page.items })
       return page
     },
@@ -114,7 +111,7 @@ export function useMonitorsOfDomain(of: Group) {
   const [rows, setRows] = useState(pageRows)
   const [loading, reload] = useLoad(
     async () => {
-      const page = await api.list<Monitor>(listPath({ customer_id: of.customer_id, domain: of.group }), rows)
+      const page = await api.list(listPath({ customer_id: of.customer_id, domain: of.group }), rows)
       dispatch({ type: 'monitors_loaded', monitors: page.items })
       return page
     },
@@ -148,7 +145,7 @@ export function useMonitorList(query: MonitorQuery): MonitorList {
   if (hasFilter(query)) return found
   const { next } = state.listed
   const more = async () => {
-    const { items, next: after } = await api.list<Monitor>(listPath(), pageRows, next)
+    const { items, next: after } = await api.list(listPath(), pageRows, next)
     dispatch({ type: 'list_continued', page: { monitors: items, next: after } })
   }
   return { monitors: listedMonitors(state), more: next === null ? null : more, from: 'all', why: null }
@@ -167,7 +164,7 @@ function useFound(query: MonitorQuery): MonitorList {
   const isLive = state.link.state === 'live'
   const [loading] = useLoad(
     async (): Promise<Found> => {
-      const { items, next } = await api.list<Monitor>(asked, rows)
+      const { items, next } = await api.list(asked || listPath(), rows)
       dispatch({ type: 'monitors_loaded', monitors: items })
       return { path: asked, monitors: items, next }
     },
@@ -186,7 +183,7 @@ function useFound(query: MonitorQuery): MonitorList {
 }
 
 /** Empty without a query. */
-function searchPath(query: MonitorQuery): string {
+function searchPath(query: MonitorQuery) {
   const { search, standing, customer, label } = query
   return hasFilter(query) ? listPath({ search, standing: standing ?? '', customer_id: customer, label }) : ''
 }

@@ -6,7 +6,7 @@ import { statuses } from '../../core/monitors/display-status.ts'
 import { searchWords } from '../../core/monitors/search-words.ts'
 import { builtInProbeId } from '../../core/operations/built-in.ts'
 import type { Counts, Incident, Me, Monitor, Notification } from '../api/resources.ts'
-import { type Params, withQuery } from '../links.ts'
+import { apiUrl, type UrlParams } from '../api/routes.ts'
 import { inMaintenance } from '../text/maintenance.ts'
 import { statusOf } from '../text/verdicts.ts'
 import type { State, StreamEvent } from './state.ts'
@@ -25,8 +25,8 @@ export const usableLabel = (typed = ''): string | undefined => (readLabelFilter(
 export const hasFilter = ({ search, standing, customer, label }: MonitorQuery): boolean =>
   search.trim() !== '' || standing !== null || customer !== undefined || label !== undefined
 
-export const listPath = (filter: Params = {}): string =>
-  withQuery('/monitors', { order: 'grouped', include: 'summary', ...filter })
+export const listPath = (filter: UrlParams<'/monitors'> = {}) =>
+  apiUrl('/monitors', { order: 'grouped', include: 'summary', ...filter })
 
 /** Changes whenever a list that shows the status of monitors may have changed. */
 export const versionOf = ({ loads, counts }: State): string => `${loads} ${JSON.stringify(counts)}`

@@ -6,7 +6,8 @@ import { statuses } from '../../core/monitors/display-status.ts'
 import { type Api, type ApiOptions, createApi } from '../api/client.ts'
 import { lastWins, runLive, throttle } from '../api/live.ts'
 import { errorSentence } from '../api/problem.ts'
-import type { Counts, Incident, Me, Monitor, Notification, Probe, SessionInfo } from '../api/resources.ts'
+import type { Counts, Me, SessionInfo } from '../api/resources.ts'
+import { apiUrl } from '../api/routes.ts'
 import { browser } from '../browser.ts'
 import type { Zone } from '../text/time.ts'
 import { statusOf } from '../text/verdicts.ts'
@@ -109,7 +110,7 @@ export function useLiveSession(options: SessionOptions): Session {
       })
     }
     const recount = async (): Promise<Counts> => {
-      const counts = await api.get<Counts>('/monitors/counts')
+      const counts = await api.get('/monitors/counts')
       dispatch({ type: 'counted', counts, nowMs: browser.wallMs() })
       return counts
     }
@@ -172,15 +173,14 @@ function useRecount({ monitors, loads }: State, recount: () => void): void {
 async function loadSnapshot(api: Api, me: Me, { listed }: State): Promise<Snapshot> {
   const worstFirst = listPath()
   const [counts, first, open, notifications, probes] = await Promise.all([
-    api.get<Counts>('/monitors/counts'),
-    api.list<Monitor>(worstFirst, Math.min(monitorsMax, Math.max(monitorsFirst, listed.ids.size))),
-    api.list<Incident>('/incidents?open=true', incidentsMax),
-    api.list<Notification>('/pages', notificationsShownMax),
-    me.customer_id === null ? api.list<Probe>('/probes', probesMax) : null,
+    api.get('/monitors/counts'),
+    api.list(worstFirst, Math.min(monitorsMax, Math.max(monitorsFirst, listed.ids.size))),
+    api.list(apiUrl('/incidents', { open: true }), incidentsMax),
+    api.list('/pages', notificationsShownMax),
+    me.customer_id === null ? api.list('/probes', probesMax) : null,
   ])
   const missing = Math.min(troubledShownMax, troubledCount(counts)) - first.items.length
-  const rest =
-    missing > 0 && first.next !== null ? await api.list<Monitor>(worstFirst, missing, first.next) : null
+  const rest = missing > 0 && first.next !== null ? await api.list(worstFirst, missing, first.next) : null
   return {
     counts,
     list: {
@@ -196,7 +196,7 @@ async function loadSnapshot(api: Api, me: Me, { listed }: State): Promise<Snapsh
 /** There is no event when a probe stops responding, so probes are polled. */
 async function refreshProbes(api: Api, { probes }: State, dispatch: (action: Action) => void): Promise<void> {
   if (probes === null) return
-  const { items } = await api.list<Probe>('/probes', probesMax)
+  const { items } = await api.list('/probes', probesMax)
   const events = items.map((resource) => ({ kind: 'probe' as const, resource }))
   dispatch({ type: 'events', events, nowMs: browser.wallMs() })
 }

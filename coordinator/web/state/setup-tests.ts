@@ -1,6 +1,7 @@
 /** Requests tests of a round trip while its installation steps are shown, at the pace of `setup-pace`. */
 import { useEffect, useState } from 'preact/hooks'
-import type { Monitor, Result } from '../api/resources.ts'
+import type { Monitor } from '../api/resources.ts'
+import { apiUrl } from '../api/routes.ts'
 import { browser } from '../browser.ts'
 import { useSession } from './session.tsx'
 import { nextSetupTest, type SetupTest, startPace } from './setup-pace.ts'
@@ -11,9 +12,9 @@ export function useSetupTests({ id, decision, pause }: Monitor): { isRepeating: 
   const [pace, setPace] = useState(() => startPace(browser.wallMs()))
   const next = mayAct && pause === null ? nextSetupTest(pace, decision === 'pending') : null
   const request = async ({ isPrompted }: SetupTest) => {
-    const { items } = await api.list<Result>(`/monitors/${id}/results`, 1)
+    const { items } = await api.list(apiUrl('/monitors/:id/results', { id }), 1)
     // A server that blocks the probe by policy would take repeated tests for abuse.
-    if (isPrompted || items[0]?.outcome !== 'blocked') await api.post(`/monitors/${id}/test`)
+    if (isPrompted || items[0]?.outcome !== 'blocked') await api.post(apiUrl('/monitors/:id/test', { id }))
   }
   useEffect(() => {
     if (next === null) return

@@ -1,6 +1,6 @@
 /** A list of warnings that follows the event stream. */
 import type { Warning } from '../api/resources.ts'
-import { withQuery } from '../links.ts'
+import { apiUrl } from '../api/routes.ts'
 import { type Loading, useLoad } from './hooks.ts'
 import { useSession } from './session.tsx'
 
@@ -17,9 +17,9 @@ export function useWarnings(filter: WarningFilter, count: number): [Loading<List
   const { api, state } = useSession()
   const { subject, ...others } = filter
   const about = subject === undefined ? 'everything' : subject === 'installation' ? subject : `${subject}s`
-  const path = withQuery('/findings', filter.monitor_id ? others : { ...others, about })
+  const path = apiUrl('/findings', filter.monitor_id ? others : { ...others, about })
   // A full load discards the collected changes, so reload the list with it.
-  const [loading, reload] = useLoad(() => api.list<Warning>(path, count), `${path} ${count} ${state.loads}`)
+  const [loading, reload] = useLoad(() => api.list(path, count), `${path} ${count} ${state.loads}`)
   if (loading.state !== 'ready') return [loading, reload]
   const { items, complete } = loading.value
   const oldestId = complete ? '' : (items.at(-1)?.id ?? '')

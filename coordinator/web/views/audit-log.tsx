@@ -1,5 +1,6 @@
 import type { AuditLine } from '../api/resources.ts'
-import { monitorHref, reporterHref, settingsHref, withQuery } from '../links.ts'
+import { apiUrl } from '../api/routes.ts'
+import { monitorHref, reporterHref, settingsHref } from '../links.ts'
 import { CustomerFilter } from '../parts/filters.tsx'
 import { Page, PagedList } from '../parts/page.tsx'
 import { byId, type Column, Table } from '../parts/table.tsx'
@@ -8,13 +9,13 @@ import { useCustomers } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
 
 export function AuditLog() {
-  const path = withQuery('/audit-log', { customer_id: useSession().route.params.customer })
+  const path = apiUrl('/audit-log', { customer_id: useSession().route.params.customer })
   return (
     <Page title="Audit log" about="Changes made in the dashboard, through the API or by answering an alert.">
       <div class="filters">
         <CustomerFilter customers={useCustomers()} />
       </div>
-      <PagedList<AuditLine> key={path} path={path} empty="No changes yet.">
+      <PagedList key={path} path={path} empty="No changes yet.">
         {(lines) => <Table label="Changes" columns={columns} rows={lines} keyOf={byId} />}
       </PagedList>
     </Page>

@@ -4,6 +4,7 @@ import type { ComponentChildren } from 'preact'
 import { minuteMs } from '../../../common/durations.ts'
 import { amount, measured } from '../../core/text/numbers.ts'
 import type { Gap, History, Monitor } from '../api/resources.ts'
+import { apiUrl } from '../api/routes.ts'
 import { HistoryChart } from '../charts/history-chart.tsx'
 import { historyQuery } from '../charts/history-query.ts'
 import type { YScale } from '../charts/ticks.ts'
@@ -21,7 +22,7 @@ export function useHistory(monitor: Monitor, lengthS: number) {
   // The time before the monitor existed would only squeeze its data.
   const fromMs = Math.max(now - lengthS * 1000, Math.min(timeOf(monitor.created_at), now - minuteMs))
   return useLoad(
-    () => api.get<History>(`/monitors/${monitor.id}/history?${historyQuery(fromMs, now)}`),
+    () => api.get(apiUrl('/monitors/:id/history', { id: monitor.id, ...historyQuery(fromMs, now) })),
     [lengthS, monitor.decision, monitor.pause?.since, state.loads, Math.floor(now / minuteMs)].join(),
   )
 }

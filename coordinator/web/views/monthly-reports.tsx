@@ -12,6 +12,7 @@ import {
 } from '../../core/monthly-reports/text.ts'
 import { amount } from '../../core/text/numbers.ts'
 import type { CustomerUsage, MonthlyReport } from '../api/resources.ts'
+import { apiUrl } from '../api/routes.ts'
 import { type Params, withQuery } from '../links.ts'
 import { CustomerFilter, TextFilter } from '../parts/filters.tsx'
 import { Page, PagedList } from '../parts/page.tsx'
@@ -75,10 +76,10 @@ const fileHref = (path: string, params: Params) => withQuery(`./v1/reports${path
 export function OneCustomer({ id, asked, tools }: { id: string; asked: Params; tools?: ComponentChildren }) {
   const { api } = useSession()
   const own = `/${encodeURIComponent(id)}`
-  const path = withQuery(`/reports${own}`, asked)
+  const path = apiUrl('/reports/:id', { ...asked, id })
   const href = (params: Params) => fileHref(own, { ...asked, ...params })
   return (
-    <Loaded of={useLoad(() => api.get<MonthlyReport>(path), path)} what="the report">
+    <Loaded of={useLoad(() => api.get(path), path)} what="the report">
       {(report) => (
         <Panel title={`${report.customer_name}, ${periodText(report)}`} note={report.time_zone} tools={tools}>
           <Figures report={report} />
@@ -171,7 +172,7 @@ const figureColumns: Column<CustomerUsage>[] = [
 
 function AllCustomers({ asked }: { asked: Params }) {
   const { route } = useSession()
-  const path = withQuery('/reports', asked)
+  const path = apiUrl('/reports', asked)
   const name = (one: CustomerUsage) => (
     <>
       <a href={withQuery('#/reports', { ...route.params, customer: one.customer_id })}>{one.customer_name}</a>
@@ -186,7 +187,7 @@ function AllCustomers({ asked }: { asked: Params }) {
   )
   return (
     <>
-      <PagedList<CustomerUsage> key={path} path={path} pageSize={100} empty="No customers yet.">
+      <PagedList key={path} path={path} pageSize={100} empty="No customers yet.">
         {(rows) => (
           <Table
             label="All customers"

@@ -17,7 +17,7 @@ const reloadMs = 15_000
 export function useReadiness(): { readiness: Readiness | null; reload: () => void } {
   const { api, me } = useSession()
   const [loading, reload] = useLoad(
-    () => api.get<Readiness>('/readiness'),
+    () => api.get('/readiness'),
     me.customer_id === null ? '' : null,
     useRound(reloadMs),
   )

@@ -1,5 +1,6 @@
 import { asSentence } from '../api/problem.ts'
 import type { Warning } from '../api/resources.ts'
+import { apiUrl } from '../api/routes.ts'
 import { browser } from '../browser.ts'
 import { monitorHref, overviewHref, reporterHref, settingsHref } from '../links.ts'
 import { StateShape } from '../parts/mark.tsx'
@@ -110,10 +111,12 @@ function Actions({ warning }: { warning: Warning }) {
   )
 }
 
-function ActionButton({ id, verb, label }: { id: string; verb: string; label: string }) {
+type Verb = 'acknowledge' | 'mute' | 'unmute'
+
+function ActionButton({ id, verb, label }: { id: string; verb: Verb; label: string }) {
   const { api, dispatch } = useSession()
   const [doing, act] = useAction(async () => {
-    const resource = await api.post<Warning>(`/findings/${id}/${verb}`)
+    const resource = await api.post(apiUrl(`/findings/:id/${verb}`, { id }))
     dispatch({ type: 'events', events: [{ kind: 'finding', resource }], nowMs: browser.wallMs() })
   })
   return (

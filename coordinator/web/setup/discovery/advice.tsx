@@ -57,7 +57,7 @@ function AllowNetwork({ addresses, onAllowed }: { addresses: string[]; onAllowed
   const { api, hasOneCustomer } = useSession()
   const [doing, allow] = useAction(async () => {
     // Read again, because the request replaces the whole list.
-    const { monitored_networks: before, etag } = await api.get<Settings>('/settings')
+    const { monitored_networks: before, etag } = await api.get('/settings')
     await api.patch('/settings', { monitored_networks: [...new Set([...before, ...addresses])] }, etag)
     await onAllowed()
   })

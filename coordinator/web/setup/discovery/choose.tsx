@@ -1,7 +1,8 @@
 /** Waits for the discovery, finds out whose domain it is, and then asks the other questions. */
 import { useState } from 'preact/hooks'
 import { inUnicode } from '../../../core/text/international-domains.ts'
-import type { Customer, Discovery, MailSystem, Settings } from '../../api/resources.ts'
+import type { Discovery, Settings } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { withQuery } from '../../links.ts'
 import { Failure, Loaded } from '../../parts/panel.tsx'
 import { useLoad } from '../../state/hooks.ts'
@@ -18,11 +19,7 @@ export function Choose({ discoveryId }: { discoveryId: string }) {
   const { api, me } = useSession()
   const { loading, renewal } = useDiscovery(discoveryId)
   const rest = useLoad(
-    () =>
-      Promise.all([
-        me.scope === 'operator' ? api.get<Settings>('/settings') : null,
-        api.list<Customer>('/customers', 2),
-      ]),
+    () => Promise.all([me.scope === 'operator' ? api.get('/settings') : null, api.list('/customers', 2)]),
     '',
   )
   if (loading[0].state !== 'ready' || rest[0].state !== 'ready')
@@ -107,8 +104,8 @@ const systemNameLengthMax = 100
 function ForCustomer(props: { found: Found; customerId: string }) {
   const name = [...domainOf(props.found.discovery)].slice(0, systemNameLengthMax).join('')
   const { api } = useSession()
-  const path = withQuery('/mail-systems', { customer_id: props.customerId, name })
-  const loading = useLoad(() => api.list<MailSystem>(path, 1), path)
+  const path = apiUrl('/mail-systems', { customer_id: props.customerId, name })
+  const loading = useLoad(() => api.list(path, 1), path)
   if (loading[0].state === 'ready')
     return <Questions {...props} name={name} system={loading[0].value.items[0]} />
   return (

@@ -22,14 +22,11 @@ export function useCreate(
     const shared = { customer_id, escalation_policy_id }
     if (system.id === undefined) {
       const body = { ...shared, name: system.name, monitors }
-      return (await api.send<{ monitors: Monitor[] }>('POST', '/mail-systems', body, idempotencyKey)).monitors
+      return (await api.send('POST', '/mail-systems', body, idempotencyKey)).monitors
     }
     for (const monitor of monitors.filter(({ name }) => !added.has(name))) {
       const body = { ...shared, ...monitor, mail_system_id: system.id }
-      added.set(
-        monitor.name,
-        await api.send<Monitor>('POST', '/monitors', body, `${idempotencyKey}-${added.size}`),
-      )
+      added.set(monitor.name, await api.send('POST', '/monitors', body, `${idempotencyKey}-${added.size}`))
     }
     return [...added.values()]
   }

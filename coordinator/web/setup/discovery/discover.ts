@@ -1,6 +1,7 @@
 /** Runs a discovery and waits for it, for an action that needs the result. */
 import { ApiError, readProblem } from '../../api/problem.ts'
 import type { Discovery } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { browser } from '../../browser.ts'
 import type { useSession } from '../../state/session.tsx'
 
@@ -11,8 +12,7 @@ const waitMsMax = 60_000
 
 export const failure = (detail: string) => new ApiError(readProblem(409, { detail }))
 
-export const readDiscovery = (api: Api, id: string) =>
-  api.get<Discovery>(`/discoveries/${encodeURIComponent(id)}`)
+export const readDiscovery = (api: Api, id: string) => api.get(apiUrl('/discoveries/:id', { id }))
 
 export async function readUntil(api: Api, id: string, isReady: (discovery: Discovery) => boolean) {
   const untilMs = browser.wallMs() + waitMsMax
@@ -28,7 +28,7 @@ export async function discover(
   api: Api,
   request: { subject: string; probe_id?: string },
 ): Promise<Discovery> {
-  const started = await api.post<Discovery>('/discoveries', request)
+  const started = await api.post('/discoveries', request)
   const discovery = await readUntil(api, started.id, ({ state }) => state !== 'running')
   if (discovery.state !== 'done') throw failure(discovery.failure ?? 'The probe did not answer. Try again')
   return discovery

@@ -1,5 +1,3 @@
-/** The first step of adding monitors: a domain or an address to start from. */
-import type { Discovery } from '../../api/resources.ts'
 import { Field } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
 import { withQuery } from '../../links.ts'
@@ -12,7 +10,7 @@ export function Domain() {
   return (
     <Step at="Domain">
       <Question title="Which domain do you want to watch?">
-        <Form<Discovery>
+        <Form
           request="POST /discoveries"
           initial={{ subject }}
           submit="Find services"

@@ -18,7 +18,7 @@ export function WatchDomain({ domain, beside }: { domain: string; beside: Monito
     }
     const { customer_id, mail_system_id, escalation_policy_id } = beside
     const body = { ...proposal.monitor, customer_id, mail_system_id, escalation_policy_id }
-    dispatch({ type: 'monitors_loaded', monitors: [await api.post<Monitor>('/monitors', body)] })
+    dispatch({ type: 'monitors_loaded', monitors: [await api.post('/monitors', body)] })
     reload()
   })
   return (

@@ -3,6 +3,7 @@
 import { useEffect } from 'preact/hooks'
 import type { Import } from '../../../contract/config/imports.ts'
 import { several } from '../../../core/text/numbers.ts'
+import { apiUrl, type Url } from '../../api/routes.ts'
 import { forwardMailboxPath, settingsHref } from '../../links.ts'
 import { ActionError, Loaded } from '../../parts/panel.tsx'
 import { useAction, usePoll } from '../../state/hooks.ts'
@@ -15,9 +16,9 @@ const pollMs = 1000
 
 export function Progress({ id }: { id: string }) {
   const { api, reload: reloadAll } = useSession()
-  const path = `/imports/${encodeURIComponent(id)}`
+  const path = apiUrl('/imports/:id', { id })
   const [loading, reload] = usePoll(
-    () => api.get<Import>(path),
+    () => api.get(path),
     path,
     pollMs,
     ({ state }) => state === 'ready' || state === 'done',
@@ -46,14 +47,14 @@ export function Progress({ id }: { id: string }) {
 const countCreated = (rows: readonly Row[], what: string): string =>
   several(rows.flatMap(({ details }) => details).filter(({ type }) => type === what).length, what)
 
-function Summary({ shown, path, reload }: { shown: Import; path: string; reload: () => void }) {
+function Summary({ shown, path, reload }: { shown: Import; path: Url<'/imports/:id'>; reload: () => void }) {
   const { api } = useSession()
   const { state, rows, ignored_columns, ignored_sheets } = shown
   const duplicates = rows.filter(({ duplicate_of }) => duplicate_of !== null).length
   const warned = rows.filter(({ warnings }) => warnings.length > 0).length
   const count = (...states: Row['state'][]) => rows.filter((row) => states.includes(row.state)).length
   const [starting, start] = useAction(async () => {
-    await api.post(`${path}/start`)
+    await api.post(apiUrl('/imports/:id/start', { id: shown.id }))
     reload()
   })
   const [discarding, discard] = useAction(async () => {

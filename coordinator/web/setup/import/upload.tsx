@@ -1,12 +1,11 @@
 /** The first step of an import: a file or pasted cells, its columns, and the default service level. */
 
 import { useId, useState } from 'preact/hooks'
-import type { Import, ImportLayout } from '../../../contract/config/imports.ts'
 import type { Preset } from '../../../contract/monitors/monitor-settings.ts'
 import type { Choice } from '../../../core/imports/layout.ts'
 import { type DeliveryChoice, importBytesMax, importRowsMax } from '../../../core/imports/rows.ts'
-import type { LevelPresets, ServiceLevel } from '../../api/resources.ts'
-import { withQuery } from '../../links.ts'
+import type { ServiceLevel } from '../../api/resources.ts'
+import { apiUrl, type UrlParams } from '../../api/routes.ts'
 import { ActionError, Loaded } from '../../parts/panel.tsx'
 import { optionsFrom, Select } from '../../parts/select.tsx'
 import { useAction, useDebounced, useLoad } from '../../state/hooks.ts'
@@ -18,7 +17,7 @@ import { Columns } from './columns.tsx'
 
 export function Upload() {
   return (
-    <Loaded of={useAll<ServiceLevel>('/service-levels')} what="the service levels">
+    <Loaded of={useAll('/service-levels')} what="the service levels">
       {(levels) => <UploadForm levels={levels} />}
     </Loaded>
   )
@@ -41,15 +40,14 @@ function useTable() {
     edits: 0,
   })
   const [choice, setChoice] = useState<Choice>({})
-  const send = async <T,>(path: string, query: object = {}) =>
-    api.post<T>(
-      withQuery(path, { ...query, ...choice, header_row: choice.header_row?.toString() }),
-      file === undefined ? { csv } : { file_base64: await base64Of(file) },
-    )
+  const readBody = async () => (file === undefined ? { csv } : { file_base64: await base64Of(file) })
+  const readLayout = async () => api.post(apiUrl('/imports/columns', choice), await readBody())
+  const send = async (query: UrlParams<'/imports'>) =>
+    api.post(apiUrl('/imports', { ...query, ...choice }), await readBody())
   const error = errorOf(file, csv)
   const asked = JSON.stringify([edits, choice])
   const isDue = useDebounced(asked, 200) === asked && error === ''
-  const [layout] = useLoad(() => send<ImportLayout>('/imports/columns'), isDue ? asked : null)
+  const [layout] = useLoad(readLayout, isDue ? asked : null)
   const change = (source: Partial<Source>) => {
     setSource({ file, csv, ...source, edits: edits + 1 })
     setChoice({})
@@ -83,10 +81,13 @@ function UploadForm({ levels }: { levels: readonly ServiceLevel[] }) {
   const [preset, setPreset] = useState<Preset>('quick')
   const [delivery, setDelivery] = useState<DeliveryChoice>('none')
   const levelId = levels.find(({ name }) => name === level)?.id ?? null
-  const [figures] = useLoad(() => api.get<LevelPresets>(`/service-levels/${levelId}/presets`), levelId)
+  const [figures] = useLoad(
+    () => api.get(apiUrl('/service-levels/:id/presets', { id: levelId ?? '' })),
+    levelId,
+  )
   const [error, setError] = useState('')
   const [doing, upload] = useAction(async () => {
-    const created = await table.send<Import>('/imports', {
+    const created = await table.send({
       service_level: level,
       preset,
       delivery_test: delivery,

@@ -5,7 +5,6 @@
 
 import { isService, type Kind, kinds, monitorTypes } from '../../../../common/monitor-types/kinds.ts'
 import { restartTolerance } from '../../../core/monitors/restart-tolerance.ts'
-import type { Monitor } from '../../api/resources.ts'
 import { Field } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
 import { monitorHref, withQuery } from '../../links.ts'
@@ -65,7 +64,7 @@ function Address({ kind, customerId }: { kind: Kind; customerId: string }) {
   return (
     <Step at="Target">
       <div class="panel">
-        <Form<Monitor>
+        <Form
           request="POST /monitors"
           initial={{
             customer_id: customerId,

@@ -8,7 +8,8 @@ import type { Preset } from '../../../contract/monitors/monitor-settings.ts'
 import { teamId } from '../../../core/access/team.ts'
 import { several } from '../../../core/text/numbers.ts'
 import { errorSentence } from '../../api/problem.ts'
-import type { EscalationPolicy, Monitor } from '../../api/resources.ts'
+import type { Monitor } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { browser } from '../../browser.ts'
 import { Dialog } from '../../parts/dialog.tsx'
 import { Loaded } from '../../parts/panel.tsx'
@@ -43,7 +44,10 @@ export function BulkActions({ monitors }: Selected) {
               submit="Resume now"
               close={close}
               tasks={() =>
-                paused.map(({ id, name }) => ({ name, run: () => api.post(`/monitors/${id}/resume`) }))
+                paused.map(({ id, name }) => ({
+                  name,
+                  run: () => api.post(apiUrl('/monitors/:id/resume', { id })),
+                }))
               }
             />
           )}
@@ -79,7 +83,7 @@ function Pause({ monitors, close }: DialogProps) {
     const until = length === '' ? null : fromNow(Number(length))
     return monitors.map(({ id, name }) => ({
       name,
-      run: () => api.send('POST', `/monitors/${id}/pause`, { until }),
+      run: () => api.send('POST', apiUrl('/monitors/:id/pause', { id }), { until }),
     }))
   }
   return (
@@ -144,7 +148,10 @@ function Policy({ monitors, close }: DialogProps) {
   const tasks = () =>
     Object.keys(change).length === 0
       ? []
-      : monitors.map(({ id, name }) => ({ name, run: () => api.send('PATCH', `/monitors/${id}`, change) }))
+      : monitors.map(({ id, name }) => ({
+          name,
+          run: () => api.send('PATCH', apiUrl('/monitors/:id', { id }), change),
+        }))
   return (
     <Run submit="Save" tasks={tasks} close={close}>
       {owners.length === 1 ? (
@@ -187,7 +194,7 @@ type ChoiceProps = {
 
 function PolicyChoice({ ownerId, label, none, value, onChange }: ChoiceProps) {
   return (
-    <Loaded of={useAll<EscalationPolicy>('/escalation-policies', ownerId)} what="the policies">
+    <Loaded of={useAll('/escalation-policies', ownerId)} what="the policies">
       {(policies) => (
         <Select
           label={label}

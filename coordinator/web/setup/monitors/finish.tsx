@@ -1,6 +1,6 @@
 /** The last step of "Add monitor": proof that alerts arrive, a way back in, and a heartbeat. */
 import { SetPassword } from '../../account/set-password.tsx'
-import type { Monitor, Settings } from '../../api/resources.ts'
+import type { Monitor } from '../../api/resources.ts'
 import { monitorHref, overviewHref } from '../../links.ts'
 import { Mark } from '../../parts/mark.tsx'
 import { useLoad } from '../../state/hooks.ts'
@@ -28,7 +28,7 @@ export function Finish({ monitor }: { monitor: Monitor }) {
 function Task({ monitor }: { monitor: Monitor }) {
   const { api, me, route, setParams } = useSession()
   const { params } = route
-  const [settings] = useLoad(() => api.get<Settings>('/settings'), me.scope === 'operator' ? '' : null)
+  const [settings] = useLoad(() => api.get('/settings'), me.scope === 'operator' ? '' : null)
   const done = (task: keyof typeof outcomes) => () => setParams({ [task]: 'done' })
   const skip = (task: keyof typeof outcomes) => (
     <button type="button" class="button" onClick={() => setParams({ [task]: 'skipped' })}>

@@ -1,7 +1,8 @@
 /** A step of "Add monitor": shows what to install and waits for the first passing test. */
 
 import { hasSetup, setupOf } from '../../../../common/monitor-types/kinds.ts'
-import type { Monitor, Result, TestUnderWay } from '../../api/resources.ts'
+import type { Monitor } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { monitorHref, withQuery } from '../../links.ts'
 import { Panel } from '../../parts/panel.tsx'
 import { usePoll } from '../../state/hooks.ts'
@@ -63,15 +64,14 @@ const pollMs = 2000
 export function Reasons({ monitor }: { monitor: Monitor }) {
   const { api } = useSession()
   const fetchMonitor = useFetchMonitor(monitor.id)
-  const path = `/monitors/${monitor.id}`
   const [loading] = usePoll(
     () =>
       Promise.all([
-        api.list<Result>(`${path}/results`, 20),
-        api.get<{ tests: TestUnderWay[] }>(`${path}/progress`),
+        api.list(apiUrl('/monitors/:id/results', { id: monitor.id }), 20),
+        api.get(apiUrl('/monitors/:id/progress', { id: monitor.id })),
         fetchMonitor(),
       ]),
-    path,
+    monitor.id,
     pollMs,
   )
   const [results, progress] = loading.state === 'ready' ? loading.value : []

@@ -1,6 +1,7 @@
 import { isService, setupOf } from '../../../../common/monitor-types/kinds.ts'
 import type { Setup } from '../../../../common/monitor-types/monitor-type.ts'
-import type { EscalationPolicy, MailSystem, Monitor } from '../../api/resources.ts'
+import type { Monitor } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { Field, Group } from '../../forms/fields.tsx'
 import { Form, useForm } from '../../forms/form.tsx'
 import { IdentifierFields } from '../../forms/identifier-fields.tsx'
@@ -32,7 +33,7 @@ export function MonitorSettings({ monitor }: { monitor: Monitor }) {
     )
   }
   const remove = async () => {
-    await api.send('DELETE', `/monitors/${id}`)
+    await api.send('DELETE', apiUrl('/monitors/:id', { id }))
     // Wait until this page is left, or it would request the deleted monitor again.
     addEventListener('hashchange', () => dispatch({ type: 'deleted', id }), { once: true })
     location.replace(backHref)
@@ -106,10 +107,7 @@ function Fields({ monitor: { id, kind, customer_id, detection_bound_s, vantages 
       <Field name="name" />
       <TargetFields kind={kind} />
       <Group title="Alerting">
-        <Loaded
-          of={useAll<EscalationPolicy>('/escalation-policies', customer_id)}
-          what="the escalation policies"
-        >
+        <Loaded of={useAll('/escalation-policies', customer_id)} what="the escalation policies">
           {(policies) => (
             <Field name="escalation_policy_id" options={policies} none="None (no alerts)" hint="" />
           )}
@@ -117,7 +115,7 @@ function Fields({ monitor: { id, kind, customer_id, detection_bound_s, vantages 
         {isOperator && (
           <TeamPolicyField none="That of the service level" hint="Runs beside the customer's own policy" />
         )}
-        <Loaded of={useAll<MailSystem>('/mail-systems', customer_id)} what="the mail systems">
+        <Loaded of={useAll('/mail-systems', customer_id)} what="the mail systems">
           {(systems) => (
             <Field
               name="mail_system_id"

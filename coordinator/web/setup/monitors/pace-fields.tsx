@@ -3,10 +3,9 @@ import { useEffect, useRef } from 'preact/hooks'
 import { isService, type Kind } from '../../../../common/monitor-types/kinds.ts'
 import { takesBudget } from '../../../core/quotas/budget.ts'
 import { proposedBudget } from '../../../core/quotas/sending-quota.ts'
-import type { MonitorPreview } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { Field } from '../../forms/fields.tsx'
 import { useForm } from '../../forms/form.tsx'
-import { withQuery } from '../../links.ts'
 import { useDebounced, useLoad } from '../../state/hooks.ts'
 import { hasOneHost } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
@@ -43,12 +42,9 @@ function ProposedBudget({ kind, customerId }: Props) {
   const { api, state } = useSession()
   const { values, set } = useForm()
   const { host } = targetQuery(values.target)
-  const path = withQuery('/monitors/preview', { kind, host, customer_id: customerId })
+  const path = apiUrl('/monitors/preview', { kind, host, customer_id: customerId })
   const settled = useDebounced(path, 200)
-  const [loading] = useLoad(
-    async () => ({ path: settled, preview: await api.get<MonitorPreview>(settled) }),
-    settled,
-  )
+  const [loading] = useLoad(async () => ({ path: settled, preview: await api.get(settled) }), settled)
   // Only the coordinator knows the other monitors, but the form may be sent before it has answered.
   const answer = loading.state === 'ready' && loading.value.path === path ? loading.value.preview : undefined
   const proposed = answer?.sending?.proposed_budget ?? proposedBudget(host, [])

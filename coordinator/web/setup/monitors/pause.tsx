@@ -1,3 +1,4 @@
+import { apiUrl } from '../../api/routes.ts'
 import { Field } from '../../forms/fields.tsx'
 import { Form, useForm } from '../../forms/form.tsx'
 import { Dialog } from '../../parts/dialog.tsx'
@@ -17,7 +18,7 @@ type Props = {
 export function PauseButtons({ of, id, name, pause, onChange }: Props) {
   const { api, mayAct } = useSession()
   const [resuming, resume] = useAction(async () => {
-    await api.post(`/${of}/${id}/resume`)
+    await api.post(apiUrl(`/${of}/:id/resume`, { id }))
     await onChange()
   })
   return (

@@ -3,7 +3,8 @@ import { useId } from 'preact/hooks'
 import type { Preset } from '../../../contract/monitors/monitor-settings.ts'
 import { amount } from '../../../core/text/numbers.ts'
 import type { MonitorPreview } from '../../api/resources.ts'
-import { type Params, withQuery } from '../../links.ts'
+import { apiUrl } from '../../api/routes.ts'
+import type { Params } from '../../links.ts'
 import { useDebounced, useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { seconds } from '../../text/time.ts'
@@ -56,11 +57,7 @@ export function usePresetPreviews(queries: readonly Params[]) {
     const asked: Params[] = JSON.parse(settled)
     const together = String(asked.length - 1)
     const previews = (preset: Preset) =>
-      Promise.all(
-        asked.map((query) =>
-          api.get<MonitorPreview>(withQuery('/monitors/preview', { ...query, preset, together })),
-        ),
-      )
+      Promise.all(asked.map((query) => api.get(apiUrl('/monitors/preview', { ...query, preset, together }))))
     const [quick, classic] = await Promise.all([previews('quick'), previews('classic')])
     return { quick, classic }
   }, settled)

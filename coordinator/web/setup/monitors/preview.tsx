@@ -3,10 +3,11 @@
 import { settable } from '../../../contract/expectation.ts'
 import { amount, several } from '../../../core/text/numbers.ts'
 import type { MonitorPreview } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { useForm } from '../../forms/form.tsx'
 import { choiceLabel, fieldErrorSentence } from '../../forms/labels.ts'
 import { errorsOf, type FieldError } from '../../forms/values.ts'
-import { type Params, withQuery } from '../../links.ts'
+import type { Params } from '../../links.ts'
 import { Loaded } from '../../parts/panel.tsx'
 import { SettingWarnings } from '../../parts/setting-warnings.tsx'
 import { useDebounced, useLoad } from '../../state/hooks.ts'
@@ -28,12 +29,10 @@ export function Preview({ customerId, beforeS, monitorId }: Props) {
     monitor_id: monitorId,
   })
   const fieldErrors = errorsOf(schema, asked)
-  const path = useDebounced(
-    fieldErrors.length > 0 ? '' : withQuery('/monitors/preview', asked as Params),
-    200,
-  )
+  const url = apiUrl('/monitors/preview', asked as Params)
+  const path = useDebounced(fieldErrors.length > 0 ? '' : url, 200)
   const within = (boundS: number) => seconds(Math.ceil(boundS))
-  const preview = useLoad(() => api.get<MonitorPreview>(path), path || null)
+  const preview = useLoad(() => api.get(path || url), path || null)
   // Invalid settings are not sent, so there is no response to wait for.
   if (fieldErrors.length > 0 && preview[0].state !== 'ready')
     return (

@@ -2,6 +2,7 @@
 import type { ComponentChildren } from 'preact'
 import { useMemo, useState } from 'preact/hooks'
 import type { Contact, EscalationPolicy, Monitor } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { browser } from '../../browser.ts'
 import { blankDestination, DestinationFields } from '../../forms/destination-fields.tsx'
 import { Field } from '../../forms/fields.tsx'
@@ -19,7 +20,9 @@ import { Step } from '../steps.tsx'
 export function WhoIsAlerted({ monitor: { id, customer_id, escalation_policy_id } }: { monitor: Monitor }) {
   const { api, route, dispatch } = useSession()
   const assignPolicy = async (policyId: string | null) => {
-    const changed = await api.send<Monitor>('PATCH', `/monitors/${id}`, { escalation_policy_id: policyId })
+    const changed = await api.send('PATCH', apiUrl('/monitors/:id', { id }), {
+      escalation_policy_id: policyId,
+    })
     dispatch({ type: 'monitors_loaded', monitors: [changed] })
     location.assign(withQuery(`${monitorHref(id)}/install`, route.params))
   }
@@ -47,8 +50,8 @@ type Props = {
 }
 
 export function ChooseAlerting(props: Props) {
-  const policies = useAll<EscalationPolicy>('/escalation-policies', props.customerId)
-  const contacts = useAll<Contact>('/contacts', props.customerId)
+  const policies = useAll('/escalation-policies', props.customerId)
+  const contacts = useAll('/contacts', props.customerId)
   return (
     <Loaded of={policies} what="the escalation policies">
       {(policies) => (
@@ -82,10 +85,7 @@ function Choice(props: Props & { policies: EscalationPolicy[]; contacts: Contact
       steps: [{ after_s: 0, contact_ids: [contact.id] }],
       repeat_until_acknowledged: true,
     }
-    await onChosen(
-      (await api.send<EscalationPolicy>('POST', '/escalation-policies', policy, idempotencyKey + contact.id))
-        .id,
-    )
+    await onChosen((await api.send('POST', '/escalation-policies', policy, idempotencyKey + contact.id)).id)
   }
   const onCreated = (contact: Contact) => {
     showSecrets(contact.methods)

@@ -4,6 +4,7 @@ import { useEffect } from 'preact/hooks'
 import { minuteMs } from '../../../../common/durations.ts'
 import type { ProbeChecks } from '../../../contract/fleet/probe-checks.ts'
 import type { Probe } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { Mark, StateShape } from '../../parts/mark.tsx'
 import { ActionError } from '../../parts/panel.tsx'
 import { Age } from '../../parts/time.tsx'
@@ -35,7 +36,9 @@ type Props = { probe: Probe; setup: ProbeChecks; reload: () => void }
 export function Checks({ probe, setup, reload }: Props) {
   const { api, mayAct } = useSession()
   const { status, next, checks, due, checked_at } = setup
-  const [starting, start] = useAction(() => api.post(`/probes/${probe.id}/checks`).then(reload))
+  const [starting, start] = useAction(() =>
+    api.post(apiUrl('/probes/:id/checks', { id: probe.id })).then(reload),
+  )
   useEffect(() => {
     if (due && mayAct) start()
   }, [due, checked_at])

@@ -1,7 +1,7 @@
 /** The DNS records that a probe with its own inbox needs, each checked against live DNS. */
 import { useState } from 'preact/hooks'
 import type { ProbeRecords } from '../../api/resources.ts'
-import { withQuery } from '../../links.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { CopyBlock } from '../../parts/copy.tsx'
 import { Mark } from '../../parts/mark.tsx'
 import { Loaded, Panel } from '../../parts/panel.tsx'
@@ -32,14 +32,10 @@ export function DnsRecords({ probeId, domain }: { probeId: string; domain: strin
   const [typed, setTyped] = useState('')
   const address = typed.trim()
   const query = { domain, address: isAddress(address) ? address : undefined }
-  const path = useDebounced(withQuery(`/probes/${probeId}/dns`, query), 500)
+  const path = useDebounced(apiUrl('/probes/:id/dns', { id: probeId, ...query }), 500)
   const [checks, setChecks] = useState(0)
   const key = `${path} ${checks}`
-  const loading = useLoad(
-    async () => ({ key, ...(await api.get<ProbeRecords>(path)) }),
-    key,
-    useRound(reloadMs),
-  )
+  const loading = useLoad(async () => ({ key, ...(await api.get(path)) }), key, useRound(reloadMs))
   const isChecking = loading[0].state === 'ready' && loading[0].value.key !== key
   return (
     <Panel

@@ -2,17 +2,18 @@
 
 import { useState } from 'preact/hooks'
 import { amount, several } from '../../../core/text/numbers.ts'
-import type { Drain, Probe } from '../../api/resources.ts'
+import type { Probe } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { Field } from '../../forms/fields.tsx'
 import { FormDialog } from '../../forms/form-dialog.tsx'
-import { monitorHref, withQuery } from '../../links.ts'
+import { monitorHref } from '../../links.ts'
 import { ActionError, Loaded, Panel } from '../../parts/panel.tsx'
 import { Moment } from '../../parts/time.tsx'
 import { useAction, useLoad, useNow, useRound } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { isDrained } from '../../text/probe-health.ts'
 
-const pathOf = ({ id }: Probe) => `/probes/${id}/drain`
+const pathOf = ({ id }: Probe) => apiUrl('/probes/:id/drain', { id })
 const pageSize = '10'
 /** Monitors move in the background, without an event of the probe. */
 const reloadMs = 15_000
@@ -65,9 +66,9 @@ export function DrainPanel({ probe }: { probe: Probe }) {
 function Effect({ probe }: { probe: Probe }) {
   const { api } = useSession()
   const [cursor, setCursor] = useState('')
-  const path = withQuery(pathOf(probe), { limit: pageSize, cursor })
+  const path = apiUrl('/probes/:id/drain', { id: probe.id, limit: pageSize, cursor })
   return (
-    <Loaded of={useLoad(() => api.get<Drain>(path), path, useRound(reloadMs))} what="the affected monitors">
+    <Loaded of={useLoad(() => api.get(path), path, useRound(reloadMs))} what="the affected monitors">
       {({ moving, untested, staying, failing_elsewhere, losing_quorum: { count, data, next_cursor } }) => (
         <>
           <dl class="probe-facts">

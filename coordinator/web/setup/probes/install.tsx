@@ -1,6 +1,6 @@
 /** The commands to paste on a probe's host. */
 import { useState } from 'preact/hooks'
-import type { ProbeEnrollment, ProbeInstaller } from '../../../contract/fleet/probe-installer.ts'
+import type { ProbeEnrollment } from '../../../contract/fleet/probe-installer.ts'
 import { builtInProbeId } from '../../../core/operations/built-in.ts'
 import type { Probe } from '../../api/resources.ts'
 import { CopyBlock } from '../../parts/copy.tsx'
@@ -76,7 +76,7 @@ function HostCommands({ probe }: { probe: Probe }) {
   const isService = form === 'service'
   const isRetired = probe.state === 'retired'
   // A probe reconnects when the coordinator is upgraded, which also changes the command.
-  const loaded = useLoad(() => api.get<ProbeInstaller>('/probe-installer'), `${publicUrl} ${probe.state}`)
+  const loaded = useLoad(() => api.get('/probe-installer'), `${publicUrl} ${probe.state}`)
   return (
     <Loaded of={loaded} what="the commands">
       {({ version, upgrade_command, container_upgrade_command, uninstall_command }) => (

@@ -2,14 +2,17 @@
 import { useState } from 'preact/hooks'
 import { several } from '../../../core/text/numbers.ts'
 import type { ProbeMailPreview } from '../../api/resources.ts'
+import { apiUrl, type BodyOf } from '../../api/routes.ts'
 import { type Values, valueAt } from '../../forms/values.ts'
-import { monitorHref, withQuery } from '../../links.ts'
+import { monitorHref } from '../../links.ts'
 import { ActionError } from '../../parts/panel.tsx'
 import { useAction } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 
-export const previewPath = (path: string, cursor?: string): string =>
-  withQuery(`${path}/preview`, { limit: '10', cursor })
+export type MailValues = BodyOf<'PUT /probes/:id/mail'>
+
+export const previewPath = (id: string, cursor?: string) =>
+  apiUrl('/probes/:id/mail/preview', { id, limit: 10, cursor })
 
 export const hasEffect = ({ same_location_as, references, data }: ProbeMailPreview): boolean =>
   [same_location_as, references, data].some((list) => list.length > 0)
@@ -18,14 +21,14 @@ export const hasEffect = ({ same_location_as, references, data }: ProbeMailPrevi
 export const subjectOf = (values: Values): string =>
   JSON.stringify([values.address, valueAt(values, 'smtp.host')])
 
-type Props = { path: string; values: Values; preview: ProbeMailPreview }
+type Props = { probeId: string; values: MailValues; preview: ProbeMailPreview }
 
-export function MailEffect({ path, values, preview }: Props) {
+export function MailEffect({ probeId, values, preview }: Props) {
   const { api } = useSession()
   const [{ same_location_as, losing_quorum, needing_update, references, data, next_cursor }, setRead] =
     useState(preview)
   const [reading, readMore] = useAction(async () => {
-    const next = await api.sendSlow<ProbeMailPreview>('POST', previewPath(path, next_cursor ?? ''), values)
+    const next = await api.sendSlow('POST', previewPath(probeId, next_cursor ?? ''), values)
     setRead({ ...next, data: [...data, ...next.data] })
   })
   return (

@@ -1,12 +1,13 @@
 /** Changes a probe's mail settings: shows what that affects, tests them on the probe, and saves them. */
 import { useState } from 'preact/hooks'
 import type { ProbeMail, ProbeMailPreview, ProbeMailTest } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { Form } from '../../forms/form.tsx'
 import { type Values, valueAt } from '../../forms/values.ts'
 import { optionsFrom, Select } from '../../parts/select.tsx'
 import { useSession } from '../../state/session.tsx'
 import { needsCa, Steps } from '../settings/mail-account-form.tsx'
-import { hasEffect, MailEffect, previewPath, subjectOf } from './mail-effect.tsx'
+import { hasEffect, MailEffect, type MailValues, previewPath, subjectOf } from './mail-effect.tsx'
 import { MailFields, type Method, methodHints, methodNames, type Way } from './mail-fields.tsx'
 
 type Props = {
@@ -98,22 +99,22 @@ function FormOfWay({
   onCancel,
 }: Props & { way: Way }) {
   const { api } = useSession()
-  const path = `/probes/${probeId}/mail`
+  const path = apiUrl('/probes/:id/mail', { id: probeId })
   const [outcome, setOutcome] = useState<ProbeMailTest | 'testing' | null>(null)
   const [asksForCa, setAsksForCa] = useState(mail.setting.ca !== undefined)
-  const [shown, setShown] = useState<{ values: Values; preview: ProbeMailPreview } | null>(null)
+  const [shown, setShown] = useState<{ values: MailValues; preview: ProbeMailPreview } | null>(null)
   /** Null if the effect has to be read first. */
-  const testAndSave = async (values: Values): Promise<ProbeMailTest | null> => {
+  const testAndSave = async (values: MailValues): Promise<ProbeMailTest | null> => {
     setOutcome(null)
     if (shown === null || subjectOf(shown.values) !== subjectOf(values)) {
-      const preview = await api.sendSlow<ProbeMailPreview>('POST', previewPath(path), values)
+      const preview = await api.sendSlow('POST', previewPath(probeId), values)
       setShown(hasEffect(preview) ? { values, preview } : null)
       if (hasEffect(preview)) return null
     }
     setOutcome('testing')
     try {
-      const test = await api.sendSlow<ProbeMailTest>('POST', `${path}/test`, values)
-      return test.ok ? await api.sendSlow<ProbeMailTest>('PUT', path, values) : test
+      const test = await api.sendSlow('POST', apiUrl('/probes/:id/mail/test', { id: probeId }), values)
+      return test.ok ? await api.sendSlow('PUT', path, values) : test
     } finally {
       setOutcome(null)
     }
@@ -130,7 +131,7 @@ function FormOfWay({
   )
   return (
     <>
-      <Form<ProbeMailTest | null>
+      <Form
         request="PUT /probes/:id/mail"
         initial={initialOf(way, mail, suggestedDomain)}
         check={(values) => missingFields(way, values)}
@@ -143,7 +144,7 @@ function FormOfWay({
         {mail.source === 'built_in' && way.method === 'none' && (
           <p class="field-wide">If alert e-mails use this account too, they will stop.</p>
         )}
-        {shown && <MailEffect key={subjectOf(shown.values)} path={path} {...shown} />}
+        {shown && <MailEffect key={subjectOf(shown.values)} probeId={probeId} {...shown} />}
       </Form>
       <div role="status" class={outcome ? 'stack' : 'hidden'}>
         {outcome === 'testing' ? (

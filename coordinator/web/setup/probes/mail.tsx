@@ -2,6 +2,7 @@
 import { useEffect, useState } from 'preact/hooks'
 import { inUnicode } from '../../../core/text/international-domains.ts'
 import type { Probe, ProbeMail, ProbeMailTest } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { ActionError, Loaded, Panel } from '../../parts/panel.tsx'
 import { useAction, useLoad, useRound } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
@@ -25,9 +26,9 @@ export function MailPanel({ probe, recommended, suggestedDomain }: Props) {
   const [isChanging, setChanging] = useState(false)
   const [saved, setSaved] = useState<ProbeMailTest | null>(null)
   const [typedDomain, setTypedDomain] = useState<string>()
-  const path = `/probes/${probe.id}/mail`
+  const path = apiUrl('/probes/:id/mail', { id: probe.id })
   const round = useRound(isPending && probe.state === 'connected' ? reloadMs.pending : reloadMs.usual)
-  const loading = useLoad(() => api.get<ProbeMail>(path), path, round)
+  const loading = useLoad(() => api.get(path), path, round)
   const mail = loading[0].state === 'ready' ? loading[0].value : undefined
   useEffect(() => setPending(mail === undefined || mail.is_pending || mail.source === 'unknown'), [mail])
   const isEditable = mayAct && (mail?.source === 'central' || mail?.source === 'built_in')
@@ -50,7 +51,7 @@ export function MailPanel({ probe, recommended, suggestedDomain }: Props) {
           {(shown) => (
             <div class="stack">
               {shown.source !== 'unknown' && <InEffect mail={shown} />}
-              {shown.address_to_accept && <Accept path={path} address={shown.address_to_accept} />}
+              {shown.address_to_accept && <Accept id={probe.id} address={shown.address_to_accept} />}
               <Source source={shown.source} />
               {showsForm && (
                 <MailForm
@@ -104,9 +105,11 @@ function InEffect({ mail: { in_effect, is_pending, problem } }: { mail: ProbeMai
   )
 }
 
-function Accept({ path, address }: { path: string; address: string }) {
+function Accept({ id, address }: { id: string; address: string }) {
   const { api, mayAct } = useSession()
-  const [accepting, accept] = useAction(() => api.post(`${path}/accept`, { address }))
+  const [accepting, accept] = useAction(() =>
+    api.post(apiUrl('/probes/:id/mail/accept', { id }), { address }),
+  )
   return (
     <>
       <p class="tone-warn strong">

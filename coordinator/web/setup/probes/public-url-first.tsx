@@ -2,7 +2,6 @@
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { isLocal } from '../../../core/readiness/commands.ts'
-import type { Settings } from '../../api/resources.ts'
 import { Form } from '../../forms/form.tsx'
 import { useSession } from '../../state/session.tsx'
 import { browserUrl, PublicUrlField } from '../settings/public-url.tsx'
@@ -17,7 +16,7 @@ export function PublicUrlFirst({ children }: { children: ComponentChildren }) {
       title="Where can the probe reach Mailscout?"
       about={`Other hosts cannot reach ${publicUrl}. Enter the address of your HTTPS proxy.`}
     >
-      <Form<Settings>
+      <Form
         request="PATCH /settings"
         initial={{}}
         draft={isLocal(browserUrl()) ? {} : { public_url: browserUrl() }}

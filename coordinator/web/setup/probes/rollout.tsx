@@ -4,7 +4,8 @@ import { inUnicode } from '../../../core/text/international-domains.ts'
 import { several } from '../../../core/text/numbers.ts'
 import type { Api } from '../../api/client.ts'
 import type { Outcome, Rollout } from '../../api/resources.ts'
-import { monitorHref, withQuery } from '../../links.ts'
+import { apiUrl } from '../../api/routes.ts'
+import { monitorHref } from '../../links.ts'
 import { CopyBlock } from '../../parts/copy.tsx'
 import { ActionError, Failure, Panel } from '../../parts/panel.tsx'
 import { useAction, useLoad, useNow } from '../../state/hooks.ts'
@@ -20,7 +21,7 @@ const pollMs = 3000
 const awaitTestsMs = 2 * 60_000
 
 async function firstNonEmptyPage(api: Api, cursor?: string, pages = 1): Promise<Rollout> {
-  const page = await api.get<Rollout>(withQuery('/rollout', { cursor }))
+  const page = await api.get(apiUrl('/rollout', { cursor }))
   if (page.data.length > 0 || page.next_cursor === null || pages === pagesMax) return page
   return await firstNonEmptyPage(api, page.next_cursor, pages + 1)
 }
@@ -55,8 +56,8 @@ export function RolloutPanel() {
   const waiting = steps.filter(({ waiting_for }) => waiting_for.length > 0)
   const ready = steps.filter(isReady)
   const unready = steps.filter((step) => !isReady(step))
-  const send = (path: string, chosen: Step[]) =>
-    api.post<{ monitor_ids: string[] }>(path, { monitor_ids: chosen.map(({ id }) => id) })
+  const send = (path: '/rollout/quorum' | '/rollout/tests', chosen: Step[]) =>
+    api.post(path, { monitor_ids: chosen.map(({ id }) => id) })
   const [testing, test] = useAction(async () => {
     await send('/rollout/tests', waiting)
     setTestedMs(now)

@@ -1,10 +1,10 @@
 /** The way to "ready": the command while the probe waits for it, then its checks and its mail settings. */
 
 import { useState } from 'preact/hooks'
-import type { ProbeChecks } from '../../../contract/fleet/probe-checks.ts'
 import { builtInProbeId } from '../../../core/operations/built-in.ts'
 import { isLocal } from '../../../core/readiness/commands.ts'
 import type { Probe } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { settingsHref } from '../../links.ts'
 import { Confirm } from '../../parts/dialog.tsx'
 import { Loaded, Panel } from '../../parts/panel.tsx'
@@ -23,9 +23,9 @@ export function ProbeSetup({ item }: { item: Probe }) {
   const { api } = useSession()
   const probe = useLive(item)
   const [enrollment, setEnrollment] = useState(item.enrolment_token === undefined ? null : item)
-  const path = `/probes/${item.id}/checks`
+  const path = apiUrl('/probes/:id/checks', { id: item.id })
   const key = probe.state === 'retired' ? null : path
-  const [loading, reload] = useLoad(() => api.get<ProbeChecks>(path), key, useRound(reloadMs))
+  const [loading, reload] = useLoad(() => api.get(path), key, useRound(reloadMs))
   if (probe.state === 'retired') return null
   const setup = loading.state === 'ready' ? loading.value : undefined
   const reEnroll = probe.id !== builtInProbeId && <ReEnroll probe={probe} onDone={setEnrollment} />
@@ -62,7 +62,8 @@ export function ProbeSetup({ item }: { item: Probe }) {
 function ReEnroll({ probe, onDone }: { probe: Probe; onDone: (enrollment: Probe) => void }) {
   const { api, publicUrl } = useSession()
   const reset = probe.state !== 'pending'
-  const enrol = async () => onDone(await api.post<Probe>(`/probes/${probe.id}/enrolment-token`, { reset }))
+  const enrol = async () =>
+    onDone(await api.post(apiUrl('/probes/:id/enrolment-token', { id: probe.id }), { reset }))
   return (
     <Confirm button="Re-enroll" title={`Re-enroll ${probe.name}?`} act={enrol}>
       <p>

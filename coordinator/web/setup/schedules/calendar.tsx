@@ -3,7 +3,7 @@ import { useState } from 'preact/hooks'
 import { dayMs, isoTime } from '../../../../common/durations.ts'
 import { instantOf, localDayMs, offsetMs } from '../../../core/time/local-time.ts'
 import type { Schedule, Shift } from '../../api/resources.ts'
-import { withQuery } from '../../links.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { Loaded, Panel } from '../../parts/panel.tsx'
 import { useLoad, useNow } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
@@ -24,7 +24,7 @@ export function Calendar({ schedule }: { schedule: Schedule }) {
   const today = localDayMs(zone, useNow())
   const monday = today - ((new Date(today).getUTCDay() + 6) % 7) * dayMs + page * daysShown * dayMs
   const [from, to] = [monday, monday + daysShown * dayMs].map((day) => isoTime(instantOf(zone, day, 0)))
-  const path = withQuery(`/schedules/${id}/shifts`, { from, to })
+  const path = apiUrl('/schedules/:id/shifts', { id, from, to })
   const tools = (
     <div class="actions">
       <button type="button" class="button button-small" onClick={() => setPage(page - 1)}>
@@ -37,10 +37,7 @@ export function Calendar({ schedule }: { schedule: Schedule }) {
   )
   return (
     <Panel title="Calendar" note={zone} tools={tools}>
-      <Loaded
-        of={useLoad(() => api.get<{ data: Shift[] }>(path), path + JSON.stringify(schedule))}
-        what="the shifts"
-      >
+      <Loaded of={useLoad(() => api.get(path), path + JSON.stringify(schedule))} what="the shifts">
         {({ data }) => (
           <ol class="calendar">
             {Array.from({ length: daysShown }, (_, index) => monday + index * dayMs).map((day) => (

@@ -1,6 +1,7 @@
 /** The iCalendar URL for subscribing to the shifts. */
 import { useState } from 'preact/hooks'
 import type { Schedule } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { CopyBlock } from '../../parts/copy.tsx'
 import { ActionError, Panel } from '../../parts/panel.tsx'
 import { useAction } from '../../state/hooks.ts'
@@ -10,11 +11,11 @@ export function Feed({ schedule: { id, has_feed }, onChange }: { schedule: Sched
   const { api, mayAct } = useSession()
   const [url, setUrl] = useState<string | null>(null)
   const [renewing, renew] = useAction(async () => {
-    setUrl((await api.post<{ url: string }>(`/schedules/${id}/feed`)).url)
+    setUrl((await api.post(apiUrl('/schedules/:id/feed', { id }))).url)
     onChange()
   })
   const [revoking, revoke] = useAction(async () => {
-    await api.send('DELETE', `/schedules/${id}/feed`)
+    await api.send('DELETE', apiUrl('/schedules/:id/feed', { id }))
     setUrl(null)
     onChange()
   })

@@ -1,6 +1,7 @@
 /** Lists, adds and removes a schedule's overrides. */
 import { dayMs, isoTime, minuteMs } from '../../../../common/durations.ts'
 import type { Contact, Schedule } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { Field } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
 import { Confirm, Dialog } from '../../parts/dialog.tsx'
@@ -17,7 +18,11 @@ export function Overrides({ schedule, onChange }: { schedule: Schedule; onChange
   const startMs = now - (now % minuteMs)
   const coming = overrides.filter(({ ends_at }) => Date.parse(ends_at) > now)
   const remove = async (override: (typeof overrides)[number]) => {
-    await api.patch(`/schedules/${id}`, { overrides: overrides.filter((one) => one !== override) }, etag)
+    await api.patch(
+      apiUrl('/schedules/:id', { id }),
+      { overrides: overrides.filter((one) => one !== override) },
+      etag,
+    )
     onChange()
   }
   const add = (contacts: readonly Contact[]) => (
@@ -46,7 +51,7 @@ export function Overrides({ schedule, onChange }: { schedule: Schedule; onChange
     </Dialog>
   )
   return (
-    <Loaded of={useAll<Contact>('/contacts', customer_id)} what="the contacts">
+    <Loaded of={useAll('/contacts', customer_id)} what="the contacts">
       {(contacts) => (
         <Panel title="Overrides" tools={add(contacts)}>
           <ul class="rows">

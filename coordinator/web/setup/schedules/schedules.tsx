@@ -94,7 +94,7 @@ function Fields({ customerId, isNew }: FieldsProps) {
           <Field name="hours.to" />
         </>
       )}
-      <Loaded of={useAll<Contact>('/contacts', customerId)} what="the contacts">
+      <Loaded of={useAll('/contacts', customerId)} what="the contacts">
         {(contacts) =>
           contacts.length === 0 ? (
             <Empty title="No contacts yet.">

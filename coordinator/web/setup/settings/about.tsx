@@ -5,7 +5,7 @@ import { useReadiness } from '../../views/readiness.tsx'
 /** The version, the latest backup, and where the manual is. */
 export function About() {
   const { api } = useSession()
-  const [me] = useLoad(() => api.get<{ version: string }>('/me'), '')
+  const [me] = useLoad(() => api.get('/me'), '')
   const version = me.state === 'ready' ? me.value.version : ''
   const backups = useReadiness().readiness?.items.find(({ id }) => id === 'backups')
   return (

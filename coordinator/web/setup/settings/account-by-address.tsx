@@ -1,11 +1,11 @@
 /** Asks for the address of the account for test messages, finds its servers, and then asks for the login. */
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
-import type { Discovery, MailProvider } from '../../api/resources.ts'
+import type { Discovery } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { Field } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
 import type { Values } from '../../forms/values.ts'
-import { withQuery } from '../../links.ts'
 import { useSession } from '../../state/session.tsx'
 import { discover } from '../discovery/discover.ts'
 import { MailAccountForm, mailAccountRequest } from './mail-account-form.tsx'
@@ -16,7 +16,7 @@ export function AccountByAddress({ beside, onSaved }: { beside: ComponentChildre
   const [isSearching, setSearching] = useState(false)
   const findServers = async ({ subject }: Values): Promise<Values> => {
     const address = String(subject)
-    const known = await api.get<MailProvider>(withQuery(`${mailAccountRequest}/provider`, { address }))
+    const known = await api.get(apiUrl(`${mailAccountRequest}/provider`, { address }))
     // The form fills in the servers of a known provider by itself.
     if (known.provider !== null) return { address }
     setSearching(true)
@@ -30,7 +30,7 @@ export function AccountByAddress({ beside, onSaved }: { beside: ComponentChildre
     return <MailAccountForm account={null} draft={draft} beside={beside} onSaved={onSaved} />
   return (
     <>
-      <Form<Values>
+      <Form
         request="POST /discoveries"
         initial={{}}
         check={({ subject }) =>

@@ -1,4 +1,3 @@
-import type { SmsTest } from '../../api/resources.ts'
 import { blankDestination, DestinationList } from '../../forms/destination-fields.tsx'
 import { DestinationRow, testsRead } from '../../parts/destinations.tsx'
 import { Loaded } from '../../parts/panel.tsx'
@@ -33,7 +32,7 @@ export const destinations: Section = {
 
 function Details({ settings: { operator_phone: phone, operator_destinations }, reload }: DetailsProps) {
   const { api } = useSession()
-  const [tests, reloadTests] = useLoad(() => api.list<SmsTest>('/sms-tests', testsRead), '')
+  const [tests, reloadTests] = useLoad(() => api.list('/sms-tests', testsRead), '')
   const onChange = () => {
     reloadTests()
     reload()

@@ -5,6 +5,7 @@ import type { ForwardMailboxStatus } from '../../../contract/settings/forward-ma
 import type { PlusAddressTest } from '../../../contract/settings/plus-address.ts'
 import { hasFailed } from '../../../core/forwards/plus-address.ts'
 import { errorSentence } from '../../api/problem.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { Field } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
 import { forwardMailboxPath, settingsHref } from '../../links.ts'
@@ -36,7 +37,7 @@ export function ForwardMailboxPage({ status }: { status: ForwardMailboxStatus })
   const { mailbox, address, monitors, problem } = status
   const leave = () => location.assign(settingsHref())
   const remove = async () => {
-    await api.send('DELETE', `${forwardMailboxRequest}?restart_monitors=true`)
+    await api.send('DELETE', apiUrl(forwardMailboxRequest, { restart_monitors: true }))
     leave()
   }
   const tools = mailbox && (
@@ -76,7 +77,7 @@ export function ForwardMailboxPage({ status }: { status: ForwardMailboxStatus })
 /** For an operator who sets up a forward. The form that saved the account may be long gone. */
 export function FailedPlusAddress() {
   const { api } = useSession()
-  const [loading] = useLoad(() => api.get<ForwardMailboxStatus>(forwardMailboxRequest), '')
+  const [loading] = useLoad(() => api.get(forwardMailboxRequest), '')
   const last = loading.state === 'ready' ? loading.value.plus_address : undefined
   return last && hasFailed(last) ? <TryPlusAddress last={last} /> : null
 }
@@ -88,7 +89,7 @@ function TryPlusAddress({ last }: { last: PlusAddressTest | undefined }) {
     if (test === 'running') return
     setTest('running')
     await api
-      .sendSlow<PlusAddressTest>('POST', `${forwardMailboxRequest}/test`, undefined)
+      .sendSlow('POST', `${forwardMailboxRequest}/test`, undefined)
       .then(setTest, (error) => setTest({ outcome: 'not_sent', detail: errorSentence(error) }))
   }
   if (!mayAct) return null
@@ -118,7 +119,7 @@ type FormProps = Pick<ForwardMailboxStatus, 'mailbox'> & {
 export function ForwardMailboxForm({ mailbox, onDone, beside, children }: FormProps) {
   const { api } = useSession()
   return (
-    <Form<ForwardMailboxStatus>
+    <Form
       request={`PUT ${forwardMailboxRequest}`}
       initial={initialMailbox(mailbox)}
       draft={{ require_plus_address: true }}

@@ -1,5 +1,3 @@
-/** The heartbeat URL, for the settings and for the last step of adding a monitor. */
-import type { Settings } from '../../api/resources.ts'
 import { AllowAddress } from '../../forms/allow-address.tsx'
 import { Field } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
@@ -22,7 +20,7 @@ export const heartbeat: Section = {
 
 export function HeartbeatForm({ settings: { heartbeat_url, etag }, onDone, beside }: FormProps) {
   return (
-    <Form<Settings>
+    <Form
       request="PATCH /settings"
       initial={{ heartbeat_url, etag }}
       check={(body) => (heartbeat_url || body[name] ? [] : [{ field: name, message: 'must not be empty' }])}

@@ -3,11 +3,11 @@ import type { ComponentChildren } from 'preact'
 import { useEffect, useRef, useState } from 'preact/hooks'
 import { hasFailed } from '../../../core/forwards/plus-address.ts'
 import type { AccountTest, MailProvider, ProbeMailTest, Settings } from '../../api/resources.ts'
+import { apiUrl, type BodyOf } from '../../api/routes.ts'
 import { Field, Group } from '../../forms/fields.tsx'
 import { Form, useForm } from '../../forms/form.tsx'
 import { TextArea } from '../../forms/text-area.tsx'
 import { type Values, valueAt } from '../../forms/values.ts'
-import { withQuery } from '../../links.ts'
 import { StateShape } from '../../parts/mark.tsx'
 import { useDebounced } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
@@ -26,11 +26,11 @@ export function MailAccountForm({ account, draft = {}, beside, onSaved }: Props)
   const { api, reload } = useSession()
   const [outcome, setOutcome] = useState<AccountTest | 'testing' | null>(null)
   const [asksForCa, setAsksForCa] = useState(account?.ca !== undefined)
-  const testAndSave = async (values: object): Promise<AccountTest> => {
+  const testAndSave = async (values: BodyOf<'PUT /settings/mail-account'>): Promise<AccountTest> => {
     setOutcome('testing')
     try {
-      const test = await api.sendSlow<AccountTest>('POST', `${mailAccountRequest}/test`, values)
-      return test.ok ? await api.sendSlow<AccountTest>('PUT', mailAccountRequest, values) : test
+      const test = await api.sendSlow('POST', `${mailAccountRequest}/test`, values)
+      return test.ok ? await api.sendSlow('PUT', mailAccountRequest, values) : test
     } finally {
       setOutcome(null)
     }
@@ -46,7 +46,7 @@ export function MailAccountForm({ account, draft = {}, beside, onSaved }: Props)
   return (
     <>
       {!isSaved && (
-        <Form<AccountTest>
+        <Form
           request={`PUT ${mailAccountRequest}`}
           // Leave the user name empty if it equals the address, so that it changes with the address.
           initial={
@@ -131,7 +131,7 @@ function useProvider({ hasSmtp, hasImap }: Omit<FieldsProps, 'isNew'>): string |
       setFilled(found.provider === null ? null : found)
     }
     // If the lookup fails, the user fills in the fields.
-    api.get<MailProvider>(withQuery(`${mailAccountRequest}/provider`, { address })).then(fill, () => {})
+    api.get(apiUrl(`${mailAccountRequest}/provider`, { address })).then(fill, () => {})
     return () => {
       isCurrent = false
     }

@@ -1,9 +1,7 @@
 /** The installation's settings: a list with one line each, which leads to their pages. */
 
-import type { ReportMailboxStatus } from '../../../contract/aggregate-reports/mailbox.ts'
-import type { ForwardMailboxStatus } from '../../../contract/settings/forward-mailbox.ts'
 import { mailboxRequest } from '../../aggregate-reports/reading.tsx'
-import type { Branding, Settings } from '../../api/resources.ts'
+import type { Settings } from '../../api/resources.ts'
 import { forwardMailboxPath, reportMailboxPath } from '../../links.ts'
 import { Page } from '../../parts/page.tsx'
 import { Loaded } from '../../parts/panel.tsx'
@@ -67,11 +65,11 @@ export function SettingsPages() {
   const [loading, reload] = useLoad(
     () =>
       Promise.all([
-        api.get<Settings>('/settings'),
-        api.get<Branding>('/branding'),
+        api.get('/settings'),
+        api.get('/branding'),
         loadOnlyCustomer(session),
-        api.get<ReportMailboxStatus>(mailboxRequest),
-        api.get<ForwardMailboxStatus>(forwardMailboxRequest),
+        api.get(mailboxRequest),
+        api.get(forwardMailboxRequest),
       ]),
     '',
   )

@@ -1,6 +1,5 @@
 /** The URL to enter at each SMS provider for incoming replies. They are secret, so they load on demand. */
 import { useState } from 'preact/hooks'
-import type { SmsGateway } from '../../api/resources.ts'
 import { CopyBlock } from '../../parts/copy.tsx'
 import { Loaded } from '../../parts/panel.tsx'
 import { useLoad } from '../../state/hooks.ts'
@@ -20,7 +19,7 @@ export function ReplyUrls() {
 
 function Urls() {
   const { api } = useSession()
-  const loading = useLoad(async () => (await api.get<{ data: SmsGateway[] }>('/sms-gateways')).data, 'once')
+  const loading = useLoad(async () => (await api.get('/sms-gateways')).data, 'once')
   return (
     <Loaded of={loading} what="the SMS gateways">
       {(gateways) => (

@@ -39,7 +39,7 @@ export function ReportMailboxPage({ status: { mailbox } }: { status: ReportMailb
   return (
     <Page title={title} about={about} tools={tools}>
       <div class="panel stack">
-        <Form<ReportMailboxStatus>
+        <Form
           request={`PUT ${mailboxRequest}`}
           initial={initialMailbox(mailbox)}
           send={(values) => api.sendSlow('PUT', mailboxRequest, values)}

@@ -29,7 +29,7 @@ export function SectionPage({ section, settings, reload }: DetailsProps & { sect
     session.reload()
     location.assign(settingsHref())
   }
-  const remove = async () => onDone(await session.api.send<Settings>('PATCH', '/settings', removal?.change))
+  const remove = async () => onDone(await session.api.send('PATCH', '/settings', removal?.change))
   const tools = removal && value !== '' && variable === null && session.mayAct && (
     <Confirm button="Remove" title="Remove the account?" act={remove}>
       <p>{removal.warning}</p>
@@ -64,7 +64,7 @@ function MemberForm({ section, settings, ...rest }: FormProps & { section: Secti
   const { member, blank, check, Fields } = section
   const isNew = Object.keys(settings[member] ?? {}).length === 0
   return (
-    <Form<Settings>
+    <Form
       request="PATCH /settings"
       initial={{ [member]: settings[member], etag: settings.etag }}
       draft={isNew ? { [member]: blank(session) } : {}}

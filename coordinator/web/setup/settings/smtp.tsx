@@ -1,6 +1,5 @@
 /** The account for alert e-mails: a separate one, or the one for test messages. */
 import { useState } from 'preact/hooks'
-import type { Settings } from '../../api/resources.ts'
 import { Field } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
 import { optionsFrom, Select } from '../../parts/select.tsx'
@@ -29,7 +28,7 @@ const choices = optionsFrom({ shared: 'Same as for test messages', separate: 'A 
 
 function AccountForm({ settings: { smtp, mail_account, etag }, ...rest }: FormProps) {
   const [chosen, choose] = useState(mail_account && !smtp ? 'shared' : 'separate')
-  const form = { request: 'PATCH /settings', submit: 'Save', ...rest }
+  const form = { request: 'PATCH /settings', submit: 'Save', ...rest } as const
   return (
     <>
       {mail_account && (
@@ -38,14 +37,14 @@ function AccountForm({ settings: { smtp, mail_account, etag }, ...rest }: FormPr
         </div>
       )}
       {chosen === 'shared' ? (
-        <Form<Settings> key="shared" {...form} initial={{}} draft={{ smtp_uses_mail_account: true }}>
+        <Form key="shared" {...form} initial={{}} draft={{ smtp_uses_mail_account: true }}>
           <p class="field-wide">
             Alerts are sent from {mail_account?.address}. A changed login applies to both, and both count
             towards the provider’s sending limit.
           </p>
         </Form>
       ) : (
-        <Form<Settings> key="separate" {...form} initial={{ smtp, etag }} draft={smtp ? {} : { smtp: {} }}>
+        <Form key="separate" {...form} initial={{ smtp, etag }} draft={smtp ? {} : { smtp: {} }}>
           <Field name="smtp.host" />
           <Field name="smtp.from" label="Sender address" hint="" />
           <Field

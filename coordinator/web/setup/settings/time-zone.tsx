@@ -19,7 +19,7 @@ export function browserZone(): string {
 }
 
 export const loadOnlyCustomer = async ({ api, hasOneCustomer }: Session): Promise<Customer | undefined> =>
-  hasOneCustomer ? (await api.list<Customer>('/customers', 1)).items[0] : undefined
+  hasOneCustomer ? (await api.list('/customers', 1)).items[0] : undefined
 
 export const timeZoneRow = ({ time_zone }: Customer): Row => ({
   path: timeZonePath,

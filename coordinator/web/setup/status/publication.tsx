@@ -1,5 +1,6 @@
 /** Publishes a status page and shows its URLs. */
 import type { StatusPage } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { CopyBlock } from '../../parts/copy.tsx'
 import { Confirm } from '../../parts/dialog.tsx'
 import { ActionError, Panel } from '../../parts/panel.tsx'
@@ -8,7 +9,7 @@ import { useSession } from '../../state/session.tsx'
 
 export function Publication({ page, reload }: { page: StatusPage; reload: () => void }) {
   const { api, mayAct } = useSession()
-  const path = `/status-pages/${page.id}`
+  const path = apiUrl('/status-pages/:id', { id: page.id })
   const setPublished = (published: boolean) => api.send('PATCH', path, { published }).then(reload)
   const [publishing, publish] = useAction(() => setPublished(true))
   const audience = page.slug === null ? 'Anybody who has the link' : 'Anybody'
@@ -46,7 +47,7 @@ export function Publication({ page, reload }: { page: StatusPage; reload: () => 
             <Confirm
               button="Renew link"
               title="Renew the link?"
-              act={() => api.send('POST', `${path}/renew-link`, {}).then(reload)}
+              act={() => api.post(apiUrl('/status-pages/:id/renew-link', { id: page.id })).then(reload)}
             >
               <p>The old link stops working, and so do its feed and badge.</p>
             </Confirm>

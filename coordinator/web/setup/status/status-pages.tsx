@@ -1,5 +1,5 @@
 import { several } from '../../../core/text/numbers.ts'
-import type { Monitor, StatusPage } from '../../api/resources.ts'
+import type { StatusPage } from '../../api/resources.ts'
 import { Entries, Field } from '../../forms/fields.tsx'
 import { Loaded, Panel } from '../../parts/panel.tsx'
 import { useAll } from '../../state/lists.ts'
@@ -48,7 +48,7 @@ function Fields({ customerId }: FieldsProps) {
           hint="It must point to this installation, and then serves only this page"
         />
       )}
-      <Loaded of={useAll<Monitor>('/monitors', customerId)} what="the monitors">
+      <Loaded of={useAll('/monitors', customerId)} what="the monitors">
         {(monitors) => (
           <Entries name="monitors" one="service" blank={{}} ordered>
             {(entry) => (

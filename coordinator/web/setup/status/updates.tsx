@@ -2,10 +2,10 @@
 import { useState } from 'preact/hooks'
 import { noticesOf, updateStateNames } from '../../../core/status/updates.ts'
 import type { Incident, StatusPage, StatusUpdate } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { Field } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
 import { TextArea } from '../../forms/text-area.tsx'
-import { withQuery } from '../../links.ts'
 import { Confirm, Dialog } from '../../parts/dialog.tsx'
 import { Loaded, Panel } from '../../parts/panel.tsx'
 import { optionsFrom } from '../../parts/select.tsx'
@@ -19,8 +19,8 @@ const all = Number.POSITIVE_INFINITY
 /** One panel for each status page that shows the incident's monitor. */
 export function IncidentUpdates({ incident }: { incident: Incident }) {
   const { api } = useSession()
-  const path = withQuery('/status-pages', { customer_id: incident.customer_id })
-  const [loading] = useLoad(() => api.list<StatusPage>(path, all), path)
+  const path = apiUrl('/status-pages', { customer_id: incident.customer_id })
+  const [loading] = useLoad(() => api.list(path, all), path)
   const pages = loading.state === 'ready' ? loading.value.items : []
   return pages
     .filter(({ monitors }) => monitors.some(({ monitor_id }) => monitor_id === incident.monitor_id))
@@ -39,8 +39,8 @@ export function IncidentUpdates({ incident }: { incident: Incident }) {
 export function Updates({ page, incident_id }: { page: StatusPage; incident_id?: string }) {
   const { api, mayAct } = useSession()
   const about = { status_page_id: page.id, incident_id }
-  const path = withQuery('/status-updates', about)
-  const [loading, reload] = useLoad(async () => (await api.list<StatusUpdate>(path, all)).items, path)
+  const path = apiUrl('/status-updates', about)
+  const [loading, reload] = useLoad(async () => (await api.list(path, all)).items, path)
   const [posted, setPosted] = useState(0)
   const onPosted = () => {
     setPosted(posted + 1)
@@ -99,7 +99,7 @@ function UpdateList({ updates, reload }: { updates: StatusUpdate[]; reload: () =
         <Confirm
           button="Delete"
           title="Delete this update?"
-          act={() => api.send('DELETE', `/status-updates/${update.id}`).then(reload)}
+          act={() => api.send('DELETE', apiUrl('/status-updates/:id', { id: update.id })).then(reload)}
         >
           <p>It disappears from the page and its feed. Feed readers may have kept a copy.</p>
         </Confirm>
@@ -112,7 +112,7 @@ function UpdateList({ updates, reload }: { updates: StatusUpdate[]; reload: () =
 const dialogs = {
   follow: { button: 'Update or resolve', request: 'POST /status-updates', submit: 'Post update' },
   edit: { button: 'Edit', request: 'PATCH /status-updates/:id', submit: 'Save' },
-}
+} as const
 
 type DialogProps = { how: keyof typeof dialogs; update: StatusUpdate; reload: () => void }
 

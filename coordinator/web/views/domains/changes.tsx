@@ -1,6 +1,7 @@
 /** Changes to a domain's DNS records. */
 import { recordTitles } from '../../../../common/deliverability/checks.ts'
 import type { DomainChange, DomainDetail } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { PagedList } from '../../parts/page.tsx'
 import { Moment } from '../../parts/time.tsx'
 
@@ -31,9 +32,9 @@ export const Lines = ({ values }: { values: readonly string[] }) =>
   ))
 
 export const Changes = ({ domain: { id, checked_at } }: { domain: DomainDetail }) => (
-  <PagedList<DomainChange>
+  <PagedList
     title="Changes of records"
-    path={`/domains/${id}/changes`}
+    path={apiUrl('/domains/:id/changes', { id })}
     pageSize={20}
     version={checked_at ?? ''}
     empty="No record has changed."

@@ -1,7 +1,8 @@
 import { minuteMs } from '../../../../common/durations.ts'
 import { inUnicode } from '../../../core/text/international-domains.ts'
-import type { Domain, List, Monitor } from '../../api/resources.ts'
-import { domainHref, withQuery } from '../../links.ts'
+import type { Monitor } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
+import { domainHref } from '../../links.ts'
 import { Mark } from '../../parts/mark.tsx'
 import { Panel } from '../../parts/panel.tsx'
 import { useLoad, useRound } from '../../state/hooks.ts'
@@ -13,7 +14,7 @@ import { CheckSummary } from './checks.tsx'
 export function DeliverabilityPanel({ monitor }: { monitor: Monitor }) {
   const { api } = useSession()
   const [loading] = useLoad(
-    () => api.get<List<Domain>>(withQuery('/domains', { monitor_id: monitor.id })),
+    () => api.get(apiUrl('/domains', { monitor_id: monitor.id })),
     monitor.id,
     `${monitor.notices.length} ${useRound(minuteMs)}`,
   )

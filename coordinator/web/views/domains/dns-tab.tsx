@@ -2,6 +2,7 @@
 import { recordKinds, recordTitles } from '../../../../common/deliverability/checks.ts'
 import { inUnicode } from '../../../core/text/international-domains.ts'
 import type { DomainDetail } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { settingsHref } from '../../links.ts'
 import { Badge } from '../../parts/mark.tsx'
 import { ActionError, Empty, Loaded, Panel } from '../../parts/panel.tsx'
@@ -63,7 +64,7 @@ function Checks({ domain }: { domain: DomainDetail }) {
 function Head({ domain, isNamed, reload }: { domain: DomainDetail; isNamed: boolean; reload: () => void }) {
   const { api, mayAct } = useSession()
   const [doing, check] = useAction(async () => {
-    await api.post(`/domains/${domain.id}/check`)
+    await api.post(apiUrl('/domains/:id/check', { id: domain.id }))
     reload()
   })
   return (

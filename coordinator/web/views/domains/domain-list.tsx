@@ -1,5 +1,5 @@
 import { minuteMs } from '../../../../common/durations.ts'
-import type { DomainSummary } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { reportDomainHref, withQuery } from '../../links.ts'
 import { CustomerFilter, TextFilter } from '../../parts/filters.tsx'
 import { Page, PagedList } from '../../parts/page.tsx'
@@ -17,7 +17,7 @@ export function DomainList() {
   // `bad` is the name in released links.
   const { customer, bad, search = '' } = session.route.params
   const query = { customer_id: customer, problem: bad, search: useDebounced(search, 300) }
-  const path = withQuery('/domain-summaries', query)
+  const path = apiUrl('/domain-summaries', query)
   const tools = (
     <>
       <a class="button" href={withQuery(reportDomainHref(''), { customer })}>
@@ -41,7 +41,7 @@ export function DomainList() {
           onChange={(value) => session.setParams({ bad: value })}
         />
       </div>
-      <PagedList<DomainSummary>
+      <PagedList
         key={path}
         path={path}
         pageSize={100}

@@ -2,7 +2,8 @@
 import { useEffect } from 'preact/hooks'
 import { inUnicode } from '../../../core/text/international-domains.ts'
 import { SendersTab } from '../../aggregate-reports/senders-tab.tsx'
-import type { Domain, DomainDetail, Monitor } from '../../api/resources.ts'
+import type { DomainDetail, Monitor } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { customerHref, domainHref, groupHref, withQuery } from '../../links.ts'
 import { BackLink, LoadingPage } from '../../parts/loading-page.tsx'
 import { Badge, Mark } from '../../parts/mark.tsx'
@@ -33,7 +34,7 @@ export function DomainPage() {
 /** Released links name a domain by its id, and led to its checks. */
 function ById({ id }: { id: string }) {
   const { api, route } = useSession()
-  const [loading, reload] = useLoad(() => api.get<Domain>(`/domains/${encodeURIComponent(id)}`), id)
+  const [loading, reload] = useLoad(() => api.get(apiUrl('/domains/:id', { id })), id)
   useEffect(() => {
     if (loading.state !== 'ready') return
     const { customer_id, name } = loading.value
@@ -64,7 +65,7 @@ function Named({ of }: { of: Group }) {
 function Title({ of, monitors }: { of: Group; monitors: readonly Monitor[] }) {
   const session = useSession()
   const [loading] = useLoad(
-    () => session.api.get<{ name: string }>(`/customers/${encodeURIComponent(of.customer_id)}`),
+    () => session.api.get(apiUrl('/customers/:id', { id: of.customer_id })),
     servesSeveral(session) && monitors.length === 0 ? of.customer_id : null,
   )
   const owner = monitors[0]?.customer_name ?? (loading.state === 'ready' ? loading.value.name : null)

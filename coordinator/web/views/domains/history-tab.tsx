@@ -1,10 +1,10 @@
-import { withQuery } from '../../links.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { Incidents } from '../incidents/incident-table.tsx'
 import { Changes } from './changes.tsx'
 import type { TabProps } from './subject.ts'
 
 export function HistoryTab({ of, checks: [checked] }: TabProps) {
-  const path = withQuery('/incidents', { customer_id: of.customer_id, domain: of.group })
+  const path = apiUrl('/incidents', { customer_id: of.customer_id, domain: of.group })
   return (
     <>
       <Incidents title="Incidents" path={path} pageSize={20} empty="No incidents." />

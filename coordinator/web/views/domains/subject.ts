@@ -1,8 +1,8 @@
 /** What the page of a domain or mail system is about, and what all its tabs need. */
 import { useRef } from 'preact/hooks'
 import type { Api } from '../../api/client.ts'
-import type { Domain, DomainDetail, Monitor } from '../../api/resources.ts'
-import { withQuery } from '../../links.ts'
+import type { DomainDetail, Monitor } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { type Loading, useLoad, useRound } from '../../state/hooks.ts'
 import type { MonitorList } from '../../state/monitors.ts'
 import { type Group, groupKey } from '../../state/select.ts'
@@ -27,15 +27,14 @@ export function useChecks(of: Group, monitors: readonly Monitor[]): TabProps['ch
   const load = async () => {
     known.current[key] ??= (await findDomain(api, of, firstId))?.id
     const id = known.current[key]
-    return id === undefined ? null : await api.get<DomainDetail>(`/domains/${id}`)
+    return id === undefined ? null : await api.get(apiUrl('/domains/:id', { id }))
   }
   return useLoad(load, key, useRound(reloadMs))
 }
 
 /** A mail system that is not named after a domain shows that of its oldest monitor. */
 async function findDomain(api: Api, { customer_id, group }: Group, monitor_id: string | undefined) {
-  const [named] = (await api.list<Domain>(withQuery('/domain-summaries', { customer_id, name: group }), 1))
-    .items
+  const [named] = (await api.list(apiUrl('/domain-summaries', { customer_id, name: group }), 1)).items
   if (named !== undefined || monitor_id === undefined) return named
-  return (await api.list<Domain>(withQuery('/domains', { monitor_id }), 1)).items[0]
+  return (await api.list(apiUrl('/domains', { monitor_id }), 1)).items[0]
 }

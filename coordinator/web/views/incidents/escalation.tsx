@@ -2,6 +2,7 @@
 import { secondMs } from '../../../../common/durations.ts'
 import { asSentence } from '../../api/problem.ts'
 import type { Contact, EscalationPolicy, Monitor, Schedule, SmsTest } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { Methods, testsRead } from '../../parts/destinations.tsx'
 import { Loaded, Panel } from '../../parts/panel.tsx'
 import { useLoad } from '../../state/hooks.ts'
@@ -33,18 +34,16 @@ export function Recipients({ monitor, onArrived }: { monitor: Monitor; onArrived
   const { api } = useSession()
   const { escalation_policy_id: policyId, customer_id } = monitor
   const [loading, reload] = useLoad(async (): Promise<Escalation> => {
-    const policy = await api.get<EscalationPolicy>(
-      `/escalation-policies/${encodeURIComponent(policyId ?? '')}`,
-    )
+    const policy = await api.get(apiUrl('/escalation-policies/:id', { id: policyId ?? '' }))
     const schedules = await Promise.all(
       [...new Set(policy.steps.flatMap((step) => step.schedule_ids ?? []))].map((id) =>
-        api.get<Schedule>(`/schedules/${id}`),
+        api.get(apiUrl('/schedules/:id', { id })),
       ),
     )
     const ids = [...new Set(policy.steps.flatMap((step) => step.contact_ids))]
     const [contacts, tests] = await Promise.all([
-      Promise.all(ids.map((id) => api.get<Contact>(`/contacts/${encodeURIComponent(id)}`))),
-      api.list<SmsTest>(`/sms-tests?customer_id=${encodeURIComponent(customer_id)}`, testsRead),
+      Promise.all(ids.map((id) => api.get(apiUrl('/contacts/:id', { id })))),
+      api.list(apiUrl('/sms-tests', { customer_id }), testsRead),
     ])
     return {
       policy,

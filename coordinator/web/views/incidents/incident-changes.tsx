@@ -1,6 +1,7 @@
 /** The DNS records and certificates that changed in the day before an incident. */
 import { minuteMs } from '../../../../common/durations.ts'
-import type { CertificateChange, Incident, IncidentChange } from '../../api/resources.ts'
+import type { Incident } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { domainByIdHref, monitorHref } from '../../links.ts'
 import { useLoad, useRound } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
@@ -10,12 +11,11 @@ import { Values } from '../domains/changes.tsx'
 export function IncidentChanges({ incident }: { incident: Incident }) {
   const { api } = useSession()
   const round = useRound(minuteMs / 4)
-  const path = `/incidents/${encodeURIComponent(incident.id)}`
   const [loading] = useLoad(
     () =>
       Promise.all([
-        api.get<{ data: IncidentChange[] }>(`${path}/domain-changes`),
-        api.get<{ data: CertificateChange[] }>(`${path}/certificate-changes`),
+        api.get(apiUrl('/incidents/:id/domain-changes', { id: incident.id })),
+        api.get(apiUrl('/incidents/:id/certificate-changes', { id: incident.id })),
       ]),
     incident.id,
     incident.resolved_at ?? round,

@@ -2,7 +2,8 @@
 
 import type { Kind } from '../../../../common/monitor-types/kinds.ts'
 import { asSentence } from '../../api/problem.ts'
-import type { Incident, IncidentEvent, Notification } from '../../api/resources.ts'
+import type { Incident, IncidentEvent } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { monitorHref } from '../../links.ts'
 import { IncidentActions } from '../../parts/incident-actions.tsx'
 import { BackLink, LoadingPage } from '../../parts/loading-page.tsx'
@@ -29,7 +30,7 @@ export function IncidentDetail({ id }: { id: string }) {
     async () => {
       dispatch({
         type: 'incidents_loaded',
-        incidents: [await api.get<Incident>(`/incidents/${encodeURIComponent(id)}`)],
+        incidents: [await api.get(apiUrl('/incidents/:id', { id }))],
       })
     },
     state.loaded && incident === undefined ? id : null,
@@ -47,10 +48,7 @@ function LoadedIncident({ incident }: { incident: Incident }) {
   const kind = incident.monitor_kind
   const notifications = notificationsOf(state, incident.id)
   const [notificationsLoading] = useLoad(async () => {
-    const { items } = await api.list<Notification>(
-      `/pages?incident_id=${encodeURIComponent(incident.id)}`,
-      100,
-    )
+    const { items } = await api.list(apiUrl('/pages', { incident_id: incident.id }), 100)
     dispatch({ type: 'notifications_loaded', notifications: items })
   }, incident.id)
   return (
@@ -128,9 +126,7 @@ function Timeline({ incident }: { incident: Incident }) {
     ),
   ]
   const [loading, reload] = useLoad(
-    async () =>
-      (await api.list<IncidentEvent>(`/incidents/${encodeURIComponent(incident.id)}/events`, eventsMax))
-        .items,
+    async () => (await api.list(apiUrl('/incidents/:id/events', { id: incident.id }), eventsMax)).items,
     `${incident.id} ${state.loads} ${changes.join()}`,
   )
   if (loading.state === 'loading') return <Waiting what="the events" />

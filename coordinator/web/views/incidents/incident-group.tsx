@@ -88,7 +88,7 @@ export function AcknowledgeAll({ incidents, class: style }: Of & { class: string
   const waiting = incidents.filter((incident) => acknowledgementFor(me, incident).at === null)
   const [doing, acknowledge] = useAction(async () => {
     const ids = waiting.map(({ id }) => id)
-    const { data } = await api.send<{ data: Incident[] }>('POST', '/incidents/acknowledge', { ids })
+    const { data } = await api.send('POST', '/incidents/acknowledge', { ids })
     dispatch({ type: 'incidents_loaded', incidents: data })
   })
   const howMany = `${waiting.length === incidents.length ? 'all ' : ''}${amount(waiting.length)}`

@@ -1,4 +1,4 @@
-import { withQuery } from '../../links.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { CustomerFilter, TextFilter } from '../../parts/filters.tsx'
 import { Page } from '../../parts/page.tsx'
 import { optionsFrom, Select } from '../../parts/select.tsx'
@@ -30,7 +30,7 @@ export function IncidentList() {
     from: edgeOf(from, '00:00'),
     to: edgeOf(to, '24:00'),
   }
-  const pathOf = (isOpen: string) => withQuery('/incidents', { ...asked, open: isOpen })
+  const pathOf = (isOpen: string) => apiUrl('/incidents', { ...asked, open: isOpen })
   return (
     <Page title="Incidents">
       <div class="filters">

@@ -3,6 +3,7 @@ import type { ComponentChildren } from 'preact'
 import { amount } from '../../../core/text/numbers.ts'
 import { asSentence } from '../../api/problem.ts'
 import type { Incident } from '../../api/resources.ts'
+import type { Url } from '../../api/routes.ts'
 import { incidentHref, monitorHref } from '../../links.ts'
 import { Mark } from '../../parts/mark.tsx'
 import { PagedList } from '../../parts/page.tsx'
@@ -15,14 +16,20 @@ import { groupSpan } from '../../text/incidents.ts'
 import { Acknowledgement, useIncidentMarks } from './incident-card.tsx'
 import { AcknowledgeAll, groupTitle, Members } from './incident-group.tsx'
 
-type Props = { title: string; path: string; pageSize: number; empty: string; tools?: ComponentChildren }
+type Props = {
+  title: string
+  path: Url<'/incidents'>
+  pageSize: number
+  empty: string
+  tools?: ComponentChildren
+}
 
 export function Incidents({ path, ...props }: Props) {
   const { incidents, loads } = useSession().state
   const known = [...incidents.values()]
   const version = `${loads} ${known.length} ${known.filter(({ resolved_at }) => resolved_at).length}`
   return (
-    <PagedList<Incident> key={path} path={path} version={version} {...props}>
+    <PagedList key={path} path={path} version={version} {...props}>
       {(items, isPartial) => (
         <Outages
           label={props.title}

@@ -1,4 +1,5 @@
-import type { Incident, Notification } from '../../api/resources.ts'
+import type { Incident } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { whoKnows } from '../../text/who-knows.ts'
@@ -11,7 +12,7 @@ export function WhoKnows({ incidents }: { incidents: readonly Incident[] }) {
   const ids = incidents.flatMap(({ id, joined_incident_id }) => [id, joined_incident_id ?? id])
   // The oldest incident's notifications may be too old to be among the latest ones.
   const [loading] = useLoad(
-    () => api.list<Notification>(`/pages?incident_id=${ids.at(-1)}`, notificationsRead),
+    () => api.list(apiUrl('/pages', { incident_id: ids.at(-1) }), notificationsRead),
     `${ids.at(-1)} ${state.loads}`,
   )
   if (loading.state !== 'ready') return null

@@ -1,6 +1,5 @@
 /** Warns if a mail server could not download the responder, and asks for the public URL in place. */
 import { isLocal } from '../../../core/readiness/commands.ts'
-import type { Settings } from '../../api/resources.ts'
 import { Form } from '../../forms/form.tsx'
 import { Locked } from '../../setup/settings/locked.tsx'
 import { PublicUrlField } from '../../setup/settings/public-url.tsx'
@@ -10,7 +9,7 @@ import { useSession } from '../../state/session.tsx'
 export function DownloadAddress() {
   const { api, me, publicUrl, reload } = useSession()
   const mayChange = isLocal(publicUrl) && me.scope === 'operator'
-  const [settings] = useLoad(() => api.get<Settings>('/settings'), mayChange ? '' : null)
+  const [settings] = useLoad(() => api.get('/settings'), mayChange ? '' : null)
   if (!isLocal(publicUrl)) return null
   const variable = settings.state === 'ready' ? settings.value.locked.public_url : undefined
   return (

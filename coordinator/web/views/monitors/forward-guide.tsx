@@ -1,7 +1,7 @@
 /** Where a monitor's test address must be forwarded to, and how. */
 
-import type { ForwardConfirmations, ForwardGuide as Guide } from '../../../contract/monitors/forwards.ts'
-import type { Monitor, Settings } from '../../api/resources.ts'
+import type { Monitor } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { withQuery } from '../../links.ts'
 import { CopyBlock } from '../../parts/copy.tsx'
 import { Loaded } from '../../parts/panel.tsx'
@@ -27,7 +27,7 @@ function NoMailbox({ monitor }: { monitor: Monitor }) {
   const { api, me } = useSession()
   const fetchMonitor = useFetchMonitor(monitor.id)
   const isOperator = me.scope === 'operator'
-  const [loading, reload] = useLoad(() => api.get<Settings>('/settings'), isOperator ? '' : null)
+  const [loading, reload] = useLoad(() => api.get('/settings'), isOperator ? '' : null)
   if (!isOperator)
     return <p>There is no mailbox to forward to yet. Ask your provider or administrator to set one up.</p>
   const onSaved = () => {
@@ -63,8 +63,8 @@ function NoMailbox({ monitor }: { monitor: Monitor }) {
 function Instructions({ monitor, address }: { monitor: Monitor; address: string }) {
   const { api, me, mayAct, route, setParams } = useSession()
   const tests = useSetupTests(monitor)
-  const path = `/monitors/${encodeURIComponent(monitor.id)}/forward`
-  const loading = useLoad(() => api.get<Guide>(path), `${path} ${address} ${targetName(monitor)}`)
+  const path = apiUrl('/monitors/:id/forward', { id: monitor.id })
+  const loading = useLoad(() => api.get(path), `${path} ${address} ${targetName(monitor)}`)
   return (
     <div class="guide">
       {me.scope === 'operator' && monitor.decision === 'pending' && <FailedPlusAddress />}
@@ -82,7 +82,9 @@ function Instructions({ monitor, address }: { monitor: Monitor; address: string 
                 onChange={(system) => setParams({ system })}
               />
               <GuideSteps steps={chosen?.steps ?? []} onCopy={tests.hurry} />
-              {chosen?.system === 'google' && mayAct && <Confirmations path={path} onOpen={tests.hurry} />}
+              {chosen?.system === 'google' && mayAct && (
+                <Confirmations id={monitor.id} onOpen={tests.hurry} />
+              )}
             </>
           )
         }}
@@ -99,10 +101,10 @@ function Instructions({ monitor, address }: { monitor: Monitor; address: string 
 
 const pollMs = 5000
 
-function Confirmations({ path, onOpen }: { path: string; onOpen: () => void }) {
+function Confirmations({ id, onOpen }: { id: string; onOpen: () => void }) {
   const { api } = useSession()
   const now = useNow()
-  const loading = usePoll(() => api.get<ForwardConfirmations>(`${path}/confirmations`), path, pollMs)
+  const loading = usePoll(() => api.get(apiUrl('/monitors/:id/forward/confirmations', { id })), id, pollMs)
   return (
     <div class="stack" aria-live="polite">
       <Loaded of={loading} what="Google's confirmation">

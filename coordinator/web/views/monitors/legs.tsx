@@ -4,6 +4,7 @@ import { useState } from 'preact/hooks'
 import { measured } from '../../../core/text/numbers.ts'
 import { asSentence } from '../../api/problem.ts'
 import type { LegsOfTest, LegsReading, Monitor } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { StateShape } from '../../parts/mark.tsx'
 import { Failure, Panel } from '../../parts/panel.tsx'
 import { Moment } from '../../parts/time.tsx'
@@ -18,7 +19,7 @@ export function LegsPanel({ monitor }: { monitor: Monitor }) {
   const { api } = useSession()
   const [open, setOpen] = useState(false)
   const [loading, reload] = useLoad(
-    () => api.get<LegsReading>(`/monitors/${encodeURIComponent(monitor.id)}/legs?limit=${shownMax}`),
+    () => api.get(apiUrl('/monitors/:id/legs', { id: monitor.id, limit: shownMax })),
     monitor.id,
     useRound(renewMs),
   )

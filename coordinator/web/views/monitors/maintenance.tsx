@@ -1,5 +1,6 @@
 /** A monitor's maintenance: a badge while it is active, and the scheduled windows. */
-import type { MaintenanceWindow, Monitor } from '../../api/resources.ts'
+import type { Monitor } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { Badge } from '../../parts/mark.tsx'
 import { Failure, Panel } from '../../parts/panel.tsx'
 import { useLoad, useNow } from '../../state/hooks.ts'
@@ -18,8 +19,8 @@ export function MaintenancePanel({ monitor }: { monitor: Monitor }) {
   const now = useNow()
   const [loading, reload] = useLoad(
     () =>
-      api.list<MaintenanceWindow>(
-        `/maintenance-windows?monitor_id=${encodeURIComponent(monitor.id)}`,
+      api.list(
+        apiUrl('/maintenance-windows', { monitor_id: monitor.id }),
         // They are listed newest first, so the next one may be the last.
         Number.POSITIVE_INFINITY,
       ),

@@ -1,5 +1,6 @@
 import { isService } from '../../../../common/monitor-types/kinds.ts'
 import type { Monitor } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { monitorHref } from '../../links.ts'
 import { ActionError } from '../../parts/panel.tsx'
 import { PauseButtons } from '../../setup/monitors/pause.tsx'
@@ -32,7 +33,7 @@ export function MonitorActions({ monitor }: { monitor: Monitor }) {
 export function SwitchToQuick({ monitor: { id, kind, follow_up, daily_budget } }: { monitor: Monitor }) {
   const { api, mayAct, dispatch } = useSession()
   const [doing, start] = useAction(async () => {
-    const changed = await api.send<Monitor>('PATCH', `/monitors/${id}`, { preset: 'quick' })
+    const changed = await api.send('PATCH', apiUrl('/monitors/:id', { id }), { preset: 'quick' })
     dispatch({ type: 'monitors_loaded', monitors: [changed] })
   })
   if (!mayAct || isService(kind) || follow_up || daily_budget) return null
@@ -54,7 +55,7 @@ export function SwitchToQuick({ monitor: { id, kind, follow_up, daily_budget } }
 
 export function TestNow({ monitor, isPrimary = true }: { monitor: Monitor; isPrimary?: boolean }) {
   const { api, mayAct } = useSession()
-  const [doing, start] = useAction(() => api.post(`/monitors/${monitor.id}/test`))
+  const [doing, start] = useAction(() => api.post(apiUrl('/monitors/:id/test', { id: monitor.id })))
   if (!mayAct) return null
   return (
     <>

@@ -1,7 +1,8 @@
 import { minuteMs } from '../../../../common/durations.ts'
 import { labelsOf } from '../../../core/access/identifiers.ts'
 import { inUnicode } from '../../../core/text/international-domains.ts'
-import type { Incident, Monitor } from '../../api/resources.ts'
+import type { Monitor } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { groupHref, monitorHref } from '../../links.ts'
 import { LabelLinks } from '../../parts/labels.tsx'
 import { BackLink } from '../../parts/loading-page.tsx'
@@ -189,10 +190,7 @@ function useIncidents(monitor: Monitor) {
   const { api, state, dispatch } = useSession()
   const [loading, reload] = useLoad(
     async () => {
-      const { items } = await api.list<Incident>(
-        `/incidents?monitor_id=${encodeURIComponent(monitor.id)}`,
-        monitorIncidentsMax,
-      )
+      const { items } = await api.list(apiUrl('/incidents', { monitor_id: monitor.id }), monitorIncidentsMax)
       dispatch({ type: 'incidents_loaded', incidents: items })
     },
     monitor.id,

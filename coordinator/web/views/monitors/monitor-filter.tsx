@@ -1,5 +1,6 @@
 import { amount } from '../../../core/text/numbers.ts'
 import type { Counts } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { Segments } from '../../parts/segments.tsx'
 import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
@@ -31,7 +32,7 @@ export function MonitorFilter() {
   const { api, state, query, setParams } = useSession()
   const { customer } = query
   const [own] = useLoad(
-    () => api.get<Counts>(`/monitors/counts?customer_id=${customer}`),
+    () => api.get(apiUrl('/monitors/counts', { customer_id: customer })),
     customer ? customer + JSON.stringify(state.counts) : null,
   )
   const { monitors, standings } = customer && own.state === 'ready' ? own.value : state.counts

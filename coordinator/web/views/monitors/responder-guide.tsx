@@ -4,8 +4,8 @@ import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { everyDomainOf } from '../../../core/monitors/every-domain.ts'
 import type { Monitor, ResponderGuide } from '../../api/resources.ts'
+import { apiUrl } from '../../api/routes.ts'
 import { valueAt } from '../../forms/values.ts'
-import { withQuery } from '../../links.ts'
 import { CopyBlock } from '../../parts/copy.tsx'
 import { Loaded } from '../../parts/panel.tsx'
 import { optionsFrom, Select } from '../../parts/select.tsx'
@@ -35,20 +35,18 @@ export function Guide({ monitor }: { monitor: Monitor }) {
   const offersReporter = mayAct && ['postfix', 'exim'].includes(system)
   const flag = offersReporter ? offer.flag : null
   const pathWith = (envelope_from: string | undefined) =>
-    withQuery(`/monitors/${encodeURIComponent(monitor.id)}/responder`, {
+    apiUrl('/monitors/:id/responder', {
+      id: monitor.id,
       system,
       // The agent replies from the test address, so it needs no other sender.
       ...(usesAgent(system) ? { platform } : { envelope_from }),
       every_domain: isForAll ? 'true' : undefined,
     })
   const chooseSender = async (address: string | undefined) =>
-    setSender((await api.get<ResponderGuide>(pathWith(address))).config.envelope_from)
+    setSender((await api.get(pathWith(address))).config.envelope_from)
   const path = pathWith(sender)
   // The command contains the public URL, and the domain of each location.
-  const loading = useLoad(
-    () => api.get<ResponderGuide>(path),
-    `${path} ${publicUrl} ${monitor.verdicts.length}`,
-  )
+  const loading = useLoad(() => api.get(path), `${path} ${publicUrl} ${monitor.verdicts.length}`)
   return (
     <div class="guide">
       <div class="guide-choices">

@@ -1,5 +1,3 @@
-/** An installed responder learns no new domains, so the time to name them is before its installation. */
-import type { Settings } from '../../api/resources.ts'
 import { Form } from '../../forms/form.tsx'
 import { ReturnDomainsField } from '../../setup/settings/return-domains.tsx'
 import { useLoad } from '../../state/hooks.ts'
@@ -7,7 +5,7 @@ import { useSession } from '../../state/session.tsx'
 
 export function ReturnDomainsOffer({ onNamed }: { onNamed: () => void }) {
   const { api, me } = useSession()
-  const [loading, reload] = useLoad(() => api.get<Settings>('/settings'), me.scope === 'operator' ? '' : null)
+  const [loading, reload] = useLoad(() => api.get('/settings'), me.scope === 'operator' ? '' : null)
   if (loading.state !== 'ready') return null
   const named = loading.value.return_domains
   if (named.length > 0)
@@ -28,7 +26,7 @@ export function ReturnDomainsOffer({ onNamed }: { onNamed: () => void }) {
           A responder replies only to the domains that it was installed with. Name the one under which future
           probes will live, and adding them needs no visit to this mail server. It needs no DNS records yet.
         </p>
-        <Form<Settings>
+        <Form
           request="PATCH /settings"
           initial={{ return_domains: [] }}
           submit="Add to the command"

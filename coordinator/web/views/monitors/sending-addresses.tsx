@@ -17,7 +17,7 @@ const columns: Column<SendingAddresses['locations'][number]>[] = [
 
 export function SendingAddressesPanel() {
   const { api } = useSession()
-  const loading = useLoad(() => api.get<SendingAddresses>('/sending-addresses'), '')
+  const loading = useLoad(() => api.get('/sending-addresses'), '')
   return (
     <Panel title="Addresses to allowlist">
       <Loaded of={loading} what="the addresses">
