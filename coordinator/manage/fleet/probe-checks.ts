@@ -20,7 +20,7 @@ export async function startChecks(tx: Tx, { id }: ById): Promise<void> {
   const ours = serversOf([...settings.references, ...peersOf(id, await readFleet(sql))])
   const monitored = await listMonitoredServers(sql, doctorServersMax / 2)
   const servers = [...ours.slice(0, doctorServersMax / 2), ...monitored]
-  const place = (await listPlaces(sql, id)).find((one) => one.id === id.toLowerCase())
+  const place = (await listPlaces(sql, [id])).find((one) => one.id === id.toLowerCase())
   const addresses = recordAddresses(place?.addresses ?? []).filter(isPublic)
   const request = await askProbe(tx, id, 'doctor', { servers, addresses })
   if (request === null || address === null || health?.inbox_source?.kind !== 'listener') return

@@ -2,14 +2,13 @@
 import type { DoctorServer } from '../../../common/wire/doctor.ts'
 import type { Health } from '../../../common/wire/results.ts'
 import { addressesOf } from '../../core/fleet/probe-addresses.ts'
-import type { CheckFacts, OwnFacts, Place } from '../../core/probe-checks/facts.ts'
+import type { OwnFacts, Place } from '../../core/probe-checks/facts.ts'
 import type { Sql } from '../db/connection.ts'
 import { isConnected, relayOf, returnAddressOf } from './probes.ts'
-import { isRunning } from './requests.ts'
 
-export async function readOwnFacts(sql: Sql, id: string): Promise<OwnFacts | undefined> {
-  const [row] = await sql<OwnFacts[]>`
-    select now() as now_ms, health, impairments, clock_offset_ms, enrolment_refusal,
+export function listOwnFacts(sql: Sql, ids: string[]) {
+  return sql<(OwnFacts & { id: string })[]>`
+    select id, now() as now_ms, health, impairments, clock_offset_ms, enrolment_refusal,
       case when retired_at is not null then 'retired' when enrolled_at is null then 'pending'
         when ${isConnected(sql)} then 'connected' else 'lost' end as state,
       (enrolment_expires_at > now()) is true as has_valid_token,
@@ -18,26 +17,30 @@ export async function readOwnFacts(sql: Sql, id: string): Promise<OwnFacts | und
       greatest(created_at, connected_at, return_address_since,
         (select max(applied_at) from probe_mail where probe_id = p.id)) as changed_ms,
       coalesce(health_at, created_at) as health_ms
-    from probes p where id = ${id}`
-  return row
+    from probes p where id = any(${ids}::uuid[])`
 }
+
+export const readOwnFacts = async (sql: Sql, id: string): Promise<OwnFacts | undefined> =>
+  (await listOwnFacts(sql, [id]))[0]
 
 type PlaceRow = Omit<Place, 'addresses'> & {
   return_address: string | null
   link_address: string | null
+  is_in_service: boolean
   health: Pick<Health, 'sending' | 'network'>
 }
 
-/** The probes in service, and `alsoId` in any state. */
-export async function listPlaces(sql: Sql, alsoId: string | null = null) {
+/** The probes in service, and `alsoIds` in any state. */
+export async function listPlaces(sql: Sql, alsoIds: string[] = []) {
+  const isInService = sql`(retired_at is null and return_address is not null)`
   const rows = await sql<PlaceRow[]>`
     select id, name, region, asn, provider, link_address, ${relayOf(sql)} as relay,
-      ${returnAddressOf(sql)} as return_address,
+      ${returnAddressOf(sql)} as return_address, ${isInService} as is_in_service,
       coalesce(lower(split_part(return_address, '@', 2)), id::text) as return_domain,
       jsonb_strip_nulls(jsonb_build_object('sending', health->'sending', 'network', health->'network'))
         as health
     from probes p
-    where (retired_at is null and return_address is not null) or id = ${alsoId}
+    where ${isInService} or id = any(${alsoIds}::uuid[])
     order by region, name`
   return rows.map(({ health, link_address, ...place }) => ({
     ...place,
@@ -53,15 +56,6 @@ export async function findReachingProbe(sql: Sql, id: string): Promise<string | 
       and health#>>'{abilities,port_25}' = 'open' and impairments = '{}'
     order by r.created_at nulls first limit 1`
   return row?.id
-}
-
-export async function findReach(sql: Sql, address: string, sinceMs: number): Promise<CheckFacts['reach']> {
-  const [row] = await sql<NonNullable<CheckFacts['reach']>[]>`
-    select p.name as "from", r.created_at, ${isRunning(sql)} as is_running, result, error
-    from probe_requests r join probes p on p.id = r.probe_id
-    where kind = 'reach' and params->>'address' = ${address} and r.created_at >= ${sinceMs}
-    order by r.created_at desc limit 1`
-  return row
 }
 
 /**

@@ -19,7 +19,7 @@ export type RequestRow<K extends RequestKind> = Request<K> & {
   error: string | null
 }
 
-export const isRunning = (sql: Sql): Part => sql`(result is null and error is null and answer_by > now())`
+const isRunning = (sql: Sql): Part => sql`(result is null and error is null and answer_by > now())`
 
 export async function readRequestability(sql: Sql, probeId: string) {
   const [row] = await sql<{ is_connected: boolean; takes_requests: boolean }[]>`
@@ -44,6 +44,15 @@ export async function insertRequest<K extends RequestKind>(
     on conflict do nothing returning id`
   if (inserted.length > 0) await announce(sql, 'probe', { probe_id: probeId, requests: true })
   return inserted.length > 0
+}
+
+/** Each probe's latest request of that kind, newest first. */
+export function listRequests<K extends RequestKind>(sql: Sql, kind: K) {
+  return sql<(RequestRow<K> & { probe_id: string; probe_name: string })[]>`
+    select r.id, kind, params, r.created_at, ${isRunning(sql)} as is_running, result, error, probe_id,
+      p.name as probe_name
+    from probe_requests r join probes p on p.id = r.probe_id
+    where kind = ${String(kind)} order by r.created_at desc`
 }
 
 /** The probe's latest request of that kind. */
