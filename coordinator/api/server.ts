@@ -50,6 +50,7 @@ import { registerProbeDownloads } from './fleet/probe-downloads.ts'
 import { registerProbeInstaller } from './fleet/probe-installer.ts'
 import { registerProbeMail } from './fleet/probe-mail.ts'
 import { registerProbeRecords } from './fleet/probe-records.ts'
+import { registerProbeSummaries } from './fleet/probe-summaries.ts'
 import { registerProbes } from './fleet/probes.ts'
 import { registerRollout } from './fleet/rollout.ts'
 import { registerSendingAddresses } from './fleet/sending-addresses.ts'
@@ -225,6 +226,7 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerBranding(app, context)
   registerProbeInstaller(app, context)
   registerProbes(app, context)
+  registerProbeSummaries(app, context)
   registerProbeRecords(app, context)
   registerProbeChecks(app, context)
   registerSendingAddresses(app, context)

@@ -6,6 +6,7 @@ import type { DatabaseContext } from '../flow/context.ts'
 import { reviewListedProbes } from '../flow/domains/listed-probes.ts'
 import { reviewAssignments } from '../flow/fleet/assign.ts'
 import { reviewFleet } from '../flow/fleet/fleet.ts'
+import { countProbeTests } from '../flow/fleet/probe-figures.ts'
 import { compareRefusals } from '../flow/forwards/refusals.ts'
 import type { HeavyWork } from '../flow/heavy-work.ts'
 import { rotateWeeks } from '../flow/history/history.ts'
@@ -46,6 +47,7 @@ export function declareJobs(context: JobContext, queues: readonly Queue[]): Job[
       ...review('reporting faults of the installation', installationReview(context)),
       ifStopped: 'faults_stopped',
     },
+    { name: 'counting the tests of probes', everyMs: 15 * secondMs, run: () => countProbeTests(context) },
     {
       name: 'repeating failed readiness checks',
       everyMs: minuteMs,

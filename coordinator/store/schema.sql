@@ -939,9 +939,11 @@ create table monitors (
   external_id text,
   labels jsonb not null default '{}',
   locked_fields text[] not null default '{}',
-  search_text text generated always as (lower((((((name || ' ') || coalesce(target ->> 'address', target ->>
-    'domain', '')) || ' ') || coalesce(target ->> 'host', '')) || ' ') || id::text)) stored,
   daily_budget int,
+  search_text text generated always as (lower((((((((((name || ' ') || coalesce(target ->> 'address', target
+    ->> 'domain', '')) || ' ') || coalesce(target ->> 'host', '')) || ' ') || coalesce(target #>>
+    '{mailbox,host}', '')) || ' ') || coalesce(target #>> '{submission,host}', '')) || ' ') || id::text))
+    stored,
   primary key (customer_id, id),
   foreign key (customer_id, escalation_policy_id) references escalation_policies(customer_id, id),
   foreign key (customer_id, mail_system_id) references mail_systems(customer_id, id),
@@ -1140,6 +1142,18 @@ create policy customer on probe_failures using (customer_matches(customer_id))
   with check (customer_matches(customer_id));
 grant select, insert, update, delete on probe_failures to mailscout_app;
 
+create table probe_figures (
+  probe_id uuid primary key,
+  monitors int not null,
+  failing_monitors int not null,
+  failing_monitor_ids uuid[] not null,
+  last_day jsonb not null,
+  hours jsonb not null,
+  counted_at timestamptz not null,
+  recount_at timestamptz not null
+);
+grant select, insert, update, delete on probe_figures to mailscout_app;
+
 create table probe_greetings (
   probe_id uuid not null references probes(id),
   port int not null,
@@ -1151,6 +1165,15 @@ create table probe_greetings (
   primary key (probe_id, port, domain)
 );
 grant select, insert, update, delete on probe_greetings to mailscout_app;
+
+create table probe_hours (
+  start_at timestamptz primary key,
+  counts jsonb not null default '{}',
+  complete_at timestamptz not null,
+  counted_at timestamptz,
+  recount_at timestamptz
+);
+grant select, insert, update, delete on probe_hours to mailscout_app;
 
 create table probe_mail (
   id uuid primary key,
@@ -1629,6 +1652,8 @@ create table stale_rollups (
 );
 create index stale_rollups_by_hour on stale_rollups (hour);
 create index stale_rollups_by_monitor on stale_rollups (monitor_id);
+create trigger reopened after delete on stale_rollups referencing old table as taken for each statement
+  execute function reopen_probe_hours();
 alter table stale_rollups enable row level security, force row level security;
 create policy customer on stale_rollups using (customer_matches(customer_id));
 grant select, insert, update, delete on stale_rollups to mailscout_app;
@@ -1890,6 +1915,14 @@ begin
   end loop;
   return null;
 end $$;
+
+create function reopen_probe_hours() returns trigger language plpgsql as $$
+begin
+  update probe_hours set complete_at = greatest(complete_at, clock_timestamp())
+  where start_at in (select hour from taken) and start_at > now() - interval '1 day';
+  return null;
+end
+$$;
 
 create function time_of_id(id uuid) returns timestamptz language sql immutable parallel safe as $$
   select to_timestamp(('x' || encode(substr(uuid_send(id), 1, 6), 'hex'))::bit(48)::int8 / 1000.0)

@@ -597,8 +597,8 @@ export type Tables = {
     external_id: string | null
     labels: unknown
     locked_fields: string[]
-    search_text: string | null
     daily_budget: number | null
+    search_text: string | null
   }
   onboarding_records: {
     customer_id: string
@@ -692,6 +692,16 @@ export type Tables = {
     port: number | null
     address: string | null
   }
+  probe_figures: {
+    probe_id: string
+    monitors: number
+    failing_monitors: number
+    failing_monitor_ids: string[]
+    last_day: unknown
+    hours: unknown
+    counted_at: number
+    recount_at: number
+  }
   probe_greetings: {
     probe_id: string
     port: number
@@ -700,6 +710,13 @@ export type Tables = {
     boot_id: string
     started_uptime_ms: number
     reached: string[] | null
+  }
+  probe_hours: {
+    start_at: number
+    counts: unknown
+    complete_at: number
+    counted_at: number | null
+    recount_at: number | null
   }
   probe_mail: {
     id: string

@@ -27,6 +27,7 @@ const expiryConditions = (sql: Sql): Record<string, Part> => ({
   probe_proofs: sql`started_at < now() - interval '8 days'`,
   probe_greetings: sql`started_at < now() - interval '8 days'`,
   probe_failures: sql`started_at < now() - interval '1 day'`,
+  probe_hours: sql`start_at < now() - interval '2 days'`,
   jobs: sql`probe_id = any(array(select id from probes)) and expires_at < now() - interval '8 days'`,
   // A disconnected probe keeps running its old assignments for three more days.
   assignments: sql`withdrawn_at < now() - interval '11 days'`,

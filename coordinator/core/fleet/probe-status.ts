@@ -1,0 +1,19 @@
+/** The values of a probe's health, which core/probe-checks/status.ts chooses among. */
+import { secondMs } from '../../../common/durations.ts'
+
+/** Worst first. */
+export const probeStatuses = [
+  'offline',
+  'faulty',
+  'degraded',
+  'pending',
+  'drained',
+  'healthy',
+  'retired',
+] as const
+export type ProbeStatus = (typeof probeStatuses)[number]
+
+export const isUnwell = (status: ProbeStatus): boolean => ['offline', 'faulty', 'degraded'].includes(status)
+
+/** A larger offset makes delivery and return times useless, but does not affect round-trip times. */
+export const clockOffsetMsMax = secondMs
