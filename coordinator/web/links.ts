@@ -20,6 +20,7 @@ const given = (params: [string, string | undefined][]) =>
 
 export const monitorHref = (id: string): string => `#/monitors/${encodeURIComponent(id)}`
 export const incidentHref = (id: string): string => `#/incidents/${encodeURIComponent(id)}`
+export const probeHref = (id: string): string => `#/probes/${encodeURIComponent(id)}`
 export type DomainTab = '' | 'dns' | 'senders' | 'history'
 /** The page of a customer's domain or mail system. */
 export const domainHref = (customerId: string, name: string, tab: DomainTab = ''): string =>

@@ -14,8 +14,12 @@ export function registerSearch(app: ApiServer, context: ApiContext): void {
   const schema = {
     tags: ['monitors'],
     operationId: 'searchEverything',
-    summary: 'Search domains, customers, monitors, contacts and incidents',
-    description: 'A customer is also found by its domains, and a monitor or contact by its address.',
+    summary: 'Search everything by name or address',
+    description:
+      'It finds domains, customers, monitors, probes, contacts and incidents. ' +
+      'A customer is also found by its domains, a contact by its address, and a monitor by its address ' +
+      'and hosts. A probe is also found by its region, provider, relay and addresses, but not with ' +
+      "a customer's key.",
     querystring: SearchQuery,
     response: { 200: SearchResults },
   }

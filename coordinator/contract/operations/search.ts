@@ -3,7 +3,7 @@ import { nameSchemas } from '../names.ts'
 import { field, Id, oneOf, orNull, query, Search, Text, Time } from '../schemas.ts'
 
 /** In the order in which they are listed. */
-export const resultTypes = ['incident', 'domain', 'customer', 'monitor', 'contact'] as const
+export const resultTypes = ['incident', 'domain', 'customer', 'monitor', 'probe', 'contact'] as const
 export const resultsPerTypeMax = 5
 
 export const SearchQuery = query({
@@ -18,8 +18,16 @@ const SearchResult = Type.Object({
   ),
   id: field(Id, 'Its id', '01a10b30-11b9-7c52-8e07-3c9a41d6f2b8'),
   name: field(Text, 'Its name, or the code of an incident', 'acme.example'),
-  detail: field(orNull(Text), 'The address, domain, id or monitor by which it was found', null),
-  customer_id: field(Id, 'Its customer', '01a10b2e-5d41-7c0a-9b1e-4f2a6c8d0e11'),
+  detail: field(
+    orNull(Text),
+    'The address, domain, host, id or monitor by which it was found, or the region of a probe',
+    null,
+  ),
+  customer_id: field(
+    Id,
+    "Its customer. For a probe, the operator's team",
+    '01a10b2e-5d41-7c0a-9b1e-4f2a6c8d0e11',
+  ),
   customer_name: field(Text, 'The name of that customer', 'Acme'),
   customer_since: field(Time, 'When that customer was created', '2026-10-05T08:12:30.331Z'),
 })

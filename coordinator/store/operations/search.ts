@@ -1,8 +1,9 @@
 /** Finds a few things of each type, by the words of one search. */
 import { resultsPerTypeMax, type SearchResult } from '../../contract/operations/search.ts'
-import { teamId } from '../../core/access/team.ts'
+import { teamId, teamName } from '../../core/access/team.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
+import { relayOf, returnAddressOf } from '../fleet/probes.ts'
 import { targetDomain } from '../monitors/monitor-columns.ts'
 import type { SearchWord } from '../monitors/monitor-search.ts'
 
@@ -24,6 +25,8 @@ export function search(sql: Sql, whose: Whose, { typed, words }: Wanted): Promis
   const best = sql`order by length(name), name limit ${resultsPerTypeMax + 1}`
   const codes = words.map(({ text }) => text.toUpperCase())
   const digits = /^[+(\d][\d\s()./-]{5,}$/.test(typed) ? typed.replace(/\D/g, '').replace(/^0+/, '') : ''
+  const probeText = sql`lower(concat_ws(' ', name, region, provider, ${returnAddressOf(sql)}, ${relayOf(sql)},
+    link_address, health#>>'{network,addresses}', health#>>'{sending,addresses}'))`
   return sql<Match[]>`
     with incident as (
       select i.customer_id, i.id, i.code as name, m.name as detail
@@ -33,7 +36,10 @@ export function search(sql: Sql, whose: Whose, { typed, words }: Wanted): Promis
     monitor as materialized (
       select customer_id, id, name, ${targetDomain(sql)} as domain, mail_system_id,
         case when external_id = ${typed} then external_id
-          else coalesce(target->>'address', target->>'domain', target->>'host') end as detail
+          else (
+            select part from unnest(array[target->>'address', target->>'domain', target->>'host',
+              target#>>'{mailbox,host}', target#>>'{submission,host}']) with ordinality parts (part, place)
+            where part is not null order by ${has(sql`lower(part)`)} desc, place limit 1) end as detail
       from (
         select * from monitors
         where ${own} and deleted_at is null and (${has(sql`search_text`)} or external_id = ${typed})
@@ -73,13 +79,21 @@ export function search(sql: Sql, whose: Whose, { typed, words }: Wanted): Promis
         where ${ofCustomer(sql, whose, 'c.customer_id')}
           and (w.id is not null or ${has(sql`lower(c.name)`)} or c.external_id = ${typed})
         group by 1, 2) named ${best}),
+    probe as (
+      select ${teamId}::uuid as customer_id, id, name, region as detail from probes p
+      where ${whose === null} and (${has(probeText)} or id::text = ${typed})
+      order by retired_at is not null, ${has(sql`lower(name)`)} desc, length(name), name
+      limit ${resultsPerTypeMax + 1}),
     found as (
       select 'incident' as type, row_number() over () as place, * from incident
       union all select 'domain', row_number() over (), * from domain
       union all select 'customer', row_number() over (), * from customer
+      union all select 'probe', row_number() over (), * from probe
       union all select 'monitor', row_number() over (), customer_id, id, name, detail from monitor
       union all select 'contact', row_number() over (), * from contact)
-    select f.type, f.id, f.name, f.detail, f.customer_id, c.name as customer_name, c.created_at as customer_ms
-    from found f join customers c on c.id = f.customer_id
-    where c.deleted_at is null or c.id = ${teamId} order by f.place`
+    select f.type, f.id, f.name, f.detail, f.customer_id, coalesce(c.name, ${teamName}) as customer_name,
+      coalesce(c.created_at, now()) as customer_ms
+    -- The team has no row until it has something of its own.
+    from found f left join customers c on c.id = f.customer_id
+    where (c.id is not null and c.deleted_at is null) or f.customer_id = ${teamId} order by f.place`
 }

@@ -9,6 +9,7 @@ import {
   incidentHref,
   monitorHref,
   monthlyReportHref,
+  probeHref,
   withQuery,
 } from '../links.ts'
 import { lastReportMonth, monthText } from '../state/report-month.ts'
@@ -53,6 +54,7 @@ const kinds: Record<SearchResult['type'], { kind: string; href: (result: SearchR
   domain: { kind: 'Domain', href: ({ customer_id, name }) => domainHref(customer_id, name) },
   customer: { kind: 'Customer', href: ({ id }) => customerHref(id) },
   monitor: { kind: 'Monitor', href: ({ id }) => monitorHref(id) },
+  probe: { kind: 'Probe', href: ({ id }) => probeHref(id) },
   contact: {
     kind: 'Contact',
     href: ({ id, customer_id }) =>
@@ -62,7 +64,7 @@ const kinds: Record<SearchResult['type'], { kind: string; href: (result: SearchR
 
 function entryOf(result: SearchResult, { seesCustomers }: Viewer): Entry {
   const { type, name, detail, customer_name } = result
-  const owner = seesCustomers && type !== 'customer' ? customer_name : null
+  const owner = seesCustomers && type !== 'customer' && type !== 'probe' ? customer_name : null
   return {
     kind: kinds[type].kind,
     title: type === 'domain' ? inUnicode(name) : name,

@@ -145,6 +145,7 @@ test('the same reads show each customer its own data', async () => {
       collection === 'branding' ||
       collection === 'sending-addresses' ||
       collection === 'probe-installer' ||
+      collection === 'probe-summaries' ||
       // Its monitor is no forward. forwards.test.ts has two customers with one each.
       url.includes('/forward') ||
       /\/(availability|certificate-changes|counts|history|preview|progress|report-records)$/.test(url)
@@ -372,6 +373,18 @@ test("a customer's admin gains no role, and reaches nobody else's people, contac
   for (const { browser } of [acme, other])
     expect((await browser('GET', '/account')).body.sessions).toHaveLength(1)
   expect(await snapshot()).toEqual(before)
+})
+
+test("only the operator's staff, in any role, see the figures of a probe or find it", async () => {
+  const [{ id }] = (await api.operator('GET', '/v1/probes')).body.data
+  const viewer = await addPerson(api, api.operator, { scope: 'read', customer_id: null })
+  for (const ask of [api.operator, viewer.ask, acme.ask, acme.browser]) {
+    const isStaff = ask === api.operator || ask === viewer.ask
+    for (const path of ['probes', 'probe-summaries', `probes/${id}/summary`, `probes/${id}/failing-monitors`])
+      expect((await ask('GET', `/v1/${path}`)).status, path).toBe(isStaff ? 200 : 403)
+    for (const q of ['probe-eu', id])
+      expect((await ask('GET', `/v1/search?q=${q}`)).body.data).toHaveLength(isStaff ? 1 : 0)
+  }
 })
 
 test('only the operator can use imports', async () => {
