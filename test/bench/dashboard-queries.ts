@@ -1,7 +1,8 @@
 /**
  * `dashboard-queries`: the dashboard's requests, with 10,000 mostly healthy monitors of 400 customers and a
  * year of roll-ups. The figure is the p99 of the slowest request, up to the complete response and excluding
- * the network. Each run queries a different monitor and customer.
+ * the network. Each run queries a different monitor and customer. The requests about locations come last,
+ * with 30 probes and a day of results. `dashboard-locations` compares their medians with the overview's list.
  */
 
 import { dayMs, isoTime } from '../../common/durations.ts'
@@ -76,6 +77,12 @@ const questions = [
   ),
 ]
 
+const locationQuestions = (probeId: string) => [
+  '/v1/probe-summaries?limit=500',
+  `/v1/probes/${probeId}/summary`,
+  `/v1/probes/${probeId}/failing-monitors?limit=10`,
+]
+
 export const benchDashboardQueries = (): Promise<Row[]> =>
   withLargeDatabase('0.5', async (withServer) => {
     const released = await withServer('0.5', (server) => time(server, overviewList))
@@ -85,12 +92,24 @@ export const benchDashboardQueries = (): Promise<Row[]> =>
 async function measure(server: DashboardServer, released: Times): Promise<Row[]> {
   const times = new Map<string, Times>()
   for (const url of questions) times.set(url, await time(server, url))
+  const inBrowser = await benchOverview(await server.listen())
+  const ofLocations = locationQuestions(await server.growFleet())
+  for (const url of [...ofLocations, '/v1/search?q=region']) times.set(url, await time(server, url))
+  const listAtSize = await time(server, overviewList)
+  const locationsMs = Math.max(...ofLocations.map((url) => times.get(url)?.median ?? Number.NaN))
   const slowestMs = Math.max(...times.values().map(({ p99 }) => p99))
   const listMs = times.get(overviewList)?.median ?? Number.NaN
   return [
     againstGoal('dashboard-queries', slowestMs, goalMs, 'ms', 'at p99'),
     besideRelease('dashboard-list', listMs, released.median, 1 / 3, 'ms'),
-    ...(await benchOverview(await server.listen())),
+    againstGoal(
+      'dashboard-locations',
+      locationsMs,
+      Math.floor(Math.min(listMs, listAtSize.median)),
+      'ms',
+      'at the median',
+    ),
+    ...inBrowser,
   ]
 }
 

@@ -14,8 +14,10 @@ import { buildWeb } from '../../scripts/build-web.ts'
 import { secretKeysOf, testSetup } from '../support/coordinator/api.ts'
 import { withHeavyWork } from '../support/coordinator/heavy-work.ts'
 import { testSettings } from '../support/coordinator/settings.ts'
+import { addLargeFleet } from '../support/samples/large-fleet.ts'
 import { addLargeInstallation, addSetUp } from '../support/samples/large-installation.ts'
 import { addMadeUpYear } from '../support/samples/made-up-year.ts'
+import { countTests } from '../support/samples/probe-day.ts'
 import { folderOf, install, type Version } from '../upgrade/install.ts'
 import { sized } from './size.ts'
 
@@ -46,6 +48,8 @@ export type DashboardServer = {
   ask(question: string): Promise<number>
   /** Returns a link that signs in to the dashboard. */
   listen(): Promise<string>
+  /** Changes to 30 probes and a day of results, for good. Returns a probe from which all monitors fail. */
+  growFleet(): Promise<string>
 }
 
 /** Runs `use` with the API of `release`, or of this checkout. The latter migrates the database for good. */
@@ -116,6 +120,12 @@ async function serve<T>(
         return systemRuntime.monotonicMs() - startedMs
       },
       listen: async () => `${await app.listen({ host: '127.0.0.1', port: 0 })}/#key=${key}`,
+      async growFleet() {
+        const owner = connectAsOwner(address)
+        const probeId = await addLargeFleet(owner).finally(() => owner.end())
+        await countTests(database)
+        return probeId
+      },
     })
     await app.close()
     return result
@@ -124,16 +134,12 @@ async function serve<T>(
   }
 }
 
+const connectAsOwner = (address: DatabaseAddress) =>
+  connect(address, { name: 'bench', connectionsMax: 1, customer: '*', statementMsMax: 0, lockMsMax: 0 })
+
 /** Returns every incident with its monitor and customer, in random order. */
 async function fill(address: DatabaseAddress) {
-  const session = {
-    name: 'bench',
-    connectionsMax: 1,
-    customer: '*',
-    statementMsMax: 0,
-    lockMsMax: 0,
-  } as const
-  const owner = connect(address, session)
+  const owner = connectAsOwner(address)
   await owner`select add_result_week(now() - n * interval '1 week') from generate_series(1, 13) n`
   await addLargeInstallation(owner, size)
   await addSetUp(owner)
