@@ -58,6 +58,12 @@ const MonthlyReportsPage = lazy(
   'the page',
   async () => (await import('./views/monthly-reports.tsx')).MonthlyReportsPage,
 )
+const LocationsPage = lazy(
+  'the page',
+  async () => (await import('./views/locations/locations-page.tsx')).LocationsPage,
+)
+
+const ProbePages = () => (useSession().route.id === '' ? <LocationsPage /> : <CollectionPages of={probes} />)
 
 const ofCollection = <T extends { id: string }>(of: Collection<T>) =>
   [of.path, () => <CollectionPages of={of} />] as const
@@ -79,6 +85,7 @@ const views = new Map<string, ComponentType>([
   ['people', PeoplePage],
   ['audit-log', AuditLog],
   ['account', AccountPage],
+  ['probes', ProbePages],
   ['more', MoreFeatures],
   ofCollection(mailSystems),
   ofCollection(maintenanceWindows),
@@ -87,7 +94,6 @@ const views = new Map<string, ComponentType>([
   ofCollection(schedules),
   ofCollection(policies),
   ofCollection(serviceLevels),
-  ofCollection(probes),
   ofCollection(apiKeys),
 ])
 

@@ -21,7 +21,7 @@ export function offlineProbes(facts: ReadinessFacts): ReadinessItem | null {
     consequence: 'With fewer locations, an outage is detected later, or cannot be confirmed.',
     steps: [
       step("Check the probe's host, its process and its log."),
-      step('If it is no longer needed, retire it under Probes.'),
+      step('If it is no longer needed, retire it on its page.'),
     ],
     concerns: concerning(offline),
   })

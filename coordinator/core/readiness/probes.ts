@@ -158,8 +158,8 @@ function newProbe({ probes, public_url }: ReadinessFacts, missing: number): Read
       call(public_url, 'probes', { name: `${region}-1`, region }),
     ),
     step(
-      "Run the install_command on the probe's host. Then set up its mail on its page, under Settings → " +
-        'Probes. Add probe there gives the same command.',
+      "Run the install_command on the probe's host. Then set up its mail on its page. " +
+        'Add probe in the dashboard gives the same command.',
     ),
   ]
 }

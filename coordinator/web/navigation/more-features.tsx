@@ -2,7 +2,7 @@
 import { Page } from '../parts/page.tsx'
 
 const features = [
-  ['probes', 'Probes', 'Test from more locations, so that a network problem at one of them alerts nobody.'],
+  ['probes', 'Locations', 'Add a probe elsewhere, so that a network problem at one location alerts nobody.'],
   ['reporters', 'Reporters', 'Watch the queue of a Postfix or Exim server, and learn where mail is stuck.'],
   ['dmarc', 'DMARC and TLS reports', 'See who sends as your domains, and what other providers reject.'],
   ['customers', 'Customers', 'Monitor mail for others, each with their own contacts, reports and sign-in.'],

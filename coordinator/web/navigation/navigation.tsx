@@ -9,10 +9,11 @@ import { Icon } from '../parts/icon.tsx'
 import { SearchDialog } from '../search/dialog.tsx'
 import { useSearchShortcut } from '../search/shortcut.ts'
 import { useLoad } from '../state/hooks.ts'
-import { hasOneHost } from '../state/select.ts'
+import { hasSeveralProbes } from '../state/probe-summaries.ts'
 import { useSession } from '../state/session.tsx'
 import type { State } from '../state/state.ts'
 import { entryOf, type InUse, type Section, sectionsFor } from './sections.ts'
+import { UnwellCount } from './unwell-count.tsx'
 
 const tabsOnPhone = 3
 
@@ -38,6 +39,7 @@ export function Navigation({ children }: { children: ComponentChildren }) {
       <Icon name={section.icon} />
       {section.name}
       {section.pages[0]?.path === 'incidents' && <OpenCount state={state} />}
+      {section.pages[0]?.path === 'probes' && <UnwellCount />}
     </a>
   )
   return (
@@ -122,7 +124,7 @@ function useInUse(): InUse {
   )
   return {
     customers: !hasOneCustomer,
-    locations: state.loaded && !hasOneHost(state),
+    locations: hasSeveralProbes(state),
     team: !hasOneCustomer || (staff.state === 'ready' && staff.value.items.length > 0),
   }
 }

@@ -53,6 +53,18 @@ const sections: Section[] = [
       { path: 'team', title: 'Team', isFor: operators, isListed: ({ team }) => team },
     ],
   },
+  {
+    name: 'Locations',
+    icon: 'globe',
+    pages: [
+      {
+        path: 'probes',
+        title: 'Locations and probes',
+        isFor: operators,
+        isListed: ({ locations }) => locations,
+      },
+    ],
+  },
   { name: 'Reports', icon: 'chart', pages: [{ path: 'reports', title: 'Monthly reports' }] },
   {
     name: 'Customers',
@@ -68,7 +80,6 @@ const sections: Section[] = [
     icon: 'sliders',
     pages: [
       { path: 'settings', title: 'General', isFor: operators },
-      { path: 'probes', title: 'Probes', isFor: operators, isListed: ({ locations }) => locations },
       { path: 'people', title: 'People', isFor: admins },
       { path: 'api-keys', title: 'API keys', isFor: admins },
       { path: 'audit-log', title: 'Audit log', isFor: admins },

@@ -47,7 +47,6 @@ export type Collection<T extends Item> = {
   /** Shown below the edit form. If set, saving leads to the item's page instead of the list. */
   Extra?: ComponentType<{ item: T; reload: () => void }>
   AboveList?: ComponentType
-  BelowList?: ComponentType
   /** The item has a page of its own, to which its edit form returns. */
   hasHome?: true
   /** Shown after creation, for a secret that is displayed only once. */
@@ -115,7 +114,6 @@ function List<T extends Item>({ of }: Of<T>) {
       >
         {rows}
       </PagedList>
-      {of.BelowList && <of.BelowList />}
     </Page>
   )
 }

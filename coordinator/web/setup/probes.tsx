@@ -2,16 +2,17 @@ import type { Probe } from '../api/resources.ts'
 import { Field } from '../forms/fields.tsx'
 import { lazy } from '../parts/lazy.tsx'
 import { Mark } from '../parts/mark.tsx'
-import { Moment } from '../parts/time.tsx'
-import { useNow } from '../state/hooks.ts'
-import { abilityText, isDrained } from '../text/probe-health.ts'
+import { aboutProbes } from '../text/probe-health.ts'
 import { probeMark } from '../text/verdicts.ts'
 import type { Collection } from './collection.tsx'
-import { ProbeProblems } from './probes/facts.tsx'
 import { useLive } from './probes/live.ts'
 import { PublicUrlFirst } from './probes/public-url-first.tsx'
 import { RolloutPanel } from './probes/rollout.tsx'
 
+const ProbeOverview = lazy(
+  'its health',
+  async () => (await import('../views/locations/probe-overview.tsx')).ProbeOverview,
+)
 const ProbeSetup = lazy('the checks', async () => (await import('./probes/setup.tsx')).ProbeSetup)
 const UpgradePanel = lazy('the commands', async () => (await import('./probes/install.tsx')).UpgradePanel)
 const DrainPanel = lazy('the drain', async () => (await import('./probes/drain.tsx')).DrainPanel)
@@ -20,15 +21,14 @@ export const probes: Collection<Probe> = {
   path: 'probes',
   title: 'Probes',
   one: 'probe',
-  about: 'Probes run the tests. Two in different regions and networks can confirm each other’s failures.',
+  about: aboutProbes,
   owned: 'never',
   blank: () => ({}),
   Fields: () => ['name', 'region', 'provider', 'asn'].map((name) => <Field key={name} name={name} />),
   Summary,
-  BelowList: RolloutPanel,
   BeforeNew: PublicUrlFirst,
   Created,
-  Lead: ProbeSetup,
+  Lead,
   Extra,
   deletion: { verb: 'Retire', isDone: ({ state }) => state === 'retired' },
   DeleteWarning: () => (
@@ -40,19 +40,23 @@ export const probes: Collection<Probe> = {
 }
 
 function Summary({ item }: { item: Probe }) {
-  const probe = useLive(item)
-  const now = useNow()
-  const isInService = probe.state === 'connected' || probe.state === 'lost'
+  const { state, version } = useLive(item)
   return (
     <>
-      {item.region} <Mark mark={probeMark(probe.state)} />
-      {isDrained(probe, now) && (
-        <strong>
-          {' · '}drained until <Moment time={probe.drained_until} />
-        </strong>
-      )}
-      {isInService && ` · ${abilityText(probe).text}`}
-      {isInService && <ProbeProblems probe={probe} />}
+      {item.region} <Mark mark={probeMark(state)} />
+      {version !== null && ` · version ${version}`}
+    </>
+  )
+}
+
+/** Until a probe has enrolled, its command comes first. */
+function Lead({ item }: { item: Probe }) {
+  const { state } = useLive(item)
+  return (
+    <>
+      {state !== 'pending' && <ProbeOverview id={item.id} />}
+      {state !== 'pending' && <h2 class="probe-setup">Setup</h2>}
+      <ProbeSetup item={item} />
     </>
   )
 }

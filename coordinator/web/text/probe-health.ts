@@ -1,49 +1,18 @@
-/** Text for a probe's self-reported health (`Health` in common/wire/results.ts) and its clock. */
+/** Text for a probe's abilities, volume and clock. */
 
-import { minuteMs, secondMs } from '../../../common/durations.ts'
+import { minuteMs } from '../../../common/durations.ts'
 import { disabling, has, ofInbox } from '../../core/fleet/impairments.ts'
-import { amount, several } from '../../core/text/numbers.ts'
+import { clockOffsetMsMax } from '../../core/fleet/probe-status.ts'
+import { amount } from '../../core/text/numbers.ts'
 import type { Probe } from '../api/resources.ts'
 import { clockOffset, timeOf } from './time.ts'
 import type { Tone } from './verdicts.ts'
 
-/** The most unsent results that a probe normally has. More means that the link or coordinator is behind. */
-const spoolDepthUsual = 20
+export const aboutProbes =
+  'Probes run the tests. Two in different regions and networks can confirm each other’s failures.'
 
 /** A drain ends at its time, without an update from the coordinator. */
 export const isDrained = ({ drained_until }: Probe, nowMs: number): boolean => timeOf(drained_until) > nowMs
-
-export function healthText({ state, health }: Pick<Probe, 'state' | 'health'>): {
-  tone: Tone
-  text: string
-} {
-  if (health === null) return { tone: 'idle', text: 'not reported' }
-  const lastReport = reported(health)
-  // The last report is out of date, but may help to explain why the probe is offline.
-  return state === 'lost' ? { tone: 'idle', text: `${lastReport.text} (before it went offline)` } : lastReport
-}
-
-/** What is wrong and what to do. A blocked port is left out for a probe that sends no mail through it. */
-export function impairmentsText({
-  abilities,
-  impairments,
-}: Pick<Probe, 'abilities' | 'impairments'>): string {
-  const sendsDirectly = abilities?.return_mail && abilities.relay === null
-  return impairments
-    .filter(({ code }) => code !== 'port_25_blocked' || sendsDirectly)
-    .map(({ text, remedy }) => `${text.replace(/\.?$/, '.')} ${remedy}`)
-    .join(' ')
-}
-
-function reported(health: NonNullable<Probe['health']>): { tone: Tone; text: string } {
-  const { inbox_ok, inbox_detail, spool_depth, tests_running: running } = health
-  if (!inbox_ok) return { tone: 'bad', text: `cannot receive mail${inbox_detail && `: ${inbox_detail}`}` }
-  if (spool_depth > spoolDepthUsual) return { tone: 'warn', text: `${spool_depth} unsent results queued` }
-  return { tone: 'good', text: running === 0 ? 'healthy' : `healthy, ${several(running, 'test')} running` }
-}
-
-/** A larger offset makes delivery and return times useless, but does not affect round-trip times. */
-const clockOffsetMsMax = secondMs
 
 /** The coordinator rejects documents dated outside these limits (common/wire/seal.ts, hub/handshake.ts). */
 const clockAheadMsMax = minuteMs

@@ -49,7 +49,7 @@ export const discoverySteps: Steps = {
     await ann.fill({ Locations: '1', Quorum: '1' })
     await ann.press('Save')
     await ann.see('Uptime, 30 d')
-    await ann.press('Probes')
+    await ann.press('Locations')
     await ann.see('Ready for a quorum of two')
     await ann.press('Use a quorum of two')
     await ann.see('Quorum of two set for 1 monitor.')
@@ -83,7 +83,7 @@ export const discoverySteps: Steps = {
   async 'a later location lists the responder that must learn its domain'({ ann, site }) {
     const { id } = await addProbe(site.admin, 'sa', 'sa-1')
     await site.admin`update probes set health = (select health from probes where name = 'eu-1') where id = ${id}`
-    await ann.press('Probes')
+    await ann.press('Locations')
     await ann.see('needs sa.probe.example')
     assert.match(await ann.copy('responder setting'), /^"return_domains": \[.*"sa.probe.example"/)
     await ann.look('probes-rollout')

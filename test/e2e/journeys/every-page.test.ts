@@ -292,7 +292,7 @@ const steps: Steps = {
       'Mail systems',
       'Customers',
       'Service levels',
-      'Probes',
+      'Locations',
       'API keys',
     ]) {
       const name = title.toLowerCase().replace(' ', '-')
@@ -367,9 +367,10 @@ const steps: Steps = {
   ...channelSteps,
 
   async 'a probe is retired'({ ann }) {
-    await ann.press('Probes', 'eu-1', 'Retire', 'Retire now')
+    await ann.press('Locations', 'eu-1', 'Retire', 'Retire now')
     await ann.see('Add probe')
-    await ann.see(/^eu retired/)
+    await ann.open('retired probe')
+    await ann.page.locator('details').getByRole('link', { name: 'eu-1' }).waitFor()
   },
 }
 

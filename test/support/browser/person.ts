@@ -14,11 +14,13 @@ const tabs = Object.entries({
   Incidents: ['Incidents', 'Warnings', 'Notifications'],
   Alerting: ['Contacts', 'Schedules', 'Escalation policies', 'Team'],
   Customers: ['Customers', 'Service levels'],
-  Settings: ['General', 'Probes', 'API keys', 'Audit log'],
+  Locations: ['Locations'],
+  Settings: ['General', 'API keys', 'Audit log'],
 })
 
-/** The navigation adds the number of open incidents. */
-const nameOf = (name: string) => (name === 'Incidents' ? /^Incidents( \d+ open)?$/ : name)
+/** The navigation adds the numbers of open incidents and unhealthy probes. */
+const nameOf = (name: string) =>
+  ({ Incidents: /^Incidents( \d+ open)?$/, Locations: /^Locations( \d+ unhealthy)?$/ })[name] ?? name
 
 export class Person {
   readonly page: Page

@@ -186,7 +186,7 @@ describe('one host without port 25', { skip }, () => {
       async () => Math.min(await notRun(names.roundTrip), await notRun(names.delivery)) >= 2,
       patiently,
     )
-    await anna.press('Probes')
+    await anna.press('Locations')
     await anna.look('relay-down')
     await provider.start()
     await until(
@@ -222,7 +222,7 @@ describe('one host without port 25', { skip }, () => {
       const { anna, remotes } = world
       const oldest = (await results(names.roundTrip)).at(-1)?.id
       for (const { host, domain } of remotes) {
-        await anna.press('Probes', 'Add probe')
+        await anna.press('Locations', 'Add probe')
         await anna.fill({ Name: host.name, Region: host.name })
         await anna.press('Add probe')
         const settings = Object.entries({
@@ -280,7 +280,7 @@ describe('one host without port 25', { skip }, () => {
     const { anna, remotes } = world
     const { host } = remotes[0] ?? assert.fail()
     const open = lab.network.faults.dropPort(host, 25)
-    await anna.press('Probes', host.name, 'Run the checks')
+    await anna.press('Locations', host.name, 'Run the checks')
     await anna.see('west gets no connection to its incoming port 25', 120_000)
     open()
     await anna.press('Run the checks')

@@ -65,7 +65,7 @@ test.each([
   ['', {}, ['more']],
   ['customers', {}, ['customers', 'service-levels', 'more']],
   ['', { locations: true }, ['probes', 'more']],
-  ['', { customers: true, locations: true, team: true }, ['team', 'customers', 'service-levels', 'probes']],
+  ['', { customers: true, locations: true, team: true }, ['team', 'probes', 'customers', 'service-levels']],
 ])('at #/%s with %j in use, the optional pages are %j', (here, inUse, expected) => {
   const me = { customer_id: null, scope: 'operator' } as Me
   const sections = sectionsFor(me, { customers: false, locations: false, team: false, ...inUse }, here)

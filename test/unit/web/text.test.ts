@@ -2,7 +2,7 @@
 import { describe, expect, it } from 'vitest'
 import { measured } from '../../../coordinator/core/text/numbers.ts'
 import { asSentence, problemSentence, readProblem } from '../../../coordinator/web/api/problem.ts'
-import type { Decision, Monitor, MonitorRoute, Probe } from '../../../coordinator/web/api/resources.ts'
+import type { Decision, Monitor, MonitorRoute } from '../../../coordinator/web/api/resources.ts'
 import { keyFromHash, monitorHref, parseRoute } from '../../../coordinator/web/links.ts'
 import { monitorFacts } from '../../../coordinator/web/text/configuration.ts'
 import { eventText } from '../../../coordinator/web/text/events.ts'
@@ -19,7 +19,7 @@ import {
 } from '../../../coordinator/web/text/incidents.ts'
 import { routeMark, routeName, routeNote } from '../../../coordinator/web/text/mail-routes.ts'
 import { plainFacts } from '../../../coordinator/web/text/plain-facts.ts'
-import { clockText, healthText } from '../../../coordinator/web/text/probe-health.ts'
+import { clockText } from '../../../coordinator/web/text/probe-health.ts'
 import { statusReason } from '../../../coordinator/web/text/reasons.ts'
 import { explanation } from '../../../coordinator/web/text/results.ts'
 import { ago, clockOffset, howLong, measuredShort, moment } from '../../../coordinator/web/text/time.ts'
@@ -402,33 +402,6 @@ describe('a monitor and its parts', () => {
     const full = 'The mailbox is 98 % full, and 95 % are too much.'
     const greeted = { server_words: 'OK ready', mx: 'mail.example.com', reason: full }
     expect(explanation(lost({ outcome: 'over_limit', detail: greeted }))).toBe(full)
-  })
-  it('sums up the health of a probe', () => {
-    const idle = {
-      version: '0.1.0',
-      inbox_ok: true,
-      inbox_detail: '',
-      spool_depth: 0,
-      tests_running: 0,
-      clock_offset_ms: null,
-      clock_error_ms: null,
-    }
-    const text = (health: Partial<Probe['health']>, state: Probe['state'] = 'connected') =>
-      healthText({ state, health: health && { ...idle, ...health } })
-    expect(text({ inbox_ok: true, spool_depth: 0, tests_running: 2 })).toEqual({
-      tone: 'good',
-      text: 'healthy, 2 tests running',
-    })
-    expect(text({ inbox_ok: true, spool_depth: 0 }, 'lost')).toEqual({
-      tone: 'idle',
-      text: 'healthy (before it went offline)',
-    })
-    expect(text({ inbox_ok: false, inbox_detail: 'login refused' })).toEqual({
-      tone: 'bad',
-      text: 'cannot receive mail: login refused',
-    })
-    expect(text({ inbox_ok: true, spool_depth: 212 }).tone).toBe('warn')
-    expect(text(null).text).toBe('not reported')
   })
   it.each([
     [{}, 'good', '2 ms behind'],

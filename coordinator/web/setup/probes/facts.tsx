@@ -1,44 +1,8 @@
 import type { Probe } from '../../api/resources.ts'
 import { Age } from '../../parts/time.tsx'
-import {
-  abilityText,
-  clockText,
-  healthText,
-  impairmentsText,
-  probeVolumeText,
-} from '../../text/probe-health.ts'
+import { abilityText, clockText, probeVolumeText } from '../../text/probe-health.ts'
 
-function healthOf(probe: Probe) {
-  const text = impairmentsText(probe)
-  if (text !== '') return { tone: 'bad', text }
-  return probe.fails_widely
-    ? {
-        tone: 'bad',
-        text: 'fails for many domains that are up from other locations, so its failures do not count',
-      }
-    : healthText(probe)
-}
-
-/** Only what is wrong, for the list of probes. */
-export function ProbeProblems({ probe }: { probe: Probe }) {
-  const clock = clockText(probe)
-  const facts = [
-    healthOf(probe),
-    { ...clock, text: `clock ${clock.text}` },
-    ...probe.warnings.map(({ text }) => ({ tone: 'warn', text })),
-  ]
-  return facts
-    .filter(({ tone }) => tone === 'warn' || tone === 'bad')
-    .map(({ tone, text }) => (
-      <span key={text} class={`notice-line strong tone-${tone}`}>
-        {text}
-      </span>
-    ))
-}
-
-export function ProbeFacts({ probe, failsCheck = false }: { probe: Probe; failsCheck?: boolean }) {
-  const reported = healthOf(probe)
-  const health = failsCheck && reported.tone === 'good' ? { tone: 'bad', text: 'a check fails' } : reported
+export function ProbeFacts({ probe }: { probe: Probe }) {
   const clock = clockText(probe)
   const abilities = abilityText(probe)
   const volume = probeVolumeText(probe)
@@ -74,10 +38,8 @@ export function ProbeFacts({ probe, failsCheck = false }: { probe: Probe; failsC
         </dd>
       </div>
       <div>
-        <dt>Health</dt>
-        <dd class={health.tone === 'good' || health.tone === 'idle' ? '' : `tone-${health.tone} strong`}>
-          {health.text}
-        </dd>
+        <dt>Tests running</dt>
+        <dd>{probe.state === 'connected' && probe.health !== null ? probe.health.tests_running : '–'}</dd>
       </div>
       <div>
         <dt>Clock</dt>

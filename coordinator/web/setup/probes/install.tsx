@@ -70,7 +70,7 @@ export function UpgradePanel({ probe }: { probe: Probe }) {
   )
 }
 
-function HostCommands({ probe }: { probe: Probe }) {
+export function HostCommands({ probe }: { probe: Probe }) {
   const { api, publicUrl } = useSession()
   const [form, setForm] = useState('service')
   const isService = form === 'service'

@@ -51,7 +51,7 @@ export function ProbeSetup({ item }: { item: Probe }) {
             suggestedDomain={setup?.suggested_domain ?? undefined}
           />
           <Panel title="Status" tools={reEnroll}>
-            <ProbeFacts probe={probe} failsCheck={setup?.status === 'not_ready'} />
+            <ProbeFacts probe={probe} />
           </Panel>
         </>
       )}

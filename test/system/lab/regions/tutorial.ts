@@ -139,7 +139,7 @@ export function followTutorial({ namesDomainsLate, version, timings, withinMs, .
       await api('settings', { public_url: null }, 'PATCH')
       await anna.page.reload()
       await anna.see('Live')
-      await anna.press('Probes', 'Add probe')
+      await anna.press('Locations', 'Add probe')
       await heading('Where can the probe reach Mailscout?')
       assert.equal(await anna.field('Public URL').inputValue(), `https://${centerName}`)
       await anna.look('public-url')
@@ -171,7 +171,7 @@ export function followTutorial({ namesDomainsLate, version, timings, withinMs, .
     })
 
     step('a password that the provider has changed is named, and corrected', async ({ anna, second }) => {
-      await anna.press('Probes', 'west')
+      await anna.press('Locations', 'west')
       second.dovecot.setPassword('probe', 'another password')
       await anna.press('Run the checks')
       await heading('Not ready')
@@ -185,7 +185,7 @@ export function followTutorial({ namesDomainsLate, version, timings, withinMs, .
     })
 
     step('the monitor gets a quorum without a visit to its mail server', async ({ anna, hosts }) => {
-      await anna.press('Probes', 'Test from the new locations')
+      await anna.press('Locations', 'Test from the new locations')
       await anna.page
         .getByText('Not passed from every location yet')
         .waitFor({ state: 'detached', timeout: namedMs })
@@ -204,7 +204,7 @@ export function followTutorial({ namesDomainsLate, version, timings, withinMs, .
       await center.upgrade()
       await anna.page.reload()
       for (const [name, machine] of Object.entries(remotes)) {
-        await anna.press('Probes', name)
+        await anna.press('Locations', name)
         machine.run(await anna.copy('upgrade command'))
         await anna.page.reload()
         await heading('Ready')
