@@ -66,6 +66,7 @@ import { registerIncidentGroups } from './incidents/groups.ts'
 import { registerIncidents } from './incidents/incidents.ts'
 import { startLive } from './incidents/live.ts'
 import { liveReaders } from './incidents/live-readers.ts'
+import { registerQuorum } from './incidents/quorum.ts'
 import { registerStream } from './incidents/stream.ts'
 import { registerDiscoveries } from './monitors/discoveries.ts'
 import { registerForwards } from './monitors/forwards.ts'
@@ -214,6 +215,7 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerQueueHistory(app, context)
   registerIncidents(app, context)
   registerIncidentGroups(app, context)
+  registerQuorum(app, context)
   registerWarnings(app, context)
   registerDomains(app, context)
   registerDomainSummaries(app, context)

@@ -8,15 +8,7 @@ import { publicCause } from '../../core/incidents/cause.ts'
 import { showDiagnosis } from '../../core/incidents/shown-diagnosis.ts'
 import { outageTimesOf, type ReadIncident } from '../../store/incidents/incidents.ts'
 import { isoOrNull } from '../views.ts'
-
-const verdictOfVote = { pass: 'pass', fail: 'fail', abstain: 'abstain', missing: 'no_data' } as const
-
-const showLocation = ({ probe_id, region, vote, outcome }: VoteView) => ({
-  probe_id,
-  region,
-  verdict: verdictOfVote[vote],
-  outcome,
-})
+import { showLocation, showQuorum } from './quorum-view.ts'
 
 function showOutage(row: ReadIncident) {
   if (row.kind !== 'down') return null
@@ -63,5 +55,6 @@ export const showIncident = (row: ReadIncident): Static<typeof Incident> => ({
   cause: publicCause(row.cause),
   diagnosis: showDiagnosis(row.cause),
   vantages: row.vantages.map(showLocation),
+  quorum: row.quorum && showQuorum(row.quorum),
   every_test_failed: row.kind === 'unconfirmed' && everyTestFailed(row.vantages),
 })

@@ -20,22 +20,7 @@ import {
   Truth,
 } from '../schemas.ts'
 import { Diagnosis } from './diagnosis.ts'
-
-export const IncidentLocation = Type.Object({
-  probe_id: ProbeId,
-  region: field(Text, 'The region of the probe', 'us-east-1'),
-  verdict: field(
-    oneOf(...verdicts),
-    "The location's result. `abstain`: it does not count, for example because the probe has not passed its " +
-      'self-check. `no_data`: there is no recent test',
-    'fail',
-  ),
-  outcome: field(
-    Type.Union([oneOf(...outcomes), Type.Null()]),
-    'The outcome of its test; null if there was no test',
-    'unreachable',
-  ),
-})
+import { IncidentLocation, Quorum } from './quorum.ts'
 
 /** The figures that alerts, the dashboard, status pages and reports show. */
 export const outageFigures = {
@@ -145,6 +130,9 @@ export const Incident = Type.Object({
   }),
   vantages: Type.Array(IncidentLocation, {
     description: 'The result from each location that `cause` is based on',
+  }),
+  quorum: Type.Union([Quorum, Type.Null()], {
+    description: 'The votes that confirmed the outage. Null if it is unconfirmed, or from before version 0.7',
   }),
   every_test_failed: field(
     Truth,

@@ -37,10 +37,7 @@ export function evaluateConfirmation(
   moment: Moment,
 ): Evaluation {
   const { rules, nowMs } = moment
-  const substituted = assignSubstitutes(confirmation, moment)
-  const resultOf = (round: Confirmation) => evaluateRound(round, substituted.moment)
-  const first = resultOf(substituted.confirmation)
-  const others = otherRounds(state, substituted.confirmation, substituted.moment).map(resultOf)
+  const { substituted, first, others } = evaluateRounds(state, confirmation, moment)
   const down = [first, ...others].find(({ isDown }) => isDown)
   if (down !== undefined) return declareDown(state, down, moment)
   const awaited = state.incident === null ? [] : awaitingSecondPass(first.votes, first.round.since_ms, rules)
@@ -110,6 +107,14 @@ export type RoundResult = {
   isDown: boolean
 }
 
+export function evaluateRounds(state: MonitorState, confirmation: Confirmation, moment: Moment) {
+  const substituted = assignSubstitutes(confirmation, moment)
+  const resultOf = (round: Confirmation) => evaluateRound(round, substituted.moment)
+  const first = resultOf(substituted.confirmation)
+  const others = otherRounds(state, substituted.confirmation, substituted.moment).map(resultOf)
+  return { substituted, first, others }
+}
+
 export function evaluateRound(round: Confirmation, moment: Moment): RoundResult {
   const { rules, evidence, nowMs } = moment
   const votes = confirmationVotes(round, moment)
@@ -136,7 +141,7 @@ export function evaluateRound(round: Confirmation, moment: Moment): RoundResult 
 }
 
 /** When each held failure will have lasted long enough. */
-const holdEndsOf =
+export const holdEndsOf =
   (rules: MonitorRules) =>
   ({ held, round, votes }: RoundResult): number[] =>
     decisiveVotes(votes, rules.quorum).flatMap(({ vote, test }) =>

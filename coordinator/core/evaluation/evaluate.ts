@@ -87,10 +87,7 @@ export function evaluate(
 ): Evaluation & { awaiting_proof: string[] } {
   const state = rewound(stored, nowMs)
   if (isPaused(state)) return { state, effects: [], wake_ms: null, votes: [], awaiting_proof: [] }
-  const real = withoutSkippedLogins(rules, evidence)
-  const { blocked, effects } = findBlocked(state.blocked, real)
-  const known = { ...state, blocked }
-  const moment = waiveForLastLocation(known, applyVerdicts(known, rules, real, nowMs))
+  const { moment, real, blocked, effects } = readMoment(state, rules, evidence, nowMs)
   const [first, ...others] = evaluateSteps(state, moment)
   const evaluation = others.reduce(
     (before, next) => ({
@@ -109,6 +106,15 @@ export function evaluate(
     tests.some(({ verdict }) => verdict === 'waiting') ? probe_id : [],
   )
   return { ...withLoginRetries(all, real, nowMs), awaiting_proof }
+}
+
+/** Gives each test its verdict. That also shows which locations the target rejects. */
+export function readMoment(state: MonitorState, rules: MonitorRules, evidence: Evidence, nowMs: number) {
+  const real = withoutSkippedLogins(rules, evidence)
+  const { blocked, effects } = findBlocked(state.blocked, real)
+  const known = { ...state, blocked }
+  const moment = waiveForLastLocation(known, applyVerdicts(known, rules, real, nowMs))
+  return { moment, real, blocked, effects }
 }
 
 export function evaluateSteps(state: MonitorState, moment: Moment): [Evaluation, ...Evaluation[]] {

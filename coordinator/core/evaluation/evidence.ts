@@ -2,6 +2,7 @@
 import type { Outcome } from '../../../common/wire/results.ts'
 import type { FailureDomain } from './failure-domain.ts'
 import type { Vote } from './quorum.ts'
+import type { QuorumRecord } from './quorum-record.ts'
 import type { TestFact, TestWithVerdict, VerdictReason } from './verdict.ts'
 
 export type Mode = 'seed' | 'fast' | 'hedged'
@@ -186,6 +187,7 @@ export type Effect =
       /** For an unconfirmed incident: whether it is corroborated (corroboration.ts). */
       witnessed: boolean
       votes: VoteView[]
+      quorum?: QuorumRecord
     }
   /**
    * An open unconfirmed incident has become corroborated, or no longer is. `since_ms` is the start of the
@@ -198,6 +200,7 @@ export type Effect =
       since_ms: number
       last_good_ms: number | null
       votes: VoteView[]
+      quorum?: QuorumRecord
     }
   /** A past outage, opened and resolved together. */
   | {
@@ -214,6 +217,7 @@ export type Effect =
       /** When the first of the passes since `first_pass_ms` was over. */
       back_ms?: number
       votes: VoteView[]
+      quorum?: QuorumRecord
     }
   | { kind: 'resolve_incident'; votes: VoteView[] }
   /** The target rejects this location by policy, until a test passes or the location is unassigned. */

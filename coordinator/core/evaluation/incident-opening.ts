@@ -1,4 +1,5 @@
 /** Builds the effects that open an incident and that report whether it is corroborated. */
+import { recordQuorum } from './quorum-record.ts'
 import type { Confirmation, Effect, Moment, OpenIncident } from './evidence.ts'
 import { isPass, staleAfterMs, type TestFact } from './verdict.ts'
 import { type CastVote, viewOf } from './votes.ts'
@@ -29,9 +30,10 @@ export function openEffect(
   }
 }
 
-export const outageAsKnown = ({ since_ms }: Confirmation, moment: Moment, votes: CastVote[]) => ({
-  since_ms,
-  last_good_ms: lastGoodMs(moment, since_ms),
+export const outageAsKnown = (round: Confirmation, moment: Moment, votes: CastVote[]) => ({
+  since_ms: round.since_ms,
+  last_good_ms: lastGoodMs(moment, round.since_ms),
+  quorum: recordQuorum(round, votes, moment.rules),
   votes: votes.map(viewOf),
 })
 

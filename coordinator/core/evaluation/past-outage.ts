@@ -22,6 +22,8 @@ import { lastGoodMs } from './incident-opening.ts'
 import { lookbackMs, replay } from './replay.ts'
 import { lastPassMs, settledMs, settleKnown, settleUpTo } from './settled.ts'
 import { isPass, isPossibleFailure, type TestFact } from './verdict.ts'
+import type { Confirmation } from './evidence.ts'
+import { recordQuorum } from './quorum-record.ts'
 import { type CastVote, isStale, plannedOf, tallyVotes, viewOf, votesSince } from './votes.ts'
 
 /** A result counts as delayed if it is reported this long after its test ended. */
@@ -30,7 +32,7 @@ export const delayedAfterMs = 60_000
 export const isDelayedResult = (finishedMs: number, nowMs: number): boolean =>
   finishedMs < nowMs - delayedAfterMs
 
-export type PastOutage = { since_ms: number; decided_ms: number; votes: CastVote[] }
+export type PastOutage = { since_ms: number; decided_ms: number; votes: CastVote[]; round: Confirmation }
 
 const unsettledFailures = (state: MonitorState, location: LocationEvidence): TestFact[] => {
   const afterMs = settledMs(asBeforeDelay(state), location)
@@ -121,7 +123,8 @@ export function findPastOutage(
     const confirmation = pastConfirmation(replayed, moment)
     if (confirmation === null) continue
     const { votes, result, isDown } = evaluateRound(confirmation, moment)
-    if (isDown) return { since_ms: confirmation.since_ms, decided_ms: moment.nowMs, votes }
+    if (isDown)
+      return { since_ms: confirmation.since_ms, decided_ms: moment.nowMs, votes, round: confirmation }
     // Settle as a live evaluation would have. Failures after the pass belong to another confirmation.
     if (isSettled(result)) replayed = settleUpTo(lastPassMs(votes), replayed, moment.evidence)
   }
@@ -171,7 +174,7 @@ const withReported = (state: MonitorState, span: DelayedResults['told'][number])
  * past outage, even where a live incident would have waited for more passes.
  */
 function pastIncident(
-  { since_ms, decided_ms, votes }: PastOutage,
+  { since_ms, decided_ms, votes, round }: PastOutage,
   nextSinceMs: number,
   moment: Moment,
 ): Extract<Effect, { kind: 'past_incident' }> {
@@ -190,6 +193,7 @@ function pastIncident(
     ended_ms,
     ...(first_pass_ms !== null && { back_ms: backMs(first_pass_ms, sentBefore) }),
     votes: votes.map(viewOf),
+    quorum: recordQuorum(round, votes, moment.rules),
   }
 }
 

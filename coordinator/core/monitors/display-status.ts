@@ -17,3 +17,7 @@ export const statuses = [
   'paused',
   'up',
 ] as const satisfies readonly DisplayStatus[]
+
+/** Not all is well, but no outage is confirmed. */
+export const isInDoubt = ({ decision }: { decision: string }): boolean =>
+  ['suspected', 'partial', 'unconfirmed'].includes(decision)

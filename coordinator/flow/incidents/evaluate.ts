@@ -23,12 +23,18 @@ import { noteLateReturns } from './late-returns.ts'
 
 type Evaluated = WithEvidence & ReturnType<typeof evaluate>
 
+export const readEvidence = async (
+  { sql, settings }: Pick<Transaction, 'sql' | 'settings'>,
+  monitors: readonly OfMonitor[],
+): Promise<WithEvidence[]> =>
+  loadEvidence(sql, await readMonitors(sql, monitors), {
+    withoutReferences: settings.references.length === 0,
+    returnDomains: settings.returnDomains,
+  })
+
 export async function evaluateMonitors(tx: Transaction, claimed: readonly OfMonitor[]): Promise<void> {
   const { sql } = tx
-  const loaded = await loadEvidence(sql, await readMonitors(sql, claimed), {
-    withoutReferences: tx.settings.references.length === 0,
-    returnDomains: tx.settings.returnDomains,
-  })
+  const loaded = await readEvidence(tx, claimed)
   const all = loaded.map(({ monitor, evidence }): Evaluated => {
     return { monitor, evidence, ...evaluate(monitor.state, monitor.rules, evidence, monitor.now_ms) }
   })

@@ -62,6 +62,7 @@ export async function openIncidents(
       witnessed_at: witnessed ? monitor.now_ms : null,
       cause,
       vantages: effect.votes,
+      quorum: kind === 'down' ? effect.quorum : undefined,
       ...(isPast && {
         end: {
           resolved_at: monitor.now_ms,
@@ -128,6 +129,7 @@ export async function confirmIncidents(
         flapping,
         cause,
         vantages: effect.votes,
+        quorum: effect.quorum,
       }),
     ),
   )

@@ -3,6 +3,7 @@
 import { storable } from '../../../common/storable.ts'
 import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
 import type { VoteView } from '../../core/evaluation/evidence.ts'
+import type { QuorumRecord } from '../../core/evaluation/quorum-record.ts'
 import type { Cause } from '../../core/incidents/cause.ts'
 import { type Key, keyTable, tableOf } from '../db/batch.ts'
 import type { Sql } from '../db/connection.ts'
@@ -29,6 +30,7 @@ export type NewIncident = {
   witnessed_at?: number | null
   cause: Cause
   vantages: VoteView[]
+  quorum?: QuorumRecord | undefined
   /** For an outage that ended before its detection. Its incident is never open, so another one may be. */
   end?: { resolved_at: number; last_fail_at: number; first_pass_at: number | null }
 }
@@ -40,15 +42,15 @@ export async function insertIncidents(sql: Sql, incidents: readonly NewIncident[
   await sql`
     insert into incidents (customer_id, id, monitor_id, code, kind, since_at, last_good_at, opened_at,
       down_at, flapping, witnessed_at, cause, vantages, resolved_at, last_fail_at, first_pass_at, server,
-      server_name)
+      server_name, quorum)
     select customer_id, id, monitor_id, code, kind, ${time('since_at')}, ${time('last_good_at')},
       ${time('opened_at')}, case when kind = 'down' then ${time('opened_at')} end, flapping,
       ${time('witnessed_at')}, cause, vantages, ${time('resolved_at')}, ${time('last_fail_at')},
-      ${time('first_pass_at')}, server, server_name
+      ${time('first_pass_at')}, server, server_name, quorum
     from jsonb_to_recordset(${sql.json(rows)}) as i (customer_id uuid, id uuid, monitor_id uuid, code text,
       kind text, since_at float8, last_good_at float8, opened_at float8, flapping boolean,
       witnessed_at float8, cause jsonb, vantages jsonb, resolved_at float8, last_fail_at float8,
-      first_pass_at float8, server text, server_name text)`
+      first_pass_at float8, server text, server_name text, quorum jsonb)`
 }
 
 /** Those that an open incident has. A code must be unambiguous on the phone. */
@@ -75,12 +77,13 @@ export async function confirmIncident(
     flapping: boolean
     cause: Cause
     vantages: VoteView[]
+    quorum?: QuorumRecord | undefined
   },
 ): Promise<void> {
   const { server, server_name } = (await readServers(sql, [incident]))(incident)
   await sql`
     update incidents set kind = 'down', down_at = clock_timestamp(), server = ${server},
-      server_name = ${server_name},
+      server_name = ${server_name}, quorum = ${incident.quorum ? sql.json(incident.quorum) : null},
       since_at = ${incident.since_at},
       last_good_at = coalesce(${incident.last_good_at},
         case when last_good_at >= ${incident.good_from_ms} and last_good_at < ${incident.since_at}

@@ -3,6 +3,7 @@
 import { teamId } from '../../core/access/team.ts'
 import type { VoteView } from '../../core/evaluation/evidence.ts'
 import type { OutageTimes } from '../../core/history/outage.ts'
+import type { QuorumRecord } from '../../core/evaluation/quorum-record.ts'
 import type { Cause } from '../../core/incidents/cause.ts'
 import { searchWords } from '../../core/monitors/search-words.ts'
 import type { Part, Sql } from '../db/connection.ts'
@@ -31,7 +32,7 @@ export type ReadIncident = Pick<
   | 'server'
   | 'server_name'
 > &
-  Narrowed<Tables['incidents'], { cause: Cause; vantages: VoteView[] }> & {
+  Narrowed<Tables['incidents'], { cause: Cause; vantages: VoteView[]; quorum: QuorumRecord | null }> & {
     monitor_name: string
     monitor_kind: string
     joined_incident_id: string | null
@@ -63,7 +64,7 @@ const columns = (sql: Sql, isOperator: boolean) => sql`
   i.id, i.customer_id, i.monitor_id, m.name as monitor_name, i.code, i.kind, i.since_at, i.last_good_at,
   i.last_fail_at, i.first_pass_at, i.opened_at, i.flapping, i.acknowledged_at, i.acknowledged_by,
   i.resolved_at, ${causeOf(sql, isOperator)} as cause, i.vantages, m.kind as monitor_kind, i.server,
-  i.server_name, i.shown_from_failure,
+  i.server_name, i.shown_from_failure, i.quorum,
   (select name from customers where id = i.customer_id) as customer_name, (
     select progress->>'joined' from escalations
     where subject_id = i.id and owner_id = i.customer_id) as joined_incident_id,

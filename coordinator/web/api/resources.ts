@@ -23,6 +23,7 @@ import type * as legs from '../../contract/history/legs.ts'
 import type * as reports from '../../contract/history/monthly-reports.ts'
 import type * as results from '../../contract/history/results.ts'
 import type * as incidents from '../../contract/incidents/incidents.ts'
+import type * as quorum from '../../contract/incidents/quorum.ts'
 import type * as discoveries from '../../contract/monitors/discoveries.ts'
 import type * as systems from '../../contract/monitors/mail-systems.ts'
 import type * as windows from '../../contract/monitors/maintenance-windows.ts'
@@ -96,7 +97,8 @@ export type Figures = Omit<History['steps'][number], 'from'>
 export type Gap = History['gaps'][number]
 
 export type Incident = With<Static<typeof incidents.Incident>, { monitor_kind: Monitor['kind'] }>
-export type IncidentLocation = Static<typeof incidents.IncidentLocation>
+export type IncidentLocation = Static<typeof quorum.IncidentLocation>
+export type { Confirmation, Quorum } from '../../contract/incidents/quorum.ts'
 export type IncidentEvent = Static<typeof incidents.IncidentEvent>
 export type Outage = Static<typeof incidents.Outage>
 

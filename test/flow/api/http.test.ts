@@ -310,6 +310,7 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       'GET /v1/monitors/{id}/history',
       'GET /v1/monitors/{id}/legs',
       'GET /v1/monitors/{id}/progress',
+      'GET /v1/monitors/{id}/quorum',
       'GET /v1/monitors/{id}/responder',
       'GET /v1/monitors/{id}/forward',
       'GET /v1/monitors/{id}/forward/confirmations',

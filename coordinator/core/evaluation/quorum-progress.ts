@@ -1,0 +1,100 @@
+/** What keeps a failure from being confirmed right now, read from the rounds that evaluation decides by. */
+import { evaluateRounds, holdEndsOf, isSettled, type RoundResult } from './confirmation.ts'
+import { openConfirmation } from './confirmation-round.ts'
+import { isPaused, readMoment } from './evaluate.ts'
+import type { Evidence, Moment, MonitorRules, MonitorState } from './evidence.ts'
+import { type QuorumRecord, recordQuorum } from './quorum-record.ts'
+import { rewound } from './rewind.ts'
+import { type CastVote, isGone, sawFailure, tooFewRemain, votesSince } from './votes.ts'
+
+export const awaitedKinds = [
+  'retest',
+  'result',
+  'self_check',
+  'lasting_failure',
+  'more_failures',
+  'more_locations',
+] as const
+
+/** `due_ms`: when the re-test starts, or when the failure will have lasted long enough. */
+type Awaited = { kind: (typeof awaitedKinds)[number]; regions: string[]; due_ms: number | null }
+
+export type QuorumProgress = {
+  record: QuorumRecord
+  /** Empty if the votes suffice, and only their evaluation is still to come. */
+  awaited: Awaited[]
+  /** Null between confirmations, as while one location keeps failing. */
+  round: { since_ms: number; deadline_ms: number } | null
+}
+
+/** Null if nothing fails, or the outage is confirmed. */
+export function quorumProgress(
+  stored: MonitorState,
+  rules: MonitorRules,
+  evidence: Evidence,
+  nowMs: number,
+): QuorumProgress | null {
+  const state = rewound(stored, nowMs)
+  if (!state.watched || isPaused(state) || state.decision === 'down') return null
+  const { moment } = readMoment(state, rules, evidence, nowMs)
+  const confirmation = state.suspicion ?? openConfirmation(state, moment)
+  if (confirmation !== null) {
+    const { substituted, first, others } = evaluateRounds(state, confirmation, moment)
+    // Of the open rounds, evaluation continues with the first or else the latest.
+    const rounds = [first, ...others.toReversed()]
+    const shown = rounds.find(({ isDown }) => isDown) ?? rounds.find(({ result }) => !isSettled(result))
+    if (shown !== undefined)
+      return {
+        record: recordQuorum(shown.round, shown.votes, rules),
+        awaited: awaitedIn(shown, rounds, substituted.moment),
+        round: { since_ms: shown.round.since_ms, deadline_ms: shown.deadlineMs },
+      }
+  }
+  const votes = votesSince(0, moment)
+  if (!votes.some(sawFailure)) return null
+  return { record: recordQuorum(null, votes, rules), awaited: [shortfallOf(votes, moment)], round: null }
+}
+
+function awaitedIn({ votes, held, isDown }: RoundResult, rounds: RoundResult[], moment: Moment): Awaited[] {
+  if (isDown) return []
+  const { rules } = moment
+  const missing = votes.filter(
+    (cast) => cast.vote === 'missing' && !cast.location.lost && !isGone(cast, moment),
+  )
+  const awaited = [...Map.groupBy(missing, ({ reason }) => kindByReason[reason] ?? 'result')].map(
+    ([kind, casts]): Awaited => ({
+      kind,
+      regions: regionsOf(casts),
+      due_ms: kind === 'retest' ? Math.min(...casts.map((cast) => retestMs(cast, moment))) : null,
+    }),
+  )
+  if (held)
+    awaited.push({
+      kind: 'lasting_failure',
+      regions: [],
+      due_ms: Math.min(...rounds.flatMap(holdEndsOf(rules))),
+    })
+  return awaited.length === 0 || tooFewRemain(votes, moment)
+    ? [...awaited, shortfallOf(votes, moment)]
+    : awaited
+}
+
+const kindByReason: Partial<Record<CastVote['reason'], Awaited['kind']>> = {
+  retest_awaited: 'retest',
+  awaiting_proof: 'self_check',
+}
+
+const retestMs = ({ test }: CastVote, { rules, nowMs }: Moment): number =>
+  (test?.finished_ms ?? nowMs) + rules.retest_wait_s * 1000
+
+/** No vote is on its way. Either locations pass, or too few have a result that counts. */
+function shortfallOf(votes: readonly CastVote[], moment: Moment): Awaited {
+  const passing = votes.filter(({ vote }) => vote === 'pass')
+  if (passing.length > 0 && !tooFewRemain(votes, moment))
+    return { kind: 'more_failures', regions: regionsOf(passing), due_ms: null }
+  const unusable = votes.filter((cast) => cast.vote === 'abstain' || isGone(cast, moment))
+  return { kind: 'more_locations', regions: regionsOf(unusable), due_ms: null }
+}
+
+const regionsOf = (votes: readonly CastVote[]): string[] =>
+  [...new Set(votes.map(({ region }) => region))].sort()

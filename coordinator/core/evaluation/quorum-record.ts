@@ -1,0 +1,62 @@
+/** How the locations voted, for people to read. No decision depends on it. */
+import type { Confirmation, MonitorRules, VoteView } from './evidence.ts'
+import { independentLocations } from './failure-domain.ts'
+import { type CastVote, failingRun, isRetestOf, sawFailure, tallyVotes, testsSince } from './votes.ts'
+
+export type RecordedVote = Pick<VoteView, 'probe_id' | 'region' | 'vote' | 'reason' | 'outcome'> & {
+  /** From 1. Probes with the same number count as one location. */
+  location: number
+  offline: boolean
+  /** Its failure started the confirmation. */
+  first: boolean
+  /** It was failing before the confirmation began. */
+  failed_before: boolean
+  /** When its first failed test of the confirmation ended, its failed re-test, and the test that votes. */
+  failed_ms: number | null
+  retest_failed_ms: number | null
+  tested_ms: number | null
+}
+
+/** The figures count independent locations. */
+export type QuorumRecord = {
+  needed: number
+  locations: number
+  failing: number
+  passing: number
+  votes: RecordedVote[]
+}
+
+/** Without a round, the votes are the latest ones, and nobody was first. */
+export function recordQuorum(
+  round: Confirmation | null,
+  votes: readonly CastVote[],
+  rules: MonitorRules,
+): QuorumRecord {
+  const groups = independentLocations(votes.map(({ location }) => location.domain))
+  const distinct = [...new Set(groups)]
+  const { failing, passing } = tallyVotes(votes)
+  const recorded = votes.map(
+    ({ probe_id, region, vote, reason, outcome, location, test }, index): RecordedVote => {
+      const failures = round === null ? [] : testsSince(location, round.since_ms).filter(sawFailure)
+      const failed = failures.at(-1)
+      const retest = failed && failures.findLast((one) => one.followed_up || isRetestOf(one, failed, rules))
+      return {
+        probe_id,
+        region,
+        vote,
+        reason,
+        outcome,
+        location: distinct.indexOf(groups[index] ?? 0) + 1,
+        offline: location.lost,
+        first: probe_id === round?.first_probe_id,
+        failed_before: failingRun(location).failures.some(
+          (one) => round === null || one.finished_ms < round.since_ms,
+        ),
+        failed_ms: failed?.finished_ms ?? null,
+        retest_failed_ms: retest?.finished_ms ?? null,
+        tested_ms: test?.finished_ms ?? null,
+      }
+    },
+  )
+  return { needed: rules.quorum, locations: distinct.length, failing, passing, votes: recorded }
+}
