@@ -37,6 +37,7 @@ export function registerDomainSummaries(app: ApiServer, context: ApiContext): vo
 const show = (row: DomainSummaryRow): DomainSummary => ({
   ...showDomain(row),
   standing: statuses[row.monitor_place - 1] ?? 'up',
+  failing_regions: [...new Set(row.failing_regions?.flat())].sort(),
   has_problem: row.place < placeOfHealthy,
   pass_rate: row.pass_rate,
 })

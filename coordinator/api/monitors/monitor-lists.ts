@@ -183,6 +183,10 @@ function showCounts(counts: readonly MonitorCount[]): Static<typeof Counts> {
     of.reduce((total, count) => total + count[what], 0)
   const firstOf = (timesMs: readonly (number | null)[]): string | null =>
     isoOrNull(timesMs.reduce((first, ms) => (ms === null ? first : Math.min(first ?? ms, ms)), null))
+  const byRegion = (of: readonly MonitorCount[]) =>
+    [...new Set(of.flatMap(({ failing_regions }) => failing_regions))]
+      .map((region) => ({ region, monitors: sum(of.filter((one) => one.failing_regions.includes(region))) }))
+      .sort((a, b) => b.monitors - a.monitors || a.region.localeCompare(b.region))
   const decided = decisions.map((decision) => [
     decision,
     sum(counts.filter((count) => count.decision === decision)),
@@ -198,6 +202,7 @@ function showCounts(counts: readonly MonitorCount[]): Static<typeof Counts> {
         since: firstOf(alike.map(({ since_ms }) => since_ms)),
         ...(standing === 'down' && { outage_started_at: firstOf(alike.map(({ outage_ms }) => outage_ms)) }),
         ...(standing === 'maintenance' && { down: sum(alike.filter(({ decision }) => decision === 'down')) }),
+        ...(standing === 'partial' && { failing_regions: byRegion(alike) }),
         flapping: sum(alike, 'flapping'),
       }
       return alike.length === 0 ? [] : [shown]

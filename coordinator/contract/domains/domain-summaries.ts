@@ -1,12 +1,13 @@
 import { type Static, Type } from 'typebox'
 import { statuses } from '../../core/monitors/display-status.ts'
 import { nameSchemas } from '../names.ts'
-import { DomainName, field, OwnedListQuery, oneOf, query, Search, Truth } from '../schemas.ts'
+import { DomainName, field, OwnedListQuery, oneOf, query, Search, Text, Truth } from '../schemas.ts'
 import { Domain } from './domains.ts'
 
 export const DomainSummary = Type.Object({
   ...Domain.properties,
   standing: field(oneOf(...statuses), 'The status of its worst monitor. `paused` only if all are', 'up'),
+  failing_regions: field(Type.Array(Text), 'The `failing_regions` of its monitors that are not up', []),
   has_problem: field(
     Truth,
     'A monitor fails, `status` is `bad` or `suspected`, or it is `lacking` something',

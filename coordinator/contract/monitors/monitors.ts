@@ -172,6 +172,11 @@ export const Monitor = Type.Object({
       'confirmed. Null otherwise, and once an incident is open',
     examples: [null],
   }),
+  failing_regions: field(
+    Type.Array(Text),
+    'The regions from which tests began to fail while others passed. Empty while the monitor is down',
+    [],
+  ),
   working_vantages: field(
     Int,
     'How many locations test it now. It is below `vantages` while a location has no probe, is offline, or ' +
@@ -294,6 +299,15 @@ const StatusCount = Type.Object({
     ),
   ),
   down: Type.Optional(field(Int, 'For `maintenance`: how many of them are down', 0)),
+  failing_regions: Type.Optional(
+    Type.Array(
+      Type.Object({
+        region: field(Text, 'The region', 'us-east-1'),
+        monitors: field(Int, 'How many of them fail from there', 1),
+      }),
+      { description: 'For `partial`: where they fail, the most frequent region first' },
+    ),
+  ),
   flapping: field(Int, 'How many of them are flapping', 0),
 })
 

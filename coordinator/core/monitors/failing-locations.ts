@@ -19,6 +19,8 @@ export type FailingLocations = {
   since_ms: number
   /** Those that fail now. Empty until that has lasted long enough for a warning. */
   lasting: FailingLocation[]
+  /** Of all that fail now, for lists. Missing in states from before 0.7. */
+  regions?: string[]
 }
 
 const warnAfterMs = hourMs
@@ -40,11 +42,14 @@ export function followFailingLocations(
   const locations = plannedOf(moment.evidence).filter((location) => !isOffline(location, moment))
   const failing = locations.flatMap((location) => failureOf(location, moment) ?? [])
   if (failing.length === 0) return null
+  const regions = [
+    ...new Set(locations.filter((one) => failureOf(one, moment)).map(({ region }) => region)),
+  ].sort()
   // While no location passes, this may be the start of an outage.
-  if (!locations.some(passes)) return before
+  if (!locations.some(passes)) return before && { ...before, regions }
   const startMs = before?.since_ms ?? (state.decision === 'partial' ? state.decision_since_ms : nowMs)
   const since_ms = Math.min(startMs, nowMs)
-  return { since_ms, lasting: nowMs - since_ms >= warnAfterMs ? failing : [] }
+  return { since_ms, regions, lasting: nowMs - since_ms >= warnAfterMs ? failing : [] }
 }
 
 /** Null if the location passes, or if something points to its probe. */

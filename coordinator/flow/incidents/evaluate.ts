@@ -10,7 +10,7 @@ import type { Evaluation, VoteView } from '../../core/evaluation/evidence.ts'
 import { steadilyDownUntilMs } from '../../core/evaluation/long-outage.ts'
 import { isPass } from '../../core/evaluation/verdict.ts'
 import { hasPassAfterRejection } from '../../core/loss/rejections.ts'
-import { followFailingLocations } from '../../core/monitors/failing-locations.ts'
+import { type FailingLocations, followFailingLocations } from '../../core/monitors/failing-locations.ts'
 import { announceAll } from '../../store/db/announce.ts'
 import type { OfMonitor } from '../../store/db/batch.ts'
 import { readMonitors, type SavedEvaluation, saveEvaluations } from '../../store/incidents/evaluation.ts'
@@ -21,7 +21,7 @@ import { applyEffects } from './effects.ts'
 import { followCauses } from './follow-causes.ts'
 import { noteLateReturns } from './late-returns.ts'
 
-type Evaluated = WithEvidence & ReturnType<typeof evaluate>
+type Evaluated = WithEvidence & ReturnType<typeof evaluate> & { failingLocations: FailingLocations | null }
 
 export const readEvidence = async (
   { sql, settings }: Pick<Transaction, 'sql' | 'settings'>,
@@ -36,7 +36,10 @@ export async function evaluateMonitors(tx: Transaction, claimed: readonly OfMoni
   const { sql } = tx
   const loaded = await readEvidence(tx, claimed)
   const all = loaded.map(({ monitor, evidence }): Evaluated => {
-    return { monitor, evidence, ...evaluate(monitor.state, monitor.rules, evidence, monitor.now_ms) }
+    const { rules, now_ms, failing_locations: before } = monitor
+    const evaluation = evaluate(monitor.state, rules, evidence, now_ms)
+    const failingLocations = followFailingLocations(before, evaluation.state, rules, evidence, now_ms)
+    return { monitor, evidence, ...evaluation, failingLocations }
   })
   const incidentOf = await applyEffects(tx, all)
   const failures = await followCauses(
@@ -69,24 +72,17 @@ export async function evaluateMonitors(tx: Transaction, claimed: readonly OfMoni
     .filter(serviceBeginsToFail)
     .flatMap(({ monitor }) => monitor.mail_system_id ?? [])
   if (mail_system_ids.length > 0) await testEarly(tx, { mail_system_ids })
-  await announceDecisions(
-    tx,
-    all.filter(
-      ({ monitor, state }) => state.decision !== monitor.decision || state.absent !== monitor.state.absent,
-    ),
-  )
+  await announceDecisions(tx, all.filter(looksDifferent))
 }
 
+const looksDifferent = ({ monitor, state, failingLocations }: Evaluated): boolean =>
+  state.decision !== monitor.decision ||
+  state.absent !== monitor.state.absent ||
+  failingLocations?.regions?.join() !== monitor.failing_locations?.regions?.join()
+
 function toSave(evaluated: Evaluated, incidentId: string | null): SavedEvaluation {
-  const { monitor, evidence, state, awaiting_proof, wake_ms } = evaluated
+  const { monitor, evidence, state, awaiting_proof, wake_ms, failingLocations } = evaluated
   const downUntilMs = steadilyDownUntilMs(state, monitor.rules, evidence, monitor.now_ms)
-  const failingLocations = followFailingLocations(
-    monitor.failing_locations,
-    state,
-    monitor.rules,
-    evidence,
-    monitor.now_ms,
-  )
   return {
     monitor,
     state,

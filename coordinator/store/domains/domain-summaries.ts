@@ -13,6 +13,8 @@ export type DomainSummaryRow = DomainRow & {
   /** That of its worst monitor. */
   monitor_place: number
   pass_rate: number | null
+  /** A list for each monitor that has any. */
+  failing_regions: string[][] | null
 }
 
 export type DomainSummaryFilter = {
@@ -51,7 +53,8 @@ export async function listDomainSummaries(
           ${after.id}::uuid)`
   return await sql<DomainSummaryRow[]>`
     with trouble as materialized (
-      select customer_id, name, min(place) as place
+      select customer_id, name, min(place) as place,
+        jsonb_agg(failing_regions) filter (where failing_regions <> '[]') as failing_regions
       from (${troubledMonitors(sql, whose, maintained)}) m, unnest(array[group_name, domain]) as name
       where place <> ${paused} group by 1, 2),
     linked as (
@@ -59,7 +62,7 @@ export async function listDomainSummaries(
         bool_and(summary->>'message_dkim' = 'good') as is_signed
       from domain_monitors l where ${ofCustomer(sql, whose)} group by 1),
     placed as (
-      select d.id, d.name, t.place as monitor_place, least(
+      select d.id, d.name, t.place as monitor_place, t.failing_regions, least(
         case when t.place < ${placeOfBad} then t.place end, l.place, ${placeOfChecks(sql, sql`d`)},
         case when d.advised ? 'dkim' and l.is_signed is not true then ${placeOfBad + 2}::int end,
         ${placeOfHealthy}::int) as place
@@ -71,7 +74,7 @@ export async function listDomainSummaries(
       select * from placed
       where ${isLater} ${problem === undefined ? sql`` : sql`and (place < ${placeOfHealthy}) = ${problem}`}
       order by place, name collate "C", id limit ${limit + 1})
-    select ${domainColumns(sql)}, page.place,
+    select ${domainColumns(sql)}, page.place, page.failing_regions,
       coalesce(page.monitor_place, (
         select case when bool_and(m.pause is not null) then ${paused}::int else ${placeOf('up')}::int end
         from domain_monitors l join monitors m on m.customer_id = l.customer_id and m.id = l.monitor_id

@@ -25,7 +25,8 @@ export async function readRecentTests(
   const rows = await sql<{ id: string; tests: Tests }[]>`
     select m.id, array_to_json(array(
       select t from (
-        select r.id, to_char(r.started_at, 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"') as started_at, r.outcome
+        select r.id, to_char(r.started_at, 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"') as started_at, r.outcome,
+          p.id as probe_id
         from (
           select probe_id as id, now() - interval '1 second'
             * (ceil(${recentTestsMax}::float8 / count(*) over ()) * own.period_s + own.timeout_s) as since

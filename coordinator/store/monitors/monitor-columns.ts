@@ -64,3 +64,6 @@ export const activeLocations = (
 export const namedDomain = (sql: Sql) =>
   sql`lower(coalesce(split_part(m.target->>'address', '@', -1), m.target->>'domain',
     substring(m.target#>>'{auth,user}' from '@([[:alnum:].-]+[.][[:alnum:]-]+)$'), m.target->>'host'))`
+
+/** Of `monitor_states s`, as a JSON array (core/monitors/failing-locations.ts). */
+export const failingRegions = (sql: Sql): Part => sql`coalesce(s.failing_locations->'regions', '[]')`

@@ -3,6 +3,7 @@ import type { DisplayStatus } from '../../core/monitors/display-status.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, only, type Whose } from '../db/listing.ts'
 import { readMaintained } from './maintenance.ts'
+import { failingRegions } from './monitor-columns.ts'
 import { asDecided, isMaintained, isNotUp, statusOf } from './monitor-search.ts'
 
 export type MonitorCount = {
@@ -15,13 +16,14 @@ export type MonitorCount = {
   outage_ms: number | null
   /** How many of them are flapping. */
   flapping: number
+  failing_regions: string[]
 }
 
 /** The number of monitors. Triggers maintain each customer's count. */
 export const monitorsOf = (sql: Sql, whose: Whose): Part =>
   sql`(select coalesce(sum(monitors), 0)::int from monitor_counts where ${ofCustomer(sql, whose)})`
 
-/** Grouped by `decision` and `standing`. Few monitors are not up, so only those are read individually. */
+/** Grouped by status and failing regions. Few monitors are not up, so only those are read individually. */
 export async function countMonitors(sql: Sql, whose: Whose): Promise<MonitorCount[]> {
   const maintained = await readMaintained(sql, whose)
   const present = sql`${ofCustomer(sql, whose, 'm.customer_id')} and m.deleted_at is null`
@@ -29,7 +31,7 @@ export async function countMonitors(sql: Sql, whose: Whose): Promise<MonitorCoun
     await sql<{ all: number; all_maintained: number; others: MonitorCount[] }[]>`
       with other as (
         select s.decision, ${statusOf(sql, asDecided(sql), maintained)} as standing,
-          coalesce(i.flapping, false) as flapping,
+          coalesce(i.flapping, false) as flapping, ${failingRegions(sql)} as failing_regions,
           coalesce((m.pause->>'since_ms')::float8,
             extract(epoch from coalesce(i.since_at, s.decision_since)) * 1000) as since_ms,
           case when i.kind = 'down' then extract(epoch from least(i.last_good_at, i.since_at)) * 1000 end
@@ -40,9 +42,9 @@ export async function countMonitors(sql: Sql, whose: Whose): Promise<MonitorCoun
         where ${isNotUp(sql)} and ${present}),
       counted as (
         select decision, standing, count(*) as monitors, floor(min(since_ms)) as since_ms,
-          floor(min(outage_ms)) as outage_ms, count(*) filter (where flapping) as flapping
+          floor(min(outage_ms)) as outage_ms, count(*) filter (where flapping) as flapping, failing_regions
         from other
-        group by decision, standing)
+        group by decision, standing, failing_regions)
       select ${monitorsOf(sql, whose)} as all,
         (select count(*) from monitors m
           where ${present} and m.pause is null and ${isMaintained(sql, maintained)}) as all_maintained,
@@ -57,6 +59,7 @@ export async function countMonitors(sql: Sql, whose: Whose): Promise<MonitorCoun
     since_ms: null,
     outage_ms: null,
     flapping: 0,
+    failing_regions: [],
   })
   return [...others, up('maintenance', upMaintained), up('up', all - sum(others) - upMaintained)].filter(
     ({ monitors }) => monitors > 0,

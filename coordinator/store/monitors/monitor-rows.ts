@@ -37,6 +37,7 @@ import {
   type WorstFirstPaging,
 } from './monitor-search.ts'
 import type { Pause } from './pauses.ts'
+import { failingRegions } from './monitor-columns.ts'
 import { newestSelfChecks, type StoredStep, stepsOfPolicies, stepsOfTeam } from './time-to-alert.ts'
 
 export type MonitorRow = MonitorSettings &
@@ -65,6 +66,7 @@ export type MonitorRow = MonitorSettings &
     failed_attempts: FailedAttempt[]
     /** The start of the first failed test, while a failure is being confirmed. */
     suspected_ms: number | null
+    failing_regions: string[]
     /** The customer's load at each probe that has a relay. */
     relay_loads: RelayLoad[]
     /** The open warnings that the latest tests still show. */
@@ -140,7 +142,7 @@ const bareMonitors = (sql: Sql) => sql`
       and (select flapping from incidents where customer_id = s.customer_id and id = s.incident_id)
       then 'flapping' else s.decision_reason end as decision_reason,
     m.team_policy_id, ${teamPolicyOf(sql)} as effective_team_policy_id,
-    ${failedAttemptsOf(sql)} as failed_attempts,
+    ${failedAttemptsOf(sql)} as failed_attempts, ${failingRegions(sql)} as failing_regions,
     case when s.decision = 'suspected' then (s.state#>>'{suspicion,since_ms}')::float8 end as suspected_ms,
     m.pause, m.resume_at, clock_timestamp() as now_ms
   from monitors m join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id`

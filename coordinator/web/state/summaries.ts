@@ -24,10 +24,13 @@ export function withSummaries({ summaries, loads }: Known, monitors: readonly Li
   return all
 }
 
-export function withTest(summaries: Summaries, { monitor_id, id, started_at, outcome }: Result): Summaries {
+export function withTest(
+  summaries: Summaries,
+  { monitor_id, id, probe_id, started_at, outcome }: Result,
+): Summaries {
   const known = summaries.get(monitor_id)
   if (known === undefined) return summaries
-  const recent_tests = merged(known.recent_tests, [{ id, started_at, outcome }])
+  const recent_tests = merged(known.recent_tests, [{ id, probe_id, started_at, outcome }])
   return new Map(summaries).set(monitor_id, { ...known, recent_tests })
 }
 
