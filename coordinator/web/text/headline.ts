@@ -1,5 +1,6 @@
 import { amount, several } from '../../core/text/numbers.ts'
 import type { Counts, Incident, Monitor, Probe } from '../api/resources.ts'
+import { fewNames } from './locations.ts'
 import { untilText } from './maintenance.ts'
 import { ago, howLong, moment, timeOf } from './time.ts'
 import { type DisplayStatus, type Shape, statusMark, type Tone } from './verdicts.ts'
@@ -43,7 +44,8 @@ export function statusSentence({ monitors, standings }: Counts, nowMs: number, o
       rest: null,
     }
   const { standing: status, monitors: affected, flapping } = worst
-  const state = status === 'down' && flapping === affected ? 'down again' : states[status]
+  const state =
+    status === 'down' && flapping === affected ? 'down again' : (failingFrom(worst) ?? states[status])
   const since = sinceText(worst, nowMs)
   const verb = affected === 1 && since !== '' ? 'has been' : be(affected)
   const text = `${counted(affected, monitors, only)} ${verb} ${state}${since}`
@@ -81,6 +83,11 @@ const states: Record<DisplayStatus, string> = {
   pending: 'waiting for the first successful test',
 }
 
+const failingFrom = ({ failing_regions = [] }: Count): string | null =>
+  failing_regions.length === 0
+    ? null
+    : `failing from ${fewNames(failing_regions.map(({ region }) => region))}`
+
 /** The headline gives a start time only for statuses that cause an alert. */
 function sinceText(
   { standing: status, monitors, since, outage_started_at }: Alarming,
@@ -114,7 +121,7 @@ const inOrder = (counts: readonly Count[]): Count[] => [
 ]
 
 const word = (count: Count): string =>
-  isAlarming(count) ? statusMark(count.standing).word.toLowerCase() : 'in maintenance'
+  isAlarming(count) ? (failingFrom(count) ?? statusMark(count.standing).word.toLowerCase()) : 'in maintenance'
 
 /** The probe summary below the headline. Null if this key may not see probes. */
 export function probeSentence(probes: readonly Probe[] | null): { tone: Tone; text: string } | null {

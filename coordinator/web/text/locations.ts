@@ -1,6 +1,54 @@
-/** Text on a monitor that is tested from fewer locations than it should be. */
-import type { Monitor } from '../api/resources.ts'
-import type { Mark } from './verdicts.ts'
+/** Text on a monitor's locations: which fail, and whether too few are working. */
+import { asSentence } from '../api/problem.ts'
+import type { Monitor, Outcome, Verdict } from '../api/resources.ts'
+import { verdictReason } from './reasons.ts'
+import { type Mark, outcomeMark, statusMark, verdictMark } from './verdicts.ts'
+
+/** With a single location, nothing is shown by location. */
+export const hasLocations = ({ vantages, verdicts }: Monitor): boolean => vantages > 1 && verdicts.length > 1
+
+const list = new Intl.ListFormat('en-GB')
+const namedMax = 3
+
+export const allNames = (names: readonly string[]): string => list.format(names)
+
+/** `Sydney, Oregon and 4 more`, where space is short. */
+export const fewNames = (names: readonly string[]): string =>
+  allNames(
+    names.length > namedMax
+      ? [...names.slice(0, namedMax - 1), `${names.length - namedMax + 1} more`]
+      : names,
+  )
+
+/** For a monitor or a domain. */
+export function failingFromMark({ failing_regions: regions }: Pick<Monitor, 'failing_regions'>): Mark | null {
+  if (regions.length === 0) return null
+  const meaning = `Tests fail from ${allNames(regions)}.`
+  return { tone: 'warn', shape: 'alert', word: `Failing from ${fewNames(regions)}`, meaning }
+}
+
+/** A location that is not assigned has no verdict. `outcome` is that of its latest test. */
+export function locationMark(
+  { kind, pause }: Monitor,
+  verdict: Verdict | undefined,
+  outcome?: Outcome,
+): Mark {
+  if (pause) return { ...statusMark('paused'), word: 'paused' }
+  if (verdict === undefined)
+    return {
+      tone: 'idle',
+      shape: 'dash',
+      word: 'not assigned',
+      meaning: 'It does not test this monitor now.',
+    }
+  const mark = verdictMark(verdict.verdict, kind)
+  const latest = outcome && outcomeMark(outcome, kind)
+  // A failure is reported before the coordinator knows whether it counts.
+  if (latest?.tone === 'bad' && verdict.verdict !== 'abstain' && verdict.reason !== 'stale') return latest
+  return verdict.reason === null
+    ? mark
+    : { ...mark, meaning: asSentence(verdictReason(verdict.reason, kind)) }
+}
 
 /** A paused or pending monitor is described by its settings. */
 export const locationsNow = ({ pause, decision, verdicts, vantages, working_vantages }: Monitor): number => {

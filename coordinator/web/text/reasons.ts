@@ -12,7 +12,7 @@ const decisionReasons: Record<EvaluationReason | 'flapping' | 'evaluation_fails'
   all_well: { mail: 'Replies arrive on time', service: 'The service responds on time' },
   mail_is_slow: { mail: 'Replies are slow', service: 'The service responds slowly' },
   test_failed: 'A test failed; waiting for confirmation',
-  votes_missing: 'Waiting for results from other locations',
+  votes_missing: 'Waiting for the failure to be confirmed',
   hard_failure_held: 'Failing; waiting to see if it persists',
   quorum_fails: 'The failure is confirmed',
   some_vantages_pass: 'Failing from some locations only',

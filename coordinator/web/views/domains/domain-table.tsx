@@ -11,6 +11,7 @@ import {
   authentications,
   otherProblems,
 } from '../../text/domains.ts'
+import { failingFromMark } from '../../text/locations.ts'
 import { standingMark } from '../../text/verdicts.ts'
 
 type Props = { domains: readonly DomainSummary[]; isPartial: boolean; withCustomer?: boolean }
@@ -34,7 +35,12 @@ export function DomainTable({ domains, isPartial, withCustomer = false }: Props)
 const status: Column<DomainSummary> = {
   label: 'Status',
   sort: { name: 'status', by: ({ standing }) => statuses.indexOf(standing) },
-  cell: ({ standing }) => <Mark mark={standingMark(standing)} />,
+  cell: (domain) => (
+    <>
+      <Mark mark={standingMark(domain.standing)} />
+      {domain.standing === 'partial' && <span class="fact-note">{failingFromMark(domain)?.word}</span>}
+    </>
+  ),
 }
 
 const worstFirst = ['bad', 'warn', 'unsure', 'idle', 'good']

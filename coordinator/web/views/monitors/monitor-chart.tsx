@@ -1,4 +1,4 @@
-/** The panel around the chart: loads the results and offers a choice of time range and scale. */
+/** A monitor's tests by location and as a chart, with a choice of time range and scale. */
 
 import { useContext, useMemo, useState } from 'preact/hooks'
 import type { History, Incident, Monitor, Result } from '../../api/resources.ts'
@@ -25,11 +25,10 @@ import { useSession } from '../../state/session.tsx'
 import { labels, textForKind } from '../../text/kinds.ts'
 import { isBeforeSetup } from '../../text/results.ts'
 import { moment } from '../../text/time.ts'
+import { hasLocations } from '../../text/locations.ts'
+import { LocationRows } from './location-rows.tsx'
+import { loadedResultsMax, type MonitorTests, useMonitorTests } from '../../state/monitor-tests.ts'
 import { MonitorHistory, useHistory } from '../history.tsx'
-
-const noResults: readonly Result[] = []
-/** At most ten API calls. One is enough for a day of an ordinary monitor. */
-const loadedResultsMax = Math.min(5000, resultsPerMonitorMax)
 
 type Props = { monitor: Monitor; incidents: readonly Incident[] }
 
@@ -46,6 +45,7 @@ export function MonitorChart({ monitor, incidents }: Props) {
   const choose = (chosenS: number) =>
     setParams({ range: windows.find((one) => one.lengthS === chosenS)?.range })
   const isLong = lengthS > testsShownS
+  const tests = useMonitorTests(monitor, isLong ? windowFor(monitor.period_s) : lengthS)
   const history = useHistory(monitor, lengthS)
   const untested = history[0].state === 'ready' ? history[0].value.untested : undefined
   const ranges = windows.map((option) => ({ value: option.lengthS, label: option.label }))
@@ -53,39 +53,30 @@ export function MonitorChart({ monitor, incidents }: Props) {
     <Segments legend="Time range" name="window" options={ranges} value={lengthS} onChange={choose} />
   )
   return (
-    <Panel key={zone} title={textForKind(labels.durations, monitor.kind)} tools={tools} class="chart-panel">
-      {!isLong && (
-        <Tests monitor={monitor} incidents={incidents} lengthS={lengthS} scale={scale} untested={untested} />
-      )}
-      <MonitorHistory loading={history} scale={isLong ? scale : null}>
-        <Segments legend="Vertical scale" name="scale" options={scales} value={scale} onChange={setScale} />
-      </MonitorHistory>
-    </Panel>
+    <>
+      {hasLocations(monitor) && <LocationRows monitor={monitor} tests={tests} />}
+      <Panel key={zone} title={textForKind(labels.durations, monitor.kind)} tools={tools} class="chart-panel">
+        {!isLong && (
+          <Tests monitor={monitor} incidents={incidents} tests={tests} scale={scale} untested={untested} />
+        )}
+        <MonitorHistory loading={history} scale={isLong ? scale : null}>
+          <Segments legend="Vertical scale" name="scale" options={scales} value={scale} onChange={setScale} />
+        </MonitorHistory>
+      </Panel>
+    </>
   )
 }
 
 type TestsProps = Props & {
-  lengthS: number
+  tests: MonitorTests
   scale: YScale
   untested: History['untested'] | undefined
 }
 
-function Tests({ monitor, incidents, lengthS, scale, untested }: TestsProps) {
-  const [loading, reload] = useResults(monitor.id, lengthS)
-  const { state } = useSession()
+function Tests({ monitor, incidents, tests, scale, untested }: TestsProps) {
+  const { loading, reload, results, series, fromMs, toMs, rangeName } = tests
   const theme = useContext(ThemeContext)
   const now = useNow()
-  const window = windows.find((candidate) => candidate.lengthS === lengthS)
-  const loaded = state.results.get(monitor.id) ?? noResults
-  const results = useMemo(
-    () => loaded.filter((result) => !isBeforeSetup(monitor, result)),
-    [loaded, monitor.watched_since],
-  )
-  const { fromMs, toMs } = xRange(results, lengthS, now)
-  const series = useMemo(
-    () => seriesOf(monitor, results, state.probes?.values() ?? []),
-    [monitor.verdicts, results, state.probes],
-  )
   const data = useMemo(
     () => chartData(results, series, fromMs, monitor.accept_echo, untested),
     [results, series, fromMs, monitor.accept_echo, untested],
@@ -101,7 +92,7 @@ function Tests({ monitor, incidents, lengthS, scale, untested }: TestsProps) {
     () => incidentSpans(incidents, fromMs, toMs),
     [incidents.length, incidents[0], fromMs, toMs],
   )
-  const summary = chartSummary(data, series, window?.name ?? '')
+  const summary = chartSummary(data, series, rangeName)
   if (loading.state === 'loading' && data.points.length === 0) return <Waiting what="the tests" />
   return (
     <>
@@ -127,17 +118,4 @@ function Tests({ monitor, incidents, lengthS, scale, untested }: TestsProps) {
       {loading.state === 'failed' && <Failure sentence={loading.sentence} onRetry={reload} />}
     </>
   )
-}
-
-/** Loads the results of a time range. The value is the oldest one's time if truncated, and otherwise null. */
-function useResults(monitorId: string, lengthS: number): [Loading<number | null>, () => void] {
-  const { state } = useSession()
-  const fetchResults = useFetchResults()
-  const now = useNow()
-  return useLoad(async () => {
-    const since = new Date(now - lengthS * 1000).toISOString()
-    const { items, complete } = await fetchResults(monitorId, loadedResultsMax, since)
-    const oldest = items.at(-1)
-    return complete || oldest === undefined ? null : resultTimeMs(oldest)
-  }, `${monitorId} ${lengthS} ${state.loads}`)
 }

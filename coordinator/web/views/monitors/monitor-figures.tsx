@@ -10,6 +10,7 @@ import { useSummaries } from '../../state/monitors.ts'
 import { useSession } from '../../state/session.tsx'
 import { availabilityText, uptimeFigure } from '../../text/availability.ts'
 import { labels, textForKind } from '../../text/kinds.ts'
+import { failingFromMark, hasLocations } from '../../text/locations.ts'
 import { statusReason } from '../../text/reasons.ts'
 import { ago, howLong, seconds, timeOf } from '../../text/time.ts'
 import { statusMark, statusOf } from '../../text/verdicts.ts'
@@ -20,6 +21,7 @@ export function MonitorFigures({ monitor }: { monitor: Monitor }) {
   const summary = useSummaries([monitor]).get(monitor.id)
   const incident = useSession().state.incidents.get(monitor.incident_id ?? '')
   const since = pause?.since ?? incident?.outage?.started_at ?? incident?.since_at ?? monitor.decision_since
+  const failingFrom = monitor.decision === 'partial' ? failingFromMark(monitor) : null
   const lastTest = summary?.recent_tests.at(-1)
   return (
     <section class="panel stack" aria-label="Key figures">
@@ -27,7 +29,7 @@ export function MonitorFigures({ monitor }: { monitor: Monitor }) {
         <div>
           <dt>{statusMark(statusOf(monitor)).word} for</dt>
           <dd>{howLong(Math.max(0, now - timeOf(since)))}</dd>
-          <dd>{statusReason(monitor.decision_reason, kind)}</dd>
+          <dd>{failingFrom?.word ?? statusReason(monitor.decision_reason, kind)}</dd>
         </div>
         <div>
           <dt>Uptime, 30 d</dt>
@@ -44,7 +46,7 @@ export function MonitorFigures({ monitor }: { monitor: Monitor }) {
           </dd>
         </div>
       </dl>
-      <TestBar monitor={monitor} summary={summary} />
+      {!hasLocations(monitor) && <TestBar monitor={monitor} summary={summary} />}
       <CertificateExpiry monitor={monitor} />
     </section>
   )

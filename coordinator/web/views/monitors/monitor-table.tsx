@@ -16,7 +16,7 @@ import { useSession } from '../../state/session.tsx'
 import { availabilityText, uptimeFigure, uptimeOf } from '../../text/availability.ts'
 import { currentFailureMark } from '../../text/current-failure.ts'
 import { targetName } from '../../text/kinds.ts'
-import { fewerLocationsMark } from '../../text/locations.ts'
+import { failingFromMark, fewerLocationsMark } from '../../text/locations.ts'
 import { maintenanceMark } from '../../text/maintenance.ts'
 import { noAlertsMark } from '../../text/time-to-alert.ts'
 import { statusMark, statusOf } from '../../text/verdicts.ts'
@@ -126,6 +126,7 @@ function Cells({ monitor, summary }: { monitor: Monitor; summary: Summary | unde
   const noAlerts = noAlertsMark(monitor)
   const fewerLocations = fewerLocationsMark(monitor)
   const failure = currentFailureMark(monitor)
+  const failingFrom = failingFromMark(monitor)
   const uptime = summary?.uptime
   const detail = uptime && availabilityText(uptime)
   return (
@@ -139,6 +140,7 @@ function Cells({ monitor, summary }: { monitor: Monitor; summary: Summary | unde
         </a>
         {monitor.maintenance !== null && <InMaintenance monitor={monitor} />}
         {noAlerts !== null && <Mark mark={{ ...noAlerts, word: 'No alerts', meaning: noAlerts.word }} />}
+        {failingFrom !== null && <Mark mark={failingFrom} />}
         {failure !== null && <Mark mark={failure} />}
         {fewerLocations !== null && <Mark mark={fewerLocations} />}
         {monitor.open_warnings > 0 && <Mark mark={warningsMark(monitor)} />}
