@@ -1,4 +1,4 @@
-/** The votes on a failure that is not confirmed. They are worked out when asked for, so evaluation stores none. */
+/** The votes on an unconfirmed failure. They are worked out when asked for, so evaluation stores none. */
 import { KeyedLimiter } from '../../../common/keyed-limiter.ts'
 import { type Confirmation, MonitorQuorum } from '../../contract/incidents/quorum.ts'
 import { ById } from '../../contract/schemas.ts'

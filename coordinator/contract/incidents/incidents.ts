@@ -1,7 +1,5 @@
 import { Type } from 'typebox'
-import { outcomes } from '../../../common/wire/results.ts'
 import { Place } from '../history/results.ts'
-import { verdicts } from '../monitors/monitors.ts'
 import { nameSchemas } from '../names.ts'
 import {
   at,
@@ -14,7 +12,6 @@ import {
   Num,
   oneOf,
   orNull,
-  ProbeId,
   Text,
   Time,
   Truth,

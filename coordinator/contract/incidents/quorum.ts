@@ -49,7 +49,7 @@ export type Quorum = Static<typeof Quorum>
 const Awaited = Type.Object({
   kind: field(
     oneOf(...awaitedKinds),
-    '`retest`, `result`, `self_check`: from these regions. `lasting_failure`: a short failure does not alert. ' +
+    '`retest`, `result`, `self_check`: from these regions. `lasting_failure`: a short one is no outage. ' +
       '`more_failures`: these regions pass. `more_locations`: too few have a result that counts',
     'retest',
   ),

@@ -1,6 +1,7 @@
 /** Builds the effects that open an incident and that report whether it is corroborated. */
-import { recordQuorum } from './quorum-record.ts'
+
 import type { Confirmation, Effect, Moment, OpenIncident } from './evidence.ts'
+import { recordQuorum } from './quorum-record.ts'
 import { isPass, staleAfterMs, type TestFact } from './verdict.ts'
 import { type CastVote, viewOf } from './votes.ts'
 

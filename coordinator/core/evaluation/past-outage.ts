@@ -9,6 +9,7 @@ import { evaluateRound, isSettled } from './confirmation.ts'
 import { probeRecheckMs, resultWaitMs } from './confirmation-jobs.ts'
 import { pastConfirmation } from './confirmation-round.ts'
 import type {
+  Confirmation,
   DelayedResults,
   Effect,
   Evidence,
@@ -19,11 +20,10 @@ import type {
 } from './evidence.ts'
 import { recovered } from './incident.ts'
 import { lastGoodMs } from './incident-opening.ts'
+import { recordQuorum } from './quorum-record.ts'
 import { lookbackMs, replay } from './replay.ts'
 import { lastPassMs, settledMs, settleKnown, settleUpTo } from './settled.ts'
 import { isPass, isPossibleFailure, type TestFact } from './verdict.ts'
-import type { Confirmation } from './evidence.ts'
-import { recordQuorum } from './quorum-record.ts'
 import { type CastVote, isStale, plannedOf, tallyVotes, viewOf, votesSince } from './votes.ts'
 
 /** A result counts as delayed if it is reported this long after its test ended. */

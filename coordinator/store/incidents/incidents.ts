@@ -2,8 +2,8 @@
 
 import { teamId } from '../../core/access/team.ts'
 import type { VoteView } from '../../core/evaluation/evidence.ts'
-import type { OutageTimes } from '../../core/history/outage.ts'
 import type { QuorumRecord } from '../../core/evaluation/quorum-record.ts'
+import type { OutageTimes } from '../../core/history/outage.ts'
 import type { Cause } from '../../core/incidents/cause.ts'
 import { searchWords } from '../../core/monitors/search-words.ts'
 import type { Part, Sql } from '../db/connection.ts'

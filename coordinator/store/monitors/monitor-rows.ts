@@ -22,6 +22,7 @@ import { hasResult, type LatestTest, latestTestOf, readLatestTests } from './lat
 import { routesOfMonitors } from './mail-routes.ts'
 import { readMaintained, readMaintenanceOf } from './maintenance.ts'
 import {
+  failingRegions,
   forwardTag,
   groupName,
   identifierColumns,
@@ -37,7 +38,6 @@ import {
   type WorstFirstPaging,
 } from './monitor-search.ts'
 import type { Pause } from './pauses.ts'
-import { failingRegions } from './monitor-columns.ts'
 import { newestSelfChecks, type StoredStep, stepsOfPolicies, stepsOfTeam } from './time-to-alert.ts'
 
 export type MonitorRow = MonitorSettings &

@@ -3,8 +3,7 @@ import { statuses } from '../../core/monitors/display-status.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
 import type { Maintained } from './maintenance.ts'
-import { groupName, targetDomain } from './monitor-columns.ts'
-import { failingRegions } from './monitor-columns.ts'
+import { failingRegions, groupName, targetDomain } from './monitor-columns.ts'
 import { asDecided, isNotUp, statusOf } from './monitor-search.ts'
 
 /** A status's position, worst first. 1-based, like PostgreSQL arrays. */

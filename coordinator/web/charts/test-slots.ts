@@ -10,8 +10,8 @@ const worstFirst: readonly Tone[] = ['bad', 'warn', 'good', 'unsure', 'idle']
 const rankOf = ({ outcome }: SlotTest): number => worstFirst.indexOf(outcomeMark(outcome).tone)
 
 /**
- * A slot shows its worst test, so that no failure is hidden. One without a test repeats the test before it, for
- * `lastsMs`: after that the location has missed a test, and the slot stays empty.
+ * A slot shows its worst test, so that no failure is hidden. One without a test repeats the test before
+ * it for `lastsMs`: after that the location has missed a test, and the slot stays empty.
  */
 export function testSlots(
   tests: readonly SlotTest[],

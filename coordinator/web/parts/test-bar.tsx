@@ -16,7 +16,7 @@ const height = 24
 export const countFailed = (tests: readonly SlotTest[]): number =>
   tests.filter(({ outcome }) => outcomeMark(outcome).tone === 'bad').length
 
-/** A monitor's recent tests. After a failure each location has a lane, or one that fails would look like flapping. */
+/** After a failure each location has a lane, or one that fails would look like flapping. */
 export function TestBar({ monitor, summary }: { monitor: Monitor; summary: Summary | undefined }) {
   const tests = (summary?.recent_tests ?? []).filter((test) => !isBeforeSetup(monitor, test))
   const slots = Array.from({ length: recentTestsMax }, (_, index) => tests.at(index - recentTestsMax))

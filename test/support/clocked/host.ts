@@ -13,7 +13,7 @@ export const operatorPhone = '+61491570000'
 
 export type Host = Awaited<ReturnType<typeof startHost>>
 
-export async function startHost() {
+export async function startHost(options: { webRoot?: string } = {}) {
   // Planning takes longer than running, in tables this small.
   const own = await clockedDatabase(undefined, (admin) =>
     admin.unsafe(`do $$ begin
@@ -39,7 +39,7 @@ export async function startHost() {
   await addComingWeeks(own.admin)
   await own.admin`update clock_mark set seen_at = now()`
   const settings = testSettings({ gateways: [gateway], operatorPhone })
-  const api = await startTestApi({ runtime, settings }, own)
+  const api = await startTestApi({ ...options, runtime, settings }, own)
   await own.admin.unsafe(
     `create schema at_first; ${forEachTable('create table at_first.%1$I as table %1$I')}`,
   )

@@ -1,4 +1,5 @@
 /** An incident as a card: what failed, where, who knows, and the actions. */
+import { quorumText } from '../../../core/text/quorum.ts'
 import { asSentence } from '../../api/problem.ts'
 import type { Incident } from '../../api/resources.ts'
 import { incidentHref, monitorHref } from '../../links.ts'
@@ -61,13 +62,16 @@ export function IncidentCard({ incident, hasPath = false }: { incident: Incident
 
 /** Why the incident was opened. */
 function Trouble({ incident }: { incident: Incident }) {
-  const { cause, vantages } = incident
+  const { cause, vantages, quorum } = incident
   const regions = vantages.filter(({ verdict }) => verdict === 'fail').map(({ region }) => region)
   return (
     <p class="incident-cause">
       {failingSentence(incident)} {asSentence(cause.text)}
       {vantages.length > 1 && regions.length > 0 && (
-        <span class="quiet"> Seen from {regions.sort().join(', ')}.</span>
+        <span class="quiet">
+          {' '}
+          Seen from {regions.sort().join(', ')}.{quorum && ` ${quorumText(quorum)}.`}
+        </span>
       )}
     </p>
   )

@@ -22,6 +22,7 @@ import { clockTime, dayOf, timeOf } from '../../text/time.ts'
 import { evaluatedStatusMark } from '../../text/verdicts.ts'
 import { DiagnosisPanel } from './diagnosis.tsx'
 import { Acknowledgement, useIncidentMarks } from './incident-card.tsx'
+import { QuorumPanel } from './quorum.tsx'
 
 export function IncidentDetail({ id }: { id: string }) {
   const { api, state, dispatch } = useSession()
@@ -82,6 +83,7 @@ function LoadedIncident({ incident }: { incident: Incident }) {
       <DiagnosisPanel incident={incident} />
       <div class="columns">
         <div class="column">
+          <QuorumPanel incident={incident} />
           <Panel title="Timeline">
             <Timeline incident={incident} />
           </Panel>
@@ -89,7 +91,9 @@ function LoadedIncident({ incident }: { incident: Incident }) {
         </div>
         <div class="column column-side">
           <Panel title="Outage">
-            {incident.vantages.length > 1 && <VoteChips locations={incident.vantages} kind={kind} />}
+            {incident.quorum === null && incident.vantages.length > 1 && (
+              <VoteChips locations={incident.vantages} kind={kind} />
+            )}
             {incident.outage !== null && (
               <p class="quiet num">{asSentence(outageText(incident.outage, now))}</p>
             )}

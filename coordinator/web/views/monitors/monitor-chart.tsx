@@ -1,16 +1,14 @@
 /** A monitor's tests by location and as a chart, with a choice of time range and scale. */
 
 import { useContext, useMemo, useState } from 'preact/hooks'
-import type { History, Incident, Monitor, Result } from '../../api/resources.ts'
+import type { History, Incident, Monitor } from '../../api/resources.ts'
 import {
   chartData,
   chartSummary,
   incidentSpans,
-  seriesOf,
   testsShownS,
   windowFor,
   windows,
-  xRange,
 } from '../../charts/chart-data.ts'
 import { RoundTripChart } from '../../charts/round-trip-chart.tsx'
 import type { YScale } from '../../charts/ticks.ts'
@@ -18,17 +16,14 @@ import { Legend } from '../../parts/chart-legend.tsx'
 import { Failure, Panel, Waiting } from '../../parts/panel.tsx'
 import { Segments } from '../../parts/segments.tsx'
 import { ThemeContext } from '../../parts/theme.ts'
-import { type Loading, useLoad, useNow } from '../../state/hooks.ts'
-import { useFetchResults } from '../../state/monitors.ts'
-import { resultsPerMonitorMax, resultTimeMs } from '../../state/reduce.ts'
+import { useNow } from '../../state/hooks.ts'
+import { loadedResultsMax, type MonitorTests, useMonitorTests } from '../../state/monitor-tests.ts'
 import { useSession } from '../../state/session.tsx'
 import { labels, textForKind } from '../../text/kinds.ts'
-import { isBeforeSetup } from '../../text/results.ts'
-import { moment } from '../../text/time.ts'
 import { hasLocations } from '../../text/locations.ts'
-import { LocationRows } from './location-rows.tsx'
-import { loadedResultsMax, type MonitorTests, useMonitorTests } from '../../state/monitor-tests.ts'
+import { moment } from '../../text/time.ts'
 import { MonitorHistory, useHistory } from '../history.tsx'
+import { LocationRows } from './location-rows.tsx'
 
 type Props = { monitor: Monitor; incidents: readonly Incident[] }
 

@@ -26,6 +26,7 @@ import { DeliverabilityPanel } from '../domains/deliverability-panel.tsx'
 import { EscalationPanel } from '../incidents/escalation.tsx'
 import { IncidentCard } from '../incidents/incident-card.tsx'
 import { IncidentRow } from '../incidents/incident-row.tsx'
+import { ConfirmationPanel, showsConfirmation } from '../incidents/quorum.tsx'
 import { MonitorWarnings } from '../open-warnings.tsx'
 import { ForwardPanel, needsForward } from './forward-panel.tsx'
 import { LegsPanel } from './legs.tsx'
@@ -62,10 +63,12 @@ export function MonitorDetail({ monitor }: { monitor: Monitor }) {
 function SummaryTab({ monitor }: { monitor: Monitor }) {
   const { incidents } = useIncidents(monitor)
   const open = incidents.find((incident) => incident.resolved_at === null)
+  const isConfirming = showsConfirmation(monitor)
   return (
     <>
       {open !== undefined && <IncidentCard incident={open} hasPath />}
-      {open === undefined && <OverdueNotice monitors={[monitor]} />}
+      {isConfirming && <ConfirmationPanel key={monitor.id} monitor={monitor} />}
+      {open === undefined && !isConfirming && <OverdueNotice monitors={[monitor]} />}
       {monitor.kind === 'forward' && monitor.decision === 'pending' && !monitor.pause && (
         <ForwardPanel monitor={monitor} title="Set up the forward" />
       )}

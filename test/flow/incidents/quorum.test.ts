@@ -1,0 +1,156 @@
+/** What the API says about the votes must be what evaluation then does. */
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { minuteMs } from '../../../common/durations.ts'
+import { type Host, startHost, startMs } from '../../support/clocked/host.ts'
+import { beginWithRegions } from '../../support/clocked/regions.ts'
+import type { Json } from '../../support/coordinator/api.ts'
+
+let host: Host
+beforeAll(async () => {
+  host = await startHost()
+})
+afterAll(() => host?.stop())
+
+async function begin(settings?: object) {
+  const begun = await beginWithRegions(host, settings)
+  const { story, path } = begun
+  return {
+    ...begun,
+    confirmation: async (): Promise<Json> => (await story.ask('GET', `${path}/quorum`)).confirmation,
+    incident: async (): Promise<Json> => (await story.ask('GET', 'incidents')).data[0],
+  }
+}
+
+const minuteOf = (time: string) => (Date.parse(time) - startMs) / minuteMs
+const kindsOf = ({ awaited }: Json) => awaited.map(({ kind }: Json) => kind)
+
+test('when all have failed once, the re-test is awaited, and the incident keeps who saw what', async () => {
+  const { story, server, passUntil, confirmation, incident, path } = await begin()
+  expect(await confirmation()).toBeNull()
+  server.isUp = false
+  await passUntil('suspected')
+  const { votes, awaited, alerts_at } = await confirmation()
+  const [first] = votes
+  expect(votes).toMatchObject([
+    { first: true, reason: 'retest_awaited' },
+    { verdict: 'fail' },
+    { verdict: 'fail' },
+  ])
+  expect(awaited).toMatchObject([{ kind: 'retest', regions: [first.region] }, { kind: 'lasting_failure' }])
+
+  await passUntil('down')
+  expect(story.delivered).toMatchObject([{ minute: minuteOf(awaited[0].due_at) }])
+  expect(story.minute).toBeLessThanOrEqual(minuteOf(alerts_at))
+  expect(await confirmation()).toBeNull()
+  const { quorum } = await incident()
+  expect(quorum).toMatchObject({ failing: 3, passing: 0, locations: 3, needed: 2 })
+  expect(quorum.votes[0]).toMatchObject({
+    region: first.region,
+    failed_at: first.failed_at,
+    retest_failed_at: awaited[0].due_at,
+  })
+
+  server.failure = { outcome: 'tls', detail: {} }
+  await story.ask('PATCH', path, { quorum: 1 })
+  await story.pass(6, 3)
+  server.isUp = true
+  await passUntil('up')
+  expect((await incident()).quorum).toEqual(quorum)
+})
+
+test('every list names the region that is cut off, until it passes again', async () => {
+  const { story, server, passUntil, confirmation, monitor } = await begin({
+    kind: 'smtp',
+    target: { host: 'mail.example', address: 'ann@mail.example' },
+  })
+  server.allows = ['Frankfurt', 'Oregon']
+  await passUntil('partial')
+  expect(await confirmation()).toMatchObject({
+    failing: 1,
+    passing: 2,
+    awaited: [{ kind: 'more_failures', regions: server.allows }],
+    alerts_at: null,
+  })
+  const named = { failing_regions: ['Sydney'] }
+  expect(await monitor()).toMatchObject(named)
+  expect((await story.ask('GET', 'domain-summaries')).data).toMatchObject([named])
+  expect((await story.ask('GET', 'monitors/counts')).standings).toMatchObject([
+    { standing: 'partial', failing_regions: [{ region: 'Sydney', monitors: 1 }] },
+  ])
+  server.allows = undefined
+  await passUntil('up')
+  expect(await monitor()).toMatchObject({ failing_regions: [] })
+})
+
+test('a region that was cut off before the outage is not said to have seen it first', async () => {
+  const { story, server, passUntil, incident, monitor } = await begin()
+  server.allows = ['Frankfurt', 'Oregon']
+  await passUntil('partial')
+  await story.pass(3)
+  server.isUp = false
+  await passUntil('down')
+  expect((await incident()).quorum.votes).toMatchObject([
+    { region: 'Sydney', failed_before: true },
+    { failed_before: false },
+    { failed_before: false },
+  ])
+  expect(await monitor()).toMatchObject({ failing_regions: [] })
+})
+
+test('a result is awaited from a silent location, but not from one that is offline', async () => {
+  const { story, server, passUntil, confirmation } = await begin({ retest_wait_s: 170 })
+  const [, oregon, sydney] = story.probes
+  Object.assign(sydney ?? {}, { isOnline: false })
+  await story.pass(2)
+  Object.assign(oregon ?? {}, { trouble: 'mute' })
+  server.isUp = false
+  await passUntil('suspected')
+  expect(await confirmation()).toMatchObject({
+    votes: [{ region: 'Frankfurt' }, { offline: false }, { offline: true, verdict: 'no_data' }],
+    awaited: expect.arrayContaining([{ kind: 'result', regions: ['Oregon'], due_at: null }]),
+  })
+})
+
+test('the last location cannot confirm, and the votes are recorded once another returns', async () => {
+  const { story, server, passUntil, confirmation, incident } = await begin()
+  for (const probe of story.probes.slice(1)) probe.isOnline = false
+  await story.pass(6, 3)
+  server.isUp = false
+  await passUntil('unconfirmed')
+  expect(kindsOf(await confirmation())).toContain('more_locations')
+  expect((await incident()).quorum).toBeNull()
+  Object.assign(story.probes[1] ?? {}, { isOnline: true })
+  await passUntil('down')
+  expect((await incident()).quorum).toMatchObject({ failing: 2, needed: 2 })
+})
+
+test('probes in one network count once, and a customer sees the same votes as the operator', async () => {
+  const { story, server, passUntil, confirmation, customer, path } = await begin()
+  server.isUp = false
+  await passUntil('suspected')
+  await story.admin`update probes set asn = 64500 where region <> 'Sydney'`
+  const seen = await confirmation()
+  expect(seen.locations).toBe(2)
+  expect(new Set(seen.votes.map(({ location }: Json) => location))).toEqual(new Set([1, 2]))
+  const { key } = await story.ask('POST', 'api-keys', {
+    name: 'Acme',
+    scope: 'read',
+    customer_id: customer.id,
+  })
+  expect((await host.api.as(key)('GET', `/v1/${path}/quorum`)).body.confirmation).toEqual(seen)
+})
+
+test('an outage that ended before its results arrived has its votes too', async () => {
+  const { story, server, incident } = await begin()
+  story.isRunning = false
+  server.isUp = false
+  await story.pass(8)
+  server.isUp = true
+  await story.pass(8)
+  story.isRunning = true
+  await story.pass(3)
+  expect(await incident()).toMatchObject({
+    resolved_at: expect.any(String),
+    quorum: { needed: 2, locations: 3 },
+  })
+})
