@@ -717,6 +717,7 @@ create table incidents (
   server_name text,
   diagnose_at timestamptz not null default now(),
   shown_from_failure boolean not null default false,
+  quorum jsonb,
   primary key (customer_id, id),
   foreign key (customer_id, monitor_id) references monitors(customer_id, id)
 );

@@ -470,6 +470,7 @@ export type Tables = {
     server_name: string | null
     diagnose_at: number
     shown_from_failure: boolean
+    quorum: unknown
   }
   jobs: {
     customer_id: string

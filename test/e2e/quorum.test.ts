@@ -38,11 +38,14 @@ describe.skipIf(chromiumPath === undefined)('the quorum', () => {
     await passUntil('partial')
     await ann.see('Mail is failing from Sydney')
     await ann.see(/^Failing from Sydney$/)
+    await ann.look('one-region-overview')
     await ann.press('Mail')
-    await ann.see('1 of 3 locations failed; 2 needed. Tests pass from Frankfurt and Oregon.')
+    await ann.see('1 of 3 locations failed; 2 needed.')
+    await ann.see('Tests pass from Frankfurt and Oregon.')
     await ann.page.getByRole('img', { name: /^Sydney: \d+ tests, \d+ failed/ }).waitFor()
     await ann.page.getByRole('img', { name: /^Oregon: \d+ tests, none failed/ }).waitFor()
     await ann.look('one-region')
+    expect(ann.faults).toEqual([])
     await ann.page.close()
   })
 
@@ -52,9 +55,8 @@ describe.skipIf(chromiumPath === undefined)('the quorum', () => {
     await passUntil('suspected')
     const ann = await openOverview()
     await ann.press('Mail')
-    await ann.see(
-      /^3 of 3 locations failed; 2 needed\. Waiting for the re-test from \w+, due at .* goes out by/,
-    )
+    await ann.see(/^Waiting for the re-test from \w+, due at .* goes out by/)
+    await ann.see('3 of 3 locations failed; 2 needed.')
     await ann.look('confirming')
     await passUntil('down')
     await ann.page.getByRole('link', { name: /^Incident \w{4}$/ }).click()
@@ -62,6 +64,7 @@ describe.skipIf(chromiumPath === undefined)('the quorum', () => {
     await ann.see(/^Saw it first, at .* The re-test failed at/)
     expect(await ann.page.getByText(/^Agreed at/).count()).toBe(2)
     await ann.look('confirmed')
+    expect(ann.faults).toEqual([])
     await ann.page.close()
   })
 

@@ -3,9 +3,10 @@ import { evaluateRounds, holdEndsOf, isSettled, type RoundResult } from './confi
 import { openConfirmation } from './confirmation-round.ts'
 import { isPaused, readMoment } from './evaluate.ts'
 import type { Evidence, Moment, MonitorRules, MonitorState } from './evidence.ts'
+import { quorumFails } from './quorum.ts'
 import { type QuorumRecord, recordQuorum } from './quorum-record.ts'
 import { rewound } from './rewind.ts'
-import { type CastVote, isGone, sawFailure, tooFewRemain, votesSince } from './votes.ts'
+import { type CastVote, isGone, sawFailure, tallyVotes, tooFewRemain, votesSince } from './votes.ts'
 
 export const awaitedKinds = [
   'retest',
@@ -68,15 +69,15 @@ function awaitedIn({ votes, held, isDown }: RoundResult, rounds: RoundResult[], 
       due_ms: kind === 'retest' ? Math.min(...casts.map((cast) => retestMs(cast, moment))) : null,
     }),
   )
-  if (held)
-    awaited.push({
-      kind: 'lasting_failure',
-      regions: [],
-      due_ms: Math.min(...rounds.flatMap(holdEndsOf(rules))),
-    })
-  return awaited.length === 0 || tooFewRemain(votes, moment)
-    ? [...awaited, shortfallOf(votes, moment)]
-    : awaited
+  const holdEndsMs = Math.min(...rounds.flatMap(holdEndsOf(rules)))
+  // A re-test at the end of the hold also shows that the failure has lasted.
+  if (held && !awaited.some(({ due_ms }) => (due_ms ?? 0) >= holdEndsMs))
+    awaited.push({ kind: 'lasting_failure', regions: [], due_ms: holdEndsMs })
+  const atWorst = tallyVotes(votes.map((cast) => (missing.includes(cast) ? { ...cast, vote: 'fail' } : cast)))
+  if (awaited.length > 0 && quorumFails(atWorst, rules.quorum)) return awaited
+  const shortfall = shortfallOf(votes, moment)
+  // While enough locations pass, no other vote matters.
+  return shortfall.kind === 'more_failures' ? [shortfall] : [...awaited, shortfall]
 }
 
 const kindByReason: Partial<Record<CastVote['reason'], Awaited['kind']>> = {
@@ -87,7 +88,7 @@ const kindByReason: Partial<Record<CastVote['reason'], Awaited['kind']>> = {
 const retestMs = ({ test }: CastVote, { rules, nowMs }: Moment): number =>
   (test?.finished_ms ?? nowMs) + rules.retest_wait_s * 1000
 
-/** No vote is on its way. Either locations pass, or too few have a result that counts. */
+/** The votes cannot make a quorum: locations pass, or too few have a result that counts. */
 function shortfallOf(votes: readonly CastVote[], moment: Moment): Awaited {
   const passing = votes.filter(({ vote }) => vote === 'pass')
   if (passing.length > 0 && !tooFewRemain(votes, moment))

@@ -7,7 +7,7 @@ import type { Monitor, Summary } from '../api/resources.ts'
 import { seriesOf } from '../charts/chart-data.ts'
 import type { Slots, SlotTest } from '../charts/test-slots.ts'
 import { isBeforeSetup } from '../text/results.ts'
-import { zonedTime } from '../text/time.ts'
+import { timeOf, zonedTime } from '../text/time.ts'
 import { outcomeMark } from '../text/verdicts.ts'
 
 const pitch = 6
@@ -27,7 +27,11 @@ export function TestBar({ monitor, summary }: { monitor: Monitor; summary: Summa
       : `Last ${several(tests.length, 'test')}, ${failed || 'none'} failed`
   const lanes = (failed === 0 ? [] : seriesOf(monitor, [], [])).map(({ probeId, label: name }) => ({
     name,
-    slots: slots.map((_, index) => slots.findLast((test, at) => at <= index && test?.probe_id === probeId)),
+    slots: slots.map((slot, index) => {
+      const own = slots.findLast((test, at) => at <= index && test?.probe_id === probeId)
+      // A location that has stopped testing leaves a gap.
+      return timeOf(slot?.started_at) - timeOf(own?.started_at) <= monitor.period_s * 1000 ? own : undefined
+    }),
   }))
   return <Bars lanes={lanes.length > 1 ? lanes : [{ slots }]} kind={monitor.kind} label={label} />
 }

@@ -16,6 +16,7 @@ import { useLoad } from '../state/hooks.ts'
 import { useFetchResults, useGroup, useMonitor } from '../state/monitors.ts'
 import type { Group } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
+import { failingFromMark } from '../text/locations.ts'
 import { explanation, hasUnknownAddress, unknownAddressText } from '../text/results.ts'
 import { type Mark, outcomeMark } from '../text/verdicts.ts'
 import { type Failure, isPassing, mailPath, type ShownStep, type StepState } from './mail-path.ts'
@@ -122,9 +123,11 @@ function Response({ steps }: { steps: readonly ShownStep[] }) {
   const [step] = steps
   if (step?.failure === undefined) return null
   const { text, response, needs_responder } = step.failure
+  const failingFrom = step.monitor && failingFromMark(step.monitor)
   return (
     <p class={`path-response tone-${marks[step.state].tone}`}>
       <strong>{stepList(steps.map(({ name }) => name))}:</strong> {text}
+      {failingFrom && ` ${failingFrom.meaning}`}
       {needs_responder && step.monitor && (
         <>
           {' '}

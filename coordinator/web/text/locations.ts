@@ -44,7 +44,7 @@ export function locationMark(
   const mark = verdictMark(verdict.verdict, kind)
   const latest = outcome && outcomeMark(outcome, kind)
   // A failure is reported before the coordinator knows whether it counts.
-  if (latest?.tone === 'bad' && verdict.verdict !== 'abstain' && verdict.reason !== 'stale') return latest
+  if (latest && verdict.verdict !== 'abstain' && verdict.reason !== 'stale') return latest
   return verdict.reason === null
     ? mark
     : { ...mark, meaning: asSentence(verdictReason(verdict.reason, kind)) }

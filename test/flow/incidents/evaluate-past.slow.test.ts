@@ -92,6 +92,8 @@ describe('a past outage, reported one result at a time while another region stay
       ])
       expect(await count(monitor, 'opened')).toBe(1)
       expect((await monitor.state()).state).toMatchObject({ decision: 'up', late: null })
+      const [incident] = await own.admin`select quorum from incidents order by id desc limit 1`
+      expect(incident?.quorum).toMatchObject({ failing: 2, locations: 3, needed: 2 })
     },
   )
 

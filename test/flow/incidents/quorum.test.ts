@@ -36,7 +36,7 @@ test('when all have failed once, the re-test is awaited, and the incident keeps 
     { verdict: 'fail' },
     { verdict: 'fail' },
   ])
-  expect(awaited).toMatchObject([{ kind: 'retest', regions: [first.region] }, { kind: 'lasting_failure' }])
+  expect(awaited).toMatchObject([{ kind: 'retest', regions: [first.region] }])
 
   await passUntil('down')
   expect(story.delivered).toMatchObject([{ minute: minuteOf(awaited[0].due_at) }])
@@ -51,7 +51,7 @@ test('when all have failed once, the re-test is awaited, and the incident keeps 
   })
 
   server.failure = { outcome: 'tls', detail: {} }
-  await story.ask('PATCH', path, { quorum: 1 })
+  await story.ask('PATCH', path, { quorum: 3 })
   await story.pass(6, 3)
   server.isUp = true
   await passUntil('up')
@@ -60,10 +60,14 @@ test('when all have failed once, the re-test is awaited, and the incident keeps 
 
 test('every list names the region that is cut off, until it passes again', async () => {
   const { story, server, passUntil, confirmation, monitor } = await begin({
-    kind: 'smtp',
-    target: { host: 'mail.example', address: 'ann@mail.example' },
+    kind: 'roundtrip',
+    target: { address: 'scout@mail.example' },
+    timeout_s: 60,
+    slow_s: 30,
   })
   server.allows = ['Frankfurt', 'Oregon']
+  await passUntil('suspected')
+  expect(kindsOf(await confirmation())).toEqual(['more_failures'])
   await passUntil('partial')
   expect(await confirmation()).toMatchObject({
     failing: 1,
@@ -98,12 +102,13 @@ test('a region that was cut off before the outage is not said to have seen it fi
 })
 
 test('a result is awaited from a silent location, but not from one that is offline', async () => {
-  const { story, server, passUntil, confirmation } = await begin({ retest_wait_s: 170 })
+  const { story, server, passUntil, confirmation, path } = await begin({ period_s: 1200 })
   const [, oregon, sydney] = story.probes
   Object.assign(sydney ?? {}, { isOnline: false })
-  await story.pass(2)
+  await story.pass(6, 3)
   Object.assign(oregon ?? {}, { trouble: 'mute' })
   server.isUp = false
+  await story.ask('POST', `${path}/test`)
   await passUntil('suspected')
   expect(await confirmation()).toMatchObject({
     votes: [{ region: 'Frankfurt' }, { offline: false }, { offline: true, verdict: 'no_data' }],
@@ -140,17 +145,12 @@ test('probes in one network count once, and a customer sees the same votes as th
   expect((await host.api.as(key)('GET', `/v1/${path}/quorum`)).body.confirmation).toEqual(seen)
 })
 
-test('an outage that ended before its results arrived has its votes too', async () => {
-  const { story, server, incident } = await begin()
-  story.isRunning = false
-  server.isUp = false
-  await story.pass(8)
-  server.isUp = true
-  await story.pass(8)
-  story.isRunning = true
-  await story.pass(3)
-  expect(await incident()).toMatchObject({
-    resolved_at: expect.any(String),
-    quorum: { needed: 2, locations: 3 },
-  })
+test('a hard failure alerts when it has lasted as long as was said', async () => {
+  const { story, server, passUntil, confirmation } = await begin({ mode: 'hedged', hard_confirm_s: 240 })
+  Object.assign(server, { isUp: false, failure: { outcome: 'refused', detail: {} } })
+  await passUntil('suspected')
+  const { awaited } = await confirmation()
+  expect(awaited).toMatchObject([{ kind: 'lasting_failure' }])
+  await passUntil('down')
+  expect(story.minute).toBe(minuteOf(awaited[0].due_at))
 })

@@ -87,6 +87,7 @@ export const sampleMonitor = (given: Partial<Monitor> = {}): Monitor => ({
   detection_bound_now_s: 1660,
   working_vantages: 3,
   current_failure: null,
+  failing_regions: [],
   evaluation_delay_s: 0,
   ...given,
 })
@@ -141,6 +142,7 @@ export const sampleIncident = (given: Partial<Incident> = {}): Incident => ({
   diagnosis: null,
   vantages: [],
   every_test_failed: false,
+  quorum: null,
   ...given,
 })
 

@@ -144,6 +144,7 @@ function Timeline({ incident }: { incident: Incident }) {
         <TimelineEvent
           key={event.id}
           event={event}
+          showsVotes={incident.quorum === null || !confirms(event)}
           kind={incident.monitor_kind}
           day={days.size > 1 ? dayOf(event.at, now) : null}
         />
@@ -152,9 +153,13 @@ function Timeline({ incident }: { incident: Incident }) {
   )
 }
 
-type EventProps = { event: IncidentEvent; kind: Kind; day: string | null }
+/** The votes of this event have a panel of their own. */
+const confirms = ({ type, detail }: IncidentEvent): boolean =>
+  type === 'confirmed' || (type === 'opened' && detail.kind === 'down')
 
-function TimelineEvent({ event, kind, day }: EventProps) {
+type EventProps = { event: IncidentEvent; showsVotes: boolean; kind: Kind; day: string | null }
+
+function TimelineEvent({ event, showsVotes, kind, day }: EventProps) {
   const { title, text, votes } = eventText(event, kind)
   return (
     <li>
@@ -165,7 +170,7 @@ function TimelineEvent({ event, kind, day }: EventProps) {
       <div>
         <p class="timeline-type">{title}</p>
         {text !== null && <p class="quiet">{text}</p>}
-        {votes.length > 1 && <VoteChips locations={votes} kind={kind} />}
+        {showsVotes && votes.length > 1 && <VoteChips locations={votes} kind={kind} />}
       </div>
     </li>
   )

@@ -6,7 +6,7 @@ import { asSentence } from '../../api/problem.ts'
 import type { Incident, Monitor, Quorum } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
 import { LocationName } from '../../parts/location-name.tsx'
-import { Mark } from '../../parts/mark.tsx'
+import { Mark, StateShape } from '../../parts/mark.tsx'
 import { Loaded, Panel } from '../../parts/panel.tsx'
 import { useNow, usePoll } from '../../state/hooks.ts'
 import { useMonitor } from '../../state/monitors.ts'
@@ -35,15 +35,16 @@ export function ConfirmationPanel({ monitor }: { monitor: Monitor }) {
             class="quorum"
           >
             <p>
-              <strong>{progressText(confirmation)}.</strong> {awaitedText(confirmation, now)}{' '}
-              {alertText(confirmation, monitor, now)}
+              <strong>{progressText(confirmation)}.</strong> {failure && asSentence(failure.text)}
             </p>
-            {failure && (
-              <p class="quiet">
-                {asSentence(failure.text)}{' '}
-                {failure.greylisting && 'This may be greylisting, so the alert waits longer.'}
-              </p>
-            )}
+            <p class="notice tone-warn">
+              <StateShape shape="clock" />
+              <span>
+                {awaitedText(confirmation, now)}{' '}
+                {failure?.greylisting && 'This may be greylisting, so the alert waits longer.'}{' '}
+                <span class="notice-line">{alertText(confirmation, monitor, now)}</span>
+              </span>
+            </p>
             <Votes quorum={confirmation} kind={monitor.kind} isFinal={false} />
           </Panel>
         )

@@ -13,20 +13,20 @@ import type { MonitorTests } from '../../state/monitor-tests.ts'
 import { locationMark } from '../../text/locations.ts'
 
 const slotPx = 8
-const labelPx = 90
+const labelPx = 70
 
 type Props = { monitor: Monitor; tests: MonitorTests }
 
 export function LocationRows({ monitor, tests }: Props) {
   const { host, width } = useWidth()
-  const { series, fromMs, toMs, rangeName } = tests
+  const { series, fromMs, toMs } = tests
   const xOf = (tickS: number) => ((tickS * 1000 - fromMs) / (toMs - fromMs)) * width
   const ticks = timeTicks(fromMs / 1000, toMs / 1000, width / labelPx).filter(
     (tickS) => xOf(tickS) > labelPx / 3 && xOf(tickS) < width - labelPx / 3,
   )
   const labels = timeLabels(ticks, toMs)
   return (
-    <Panel title="By location" note={rangeName}>
+    <Panel title="By location">
       <ul class="location-rows">
         {series.map((location) => (
           <Row
