@@ -7,12 +7,14 @@ import { Panel } from '../parts/panel.tsx'
 import { GroupPath } from '../path/picture.tsx'
 import { useNow } from '../state/hooks.ts'
 import { byOutage } from '../state/incident-groups.ts'
+import { hasSeveralProbes } from '../state/probe-summaries.ts'
 import { groupKey, hasOneHost, isInMaintenance, openIncidents, showsCustomers } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
 import { freshnessSentence, probeSentence, statusSentence, whyUnconfirmed } from '../text/headline.ts'
 import { IncidentCard } from './incidents/incident-card.tsx'
 import { IncidentGroup } from './incidents/incident-group.tsx'
 import { IncidentRow } from './incidents/incident-row.tsx'
+import { UnwellProbes } from './locations/unwell-probes.tsx'
 import { MonitorList } from './monitors/monitor-list.tsx'
 import { ReadinessList, useReadiness } from './readiness.tsx'
 
@@ -135,6 +137,7 @@ function Status() {
               </a>
             </span>
           )}
+          {hasSeveralProbes(state) && <UnwellProbes />}
           {state.counts.monitors > 0 && (
             <span class="num">{freshnessSentence(state.lastResultAtMs, now)}</span>
           )}
