@@ -12,7 +12,7 @@ import type { DatabaseContext } from '../context.ts'
 import type { HeavyWork } from '../heavy-work.ts'
 import { HandOff, type Queue } from '../queues/queue.ts'
 import { type LargeRun, reviewOwner, reviewTask, runEngine } from './engine.ts'
-import { ReviewTooLarge } from './load-review.ts'
+import { ReviewTooLarge } from './read-inputs.ts'
 
 /** A run of this size takes some tens of milliseconds. */
 const sizeMax = 2000

@@ -26,7 +26,7 @@ export async function applySafeguards(
   wasHeld: ReadonlyMap<string, boolean | null>,
   nowMs: number,
 ): Promise<Pick<RunInput, 'mass_outage' | 'has_mass_outage_passed' | 'operator'>> {
-  const { sql, settings } = tx
+  const { sql } = tx
   const holds = subjects.map((subject) => ({
     subject,
     held: maintenanceHold(subject, nowMs) !== null || wasInMaintenance(subject) !== null,
@@ -57,15 +57,24 @@ export async function applySafeguards(
       : await massOutageHold(tx, fresh.get('down') ?? [], nowMs)
   const ended = waiting.find((one) => hasEndedInHold(one) && (one.progress.past ?? 'waiting') === 'waiting')
   const has_mass_outage_passed = ended !== undefined && (await hasMassOutagePassed(tx, ended, nowMs))
+  return { mass_outage, has_mass_outage_passed, operator: await readOperatorFacts(tx, ownerId, waiting) }
+}
+
+/** What decides how long the unconfirmed incidents among `waiting` wait for the operator. */
+export async function readOperatorFacts(
+  tx: Transaction,
+  ownerId: string,
+  waiting: readonly Subject[],
+): Promise<RunInput['operator']> {
+  const { sql, settings } = tx
   const operator = { wait_ms: tx.operatorWaitMs, reachable_until_ms: 0, unevaluated_systems: 0 }
-  const found = { mass_outage, has_mass_outage_passed, operator }
-  if (!waiting.some(({ incident }) => incident.status === 'unconfirmed')) return found
+  if (!waiting.some(({ incident }) => incident?.status === 'unconfirmed')) return operator
   const notification = await readOperatorNotification(sql)
   const isOut =
     notification !== null && notification.state !== 'accepted' && notification.state !== 'cancelled'
   if (settings.operator.length > 0)
     operator.reachable_until_ms = isOut ? notification.created_ms + sendingMsMax : Number.POSITIVE_INFINITY
   // If the problem is on our side, customers are not alerted, but our own team still is.
-  if (isCustomers) operator.unevaluated_systems = await countUnevaluatedSystems(sql, ownerId)
-  return found
+  if (ownerId !== teamId) operator.unevaluated_systems = await countUnevaluatedSystems(sql, ownerId)
+  return operator
 }
