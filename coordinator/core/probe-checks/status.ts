@@ -16,13 +16,15 @@ export type StatusFacts = CheckFacts & {
   needs_new_token: boolean
   contradicted: number
   monitors_held: number
+  /** Unlike `monitors_held`, also known while nothing fails. */
+  monitors: number | null
   /** Why the built-in probe has stopped. */
   stopped: string | null
   warnings: readonly { kind: string; text: string }[]
 }
 
 /** The most unsent results that a probe normally has. More means that the link or coordinator is behind. */
-const spoolDepthUsual = 20
+const usualSpoolDepth = ({ monitors }: StatusFacts): number => Math.max(20, (monitors ?? 0) / 10)
 
 export function probeStatusOf(facts: StatusFacts): { status: ProbeStatus; reasons: ProbeCheck[] } {
   const { state } = facts
@@ -56,7 +58,7 @@ function drawbacks(facts: StatusFacts): ProbeCheck[] {
     found.push(note('port_25', 'Its outgoing port 25 seems blocked.', remedies.port_25_blocked))
   if (forward_mailbox_problem)
     found.push(note('forward_mailbox', `It cannot use the forward mailbox: ${forward_mailbox_problem}`))
-  if (spool_depth > spoolDepthUsual)
+  if (spool_depth > usualSpoolDepth(facts))
     found.push(note('spool', `${amount(spool_depth)} unsent results are queued.`))
   if (Math.abs(facts.clock_offset_ms ?? 0) > clockOffsetMsMax)
     found.push(note('clock', impairmentText('clock_wrong', facts), remedies.clock_wrong))

@@ -91,6 +91,13 @@ test.each<[string, object, string, string[]]>([
   expect(await summaryOf(eu)).toMatchObject({ status, reasons: checks.map((check) => ({ check })) })
 })
 
+test('a probe with many monitors may have more unsent results', async () => {
+  await change(eu, { health: healthOf({ spool_depth: 212 }) })
+  await countTests(api.database)
+  await api.admin`update probe_figures set monitors = 30000`
+  expect((await summaryOf(eu)).status).toBe('healthy')
+})
+
 test('a warning is a reason while its cause lasts', async () => {
   await api.admin`
     insert into findings (customer_id, id, probe_id, kind, key, urgency, facts, since, opened_at, flapping, notified)
