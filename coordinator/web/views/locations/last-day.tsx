@@ -55,7 +55,7 @@ export function LastDay({ probe }: { probe: HourlyProbeSummary }) {
           <div>
             <dt>Median latency</dt>
             <dd>{measured(day.p50_ms)}</dd>
-            {day.p95_ms !== null && <dd>95 % within {measured(day.p95_ms)}</dd>}
+            {day.p95_ms !== null && <dd>95 % within {measured(day.p95_ms).replaceAll(' ', '\u00a0')}</dd>}
           </div>
           <div>
             <dt>Tests</dt>
@@ -73,8 +73,8 @@ export function LastDay({ probe }: { probe: HourlyProbeSummary }) {
   )
 }
 
+/** Shares instead of counts, because the re-tests of one outage would dwarf the other hours. */
 function HourBars({ hours }: { hours: readonly Hour[] }) {
-  const most = Math.max(...hours.map(testsIn))
   const partsIn = (...some: Hour[]) => parts.filter(({ of }) => some.some((hour) => of(hour) > 0))
   const textOf = (hour: Hour) =>
     [zonedTime(hour.start_at), ...partsIn(hour).map(({ label, of }) => `${label}: ${amount(of(hour))}`)].join(
@@ -90,11 +90,11 @@ function HourBars({ hours }: { hours: readonly Hour[] }) {
           </li>
         ))}
       </ul>
-      <div class="hour-bars" role="img" aria-label={`Up to ${several(most, 'test')} an hour`}>
+      <div class="hour-bars" role="img" aria-label="The share of passed and failed tests in each hour">
         {hours.map((hour, index) => (
           <div key={hour.start_at} title={textOf(hour)}>
             {partsIn(hour).map(({ look, of }) => (
-              <span key={look} class={look} style={{ height: `${(100 * of(hour)) / most}%` }} />
+              <span key={look} class={look} style={{ height: `${(100 * of(hour)) / testsIn(hour)}%` }} />
             ))}
             {index % hoursPerLabel === 0 && <time>{clockTime(hour.start_at)}</time>}
           </div>

@@ -3,6 +3,7 @@ import { several } from '../../../core/text/numbers.ts'
 import { probeHref } from '../../links.ts'
 import { Page } from '../../parts/page.tsx'
 import { Empty, Loaded } from '../../parts/panel.tsx'
+import { Age } from '../../parts/time.tsx'
 import { RolloutPanel } from '../../setup/probes/rollout.tsx'
 import { useProbeSummaries } from '../../state/probe-summaries.ts'
 import { useSession } from '../../state/session.tsx'
@@ -37,6 +38,7 @@ export function LocationsPage() {
 
 function InService({ probes }: Props) {
   if (probes.length === 0) return <Empty title="No probes yet." />
+  const countedAt = probes.find(({ counted_at }) => counted_at !== null)?.counted_at
   return (
     <>
       {probes.length > 1 && <p class="strong">{fleetSentence(probes)}</p>}
@@ -45,6 +47,12 @@ function InService({ probes }: Props) {
         An outage of a monitored server lowers the pass rate too.{' '}
         {probes.length > 1 && '“Only here” means that the monitor kept passing from another probe. '}
         Latency is the median of all its passed tests.
+        {countedAt && (
+          <>
+            {' '}
+            Counted <Age time={countedAt} />.
+          </>
+        )}
       </p>
     </>
   )
