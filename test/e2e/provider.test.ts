@@ -180,7 +180,9 @@ describe.skipIf(chromiumPath === undefined)('a provider', () => {
     await page.keyboard.type('e')
     await see(page, 'oak-legal.example')
     await page.locator('[role=listbox][aria-busy=false]').waitFor()
-    expect((await page.getByRole('option').allInnerTexts()).join()).not.toMatch(/Customer|Probes|Alder|Elm/)
+    expect((await page.getByRole('option').allInnerTexts()).join()).not.toMatch(
+      /Customer|Locations|Alder|Elm/,
+    )
   })
 
   test('a request that fails is repeated, and what was shown and typed stays', async () => {

@@ -33,7 +33,8 @@ async function signIn(person: Person, key: string): Promise<void> {
 async function openEveryPage(person: Person): Promise<string> {
   const main = person.page.getByRole('navigation', { name: 'Main' })
   const found: string[] = []
-  for (const tab of await main.locator('a.section-link').allInnerTexts()) {
+  for (const text of await main.locator('a.section-link').allInnerTexts()) {
+    const tab = text.replace(/\s+\d+\s+unhealthy$/, '')
     await person.press(tab)
     const pages = await main.getByRole('listitem').allInnerTexts()
     await person.press(...pages)
@@ -323,7 +324,7 @@ const steps: Steps = {
     for (const [role, pages, adds] of [
       [
         'Viewer',
-        `${common}; Reports; Settings: General, Probes, People, API keys, Audit log, Your account, More features`,
+        `${common}; Locations; Reports; Settings: General, People, API keys, Audit log, Your account, More features`,
         0,
       ],
       [

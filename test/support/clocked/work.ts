@@ -11,6 +11,8 @@ import { stepsOf } from '../coordinator/queues.ts'
 /** Jobs that no alert waits for run this rarely, which halves the time of a test. */
 const rarelyMs = 5 * minuteMs
 const promptJobs = /reviewing assignments|reach nobody|silent monitors/
+/** Only the dashboard reads what these write. */
+const skippedJobs = /counting the tests/
 
 export class Work {
   /** The queues that do nothing, as if they had a bug. */
@@ -26,7 +28,7 @@ export class Work {
     this.#jobs = declareJobs(
       { ...context, retentionDays: Number.POSITIVE_INFINITY, silenceMarginMs: 15 * minuteMs },
       queues,
-    )
+    ).filter(({ name }) => !skippedJobs.test(name))
     this.#queues = queues.map((queue) => ({ rows: queue.rows, next: stepsOf(context, queue) }))
     this.#readStates = queueStatesOf(
       context.database.system,
