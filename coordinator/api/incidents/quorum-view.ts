@@ -1,6 +1,5 @@
 import type { Quorum } from '../../contract/incidents/quorum.ts'
-import type { VoteView } from '../../core/evaluation/evidence.ts'
-import type { QuorumRecord, RecordedVote } from '../../core/evaluation/quorum-record.ts'
+import type { QuorumRecord, RecordedVote, VoteView } from '../../core/evaluation/evidence.ts'
 import { isoOrNull } from '../views.ts'
 
 const verdictOfVote = { pass: 'pass', fail: 'fail', abstain: 'abstain', missing: 'no_data' } as const

@@ -2,7 +2,6 @@
 import type { Outcome } from '../../../common/wire/results.ts'
 import type { FailureDomain } from './failure-domain.ts'
 import type { Vote } from './quorum.ts'
-import type { QuorumRecord } from './quorum-record.ts'
 import type { TestFact, TestWithVerdict, VerdictReason } from './verdict.ts'
 
 export type Mode = 'seed' | 'fast' | 'hedged'
@@ -175,6 +174,29 @@ export type VoteView = {
   test_id: string | null
   /** The failure counts and was seen twice, and no further location can confirm it (corroboration.ts). */
   final?: true
+}
+
+export type RecordedVote = Pick<VoteView, 'probe_id' | 'region' | 'vote' | 'reason' | 'outcome'> & {
+  /** From 1. Probes with the same number count as one location. */
+  location: number
+  offline: boolean
+  /** Its failure started the confirmation. */
+  first: boolean
+  /** It was failing before the confirmation began. */
+  failed_before: boolean
+  /** When its first failed test of the confirmation ended, its failed re-test, and the test that votes. */
+  failed_ms: number | null
+  retest_failed_ms: number | null
+  tested_ms: number | null
+}
+
+/** The figures count independent locations. */
+export type QuorumRecord = {
+  needed: number
+  locations: number
+  failing: number
+  passing: number
+  votes: RecordedVote[]
 }
 
 export type Effect =

@@ -2,9 +2,9 @@
 import { evaluateRounds, holdEndsOf, isSettled, type RoundResult } from './confirmation.ts'
 import { openConfirmation } from './confirmation-round.ts'
 import { isPaused, readMoment } from './evaluate.ts'
-import type { Evidence, Moment, MonitorRules, MonitorState } from './evidence.ts'
+import type { Evidence, Moment, MonitorRules, MonitorState, QuorumRecord } from './evidence.ts'
 import { quorumFails } from './quorum.ts'
-import { type QuorumRecord, recordQuorum } from './quorum-record.ts'
+import { recordQuorum } from './quorum-record.ts'
 import { rewound } from './rewind.ts'
 import { type CastVote, isGone, sawFailure, tallyVotes, tooFewRemain, votesSince } from './votes.ts'
 

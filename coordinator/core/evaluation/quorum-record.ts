@@ -1,30 +1,7 @@
 /** How the locations voted, for people to read. No decision depends on it. */
-import type { Confirmation, MonitorRules, VoteView } from './evidence.ts'
+import type { Confirmation, MonitorRules, QuorumRecord, RecordedVote } from './evidence.ts'
 import { independentLocations } from './failure-domain.ts'
 import { type CastVote, failingRun, isRetestOf, sawFailure, tallyVotes, testsSince } from './votes.ts'
-
-export type RecordedVote = Pick<VoteView, 'probe_id' | 'region' | 'vote' | 'reason' | 'outcome'> & {
-  /** From 1. Probes with the same number count as one location. */
-  location: number
-  offline: boolean
-  /** Its failure started the confirmation. */
-  first: boolean
-  /** It was failing before the confirmation began. */
-  failed_before: boolean
-  /** When its first failed test of the confirmation ended, its failed re-test, and the test that votes. */
-  failed_ms: number | null
-  retest_failed_ms: number | null
-  tested_ms: number | null
-}
-
-/** The figures count independent locations. */
-export type QuorumRecord = {
-  needed: number
-  locations: number
-  failing: number
-  passing: number
-  votes: RecordedVote[]
-}
 
 /** Without a round, the votes are the latest ones, and nobody was first. */
 export function recordQuorum(

@@ -2,8 +2,7 @@
 
 import { storable } from '../../../common/storable.ts'
 import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
-import type { VoteView } from '../../core/evaluation/evidence.ts'
-import type { QuorumRecord } from '../../core/evaluation/quorum-record.ts'
+import type { QuorumRecord, VoteView } from '../../core/evaluation/evidence.ts'
 import type { Cause } from '../../core/incidents/cause.ts'
 import { type Key, keyTable, tableOf } from '../db/batch.ts'
 import type { Sql } from '../db/connection.ts'

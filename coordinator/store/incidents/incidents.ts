@@ -1,8 +1,7 @@
 /** Reads incidents for display. Opening and ending them is in incident-log.ts. */
 
 import { teamId } from '../../core/access/team.ts'
-import type { VoteView } from '../../core/evaluation/evidence.ts'
-import type { QuorumRecord } from '../../core/evaluation/quorum-record.ts'
+import type { QuorumRecord, VoteView } from '../../core/evaluation/evidence.ts'
 import type { OutageTimes } from '../../core/history/outage.ts'
 import type { Cause } from '../../core/incidents/cause.ts'
 import { searchWords } from '../../core/monitors/search-words.ts'
