@@ -52,19 +52,10 @@ const detail = ([term, lines]: Screen['details'][number]) =>
 const incidentLink = (id: string) =>
   html`<p class="more"><a href="../#/incidents/${id}">Open the incident in the dashboard</a></p>`
 
-export function renderScreen({
-  tone,
-  mark,
-  name,
-  settled,
-  facts,
-  have,
-  codes,
-  next,
-  nobody,
-  details,
-  incident_id,
-}: Screen): string {
+export function renderScreen(
+  { tone, mark, name, settled, facts, have, codes, next, nobody, details, incident_id }: Screen,
+  ladders: readonly Html[],
+): string {
   const body = html`
 <p class="mark">${mark}</p>
 <h1 dir="auto">${name}</h1>
@@ -74,6 +65,7 @@ ${have && haveForm(have, codes)}
 ${next && nextForm(next)}
 ${nobody && html`<p class="note">${nobody}</p>`}
 <dl>${details.map(detail)}</dl>
+${ladders}
 ${incident_id ? incidentLink(incident_id) : null}`
   return page(`${mark} ${name}`, tone, body)
 }

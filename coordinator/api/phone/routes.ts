@@ -5,6 +5,7 @@
  */
 
 import type { FastifyReply, FastifyRequest } from 'fastify'
+import { readLadders } from '../../flow/alerting/ladder.ts'
 import { hashToken, phonePath } from '../../flow/notifications/phone-link.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { withRetry } from '../../store/db/retry.ts'
@@ -15,7 +16,8 @@ import { TokenBuckets } from '../rate-limit.ts'
 import { applyAnswer, readAnswer } from './answer.ts'
 import { withGroup } from './group.ts'
 import { phoneHeaders, renderNotice, renderScreen } from './html.ts'
-import { readStory } from './story.ts'
+import { renderLadders } from './ladder.ts'
+import { readStory, type Story } from './story.ts'
 import { confirmTest, showTest } from './test-link.ts'
 import { screenOf } from './text.ts'
 
@@ -65,7 +67,7 @@ export function registerPhonePages(root: ApiServer, context: ApiContext): void {
           return sendOr404(reply, page)
         }
         const story = await asRecipient(context, link, (sql) => readStory(sql, link))
-        return sendOr404(reply, story && renderScreen(withGroup(screenOf(story), story)))
+        return sendOr404(reply, story && (await renderStory(context, story)))
       })
 
       // Catches links that were truncated or had text appended in transit.
@@ -92,6 +94,18 @@ export function registerPhonePages(root: ApiServer, context: ApiContext): void {
     },
     { prefix: phonePath },
   )
+}
+
+async function renderStory(context: ApiContext, story: Story): Promise<string> {
+  const screen = withGroup(screenOf(story), story)
+  if (screen.incident_id === undefined) return renderScreen(screen, [])
+  const rights = story.link.is_team || story.link.is_operator ? 'operator' : 'customer'
+  // Whatever keeps the engine from planning must not keep a person from acknowledging.
+  const ladders = await readLadders(context, story.stored, rights).catch((err: unknown) => {
+    context.logger.error({ err }, 'the alert link page lacks its escalation ladder')
+    return []
+  })
+  return renderScreen(screen, renderLadders(ladders, story))
 }
 
 const sendOr404 = (reply: FastifyReply, page: string | null): FastifyReply =>

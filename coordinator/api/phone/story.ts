@@ -18,7 +18,9 @@ import {
 
 export type Story = {
   link: PhoneLink
+  /** With the name and the acknowledgement that the link's side sees. `stored` is as it was read. */
   incident: ReadIncident
+  stored: ReadIncident
   /** Who is alerted next, or null if nobody is left. */
   next: NextCall | null
   events: ShownEvent[]
@@ -51,6 +53,7 @@ export async function readStory(sql: Sql, link: PhoneLink): Promise<Story | null
   return {
     link,
     incident: link.is_team ? asTeamSeesIt(incident) : incident,
+    stored: incident,
     group: link.is_operator ? [] : await readListed(sql, link.page_id, true),
     next: await findNextCall(sql, link),
     events: await listShownEvents(sql, link),

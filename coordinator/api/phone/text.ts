@@ -66,10 +66,10 @@ function effectOf({ link, incident }: Story): string {
 }
 
 /** Includes the date only if the time is 12 hours or more from now. */
-const time = (ms: number, { now_ms, time_zone }: Story): string =>
+export const time = (ms: number, { now_ms, time_zone }: Story): string =>
   Math.abs(now_ms - ms) < 12 * hourMs ? clockTime(ms, time_zone) : shortTime(ms, time_zone)
 /** Rounds down to whole minutes, unless the duration is under a minute. */
-const howLong = (ms: number): string =>
+export const howLong = (ms: number): string =>
   formatDuration(ms < minuteMs ? ms : Math.floor(ms / minuteMs) * minuteMs)
 
 const isFlap = ({ flapping, since_at }: Story['incident'], atMs: number): boolean =>
@@ -143,14 +143,10 @@ function nextAlertOf(story: Story): Pick<Screen, 'next' | 'nobody'> {
   if (link.is_operator) return { next: null, nobody: null }
   if (next === null) return { next: null, nobody: 'There is nobody else to alert.' }
   const who = next.names.join(', ')
-  if (next.held)
-    return {
-      next: null,
-      nobody: `No alerts are sent during maintenance. ${who} is next, at ${time(next.due_ms, story)}.`,
-    }
+  if (next.held) return { next: null, nobody: 'No alerts are sent during maintenance.' }
   if (next.due_ms <= now_ms) return { next: null, nobody: `${who} is being alerted now.` }
   return {
-    next: { call: next, note: `Alerts ${who} now instead of at ${time(next.due_ms, story)}.` },
+    next: { call: next, note: `Alerts ${who} now, without waiting.` },
     nobody: null,
   }
 }
@@ -159,7 +155,7 @@ export const codeTerm = 'Code'
 export const adviceTerm = 'What to do'
 
 function detailsOf(story: Story, isOfMany: boolean): Screen['details'] {
-  const { incident, events } = story
+  const { incident } = story
   const code: Screen['details'][number] = [codeTerm, [incident.code]]
   if (isOfMany) return [code]
   const hasSeveral = new Set(incident.vantages.map(({ region }) => region)).size > 1
@@ -167,17 +163,13 @@ function detailsOf(story: Story, isOfMany: boolean): Screen['details'] {
     [...new Set(incident.vantages.filter(({ vote }) => vote === verdict).map(({ region }) => region))].join(
       ', ',
     )
-  const called = events.flatMap(({ type, at, detail }) =>
-    type === 'paged' && Array.isArray(detail.to) ? [`${detail.to.join(', ')}, ${time(at, story)}`] : [],
-  )
-  if (incident.resolved_at !== null) return [code, ['Alerted', called]]
+  if (incident.resolved_at !== null) return [code]
   const diagnosis = showDiagnosis(incident.cause)
   const all: Screen['details'] = [
     ['Full cause', incident.cause.text.length > causeMax ? [causeOf(story)] : []],
     ['Where', [(diagnosis && whereText(diagnosis)) ?? '']],
     [adviceTerm, [diagnosis?.advice ?? '']],
     code,
-    ['Alerted so far', called],
     ['Failing from', hasSeveral ? [regionsWith('fail')] : []],
     ['Working from', hasSeveral ? [regionsWith('pass')] : []],
   ]

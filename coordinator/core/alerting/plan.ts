@@ -33,10 +33,11 @@ export type Plan = Pick<RunOutput, 'messages' | 'cancelled' | 'carried' | 'event
   subjects: Subject[]
 }
 
-export function planAlerts(input: RunInput): Plan {
+/** `latestMs`: when the next run is, if nothing is due before. */
+export function planAlerts(input: RunInput, latestMs = input.now_ms + recheckMs): Plan {
   const { now_ms } = input
-  const out = new RunOutput(now_ms, input.is_team, now_ms + recheckMs)
-  const context = { input, out, recipients: new Recipients(input, now_ms + recheckMs) }
+  const out = new RunOutput(now_ms, input.is_team, latestMs)
+  const context = { input, out, recipients: new Recipients(input, latestMs) }
   const subjects = input.subjects
     .map((one) => ({ ...one, progress: { ...one.progress, ...(one.is_edited && { edited_ms: now_ms }) } }))
     .toSorted(

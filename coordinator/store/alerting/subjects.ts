@@ -22,15 +22,21 @@ const joined = (sql: Sql) => sql`
   join monitors m on m.customer_id = e.customer_id and m.id = e.monitor_id
   left join incidents i on i.customer_id = e.customer_id and i.id = e.subject_id`
 
-/** The owner's unfinished subjects, plus those in `ids`. */
-export const listLive = (sql: Sql, ownerId: string, ids: readonly string[], limit: number | null) =>
+/** Those in `ids`, plus up to `othersMax` of the owner's unfinished subjects. */
+export const listLive = (
+  sql: Sql,
+  ownerId: string,
+  ids: readonly string[],
+  limit: number | null,
+  othersMax = limit,
+) =>
   sql<LiveSubject[]>`
     select ${groupable(sql)}, e.customer_id, e.owner_id || ' ' || e.subject_id in (
       select item from failed_items where queue = ${alertReviews.queue}) as has_failed
     from ${joined(sql)}
     where e.owner_id = ${ownerId} and e.subject_id = any(${ids}::uuid[] || array(
       -- No single index finds both, so with "or" it would read the escalations of all owners.
-      select subject_id from escalations where owner_id = ${ownerId} and is_live limit ${limit}))
+      select subject_id from escalations where owner_id = ${ownerId} and is_live limit ${othersMax}))
     limit ${limit}`
 
 /** The owner's policy for `monitors m`. */

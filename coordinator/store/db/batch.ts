@@ -67,3 +67,8 @@ export async function preferIndexes(sql: Sql): Promise<void> {
 export async function planOnce(sql: Sql): Promise<void> {
   await sql`select set_config('plan_cache_mode', 'force_generic_plan', true)`
 }
+
+/** Must come first in its transaction, whose statements then see the same data, and can change none. */
+export async function readOneSnapshot(sql: Sql): Promise<void> {
+  await sql`set transaction isolation level repeatable read, read only`
+}

@@ -131,9 +131,9 @@ export const readListed = (sql: Sql, notificationId: string, withUpdates: boolea
 export type ShownEvent = Pick<Tables['incident_events'], 'at'> &
   Narrowed<Tables['incident_events'], { type: IncidentEventType; detail: Record<string, unknown> }>
 
-/** The log entries that the link's page shows: who was alerted, whether alerts are held, and how it ended. */
+/** The log entries that the link's page shows: whether alerts are held, and how it ended. */
 export function listShownEvents(sql: Sql, { customer_id, incident_id }: PhoneLink): Promise<ShownEvent[]> {
-  const alertEvents: IncidentEventType[] = ['paged', 'page_held_by_fleet_guard', 'fleet_acknowledged']
+  const alertEvents: IncidentEventType[] = ['page_held_by_fleet_guard', 'fleet_acknowledged']
   const ends: IncidentEventType[] = [
     'resolved',
     'resolved_by_hand',

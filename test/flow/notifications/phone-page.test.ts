@@ -162,9 +162,11 @@ describe('the page', () => {
     expect(await read(link)).toMatch(
       new RegExp(
         `^ DOWN Mail of Example Since ${time}, for 20 min\\. Mail accepted, not back in 10 min\\. ` +
-          `Acknowledge Stops the escalation: nobody else is alerted\\. Alert the next person Alerts Bob now instead of at ${time}\\. ` +
+          `Acknowledge Stops the escalation: nobody else is alerted\\. Alert the next person Alerts Bob now, without waiting\\. ` +
           `Where Queue, Mailbox, Responder or Reply What to do Search the server's mail log .* ` +
-          `Code ${code} Alerted so far Alice, ${time} Failing from ap, eu, us Open the incident in the dashboard $`,
+          `Code ${code} Failing from ap, eu, us ` +
+          `Escalation Step 1 Alice by SMS: sent, ${time} Next: Step 2 Bob by SMS in \\d min, at ${time} ` +
+`Open the incident in the dashboard $`,
       ),
     )
     expect([await monitor.incidents(), await monitor.events()]).toEqual(before)
@@ -263,7 +265,7 @@ describe('"Alert the next person"', () => {
     await pressNext()
     expect(await sendDue(monitor)).toEqual([])
     expect((await monitor.events()).filter((type) => type === 'next_called')).toHaveLength(1)
-    expect(await read(link)).toMatch(/Alerted so far Alice, \d\d:\d\d UTC Bob, \d\d:\d\d UTC/)
+    expect(await read(link)).toMatch(/Step 1 Alice by SMS: sent, .* Step 2 Bob by SMS: sent, \d\d:\d\d UTC/)
     const [event] = await api.admin`
       select detail from incident_events where type = 'next_called' and customer_id = ${monitor.customerId}`
     expect(event?.detail).toEqual({ by: 'Alice', to: ['Bob'] })
@@ -284,7 +286,7 @@ describe('"Alert the next person"', () => {
     const { monitor, link } = await woken()
     const pressNext = await callNext(link)
     await monitor.sql`update escalations set held = true where monitor_id = ${monitor.id}`
-    expect(await read(link)).toMatch(/No alerts are sent during maintenance\. Bob is next, at \d\d:\d\d UTC/)
+    expect(await read(link)).toContain('No alerts are sent during maintenance.')
     await pressNext()
     expect(await monitor.events()).not.toContain('next_called')
   })

@@ -31,6 +31,7 @@ import type { ClockedDatabase } from '../database/clock.ts'
 import { clock, startMs } from '../evaluation/words.ts'
 import { reviewAlerts, type SendContext, sendNextNotification } from '../notifications/sending.ts'
 import { newId } from '../samples/watched-monitor.ts'
+import { type CheckForecasts, takeForecasts } from './forecasts.ts'
 import { AlertScene, operatorPhone, type Span } from './scene.ts'
 
 /**
@@ -105,6 +106,8 @@ export class AlertStory {
   /** The code in each person's last message. */
   readonly #codes = new Map<string, string>()
   #nowMs = startMs
+  /** A forecast assumes that every message is sent. */
+  #hasGatewayFailed = false
 
   constructor(own: ClockedDatabase, setting: Setting) {
     this.#setting = setting
@@ -177,6 +180,7 @@ export class AlertStory {
   /** Advances to this second, running the alerting engine and sending messages as they become due. */
   async until(at: number): Promise<string[]> {
     const endMs = startMs + at * 1000
+    let checkForecasts: CheckForecasts | undefined
     for (;;) {
       await involveTeam(this.#own.database.system)
       await reviewAlerts(this.#context)
@@ -184,7 +188,8 @@ export class AlertStory {
       do await this.#tellEvents()
       while (await sendNextNotification(this.#context))
       await this.#tellEvents()
-      if (this.#nowMs === endMs) return this.#lines.splice(0)
+      if (this.#nowMs === endMs) break
+      checkForecasts ??= await takeForecasts(this.#context, this.#nowMs)
       const [next] = await this.#own.admin<{ ms: number | null }[]>`
         select min(at) as ms from (
           select due_at from alert_reviews union all select due_at from pages where state = 'pending'
@@ -193,6 +198,8 @@ export class AlertStory {
       this.#nowMs = Math.min(next?.ms ?? endMs, endMs)
       await this.#own.setClock(this.#nowMs)
     }
+    if (!this.#hasGatewayFailed) await checkForecasts?.(endMs)
+    return this.#lines.splice(0)
   }
 
   async #carryOut(what: string, tx: Transaction, monitor: ClaimedMonitor): Promise<string | null> {
@@ -238,6 +245,7 @@ export class AlertStory {
         this.scene.phones.get(sms.to) ?? '',
       )
       await this.#tellOfMessage(name, way, sms)
+      this.#hasGatewayFailed ||= way !== 'takes'
       if (way === 'queues') throw new MailscoutError('GATEWAY_QUEUED', 'some day')
       if (way === 'silent') throw new MailscoutError('GATEWAY_OUTCOME_UNKNOWN', 'no answer')
       if (way === 'away') throw new MailscoutError('GATEWAY_UNAVAILABLE', 'not there')

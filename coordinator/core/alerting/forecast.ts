@@ -1,0 +1,121 @@
+/**
+ * Whom the engine will alert about an incident if nothing changes. It runs the engine itself, at each time
+ * that the engine asks for, and pretends that every message is sent. So it has no rules of its own.
+ */
+import { dayMs } from '../../../common/durations.ts'
+import { nextOccurrence } from '../monitors/maintenance.ts'
+import { maintenanceStatus } from './holds.ts'
+import type { Entry, RunInput, Subject } from './inputs.ts'
+import { isLadderKind, type LadderAlert, type LadderState } from './ladder.ts'
+import { isQueued } from './notified.ts'
+import { phaseOf } from './phase.ts'
+import { type Plan, planAlerts } from './plan.ts'
+import { Recipients } from './recipients.ts'
+
+/** `continues`: the escalation may go on after these alerts. */
+export type Forecast = { state: LadderState; alerts: LadderAlert[]; continues: boolean }
+
+/** Beyond the longest wait that a policy can have, which is that of its reminder. */
+const horizonMs = 8 * dayMs
+
+/** It ends with the first alert of the next round, because the rest repeats. */
+export function forecast(start: RunInput, subject: Subject): Forecast {
+  const state = stateOf(start, subject)
+  const round = subject.progress.last?.round ?? 0
+  const untilMs = start.now_ms + horizonMs
+  const alerts: LadderAlert[] = []
+  let input = { ...start, subjects: start.subjects.map((one) => withQueueSent(one, start.now_ms)) }
+  for (let left = runsMax(start); left > 0; left--) {
+    const plan = planAlerts(input, untilMs)
+    alerts.push(...alertsIn(plan, input, subject.id))
+    const nextMs = nextRunMs(plan, input.now_ms)
+    const continues = plan.subjects.some(({ id, progress }) => id === subject.id && progress.next !== undefined)
+    if (nextMs >= untilMs || (continues && alerts.some((alert) => alert.round > round)))
+      return { state, alerts, continues }
+    input = advanced(input, plan, nextMs)
+  }
+  return { state, alerts, continues: true }
+}
+
+function stateOf(input: RunInput, subject: Subject): LadderState {
+  if (subject.policy === null) return 'no_policy'
+  const phase = phaseOf({ input, recipients: new Recipients(input) }, subject)
+  if (phase.name === 'held') return phase.hold.kind
+  if (phase.name !== 'waiting') return phase.name
+  if (subject.incident?.status === 'unconfirmed') return 'unconfirmed'
+  return subject.is_failing ? 'escalating' : 'recovering'
+}
+
+/** A schedule or a maintenance window costs a run about as much as this many destinations. */
+const calendarSize = 20
+const workMax = 4000
+
+/** A very large policy gets a shorter forecast, so that looking at it cannot delay anybody's alerts. */
+function runsMax({ subjects, contacts, schedules }: RunInput): number {
+  const methods = [...contacts.values()].flatMap((contact) => contact.methods)
+  const calendars = schedules.size + subjects.flatMap(({ windows }) => windows).length
+  const size = subjects.length * methods.length + calendars * calendarSize
+  return Math.min(Math.max(Math.floor(workMax / size), 8), 60)
+}
+
+function alertsIn({ messages }: Plan, { contacts, now_ms }: RunInput, id: string): LadderAlert[] {
+  const methods = [...contacts.values()].flatMap((contact) => contact.methods)
+  const names = new Map(methods.map(({ recipient, contact_name }) => [recipient, contact_name]))
+  return messages.flatMap(({ to: { recipient, channel, address }, lines }) =>
+    lines.flatMap(({ subject, kind, step = 0, round = 0 }): LadderAlert[] => {
+      if (subject.id !== id || !isLadderKind(kind)) return []
+      const name = names.get(recipient) ?? null
+      return [{ kind, step, round, name, channel, address, status: 'planned', at_ms: now_ms, error: null }]
+    }),
+  )
+}
+
+/** The real engine notices the start of maintenance by its rechecks, which a forecast skips. */
+function nextRunMs({ nextRuns, subjects }: Plan, nowMs: number): number {
+  const waiting = subjects.filter(
+    ({ progress }) => progress.last === undefined && progress.next !== undefined,
+  )
+  const windows = new Set(waiting.flatMap((subject) => subject.windows))
+  const starts = [...windows].flatMap((window) => nextOccurrence(window, nowMs)?.start_ms ?? [])
+  return Math.min(...nextRuns.values(), ...starts.filter((ms) => ms > nowMs))
+}
+
+const withQueueSent = (subject: Subject, sent_ms: number): Subject => ({
+  ...subject,
+  log: subject.log.map((entry) => (isQueued(entry) ? { ...entry, state: 'sent', sent_ms } : entry)),
+})
+
+/** The input of the run at `now_ms`, once `plan` has been carried out. */
+function advanced(input: RunInput, plan: Plan, now_ms: number): RunInput {
+  const { mass_outage } = input
+  const subjects = plan.subjects.map((subject) => ({
+    ...subject,
+    is_new: false,
+    is_edited: false,
+    maintenance: maintenanceStatus(subject.windows, now_ms),
+    log: [...subject.log, ...entriesOf(plan, subject, input.now_ms)],
+  }))
+  return {
+    ...input,
+    now_ms,
+    subjects,
+    mass_outage: mass_outage && mass_outage.until_ms > now_ms ? mass_outage : null,
+  }
+}
+
+const entriesOf = ({ messages }: Plan, { id }: Subject, atMs: number): Entry[] =>
+  messages.flatMap(({ to, lines, is_update = false }, index) =>
+    lines
+      .filter(({ subject }) => subject.id === id)
+      .map(({ kind }) => ({
+        ...to,
+        message_id: `${atMs} ${index}`,
+        kind,
+        state: 'sent',
+        in_doubt: false,
+        is_update,
+        written_ms: atMs,
+        sent_ms: atMs,
+        error: null,
+      })),
+  )
