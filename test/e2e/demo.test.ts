@@ -64,8 +64,8 @@ describe.skipIf(chromiumPath === undefined)('the demo', () => {
   })
 
   test('tests every step of its main domain, whose replies pass DKIM', async () => {
-    const { id } = (await findMonitor(demo.api, 'shop.example')) ?? {}
-    await page.goto(`${demo.url}/#/monitors/${id}`)
+    const { id, customer_id } = (await findMonitor(demo.api, 'shop.example')) ?? {}
+    await page.goto(`${demo.url}/#/domains/${customer_id}/shop.example`)
     await expect.poll(() => page.locator('.path-state').allTextContents()).toEqual(Array(8).fill('Passed'))
     await page.goBack()
     const summary = expect.arrayContaining([{ check: 'message_dkim', status: 'good' }])
@@ -105,6 +105,16 @@ describe.skipIf(chromiumPath === undefined)('the demo', () => {
   test('each button has its alert, or none, and its recovery', { timeout: 12 * minuteMs }, async () => {
     for (const name of ['Kill the spam filter', 'Stop the server', 'Lose some mail', 'Cut off one region'])
       await press(name)
+    await message(/Night shift.*DOWN Demo customer mail.*connection refused/s).waitFor()
+    // Who is woken next is one click from the overview, and follows the escalation live.
+    await page.locator('.incident', { hasText: 'Demo customer mail' }).getByText('Who is next?').click()
+    const rung = (hasText: RegExp) => page.locator('.ladder li', { hasText })
+    await rung(/Next: Step 2, in \d+\ss.*Team lead by SMS/).waitFor()
+    await rung(/Step 1.*Night shift by SMS Sent/).waitFor()
+    expect(await checkPage(page)).toEqual([])
+    await rung(/Step 2.*Team lead by SMS Sent/).waitFor()
+    await page.goBack()
+    await message(/Team lead.*DOWN Demo customer mail/s).waitFor()
     const stuck = message(/DOWN shop\.example[^:]*: queue stuck, content filter down/)
     await stuck.getByRole('button', { name: 'Acknowledge' }).click()
     await stuck.getByText('Acknowledged').waitFor()
@@ -113,8 +123,6 @@ describe.skipIf(chromiumPath === undefined)('the demo', () => {
       .first()
       .waitFor()
     await row('shop.example SMTP').getByText('Up').waitFor()
-    await message(/Night shift.*DOWN Demo customer mail.*connection refused/s).waitFor()
-    await message(/Team lead.*DOWN Demo customer mail/s).waitFor({ timeout: 2 * patienceMs })
     await row('hotel.example delivery').getByText('Partial').waitFor()
     await message(/WARNING school\.example.*accepted, then lost/).waitFor({ timeout: 2 * patienceMs })
     await row('school.example delivery').getByText('1 warning').waitFor()

@@ -29,7 +29,9 @@ export function forecast(start: RunInput, subject: Subject): Forecast {
     const plan = planAlerts(input, untilMs)
     alerts.push(...alertsIn(plan, input, subject.id))
     const nextMs = nextRunMs(plan, input.now_ms)
-    const continues = plan.subjects.some(({ id, progress }) => id === subject.id && progress.next !== undefined)
+    const continues = plan.subjects.some(
+      ({ id, progress }) => id === subject.id && progress.next !== undefined,
+    )
     if (nextMs >= untilMs || (continues && alerts.some((alert) => alert.round > round)))
       return { state, alerts, continues }
     input = advanced(input, plan, nextMs)

@@ -166,7 +166,7 @@ describe('the page', () => {
           `Where Queue, Mailbox, Responder or Reply What to do Search the server's mail log .* ` +
           `Code ${code} Failing from ap, eu, us ` +
           `Escalation Step 1 Alice by SMS: sent, ${time} Next: Step 2 Bob by SMS in \\d min, at ${time} ` +
-`Open the incident in the dashboard $`,
+          `Open the incident in the dashboard $`,
       ),
     )
     expect([await monitor.incidents(), await monitor.events()]).toEqual(before)

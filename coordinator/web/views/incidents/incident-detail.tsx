@@ -22,6 +22,7 @@ import { clockTime, dayOf, timeOf } from '../../text/time.ts'
 import { evaluatedStatusMark } from '../../text/verdicts.ts'
 import { DiagnosisPanel } from './diagnosis.tsx'
 import { Acknowledgement, useIncidentMarks } from './incident-card.tsx'
+import { LadderPanel } from './ladder.tsx'
 import { QuorumPanel } from './quorum.tsx'
 
 export function IncidentDetail({ id }: { id: string }) {
@@ -83,6 +84,7 @@ function LoadedIncident({ incident }: { incident: Incident }) {
       <DiagnosisPanel incident={incident} />
       <div class="columns">
         <div class="column">
+          <LadderPanel incident={incident} />
           <QuorumPanel incident={incident} />
           <Panel title="Timeline">
             <Timeline incident={incident} />

@@ -1,6 +1,8 @@
 import type { Incident } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
+import { incidentHref } from '../../links.ts'
 import { useLoad } from '../../state/hooks.ts'
+import { acknowledgementFor } from '../../state/incident-groups.ts'
 import { useSession } from '../../state/session.tsx'
 import { whoKnows } from '../../text/who-knows.ts'
 
@@ -8,7 +10,7 @@ const notificationsRead = 100
 
 /** Who has been alerted about these incidents, which are sorted newest first. */
 export function WhoKnows({ incidents }: { incidents: readonly Incident[] }) {
-  const { api, state } = useSession()
+  const { api, state, me } = useSession()
   const ids = incidents.flatMap(({ id, joined_incident_id }) => [id, joined_incident_id ?? id])
   // The oldest incident's notifications may be too old to be among the latest ones.
   const [loading] = useLoad(
@@ -22,5 +24,13 @@ export function WhoKnows({ incidents }: { incidents: readonly Incident[] }) {
   if (own.length === 0 && incidents.some(({ kind, team }) => kind === 'unconfirmed' || team?.alerted_at))
     return null
   const { tone, text } = whoKnows(own)
-  return <p class={tone === 'idle' ? undefined : `tone-${tone} strong`}>{text}</p>
+  const unanswered = incidents.findLast(
+    (one) => one.resolved_at === null && acknowledgementFor(me, one).at === null,
+  )
+  return (
+    <p>
+      <span class={tone === 'idle' ? undefined : `tone-${tone} strong`}>{text}</span>{' '}
+      {unanswered && <a href={incidentHref(unanswered.id)}>Who is next?</a>}
+    </p>
+  )
 }
