@@ -52,6 +52,10 @@ afterAll(() => api.stop())
 const status = (words: string[], changes = {}) =>
   runStatus(['status', ...words], { ...environment, ...changes })
 
+test('an outage counts from its earliest start, as on the dashboard, and not from its confirmation', async () => {
+  expect((await status([])).text).toMatch(/K7QX down for 3\d min/)
+})
+
 test.each([
   ['up', /^OK - up: up \| time=1\.250s;120;600;0 failing_locations=0;;;0;1$/],
   ['warned', /^WARNING - warned: up, but .*9 messages/],

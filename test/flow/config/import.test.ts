@@ -56,6 +56,11 @@ const step = () =>
 const service = (role: string, host: string, port: number, tls: string, state = 'ok') =>
   ({ role, host, port, tls, state, ms: 5, sources: ['srv'] }) as DiscoveredService
 
+const outages: Record<string, Partial<DiscoveredService>> = {
+  'refusing.example': { state: 'refused' },
+  'busy.example': { state: 'failed', reason: '421 4.3.2 Service not available' },
+}
+
 async function answerDiscoveries(): Promise<number> {
   const asked = await readDiscoveriesToSend(api.admin, probeId)
   for (const { id, subject } of asked) {
@@ -63,7 +68,7 @@ async function answerDiscoveries(): Promise<number> {
       service('mx', 'mx.shared.example', 25, 'opportunistic'),
       service('imap', `imap.${subject}`, 993, 'implicit'),
       service('pop3', `pop.${subject}`, 995, 'implicit', 'untrusted'),
-    ]
+    ].map((one) => ({ ...one, ...outages[subject] }))
     const found = subject === 'gone.example' ? { services: [], mx_problem: 'No such domain.' } : { services }
     await saveDiscoveryResult(api.admin, probeId, { id, ...found, private_addresses: [], notes: [] })
   }
@@ -368,4 +373,17 @@ test.each([
   expect(details.find(({ type }: Json) => type === 'monitor').settings).toMatch(time)
   expect(notes.join()).toContain('second time')
   expect(notes.join().includes('With Quick')).toBe(advisesQuick)
+})
+
+test.each(Object.keys(outages))('%s is imported although its servers are down just then', async (domain) => {
+  const { rows } = await imported(`Customer,Domain\n${domain},${domain}`)
+  expect(rows[0]).toMatchObject({
+    created: expect.arrayContaining([`monitor Mail servers of ${domain}`]),
+    left_out: expect.arrayContaining([expect.stringContaining('stays pending')]),
+  })
+})
+
+test('a row that asks only for a service that is down is not told to check its domain', async () => {
+  const { rows } = await imported('Customer,Domain,Monitor types\nReader,refusing.example,imap')
+  expect(rows[0].error).toContain('import the row again')
 })
