@@ -29,7 +29,9 @@ function section<T>(title: string, list: Listed<T> | null, line: (item: T) => st
 export function describeStatus(status: Status, nowMs: number): string {
   const { monitors, incidents, warnings, probes, maintenance, readiness } = status
   const counts = monitors.standings.map((count) => `${amount(count.monitors)} ${count.standing}`)
-  const since = (time: string) => formatDuration(nowMs - Date.parse(time))
+  // An unconfirmed incident has no outage.
+  const lengthOf = ({ outage, since_at }: Status['incidents']['data'][number]) =>
+    formatDuration(nowMs - Date.parse(outage?.started_at ?? since_at))
   const isFine = ({ state, drained_until }: NonNullable<typeof probes>['data'][number]) =>
     state === 'connected' && drained_until === null
   const worstFirst = probes && {
@@ -41,7 +43,7 @@ export function describeStatus(status: Status, nowMs: number): string {
     `Monitors: ${counts.join(', ') || 'none'}`,
     ...section('Open incidents', incidents, (one) =>
       [
-        `${one.code} ${one.kind} for ${since(one.opened_at)}: ${one.monitor_name} (${one.customer_name})`,
+        `${one.code} ${one.kind} for ${lengthOf(one)}: ${one.monitor_name} (${one.customer_name})`,
         ...(one.acknowledged_at === null ? [] : ['acknowledged']),
       ].join(', '),
     ),
