@@ -54,15 +54,33 @@ export const needsAnotherProbe = (
   tried.length < probesPerDomainMax &&
   hasUntried(probes, tried)
 
-/** Chooses only servers that responded with a trusted certificate, because nobody reviews each proposal. */
+/** Its MX records say that the domain has mail, even if its servers are down at the moment. */
+const isDownDomain = ({ role, status, sources }: Proposal): boolean =>
+  role === 'domain' && status === 'failed' && !sources.includes('implicit_mx')
+
+const downWarning = ({ monitor, detail }: Proposal): string =>
+  `${monitor.name}: ${detail} The monitor is created, and stays pending until a server answers. Import ` +
+  'the row again then, to add its other services.'
+
+/** Why a row gets no monitor at all. */
+export const nothingFoundError = ({ services }: DiscoveryResult): string =>
+  services.some(({ role, sources }) => role === 'mx' && !sources.includes('implicit_mx'))
+    ? 'The domain has mail servers, but none that fits could be checked: import the row again later, or ' +
+      'give the host.'
+    : 'No working mail server was found: check the domain, or give the host.'
+
+/**
+ * Chooses the check of the domain, and otherwise only servers that responded with a trusted certificate,
+ * because nobody reviews each proposal.
+ */
 export function chooseProposals(
   { proposals, advice }: { proposals: readonly Proposal[]; advice: readonly Advice[] },
   types: readonly ServiceKind[],
-): { ofDomain: RowMonitor[]; checks: ServerCheck[]; left_out: string[] } {
+): { ofDomain: RowMonitor[]; checks: ServerCheck[]; warnings: string[]; left_out: string[] } {
   const asked = proposals
     .filter(({ monitor }) => isService(monitor.kind))
     .filter(({ monitor }) => types.length === 0 || types.some((one) => one === monitor.kind))
-  const chosen = asked.filter(({ recommended }) => recommended)
+  const chosen = asked.filter((proposal) => proposal.recommended || isDownDomain(proposal))
   const missing: string[] = []
   for (const type of types.filter((type) => !chosen.some(({ monitor }) => monitor.kind === type))) {
     const working = asked.find(({ monitor, status }) => monitor.kind === type && status === 'ok')
@@ -84,6 +102,12 @@ export function chooseProposals(
   return {
     ofDomain: ofDomain.map(({ monitor }) => monitor),
     checks: chosen.flatMap(({ monitor, name_parts }) => (name_parts ? { monitor, ...name_parts } : [])),
-    left_out: [...obstacles.map(({ text }) => text), ...missing, ...others],
+    warnings: ofDomain.filter(isDownDomain).map(downWarning),
+    left_out: [
+      ...obstacles.map(({ text }) => text),
+
+      ...missing,
+      ...others,
+    ],
   }
 }

@@ -13,6 +13,7 @@ import {
   chooseProposals,
   freeDiscoverySlots,
   needsAnotherProbe,
+  nothingFoundError,
 } from '../../core/imports/discovered.ts'
 import { namedAfter } from '../../core/imports/monitor-names.ts'
 import type { RowOutcome } from '../../core/imports/rows.ts'
@@ -113,14 +114,15 @@ async function takeResult(
   const discover = { domain: subject, types, tried: [...tried, probe_id] }
   if (needsAnotherProbe(report, discover.tried, discoverers))
     return await advanceRow(sql, row, { state: 'queued', outcome, request: { ...request, discover } })
-  const { ofDomain, checks, left_out } = chooseProposals(propose({ subject, probe_id, report }, fleet), types)
+  const chosen = chooseProposals(propose({ subject, probe_id, report }, fleet), types)
+  const { ofDomain, checks, left_out } = chosen
+  const warnings = [...(request.warnings ?? []), ...chosen.warnings]
   const monitors = [...request.monitors, ...ofDomain, ...namedAfter(subject, checks)]
-  if (monitors.length === 0)
-    await fail(sql, row, 'No working mail server was found: check the domain, or give the host.', left_out)
+  if (monitors.length === 0) await fail(sql, row, nothingFoundError(report), left_out)
   else
     await advanceRow(sql, row, {
       state: 'checking',
-      request: { ...request, monitors, left_out, stack: stackOf(report.services) },
+      request: { ...request, monitors, warnings, left_out, stack: stackOf(report.services) },
       outcome: { ...outcome, left_out },
     })
 }

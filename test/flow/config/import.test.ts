@@ -343,7 +343,20 @@ test('the preview names each cause once that would keep the delivery tests from 
   await api.admin`update probes set health = null`
 })
 
-test('a domain whose MX is silent for one probe is looked up by another before it is refused', async () => {
+test.each(Object.keys(outages))('%s is imported although its servers are down just then', async (domain) => {
+  const { rows } = await imported(`Customer,Domain\n${domain},${domain}`)
+  expect(rows[0]).toMatchObject({
+    created: expect.arrayContaining([`monitor Mail servers of ${domain}`]),
+    warnings: [expect.stringContaining('stays pending')],
+  })
+})
+
+test('a row that asks only for a service that is down is not told to check its domain', async () => {
+  const { rows } = await imported('Customer,Domain,Monitor types\nReader,refusing.example,imap')
+  expect(rows[0].error).toContain('import the row again')
+})
+
+test('a domain whose MX is silent for one probe is looked up by another before it counts as down', async () => {
   const other = await addProbe(api.admin, 'us')
   await api.admin`
     update probes set health = '{"abilities": {"port_25": "open"}}', retired_at = null, capabilities = '{discovery}',
@@ -359,7 +372,8 @@ test('a domain whose MX is silent for one probe is looked up by another before i
         await saveDiscoveryResult(api.admin, asked, { id, services, private_addresses: [], notes: [] })
       }
   const { rows } = await settled(id)
-  expect(rows.map(({ state }: Json) => state)).toEqual([...Array(6).fill('ready'), 'failed'])
+  expect(rows.map(({ state }: Json) => state)).toEqual(Array(7).fill('ready'))
+  expect(rows.map(({ warnings }: Json) => warnings.length)).toEqual([0, 0, 0, 0, 0, 0, 1])
 })
 
 test.each([
@@ -373,17 +387,4 @@ test.each([
   expect(details.find(({ type }: Json) => type === 'monitor').settings).toMatch(time)
   expect(notes.join()).toContain('second time')
   expect(notes.join().includes('With Quick')).toBe(advisesQuick)
-})
-
-test.each(Object.keys(outages))('%s is imported although its servers are down just then', async (domain) => {
-  const { rows } = await imported(`Customer,Domain\n${domain},${domain}`)
-  expect(rows[0]).toMatchObject({
-    created: expect.arrayContaining([`monitor Mail servers of ${domain}`]),
-    left_out: expect.arrayContaining([expect.stringContaining('stays pending')]),
-  })
-})
-
-test('a row that asks only for a service that is down is not told to check its domain', async () => {
-  const { rows } = await imported('Customer,Domain,Monitor types\nReader,refusing.example,imap')
-  expect(rows[0].error).toContain('import the row again')
 })
