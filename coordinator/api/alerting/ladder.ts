@@ -33,7 +33,7 @@ export function registerLadder(app: ApiServer, context: ApiContext): void {
         await read(context, whose, (sql) => findIncident(sql, whose, params.id)),
         'incident',
       )
-      const ladders = await readLadders(context, incident, rightsOf(identity))
+      const ladders = await readLadders(context, { incident, rights: rightsOf(identity) })
       return { incident_id: incident.id, ladders: ladders.map(showLadder) }
     },
   )

@@ -27,6 +27,7 @@ const callerRate = { burst: 30, perSecond: 0.5 }
 /** A caller on a private network can name any address as its own, so two limits do not depend on that. */
 const linkRate = { burst: 60, perSecond: 1 }
 const missRate = { burst: 100, perSecond: 1 }
+const workerWaitMsMax = 2000
 
 type Addressed = { Params: { token: string } }
 
@@ -101,10 +102,13 @@ async function renderStory(context: ApiContext, story: Story): Promise<string> {
   if (screen.incident_id === undefined) return renderScreen(screen, [])
   const rights = story.link.is_team || story.link.is_operator ? 'operator' : 'customer'
   // Whatever keeps the engine from planning must not keep a person from acknowledging.
-  const ladders = await readLadders(context, story.stored, rights).catch((err: unknown) => {
-    context.logger.error({ err }, 'the alert link page lacks its escalation ladder')
-    return []
-  })
+  const signal = AbortSignal.timeout(workerWaitMsMax)
+  const ladders = await readLadders(context, { incident: story.stored, rights }, signal).catch(
+    (err: unknown) => {
+      context.logger.error({ err }, 'the alert link page lacks its escalation ladder')
+      return []
+    },
+  )
   return renderScreen(screen, renderLadders(ladders, story))
 }
 

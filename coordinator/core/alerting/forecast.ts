@@ -52,7 +52,7 @@ function stateOf(input: RunInput, subject: Subject): LadderState {
 const calendarSize = 20
 const workMax = 4000
 
-/** A very large policy gets a shorter forecast, so that looking at it cannot delay anybody's alerts. */
+/** A very large policy gets a shorter forecast, which limits the work for one look at it. */
 function runsMax({ subjects, contacts, schedules }: RunInput): number {
   const methods = [...contacts.values()].flatMap((contact) => contact.methods)
   const calendars = schedules.size + subjects.flatMap(({ windows }) => windows).length

@@ -9,29 +9,49 @@ import { preferIndexes, readOneSnapshot } from '../../store/db/batch.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { ReadIncident } from '../../store/incidents/incidents.ts'
 import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
+import type { HeavyWork } from '../heavy-work.ts'
 import { massOutageHold } from './mass-outage-hold.ts'
-import { readInputs } from './read-inputs.ts'
+import { ReviewTooLarge, readInputs } from './read-inputs.ts'
 import { readOperatorFacts } from './safeguards.ts'
 
-type Rights = 'operator' | 'customer'
+/** `incident` must have been found with the reader's own rights. */
+export type LadderRequest = { incident: ReadIncident; rights: 'operator' | 'customer' }
+type Limited = LadderRequest & { sizeMax?: number }
+
+/** A fraction of what the engine does in the main process, because a forecast is several runs. */
+const mainSizeMax = 300
+
+/** A large escalation is read by a worker, for which it waits until `signal` aborts. */
+export async function readLadders(
+  context: DatabaseContext & { heavyWork: HeavyWork },
+  request: LadderRequest,
+  signal?: AbortSignal,
+): Promise<Ladder[]> {
+  try {
+    return await readLaddersHere(context, { ...request, sizeMax: mainSizeMax })
+  } catch (error) {
+    if (!(error instanceof ReviewTooLarge)) throw error
+  }
+  const owner = request.rights === 'operator' ? 'operator' : request.incident.customer_id
+  const task = { module: import.meta.url, run: readLaddersHere }
+  return await context.heavyWork.run(
+    { owner, name: 'ladder', ...(signal && { signal }) },
+    task,
+    () => request,
+  )
+}
 
 /**
- * The caller must have found `incident` with the reader's own rights. This sees all rows, because the holds
- * depend on the whole installation. A customer gets neither the team's ladder nor alerts to the operator.
+ * It sees all rows, because the holds depend on the whole installation. A customer gets neither the team's
+ * ladder nor the alerts to the operator.
  */
-export const readLadders = (
-  context: DatabaseContext,
-  incident: ReadIncident,
-  rights: Rights,
-): Promise<Ladder[]> =>
+export const readLaddersHere = (context: DatabaseContext, request: Limited): Promise<Ladder[]> =>
   inTransaction(context, async (tx) => {
+    const { incident, rights } = request
     await readOneSnapshot(tx.sql)
-    const owners: Ladder['owner'][] =
-      incident.has_team && rights === 'operator' ? ['team', 'customer'] : ['customer']
-    const [, ...ladders] = await Promise.all([
-      preferIndexes(tx.sql),
-      ...owners.map((owner) => readLadder(tx, incident, owner, rights)),
-    ])
+    await preferIndexes(tx.sql)
+    const ofTeam = incident.has_team && rights === 'operator' ? [await readLadder(tx, 'team', request)] : []
+    const ladders = [...ofTeam, await readLadder(tx, 'customer', request)]
     return ladders.filter((ladder) => !(incident.has_team && isLeftToTeam(ladder)))
   })
 
@@ -42,19 +62,15 @@ const isLeftToTeam = ({ owner, state, taken, acknowledged }: Ladder): boolean =>
   taken.length === 0 &&
   (acknowledged === null || acknowledged.by === 'operator')
 
-async function readLadder(
-  tx: Transaction,
-  incident: ReadIncident,
-  owner: Ladder['owner'],
-  rights: Rights,
-): Promise<Ladder> {
+async function readLadder(tx: Transaction, owner: Ladder['owner'], request: Limited): Promise<Ladder> {
+  const { incident, rights, sizeMax = null } = request
   const [ownerId, at_ms, by] =
     owner === 'team'
       ? [teamId, incident.team_acknowledged_at, incident.team_acknowledged_by]
       : [incident.customer_id, incident.acknowledged_at, incident.acknowledged_by]
   const [logged, { alerts, ...outlook }] = await Promise.all([
     readLoggedAlerts(tx.sql, ownerId, incident.id, rights),
-    incident.resolved_at === null ? readForecast(tx, ownerId, incident.id) : ended,
+    incident.resolved_at === null ? readForecast(tx, ownerId, incident.id, sizeMax) : ended,
   ])
   return {
     owner,
@@ -73,7 +89,12 @@ const ended: Outlook = { state: 'ended', alerts: [], continues: false, is_approx
 const searchedMax = 100
 const groupMax = 12
 
-async function readForecast(tx: Transaction, ownerId: string, id: string): Promise<Outlook> {
+async function readForecast(
+  tx: Transaction,
+  ownerId: string,
+  id: string,
+  sizeMax: number | null,
+): Promise<Outlook> {
   const { sql } = tx
   const [now_ms, live] = await Promise.all([
     databaseNowMs(sql),
@@ -81,7 +102,7 @@ async function readForecast(tx: Transaction, ownerId: string, id: string): Promi
   ])
   const group = closestFirst(withTheirGroups(live, [id]), id)
   const [{ subjects, people }, mass_outage] = await Promise.all([
-    readInputs(sql, ownerId, group.slice(0, groupMax), { now_ms }),
+    readInputs(sql, ownerId, group.slice(0, groupMax), { now_ms, sizeMax }),
     massOutageHold(tx, [], now_ms),
   ])
   const subject = subjects.find((one) => one.id === id)

@@ -1,13 +1,15 @@
 /** Alerting runs that are too large for the main process, or even for a worker. */
 
-import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
+import { afterAll, assert, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { MailscoutError } from '../../../common/errors.ts'
 import { alertingQueue } from '../../../coordinator/flow/alerting/alerting-queue.ts'
 import { reviewOwner } from '../../../coordinator/flow/alerting/engine.ts'
+import { readLadders } from '../../../coordinator/flow/alerting/ladder.ts'
 import type { HeavyWork } from '../../../coordinator/flow/heavy-work.ts'
 import { Precedence } from '../../../coordinator/flow/queues/precedence.ts'
 import { startRunner } from '../../../coordinator/flow/queues/runner.ts'
 import { openEscalations, reviewAfterEdit } from '../../../coordinator/store/alerting/reviews.ts'
+import { findIncident } from '../../../coordinator/store/incidents/incidents.ts'
 import { dropEarlierAlerts } from '../../support/alerting/time.ts'
 import { heavyWorkHere } from '../../support/coordinator/heavy-work.ts'
 import { reviewAlertsNext } from '../../support/coordinator/queues.ts'
@@ -71,6 +73,33 @@ async function settle({ context, customerId }: WatchedMonitor): Promise<number> 
 
 const startEngine = ({ context }: WatchedMonitor, heavyWork: HeavyWork) =>
   startRunner(context, [alertingQueue({ ...context, heavyWork })])
+
+test.each([
+  { monitors: 120, laterContacts: 1, tasks: 0, is_approximate: true },
+  { monitors: 2, laterContacts: 20, tasks: 1, is_approximate: false },
+])(
+  'the ladder of $monitors incidents and $laterContacts later contacts needs $tasks workers',
+  async (given) => {
+    const monitor = await outageOf(given.monitors, given.laterContacts)
+    await settle(monitor)
+    const [last] = await own.admin`
+    select id from incidents where customer_id = ${monitor.customerId} order by id desc`
+    const incident = await findIncident(own.admin, null, last?.id)
+    assert(incident)
+    let tasks = 0
+    const run: HeavyWork['run'] = (...work) => {
+      tasks++
+      return heavyWorkHere(monitor.context).run(...work)
+    }
+    const [ladder] = await readLadders(
+      { ...monitor.context, heavyWork: { run } },
+      { incident, rights: 'customer' },
+    )
+    expect(ladder).toMatchObject({ taken: [{ step: 0 }], is_approximate: given.is_approximate })
+    expect(ladder?.upcoming[0]?.recipients).toHaveLength(given.laterContacts * 10)
+    expect(tasks).toBe(given.tasks)
+  },
+)
 
 test('a large alerting run goes to a worker, and other customers are alerted meanwhile', async () => {
   const large = await outageOf(20, 20)

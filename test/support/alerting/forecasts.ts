@@ -1,7 +1,7 @@
 /** Whenever time passes in an alerting story, the engine must do what the ladders have predicted. */
 import assert from 'node:assert/strict'
 import { type LadderAlert, ladderKinds } from '../../../coordinator/core/alerting/ladder.ts'
-import { readLadders } from '../../../coordinator/flow/alerting/ladder.ts'
+import { readLaddersHere } from '../../../coordinator/flow/alerting/ladder.ts'
 import type { DatabaseContext } from '../../../coordinator/flow/context.ts'
 import { findIncident } from '../../../coordinator/store/incidents/incidents.ts'
 import { clock } from '../evaluation/words.ts'
@@ -23,7 +23,7 @@ export async function takeForecasts(context: DatabaseContext, nowMs: number): Pr
   for (const { id } of new Set([...open.slice(0, 1), ...open.slice(-1)])) {
     const incident = await findIncident(sql, null, id)
     assert(incident)
-    const [ladder] = await readLadders(context, incident, 'operator')
+    const [ladder] = await readLaddersHere(context, { incident, rights: 'operator' })
     assert(ladder)
     const predicted = ladder.upcoming.flatMap(({ recipients }) => recipients)
     const lastMs = ladder.continues ? predicted.at(-1)?.at_ms : undefined
