@@ -110,6 +110,7 @@ describe.skipIf(chromiumPath === undefined)('the demo', () => {
     await page.locator('.incident', { hasText: 'Demo customer mail' }).getByText('Who is next?').click()
     const rung = (hasText: RegExp) => page.locator('.ladder li', { hasText })
     await rung(/Next: Step 2, in \d+\ss.*Team lead by SMS/).waitFor()
+    await expect.poll(async () => (await rung(/Step 2/).boundingBox())?.y).toBeLessThan(660)
     await rung(/Step 1.*Night shift by SMS Sent/).waitFor()
     expect(await checkPage(page)).toEqual([])
     await rung(/Step 2.*Team lead by SMS Sent/).waitFor()

@@ -49,9 +49,14 @@ try {
 
   await page.goto(`${demo.url}/#/`)
   await page.getByRole('button', { name: 'Kill the spam filter' }).click()
-  await page.locator('#demo-phone').getByText('content filter down').waitFor()
+  await page.locator('#demo-phone').getByText('content filter down').first().waitFor()
   await page.getByText('Alerted Night shift').waitFor()
-  await save(page, 'dashboard', 1010)
+  await save(page, 'dashboard', 1160)
+
+  await page.getByRole('link', { name: 'Who is next?' }).click()
+  const ladder = page.getByRole('region', { name: 'Escalation' })
+  await ladder.getByText('Team lead').waitFor()
+  await ladder.screenshot({ path: join(checkout, 'docs/images/ladder.png') })
 } finally {
   for (const stop of stops.reverse()) await stop()
 }

@@ -1,11 +1,13 @@
 /** The escalation of an incident: who was alerted, who has acknowledged it, and who is next. */
 import type { ComponentChildren } from 'preact'
+import { useEffect, useRef } from 'preact/hooks'
 import { secondMs } from '../../../../common/durations.ts'
 import type { Ladder, LadderRung } from '../../../contract/alerting/ladder.ts'
 import type { AlertStatus } from '../../../core/alerting/ladder.ts'
 import { ladderNotes, ownerTitles, rungTitle, statusWords } from '../../../core/text/ladder.ts'
 import type { Incident } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
+import { incidentHref, parseRoute, withQuery } from '../../links.ts'
 import { Mark, StateShape } from '../../parts/mark.tsx'
 import { Loaded, Panel } from '../../parts/panel.tsx'
 import { Moment } from '../../parts/time.tsx'
@@ -19,6 +21,9 @@ import type { Mark as MarkText } from '../../text/verdicts.ts'
 /** An edit of a policy, schedule or maintenance window sends no event about the incident. */
 const renewMs = 10 * secondMs
 
+/** The incident's page, scrolled to its ladder. */
+export const ladderHref = (id: string): string => withQuery(incidentHref(id), { show: 'escalation' })
+
 export function LadderPanel({ incident }: { incident: Incident }) {
   const { api, state, me } = useSession()
   const { id, kind, acknowledged_at, resolved_at, team } = incident
@@ -26,16 +31,24 @@ export function LadderPanel({ incident }: { incident: Incident }) {
   const sent = notificationsOf(state, id).map((one) => one.state + one.delivery)
   const changes = [state.loads, kind, acknowledged_at, team?.acknowledged_at, resolved_at ?? round, sent]
   const escalation = useLoad(() => api.get(apiUrl('/incidents/:id/escalation', { id })), id, changes.join())
+  const content = useRef<HTMLDivElement>(null)
+  const isReady = escalation[0].state === 'ready'
+  useEffect(() => {
+    if (isReady && parseRoute(location.hash).params.show === 'escalation')
+      content.current?.scrollIntoView({ block: 'center' })
+  }, [isReady])
   return (
     <Panel title="Escalation">
-      <Loaded of={escalation} what="the escalation">
-        {({ ladders }) =>
-          ladders.map((ladder) => (
-            <OwnersLadder key={ladder.owner} ladder={ladder} isTitled={ladders.length > 1} />
-          ))
-        }
-      </Loaded>
-      {me.customer_id !== null && team !== null && <p>{teamSentence(team)}</p>}
+      <div ref={content}>
+        <Loaded of={escalation} what="the escalation">
+          {({ ladders }) =>
+            ladders.map((ladder) => (
+              <OwnersLadder key={ladder.owner} ladder={ladder} isTitled={ladders.length > 1} />
+            ))
+          }
+        </Loaded>
+        {me.customer_id !== null && team !== null && <p>{teamSentence(team)}</p>}
+      </div>
     </Panel>
   )
 }

@@ -1,10 +1,10 @@
 import type { Incident } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
-import { incidentHref } from '../../links.ts'
 import { useLoad } from '../../state/hooks.ts'
 import { acknowledgementFor } from '../../state/incident-groups.ts'
 import { useSession } from '../../state/session.tsx'
 import { whoKnows } from '../../text/who-knows.ts'
+import { ladderHref } from './ladder.tsx'
 
 const notificationsRead = 100
 
@@ -30,7 +30,7 @@ export function WhoKnows({ incidents }: { incidents: readonly Incident[] }) {
   return (
     <p>
       <span class={tone === 'idle' ? undefined : `tone-${tone} strong`}>{text}</span>{' '}
-      {unanswered && <a href={incidentHref(unanswered.id)}>Who is next?</a>}
+      {unanswered && <a href={ladderHref(unanswered.id)}>Who is next?</a>}
     </p>
   )
 }
