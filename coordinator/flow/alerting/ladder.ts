@@ -88,6 +88,7 @@ const ended: Outlook = { state: 'ended', alerts: [], continues: false, is_approx
 /** A group can have thousands of incidents. A few are enough to show how their alerts are combined. */
 const searchedMax = 100
 const groupMax = 12
+const sampleSize = 3
 
 async function readForecast(
   tx: Transaction,
@@ -101,8 +102,9 @@ async function readForecast(
     listLive(sql, ownerId, [id], searchedMax + 1, searchedMax),
   ])
   const group = closestFirst(withTheirGroups(live, [id]), id)
+  const chosen = group.length > groupMax ? group.slice(0, sampleSize) : group
   const [{ subjects, people }, mass_outage] = await Promise.all([
-    readInputs(sql, ownerId, group.slice(0, groupMax), { now_ms, sizeMax }),
+    readInputs(sql, ownerId, chosen, { now_ms, sizeMax }),
     massOutageHold(tx, [], now_ms),
   ])
   const subject = subjects.find((one) => one.id === id)
