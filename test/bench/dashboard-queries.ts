@@ -8,6 +8,7 @@
 import { dayMs, isoTime } from '../../common/durations.ts'
 import { systemRuntime } from '../../common/runtime.ts'
 import { historyQuery } from '../../coordinator/web/charts/history-query.ts'
+import type { FleetSubjects } from '../support/samples/large-fleet.ts'
 import { benchOverview } from './dashboard-browser.ts'
 import { type DashboardServer, withLargeDatabase } from './dashboard-server.ts'
 import { againstGoal, besideRelease, type Row } from './report.ts'
@@ -77,10 +78,12 @@ const questions = [
   ),
 ]
 
-const locationQuestions = (probeId: string) => [
+const locationQuestions = ({ probe, monitor, incident }: FleetSubjects) => [
   '/v1/probe-summaries?limit=500',
-  `/v1/probes/${probeId}/summary`,
-  `/v1/probes/${probeId}/failing-monitors?limit=10`,
+  `/v1/probes/${probe}/summary`,
+  `/v1/probes/${probe}/failing-monitors?limit=10`,
+  `/v1/monitors/${monitor}/quorum`,
+  `/v1/incidents/${incident}/escalation`,
 ]
 
 export const benchDashboardQueries = (): Promise<Row[]> =>

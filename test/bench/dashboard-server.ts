@@ -14,7 +14,7 @@ import { buildWeb } from '../../scripts/build-web.ts'
 import { secretKeysOf, testSetup } from '../support/coordinator/api.ts'
 import { withHeavyWork } from '../support/coordinator/heavy-work.ts'
 import { testSettings } from '../support/coordinator/settings.ts'
-import { addLargeFleet } from '../support/samples/large-fleet.ts'
+import { addLargeFleet, type FleetSubjects } from '../support/samples/large-fleet.ts'
 import { addLargeInstallation, addSetUp } from '../support/samples/large-installation.ts'
 import { addMadeUpYear } from '../support/samples/made-up-year.ts'
 import { countTests } from '../support/samples/probe-day.ts'
@@ -48,8 +48,8 @@ export type DashboardServer = {
   ask(question: string): Promise<number>
   /** Returns a link that signs in to the dashboard. */
   listen(): Promise<string>
-  /** Changes to 30 probes and a day of results, for good. Returns a probe from which all monitors fail. */
-  growFleet(): Promise<string>
+  /** Changes to 30 probes and a day of results, for good. */
+  growFleet(): Promise<FleetSubjects>
 }
 
 /** Runs `use` with the API of `release`, or of this checkout. The latter migrates the database for good. */
@@ -122,9 +122,9 @@ async function serve<T>(
       listen: async () => `${await app.listen({ host: '127.0.0.1', port: 0 })}/#key=${key}`,
       async growFleet() {
         const owner = connectAsOwner(address)
-        const probeId = await addLargeFleet(owner).finally(() => owner.end())
+        const added = await addLargeFleet(owner).finally(() => owner.end())
         await countTests(database)
-        return probeId
+        return added
       },
     })
     await app.close()

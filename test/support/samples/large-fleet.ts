@@ -1,5 +1,8 @@
 /** Spreads the monitors of large-installation.ts over 30 probes, with a day of tests every 20 minutes. */
+
+import { openEscalations } from '../../../coordinator/store/alerting/reviews.ts'
 import type { Sql } from '../../../coordinator/store/db/connection.ts'
+import { only } from '../../../coordinator/store/db/listing.ts'
 import { addTests, healthOf } from './probe-day.ts'
 import { addProbe, type RecordedMonitor } from './records.ts'
 
@@ -7,8 +10,11 @@ const probeCount = 30
 const testsPerDay = 72
 const minutesOfDay = Array.from({ length: testsPerDay }, (_, age) => 1 + 20 * age)
 
-/** One monitor in a hundred also fails everywhere. Returns a probe from which all have just begun to fail. */
-export async function addLargeFleet(owner: Sql): Promise<string> {
+/** A probe that is cut off, a failure being confirmed, and an escalating incident. */
+export type FleetSubjects = { probe: string; monitor: string; incident: string }
+
+/** One monitor in a hundred also fails everywhere. */
+export async function addLargeFleet(owner: Sql): Promise<FleetSubjects> {
   for (let count = (await owner`select from probes`).length; count < probeCount; count++)
     await addProbe(owner, `region-${count}`)
   await owner`
@@ -17,10 +23,15 @@ export async function addLargeFleet(owner: Sql): Promise<string> {
   await owner`
     update assignments a set probe_id = (${probes.map(({ id }) => id)}::uuid[])[1 + place % ${probeCount}]
     from (select id, row_number() over (order by monitor_id) as place from assignments) n where n.id = a.id`
+  const suspected = only(
+    await owner<{ id: string }[]>`
+      select monitor_id as id from monitor_states where decision = 'suspected'`,
+  )
   await owner`truncate compact_results`
   for (const probe of probes) {
     const monitors = await owner<(RecordedMonitor & { is_broken: boolean })[]>`
-      select customer_id, monitor_id as id, hashtext(monitor_id::text) % 100 = 0 as is_broken
+      select customer_id, monitor_id as id,
+        hashtext(monitor_id::text) % 100 = 0 or monitor_id = ${suspected.id} as is_broken
       from assignments where probe_id = ${probe.id}`
     const working = monitors.filter(({ is_broken }) => !is_broken)
     const broken = monitors.filter(({ is_broken }) => is_broken)
@@ -32,7 +43,9 @@ export async function addLargeFleet(owner: Sql): Promise<string> {
   await repeatPasses(owner)
   await owner`delete from stale_rollups`
   await owner`vacuum analyze probes, assignments, compact_results, full_results, result_shapes, probe_failures`
-  return probes[0]?.id ?? ''
+  const incident = only(await owner<{ id: string }[]>`select id from incidents where code = 'K7QX'`)
+  await openEscalations(owner, [incident.id])
+  return { probe: probes[0]?.id ?? '', monitor: suspected.id, incident: incident.id }
 }
 
 /** In SQL, because packing two million results would take minutes. */

@@ -9,7 +9,6 @@ import { initialMonitorState } from '../../../coordinator/core/evaluation/evalua
 import type { VoteView } from '../../../coordinator/core/evaluation/evidence.ts'
 import type { Sql } from '../../../coordinator/store/db/connection.ts'
 import { insertResults } from '../../../coordinator/store/history/insert-results.ts'
-import { insertIncidents } from '../../../coordinator/store/incidents/incident-log.ts'
 import { recordHealthEvidence } from '../../../coordinator/store/ingest/ingest.ts'
 import { insertMaintenanceWindow } from '../../../coordinator/store/monitors/maintenance.ts'
 import { passedTest } from '../../bench/passed-test.ts'
@@ -180,7 +179,10 @@ async function addTrouble(
     const text = `${unproven ? 'probe not verified: ' : ''}mail accepted, not back in 10 min`
     const cause = { outcome: 'timeout', place: unproven ? 'our_side' : 'accepted_then_lost', text } as const
     const times = { last_good_at: since_at - 5 * minuteMs, opened_at: since_at + 11 * minuteMs }
-    await insertIncidents(sql, [{ ...incident, ...times, flapping, cause, vantages }])
+    const down_at = kind === 'down' ? times.opened_at : null
+    const votes = { cause: sql.json(cause), vantages: sql.json(vantages) }
+    // Not through the store, because the database may be that of a release.
+    await sql`insert into incidents ${sql({ ...incident, ...times, ...votes, down_at, flapping })}`
     await storeInFull(sql, monitor.monitor_id)
     await sql`
       update full_results set outcome = 'timeout', returned_at = null, rtt_ms = null,
