@@ -33,7 +33,7 @@ export function PersonPage({ person }: { person: Person }) {
       about={`${roleOf(person, hasOneCustomer)} · ${signInText(person)}`}
       tools={
         mayManage && (
-          <a class="button" href={`#${id}/remove`}>
+          <a class="button" href={`#/people/${id}/remove`}>
             Remove…
           </a>
         )
