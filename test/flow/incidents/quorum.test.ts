@@ -1,6 +1,7 @@
 /** What the API says about the votes must be what evaluation then does. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { minuteMs } from '../../../common/durations.ts'
+import { alertText, awaitedText, progressText } from '../../../coordinator/web/text/quorum.ts'
 import { type Host, startHost, startMs } from '../../support/clocked/host.ts'
 import { beginWithRegions } from '../../support/clocked/regions.ts'
 import type { Json } from '../../support/coordinator/api.ts'
@@ -153,4 +154,78 @@ test('a hard failure alerts when it has lasted as long as was said', async () =>
   expect(awaited).toMatchObject([{ kind: 'lasting_failure' }])
   await passUntil('down')
   expect(story.minute).toBe(minuteOf(awaited[0].due_at))
+})
+
+test('"Test now" does not postpone the re-test that was announced', async () => {
+  const { story, server, passUntil, confirmation, path } = await begin({ period_s: 1200 })
+  server.isUp = false
+  await story.ask('POST', `${path}/test`)
+  await passUntil('suspected')
+  const { awaited } = await confirmation()
+  await story.ask('POST', `${path}/test`)
+  await story.step(1)
+  expect((await confirmation()).awaited).toEqual(awaited)
+  await passUntil('down')
+  expect(story.minute).toBe(minuteOf(awaited[0].due_at))
+})
+
+test('the re-test of a failed login is due when the password may be tried again', async () => {
+  const { story, server, passUntil, confirmation } = await begin({ hard_confirm_s: 300 })
+  Object.assign(server, { isUp: false, failure: { outcome: 'auth', detail: {} } })
+  await passUntil('suspected')
+  const { awaited } = await confirmation()
+  expect(awaited).toMatchObject([{ kind: 'retest' }])
+  expect(Math.floor(minuteOf(awaited[0].due_at))).toBe(story.minute + 5)
+})
+
+test('MAYBE DOWN is not announced while a probe of the last location passes', async () => {
+  const { story, server, confirmation } = await begin()
+  await story.admin`update probes set asn = 64500 where region <> 'Oregon'`
+  Object.assign(story.probes[1] ?? {}, { isOnline: false })
+  server.allows = ['Frankfurt']
+  await story.pass(2)
+  expect(kindsOf(await confirmation())).toEqual(['more_failures'])
+  expect((await story.pass(6, 2)).join()).not.toMatch(/MAYBE DOWN|UNCONFIRMED/)
+})
+
+test('UNCONFIRMED is announced if an offline location could decide', async () => {
+  const { story, server, passUntil, confirmation, monitor } = await begin()
+  Object.assign(story.probes[1] ?? {}, { isOnline: false })
+  server.allows = ['Frankfurt']
+  await story.pass(2)
+  const said = await confirmation()
+  expect(alertText(said, await monitor(), host.now.wallMs)).toContain('UNCONFIRMED')
+  await passUntil('unconfirmed')
+  expect(story.delivered).toMatchObject([{ to: 'operator', minute: Math.ceil(minuteOf(said.votes_due_at)) }])
+})
+
+test('a failure without a self-check stays in the count, and is not new each time', async () => {
+  const { story, confirmation } = await begin()
+  for (const probe of story.probes.slice(1)) probe.trouble = 'fails'
+  await story.pass(4)
+  const said = await confirmation()
+  expect(progressText(said)).toBe('2 of 3 locations failed; 2 needed')
+  expect(said.votes.filter(({ failed_before }: Json) => failed_before)).toHaveLength(2)
+  expect(awaitedText(said, host.now.wallMs)).toContain('without a passed self-check does not count')
+})
+
+test('a quorum that is outvoted is explained, and has no time for an alert', async () => {
+  const { story, server, passUntil, confirmation, path } = await begin()
+  for (const region of ['Lima', 'Tokyo']) await story.addProbe(region)
+  await story.admin`update service_levels set vantages = 5`
+  await story.ask('PATCH', path, { vantages: 5 })
+  await story.pass(6, 3)
+  server.allows = ['Frankfurt', 'Oregon', 'Sydney']
+  await passUntil('suspected')
+  const said = await confirmation()
+  expect.soft(said.alerts_at).toBeNull()
+  expect(awaitedText(said, host.now.wallMs)).toContain('more locations must fail than pass')
+})
+
+test('no alert is announced that has no gateway to leave by', async () => {
+  const { server, passUntil, confirmation, monitor } = await begin()
+  server.isUp = false
+  await passUntil('suspected')
+  const lacking = { ...(await monitor()), detection_bound_lacks: ['gateway'] }
+  expect(alertText(await confirmation(), lacking, host.now.wallMs)).toMatch(/^No alerts/)
 })
