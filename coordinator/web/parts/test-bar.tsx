@@ -25,7 +25,10 @@ export function TestBar({ monitor, summary }: { monitor: Monitor; summary: Summa
     tests.length === 0
       ? 'No recent tests'
       : `Last ${several(tests.length, 'test')}, ${failed || 'none'} failed`
-  const lanes = (failed === 0 ? [] : seriesOf(monitor, [], [])).map(({ probeId, label: name }) => ({
+  const locations = failed === 0 ? [] : seriesOf(monitor, [], [])
+  // A substitute or a replaced probe has no lane, so lanes would be all green if only it failed.
+  const inLanes = tests.filter(({ probe_id }) => locations.some(({ probeId }) => probeId === probe_id))
+  const lanes = (countFailed(inLanes) === 0 ? [] : locations).map(({ probeId, label: name }) => ({
     name,
     slots: slots.map((slot, index) => {
       const own = slots.findLast((test, at) => at <= index && test?.probe_id === probeId)
