@@ -1,10 +1,7 @@
-import { secondMs } from '../../../common/durations.ts'
-import { isUnwell } from '../../core/fleet/probe-status.ts'
-import { useProbeSummaries } from '../state/probe-summaries.ts'
+import { useUnwellProbes } from '../state/probe-summaries.ts'
 
 export function UnwellCount() {
-  const [loading] = useProbeSummaries(30 * secondMs)
-  const unwell = loading.state === 'ready' ? loading.value.filter(({ status }) => isUnwell(status)) : []
+  const unwell = useUnwellProbes()
   if (unwell.length === 0) return null
   return (
     <span class="open-count num">

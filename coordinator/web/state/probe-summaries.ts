@@ -1,4 +1,5 @@
 import { secondMs } from '../../../common/durations.ts'
+import { isUnwell } from '../../core/fleet/probe-status.ts'
 import { useLoad, useRound } from './hooks.ts'
 import { useSession } from './session.tsx'
 import type { State } from './state.ts'
@@ -18,4 +19,9 @@ export function useProbeSummaries(everyMs?: number) {
   const { api } = useSession()
   const readAll = async () => (await api.list('/probe-summaries', Number.POSITIVE_INFINITY)).items
   return useLoad(readAll, '', useProbesVersion(everyMs))
+}
+
+export function useUnwellProbes() {
+  const [loading] = useProbeSummaries(30 * secondMs)
+  return loading.state === 'ready' ? loading.value.filter(({ status }) => isUnwell(status)) : []
 }
