@@ -50,6 +50,7 @@ async function readConfirmation(context: ApiContext, row: MonitorRow): Promise<C
   const progress = quorumProgress(monitor.state, monitor.rules, evidence, monitor.now_ms)
   if (progress === null) return null
   const { record, awaited, round } = progress
+  const canConfirm = !awaited.some(({ kind }) => kind === 'more_failures' || kind === 'more_locations')
   const installation = await context.backing()
   const { locations } = statedTimeToAlert(row, installation)
   const failure =
@@ -58,6 +59,6 @@ async function readConfirmation(context: ApiContext, row: MonitorRow): Promise<C
     ...showQuorum(record),
     awaited: awaited.map(({ due_ms, ...what }) => ({ ...what, due_at: isoOrNull(due_ms) })),
     votes_due_at: isoOrNull(round && round.deadline_ms > monitor.now_ms ? round.deadline_ms : null),
-    alerts_at: failure?.alerts_at ?? null,
+    alerts_at: canConfirm ? (failure?.alerts_at ?? null) : null,
   }
 }

@@ -67,7 +67,11 @@ const Confirmation = Type.Object({
     description: 'What an outage still needs. Empty if it is about to be confirmed',
   }),
   votes_due_at: field(orNull(Time), 'Until when votes are awaited; null if none are', at('15:55:03.123')),
-  alerts_at: field(orNull(Time), "As in a monitor's `current_failure`", at('15:56:03.123')),
+  alerts_at: field(
+    orNull(Time),
+    "As in a monitor's `current_failure`, but null if the awaited votes cannot make a quorum",
+    at('15:56:03.123'),
+  ),
 })
 export type Confirmation = Static<typeof Confirmation>
 

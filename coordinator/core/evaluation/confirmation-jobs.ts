@@ -99,7 +99,10 @@ function requestedFirstFailure(cast: CastVote, { first_test_id }: Confirmation):
 const ownRetryMs = 5000
 
 /** When a location may retry its failed login (common/login-backoff.ts), or null if no login failed. */
-function loginRetryMs({ location, outcome }: CastVote, { confirmation, rules }: RoundContext): number | null {
+export function loginRetryMs(
+  { location, outcome }: CastVote,
+  { confirmation, rules }: Pick<RoundContext, 'confirmation' | 'rules'>,
+): number | null {
   const first = testsSince(location, confirmation.since_ms).findLast((test) => test.outcome === 'auth')
   if (outcome !== 'auth' || first === undefined) return null
   const { hard_confirm_s, retest_wait_s } = rules

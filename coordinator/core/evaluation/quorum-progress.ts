@@ -1,12 +1,21 @@
 /** What keeps a failure from being confirmed right now, read from the rounds that evaluation decides by. */
 import { evaluateRounds, holdEndsOf, isSettled, type RoundResult } from './confirmation.ts'
+import { loginRetryMs } from './confirmation-jobs.ts'
 import { openConfirmation } from './confirmation-round.ts'
 import { isPaused, readMoment } from './evaluate.ts'
-import type { Evidence, Moment, MonitorRules, MonitorState, QuorumRecord } from './evidence.ts'
+import type { Confirmation, Evidence, Moment, MonitorRules, MonitorState, QuorumRecord } from './evidence.ts'
 import { quorumFails } from './quorum.ts'
 import { recordQuorum } from './quorum-record.ts'
 import { rewound } from './rewind.ts'
-import { type CastVote, isGone, sawFailure, tallyVotes, tooFewRemain, votesSince } from './votes.ts'
+import {
+  type CastVote,
+  decideWithoutAbsent,
+  isGone,
+  sawFailure,
+  tallyVotes,
+  testsSince,
+  votesSince,
+} from './votes.ts'
 
 export const awaitedKinds = [
   'retest',
@@ -53,10 +62,18 @@ export function quorumProgress(
   }
   const votes = votesSince(0, moment)
   if (!votes.some(sawFailure)) return null
-  return { record: recordQuorum(null, votes, rules), awaited: [shortfallOf(votes, moment)], round: null }
+  return {
+    record: recordQuorum(null, votes, rules),
+    awaited: [passesAmong(votes) ?? unusableAmong(votes, moment)],
+    round: null,
+  }
 }
 
-function awaitedIn({ votes, held, isDown }: RoundResult, rounds: RoundResult[], moment: Moment): Awaited[] {
+function awaitedIn(
+  { round, votes, held, isDown }: RoundResult,
+  rounds: RoundResult[],
+  moment: Moment,
+): Awaited[] {
   if (isDown) return []
   const { rules } = moment
   const missing = votes.filter(
@@ -66,18 +83,20 @@ function awaitedIn({ votes, held, isDown }: RoundResult, rounds: RoundResult[], 
     ([kind, casts]): Awaited => ({
       kind,
       regions: regionsOf(casts),
-      due_ms: kind === 'retest' ? Math.min(...casts.map((cast) => retestMs(cast, moment))) : null,
+      due_ms: kind === 'retest' ? Math.min(...casts.map((cast) => retestMs(cast, round, moment))) : null,
     }),
   )
   const holdEndsMs = Math.min(...rounds.flatMap(holdEndsOf(rules)))
   // A re-test at the end of the hold also shows that the failure has lasted.
   if (held && !awaited.some(({ due_ms }) => (due_ms ?? 0) >= holdEndsMs))
     awaited.push({ kind: 'lasting_failure', regions: [], due_ms: holdEndsMs })
-  const atWorst = tallyVotes(votes.map((cast) => (missing.includes(cast) ? { ...cast, vote: 'fail' } : cast)))
-  if (awaited.length > 0 && quorumFails(atWorst, rules.quorum)) return awaited
-  const shortfall = shortfallOf(votes, moment)
-  // While enough locations pass, no other vote matters.
-  return shortfall.kind === 'more_failures' ? [shortfall] : [...awaited, shortfall]
+  const atWorst = votes.map((cast): CastVote => (missing.includes(cast) ? { ...cast, vote: 'fail' } : cast))
+  if (awaited.length > 0 && quorumFails(tallyVotes(atWorst), rules.quorum)) return awaited
+  const passes = passesAmong(votes)
+  const unusable = unusableAmong(votes, moment)
+  if (passes === null) return [...awaited, unusable]
+  // The passes settle it, unless the locations that are gone could have outvoted them.
+  return decideWithoutAbsent(atWorst, rules.quorum) === 'open' ? [passes, unusable] : [passes]
 }
 
 const kindByReason: Partial<Record<CastVote['reason'], Awaited['kind']>> = {
@@ -85,14 +104,20 @@ const kindByReason: Partial<Record<CastVote['reason'], Awaited['kind']>> = {
   awaiting_proof: 'self_check',
 }
 
-const retestMs = ({ test }: CastVote, { rules, nowMs }: Moment): number =>
-  (test?.finished_ms ?? nowMs) + rules.retest_wait_s * 1000
+/** It counts from the first failure: tests in between do not postpone it. */
+function retestMs(cast: CastVote, confirmation: Confirmation, { rules, nowMs }: Moment): number {
+  const first = testsSince(cast.location, confirmation.since_ms).findLast(({ verdict }) => verdict === 'fail')
+  return (
+    loginRetryMs(cast, { confirmation, rules }) ?? (first?.finished_ms ?? nowMs) + rules.retest_wait_s * 1000
+  )
+}
 
-/** The votes cannot make a quorum: locations pass, or too few have a result that counts. */
-function shortfallOf(votes: readonly CastVote[], moment: Moment): Awaited {
+function passesAmong(votes: readonly CastVote[]): Awaited | null {
   const passing = votes.filter(({ vote }) => vote === 'pass')
-  if (passing.length > 0 && !tooFewRemain(votes, moment))
-    return { kind: 'more_failures', regions: regionsOf(passing), due_ms: null }
+  return passing.length === 0 ? null : { kind: 'more_failures', regions: regionsOf(passing), due_ms: null }
+}
+
+function unusableAmong(votes: readonly CastVote[], moment: Moment): Awaited {
   const unusable = votes.filter((cast) => cast.vote === 'abstain' || isGone(cast, moment))
   return { kind: 'more_locations', regions: regionsOf(unusable), due_ms: null }
 }

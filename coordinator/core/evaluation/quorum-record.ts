@@ -26,8 +26,8 @@ export function recordQuorum(
         location: distinct.indexOf(groups[index] ?? 0) + 1,
         offline: location.lost,
         first: probe_id === round?.first_probe_id,
-        failed_before: failingRun(location).failures.some(
-          (one) => round === null || one.finished_ms < round.since_ms,
+        failed_before: testsSince(location, failingRun(location).passBefore?.started_ms ?? 0).some(
+          (one) => sawFailure(one) && (round === null || one.finished_ms < round.since_ms),
         ),
         failed_ms: failed?.finished_ms ?? null,
         retest_failed_ms: retest?.finished_ms ?? null,

@@ -6,7 +6,7 @@ import type { Confirmation, Monitor, Quorum } from '../api/resources.ts'
 import { allNames } from './locations.ts'
 import { verdictReason } from './reasons.ts'
 import { clockTime, howLong, timeOf } from './time.ts'
-import { noAlertsMark } from './time-to-alert.ts'
+import { noAlertsMark, noAlertsSentence } from './time-to-alert.ts'
 import { type Mark, outcomeMark, verdictMark } from './verdicts.ts'
 
 type Vote = Quorum['votes'][number]
@@ -18,14 +18,18 @@ const isAhead = (time: string | null, nowMs: number): time is string => timeOf(t
 /** Its test has failed, but that does not count yet. */
 const isPending = ({ reason }: Vote): boolean => reason === 'retest_awaited' || reason === 'awaiting_proof'
 
-/** Counts the failures that people can see, also those that await a re-test. */
-export function progressText(quorum: Quorum): string {
+const isUnproven = ({ reason }: Vote): boolean => reason === 'probe_unproven'
+
+/** The locations that people can see failing, whether or not that counts. */
+function seenFailing({ votes }: Quorum): number {
   const locationsOf = (has: (vote: Vote) => boolean) =>
-    new Set(quorum.votes.filter(has).map(({ location }) => location))
-  const failed = locationsOf((vote) => vote.verdict === 'fail' || isPending(vote))
-  const failing = failed.difference(locationsOf(({ verdict }) => verdict === 'pass')).size
-  return quorumText({ ...quorum, failing })
+    new Set(votes.filter(has).map(({ location }) => location))
+  const failed = locationsOf((vote) => vote.verdict === 'fail' || isPending(vote) || isUnproven(vote))
+  return failed.difference(locationsOf(({ verdict }) => verdict === 'pass')).size
 }
+
+export const progressText = (quorum: Quorum): string =>
+  quorumText({ ...quorum, failing: seenFailing(quorum) })
 
 export function voteMark(vote: Vote, kind: Kind): Mark {
   const { verdict, outcome, offline, reason } = vote
@@ -66,14 +70,15 @@ function stateText(vote: Vote, kind: Kind, isFinal: boolean): string | null {
   if (verdict === 'pass') return tested_at && `Passed at ${at(tested_at)}`
   if (verdict === 'abstain') return verdictReason(reason, kind)
   if (offline) return 'A missing result never counts as a failure'
-  if (isFinal) return 'The alert did not wait for it'
+  if (isFinal) return 'The outage was confirmed without it'
   return reason === 'no_test_yet' ? 'Waiting for its test' : verdictReason(reason, kind)
 }
 
 export function awaitedText(confirmation: Confirmation, nowMs: number): string {
-  const { awaited, failing, needed } = confirmation
+  const { awaited, passing, needed, votes } = confirmation
   if (awaited.length === 0) return 'The outage is about to be confirmed.'
-  const majority = failing >= needed ? ', and more locations must fail than pass' : ''
+  const failing = seenFailing(confirmation)
+  const majority = failing >= needed && failing <= passing ? ', and more locations must fail than pass' : ''
   const sentences = awaited.map(({ kind, regions, due_at }) => {
     const names = allNames(regions)
     const due = isAhead(due_at, nowMs) ? withWait(due_at, nowMs) : null
@@ -89,6 +94,7 @@ export function awaitedText(confirmation: Confirmation, nowMs: number): string {
     }
     return `${texts[kind]}.`
   })
+  if (votes.some(isUnproven)) sentences.push('A failure without a passed self-check does not count.')
   return sentences.join(' ')
 }
 
@@ -99,13 +105,17 @@ export function alertText(confirmation: Confirmation, monitor: Monitor, nowMs: n
   if (monitor.incident_id !== null) return null
   if (monitor.maintenance !== null) return 'Nobody is alerted during maintenance.'
   if (noAlertsMark(monitor) !== null) return 'This monitor alerts nobody, even once an outage is confirmed.'
-  if (awaits('more_failures')) return 'No outage alert is sent while that lasts.'
-  const alert = awaits('more_locations')
-    ? 'If tests keep failing, MAYBE DOWN'
-    : 'If it is confirmed, the alert'
-  if (isAhead(alerts_at, nowMs)) return `${alert} goes out by ${withWait(alerts_at, nowMs)}.`
+  const obstacle = noAlertsSentence(monitor.detection_bound_lacks)
+  if (obstacle !== null) return obstacle
   const deadline = isAhead(votes_due_at, nowMs)
     ? ` The locations have until ${withWait(votes_due_at, nowMs)}.`
     : ''
-  return `${alert} follows.${deadline}`
+  if (awaits('more_locations'))
+    return awaits('more_failures')
+      ? `If that lasts, the operator is alerted with UNCONFIRMED.${deadline}`
+      : `If tests keep failing, MAYBE DOWN follows.${deadline}`
+  if (awaits('more_failures')) return 'No outage alert is sent while that lasts.'
+  return isAhead(alerts_at, nowMs)
+    ? `If it is confirmed, the alert goes out by ${withWait(alerts_at, nowMs)}.`
+    : `If it is confirmed, the alert follows.${deadline}`
 }

@@ -64,7 +64,7 @@ const noAlertReasons: Partial<Record<Lack, string>> = {
 }
 
 /** Null if alerts can be sent, or if only the policy is missing, which `timeToAlertSentence` handles. */
-function noAlertsSentence(lacks: readonly Lack[]): string | null {
+export function noAlertsSentence(lacks: readonly Lack[]): string | null {
   const reasons = lacks.flatMap((lack) => noAlertReasons[lack] ?? [])
   if (reasons.length === 0 || (reasons.length === 1 && lacks.includes('policy'))) return null
   return `No alerts: ${reasons.join(', and ')}.`

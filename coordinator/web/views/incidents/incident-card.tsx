@@ -70,7 +70,7 @@ function Trouble({ incident }: { incident: Incident }) {
       {vantages.length > 1 && regions.length > 0 && (
         <span class="quiet">
           {' '}
-          Seen from {regions.sort().join(', ')}.{quorum && ` ${quorumText(quorum)}.`}
+          Seen from {regions.sort().join(', ')}.{quorum && ` Confirmed when ${quorumText(quorum)}.`}
         </span>
       )}
     </p>
