@@ -5,7 +5,7 @@ import { type Groupable, withTheirGroups } from '../../core/alerting/groups.ts'
 import { type Ladder, rungsOf, withStatus } from '../../core/alerting/ladder.ts'
 import { readLoggedAlerts } from '../../store/alerting/ladder.ts'
 import { listLive } from '../../store/alerting/subjects.ts'
-import { preferIndexes, readOneSnapshot } from '../../store/db/batch.ts'
+import { readOneSnapshot } from '../../store/db/batch.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { ReadIncident } from '../../store/incidents/incidents.ts'
 import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
@@ -49,7 +49,6 @@ export const readLaddersHere = (context: DatabaseContext, request: Limited): Pro
   inTransaction(context, async (tx) => {
     const { incident, rights } = request
     await readOneSnapshot(tx.sql)
-    await preferIndexes(tx.sql)
     const ofTeam = incident.has_team && rights === 'operator' ? [await readLadder(tx, 'team', request)] : []
     const ladders = [...ofTeam, await readLadder(tx, 'customer', request)]
     return ladders.filter((ladder) => !(incident.has_team && isLeftToTeam(ladder)))
