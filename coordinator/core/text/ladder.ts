@@ -53,7 +53,7 @@ export const ladderNotes = (ladder: Outline): string[] =>
   ].filter((note) => note !== null)
 
 function outlookOf({ state, taken, upcoming, continues }: Outline): string | null {
-  if (state === 'ended') return taken.length === 0 ? 'Nobody was alerted.' : null
+  if (state === 'ended') return taken.length === 0 ? 'No alert is on record.' : null
   if (state === 'acknowledged') return 'The escalation has stopped.'
   if (upcoming.length > 0) return continues ? 'More alerts follow unless somebody acknowledges.' : null
   if (state !== 'escalating') return null
