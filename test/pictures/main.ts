@@ -33,14 +33,14 @@ try {
   const { id } = (await findMonitor(demo.api, demoDomains.stuck)) ?? {}
   // Until the bars of recent tests are full.
   const results = () =>
-    demo.api.get<{ data: { started_at: string }[] }>(`/v1/monitors/${id}/results?limit=25`)
+    demo.api.get<{ data: { started_at: string }[] }>(`/v1/monitors/${id}/results?limit=39`)
   while ((await results()).data.some(({ started_at }) => Date.parse(started_at) < Date.now() - 300_000))
     await page.waitForTimeout(2000)
 
   await page.goto(`${demo.url}/#/monitors/${id}`)
   await page.getByLabel('30 d', { exact: true }).press('Space')
   await page.locator('.legend.history').waitFor()
-  await save(page, 'look-back', 940)
+  await save(page, 'look-back', 1135)
 
   await page.goto(`${demo.url}/#/`)
   await page.getByRole('link', { name: 'Add monitor' }).click()
