@@ -35,8 +35,10 @@ export function registerQuorum(app: ApiServer, context: ApiContext): void {
   app.get('/monitors/:id/quorum', { config: { needs: 'read' }, schema }, async ({ identity, params }) => {
     const whose = identity.customer_id
     const monitor = found(await read(context, whose, (sql) => findMonitor(sql, whose, params.id)), 'monitor')
-    if (!isInDoubt(monitor)) return { confirmation: null }
-    return { confirmation: await callers.run(whose ?? '', () => readConfirmation(context, monitor), refuse) }
+    const confirmation = isInDoubt(monitor)
+      ? await callers.run(whose ?? '', () => readConfirmation(context, monitor), refuse)
+      : null
+    return { monitor_id: monitor.id, confirmation }
   })
 }
 

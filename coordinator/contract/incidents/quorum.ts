@@ -3,7 +3,7 @@ import { outcomes } from '../../../common/wire/results.ts'
 import { awaitedKinds } from '../../core/evaluation/quorum-progress.ts'
 import { verdicts } from '../monitors/monitors.ts'
 import { nameSchemas } from '../names.ts'
-import { at, field, Int, oneOf, orNull, ProbeId, Text, Time, Truth } from '../schemas.ts'
+import { at, field, Int, MonitorId, oneOf, orNull, ProbeId, Text, Time, Truth } from '../schemas.ts'
 
 export const IncidentLocation = Type.Object({
   probe_id: ProbeId,
@@ -76,6 +76,7 @@ const Confirmation = Type.Object({
 export type Confirmation = Static<typeof Confirmation>
 
 export const MonitorQuorum = Type.Object({
+  monitor_id: MonitorId,
   confirmation: Type.Union([Confirmation, Type.Null()], {
     description: 'Null unless a test fails and the monitor is `suspected`, `partial` or `unconfirmed`',
   }),
