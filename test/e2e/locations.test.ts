@@ -93,6 +93,15 @@ describe.skipIf(chromiumPath === undefined)('locations', () => {
     await ann.see('Service checks only')
   })
 
+  test("the only probe's page has no figures, and its health only while something is wrong", async () => {
+    await api.admin`update probes set impairments = '{disk_full}'`
+    await ann.page.goto(`/#/probes/${builtInProbeId}`)
+    await ann.see(/^Faulty$/)
+    await api.admin`update probes set impairments = '{}'`
+    expect(await ann.page.locator('main h2').allInnerTexts()).not.toContain('Last 24 hours')
+    await ann.page.getByRole('region', { name: 'Health' }).waitFor({ state: 'detached' })
+  })
+
   describe('of 30 probes', () => {
     beforeAll(addFleet)
 

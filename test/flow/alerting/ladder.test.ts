@@ -2,15 +2,17 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { MailscoutError } from '../../../common/errors.ts'
 import type { Ladder, LadderRung } from '../../../coordinator/contract/alerting/ladder.ts'
-import { alicesPhone, linkIn, putBobOnCall, sendDue } from '../../support/alerting/phone-links.ts'
-import { annsPhone, startTeam } from '../../support/alerting/team.ts'
+import { alicesPhone, linkIn, publicUrl, putBobOnCall, sendDue } from '../../support/alerting/phone-links.ts'
+import { annsPhone, sharedServer, startTeam } from '../../support/alerting/team.ts'
 import { dropEarlierAlerts, passAlertTime } from '../../support/alerting/time.ts'
 import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
+let team: Awaited<ReturnType<typeof startTeam>>
 beforeAll(async () => {
   api = await startTestApi()
+  team = await startTeam(api)
 })
 afterAll(() => api.stop())
 beforeEach(() => dropEarlierAlerts(api.admin))
@@ -29,6 +31,7 @@ async function laddersOf(id: string, ask = api.operator) {
 
 async function outage(policy: object = {}) {
   const monitor = await WatchedMonitor.create(api)
+  monitor.context.publicUrl = publicUrl
   const bobsId = await putBobOnCall(monitor)
   const edit = (change: object) =>
     api.operator('PATCH', `/v1/escalation-policies/${monitor.policyId}`, change)
@@ -99,7 +102,6 @@ test('an endless policy shows its first and latest round, and counts the others'
 })
 
 test("a customer's key and link show nothing of the team or of alerts to the operator", async () => {
-  const team = await startTeam(api)
   const monitor = await team.watch('acme', { isOwn: true })
   const id = await monitor.goDown()
   const sent = await team.sentAfter(0)
@@ -126,4 +128,55 @@ test("a customer's key and link show nothing of the team or of alerts to the ope
   const leftToTeam = await (await team.watch('shop', { beside: monitor })).goDown()
   expect(await laddersOf(leftToTeam)).toMatchObject([{ owner: 'team' }])
   expect(await laddersOf(leftToTeam, api.as(key))).toEqual([])
+})
+
+test("the team's link does not say that its acknowledgement stops the customer's alerts", async () => {
+  const monitor = await team.watch('hotel', { isOwn: true })
+  await putBobOnCall(monitor)
+  const id = await monitor.goDown()
+  const url = linkIn((await team.sentAfter(0)).find(({ to }) => to === annsPhone))
+  await team.must('POST', `incidents/${id}/acknowledge`, {})
+  expect((await api.app.inject(url)).body).toMatch(/Nobody else on the team will be.*Next: Step 2.*Bob/s)
+})
+
+test("a group's link says which incident its ladders are about", async () => {
+  for (const name of ['one', 'two'])
+    await (await team.watch(name, { isOwn: true })).goDown(undefined, sharedServer)
+  const url = linkIn((await team.sentAfter(0)).find(({ to }) => to === annsPhone))
+  await team.sentAfter(400)
+  expect((await api.app.inject(url)).body).toMatch(/2 monitors at.*escalation<\/h2>\s*<p[^>]*>For <bdi>one/s)
+})
+
+test("the link in an alert to the operator does not show the team's ladder", async () => {
+  await (await team.watch('clinic', { isOwn: true })).becomeUnconfirmed()
+  const [alert] = [...(await team.sentAfter(0)), ...(await team.sentAfter(700))]
+  const { body } = await api.app.inject(linkIn(alert))
+  expect(body).toMatch(/UNCONFIRMED.*Next: .*Alice/s)
+  expect(body).not.toContain('The team')
+})
+
+async function acknowledgeWithoutLadder(url: string): Promise<void> {
+  expect((await api.app.inject(url)).body).toMatch(/Alerts Bob now.*could not be loaded/s)
+  const headers = { 'content-type': 'application/x-www-form-urlencoded' }
+  const answer = await api.app.inject({ method: 'POST', url, headers, payload: 'answer=have' })
+  expect(answer.statusCode).toBe(303)
+}
+
+test('the link opens and acknowledges while its ladder waits for the database', async () => {
+  const { monitor, ladder } = await outage()
+  const url = linkIn((await sendDue(monitor))[0])
+  await api.admin.begin(async (sql) => {
+    await sql`lock table fleet`
+    await acknowledgeWithoutLadder(url)
+    expect(await sql`select from pg_locks where relation = 'fleet'::regclass and not granted`).not.toEqual([])
+  })
+  expect(await ladder()).toMatchObject({ acknowledged_by: 'Alice' })
+})
+
+test('the link opens and acknowledges when its ladder fails', async () => {
+  const { monitor, ladder } = await outage()
+  const url = linkIn((await sendDue(monitor))[0])
+  await api.admin`alter table fleet rename to gone`
+  await acknowledgeWithoutLadder(url).finally(() => api.admin`alter table gone rename to fleet`)
+  expect(await ladder()).toMatchObject({ acknowledged_by: 'Alice' })
 })

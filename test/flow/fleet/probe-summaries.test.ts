@@ -1,5 +1,5 @@
 /** What the Locations page shows: each probe's health, location and tests. */
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { teamId } from '../../../coordinator/core/access/team.ts'
 import { builtInProbeId } from '../../../coordinator/core/operations/built-in.ts'
 import { lockCounting } from '../../../coordinator/store/fleet/probe-figures.ts'
@@ -171,6 +171,18 @@ test('a late result reopens its hour, and counts once', async () => {
   expect(await passed()).toBe(1)
   while (await rollUpNext(api));
   expect([await passed(), await passed()]).toEqual([2, 2])
+})
+
+test('an hour whose count always fails stops neither the other hours nor the figures', async () => {
+  await addTests(api.admin, eu, [await addMonitor('odd')], 'ok', [600])
+  await api.admin`
+    alter table probe_hours add constraint broken
+    check (counted_at is null or start_at <> date_trunc('hour', counted_at) - interval '2 hours')`
+  onTestFinished(async () => {
+    await api.admin`alter table probe_hours drop constraint broken`
+  })
+  await countTests(api.database).catch(() => {})
+  expect((await summaryOf(eu)).last_day).toMatchObject({ passed: 1, complete: false })
 })
 
 test('a coordinator does not wait for the count of another', async () => {
