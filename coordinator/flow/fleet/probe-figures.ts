@@ -3,7 +3,7 @@
  *
  *   results ─► an hour of all probes (probe_hours) ─► a probe's day and monitors (probe_figures) ─► API
  */
-import { secondMs } from '../../../common/durations.ts'
+import { isoTime, secondMs } from '../../../common/durations.ts'
 import type { Runtime } from '../../../common/runtime.ts'
 import { recountAfterMs, testFiguresOf } from '../../core/fleet/probe-tests.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
@@ -21,6 +21,7 @@ import {
   findHourToCount,
   listHours,
   type ProbeHour,
+  postponeHour,
   saveHour,
 } from '../../store/fleet/probe-hours.ts'
 import type { DatabaseContext } from '../context.ts'
@@ -28,26 +29,38 @@ import type { DatabaseContext } from '../context.ts'
 /** After an upgrade, the whole day is due. A run begins no further hour once it has taken this long. */
 const runMsMax = secondMs
 
-export async function countProbeTests(context: Pick<DatabaseContext, 'database' | 'runtime'>): Promise<void> {
+type Context = Pick<DatabaseContext, 'database' | 'runtime' | 'logger'>
+
+export async function countProbeTests(context: Context): Promise<void> {
   const { database, runtime } = context
-  const alone = <T>(work: (sql: Sql, runtime: Runtime) => Promise<T>) =>
-    database.system.begin(async (sql) => (await lockCounting(sql)) && (await work(sql, runtime)))
   await addHours(database.system)
   const endMs = runtime.monotonicMs() + runMsMax
-  while (await alone(countNextHour)) {
+  while (await countNextHour(context)) {
     if (runtime.monotonicMs() > endMs) break
   }
-  await alone(renewFigures)
+  await database.system.begin(async (sql) => {
+    if (await lockCounting(sql)) await renewFigures(sql, runtime)
+  })
 }
 
-/** Returns whether one was due. */
-async function countNextHour(sql: Sql, runtime: Runtime): Promise<boolean> {
-  const hourStartMs = await findHourToCount(sql)
-  if (hourStartMs === undefined) return false
+/** Returns whether one was due. An hour that fails waits like one that was counted, so others get a turn. */
+async function countNextHour({ database, runtime, logger }: Context): Promise<boolean> {
+  const startMs = await findHourToCount(database.system)
+  if (startMs === undefined) return false
   const beganMs = runtime.monotonicMs()
-  const counts = await countHour(sql, hourStartMs)
-  await saveHour(sql, hourStartMs, counts, recountAfterMs(runtime.monotonicMs() - beganMs))
-  return true
+  const waitMs = () => recountAfterMs(runtime.monotonicMs() - beganMs)
+  try {
+    return await database.system.begin(async (sql) => {
+      if (!(await lockCounting(sql))) return false
+      const counts = await countHour(sql, startMs)
+      await saveHour(sql, startMs, counts, waitMs())
+      return true
+    })
+  } catch (err) {
+    logger.error({ err, hour: isoTime(startMs) }, "an hour of the probes' tests could not be counted")
+    await postponeHour(database.system, startMs, waitMs())
+    return true
+  }
 }
 
 async function renewFigures(sql: Sql, runtime: Runtime): Promise<void> {

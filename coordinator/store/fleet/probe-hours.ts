@@ -16,8 +16,9 @@ export type ProbeHour = { start_ms: number; counts: Counts; is_counted: boolean 
 
 const firstHour = (sql: Sql): Part => sql`date_trunc('hour', now()) - ${hoursCounted - 1} * interval '1 hour'`
 
-/** For a row that was counted a moment ago. A clock that is set back ends the wait. */
-export const isRecent = (sql: Sql): Part => sql`(now() between counted_at and recount_at) is true`
+/** For a row that was counted or postponed a moment ago. A clock that is set back ends the wait. */
+export const isRecent = (sql: Sql): Part =>
+  sql`(now() between coalesce(counted_at, now()) and recount_at) is true`
 
 export async function addHours(sql: Sql): Promise<void> {
   await sql`
@@ -89,6 +90,12 @@ export async function saveHour(sql: Sql, startMs: number, counts: Counts, waitMs
   await sql`
     update probe_hours set counts = ${sql.json(counts)}, counted_at = now(),
       recount_at = clock_timestamp() + ${waitMs} * interval '1 millisecond'
+    where start_at = ${startMs}`
+}
+
+export async function postponeHour(sql: Sql, startMs: number, waitMs: number): Promise<void> {
+  await sql`
+    update probe_hours set recount_at = now() + ${waitMs} * interval '1 millisecond'
     where start_at = ${startMs}`
 }
 

@@ -181,7 +181,7 @@ test('an hour whose count always fails stops neither the other hours nor the fig
   onTestFinished(async () => {
     await api.admin`alter table probe_hours drop constraint broken`
   })
-  await countTests(api.database).catch(() => {})
+  await countTests(api.database)
   expect((await summaryOf(eu)).last_day).toMatchObject({ passed: 1, complete: false })
 })
 

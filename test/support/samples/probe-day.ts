@@ -1,5 +1,6 @@
 /** Health reports and tests of probes, and the count of those tests. */
 import { minuteMs } from '../../../common/durations.ts'
+import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
 import type { Health, Outcome } from '../../../common/wire/results.ts'
 import { countProbeTests } from '../../../coordinator/flow/fleet/probe-figures.ts'
@@ -53,5 +54,9 @@ export async function countTests(database: Database): Promise<void> {
   await database.system`update probe_hours set recount_at = null`
   await database.system`delete from probe_figures`
   // A clock that stands still lets one run count the whole day.
-  await countProbeTests({ database, runtime: { ...systemRuntime, monotonicMs: () => 0 } })
+  await countProbeTests({
+    database,
+    logger: silentLogger,
+    runtime: { ...systemRuntime, monotonicMs: () => 0 },
+  })
 }
