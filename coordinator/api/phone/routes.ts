@@ -5,7 +5,6 @@
  */
 
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { readLadders } from '../../flow/alerting/ladder.ts'
 import { hashToken, phonePath } from '../../flow/notifications/phone-link.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { withRetry } from '../../store/db/retry.ts'
@@ -16,7 +15,7 @@ import { TokenBuckets } from '../rate-limit.ts'
 import { applyAnswer, readAnswer } from './answer.ts'
 import { withGroup } from './group.ts'
 import { phoneHeaders, renderNotice, renderScreen } from './html.ts'
-import { renderLadders } from './ladder.ts'
+import { showLadders } from './ladder.ts'
 import { readStory, type Story } from './story.ts'
 import { confirmTest, showTest } from './test-link.ts'
 import { screenOf } from './text.ts'
@@ -27,7 +26,6 @@ const callerRate = { burst: 30, perSecond: 0.5 }
 /** A caller on a private network can name any address as its own, so two limits do not depend on that. */
 const linkRate = { burst: 60, perSecond: 1 }
 const missRate = { burst: 100, perSecond: 1 }
-const workerWaitMsMax = 2000
 
 type Addressed = { Params: { token: string } }
 
@@ -99,17 +97,7 @@ export function registerPhonePages(root: ApiServer, context: ApiContext): void {
 
 async function renderStory(context: ApiContext, story: Story): Promise<string> {
   const screen = withGroup(screenOf(story), story)
-  if (screen.incident_id === undefined) return renderScreen(screen, [])
-  const rights = story.link.is_team || story.link.is_operator ? 'operator' : 'customer'
-  // Whatever keeps the engine from planning must not keep a person from acknowledging.
-  const signal = AbortSignal.timeout(workerWaitMsMax)
-  const ladders = await readLadders(context, { incident: story.stored, rights }, signal).catch(
-    (err: unknown) => {
-      context.logger.error({ err }, 'the alert link page lacks its escalation ladder')
-      return []
-    },
-  )
-  return renderScreen(screen, renderLadders(ladders, story))
+  return renderScreen(screen, screen.incident_id === undefined ? [] : await showLadders(context, story))
 }
 
 const sendOr404 = (reply: FastifyReply, page: string | null): FastifyReply =>

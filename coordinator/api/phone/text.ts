@@ -132,7 +132,8 @@ function acknowledgementOf(story: Story): string | null {
     )
   if (incident.acknowledged_at === null) return null
   const by = incident.acknowledged_by ?? ''
-  const took = `acknowledged this at ${time(incident.acknowledged_at, story)}. Nobody else will be alerted.`
+  const nobody = link.is_team ? 'Nobody else on the team' : 'Nobody else'
+  const took = `acknowledged this at ${time(incident.acknowledged_at, story)}. ${nobody} will be alerted.`
   if (by === link.who) return `You ${took} You will be notified when it is resolved.`
   if (story.acknowledged_by_unnamed_key) return `Someone ${took} This was done on the dashboard.`
   return `${by === 'operator' ? 'The operator' : by} ${took}`
