@@ -103,11 +103,6 @@ export function chooseProposals(
     ofDomain: ofDomain.map(({ monitor }) => monitor),
     checks: chosen.flatMap(({ monitor, name_parts }) => (name_parts ? { monitor, ...name_parts } : [])),
     warnings: ofDomain.filter(isDownDomain).map(downWarning),
-    left_out: [
-      ...obstacles.map(({ text }) => text),
-
-      ...missing,
-      ...others,
-    ],
+    left_out: [...obstacles.map(({ text }) => text), ...missing, ...others],
   }
 }
