@@ -55,7 +55,6 @@ function Lead({ item }: { item: Probe }) {
   return (
     <>
       {state !== 'pending' && <ProbeOverview id={item.id} />}
-      {state !== 'pending' && <h2 class="probe-setup">Setup</h2>}
       <ProbeSetup item={item} />
     </>
   )

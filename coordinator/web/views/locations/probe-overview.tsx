@@ -1,5 +1,5 @@
 /** The top of a probe's page: its health, its last day, and the monitors that fail only there. */
-import type { FailingMonitor } from '../../../contract/fleet/probe-summaries.ts'
+import type { FailingMonitor, HourlyProbeSummary } from '../../../contract/fleet/probe-summaries.ts'
 import { several } from '../../../core/text/numbers.ts'
 import { apiUrl } from '../../api/routes.ts'
 import { monitorHref } from '../../links.ts'
@@ -23,15 +23,25 @@ export function ProbeOverview({ id }: { id: string }) {
   const path = apiUrl('/probes/:id/summary', { id })
   return (
     <Loaded of={useLoad(() => api.get(path), path, useProbesVersion())} what="its health">
-      {(probe) => (
-        <>
-          <Health probe={probe} />
-          <LastDay probe={probe} />
-          {hasSeveralProbes(state) && Boolean(probe.monitors) && <FailingMonitors key={id} probe={probe} />}
-        </>
-      )}
+      {(probe) => (hasSeveralProbes(state) ? <OneOfSeveral probe={probe} /> : <OnlyProbe probe={probe} />)}
     </Loaded>
   )
+}
+
+const OneOfSeveral = ({ probe }: { probe: HourlyProbeSummary }) => (
+  <>
+    <Health probe={probe} />
+    <LastDay probe={probe} />
+    {Boolean(probe.monitors) && <FailingMonitors key={probe.id} probe={probe} />}
+    <h2 class="probe-setup">Setup</h2>
+  </>
+)
+
+/** Its figures would repeat those of the monitors, so the setup comes first unless something is wrong. */
+function OnlyProbe({ probe }: OfProbe) {
+  const quotas = useSession().state.probes?.get(probe.id)?.warnings ?? []
+  const isFine = probe.status === 'healthy' && !probe.outdated && quotas.length === 0
+  return isFine ? null : <Health probe={probe} />
 }
 
 function Health({ probe }: OfProbe) {

@@ -34,8 +34,8 @@ export const passRate = (day: Day): string => (day?.pass_rate == null ? '–' : 
 export function passRateNote(day: Day, isCompared: boolean): string {
   if (day === null) return 'not counted yet'
   if (!day.complete) return 'still counting'
-  if (day.pass_rate === null) return 'no tests'
-  if (day.failed === 0) return several(day.passed, 'test')
+  if (day.pass_rate === null) return 'no tests ran'
+  if (day.failed === 0) return 'none failed'
   if (!isCompared) return `${amount(day.failed)} failed`
   const own = day.failed_here === 0 ? 'none' : amount(day.failed_here)
   return `${amount(day.failed)} failed, ${own}\u00a0only\u00a0here`
