@@ -119,6 +119,7 @@ function showVerdict({
   detail,
   overdue_ms,
   return_address,
+  lost,
 }: EvaluatedLocation): Static<typeof Verdict> {
   return {
     probe_id,
@@ -131,5 +132,6 @@ function showVerdict({
     return_address,
     relay: detail?.relay ?? null,
     overdue_since: isoOrNull(overdue_ms),
+    offline: lost,
   }
 }

@@ -55,6 +55,7 @@ export const Verdict = Type.Object({
   ),
   relay: field(orNull(Text), 'The relay that its last test was sent through, which hides greylisting', null),
   overdue_since: field(orNull(Time), 'When a test started whose reply is overdue and still awaited', null),
+  offline: field(Type.Boolean(), 'Whether its probe is offline now, or can run no test', false),
 })
 
 const InMaintenance = Type.Object({

@@ -1,7 +1,9 @@
 import { secondMs } from '../../../common/durations.ts'
+import type { ProbeSummary } from '../../contract/fleet/probe-summaries.ts'
 import { isUnwell } from '../../core/fleet/probe-status.ts'
+import { apiUrl } from '../api/routes.ts'
 import { useLoad, useRound } from './hooks.ts'
-import { useSession } from './session.tsx'
+import { refreshProbes, type Session, useSession } from './session.tsx'
 import type { State } from './state.ts'
 
 /** Includes probes that have not enrolled or count as one location, because the page explains just that. */
@@ -15,10 +17,34 @@ export function useProbesVersion(everyMs = 5 * secondMs): string {
   return JSON.stringify([useRound(everyMs), changes])
 }
 
+/** The session polls its probes less often, and a page must not call one both connected and offline. */
+async function followOffline(
+  { api, state, dispatch }: Session,
+  summaries: readonly ProbeSummary[],
+): Promise<void> {
+  const isNews = ({ id, status }: ProbeSummary) =>
+    status === 'offline' && state.probes?.get(id)?.state === 'connected'
+  if (summaries.some(isNews)) await refreshProbes(api, state, dispatch)
+}
+
 export function useProbeSummaries(everyMs?: number) {
-  const { api } = useSession()
-  const readAll = async () => (await api.list('/probe-summaries', Number.POSITIVE_INFINITY)).items
+  const session = useSession()
+  const readAll = async () => {
+    const { items } = await session.api.list('/probe-summaries', Number.POSITIVE_INFINITY)
+    await followOffline(session, items)
+    return items
+  }
   return useLoad(readAll, '', useProbesVersion(everyMs))
+}
+
+export function useProbeSummary(id: string) {
+  const session = useSession()
+  const read = async () => {
+    const summary = await session.api.get(apiUrl('/probes/:id/summary', { id }))
+    await followOffline(session, [summary])
+    return summary
+  }
+  return useLoad(read, id, useProbesVersion())
 }
 
 export function useUnwellProbes() {

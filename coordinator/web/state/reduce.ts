@@ -207,7 +207,7 @@ function withReturn(monitors: State['monitors'], result: Result): State['monitor
   const reason = result.outcome === 'ok' ? 'returned' : 'returned_slow'
   const verdicts = monitor.verdicts.map((known) =>
     known.probe_id === result.probe_id && (known.at === null || Date.parse(known.at) < Date.parse(at))
-      ? { ...known, verdict, reason, at, rtt_ms: result.rtt_ms }
+      ? { ...known, verdict, reason, at, rtt_ms: result.rtt_ms, offline: false }
       : known,
   )
   return withOne(monitors, { ...monitor, verdicts })

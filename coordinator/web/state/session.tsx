@@ -194,7 +194,11 @@ async function loadSnapshot(api: Api, me: Me, { listed }: State): Promise<Snapsh
 }
 
 /** There is no event when a probe stops responding, so probes are polled. */
-async function refreshProbes(api: Api, { probes }: State, dispatch: (action: Action) => void): Promise<void> {
+export async function refreshProbes(
+  api: Api,
+  { probes }: State,
+  dispatch: (action: Action) => void,
+): Promise<void> {
   if (probes === null) return
   const { items } = await api.list('/probes', probesMax)
   const events = items.map((resource) => ({ kind: 'probe' as const, resource }))

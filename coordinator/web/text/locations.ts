@@ -41,6 +41,8 @@ export function locationMark(
       word: 'not assigned',
       meaning: 'It does not test this monitor now.',
     }
+  if (verdict.offline)
+    return { ...verdictMark('no_data'), word: 'offline', meaning: 'Its probe does not report.' }
   const mark = verdictMark(verdict.verdict, kind)
   const latest = outcome && outcomeMark(outcome, kind)
   // A failure is reported before the coordinator knows whether it counts.

@@ -74,6 +74,7 @@ test('a monitor shows the newest verdict from each of its locations', async () =
       return_address: null,
       relay: null,
       overdue_since: null,
+      offline: false,
     },
     {
       probe_id: eu.id,
@@ -86,6 +87,7 @@ test('a monitor shows the newest verdict from each of its locations', async () =
       return_address: null,
       relay: null,
       overdue_since: null,
+      offline: false,
     },
     {
       probe_id: us.id,
@@ -98,6 +100,7 @@ test('a monitor shows the newest verdict from each of its locations', async () =
       return_address: null,
       relay: null,
       overdue_since: null,
+      offline: false,
     },
   ])
 })

@@ -57,6 +57,7 @@ export const sampleMonitor = (given: Partial<Monitor> = {}): Monitor => ({
       return_address: null,
       relay: null,
       overdue_since: null,
+      offline: false,
     },
     {
       probe_id: 'p2',
@@ -69,6 +70,7 @@ export const sampleMonitor = (given: Partial<Monitor> = {}): Monitor => ({
       return_address: null,
       relay: null,
       overdue_since: null,
+      offline: false,
     },
   ],
   open_warnings: 0,

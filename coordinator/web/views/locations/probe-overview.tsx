@@ -8,8 +8,7 @@ import { PagedList } from '../../parts/page.tsx'
 import { Loaded } from '../../parts/panel.tsx'
 import { byId, type Column, Table } from '../../parts/table.tsx'
 import { Age } from '../../parts/time.tsx'
-import { useLoad } from '../../state/hooks.ts'
-import { hasSeveralProbes, useProbesVersion } from '../../state/probe-summaries.ts'
+import { hasSeveralProbes, useProbeSummary } from '../../state/probe-summaries.ts'
 import { servesSeveral } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
 import { explanation } from '../../text/results.ts'
@@ -19,10 +18,9 @@ import { LastDay } from './last-day.tsx'
 import { healthMarks } from './text.ts'
 
 export function ProbeOverview({ id }: { id: string }) {
-  const { api, state } = useSession()
-  const path = apiUrl('/probes/:id/summary', { id })
+  const { state } = useSession()
   return (
-    <Loaded of={useLoad(() => api.get(path), path, useProbesVersion())} what="its health">
+    <Loaded of={useProbeSummary(id)} what="its health">
       {(probe) => (hasSeveralProbes(state) ? <OneOfSeveral probe={probe} /> : <OnlyProbe probe={probe} />)}
     </Loaded>
   )

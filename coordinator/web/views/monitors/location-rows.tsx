@@ -68,7 +68,9 @@ function Row({ monitor, tests, location, count }: Props & { location: Series; co
       <Bars lanes={[{ slots }]} kind={monitor.kind} label={label} />
       <p class="location-state">
         <Mark mark={locationMark(monitor, verdict, own.at(-1)?.outcome)} />
-        {isPassing && !monitor.pause && <span class="quiet num">{measured(verdict.rtt_ms)}</span>}
+        {isPassing && !verdict.offline && !monitor.pause && (
+          <span class="quiet num">{measured(verdict.rtt_ms)}</span>
+        )}
       </p>
     </li>
   )
