@@ -14,8 +14,8 @@ export const confirmationMutants: Mutant[] = [
   {
     name: 'outage-begins-with-its-first-failing-test',
     file: 'coordinator/core/evaluation/incident-opening.ts',
-    find: 'last_good_ms: lastGoodMs(moment, since_ms)',
-    replace: 'last_good_ms: since_ms',
+    find: 'last_good_ms: lastGoodMs(moment, round.since_ms)',
+    replace: 'last_good_ms: round.since_ms',
     why: 'An outage began at some time after the last good test was sent.',
     caughtBy: {
       file: 'test/sim/outage-start.test.ts',
