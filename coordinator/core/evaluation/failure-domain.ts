@@ -34,3 +34,7 @@ export function independentLocations(domains: readonly FailureDomain[]): number[
 
 export const independentCount = (locations: readonly { domain: FailureDomain }[]): number =>
   new Set(independentLocations(locations.map(({ domain }) => domain))).size
+
+/** Sorted, and each once. */
+export const regionsOf = (locations: readonly { region: string }[]): string[] =>
+  [...new Set(locations.map(({ region }) => region))].sort()

@@ -4,6 +4,7 @@ import { loginRetryMs } from './confirmation-jobs.ts'
 import { openConfirmation } from './confirmation-round.ts'
 import { isPaused, readMoment } from './evaluate.ts'
 import type { Confirmation, Evidence, Moment, MonitorRules, MonitorState, QuorumRecord } from './evidence.ts'
+import { regionsOf } from './failure-domain.ts'
 import { quorumFails } from './quorum.ts'
 import { recordQuorum } from './quorum-record.ts'
 import { rewound } from './rewind.ts'
@@ -121,6 +122,3 @@ function unusableAmong(votes: readonly CastVote[], moment: Moment): Awaited {
   const unusable = votes.filter((cast) => cast.vote === 'abstain' || isGone(cast, moment))
   return { kind: 'more_locations', regions: regionsOf(unusable), due_ms: null }
 }
-
-const regionsOf = (votes: readonly CastVote[]): string[] =>
-  [...new Set(votes.map(({ region }) => region))].sort()

@@ -1,5 +1,5 @@
 /** Which probes the quorum counts as one location, and why. */
-import { type FailureDomain, independentLocations } from '../evaluation/failure-domain.ts'
+import { type FailureDomain, independentLocations, regionsOf } from '../evaluation/failure-domain.ts'
 
 export const traits = ['region', 'asn', 'return_domain', 'relay'] as const satisfies (keyof FailureDomain)[]
 
@@ -14,7 +14,7 @@ export function locationsOf(probes: readonly Placed[]): Map<string, SharedLocati
   const groups = independentLocations(probes)
   const locations = new Map<string, SharedLocation>()
   for (const members of Map.groupBy(probes, (_, index) => groups[index]).values()) {
-    const name = [...new Set(members.map(({ region }) => region))].toSorted().join(' + ')
+    const name = regionsOf(members).join(' + ')
     for (const probe of members)
       locations.set(probe.id, { name, probes: members.length, shared: sharedWith(probe, members) })
   }

@@ -6,6 +6,7 @@ import { hourMs } from '../../../common/durations.ts'
 import { applyVerdicts } from '../evaluation/counting.ts'
 import { isPaused } from '../evaluation/evaluate.ts'
 import type { Evidence, Location, Moment, MonitorRules, MonitorState } from '../evaluation/evidence.ts'
+import { regionsOf } from '../evaluation/failure-domain.ts'
 import { withoutSkippedLogins } from '../evaluation/logins.ts'
 import { isOffline } from '../evaluation/presence.ts'
 import { isPass } from '../evaluation/verdict.ts'
@@ -42,9 +43,7 @@ export function followFailingLocations(
   const locations = plannedOf(moment.evidence).filter((location) => !isOffline(location, moment))
   const failing = locations.flatMap((location) => failureOf(location, moment) ?? [])
   if (failing.length === 0) return null
-  const regions = [
-    ...new Set(locations.filter((one) => failureOf(one, moment)).map(({ region }) => region)),
-  ].sort()
+  const regions = regionsOf(locations.filter((one) => failureOf(one, moment)))
   // While no location passes, this may be the start of an outage.
   if (!locations.some(passes)) return before && { ...before, regions }
   const startMs = before?.since_ms ?? (state.decision === 'partial' ? state.decision_since_ms : nowMs)

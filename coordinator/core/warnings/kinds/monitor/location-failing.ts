@@ -1,4 +1,5 @@
 /** Some locations have been failing for long while others pass (core/monitors/failing-locations.ts). */
+import { regionsOf } from '../../../evaluation/failure-domain.ts'
 import { isPass } from '../../../evaluation/verdict.ts'
 import { findRejections, isRejected } from '../../../loss/rejections.ts'
 import type { FailingLocation } from '../../../monitors/failing-locations.ts'
@@ -25,11 +26,8 @@ function isCovered({ probe_id, is_proven }: FailingLocation, evidence: MonitorEv
     .some(({ facts }) => facts.mx === mx?.toLowerCase() && facts.family === family)
 }
 
-const regionsOf = (failures: readonly FailedTest[]): string =>
-  [...new Set(failures.map(({ region }) => region))].toSorted().join(', ')
-
 function describe({ failures, is_proven }: Facts): string {
-  const regions = regionsOf(failures)
+  const regions = regionsOf(failures).join(', ')
   const doubt = is_proven ? '' : '. No self-check has ruled out that our probe is the cause'
   return (
     `Tests keep failing from ${regions} while other locations pass: ${newestFailure(failures)}. ` +
@@ -57,7 +55,7 @@ export const locationFailing: Kind<Facts> = {
       (test) => isPass(test.outcome) || !failures.some(({ probe_id }) => probe_id === test.probe_id),
     ),
   brief: ({ failures }) => ({
-    forms: [`tests fail only from ${regionsOf(failures)}`, 'tests fail from some locations'],
+    forms: [`tests fail only from ${regionsOf(failures).join(', ')}`, 'tests fail from some locations'],
     notes: [...failureNote(failures), 'Check firewall, DNS and routes'],
   }),
   describe,
