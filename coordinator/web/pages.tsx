@@ -2,7 +2,6 @@
 
 import type { ComponentType } from 'preact'
 import { AccountPage } from './account/account-page.tsx'
-import { PeoplePage } from './account/people-page.tsx'
 import { MoreFeatures } from './navigation/more-features.tsx'
 import { mayOpen } from './navigation/sections.ts'
 import { lazy } from './parts/lazy.tsx'
@@ -18,7 +17,6 @@ import { Finish } from './setup/monitors/finish.tsx'
 import { MonitorSettings } from './setup/monitors/monitor-settings.tsx'
 import { WhoIsAlerted } from './setup/monitors/who-is-alerted.tsx'
 import { policies } from './setup/policies.tsx'
-import { probes } from './setup/probes.tsx'
 import { schedules } from './setup/schedules/schedules.tsx'
 import { serviceLevels } from './setup/service-levels.tsx'
 import { statusPages } from './setup/status/status-pages.tsx'
@@ -58,12 +56,8 @@ const MonthlyReportsPage = lazy(
   'the page',
   async () => (await import('./views/monthly-reports.tsx')).MonthlyReportsPage,
 )
-const LocationsPage = lazy(
-  'the page',
-  async () => (await import('./views/locations/locations-page.tsx')).LocationsPage,
-)
-
-const ProbePages = () => (useSession().route.id === '' ? <LocationsPage /> : <CollectionPages of={probes} />)
+const ProbePages = lazy('the page', async () => (await import('./views/locations/pages.tsx')).ProbePages)
+const PeoplePage = lazy('the page', async () => (await import('./account/people-page.tsx')).PeoplePage)
 
 const ofCollection = <T extends { id: string }>(of: Collection<T>) =>
   [of.path, () => <CollectionPages of={of} />] as const

@@ -1,4 +1,5 @@
 /** Text on a monitor's locations: which fail, and whether too few are working. */
+import { listed } from '../../core/readiness/item.ts'
 import { asSentence } from '../api/problem.ts'
 import type { Monitor, Outcome, Verdict } from '../api/resources.ts'
 import { verdictReason } from './reasons.ts'
@@ -7,14 +8,11 @@ import { type Mark, outcomeMark, statusMark, verdictMark } from './verdicts.ts'
 /** With a single location, nothing is shown by location. */
 export const hasLocations = ({ vantages, verdicts }: Monitor): boolean => vantages > 1 && verdicts.length > 1
 
-const list = new Intl.ListFormat('en-GB')
 const namedMax = 3
-
-export const allNames = (names: readonly string[]): string => list.format(names)
 
 /** `Sydney, Oregon and 4 more`, where space is short. */
 export const fewNames = (names: readonly string[]): string =>
-  allNames(
+  listed(
     names.length > namedMax
       ? [...names.slice(0, namedMax - 1), `${names.length - namedMax + 1} more`]
       : names,
@@ -23,7 +21,7 @@ export const fewNames = (names: readonly string[]): string =>
 /** For a monitor or a domain. */
 export function failingFromMark({ failing_regions: regions }: Pick<Monitor, 'failing_regions'>): Mark | null {
   if (regions.length === 0) return null
-  const meaning = `Tests fail from ${allNames(regions)}.`
+  const meaning = `Tests fail from ${listed(regions)}.`
   return { tone: 'warn', shape: 'alert', word: `Failing from ${fewNames(regions)}`, meaning }
 }
 

@@ -1,9 +1,9 @@
 /** The quorum in sentences: what each location saw, what is awaited, and when the alert would leave. */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
+import { listed } from '../../core/readiness/item.ts'
 import { quorumText } from '../../core/text/quorum.ts'
 import { asSentence } from '../api/problem.ts'
 import type { Confirmation, Monitor, Quorum } from '../api/resources.ts'
-import { allNames } from './locations.ts'
 import { verdictReason } from './reasons.ts'
 import { clockTime, howLong, timeOf } from './time.ts'
 import { noAlertsMark, noAlertsSentence } from './time-to-alert.ts'
@@ -51,7 +51,7 @@ export function voteText(vote: Vote, { votes }: Quorum, kind: Kind, isFinal: boo
         ? 'A follow-up test failed too'
         : `The re-test failed at ${at(retest_failed_at)}`),
     stateText(vote, kind, isFinal),
-    alike.length > 0 && `Counts as one location with ${allNames([...new Set(names)])}`,
+    alike.length > 0 && `Counts as one location with ${listed([...new Set(names)])}`,
   ]
     .flatMap((sentence) => (sentence ? asSentence(sentence) : []))
     .join(' ')
@@ -80,7 +80,7 @@ export function awaitedText(confirmation: Confirmation, nowMs: number): string {
   const failing = seenFailing(confirmation)
   const majority = failing >= needed && failing <= passing ? ', and more locations must fail than pass' : ''
   const sentences = awaited.map(({ kind, regions, due_at }) => {
-    const names = allNames(regions)
+    const names = listed(regions)
     const due = isAhead(due_at, nowMs) ? withWait(due_at, nowMs) : null
     const texts: Record<typeof kind, string> = {
       retest: `Waiting for the re-test from ${names}${due ? `, due at ${due}` : ''}`,
