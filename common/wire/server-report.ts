@@ -3,20 +3,19 @@
  * does not matter. Every text has had other people's addresses and subjects removed.
  */
 import { type Static, Type } from 'typebox'
-import { responseCharsMax } from '../limits.ts'
 import { literals, nullable, Recipient, strict, Uuid } from './schema.ts'
+import { Traffic } from './server-traffic.ts'
+import { Count, QueueId, Response } from './server-values.ts'
 
 export const serverReportBytesMax = 256 * 1024
 
-const Count = Type.Integer({ minimum: 0, maximum: 1e15 })
 const Name = Type.String({ minLength: 1, maxLength: 255 })
-const Response = Type.String({ maxLength: responseCharsMax })
 
 /** The last thing that the queue or the mail log says about one message. */
 export const Trace = strict({
   /** `queued`: no attempt has ended yet. `rejected`: after DATA. `bounced`: after it was accepted. */
   state: literals('queued', 'deferred', 'held', 'discarded', 'redirected', 'rejected', 'bounced', 'sent'),
-  queue_id: nullable(Type.String({ pattern: '^[A-Za-z0-9-]{1,40}$' })),
+  queue_id: nullable(QueueId),
   /** Where the last attempt went. `command` includes the responder, as a pipe or as a service. */
   next: nullable(literals('filter', 'mailbox', 'command', 'server')),
   /** That server or service, as the log names it. */
@@ -107,6 +106,8 @@ export const ServerReport = strict({
   spool: nullable(Spool),
   problems: Type.Array(ServerProblem, { maxItems: 5 }),
   refusals: Type.Array(Refusal, { maxItems: 100 }),
+  /** Null if no log could be read. Reporters before 0.7.0 leave it out. */
+  traffic: Type.Optional(nullable(Traffic)),
   /** Those that went wrong or are still under way come first. */
   tests: Type.Array(ReportedTest, { maxItems: 1000 }),
   /** How many tests and refusals did not fit. */
