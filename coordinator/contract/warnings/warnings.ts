@@ -26,6 +26,9 @@ const kind = field(
   oneOf(...warningKinds),
   'For a monitor, one of the kinds of its `notices`. For a reporter, `queue_piling`: deferred mail piles ' +
     "up. `spool_full`: the queue's disk is nearly full. `reporter_silent`: no report for 10 minutes. " +
+    '`provider_rejecting`: a receiving provider rejects its mail. `sending_surge`: an account sends far ' +
+    'more than usual. `filter_open`: mail passes a failing filter. `blocklist_broken`: a blocklist ' +
+    'look-up rejects every sender. ' +
     'The manual lists those of probes, destinations and the installation',
   'route_failing',
 )

@@ -1,5 +1,6 @@
-import { minuteMs } from '../../../common/durations.ts'
+import { minuteMs, secondMs } from '../../../common/durations.ts'
 import type { ServerState } from '../../../common/wire/server-report.ts'
+import type { Traffic } from '../../../common/wire/server-traffic.ts'
 
 /** Longer than a reboot, and ten reports. */
 export const silenceMs = 10 * minuteMs
@@ -18,3 +19,11 @@ export const isCurrent = (reportedMs: number, nowMs: number): boolean => nowMs -
 
 export const currentState = ({ state, reported_ms, now_ms }: ServerEvidence): ServerState | null =>
   isCurrent(reported_ms, now_ms) ? state : null
+
+/** Null if the reporter is silent, could read no log, or is too old to count mail. */
+export const currentTraffic = (evidence: ServerEvidence): Traffic | null =>
+  currentState(evidence)?.traffic ?? null
+
+/** The time of an age in the last report. */
+export const reportedTime = ({ reported_ms }: ServerEvidence, ageS: number): number =>
+  Math.max(0, reported_ms - ageS * secondMs)

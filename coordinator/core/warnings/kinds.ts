@@ -42,8 +42,12 @@ import { probeRejected } from './kinds/probe/rejected.ts'
 import { relayFailing } from './kinds/probe/relay.ts'
 import { relayCapped } from './kinds/probe/relay-capped.ts'
 import { resultsMissing } from './kinds/probe/results.ts'
+import { blocklistBroken } from './kinds/reporter/blocklist-broken.ts'
+import { filterOpen } from './kinds/reporter/filter-open.ts'
+import { providerRejecting } from './kinds/reporter/provider-rejecting.ts'
 import { queuePiling } from './kinds/reporter/queue-piling.ts'
 import { reporterSilent } from './kinds/reporter/reporter-silent.ts'
+import { sendingSurge } from './kinds/reporter/sending-surge.ts'
 import { spoolFull } from './kinds/reporter/spool-full.ts'
 
 type OwnSubject = Exclude<SubjectType, 'monitor' | 'reporter'>
@@ -76,6 +80,10 @@ const bySubject = {
   reporter: {
     queue_piling: queuePiling,
     spool_full: spoolFull,
+    provider_rejecting: providerRejecting,
+    sending_surge: sendingSurge,
+    filter_open: filterOpen,
+    blocklist_broken: blocklistBroken,
     reporter_silent: reporterSilent,
   },
   probe: {

@@ -85,6 +85,7 @@ const byKind: Record<WarningKind<'monitor' | 'reporter'>, SharedCause | null> = 
     // Routes are checked hourly.
     clearsWithinMs: 75 * minuteMs,
   },
+  blocklist_broken: { matches: failsWith('blocked') },
   spool_full: { matches: (outage) => reported(outage)?.problem?.part === 'spool_full', leadsAt: 'highest' },
   queue_piling: {
     matches(outage, pile: Pile) {
@@ -106,6 +107,10 @@ const byKind: Record<WarningKind<'monitor' | 'reporter'>, SharedCause | null> = 
   outgoing_tls: null,
   sender_failing: null,
   tls_failing: null,
+  provider_rejecting: null,
+  // These need a remedy of their own, whatever else fails.
+  sending_surge: null,
+  filter_open: null,
   // Silence shows no cause.
   reports_stopped: null,
   reporter_silent: null,

@@ -8,7 +8,15 @@ import { tidyUp } from '../../../coordinator/store/db/housekeeping.ts'
 import { type Ask, type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { reviewReporterNext } from '../../support/coordinator/queues.ts'
 import { testSettings } from '../../support/coordinator/settings.ts'
-import { deferral, queueOf, roomySpool, serverReport } from '../../support/samples/server-reports.ts'
+import {
+  counted,
+  deferral,
+  providerCounts,
+  queueOf,
+  roomySpool,
+  serverReport,
+  surge,
+} from '../../support/samples/server-reports.ts'
 
 let api: TestApi
 beforeAll(async () => {
@@ -82,6 +90,22 @@ test("a customer's pile is sent once to its contacts, outlasts an unreadable que
     { type: 'server_warning.opened', data: { title: 'WARNING: mx1', reporter: { id, name: 'mx1' } } },
     { type: 'server_warning.cleared', data: { warning: { kind: 'queue_piling' } } },
   ])
+})
+
+test('each fault in the counts of real mail is sent once, even with an absurd age, and clears', async () => {
+  const { report, sent, warnings } = await watch((await addCustomer('Counted')).ask)
+  const both = (outcomes: string) => ['google', 'outlook'].map((id) => providerCounts(id, outcomes))
+  const fault = { text: 'refused', messages: 9, since_s: 1e15, age_s: 0 }
+  const broken = counted({
+    providers: both('xxx'),
+    surges: [surge()],
+    open_filter: fault,
+    broken_blocklist: fault,
+  })
+  for (const changes of [broken, {}, broken]) await report(changes)
+  expect(await sent()).toEqual(Array(5).fill('warning webhook'))
+  await report(counted({ providers: both('xxx..') }))
+  expect((await warnings()).map(({ close_reason }) => close_reason)).toEqual(Array(5).fill('cleared'))
 })
 
 test("the operator's goes to the operator alone, and is listed only on request", async () => {

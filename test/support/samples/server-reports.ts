@@ -1,4 +1,5 @@
 import type { Deferral, QueueFigures, ServerReport } from '../../../common/wire/server-report.ts'
+import type { ProviderCounts, Surge, Traffic } from '../../../common/wire/server-traffic.ts'
 
 const gib = 2 ** 30
 
@@ -40,4 +41,44 @@ export const serverReport = (changes: Partial<ServerReport> = {}): ServerReport 
   tests: [],
   omitted: 0,
   ...changes,
+})
+
+/** `outcomes`, oldest first: `.` is a delivery, and `x` the rejection of another message and recipient. */
+export function providerCounts(provider: string, outcomes: string): ProviderCounts {
+  const delivered = outcomes.replaceAll('x', '').length
+  const rejected = outcomes.length - delivered
+  const different = Math.min(rejected, 10)
+  const delivered_since = outcomes.length - 1 - outcomes.lastIndexOf('x')
+  const response = '550 5.7.1 ... block list (S3150)'
+  return {
+    provider,
+    delivered,
+    rejected,
+    recent: { delivered, rejected, rejected_recipients: different, rejected_messages: different },
+    last_rejection: rejected === 0 ? null : { response, age_s: 60, delivered_since },
+  }
+}
+
+export const surge = (changes: Partial<Surge> = {}): Surge => ({
+  id: '1',
+  by: 'login',
+  queue_id: '83895134',
+  recipients: 4200,
+  usual_recipients: 12,
+  since_s: 600,
+  ...changes,
+})
+
+/** By default, a day without mail. */
+export const counted = (changes: Partial<Traffic> = {}): { traffic: Traffic } => ({
+  traffic: {
+    covered_s: 86_400,
+    is_partial: false,
+    providers: [],
+    surges: [],
+    omitted_surges: 0,
+    open_filter: null,
+    broken_blocklist: null,
+    ...changes,
+  },
 })

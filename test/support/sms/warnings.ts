@@ -98,6 +98,26 @@ const samples: Record<WarningKind, object[]> = {
     { ...spool, free_bytes: 1e9 },
     { ...spool, free_bytes: 2e6 },
   ],
+  provider_rejecting: [
+    { host, provider: 'outlook', delivered: 0, rejected: 41, response: '550 5.7.1 ... block list (S3150)' },
+    { host, provider: 'other', delivered: 1, rejected: 4, response: '554 5.7.1 ... Relay access denied' },
+  ],
+  sending_surge: ['login', 'local_user'].map((by) => ({
+    host,
+    by,
+    system: 'postfix',
+    log: 'journal',
+    recipients: 4200,
+    usual_recipients: 12,
+    queue_ids: ['83895134'],
+    accounts: 1,
+  })),
+  filter_open: [
+    { host, messages: 57, text: 'connect to Milter service inet:localhost:11332: Connection refused' },
+  ],
+  blocklist_broken: [
+    { host, messages: 9, text: '554 5.7.1 ... blocked using zen.spamhaus.org; Error: open resolver' },
+  ],
   reporter_silent: [{ host, reported_ms: since_ms }],
   probe: found(
     'probe',

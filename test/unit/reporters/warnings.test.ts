@@ -5,7 +5,15 @@ import { minuteMs } from '../../../common/durations.ts'
 import type { Deferral, ServerReport, Spool } from '../../../common/wire/server-report.ts'
 import { reconcile } from '../../../coordinator/core/warnings/reconcile.ts'
 import { textOf, type Warning } from '../../../coordinator/core/warnings/warning.ts'
-import { deferral, queueOf, roomySpool, serverReport } from '../../support/samples/server-reports.ts'
+import {
+  counted,
+  deferral,
+  providerCounts,
+  queueOf,
+  roomySpool,
+  serverReport,
+  surge,
+} from '../../support/samples/server-reports.ts'
 
 const hourS = 3600
 const dayS = 24 * hourS
@@ -104,4 +112,65 @@ test('a spool at the threshold does not flap, and clears only when it is seen wi
   const wavering = [3.9, 4.2, 3.9, 4.5].map((free) => spool({ free_bytes: free * gib }))
   expect(openAfter(...wavering, { spool: null })).toHaveLength(1)
   expect(openAfter(...wavering, spool({ free_bytes: 6 * gib }))).toEqual([])
+})
+
+const outlook = (outcomes: string) =>
+  counted({ providers: [providerCounts('google', '.....'), providerCounts('outlook', outcomes)] })
+
+test('a provider that rejects mail is named with its response and the place to ask for removal', () => {
+  expect(openAfter(outlook('..xxx'))).toEqual([
+    'Outlook.com rejected mail from mx1.acme.example for 3 of the last 5 recipients: "550 5.7.1 ... block ' +
+      'list (S3150)". Fix what the response names, and check that the server sends no spam. Then ask for ' +
+      'removal at https://olcsupport.office.com',
+  ])
+})
+
+test.each([{ rejected_recipients: 1 }, { rejected_messages: 1 }, { delivered: 5000 }])(
+  'rejections with %o are no block',
+  (changes) => {
+    const counts = providerCounts('outlook', 'x'.repeat(50))
+    expect(
+      openAfter(counted({ providers: [{ ...counts, recent: { ...counts.recent, ...changes } }] })),
+    ).toEqual([])
+  },
+)
+
+test('only deliveries end a block', () => {
+  const partly = outlook('xxxx...'.repeat(100))
+  const undecided = [outlook('xxxxx'), counted(), {}, { traffic: null }, partly, outlook('xxxx.')]
+  expect(openAfter(...undecided)).toHaveLength(1)
+  expect(openAfter(...undecided, outlook('xxx..'))).toEqual([])
+  expect(openAfter(...undecided, outlook(`${'.'.repeat(900)}x`))).toEqual([])
+})
+
+test('providers that are not in the list share one warning', () => {
+  const providers = ['constructor', 'new_one', 'other'].map((id) => providerCounts(id, 'xxxxx'))
+  expect(openAfter(counted({ providers }))).toEqual([expect.stringMatching(/^Smaller receivers/)])
+})
+
+test.each<[Partial<ServerReport>, string]>([
+  [{}, "journalctl SYSLOG_FACILITY=2 | grep -E '83895134: (client|uid)='"],
+  [{ log: '/var/log/mail.log' }, "zgrep -E '83895134: (client|uid)=' /var/log/mail.log*"],
+  [{ system: 'exim', log: '/var/log/exim4/mainlog' }, "zgrep -E '83895134 <=' /var/log/exim4/mainlog*"],
+])('a surge on %o has the command that finds the account', (server, command) => {
+  expect(openAfter({ ...server, ...counted({ surges: [surge()] }) })[0]).toContain(`Run "${command}" there`)
+})
+
+test('several surges are one warning, which counts those that it cannot find', () => {
+  const [text] = openAfter(counted({ surges: [surge(), surge({ queue_id: 'AB12' })], omitted_surges: 3 }))
+  expect(text).toMatch(/4 other accounts.*\(83895134\|AB12\).*the 2 busiest/)
+})
+
+const fault = { text: 'Connection refused', messages: 40, since_s: 900, age_s: 10 }
+
+test.each([{ surges: [surge()] }, { open_filter: fault }, { broken_blocklist: fault }])(
+  '%o outlasts an unreadable log, and ends with a report without it',
+  (found) => {
+    expect(openAfter(counted(found), { traffic: null })).toHaveLength(1)
+    expect(openAfter(counted(found), counted())).toEqual([])
+  },
+)
+
+test('the restart of a filter is no fault, however long ago the last message came', () => {
+  expect(openAfter(counted({ open_filter: { ...fault, age_s: 840 } }))).toEqual([])
 })
