@@ -59,6 +59,7 @@ export class Reporter {
       spool: null,
       problems: [],
       refusals: [],
+      traffic: null,
       tests: tests.slice(0, 500),
       omitted: Math.max(0, tests.length - 500),
     }

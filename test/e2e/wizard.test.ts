@@ -19,7 +19,14 @@ import { seeQuestion } from '../support/browser/wizard.ts'
 import { type Json, startTestApi, type TestApi } from '../support/coordinator/api.ts'
 import { reviewReporterNext } from '../support/coordinator/queues.ts'
 import { addAssignment, addProbe, addResult } from '../support/samples/records.ts'
-import { deferral, queueOf, serverReport } from '../support/samples/server-reports.ts'
+import {
+  counted,
+  deferral,
+  providerCounts,
+  queueOf,
+  serverReport,
+  surge,
+} from '../support/samples/server-reports.ts'
 
 const ports = { mx: 25, submission: 465, imap: 993 }
 const server = (role: keyof typeof ports, host: string, more = {}): DiscoveredService => ({
@@ -155,10 +162,26 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
     await ann.see('Highest: 314 messages')
     await reviewReporterNext(api.context)
     await ann.see('312 messages for outlook.com deferred')
+    await ann.see('too old to count real mail')
     await ann.look('reporter')
     await ann.press('Warnings', 'Mute')
     await ann.see('muted by')
-    await ann.press('mx1', 'Revoke', 'Revoke now')
+    const outcomes = { other: '.'.repeat(2400), outlook: 'x'.repeat(41), google: '.'.repeat(1200) }
+    const providers = Object.entries(outcomes).map(([id, all]) => providerCounts(id, all))
+    const traffic = counted({ providers, surges: [surge()], is_partial: true })
+    await api.as(token)('POST', '/v1/server-reports', serverReport(traffic))
+    await reviewReporterNext(api.context)
+    await ann.press('mx1')
+    await ann.see('only part of the log')
+    await ann.see('Outlook.com rejected mail')
+    expect(await ann.page.getByRole('rowheader').allInnerTexts()).toEqual([
+      'Google',
+      'Outlook.com',
+      'All others',
+    ])
+    expect(await ann.copy('command')).toContain('83895134')
+    await ann.look('reporter-providers')
+    await ann.press('Revoke', 'Revoke now')
     await ann.see('No reporters yet.')
   })
 

@@ -16,6 +16,11 @@ const figures: Figure[] = [
   ['spool_free_bytes', "Free space on the queue's disk", ({ spool }) => spool?.free_bytes],
   ['spool_size_bytes', "Size of the queue's disk", ({ spool }) => spool?.total_bytes],
   ['spool_free_inodes', "Free inodes on the queue's disk", ({ spool }) => spool?.free_inodes],
+  [
+    'log_partial',
+    "Whether the providers' counts are lower bounds (0 or 1)",
+    ({ traffic }) => traffic?.is_partial,
+  ],
 ]
 
 const metric = (name: string, help: string): Metric => ({
@@ -29,6 +34,7 @@ export function reporterMetricsOf(reporters: readonly MeasuredReporter[], nowMs:
   if (reporters.length === 0) return ''
   const reported = metric('last_report_timestamp_seconds', 'When it last reported, in Unix time')
   const byDomain = metric('domain_deferred', 'Deferred messages of the 20 recipient domains with the most')
+  const byProvider = metric('provider_recipients', 'Recipients of the last day, by provider and outcome')
   const gauges = figures.map(([name, help, read]) => ({ ...metric(name, help), read }))
   for (const { id, name, customer_name, state, reported_at } of reporters) {
     const own = { customer: customer_name ?? '', reporter: name, reporter_id: id }
@@ -43,6 +49,10 @@ export function reporterMetricsOf(reporters: readonly MeasuredReporter[], nowMs:
     // Prometheus rejects a duplicate series.
     const deferrals = new Map(state.queue?.deferrals.map(({ domain, messages }) => [domain, messages]))
     for (const [domain, messages] of deferrals) add(byDomain, messages, { domain })
+    const providers = new Map(state.traffic?.providers.map((counts) => [counts.provider, counts]))
+    for (const [provider, counts] of providers)
+      for (const outcome of ['delivered', 'rejected'] as const)
+        add(byProvider, counts[outcome], { provider, outcome })
   }
-  return `\n${gaugesText([reported, ...gauges, byDomain])}`
+  return `\n${gaugesText([reported, ...gauges, byDomain, byProvider])}`
 }

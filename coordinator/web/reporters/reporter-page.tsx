@@ -13,8 +13,9 @@ import { useCustomers } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
 import { timeOf } from '../text/time.ts'
 import { OpenWarnings } from '../views/open-warnings.tsx'
+import { Providers } from './providers.tsx'
 import { QueuePanel } from './queue-chart.tsx'
-import { Deferrals, Figures, Problems } from './server-state.tsx'
+import { Deferrals, Figures, FindAccounts, Problems } from './server-state.tsx'
 import './reporters.css'
 
 /** A report has no event, so it is polled. */
@@ -61,11 +62,13 @@ export function ReporterPage({ id }: { id: string }) {
       ) : (
         <>
           <OpenWarnings of={{ reporter_id: id }} />
+          <FindAccounts state={state} />
           <Problems state={state} reportedMs={timeOf(reported_at)} />
           <QueuePanel id={id} reportedAt={reported_at}>
             <Figures state={state} />
           </QueuePanel>
           <Deferrals queue={state.queue} />
+          <Providers state={state} reportedMs={timeOf(reported_at)} />
         </>
       )}
     </Page>

@@ -1,7 +1,10 @@
 /** The parts of a server's last report. */
+
 import type { ServerState } from '../../../common/wire/server-report.ts'
+import { accountCommand } from '../../core/reporters/account-command.ts'
 import { bytesText } from '../../core/reporters/spool.ts'
 import { amount, several } from '../../core/text/numbers.ts'
+import { CopyBlock } from '../parts/copy.tsx'
 import { Panel } from '../parts/panel.tsx'
 import { Age } from '../parts/time.tsx'
 import { howLong } from '../text/time.ts'
@@ -43,7 +46,8 @@ export function Problems({ state, reportedMs }: { state: ServerState; reportedMs
     !state.is_running && 'The mail system is not running.',
     state.queue === null && 'The reporter could not read the queue.',
     state.spool === null && 'The reporter could not measure the free space.',
-    state.log === null && 'The reporter could not read the mail log, so alerts may lack the reason.',
+    state.log === null &&
+      'The reporter could not read the mail log, so it counts no mail, and alerts may lack the reason.',
   ].filter((text) => text !== false)
   if (lacks.length + state.problems.length === 0) return null
   return (
@@ -61,6 +65,17 @@ export function Problems({ state, reportedMs }: { state: ServerState; reportedMs
           </li>
         ))}
       </ul>
+    </Panel>
+  )
+}
+
+/** The warning has the same command, but inside a sentence. */
+export function FindAccounts({ state }: { state: ServerState }) {
+  const queueIds = state.traffic?.surges.map(({ queue_id }) => queue_id) ?? []
+  if (queueIds.length === 0) return null
+  return (
+    <Panel title="Find who is sending" note={`as root on ${state.host}`}>
+      <CopyBlock text={accountCommand(state, queueIds)} label="command" />
     </Panel>
   )
 }

@@ -3,7 +3,13 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { ServerReport } from '../../../common/wire/server-report.ts'
 import { tidyUp } from '../../../coordinator/store/db/housekeeping.ts'
 import { type Ask, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
-import { deferral, queueOf, serverReport } from '../../support/samples/server-reports.ts'
+import {
+  counted,
+  deferral,
+  providerCounts,
+  queueOf,
+  serverReport,
+} from '../../support/samples/server-reports.ts'
 
 let api: TestApi
 beforeAll(async () => {
@@ -39,7 +45,9 @@ test('metrics go to the owner, with texts escaped, and only while they are curre
   const operators = await reported(api.operator, {})
   expect(await metrics(acme.ask)).not.toContain('mailscout_reporter')
   const odd = deferral({ domain: 'a"} 1\nb\\' })
-  const id = await reported(acme.ask, { queue: queueOf(odd, odd), spool: null })
+  const google = providerCounts('google', '..x')
+  const traffic = counted({ providers: [google, google] })
+  const id = await reported(acme.ask, { queue: queueOf(odd, odd), spool: null, ...traffic })
   const labels = `customer="Acme",reporter="mx1",reporter_id="${id}"`
   const lines = (await metrics(acme.ask)).split('\n').filter((line) => line.startsWith('mailscout_reporter'))
   expect(lines.slice(1).map((line) => line.replace('mailscout_reporter_', '').replace(labels, '…'))).toEqual([
@@ -49,7 +57,10 @@ test('metrics go to the owner, with texts escaped, and only while they are curre
     'queue_held{…} 0',
     'queue_oldest_seconds{…} 2400',
     'queue_partial{…} 0',
+    'log_partial{…} 0',
     'domain_deferred{…,domain="a\\"} 1 b\\\\"} 312',
+    'provider_recipients{…,provider="google",outcome="delivered"} 2',
+    'provider_recipients{…,provider="google",outcome="rejected"} 1',
   ])
   expect(await metrics(api.operator)).toContain(id)
   expect(await metrics(api.operator, '?customer_id=team')).toContain(operators)
