@@ -18,20 +18,28 @@ measure_spool() {
   within 2 df -Pi "$1"
 }
 
-read_sources() {
-  section host "$(uname -n)"
+read_own_settings() {
   section domains "$return_domains"
   section settings
   tr -d '\000\r\n' <"$prefix/etc/mailscout/responder.json" | tr '"' '\n'
+}
+
+read_sources() {
+  section host "$(uname -n)"
+  read_own_settings
+  section traffic
+  say "$counted" | sed '/^@state$/,$d'
   # In the order of events, so that a later source corrects an earlier one.
   "collect_$system"
   read_responder_logs
   section end
 }
 
-# Only printable ASCII gets through, so the JSON is valid whatever is in a log.
-collect() {
+# digest SOURCE PROGRAM. Only printable ASCII gets through, so the JSON is valid whatever is in a log.
+digest() {
   clock=$(date '+%s %z')
-  read_sources 2>/dev/null </dev/null | tr '\t' ' ' | tr -c '\n -~' '[?*]' |
-    awk -v clock="$clock" -v mail_system="$system" "$times_awk$report_awk"
+  "$1" 2>/dev/null </dev/null | tr '\t' ' ' | tr -c '\n -~' '[?*]' |
+    awk -v clock="$clock" -v mail_system="$system" "$times_awk$shared_awk$2"
 }
+
+collect() { digest read_sources "$report_awk"; }

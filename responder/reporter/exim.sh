@@ -1,7 +1,13 @@
 # ---- Exim: its files are read directly, because "exim -bp" needs privileges and gives no reasons ----------
 
+describe_exim() { section exim "$exim_needed_bytes" "$exim_drivers"; }
+
+exim_main_log() { say "$exim_log" | sed "s/%D/$(date +%Y%m%d)/; s/%M/$(date +%Y%m)/"; }
+
+find_exim_log() { choose_log "$(exim_main_log)"; }
+
 collect_exim() {
-  section exim "$exim_needed_bytes" "$exim_drivers"
+  describe_exim
   if is_alive "$exim_pid_file" || cat /proc/[0-9]*/comm | grep -q '^exim'; then section running; fi
   measure_spool "$exim_spool"
   section queue
@@ -12,9 +18,8 @@ collect_exim() {
     false
   fi
   section listed $?
-  main_log=$(say "$exim_log" | sed "s/%D/$(date +%Y%m%d)/; s/%M/$(date +%Y%m)/")
-  read_log "$main_log"
+  read_log
   section panic
-  panic_log=$(say "$main_log" | sed -n 's|main\([^/]*\)$|panic\1|p')
+  panic_log=$(exim_main_log | sed -n 's|main\([^/]*\)$|panic\1|p')
   [ ! -f "$panic_log" ] || tail -n 100 "$panic_log"
 }

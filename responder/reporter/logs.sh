@@ -3,23 +3,27 @@
 log_minutes=30
 log_bytes_max=67108864
 
-# read_log FILE…: the first of these that is in use, or else the journal.
-read_log() {
+# choose_log FILE…: prints the first of these that is in use, or else "journal".
+choose_log() {
   idle=''
   for file; do
     [ -f "$file" ] || [ -f "$file.1" ] || continue
     idle=${idle:-$file}
     [ -n "$(find -H "$file" "$file.1" -mmin "-$log_minutes")" ] || continue
-    read_log_file "$file"
+    say "$file"
     return
   done
-  if [ "$system" = postfix ] && [ -n "$(journal -n 1)" ]; then
+  if [ "$system" = postfix ] && [ -n "$(journal -n 1)" ]; then say journal; else say "$idle"; fi
+}
+
+read_log() {
+  if [ "$mail_log" = journal ]; then
     section log journal
     # Newest first, so that a limit cuts off the oldest lines.
     journal --reverse --since "-${log_minutes}min" | head -c "$log_bytes_max" |
       awk '{ line[NR] = $0 } END { for (at = NR; at > 0; at--) print line[at] }'
-  elif [ -n "$idle" ]; then
-    read_log_file "$idle"
+  elif [ -n "$mail_log" ]; then
+    read_log_file "$mail_log"
   fi
 }
 
@@ -50,12 +54,20 @@ read_rotated() {
   # shellcheck disable=SC2012 # Only ls sorts by time.
   rotated=$(ls -t "$1"[.-][0-9]* | head -n 1)
   [ -n "$rotated" ] && [ -n "$(find "$rotated" -mmin "-$log_minutes")" ] || return 0
-  case $rotated in
-    *.gz) within 5 gzip -dc "$rotated" ;;
-    *.bz2) within 5 bzip2 -dc "$rotated" ;;
-    *.zst) within 5 zstd -dc "$rotated" ;;
-    *.xz) within 5 xz -dc "$rotated" ;;
-    *) tail -c "$log_bytes_max" "$rotated" ;;
+  # shellcheck disable=SC2094 # Nothing is written.
+  if is_packed "$rotated"; then unpack "$rotated" <"$rotated"; else tail -c "$log_bytes_max" "$rotated"; fi
+}
+
+is_packed() { case $1 in *.gz | *.bz2 | *.zst | *.xz) ;; *) false ;; esac; }
+
+# unpack NAME: the text of that file, which is the standard input.
+unpack() {
+  case $1 in
+    *.gz) within 5 gzip -dc ;;
+    *.bz2) within 5 bzip2 -dc ;;
+    *.zst) within 5 zstd -dc ;;
+    *.xz) within 5 xz -dc ;;
+    *) cat ;;
   esac
 }
 

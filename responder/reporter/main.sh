@@ -6,7 +6,7 @@
 #   mailscout-reporter --print     shows exactly what would be sent
 #   mailscout-reporter --status    tells whether the last report was accepted
 #
-# It must work on a full disk, so it uses neither temporary files nor here-documents.
+# It must work on a full disk, so it needs neither temporary files nor here-documents.
 set -u
 export LC_ALL=C PATH="${PATH:-/usr/bin:/bin}:/usr/local/bin:/usr/sbin:/sbin:/usr/local/sbin"
 
@@ -29,6 +29,10 @@ within() { if has timeout; then timeout -k 1 "$@"; else shift && "$@"; fi; }
 
 #INCLUDE ../reporter/logs.sh
 
+#INCLUDE ../reporter/new-lines.sh
+
+#INCLUDE ../reporter/counts.sh
+
 #INCLUDE ../reporter/postfix.sh
 
 #INCLUDE ../reporter/exim.sh
@@ -49,9 +53,10 @@ exim_spool='' exim_log='' exim_pid_file='' exim_needed_bytes=0 exim_drivers=''
 head -c 1 "$settings" >/dev/null 2>&1 || fail "$settings cannot be read: run this as root"
 # shellcheck disable=SC1090
 . "$settings"
+mail_log=$("find_${system}_log" 2>/dev/null)
 
 case ${1-} in
-  --print) collect ;;
+  --print) count_mail; collect ;;
   --status) show_status ;;
   *) post_report ;;
 esac

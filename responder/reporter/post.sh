@@ -1,6 +1,8 @@
 # ---- posting ---------------------------------------------------------------------------------------------
 
 post_report() {
+  count_mail
+  save_counts
   report=$(collect) && [ -n "$report" ] || give_up 'no report could be made'
   split_url
   known=$(sed -n "s/^$host //p" "$state/address" 2>/dev/null)

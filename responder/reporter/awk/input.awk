@@ -1,4 +1,4 @@
-# ---- the sections of the input, and the settings ---------------------------------------------------------
+# ---- the sections of the input ---------------------------------------------------------------------------
 
 /^@section / { begin_section($2); next }
 $0 == "" { next }
@@ -10,6 +10,7 @@ part == "log" {
 part == "queue" { if (mail_system == "exim") read_exim_queue(); else read_postfix_queue($0); next }
 part == "panic" { read_exim_panic(substr($0, 1, 4000)); next }
 part == "responder" { read_responder_line($0); next }
+part == "traffic" { traffic = traffic (traffic == "" ? "" : "\n") $0; next }
 part == "settings" { read_setting($0); next }
 part == "postfix" { read_postfix_setting($1, substr($0, index($0, "=") + 2)); next }
 part == "space" && $2 $4 ~ /^[0-9]+$/ { total_bytes = $2 * 1024; free_bytes = $4 * 1024; has_spool = 1 }
@@ -33,27 +34,4 @@ function begin_section(name,   at) {
   if (name == "running") is_running = 1
   if (name == "listed") listing_status = $3
   if (name == "log") log_name = $3
-}
-
-# responder.json, cut at its quotes: a text is a name if a colon follows it.
-function read_setting(line) {
-  if (line ~ /^ *:/) setting_name = setting_text
-  else if (line !~ /^ *[],}]/) setting_text = tolower(line)
-  else if (setting_name == "return_domains") add_return_domain(setting_text)
-  else if (setting_name == "addresses") is_configured[setting_text]
-  else if (setting_name == "local_parts") is_configured[local_part(setting_text)]
-}
-
-function add_return_domain(domain) { sub(/[.]$/, "", domain); is_return_domain[tolower(domain)] }
-
-function in_return_domain(address,   domain) {
-  if (!index(address, "@")) return 0
-  domain = domain_of(address)
-  do if (domain in is_return_domain) return 1
-  while (sub(/^[^.]*[.]/, "", domain))
-  return 0
-}
-
-function is_responder_address(address) {
-  return (tolower(address) in is_configured) || (local_part(address) in is_configured)
 }

@@ -1,20 +1,5 @@
 # ---- our messages: a number for each stay in the queue, because queue ids are used again -----------------
 
-BEGIN {
-  hex = "[0-9a-f]"
-  four = repeated(hex, 4)
-  uuid = four four "-" four "-7" repeated(hex, 3) "-" four "-" four four four
-  our_id = "^" uuid "([.](out|[0-9]+[.][0-9]+|" uuid "))?@"
-  test_id = "^" uuid "$"
-}
-
-# "incoming", "outgoing", or nothing if the message is not ours.
-function direction_of(message_id) {
-  if (substr(message_id, 15, 1) != "7" || message_id !~ our_id) return ""
-  if (substr(message_id, 37, 1) == ".") return "outgoing"
-  return in_return_domain(message_id) ? "incoming" : ""
-}
-
 function add_message(queue_id, at,   message) {
   message = message_with[queue_id] = ++message_count
   queue_id_of[message] = queue_id; state_of[message] = "queued"; time_of_message[message] = at

@@ -35,6 +35,18 @@ BEGIN {
   allow("receiving mail at a rate|receiving mail too quickly|suspected spam|as spam|policy reasons")
   allow("spf check failed|dkim check failed|dmarc policy|is unauthenticated|reverse dns|ptr record")
   allow("cannot find your hostname|cannot find your reverse hostname")
+  # Rejections by large providers. Their codes are listed one by one, because a login may look like one.
+  allow("s3140|s3150|s3115|s775|s843|sc-001|sc-002|sc-004|ou-001|ou-002|dy-001|dy-002|#orange")
+  allow("[tss04]|[tss09]|[tss11]|[ts03]|[ph01]|[bl21]|[bl23]|[hm07]|[hm08]|[cs01]|[cs02]")
+  allow("bl000000|bl000001|bl000010|bl000100|bl001000|found on one or more dnsbls")
+  allow("part of their network is on our block list|banned sender|banned sending ip|banned sending ip #ip")
+  allow("traffic not accepted from this ip|does not meet the required authentication level")
+  allow("does not pass dmarc verification|does not have a ptr record|this message has been blocked")
+  allow("likely unsolicited mail|very low reputation|unauthenticated email|will be permanently deferred")
+  allow("not accepted for policy reasons|rejected due to local policy|due to policy restrictions")
+  allow("no smtp service|ip address is block listed|ip address is black listed|bad dns ptr resource record")
+  allow("a problem occurred|none/bad reputation|bad reputation|blocked for spamming issues|blocked - see")
+  allow("rejected due to security policies|spf sender invalid|poor reputation sender|message rejected")
   # Refusals
   allow("try again|try again later|please try again later|please try later|try later|server busy")
   allow("service unavailable|service not available|service currently unavailable|temporarily unavailable")
@@ -55,4 +67,6 @@ BEGIN {
   allow("alias database unavailable|user lookup error|table lookup problem|lookup error|is unavailable")
   allow("database is locked|failed to expand|condition check lookup defer|unreasonable packet length")
   allow("address already in use|cannot allocate memory|too many open files|watchdog timeout|invalid argument")
+  allow("clamd|spamd|all spamd servers failed|all servers failed|unable to connect to unix socket")
+  allow("cannot parse spamd|unable to read from socket")
 }

@@ -52,6 +52,7 @@ function key_of(word) {
   if (word ~ /^[[]?[0-9]+[.][0-9]+[.][0-9]+[.][0-9]+[]]?$/) return "#ip"
   if (word ~ /^[[][0-9a-f]*:[0-9a-f]*:[0-9a-f:]*[]]$/) return "#ip"
   if (word ~ /^name=[a-z0-9.-]+$/) return "#name"
+  if (word ~ /^ofr[0-9]*_[0-9][0-9][0-9]$/) return "#orange"
   return word ~ /^#/ ? "?" : word
 }
 

@@ -15,7 +15,7 @@ function print_report(   head, tests) {
     entry("system", quoted(mail_system, 20)) entry("is_running", boolean(is_running)) \
     entry("log", log_name ~ /^(journal|\/[A-Za-z0-9_.\/+-]+)$/ ? quoted(log_name, 200) : "null") \
     entry("queue", queue_json()) entry("spool", spool_json()) entry("problems", problems_json()) \
-    entry("refusals", refusals_json())
+    entry("refusals", refusals_json()) entry("traffic", traffic == "" || log_name == "" ? "null" : traffic)
   # The rest is for the names around the tests.
   tests = tests_json(256 * 1024 - length(head) - 100)
   print head entry("tests", tests) entry("omitted", number(omitted)) "\n}"

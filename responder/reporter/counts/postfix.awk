@@ -1,0 +1,117 @@
+# ---- Postfix: what its lines mean for the counts ----------------------------------------------------------
+#
+#   arriving    queue id -> SERVICE CLIENT [ACCOUNT], until the queue manager first takes the message
+#   unfiltered  queue id -> the complaint about a filter that has not seen it
+#   uncounted   queue id -> "test" or "bounce"
+#   handling    process -> the queue id that it last received
+#   complaint   process -> a complaint about a milter, for the messages that follow
+
+function count_postfix_line(line,   at, process, daemon, text, queue_id) {
+  at = index(line, "]: "); process = substr(line, 1, at - 1); text = substr(line, at + 3)
+  if (!match(process, /\/[a-z]+[[][0-9]+$/) || index(process, ": ")) return
+  daemon = before(substr(process, RSTART + 1), "[")
+  if (!reach_line(line)) return
+  sub(/.* /, "", process)
+  if (text ~ /^(dis)?connect from /) { forget("handling", process); return forget("complaint", process) }
+  if (daemon == "dnsblog") return note_list_answer(text)
+  if (text ~ /^DNSBL rank / && postscreen_drops) return note_screened(between(text, "[", "]"))
+  queue_id = before(text, ": "); text = substr(text, length(queue_id) + 3)
+  if (queue_id !~ /^[A-Za-z0-9]+$/ || length(queue_id) > 40) return
+  if (queue_id == "warning") note_milter_warning(process, daemon, text)
+  else if (text ~ /^to=</) count_postfix_delivery(queue_id, daemon, text)
+  else if (text ~ /^from=<.*, nrcpt=/) note_activation(queue_id, text)
+  else if (text ~ /^removed/) forget_message(queue_id)
+  else if (text ~ /^(client|uid)=/) note_reception(queue_id, process, text)
+  else if (daemon == "cleanup") note_cleanup(queue_id, process, text)
+  else if (text ~ /^reject: .* blocked using /) note_postfix_block(daemon, text)
+  if (text ~ /^filter: .* triggers FILTER /) {
+    text = before(between(text, " triggers FILTER ", ";"), " ")
+    if (text != "" && keep("filter", text, 1, WEEK)) add_filter(text)
+  }
+}
+
+function forget_message(queue_id) {
+  forget("arriving", queue_id); forget("unfiltered", queue_id)
+  forget("uncounted", queue_id); forget("rejected", queue_id)
+}
+
+# client=NAME[ADDRESS], sasl_method=PLAIN, sasl_username=LOGIN
+# uid=33 from=<www-data>
+function note_reception(queue_id, process, text,   client, account, user) {
+  forget_message(queue_id)
+  if (text ~ /^uid=/) {
+    user = between(text, "=", " ")
+    # A requeued message has an earlier id.
+    if (is_filter_user(user) || text ~ / orig_id=[A-Za-z0-9]+$/) return
+    client = "local"; account = account_of("local_user", user)
+  } else {
+    client = between(text, "[", "]"); account = account_of("login", between(text, ", sasl_username=", ", "))
+    note_handling(queue_id, process, recall("complaint", process))
+  }
+  keep("arriving", queue_id, before(process, "[") " " client " " account, HOUR)
+}
+
+function is_filter_user(user,   service) {
+  for (service in pipe_user) if (pipe_user[service] == user && (service in is_filter)) return 1
+  return 0
+}
+
+function note_handling(queue_id, process, complaint) {
+  keep("handling", process, queue_id, 15 * MINUTE)
+  if (complaint != "") keep("unfiltered", queue_id, complaint, HOUR)
+}
+
+function note_cleanup(queue_id, process, text) {
+  note_handling(queue_id, process, take("complaint", process))
+  if (text ~ /^(milter-)?(reject|discard): /) forget_message(queue_id)
+  else if (sub(/^message-id=<?/, "", text) && direction_of(before(text, ">")) != "")
+    keep("uncounted", queue_id, "test", WEEK)
+}
+
+# The warning names no message. For smtpd it holds until the session ends, and for cleanup for one message.
+function note_milter_warning(process, daemon, text,   size, complaint, queue_id, is_under_way) {
+  if (!match(text, /^(connect to Milter service|milter) (inet|unix|local):[^ ]+/)) return
+  size = RLENGTH
+  complaint = without_addresses(substr(text, 1, size)) " " foreign_text(substr(text, size + 1), "")
+  queue_id = recall("handling", process)
+  is_under_way = text ~ /^milter/ && recall("arriving", queue_id) != ""
+  if (is_under_way) keep("unfiltered", queue_id, complaint, HOUR)
+  if (daemon == "smtpd" || !is_under_way) keep("complaint", process, complaint, HOUR)
+}
+
+# from=<a@b>, size=900, nrcpt=2 (queue active). Each retry repeats it.
+function note_activation(queue_id, text,   origin, is_test) {
+  is_test = recall("uncounted", queue_id) == "test"
+  if (text ~ /^from=<>/ && !is_test) keep("uncounted", queue_id, "bounce", DAY)
+  if (!split(take("arriving", queue_id), origin, " ")) return
+  note_acceptance(origin[1], origin[2], origin[3], is_test, take("unfiltered", queue_id))
+  sub(/.*, nrcpt=/, "", text)
+  if (origin[3] != "" && !is_test) count_sending(origin[3], queue_id, text + 0)
+}
+
+function count_postfix_delivery(queue_id, daemon, text,   outcome, relay, reply, is_early) {
+  if (daemon !~ /^(smtp|error)$/ || recall("uncounted", queue_id) != "") return
+  outcome = after(text, ", status=")
+  if (outcome ~ /^sent /) {
+    relay = between(text, ", relay=", ", ")
+    if (kind_of_host(daemon, relay) == "server") count_delivery(relay)
+    return
+  }
+  sub(/[(]delivery temporarily suspended: /, "(", outcome)
+  if (!match(outcome, /^(bounced|deferred) [(]host [^ ]+ (said|refused to talk to me): 5/)) return
+  reply = substr(outcome, RLENGTH); relay = between(outcome, "(host ", " ")
+  # Only this field has the port.
+  if (index(text, ", relay=" relay)) relay = between(text, ", relay=", ", ")
+  is_early = outcome ~ / refused to talk to me: |in reply to MAIL FROM command[)]+$/
+  sub(/( [(]in reply to [A-Za-z ]+[)])?[)]$/, "", reply)
+  if (kind_of_host(daemon, relay) == "server")
+    count_failure(relay, queue_id, between(text, "to=<", ">, "), reply, is_early)
+}
+
+# reject: RCPT from NAME[ADDRESS]: 554 5.7.1 Service unavailable; Client host [ADDRESS] blocked using LIST
+function note_postfix_block(daemon, text,   client, reason) {
+  if (in_return_domain(between(text, "; from=<", ">"))) return
+  client = between(text, "[", "]"); reason = before(after(text, "]:"), "<")
+  if (!index(reason, " blocked using ") || (daemon == "postscreen" && note_screened(client))) return
+  note_blocked(between(text, " from ", "["), client, reason)
+}

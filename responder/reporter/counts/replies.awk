@@ -1,0 +1,38 @@
+# ---- what the reply of a receiving server means, and what may be quoted from it ---------------------------
+
+BEGIN {
+  # RFC 3463: the address, the mailbox, the size or the route. 5.7.12x and 5.7.13x are closed groups.
+  recipient_codes = "^5.. #?5[.](1[.]([1-6]|10)|2[.][1-3]|3[.]4|4[.][0-9]+|7[.]1[23][0-9])([^0-9]|$)"
+  recipient_words = "(unknown|invalid|no such|bad|inactive|not a valid) (local )?(user|recipient|mailbox)" \
+    "|(user|recipient|mailbox|account) (is |was |has been )?(unknown|not found|disabled|inactive|full)" \
+    "|(user|recipient|mailbox|account|address) does( not|n.t) exist|user does( not|n.t) have" \
+    "|quota|out of storage|storage allocation|too (large|big)|size (limit|exceeds)|message size" \
+    "|gr[ae]y.?list|relay(ing)? (access )?(denied|not permitted)|unable to relay" \
+    "|recipient address rejected: (access denied|un(verified|deliverable) address)"
+  policy_words = "^5.. #?5[.]7[.]|spam|block|black.?list|listed|banned|reputation|polic(y|ies)|unsolicited" \
+    "|dnsbl|rbl|spf|dkim|dmarc|ptr |reverse|rdns|abuse|(sender|sender address|client host) rejected"
+}
+
+# Without the codes that each further line repeats. Exim writes a line break as \n.
+function as_one_line(reply,   code) {
+  code = substr(reply, 1, 3); reply = substr(reply, 5)
+  gsub(/\\[nr]/, " ", reply)
+  gsub(" " code "[- ](5[.][0-9]+[.][0-9]+ )?", " ", reply); gsub(/  +/, " ", reply)
+  return code " " reply
+}
+
+# `is_early`: it came before any recipient was named, so it cannot be about one.
+function is_policy_rejection(reply, is_early) {
+  reply = tolower(reply)
+  gsub(/ [^ ]*@[^ ]*/, "", reply)
+  if (reply ~ recipient_words) return 0
+  return is_early ? reply !~ /^552/ : reply !~ recipient_codes && reply ~ policy_words
+}
+
+# It begins with the code, after which foreign_text keeps no host.
+function quotable(reply, address) {
+  gsub(/[Nn][Aa][Mm][Ee]=/, "", reply)
+  # Comcast has its code at the end of a link.
+  gsub(/#BL/, " BL", reply)
+  return substr(foreign_text(reply, address " " domain_of(address)), 1, 600)
+}
