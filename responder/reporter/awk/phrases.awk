@@ -39,7 +39,7 @@ BEGIN {
   allow("s3140|s3150|s3115|s775|s843|sc-001|sc-002|sc-004|ou-001|ou-002|dy-001|dy-002|#orange")
   allow("[tss04]|[tss09]|[tss11]|[ts03]|[ph01]|[bl21]|[bl23]|[hm07]|[hm08]|[cs01]|[cs02]")
   allow("bl000000|bl000001|bl000010|bl000100|bl001000|found on one or more dnsbls")
-  allow("part of their network is on our block list|banned sender|banned sending ip|banned sending ip #ip")
+  allow("part of their network is on our block list|banned|banned sender|banned sending ip|banned sending ip #ip")
   allow("traffic not accepted from this ip|does not meet the required authentication level")
   allow("does not pass dmarc verification|does not have a ptr record|this message has been blocked")
   allow("likely unsolicited mail|very low reputation|unauthenticated email|will be permanently deferred")

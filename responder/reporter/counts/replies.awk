@@ -10,7 +10,7 @@ BEGIN {
     "|gr[ae]y.?list|relay(ing)? (access )?(denied|not permitted)|unable to relay" \
     "|recipient address rejected: (access denied|un(verified|deliverable) address)"
   policy_words = "^5.. #?5[.]7[.]|spam|block|black.?list|listed|banned|reputation|polic(y|ies)|unsolicited" \
-    "|dnsbl|rbl|spf|dkim|dmarc|ptr |reverse|rdns|abuse|(sender|sender address|client host) rejected"
+    "|dnsbl|rbl|spf|dkim|dmarc|ptr |reverse|rdns|abuse|ofr_5|(sender|sender address|client host) rejected"
 }
 
 # Without the codes that each further line repeats. Exim writes a line break as \n.

@@ -10,7 +10,7 @@ import { withIncludes } from '../../../scripts/includes.ts'
 
 const sources = join(import.meta.dirname, '../../../responder')
 const program = withIncludes(join(sources, 'reporter/main.sh'), join(sources, 'install'))
-const checkReport = checker(ServerReport, 'CONFIG_INVALID')
+export const checkReport = checker(ServerReport, 'CONFIG_INVALID')
 
 /** Five minutes into a year, in the server's zone of +01:00. */
 export const nowS = Date.parse('2031-01-01T00:05:00+01:00') / 1000
