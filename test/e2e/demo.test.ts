@@ -118,7 +118,7 @@ describe.skipIf(chromiumPath === undefined)('the demo', () => {
     await message(/Team lead.*DOWN Demo customer mail/s).waitFor()
     const stuck = message(/DOWN shop\.example[^:]*: queue stuck, content filter down/)
     await stuck.getByRole('button', { name: 'Acknowledge' }).click()
-    await stuck.getByText('Acknowledged').waitFor()
+    await stuck.getByText('Acknowledged', { exact: true }).waitFor()
     await page
       .getByText(/stuck in the queue on mail\.shop\.example/)
       .first()

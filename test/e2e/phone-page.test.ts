@@ -97,7 +97,7 @@ describe.skipIf(chromiumPath === undefined)('the link in an SMS', () => {
     }
     expect(await width(alice)).toBeLessThanOrEqual(360)
     await alice.getByRole('button', { name: 'Alert the next person' }).click()
-    await expect.poll(links, { timeout: 10_000 }).toHaveLength(2)
+    await expect.poll(links).toHaveLength(2)
 
     const bob = await phone('light')
     await bob.goto(links()[1] ?? '')

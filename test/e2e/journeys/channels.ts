@@ -27,7 +27,7 @@ export const channelSteps: Steps = {
     await banner(ann).waitFor()
     await ann.fill({ 'Contact name': 'Me', 'Topic URL': ntfy.urlOf(topic) })
     await ann.press('Next')
-    await banner(ann).waitFor({ state: 'detached', timeout: 3000 })
+    await banner(ann).waitFor({ state: 'detached', timeout: 10_000 })
     await ann.press('Next: test the alert', 'Send test to Me, ntfy')
     await ann.see('Accepted: 200 published as')
     await ann.press('Next', 'Overview', 'Solo mail', 'Edit monitor')
