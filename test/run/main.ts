@@ -75,10 +75,10 @@ function attempt(run: Run) {
 
 async function start(run: Run): Promise<void> {
   if (wasInterrupted()) return
-  const { verdict, failed } = await attempt(run)
+  const { verdict, failed, output } = await attempt(run)
   // What has timed out may not have got to its other tests.
   const repeat = verdict === 'failed' && failed.length > 0 ? { ...run, args: failed } : run
-  outcomes.push({ verdict, repeat, mayRerun: gate.includes(run) })
+  outcomes.push({ verdict, repeat, output, mayRerun: gate.includes(run) })
 }
 
 function refuse(message: string): never {

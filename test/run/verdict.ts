@@ -1,4 +1,5 @@
 /** Which failures get a second try, and what a run's last lines say. */
+import { stripVTControlCharacters } from 'node:util'
 import type { Ending } from './job.ts'
 import type { Run } from './parts.ts'
 
@@ -9,6 +10,8 @@ export type Outcome = {
   repeat: Run
   /** Not with random seeds, where a second try would only miss the bug. */
   mayRerun: boolean
+  /** Of the first try. */
+  output?: string
 }
 
 /** More failures than this are no accident. */
@@ -28,6 +31,13 @@ export function rerunOf(outcomes: readonly Outcome[]): Outcome[] {
   return isHopeful ? failed : []
 }
 
+/** Its message and its place in a test. A flake is hard to repeat, and a CI may keep only the log's end. */
+function firstErrorIn(output: string): string[] {
+  const [, message, rest = ''] = /^\s*(\w*Error\b.*)([\s\S]*)/m.exec(stripVTControlCharacters(output)) ?? []
+  const place = /test\/(?!support\/)\S+\.ts:\d+/.exec(rest)?.[0]
+  return [message, place].flatMap((line) => (line === undefined ? [] : `  ${line.slice(0, 160)}`))
+}
+
 export function summaryOf(outcomes: readonly Outcome[], commandOf: (run: Run) => string) {
   const failed = outcomes.filter(hasFailed)
   const flaked = outcomes.filter(({ verdict }) => verdict === 'flaked')
@@ -35,7 +45,10 @@ export function summaryOf(outcomes: readonly Outcome[], commandOf: (run: Run) =>
   const passed = outcomes.length - failed.length - notRun.length
   const lines = [
     ...notRun.map(({ repeat }) => `Not run: ${commandOf(repeat)}`),
-    ...flaked.map(({ repeat }) => `FLAKE, to be fixed: ${commandOf(repeat)}`),
+    ...flaked.flatMap(({ repeat, output = '' }) => [
+      `FLAKE, to be fixed: ${commandOf(repeat)}`,
+      ...firstErrorIn(output),
+    ]),
     ...failed.map(({ repeat }) => `FAILED. To repeat it: ${commandOf(repeat)}`),
     `${passed} passed, ${failed.length} failed, ${notRun.length} skipped`,
   ]

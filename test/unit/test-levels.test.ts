@@ -108,6 +108,13 @@ test('the summary has a command for all that has not simply passed', () => {
   })
 })
 
+test('a flake is listed with its first error', () => {
+  const output =
+    ' FAIL a\n\x1b[31mTimeoutError: late\x1b[39m\n ❯ test/support/b.ts:1:2\n ❯ test/e2e/a.ts:30:5\n'
+  const { lines } = summaryOf([{ ...outcome('flaked', 'a'), output }], () => 'a')
+  expect(lines.slice(1, -1)).toEqual(['  TimeoutError: late', '  test/e2e/a.ts:30'])
+})
+
 test.each([true, false])(
   'progress shows what runs only on a terminal (%s), and the output of a failure',
   async (isTTY) => {
