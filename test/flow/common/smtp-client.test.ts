@@ -48,6 +48,7 @@ describe('an accepted message', () => {
     await using server = await scriptServer(acceptingScript())
     const dsn = { envid: 'test-1', notify: ['FAILURE', 'DELAY'] } as const
     const result = await sendMail(options(server.port, { dsn }))
+    const endMs = systemRuntime.monotonicMs()
     await server.closed
     expect(names(result.stages)).toEqual(['connect', 'banner', 'ehlo', 'mail', 'rcpt', 'data', 'accept'])
     expect(result.stages.every((stage) => stage.ms >= 0)).toBe(true)
@@ -56,7 +57,10 @@ describe('an accepted message', () => {
     expect(result.capabilities).toMatchObject({ name: 'mx.example', dsn: true, starttls: false })
     expect(result.tls).toBeUndefined()
     const total = result.stages.reduce((sum, stage) => sum + stage.ms, 0)
-    expect(result.endOfDataMonotonicMs - result.startedAtMonotonicMs).toBeLessThanOrEqual(total + 5)
+    // Time also passes between the stages, and each is rounded.
+    expect(total).toBeLessThanOrEqual(endMs - result.startedAtMonotonicMs + result.stages.length)
+    expect(result.endOfDataMonotonicMs).toBeGreaterThan(result.startedAtMonotonicMs)
+    expect(result.endOfDataMonotonicMs).toBeLessThan(endMs)
     expect(server.received).toEqual([
       'EHLO eu.probe.example',
       `MAIL FROM:<rt@probe.example> SIZE=${message.length} RET=HDRS ENVID=test-1`,
