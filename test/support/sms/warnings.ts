@@ -109,8 +109,8 @@ const samples: Record<WarningKind, object[]> = {
     log: 'journal',
     recipients: 4200,
     usual_recipients: 12,
-    queue_ids: ['83895134'],
-    accounts: 1,
+    queue_id: '83895134',
+    omitted: 0,
   })),
   filter_open: [
     { host, messages: 57, text: 'connect to Milter service inet:localhost:11332: Connection refused' },

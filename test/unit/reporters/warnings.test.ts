@@ -19,14 +19,20 @@ const hourS = 3600
 const dayS = 24 * hourS
 const gib = 2 ** 30
 
-/** One report a minute. Returns the texts of the warnings that are open after the last. */
-function openAfter(...reports: Partial<ServerReport>[]): string[] {
+/** One report a minute. */
+function warningsAfter(reports: Partial<ServerReport>[]): Warning<'reporter'>[] {
   let known: Warning<'reporter'>[] = []
   for (const [index, changes] of reports.entries()) {
     const now_ms = index * minuteMs
     const evidence = { now_ms, reported_ms: now_ms, listening_since_ms: 0, state: serverReport(changes) }
     known = reconcile('reporter', known, evidence, randomUUID)
   }
+  return known
+}
+
+/** The texts of the warnings that are open after the last. */
+function openAfter(...reports: Partial<ServerReport>[]): string[] {
+  const known = warningsAfter(reports)
   expect(known.length, 'it has flapped').toBeLessThan(2)
   const open = known.filter(({ closed_ms }) => closed_ms === null)
   return open.map((warning) => textOf(warning, { now_ms: 0, mail_arrives: false }))
@@ -156,9 +162,12 @@ test.each<[Partial<ServerReport>, string]>([
   expect(openAfter({ ...server, ...counted({ surges: [surge()] }) })[0]).toContain(`Run "${command}" there`)
 })
 
-test('several surges are one warning, which counts those that it cannot find', () => {
-  const [text] = openAfter(counted({ surges: [surge(), surge({ queue_id: 'AB12' })], omitted_surges: 3 }))
-  expect(text).toMatch(/4 other accounts.*\(83895134\|AB12\).*the 2 busiest/)
+test('each surge has a warning, up to a limit, which stays while larger ones fill the report', () => {
+  const reports = Array.from({ length: 30 }, (_, n) =>
+    counted({ surges: [surge({ id: `${n}` })], omitted_surges: 3 }),
+  )
+  expect(warningsAfter(reports).map(({ closed_ms }) => closed_ms)).toEqual(times(20, null))
+  expect(openAfter(...reports.slice(0, 1))[0]).toContain('no room for 3 smaller surges')
 })
 
 const fault = { text: 'Connection refused', messages: 40, since_s: 900, age_s: 10 }
