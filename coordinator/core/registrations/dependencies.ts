@@ -1,0 +1,19 @@
+/** The registered domains that a mail domain depends on. */
+import { organizationOf, registrantOf } from '../aggregate-reports/organization.ts'
+import type { Dependency } from './registration.ts'
+
+/** As many as the other checks cover. */
+const mxHostsMax = 10
+
+/** `mx` has values like `10 mx.acme.example`. All names are in their ASCII form. */
+export function dependenciesOf(domain: string, mx: readonly string[]): Dependency[] {
+  const hosts = mx
+    .toSorted((a, b) => Number.parseInt(a, 10) - Number.parseInt(b, 10))
+    .flatMap(
+      (value) => /^\d+ ((?:[\w-]{1,63}\.)+[a-z][a-z\d-]{1,62})\.?$/.exec(value.toLowerCase())?.[1] ?? [],
+    )
+    .slice(0, mxHostsMax)
+  const names = new Set([domain, ...hosts].map(registrantOf))
+  // acme.eu.org depends on eu.org, which is not its own.
+  return [...names].map((name) => ({ name, is_own: name === organizationOf(domain) }))
+}
