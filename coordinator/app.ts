@@ -131,6 +131,8 @@ function createSettings(
       public_url: config.hasPublicUrl ? config.publicUrl : null,
       heartbeat_url: config.heartbeatUrl?.href ?? null,
       return_domains: config.returnDomains.length === 0 ? null : config.returnDomains,
+      rdap_enabled: config.rdap.isEnabled,
+      rdap_bootstrap_url: config.rdap.bootstrapUrl,
       destination_networks: config.allowTargets,
     },
     network,

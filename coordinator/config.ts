@@ -26,6 +26,7 @@ import { readPhone } from './core/sms/phone-numbers.ts'
 import { parseSecretKeys, type SecretKeySettings } from './keys/secret-keys.ts'
 import { type BackupSettings, readBackupSettings } from './settings/backup.ts'
 import { parsePublicUrl } from './settings/public-url.ts'
+import { parseSwitch, readBootstrapUrl } from './settings/rdap.ts'
 import { readReturnDomains } from './settings/return-domains.ts'
 import { readSingleSignOn, type SingleSignOn } from './settings/single-sign-on.ts'
 import { readSmtpVariables } from './settings/smtp-variables.ts'
@@ -67,6 +68,8 @@ export type CoordinatorConfig = SecretKeySettings & {
   lossWaitMs: number
   /** Requested every minute while alerts can be sent. A secret, as it lets anyone fake the heartbeat. */
   heartbeatUrl: URL | null
+  /** Null: the stored setting applies. */
+  rdap: { isEnabled: boolean | null; bootstrapUrl: string | null }
   /** How long results are kept. Null: the installation's default. */
   retentionDays: number | null
   backups: BackupSettings
@@ -129,6 +132,10 @@ export function readCoordinatorConfig(environment: Environment): CoordinatorConf
       settings.integer('MAILSCOUT_LOSS_WAIT_S', lossWaitMsDefault / 1000, { min: 10, max: 3600 }) * 1000,
     silenceMarginMs: settings.integer('MAILSCOUT_SILENCE_MARGIN_S', 900, { min: 30, max: 3600 }) * 1000,
     heartbeatUrl: settings.parsed('MAILSCOUT_HEARTBEAT_URL', null, parseHeartbeatUrl),
+    rdap: {
+      isEnabled: settings.parsed<boolean | null>('MAILSCOUT_RDAP', null, parseSwitch),
+      bootstrapUrl: settings.parsed('MAILSCOUT_RDAP_BOOTSTRAP_URL', null, readBootstrapUrl),
+    },
     retentionDays: settings.parsed<number | null>('MAILSCOUT_RETENTION_DAYS', null, parseRetention),
     backups: readBackupSettings(settings, dataDir),
     workers: {

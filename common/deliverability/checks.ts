@@ -21,6 +21,10 @@ export const messageChecks = ['message_spf', 'message_dkim', 'message_dmarc', 'r
 export const checkNames = [...domainChecks, ...messageChecks] as const
 export type CheckName = (typeof checkNames)[number]
 
+/** The coordinator checks the registration itself, so that name is not on the probe link. */
+export const summaryChecks = [...checkNames, 'registration'] as const
+export type SummaryCheck = (typeof summaryChecks)[number]
+
 /**
  * `absent`: not set up (only the coordinator knows whether it once was). `unknown`: could not be determined,
  * and counts as neither good nor bad, unless it lasts (see `countsIfLasting`). `good` with a code is advice.
@@ -28,7 +32,7 @@ export type CheckName = (typeof checkNames)[number]
 export const checkStatuses = ['good', 'bad', 'absent', 'unknown'] as const
 export type CheckStatus = (typeof checkStatuses)[number]
 
-export const checkTitles: Record<CheckName, string> = {
+export const checkTitles: Record<SummaryCheck, string> = {
   dnssec: 'DNSSEC',
   mx: 'MX',
   spf: 'SPF record',
@@ -43,6 +47,7 @@ export const checkTitles: Record<CheckName, string> = {
   message_dmarc: 'DMARC alignment',
   reverse_dns: 'Reverse DNS',
   tls: 'TLS',
+  registration: 'Registration',
 }
 
 export const recordKinds = [

@@ -1,8 +1,8 @@
 /** What keeps a domain without a confirmed problem from counting as healthy. */
-import { type CheckName, checkNames } from './checks.ts'
+import { type CheckName, checkNames, type SummaryCheck } from './checks.ts'
 
 /** What receivers expect of every sender. DNSSEC, MTA-STS and DANE are optional. */
-export const essentials: Partial<Record<CheckName, string>> = {
+export const essentials: Partial<Record<SummaryCheck, string>> = {
   mx: 'MX',
   spf: 'SPF',
   message_spf: 'SPF',
@@ -18,7 +18,7 @@ export type Gaps = { lacking: CheckName[]; not_checked: CheckName[] }
 
 /** `expected`: the checks that count as not checked if they have no result at all. */
 export function gapsOf(
-  results: readonly { check: CheckName; status: string }[],
+  results: readonly { check: SummaryCheck; status: string }[],
   expected: readonly CheckName[],
 ): Gaps {
   const statuses = (name: CheckName) =>
@@ -37,7 +37,7 @@ export function gapsOf(
 }
 
 /** `No working DKIM or DMARC` */
-export function lackingText(lacking: readonly CheckName[]): string {
+export function lackingText(lacking: readonly SummaryCheck[]): string {
   const names = [...new Set(lacking.map((check) => essentials[check]))].sort()
   return `No working ${names.join(', ').replace(/, (?=[^,]+$)/, ' or ')}`
 }

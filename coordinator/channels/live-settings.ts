@@ -26,6 +26,8 @@ export type LiveSettings = Outlets & {
   /** Its password, or the source of its access tokens. */
   readonly forwardLogin: string | AccessTokens | undefined
   readonly blocklists: readonly BlocklistSetting[]
+  /** Null while domain registrations are not checked. */
+  readonly rdapBootstrapUrl: string | null
   /** Null if not set. */
   readonly publicUrl: string | null
   readonly heartbeat: Heartbeat | null

@@ -16,6 +16,8 @@ import { followClock } from '../flow/operations/clock-step.ts'
 import { retryReadiness } from '../flow/operations/readiness.ts'
 import type { Job } from '../flow/queues/jobs.ts'
 import type { Queue } from '../flow/queues/queue.ts'
+import type { RdapContext } from '../flow/registrations/request.ts'
+import { scheduleLookUps } from '../flow/registrations/schedule.ts'
 import { type SafetyNetContext, safetyNet } from '../flow/safety-net/check.ts'
 import { installationReview } from '../flow/warnings/installation.ts'
 import { involveTeam } from '../store/alerting/reviews.ts'
@@ -23,6 +25,7 @@ import { tidyUp } from '../store/db/housekeeping.ts'
 import { expediteChecksForIncidents } from '../store/domains/schedule.ts'
 
 export type JobContext = DatabaseContext &
+  RdapContext &
   SafetyNetContext & { setup: SetupFacts; retentionDays: number | null; heavyWork: HeavyWork }
 
 export function declareJobs(context: JobContext, queues: readonly Queue[]): Job[] {
@@ -34,6 +37,7 @@ export function declareJobs(context: JobContext, queues: readonly Queue[]): Job[
     review('reviewing the fleet', () => reviewFleet(context)),
     review('reviewing listed probes', () => reviewListedProbes(context)),
     review('checking the domains of incidents', () => expediteChecksForIncidents(database.system)),
+    review('scheduling look-ups of domain registrations', () => scheduleLookUps(context)),
     review('comparing refused forwards', () => compareRefusals(database.system)),
     review('involving the team', () => involveTeam(database.system)),
     review('reporting alerts that reach nobody', () => reportUnreached(context)),

@@ -19,6 +19,7 @@ import { notificationQueue } from '../flow/notifications/dispatcher.ts'
 import { receiptQueue } from '../flow/notifications/receipts.ts'
 import type { ChannelContext } from '../flow/notifications/send.ts'
 import type { Queue } from '../flow/queues/queue.ts'
+import { registryQueue } from '../flow/registrations/queue.ts'
 import { destinationQueue } from '../flow/warnings/destinations.ts'
 import { warningQueue } from '../flow/warnings/monitors.ts'
 import { reporterQueue } from '../flow/warnings/reporters.ts'
@@ -56,6 +57,7 @@ export const declareQueues = (context: QueueContext): Queue[] => [
   destinationQueue(),
   lossQueue(context),
   domainQueue(),
+  registryQueue(context),
   rollupQueue(),
   staleRollupQueue(),
   importLookUpQueue(),

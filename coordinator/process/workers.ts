@@ -16,9 +16,10 @@ export type Workers = {
 
 export async function startWorkers(context: Omit<QueueContext, 'signal'> & JobContext): Promise<Workers> {
   const stopping = new AbortController()
-  const queues = declareQueues({ ...context, signal: stopping.signal })
+  const stoppable = { ...context, signal: stopping.signal }
+  const queues = declareQueues(stoppable)
   const runner = await startRunner(context, queues)
-  const jobs = declareJobs(context, queues).map((job) => new SupervisedJob(context, job))
+  const jobs = declareJobs(stoppable, queues).map((job) => new SupervisedJob(context, job))
   const stopJobs = jobs.map((job) => job.start())
   return {
     dueRows: queues.map(({ rows }) => rows),

@@ -37,6 +37,8 @@ export type FromEnvironment = {
   public_url: string | null
   heartbeat_url: string | null
   return_domains: string[] | null
+  rdap_enabled: boolean | null
+  rdap_bootstrap_url: string | null
   /** MAILSCOUT_ALLOW_TARGETS, which is also the address policy of `network`. */
   destination_networks: string[] | null
 }
@@ -156,6 +158,11 @@ export class InstallationSettings implements LiveSettings {
 
   get blocklists() {
     return this.#stored.blocklists
+  }
+
+  get rdapBootstrapUrl(): string | null {
+    const isEnabled = this.environment.rdap_enabled ?? this.#stored.rdap_enabled
+    return isEnabled ? (this.environment.rdap_bootstrap_url ?? this.#stored.rdap_bootstrap_url) : null
   }
 
   get references(): readonly Reference[] {

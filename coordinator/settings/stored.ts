@@ -8,6 +8,7 @@ import type { GatewaySettings } from '../channels/sms/gateways/config.ts'
 import type { ShownDestination } from '../channels/stored-destination.ts'
 import type { VoiceAccount } from '../channels/voice/account.ts'
 import type { PlusAddressTest } from '../contract/settings/plus-address.ts'
+import { ianaBootstrapUrl } from '../core/registrations/rdap.ts'
 import type { SecretKeys } from '../keys/secret-keys.ts'
 import type { SettingRow } from '../store/settings/settings.ts'
 import type { ImapMailbox } from './imap-mailbox.ts'
@@ -26,6 +27,8 @@ export type StoredSettings = {
   voice: VoiceAccount | null
   references: Reference[]
   blocklists: BlocklistSetting[]
+  rdap_enabled: boolean
+  rdap_bootstrap_url: string
   operator_destinations: StoredDestination[]
   /** The contact whose methods were copied to the operator's destinations; `none` if set by hand. */
   operator_contact_id: string | null
@@ -53,6 +56,8 @@ export const noSettings: StoredSettings = {
   voice: null,
   references: [],
   blocklists: [],
+  rdap_enabled: false,
+  rdap_bootstrap_url: ianaBootstrapUrl,
   operator_destinations: [],
   operator_contact_id: null,
   public_url: null,

@@ -361,6 +361,19 @@ alter table domain_monitors enable row level security, force row level security;
 create policy customer on domain_monitors using (customer_matches(customer_id));
 grant select, insert, update, delete on domain_monitors to mailscout_app;
 
+create table domain_registrations (
+  customer_id uuid not null,
+  domain_id uuid not null,
+  name text not null references registrations(name) on delete cascade,
+  is_own boolean not null,
+  primary key (domain_id, name),
+  foreign key (customer_id, domain_id) references domains(customer_id, id) on delete cascade
+);
+create index domain_registrations_by_name on domain_registrations (name);
+alter table domain_registrations enable row level security, force row level security;
+create policy customer on domain_registrations using (customer_matches(customer_id));
+grant select, insert, update, delete on domain_registrations to mailscout_app;
+
 create table domain_requests (
   domain_id uuid not null references domains(id) on delete cascade,
   probe_id uuid not null references probes(id),
@@ -388,6 +401,7 @@ create table domains (
   is_suspected boolean generated always as (summary @? '$.*?(@ == "suspected")'::jsonpath) stored,
   advised jsonb generated always as (jsonb_path_query_array(summary,
     '$.keyvalue()?(@."value" == "advice")."key"'::jsonpath)) stored,
+  has_registrations boolean not null default false,
   unique (customer_id, id),
   unique (customer_id, name),
   check ((customer_id is null) <> (probe_id is null))
@@ -395,6 +409,7 @@ create table domains (
 create index domains_by_name on domains (reverse(name) collate "C");
 create index domains_by_suffix on domains (customer_id, reverse(name) collate "C");
 create index domains_due on domains (due_at);
+create index domains_without_registrations on domains (customer_id) where not has_registrations;
 alter table domains enable row level security, force row level security;
 create policy customer on domains using (customer_matches(customer_id));
 grant select, insert, update, delete on domains to mailscout_app;
@@ -1279,11 +1294,43 @@ create table queue_samples (
 );
 grant select, insert, update, delete on queue_samples to mailscout_app;
 
+create table rdap_bootstrap (
+  url text primary key,
+  services jsonb,
+  due_at timestamptz not null
+);
+grant select, insert, update, delete on rdap_bootstrap to mailscout_app;
+
+create table rdap_servers (
+  origin text primary key,
+  free_at timestamptz not null default now(),
+  last_turn uuid
+);
+grant select, insert, update, delete on rdap_servers to mailscout_app;
+
 create table reference_answers (
   reference text primary key,
   answers boolean not null
 );
 grant select, insert, update, delete on reference_answers to mailscout_app;
+
+create table registrations (
+  name text primary key,
+  turn uuid not null,
+  due_at timestamptz not null default now(),
+  is_requested boolean not null default false,
+  step jsonb,
+  origin text references rdap_servers(origin),
+  answer jsonb,
+  failure jsonb,
+  state text not null default 'unknown',
+  checked_at timestamptz,
+  check ((step is null) = (origin is null))
+);
+create index registrations_by_state on registrations (state);
+create index registrations_due on registrations (due_at) where origin is null;
+create index registrations_waiting on registrations (origin) where origin is not null;
+grant select, insert, update, delete on registrations to mailscout_app;
 
 create table report_days (
   customer_id uuid not null,

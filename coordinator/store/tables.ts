@@ -232,6 +232,12 @@ export type Tables = {
     is_suspected: boolean | null
     advised: unknown
   }
+  domain_registrations: {
+    customer_id: string
+    domain_id: string
+    name: string
+    is_own: boolean
+  }
   domain_requests: {
     domain_id: string
     probe_id: string
@@ -255,6 +261,7 @@ export type Tables = {
     is_bad: boolean | null
     is_suspected: boolean | null
     advised: unknown
+    has_registrations: boolean
   }
   escalation_policies: {
     customer_id: string
@@ -805,9 +812,31 @@ export type Tables = {
     oldest_s: number | null
     is_partial: boolean
   }
+  rdap_bootstrap: {
+    url: string
+    services: unknown
+    due_at: number
+  }
+  rdap_servers: {
+    origin: string
+    free_at: number
+    last_turn: string | null
+  }
   reference_answers: {
     reference: string
     answers: boolean
+  }
+  registrations: {
+    name: string
+    turn: string
+    due_at: number
+    is_requested: boolean
+    step: unknown
+    origin: string | null
+    answer: unknown
+    failure: unknown
+    state: string
+    checked_at: number | null
   }
   report_days: {
     customer_id: string

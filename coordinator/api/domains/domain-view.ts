@@ -1,5 +1,5 @@
 import type { Static } from 'typebox'
-import { checkNames } from '../../../common/deliverability/checks.ts'
+import { checkNames, summaryChecks } from '../../../common/deliverability/checks.ts'
 import { gapsOf } from '../../../common/deliverability/gaps.ts'
 import { problemOf } from '../../../common/deliverability/problems.ts'
 import { isoTime } from '../../../common/durations.ts'
@@ -11,11 +11,12 @@ import { showHops } from '../../core/history/hops.ts'
 import type { DomainDetail, DomainRow } from '../../store/domains/domains.ts'
 import type { StoredSample } from '../../store/domains/results.ts'
 import { isoOrNull } from '../views.ts'
+import { showRegistration } from './registration-view.ts'
 
 export function showDomain(row: DomainRow): Static<typeof contract.Domain> {
   const { id, customer_id, customer_name, name } = row
   const summary = mergeSummaries(row.summaries)
-  const results = checkNames.flatMap((check) => (summary[check] ? { check, status: summary[check] } : []))
+  const results = summaryChecks.flatMap((check) => (summary[check] ? { check, status: summary[check] } : []))
   return {
     id,
     customer_id,
@@ -29,10 +30,15 @@ export function showDomain(row: DomainRow): Static<typeof contract.Domain> {
   }
 }
 
-export const showDomainDetail = (row: DomainDetail): Static<typeof contract.DomainDetail> => ({
+export const showDomainDetail = (
+  row: DomainDetail,
+  rdap_enabled: boolean,
+): Static<typeof contract.DomainDetail> => ({
   ...withReasons(showDomain(row), row),
   regions: [...new Set(row.locations.map(({ region }) => region))].sort(),
   checks: showChecks(row.tallies),
+  rdap_enabled,
+  registrations: rdap_enabled ? row.registrations.map(showRegistration) : [],
   records: row.records
     .filter(({ values }) => values.length > 0)
     .map(({ kind, name, values, seen_ms }) => ({ kind, name, values, seen_at: isoTime(seen_ms) })),

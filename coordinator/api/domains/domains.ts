@@ -3,7 +3,7 @@ import { Domain, DomainDetail, DomainsQuery } from '../../contract/domains/domai
 import { query } from '../../contract/schemas.ts'
 import { searchWords } from '../../core/monitors/search-words.ts'
 import { checkDomainSoon } from '../../manage/domains/domains.ts'
-import { findDomain, listDomains } from '../../store/domains/domains.ts'
+import { type DomainDetail as DetailRow, findDomain, listDomains } from '../../store/domains/domains.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { resourceRoutes } from '../resource.ts'
 import { showDomain, showDomainDetail } from './domain-view.ts'
@@ -25,7 +25,8 @@ export function registerDomains(app: ApiServer, context: ApiContext): void {
     (sql, whose, paging, { search = '', ...filter }) =>
       listDomains(sql, whose, paging, { ...filter, search: searchWords(search).map(asStored) }),
   )
-  const one = resourceRoutes(app, context, { ...resource, Shown: DomainDetail, view: () => showDomainDetail })
+  const show = (row: DetailRow) => showDomainDetail(row, context.settings.rdapBootstrapUrl !== null)
+  const one = resourceRoutes(app, context, { ...resource, Shown: DomainDetail, view: () => show })
   one.show({ summary: 'Show a domain with its checks and records' }, findDomain)
   one.change(
     {
@@ -33,7 +34,7 @@ export function registerDomains(app: ApiServer, context: ApiContext): void {
       summary: 'Check a domain now',
       description:
         'All its locations check the records at `next_check_at`, which is at least 30 seconds after the ' +
-        'last check, and authenticate the next returned message.',
+        'last check, and authenticate the next returned message. Its registration is looked up too.',
       body: query({}),
     },
     checkDomainSoon,

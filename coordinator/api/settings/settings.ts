@@ -48,6 +48,8 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
       voice: voice && (withMasks(voice) as Static<typeof Settings>['voice']),
       references: environment.references ?? stored.references,
       blocklists: stored.blocklists.map(withMasks),
+      rdap_enabled: environment.rdap_enabled ?? stored.rdap_enabled,
+      rdap_bootstrap_url: environment.rdap_bootstrap_url ?? stored.rdap_bootstrap_url,
       operator_destinations: stored.operator_destinations.map((one) =>
         showDestination({ ...one, ...problems.get(one.address) }, outlets),
       ),
@@ -59,6 +61,8 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
         destination_networks: environment.destination_networks && variables.destination_networks,
         heartbeat_url: environment.heartbeat_url && variables.heartbeat_url,
         return_domains: environment.return_domains && variables.return_domains,
+        rdap_enabled: environment.rdap_enabled === null ? null : variables.rdap_enabled,
+        rdap_bootstrap_url: environment.rdap_bootstrap_url && variables.rdap_bootstrap_url,
         smtp: environment.smtp && variables.smtp,
         mail_account: builtIn?.host.mailVariable ?? null,
       },

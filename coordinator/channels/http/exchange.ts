@@ -15,7 +15,7 @@ import { retryAfterMs } from './retry-after.ts'
 /** Two gateways that hang take 20 s, which is all that the maximum time to alert allows for failover. */
 export const gatewayMsMax = 10_000
 /** Responses are a line or a small JSON object. Longer ones are truncated. */
-const bodyBytesMax = 64 * 1024
+const usualBodyBytesMax = 64 * 1024
 
 export type Answer = {
   status: number
@@ -31,12 +31,19 @@ export type ExchangeOptions = {
   signal?: AbortSignal | undefined
   /** A customer chose the URL, so it may lead only to addresses that `addressError` accepts. */
   isCustomers?: boolean | undefined
+  bodyBytesMax?: number
 }
 
 export async function exchange(
   name: string,
   request: HttpRequest,
-  { runtime, network, signal: stopping, isCustomers = false }: ExchangeOptions,
+  {
+    runtime,
+    network,
+    signal: stopping,
+    isCustomers = false,
+    bodyBytesMax = usualBodyBytesMax,
+  }: ExchangeOptions,
 ): Promise<Answer> {
   const ending = new AbortController()
   const { signal } = ending

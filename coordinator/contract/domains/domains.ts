@@ -1,5 +1,5 @@
 import { Type } from 'typebox'
-import { checkNames, checkStatuses, recordKinds } from '../../../common/deliverability/checks.ts'
+import { checkStatuses, recordKinds, summaryChecks } from '../../../common/deliverability/checks.ts'
 import { statuses } from '../../core/domains/status.ts'
 import { Hop } from '../history/hops.ts'
 import { nameSchemas } from '../names.ts'
@@ -18,12 +18,13 @@ import {
   Time,
   Truth,
 } from '../schemas.ts'
+import { DomainRegistration } from './registrations.ts'
 
 const DomainId = field(Id, 'The domain', '01a10b30-11b9-4c52-8e07-3c9a41d6f2b8')
 const CheckName = field(
-  oneOf(...checkNames),
+  oneOf(...summaryChecks),
   'What was checked. `message_spf`, `message_dkim`, `message_dmarc`, `reverse_dns` and `tls` are about a ' +
-    'returned message, the others about what is published',
+    'returned message, the others about what is published. `registration` appears only in `summary`',
   'spf',
 )
 const Status = field(
@@ -118,6 +119,10 @@ export const DomainDetail = Type.Object({
   ),
   regions: Values('The locations that check it. Probes older than 0.3 cannot', 'us-east-1'),
   checks: Checks('The checks of its records, and of its sending addresses'),
+  rdap_enabled: field(Truth, 'Whether the operator has switched on the check of registrations', true),
+  registrations: Type.Array(DomainRegistration, {
+    description: 'Its registered domain, and those of its MX hosts. Empty without `rdap_enabled`',
+  }),
   records: Type.Array(
     Type.Object({
       ...record,

@@ -143,6 +143,18 @@ const settings = {
       "The DNS blocklists that customers' and probes' sending addresses are looked up in. Check " +
       "each list's terms of use first",
   }),
+  rdap_enabled: field(
+    Truth,
+    'Whether registries and registrars are asked about the expiry and holds of domains. Default: false',
+    false,
+  ),
+  rdap_bootstrap_url: Type.String({
+    minLength: 1,
+    maxLength: 1000,
+    expects: 'a URL',
+    description: "The list of RDAP servers (RFC 9224). Default: IANA's",
+    examples: ['https://data.iana.org/rdap/dns.json'],
+  }),
 }
 const destinations = 'Where the operator is alerted, in addition to `operator_phone`'
 const Variable = Type.String({ expects: 'what the response has' })
@@ -180,6 +192,8 @@ const readOnly = {
       heartbeat_url: lock('the heartbeat URL'),
       destination_networks: lock('the networks for destinations'),
       return_domains: lock('the return domains'),
+      rdap_enabled: lock('whether domain expiry is checked'),
+      rdap_bootstrap_url: lock('the list of RDAP servers'),
       smtp: lock('the account for alert e-mails'),
       mail_account: lock("the built-in probe's mail"),
     },

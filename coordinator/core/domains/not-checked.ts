@@ -1,5 +1,5 @@
 /** Which checks every domain should have, and why some have no verdict. */
-import { type CheckName, messageChecks } from '../../../common/deliverability/checks.ts'
+import { type CheckName, messageChecks, type SummaryCheck } from '../../../common/deliverability/checks.ts'
 import { problemOf } from '../../../common/deliverability/problems.ts'
 import { statusOf } from './status.ts'
 import type { Tally } from './tally.ts'
@@ -13,7 +13,7 @@ const noMessage: Why = {
   fix: 'That needs a responder that replies, or a mailbox check with an outgoing server.',
 }
 
-function whyOf(check: CheckName, tallies: readonly Tally[], hasRun: boolean): Why {
+function whyOf(check: SummaryCheck, tallies: readonly Tally[], hasRun: boolean): Why {
   const own = tallies.filter((tally) => tally.check === check).map(statusOf)
   const seen = own.find(({ status }) => status === 'unknown')?.seen
   if (seen !== undefined) return { reason: seen.detail, fix: problemOf(seen.code)?.fix ?? null }
@@ -25,11 +25,11 @@ function whyOf(check: CheckName, tallies: readonly Tally[], hasRun: boolean): Wh
 
 /** Checks with the same reason share an entry. `run`: the checks that have any result. */
 export function whyNotChecked(
-  checks: readonly CheckName[],
+  checks: readonly SummaryCheck[],
   tallies: readonly Tally[],
-  run: readonly CheckName[],
-): (Why & { checks: CheckName[] })[] {
-  const byReason = new Map<string, Why & { checks: CheckName[] }>()
+  run: readonly SummaryCheck[],
+): (Why & { checks: SummaryCheck[] })[] {
+  const byReason = new Map<string, Why & { checks: SummaryCheck[] }>()
   for (const check of checks) {
     const why = whyOf(check, tallies, run.includes(check))
     byReason.set(why.reason, { ...why, checks: [...(byReason.get(why.reason)?.checks ?? []), check] })

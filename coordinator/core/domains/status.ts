@@ -1,11 +1,11 @@
 /** The status of a check as users see it, across all locations. */
-import type { CheckName } from '../../../common/deliverability/checks.ts'
+import type { SummaryCheck } from '../../../common/deliverability/checks.ts'
 import { errorsOf, type Observation, type Tally } from './tally.ts'
 
 /** Worst first. `unknown` comes before `good`, so that a blocklist that cannot be queried is not hidden. */
 export const statuses = ['bad', 'suspected', 'advice', 'unknown', 'good'] as const
 export type Status = (typeof statuses)[number]
-export type Summary = Partial<Record<CheckName, Status>>
+export type Summary = Partial<Record<SummaryCheck, Status>>
 
 /** `seen` is the observation that explains the status. */
 export function statusOf(tally: Tally): { status: Status; seen: Observation | undefined } {

@@ -19,6 +19,7 @@ import type { BuiltInStatus } from '../operations/built-in.ts'
 import type { DailyBackups } from '../operations/daily-backups.ts'
 import type { DiskUse } from '../operations/disk-use.ts'
 import type { FailingWork } from '../operations/failing-work.ts'
+import type { Dependency, Registration } from '../registrations/registration.ts'
 import type { ServerEvidence } from '../reporters/evidence.ts'
 
 export type EvidenceBySubject = {
@@ -91,6 +92,8 @@ export type MonitorEvidence = Situation & {
   domain: { name: string; tallies: readonly Tally[] } | null
   /** The DMARC and TLS reports about that domain and its parents. */
   reports?: readonly AggregateReportEvidence[]
+  /** The registered domains that its mail depends on. */
+  registrations?: readonly (Registration & Dependency)[]
 }
 
 export const isMailArriving = (decision: string | null): boolean => decision === 'up' || decision === 'slow'

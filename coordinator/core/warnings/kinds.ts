@@ -17,6 +17,7 @@ import { silentMonitors } from './kinds/installation/silence.ts'
 import { smsExceeded } from './kinds/installation/sms-exceeded.ts'
 import { certificateExpires } from './kinds/monitor/certificate-expires.ts'
 import { deliverabilityKinds } from './kinds/monitor/deliverability.ts'
+import { domainRegistration } from './kinds/monitor/domain-registration.ts'
 import { failingSinceEdit } from './kinds/monitor/failing-since-edit.ts'
 import { filedAsJunk } from './kinds/monitor/filed-as-junk.ts'
 import { forwardRefused } from './kinds/monitor/forward-refused.ts'
@@ -72,6 +73,7 @@ const bySubject = {
     search_unfinished: searchUnfinished,
     oauth_rejected: oauthRejected,
     responder_outdated: responderOutdated,
+    domain_registration: domainRegistration,
     ...deliverabilityKinds,
     sender_failing: senderFailing,
     tls_failing: tlsFailing,

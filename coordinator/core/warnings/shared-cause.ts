@@ -5,6 +5,7 @@ import type { Outcome } from '../../../common/wire/results.ts'
 import type { Cause } from '../incidents/cause.ts'
 import type { CauseCode } from '../incidents/cause-facts.ts'
 import type { SeenRoute } from '../monitors/mail-routes.ts'
+import { type Answer, stateOf } from '../registrations/registration.ts'
 import { causeOf, type Pile } from '../reporters/piles.ts'
 import type { FailedTest } from './failed-tests.ts'
 import type { WarningKind } from './kinds.ts'
@@ -61,8 +62,16 @@ const otherRecord: SharedCause = {
     is_domain_broken && 'code' in facts && absences.some((code) => code === facts.code),
 }
 
+/** A registrar takes a domain out of DNS, or parks it. Such a domain is looked up hourly. */
+const registration: SharedCause = {
+  ...mx,
+  clearsWithinMs: 75 * minuteMs,
+  appliesTo: ({ facts }: { facts: { answer?: Answer } }) => stateOf(facts.answer ?? null) !== 'expiring',
+}
+
 const byKind: Record<WarningKind<'monitor' | 'reporter'>, SharedCause | null> = {
   mx,
+  domain_registration: registration,
   spf: otherRecord,
   dkim: otherRecord,
   dmarc: otherRecord,

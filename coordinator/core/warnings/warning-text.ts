@@ -16,6 +16,7 @@ const reasons: Record<Exclude<CloseReason, 'cleared'>, string> = {
   probe_retired: 'the probe was retired',
   destination_changed: 'its settings were changed',
   destination_removed: 'it was removed',
+  check_disabled: 'the check was disabled',
 }
 
 export function warningText(

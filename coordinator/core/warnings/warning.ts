@@ -13,6 +13,7 @@ export const closeReasons = [
   'probe_retired',
   'destination_changed',
   'destination_removed',
+  'check_disabled',
 ] as const
 export type CloseReason = (typeof closeReasons)[number]
 

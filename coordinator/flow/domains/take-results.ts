@@ -8,7 +8,7 @@ import { isDeepStrictEqual } from 'node:util'
 import { type CheckName, domainChecks, messageChecks } from '../../../common/deliverability/checks.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import type { CheckResult, DomainCheckResults, MessageSample } from '../../../common/wire/deliverability.ts'
-import { withRecords } from '../../core/domains/records.ts'
+import { type KnownRecord, withRecords } from '../../core/domains/records.ts'
 import { confirming, withProblem } from '../../core/domains/schedule.ts'
 import { recentSenders } from '../../core/domains/senders.ts'
 import {
@@ -28,6 +28,8 @@ import {
   saveDomain,
   saveLink,
 } from '../../store/domains/results.ts'
+import { markUnlinked } from '../../store/registrations/links.ts'
+import { expediteLookUps } from '../../store/registrations/look-ups.ts'
 import { requestReview } from '../../store/warnings/reviews.ts'
 import type { DatabaseContext } from '../context.ts'
 import { testEarly } from '../monitors/follow-ups.ts'
@@ -40,6 +42,9 @@ function observerAmong(probeId: string, { locations, now_ms }: Omit<Observer, 'b
 
 const among = (checks: readonly CheckName[], results: readonly CheckResult[]) =>
   results.filter(({ check }) => checks.includes(check))
+
+const mxOf = (records: readonly KnownRecord[]): string[] =>
+  records.find(({ kind }) => kind === 'mx')?.values.toSorted() ?? []
 
 export async function takeDomainResults(
   { database, runtime }: DatabaseContext,
@@ -62,6 +67,9 @@ export async function takeDomainResults(
     const { customer_id, id: domain_id } = domain
     if (customer_id !== null && changes.some(({ kind }) => kind === 'mx'))
       await testEarly({ sql, runtime }, { customer_id, domain_id })
+    if (!isDeepStrictEqual(mxOf(domain.records), mxOf(records))) await markUnlinked(sql, domain.id)
+    // A hold first shows as missing records.
+    if (mxOf(domain.records).length > 0 && mxOf(records).length === 0) await expediteLookUps(sql, domain.id)
     if (tallies.some(isUnsettled) || changes.length > 0)
       await changeSchedule(sql, domain.id, (schedule) => confirming(schedule, observer.now_ms))
     if (hasProblem(tallies) && !hasProblem(domain.tallies))

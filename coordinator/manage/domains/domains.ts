@@ -1,5 +1,6 @@
 import { type DomainDetail, findDomain } from '../../store/domains/domains.ts'
 import { expediteCheck } from '../../store/domains/schedule.ts'
+import { expediteLookUps } from '../../store/registrations/look-ups.ts'
 import { type Actor, audit, type ById, type Tx } from '../actor.ts'
 import { found } from '../errors.ts'
 
@@ -7,6 +8,7 @@ export async function checkDomainSoon(tx: Tx, actor: Actor, { id }: ById): Promi
   const read = async () => found(await findDomain(tx.sql, actor.customer_id, id), 'domain')
   const domain = await read()
   await expediteCheck(tx.sql, id)
+  await expediteLookUps(tx.sql, id)
   await audit(tx, actor, 'domain.check', domain, { name: domain.name })
   return await read()
 }

@@ -23,6 +23,7 @@ import { readPhone } from '../../core/sms/phone-numbers.ts'
 import type { FromEnvironment } from '../../settings/installation-settings.ts'
 import { maskedUrl, withMasks, withoutMasks } from '../../settings/masks.ts'
 import { readPublicUrl } from '../../settings/public-url.ts'
+import { readBootstrapUrl } from '../../settings/rdap.ts'
 import { readReturnDomains } from '../../settings/return-domains.ts'
 import {
   accountNames,
@@ -58,6 +59,8 @@ export const variables = {
   heartbeat_url: 'MAILSCOUT_HEARTBEAT_URL',
   destination_networks: 'MAILSCOUT_ALLOW_TARGETS',
   return_domains: 'MAILSCOUT_RETURN_DOMAINS',
+  rdap_enabled: 'MAILSCOUT_RDAP',
+  rdap_bootstrap_url: 'MAILSCOUT_RDAP_BOOTSTRAP_URL',
 }
 
 export const readStored = async ({ sql, secretKeys }: Tx): Promise<StoredSettings> => ({
@@ -150,7 +153,7 @@ function withoutLocked(change: Change, environment: FromEnvironment): Change {
 function readChange(tx: Tx, change: Change, before: StoredSettings): Partial<SavedSettings> {
   const { sms_gateways, smtp, voice, references, operator_destinations: destinations } = change
   const { public_url: url, monitored_networks: monitored, destination_networks: allowed } = change
-  const { return_domains: domains } = change
+  const { return_domains: domains, rdap_enabled } = change
   const reading = { list: 'operator_destinations', country: null, isCustomers: false }
   return {
     ...(url !== undefined && { public_url: url && readField('public_url', () => readPublicUrl(url)) }),
@@ -163,6 +166,8 @@ function readChange(tx: Tx, change: Change, before: StoredSettings): Partial<Sav
     ...(voice !== undefined && { voice: voice && readVoice(unmasked('voice', voice, before.voice)) }),
     ...(domains && { return_domains: readField('return_domains', () => readReturnDomains(domains)) }),
     ...(references && { references }),
+    ...(rdap_enabled !== undefined && { rdap_enabled }),
+    ...readRdapUrl(tx, change, before),
     ...(change.blocklists && { blocklists: readBlocklists(change.blocklists, before.blocklists) }),
     ...(destinations && {
       operator_destinations: readDestinations(tx, destinations, {
@@ -192,16 +197,29 @@ function readSharing(change: Change, before: StoredSettings): Partial<SavedSetti
   return { smtp: null, smtp_uses_mail_account: true }
 }
 
-function readHeartbeatUrl({ settings }: Tx, change: Change, before: StoredSettings): string | null {
-  const { heartbeat_url: typed, destination_networks: allowed } = change
+function readHeartbeatUrl(tx: Tx, change: Change, before: StoredSettings): string | null {
+  const { heartbeat_url: typed } = change
   if (!typed) return null
   if (typed === maskedUrl(before.heartbeat_url)) return before.heartbeat_url
   if (isMasked(typed)) throw fieldError('heartbeat_url', 'contains a mask: enter the whole URL')
   const url = readField('heartbeat_url', () => readUrl(typed).href)
+  return permittedUrl(tx, change, 'heartbeat_url', url)
+}
+
+function readRdapUrl(tx: Tx, change: Change, before: StoredSettings): Partial<SavedSettings> {
+  const field = 'rdap_bootstrap_url'
+  const typed = change[field]
+  if (typed === undefined || typed === before[field]) return {}
+  const url = readField(field, () => readBootstrapUrl(typed))
+  return { [field]: permittedUrl(tx, change, field, url) }
+}
+
+function permittedUrl({ settings }: Tx, change: Change, field: string, url: string): string {
+  const { destination_networks: allowed } = change
   // The same request may allow its address.
   const network = { ...settings.network, ...(allowed && { targets: createAddressPolicy(allowed) }) }
   const refusal = literalRefusal(url, network)
-  if (refusal !== null) throw new RequestError([refusalError('heartbeat_url', refusal)])
+  if (refusal !== null) throw new RequestError([refusalError(field, refusal)])
   return url
 }
 

@@ -58,6 +58,9 @@ const expiryConditions = (sql: Sql): Record<string, Part> => ({
   imports: isExpiredImport(sql),
   domain_requests: sql`created_at < now() - interval '1 hour'`,
   domain_changes: sql`noticed_at < now() - interval '400 days'`,
+  rdap_bootstrap: sql`due_at < now() - interval '30 days'`,
+  rdap_servers: sql`free_at < now() - interval '30 days'
+    and not exists (select from registrations where origin = t.origin)`,
   aggregate_reports: isOldReport(sql),
   report_days: isOldReport(sql),
   skipped_messages: isOldReport(sql),

@@ -5,6 +5,7 @@ import { ofCustomer, type Whose } from '../db/listing.ts'
 import { readMaintained } from '../monitors/maintenance.ts'
 import type { WorstFirstCursor } from '../monitors/monitor-search.ts'
 import { placeOf, troubledMonitors } from '../monitors/troubled.ts'
+import { hasBadRegistration } from '../registrations/links.ts'
 import { type DomainRow, domainColumns, hasWords } from './domains.ts'
 
 export type DomainSummaryRow = DomainRow & {
@@ -64,6 +65,7 @@ export async function listDomainSummaries(
     placed as (
       select d.id, d.name, t.place as monitor_place, t.failing_regions, least(
         case when t.place < ${placeOfBad} then t.place end, l.place, ${placeOfChecks(sql, sql`d`)},
+        case when ${hasBadRegistration(sql)} then ${placeOfBad}::int end,
         case when d.advised ? 'dkim' and l.is_signed is not true then ${placeOfBad + 2}::int end,
         ${placeOfHealthy}::int) as place
       from domains d join linked l on l.domain_id = d.id

@@ -4,6 +4,12 @@ import type { Tally } from '../../core/domains/tally.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
+import {
+  hasBadRegistration,
+  type LinkedRegistration,
+  registrationSummary,
+  registrationsOfDomain,
+} from '../registrations/links.ts'
 import type { Tables } from '../tables.ts'
 import { probesOfDomain } from './locations.ts'
 import type { StoredSample } from './results.ts'
@@ -12,7 +18,7 @@ import { hasBadCheck } from './schedule.ts'
 export type DomainRow = Pick<Tables['domains'], 'id' | 'name'> &
   Narrowed<Tables['domains'], { customer_id: string }> & {
     customer_name: string
-    /** The domain's own summary, and the distinct summaries of its monitors. */
+    /** The domain's own summary, that of its registrations, and the distinct summaries of its monitors. */
     summaries: Summary[]
     checked_ms: number | null
     due_ms: number
@@ -24,6 +30,7 @@ export type DomainDetail = DomainRow &
   Narrowed<Tables['domains'], { tallies: Tally[]; records: KnownRecord[] }> & {
     locations: { region: string }[]
     monitors: DomainMonitor[]
+    registrations: LinkedRegistration[]
   }
 
 export type DomainFilter = { monitor_id?: string; search?: string[]; bad?: boolean }
@@ -33,8 +40,8 @@ export const monitorsShownMax = 10
 
 export const domainColumns = (sql: Sql): Part => sql`
   d.id, d.customer_id, (select name from customers where id = d.customer_id) as customer_name, d.name,
-  (select jsonb_build_array(d.summary) || jsonb_agg(distinct summary) from domain_monitors
-    where domain_id = d.id) as summaries,
+  (select jsonb_build_array(d.summary, ${registrationSummary(sql)}) || jsonb_agg(distinct summary)
+    from domain_monitors where domain_id = d.id) as summaries,
   d.checked_at as checked_ms, d.due_at as due_ms`
 
 /** Excludes the rows for probes, and domains that await deletion. */
@@ -57,12 +64,12 @@ export function listDomains(
     where ${isShown(sql, whose)} and ${olderThan(sql, paging, 'd.id')}
       ${monitor_id === undefined ? sql`` : ofMonitor(monitor_id)}
       and ${hasWords(sql, search)}
-      ${bad === undefined ? sql`` : sql`and ${hasBadCheck(sql)} = ${bad}`}
+      ${bad === undefined ? sql`` : sql`and (${hasBadCheck(sql)} or ${hasBadRegistration(sql)}) = ${bad}`}
     order by d.id desc limit ${paging.limit + 1}`
 }
 
 export async function findDomain(sql: Sql, whose: Whose, id: string): Promise<DomainDetail | undefined> {
-  const [domain] = await sql<Omit<DomainDetail, 'monitors'>[]>`
+  const [domain] = await sql<Omit<DomainDetail, 'monitors' | 'registrations'>[]>`
     select ${domainColumns(sql)}, d.tallies, d.records, ${probesOfDomain(sql)} as locations from domains d
     where d.id = ${id} and ${isShown(sql, whose)}`
   if (domain === undefined) return undefined
@@ -71,7 +78,7 @@ export async function findDomain(sql: Sql, whose: Whose, id: string): Promise<Do
     join monitors m on m.customer_id = l.customer_id and m.id = l.monitor_id
     where l.domain_id = ${id}
     order by l.is_bad desc, l.sample is null, m.id limit ${monitorsShownMax}`
-  return { ...domain, monitors }
+  return { ...domain, monitors, registrations: await registrationsOfDomain(sql, id) }
 }
 
 /** The checks of some domains with blocklist results. A list that fails does so for all of them. */

@@ -26,6 +26,7 @@ import { junkOfMonitors } from '../monitors/junk-returns.ts'
 import { routesOfMonitors } from '../monitors/mail-routes.ts'
 import { readMaintenanceOf } from '../monitors/maintenance.ts'
 import { namedDomain, ofTarget } from '../monitors/monitor-columns.ts'
+import { registrationsOfMonitors } from '../registrations/links.ts'
 import type { Tables } from '../tables.ts'
 import { pendingOfMonitors } from './pending.ts'
 import type { OfMonitor } from './reviews.ts'
@@ -94,11 +95,12 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
   const mayWarnOfRefusal = [...tests.values()]
     .flat()
     .some(({ detail: { reason_code } }) => isForwardRefusal(reason_code) && reason_code !== 'mailbox_refused')
-  const [pending, offered, troubled_probes, shared_refusals] = await Promise.all([
+  const [pending, offered, troubled_probes, shared_refusals, registrations] = await Promise.all([
     pendingOfMonitors(sql, tested.filter(isPending)),
     offeredMailOfMonitors(sql, tested.filter(isDeliveringMail)),
     tested.some(({ failing_locations }) => failing_locations !== null) ? listTroubledProbes(sql) : [],
     mayWarnOfRefusal ? listSharedRefusals(sql) : [],
+    registrationsOfMonitors(sql, monitorIds),
   ])
   return monitors.map((monitor) => {
     const { customer_id, monitor_id, name, customer_name, policy, kind, port, is_tested, now_ms } = monitor
@@ -118,6 +120,7 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
       loss: losses.get(monitor_id),
       domain: domains.get(monitor_id) ?? null,
       reports: reports.get(monitor_id) ?? [],
+      registrations: registrations.get(monitor_id) ?? [],
       awaited_root_key: monitor.awaited_root_key,
       mail_arrives: isMailArriving(monitor.decision),
       now_ms,

@@ -7,6 +7,7 @@ import {
   kindsAwaitingPass,
   subjectOf,
   timingOf,
+  type WarningKind,
   warningKinds,
 } from '../../core/warnings/kinds.ts'
 import type { CloseReason, Warning } from '../../core/warnings/warning.ts'
@@ -157,6 +158,22 @@ export async function closeWarnings(sql: Sql, monitor: OfMonitor, reason: CloseR
   await settleLosses(sql, monitor)
   if ((await closeWarningsOf(sql, 'monitor', [monitor.monitor_id], reason)) > 0)
     await requestReview(sql, monitor)
+}
+
+/** The same for one kind, on all monitors. */
+export async function closeWarningsOfKind(
+  sql: Sql,
+  kind: WarningKind<'monitor'>,
+  reason: CloseReason,
+): Promise<void> {
+  const closed = await sql<Announced[]>`
+    with closed as (
+      update findings f set closed_at = now(), close_reason = ${reason}
+      where kind = ${kind} and closed_at is null returning customer_id, id, kind, ${subjectId(sql)}),
+    reviews as (
+      insert into finding_reviews (customer_id, monitor_id) select customer_id, subject_id from closed)
+    select * from closed`
+  await announceWarnings(sql, closed)
 }
 
 export async function deleteWarnings(sql: Sql, monitorId: string): Promise<void> {

@@ -17,6 +17,7 @@ export const closedBecause: Record<NonNullable<Warning['close_reason']>, string>
   monitor_deleted: 'closed when the monitor was deleted',
   target_changed: 'closed when the target was changed',
   reporter_revoked: 'closed when the reporter was revoked',
+  check_disabled: 'closed when the check was disabled',
   probe_retired: 'closed when the probe was retired',
   destination_changed: 'closed when its settings were changed',
   destination_removed: 'closed when the destination was removed',

@@ -163,6 +163,11 @@ export const addItemTo: Record<string, AddItem> = {
     await sql`insert into domains (customer_id, name, due_at) values (${customerId}, 'own.example', now())`
     return { row: `old.customer_id = '${customerId}'`, name: `Domain check for own.example (${name})` }
   },
+  async registries(sql, { customerId }, name) {
+    await sql`insert into rdap_servers (origin) values (${name})`
+    await sql`insert into registrations (name, turn, step, origin) values (${name}, ${customerId}, '{}', ${name})`
+    return { row: `old.origin = '${name}'`, name: `Look-up of domain registrations for ${name}` }
+  },
   async rollups(sql) {
     await sql`update history set rolled_up_until = date_trunc('hour', now()) - interval '3 hours'`
     return { row: 'true', name: 'Hourly history' }

@@ -44,6 +44,8 @@ export function testSettings({
       public_url: null,
       heartbeat_url: null,
       return_domains: null,
+      rdap_enabled: null,
+      rdap_bootstrap_url: null,
       destination_networks: null,
     },
     network,

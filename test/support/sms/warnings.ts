@@ -2,6 +2,7 @@
 import { problems } from '../../../common/deliverability/problems.ts'
 import { dayMs, hourMs } from '../../../common/durations.ts'
 import { builtInProbeId } from '../../../coordinator/core/operations/built-in.ts'
+import { holds } from '../../../coordinator/core/registrations/registration.ts'
 import { alertOf } from '../../../coordinator/core/warnings/alerts.ts'
 import {
   kindOf,
@@ -90,6 +91,16 @@ const samples: Record<WarningKind, object[]> = {
     { ...trend, sender: 'news.example', cause: { code: 'dkim_invalid', name: domain, selector: 's1' } },
   ],
   tls_failing: [{ ...trend, mx: host, reason: 'certificate-expired' }],
+  domain_registration: [
+    { is_own: true, days: 12, holds: [] },
+    { is_own: true, days: -3, holds: [] },
+    ...holds.map((hold) => ({ is_own: true, days: 300, holds: [hold] })),
+    { is_own: false, days: 300, holds: ['client hold'] },
+  ].map(({ is_own, days, holds }) => ({
+    name: is_own ? domain : 'hoster.example',
+    is_own,
+    answer: { at_ms: now_ms, registry_ms: now_ms + days * dayMs, registrar_ms: null, holds },
+  })),
   reports_stopped: [{ domain, kind: 'dmarc', last_ms: now_ms - 5 * dayMs }],
   queue_piling: [
     { messages: 312, domains: ['partner.example'], oldest_s: 3600, response: '421 4.7.0 Try again later' },
