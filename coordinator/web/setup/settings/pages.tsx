@@ -26,6 +26,7 @@ import {
 } from './mail-account.tsx'
 import { destinationNetworks, monitoredNetworks } from './networks.tsx'
 import { publicUrl } from './public-url.tsx'
+import { rdap } from './rdap.tsx'
 import { references } from './references.tsx'
 import { ReportMailboxPage, reportMailboxRow, title as reportMailboxTitle } from './report-mailbox.tsx'
 import { returnDomains } from './return-domains.tsx'
@@ -46,6 +47,7 @@ const sections = [
   monitoredNetworks,
   destinationNetworks,
   blocklists,
+  rdap,
   references,
   returnDomains,
 ]

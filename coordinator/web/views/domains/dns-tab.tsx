@@ -12,6 +12,7 @@ import { useSession } from '../../state/session.tsx'
 import { checksToFix, domainMark, otherChecks, titlesOf } from '../../text/domains.ts'
 import { Lines } from './changes.tsx'
 import { CheckRows } from './checks.tsx'
+import { RegistrationPanel } from './registration.tsx'
 import { ReturnedMessages } from './returned-messages.tsx'
 import type { TabProps } from './subject.ts'
 
@@ -27,25 +28,29 @@ export const DnsTab = ({ of, checks }: TabProps) => (
       ) : (
         <>
           <Head domain={domain} isNamed={inUnicode(domain.name) !== inUnicode(of.group)} reload={checks[1]} />
-          <Checks domain={domain} />
+          <Checks domain={domain} reload={checks[1]} />
         </>
       )
     }
   </Loaded>
 )
 
-function Checks({ domain }: { domain: DomainDetail }) {
+function Checks({ domain, reload }: { domain: DomainDetail; reload: () => void }) {
+  const registration = <RegistrationPanel domain={domain} reload={reload} />
+  const isAtRisk = domain.registrations.some(({ status }) => status === 'bad')
   const toFix = checksToFix(domain)
   const others = otherChecks(domain.checks, domain)
   return (
     <>
       <Unchecked domain={domain} />
+      {isAtRisk && registration}
       {toFix.length > 0 && (
         <Panel title="To fix">
           <CheckRows checks={toFix} toFix />
         </Panel>
       )}
       <NotChecked domain={domain} />
+      {!isAtRisk && registration}
       {others.length > 0 && (
         <Panel title={toFix.length > 0 ? 'Other checks' : 'Checks'}>
           <CheckRows checks={others} />
