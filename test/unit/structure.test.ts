@@ -183,7 +183,7 @@ test('the core has no I/O: it imports itself, pure parts of common, a hash and t
     /^common\/wire\/(abilities|assignment|deliverability|discovery|hops|knows|peers|relay-cap|results)\.ts/.test(
       target,
     ) ||
-    /^common\/wire\/(doctor|probe-mail|server-report)\.ts/.test(target) ||
+    /^common\/wire\/(doctor|probe-mail|server-report|server-traffic)\.ts/.test(target) ||
     target === 'common/smtp/address-policy.ts' ||
     target.startsWith('common/monitor-types/') ||
     target === 'common/dialogue/login-advice.ts' ||

@@ -12,6 +12,6 @@ export const filterOpen: Kind<FaultFacts, ServerEvidence> = {
   ...lastingFault('open_filter', restartS),
   brief: ({ text }) => ({ forms: ['filter down, mail passes unchecked'], quote: text }),
   describe: ({ host, text, messages }) =>
-    `A mail filter on ${host} is failing, and ${several(messages, 'message')} passed without it: "${text}". ` +
-    'Start the filter, and check its log. Until then, it neither checks nor signs mail',
+    `A mail filter on ${host} is failing, and ${several(messages, 'message')} passed without it: ` +
+    `"${text}". Start the filter, and check its log. Until then, it neither checks nor signs mail`,
 }

@@ -1,4 +1,4 @@
-/** A receiving provider rejects most of a server's mail. Each has its own warning, as it has its own remedy. */
+/** A receiving provider rejects most of a server's mail. Each has its own warning and remedy. */
 import { notesOf } from '../../../notifications/brief.ts'
 import { currentTraffic, type ServerEvidence } from '../../../reporters/evidence.ts'
 import { otherProviders, providers } from '../../../reporters/providers.ts'
