@@ -5,7 +5,7 @@ import { at, field, oneOf, orNull, Text, Time, Truth } from '../schemas.ts'
 
 export const DomainRegistration = Type.Object({
   name: field(Text, 'The registered domain, in its ASCII form', 'acme.example'),
-  is_own: field(Truth, 'False for the domain of an MX host, or a shared parent such as eu.org', true),
+  is_own: field(Truth, 'False for the domain of an MX host, or a shared one such as gmail.com', true),
   status: field(oneOf('bad', 'unknown', 'good'), '`bad`: a problem, which opens a warning', 'good'),
   state: field(oneOf(...registrationStates), 'What the last answer showed', 'registered'),
   expires_at: field(orNull(Time), 'When it expires; null if that is not known', '2030-03-14T04:00:00.000Z'),

@@ -95,6 +95,10 @@ test('a domain depends on its registered domain and those of its MX hosts', () =
   expect(dependenciesOf('acme.eu.org', [])).toEqual([{ name: 'eu.org', is_own: false }])
 })
 
+test.each(['gmail.com', 'acme.onmicrosoft.com'])('%s is not for its user to renew', (domain) => {
+  expect(dependenciesOf(domain, [])).toMatchObject([{ is_own: false }])
+})
+
 test.each([
   [-3, 'wait'],
   [10, 'send'],
