@@ -24,6 +24,8 @@ export type Reply =
 
 const requestGapMs = 2 * secondMs
 const rateLimitPauseMs = 5 * minuteMs
+/** Then the registry's answer counts alone, or a registrar's rate limit could withhold it for days. */
+export const registrarWaitMsMax = 10 * minuteMs
 /** The minimum gap before a look-up that a user or a changed record triggers. */
 export const lookUpGapMs = minuteMs
 

@@ -24,6 +24,8 @@ export type RegistrationState = (typeof registrationStates)[number]
 
 /** Short enough that a registrar which renews a month ahead causes no warning. */
 export const expiringMs = 14 * dayMs
+/** The last call, which is as early as a certificate's and outlasts a weekend. */
+const urgentMs = 3 * dayMs
 /** Other registrars renew on the last day, or the day after. */
 const lateRenewalMs = 2 * dayMs
 /** For this long after a registry has added a year by itself, the registrar can take it back (RFC 3915). */
@@ -42,6 +44,12 @@ export function stateOf(answer: Answer | null): RegistrationState {
   if (expiresMs === null) return 'unknown'
   if (answer.at_ms >= expiresMs + lateRenewalMs) return 'expired'
   return answer.at_ms >= expiresMs - expiringMs ? 'expiring' : 'registered'
+}
+
+/** Some registrars park a domain on its expiration date, so this cannot wait for a late renewal. */
+export function isUrgent(answer: Answer): boolean {
+  const expiresMs = expiryOf(answer)
+  return answer.holds.length > 0 || (expiresMs !== null && answer.at_ms >= expiresMs - urgentMs)
 }
 
 /** A provider's routine renewal is no news for its customers. */

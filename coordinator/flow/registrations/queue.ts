@@ -10,19 +10,13 @@ import {
   saveSteps,
   type Waiting,
 } from '../../store/registrations/look-ups.ts'
-import {
-  claimServers,
-  freeServers,
-  isPausedBeyond,
-  releaseServer,
-} from '../../store/registrations/servers.ts'
+import { claimServers, freeServers, releaseServer } from '../../store/registrations/servers.ts'
 import { inTransaction, type Transaction } from '../context.ts'
 import type { Queue } from '../queues/queue.ts'
 import { type RdapContext, request } from './request.ts'
 
 const serversAtOnce = 16
 const leaseMs = minuteMs
-const registrarWaitMsMax = 10 * minuteMs
 
 export const registryQueue = (context: RdapContext): Queue<string> => ({
   rows: freeServers,
@@ -50,13 +44,8 @@ async function takeReply({ sql, runtime }: Transaction, waiting: Waiting, reply:
   const { name } = waiting
   const nowMs = await lockWaiting(sql, waiting)
   if (nowMs === undefined) return
-  let next = afterReply(waiting, waiting.step, reply, nowMs)
-  if ('step' in next) {
-    const { step } = next
-    if (step.fallback === undefined || !(await isPausedBeyond(sql, step.url, registrarWaitMsMax)))
-      return await saveSteps(sql, [{ name, step }])
-    next = { answer: step.fallback }
-  }
+  const next = afterReply(waiting, waiting.step, reply, nowMs)
+  if ('step' in next) return await saveSteps(sql, [{ name, step: next.step }])
   await saveFinished(sql, [finish(waiting, next, nowMs, randomFraction(runtime))])
-  await requestRegistrationReviews(sql, name)
+  await requestRegistrationReviews(sql, [name])
 }

@@ -10,8 +10,14 @@ import {
   hasRegistrations,
   lockRegistrations,
   replaceLinks,
+  requestRegistrationReviews,
 } from '../../store/registrations/links.ts'
-import { lockDueRegistrations, saveFinished, saveSteps } from '../../store/registrations/look-ups.ts'
+import {
+  lockDueRegistrations,
+  lockOverdueReferrals,
+  saveFinished,
+  saveSteps,
+} from '../../store/registrations/look-ups.ts'
 import { closeWarningsOfKind } from '../../store/warnings/warnings.ts'
 import { inTransaction, type Transaction } from '../context.ts'
 import { refreshBootstrap } from './bootstrap.ts'
@@ -29,6 +35,7 @@ export async function scheduleLookUps(context: RdapContext): Promise<void> {
   await inTransaction(context, async (tx) => {
     await lockRegistrations(tx.sql)
     await linkDomains(tx)
+    await finishOverdue(tx)
     await startDue(tx, url)
   })
 }
@@ -45,6 +52,17 @@ async function linkDomains({ sql }: Transaction): Promise<void> {
     dependenciesOf(name, mx ?? []).map((dependency) => ({ ...dependency, customer_id, domain_id: id })),
   )
   if (links.length > 0) await replaceLinks(sql, links)
+}
+
+async function finishOverdue({ sql, runtime }: Transaction): Promise<void> {
+  const overdue = await lockOverdueReferrals(sql, domainsAtOnce)
+  if (overdue.length === 0) return
+  const finished = overdue.map((known) =>
+    finish(known, { answer: known.fallback }, known.now_ms, randomFraction(runtime)),
+  )
+  const names = finished.map(({ name }) => name)
+  await saveFinished(sql, finished)
+  await requestRegistrationReviews(sql, names)
 }
 
 async function startDue({ sql, runtime }: Transaction, bootstrapUrl: string): Promise<void> {

@@ -67,8 +67,8 @@ async function requestReviews(sql: Sql, condition: Part): Promise<void> {
       where monitor_id = l.monitor_id and kind = 'domain_registration' and closed_at is null))`
 }
 
-export const requestRegistrationReviews = (sql: Sql, name: string): Promise<void> =>
-  requestReviews(sql, sql`k.name = ${name}`)
+export const requestRegistrationReviews = (sql: Sql, names: string[]): Promise<void> =>
+  requestReviews(sql, sql`k.name = any(${names}::text[])`)
 
 /** For `domains d`. */
 export const hasBadRegistration = (sql: Sql): Part =>

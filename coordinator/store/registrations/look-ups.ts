@@ -1,6 +1,11 @@
 /** When registrations are looked up, and how far each look-up has come. */
-import { type Finished, lookUpGapMs, type Step } from '../../core/registrations/look-up.ts'
-import { problemStates, type Registration } from '../../core/registrations/registration.ts'
+import {
+  type Finished,
+  lookUpGapMs,
+  registrarWaitMsMax,
+  type Step,
+} from '../../core/registrations/look-up.ts'
+import { type Answer, problemStates, type Registration } from '../../core/registrations/registration.ts'
 import type { Sql } from '../db/connection.ts'
 
 export type Waiting = Registration & { step: Step; turn: string }
@@ -16,6 +21,15 @@ export async function lockDueRegistrations(sql: Sql, limit: number) {
       select name from registrations where ${isDue}
       order by row_number() over (partition by turn order by is_requested desc, due_at) limit ${limit}))
     for no key update skip locked`
+}
+
+/** The look-ups that have the registry's answer, and have waited too long for the registrar's. */
+export async function lockOverdueReferrals(sql: Sql, limit: number) {
+  return await sql<(Registration & { fallback: Answer; now_ms: number })[]>`
+    select name, answer, failure, step->'fallback' as fallback, now() as now_ms from registrations
+    where origin is not null
+      and to_timestamp(((step #> '{fallback,at_ms}')::float8 + ${registrarWaitMsMax}) / 1000) <= now()
+    limit ${limit} for no key update skip locked`
 }
 
 export async function saveSteps(sql: Sql, steps: { name: string; step: Step }[]): Promise<void> {

@@ -34,10 +34,3 @@ export async function releaseServer(sql: Sql, origin: string, turn: string, paus
     update rdap_servers set free_at = now() + ${pauseMs} * interval '1 ms', last_turn = ${turn}
     where origin = ${origin}`
 }
-
-export async function isPausedBeyond(sql: Sql, url: string, ms: number): Promise<boolean> {
-  const rows = await sql`
-    select from rdap_servers
-    where origin = ${new URL(url).origin} and free_at > now() + ${ms} * interval '1 ms'`
-  return rows.length > 0
-}

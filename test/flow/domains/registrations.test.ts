@@ -1,10 +1,14 @@
 /** From a registry's responses to warnings and the domain's page. */
 import type { ServerResponse } from 'node:http'
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { getCACertificates, setDefaultCACertificates } from 'node:tls'
+import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
+import { teamId } from '../../../coordinator/core/access/team.ts'
+import { startTeam } from '../../support/alerting/team.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { checkedDomain, mx } from '../../support/samples/checked-domain.ts'
 import { rdapServerOfTest, registryScene } from '../../support/samples/registry-scene.ts'
 import type { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
+import { makeCertificate } from '../../support/servers/certificate.ts'
 import { domainObject, registrant } from '../../support/servers/rdap-server.ts'
 
 let api: TestApi
@@ -114,11 +118,21 @@ test('two monitors send one warning, which outlasts failures and clears with Che
   expect(await sent()).toEqual([`domain ${name} expires`, `resolved. Was: domain ${name} expires`])
 })
 
-test('a late automatic renewal sends no SMS, a hold sends one, and switching off closes it', async () => {
+test('a default policy with only a phone gets one SMS, three days before the date', async () => {
+  const { policy, answer, sent } = await begin()
+  await policy({ warnings: 'free_channels', severe_warnings_by_sms: true })
+  await answer({ days: 4 })
+  expect(await sent()).toEqual([])
+  for (const days of [2.9, -1, -3]) {
+    await answer({ days })
+    expect(await sent()).toEqual([`domain ${name} expires`])
+  }
+})
+
+test('a hold sends an SMS, and switching off closes it', async () => {
   const { policy, answer, findings, sent, set, work, show } = await begin()
   await policy({ warnings: 'free_channels', severe_warnings_by_sms: true })
-  for (const days of [10, -1]) await answer({ days })
-  expect(await sent()).toEqual([])
+  await answer({ days: 10 })
   await answer({ days: -3, status: ['client hold'] })
   await set({ rdap_enabled: false })
   await work()
@@ -128,6 +142,22 @@ test('a late automatic renewal sends no SMS, a hold sends one, and switching off
   await set({ rdap_enabled: true })
   await work()
   expect(await findings()).toMatchObject([{ urgency: 'high' }])
+})
+
+test('the team hears once of a domain of three customers, and once that the check is off', async () => {
+  const { registry, set, work } = await registryScene(api)
+  const team = await startTeam(api)
+  for (const customer of ['a', 'b', 'c']) await team.watch(`${customer}.shared`)
+  registry.domains['shared.example'] = { days: 2 }
+  for (const rdap_enabled of [true, false]) {
+    await set({ rdap_enabled })
+    await work()
+  }
+  const sent = await api.admin`select facts from pages where customer_id = ${teamId} order by id`
+  expect(sent.map(({ facts }) => facts.brief.forms[0])).toEqual([
+    expect.stringMatching(/^domain shared.example expires/),
+    expect.stringMatching(/^the check was disabled/),
+  ])
 })
 
 test("a year that the registry has added is no renewal until the registrar's date follows", async () => {
@@ -145,9 +175,38 @@ test("a year that the registry has added is no renewal until the registrar's dat
     domains[name] = response
     expect(await answer({ days: 362, registrar })).toMatchObject({ state })
   }
-  await answer({ days: 362, registrar })
-  expect(asked).toHaveLength(4)
-  expect(await api.admin`select from registrations where step is not null`).toHaveLength(0)
+})
+
+test("a registrar's rate limit delays the registry's answers by only 10 minutes", async () => {
+  const { registry, work, findings } = await begin()
+  const second = await watch('second.example')
+  const { base: registrar, domains, asked } = await rdapServerOfTest()
+  for (const one of [name, 'second.example']) {
+    registry.domains[one] = { days: 5, registrar }
+    domains[one] = respond(429)
+  }
+  await work()
+  await api.admin`
+    update registrations
+    set step = jsonb_set(step, '{fallback,at_ms}', to_jsonb((step #> '{fallback,at_ms}')::float8 - 600000))`
+  await work()
+  expect(asked).toHaveLength(1)
+  expect([...(await findings()), ...(await second.findings())]).toHaveLength(2)
+})
+
+test('HTTPS needs a trusted certificate, and does not redirect to HTTP', async () => {
+  const { registry, answer } = await begin()
+  const certificate = makeCertificate()
+  const secure = await rdapServerOfTest('127.0.0.1', certificate)
+  registry.services.splice(0, 1, [['example'], [registry.base, secure.base]])
+  secure.domains[name] = { days: 200 }
+  expect(await answer({})).toMatchObject({ detail: expect.stringContaining('certificate') })
+  const authorities = getCACertificates()
+  onTestFinished(() => setDefaultCACertificates(authorities))
+  setDefaultCACertificates([certificate?.cert ?? ''])
+  expect(await answer({})).toMatchObject({ status: 'good' })
+  secure.domains[name] = respond(302, { location: `${registry.base}domain/${name}` })
+  expect(await answer({})).toMatchObject({ failure: 'bad_redirect' })
 })
 
 test("an MX host's domain warns of a hold but not of a renewal, until the MX is replaced", async () => {

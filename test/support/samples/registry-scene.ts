@@ -6,8 +6,8 @@ import type { TestApi } from '../coordinator/api.ts'
 import { contextOf, reviewWarningsNext, stepsOf } from '../coordinator/queues.ts'
 import { startRdapServer } from '../servers/rdap-server.ts'
 
-export async function rdapServerOfTest(host?: string) {
-  const server = await startRdapServer(host)
+export async function rdapServerOfTest(...options: Parameters<typeof startRdapServer>) {
+  const server = await startRdapServer(...options)
   onTestFinished(server.stop)
   return server
 }

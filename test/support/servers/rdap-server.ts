@@ -1,6 +1,7 @@
 /** A registry or registrar on loopback (RFC 7480, 9082 and 9083), which also serves a bootstrap file. */
 import { once } from 'node:events'
-import { createServer, type ServerResponse } from 'node:http'
+import { createServer, type RequestListener, type ServerResponse } from 'node:http'
+import { createServer as createSecureServer, type ServerOptions } from 'node:https'
 import type { AddressInfo } from 'node:net'
 import { dayMs, isoTime } from '../../../common/durations.ts'
 
@@ -31,11 +32,11 @@ export function domainObject(name: string, domain: Registered, nowMs = Date.now(
   }
 }
 
-export async function startRdapServer(host = '127.0.0.1') {
+export async function startRdapServer(host = '127.0.0.1', tls?: ServerOptions) {
   const domains: Record<string, Registered | ((response: ServerResponse) => unknown)> = {}
   const services: [string[], string[]][] = []
   const asked: string[] = []
-  const server = createServer(({ url = '', headers }, response) => {
+  const listener: RequestListener = ({ url = '', headers }, response) => {
     const send = (status: number, body: object = { errorCode: status }, contentType = type) =>
       response.writeHead(status, { 'content-type': contentType }).end(JSON.stringify(body))
     const name = /^\/rdap\/domain\/([\w.-]+)$/.exec(url)?.[1]?.toLowerCase()
@@ -46,9 +47,10 @@ export async function startRdapServer(host = '127.0.0.1') {
     const domain = domains[name]
     if (domain === undefined) return send(404)
     return typeof domain === 'function' ? domain(response) : send(200, domainObject(name, domain))
-  })
+  }
+  const server = tls ? createSecureServer(tls, listener) : createServer(listener)
   await once(server.listen(0, host), 'listening')
-  const origin = `http://${host}:${(server.address() as AddressInfo).port}`
+  const origin = `${tls ? 'https' : 'http'}://${host}:${(server.address() as AddressInfo).port}`
   const base = `${origin}/rdap/`
   services.push([['example'], [base]])
   const stop = () => server.close().closeAllConnections()

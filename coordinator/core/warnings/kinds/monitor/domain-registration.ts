@@ -1,5 +1,5 @@
 /** A registered domain expires or is on hold. A hold is a warning of its own, so that it is sent as news. */
-import { type Answer, isProblem, stateOf } from '../../../registrations/registration.ts'
+import { type Answer, isProblem, isUrgent, stateOf } from '../../../registrations/registration.ts'
 import { type Answered, briefOf, detailOf, fixOf, impactOf } from '../../../registrations/text.ts'
 import type { Condition, Kind } from '../../kind.ts'
 
@@ -22,8 +22,8 @@ export const domainRegistration: Kind<Facts> = {
   observe: ({ registrations = [] }, open = []) =>
     registrations.flatMap(({ name, is_own, answer, failure }) => {
       if (answer === null || failure !== null || !isProblem(answer, is_own)) return []
-      // An expiring domain may still renew itself, and somebody else's may only have a backup MX.
-      const worst = conditionOf({ name, is_own, answer }, is_own && stateOf(answer) !== 'expiring')
+      // Somebody else's domain may only have a backup MX.
+      const worst = conditionOf({ name, is_own, answer }, is_own && isUrgent(answer))
       const expiry = withoutHolds(answer)
       const wasExpiring = open.some((facts) => facts.name === name && !isHeld(facts.answer))
       return isHeld(answer) && wasExpiring && isProblem(expiry, is_own)
