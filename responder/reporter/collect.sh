@@ -28,7 +28,7 @@ read_sources() {
   section host "$(uname -n)"
   read_own_settings
   section traffic
-  say "$counted" | sed '/^@state$/,$d'
+  say "$counted" | sed -n '/^@state$/q; p'
   # In the order of events, so that a later source corrects an earlier one.
   "collect_$system"
   read_responder_logs
@@ -38,7 +38,7 @@ read_sources() {
 # digest SOURCE PROGRAM. Only printable ASCII gets through, so the JSON is valid whatever is in a log.
 digest() {
   clock=$(date '+%s %z')
-  "$1" 2>/dev/null </dev/null | tr '\t' ' ' | tr -c '\n -~' '[?*]' |
+  "$1" 2>/dev/null </dev/null | tr '\t\000-\010\013-\037\177-\377' ' [?*]' |
     awk -v clock="$clock" -v mail_system="$system" "$times_awk$shared_awk$2"
 }
 

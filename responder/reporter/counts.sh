@@ -7,8 +7,8 @@
 count_mail() {
   counted=''
   [ -n "$mail_log" ] || return 0
-  saved=$(tr -d '\000' 2>/dev/null <"$state/counts")
-  [ "$(say "$saved" | sed 1d | cksum)" = "$(say "$saved" | sed -n 1p)" ] || saved=''
+  { read -r checksum && saved=$(tr -d '\000'); } 2>/dev/null <"$state/counts" &&
+    [ "$(say "$saved" | cksum)" = "$checksum" ] || saved=''
   counted=$(digest read_uncounted "$counts_awk") || counted=''
 }
 
@@ -31,7 +31,7 @@ save_counts() (
   [ -n "$counted" ] || exit 0
   # It names logins.
   umask 077
-  rows=$(say "$counted" | sed '1,/^@state$/d')
+  rows=${counted#*@state?}
   { say "$rows" | cksum && say "$rows"; } >"$state/counts.$$" && mv -f "$state/counts.$$" "$state/counts"
   rm -f "$state"/counts.[0-9]*
 ) 2>/dev/null

@@ -68,21 +68,22 @@ read_new_lines() {
   list_log_files | plan_reading | sed -n '1!G; h; $p' | while read -r mark from size file; do
     if [ -z "$file" ]; then
       section "$mark"
-    elif ! read_part <"$file" 4<"$file"; then
+    elif ! read_part "$file" "$mark" "$from" "$size" <"$file" 4<"$file"; then
       section behind
       break
     fi
   done
 }
 
+# read_part FILE MARK FROM SIZE, with the file open twice: as the standard input, and as descriptor 4.
 # It fails if the log was rotated just now, or time is up. The next run goes on from there.
 read_part() {
-  [ "$(mark_of "$file" <&4)" = "$mark" ] || return 1
-  section lines "$mark" "$from"
-  [ "$from" -lt "$size" ] || return 0
-  if is_packed "$file"; then
-    { unpack "$file" || section gap; } | tail -c "+$((from + 1))"
+  [ "$(mark_of "$1" <&4)" = "$2" ] || return 1
+  section lines "$2" "$3"
+  [ "$3" -lt "$4" ] || return 0
+  if is_packed "$1"; then
+    { unpack "$1" || section gap; } | tail -c "+$(($3 + 1))"
   else
-    within 10 tail -c "+$((from + 1))"
+    within 10 tail -c "+$(($3 + 1))"
   fi
 }

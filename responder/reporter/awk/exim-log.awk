@@ -1,5 +1,13 @@
 # ---- Exim: its main log ----------------------------------------------------------------------------------
 
+# Most lines are about the mail of others. This finds them without a regular expression, which is slow.
+function is_exim_routine(   at) {
+  # The queue id comes after the time, and after the zone and process id if those are logged.
+  for (at = 3; at < 5 && length($at) < 12; ) at++
+  if ($(at + 1) == "<=") return !may_be_our_id($0, index($0, " id=") + 4)
+  return ($(at + 1) == "=>" || $(at + 1) == "Completed") && !($at in message_with)
+}
+
 function read_exim_line(line,   text, queue_id, message) {
   if (!match(line, /^[-0-9]+ [0-9:.]+ ([-+][0-9]+ )?([[][0-9]+[]] )?/)) return
   text = substr(line, RLENGTH + 1); queue_id = before(text, " ")

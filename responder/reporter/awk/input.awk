@@ -3,8 +3,8 @@
 /^@section / { begin_section($2); next }
 $0 == "" { next }
 part == "log" {
-  if (mail_system == "exim") read_exim_line(substr($0, 1, 4000))
-  else read_postfix_line(substr($0, 1, 4000))
+  if (mail_system != "exim") read_postfix_line(substr($0, 1, 4000))
+  else if (!is_exim_routine()) read_exim_line(substr($0, 1, 4000))
   next
 }
 part == "queue" { if (mail_system == "exim") read_exim_queue(); else read_postfix_queue($0); next }

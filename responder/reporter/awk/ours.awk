@@ -31,9 +31,12 @@ BEGIN {
   test_id = "^" uuid "$"
 }
 
+# A quick look at the version of the UUID that would begin there.
+function may_be_our_id(text, at) { return substr(text, at + 13, 2) == "-7" }
+
 # "incoming", "outgoing", or nothing if the message is not ours.
 function direction_of(message_id) {
-  if (substr(message_id, 15, 1) != "7" || message_id !~ our_id) return ""
+  if (!may_be_our_id(message_id, 1) || message_id !~ our_id) return ""
   if (substr(message_id, 37, 1) == ".") return "outgoing"
   return in_return_domain(message_id) ? "incoming" : ""
 }

@@ -9,6 +9,8 @@ function read_postfix_line(line,   at, tag, text, queue_id, message) {
   if (queue_id in message_with) message = message_with[queue_id]
   # Most lines are about the mail of others, and end here.
   else if (text ~ /^(to|from|client)=/ || queue_id !~ /^[A-Za-z0-9]+$/) return
+  else if (text == "removed") { delete is_redirected[queue_id]; return }
+  else if (text ~ /^message-id=</ && !may_be_our_id(text, 13)) { delete early_hold[queue_id]; return }
   if (!(at = time_of(line)) || (message && precedes(message, at))) return
   sub(/[[][0-9]+[]]$/, "", tag); sub(/.*\//, "", tag)
   if (queue_id == "fatal") read_fatal(tag, text, at)

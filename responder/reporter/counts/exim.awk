@@ -24,7 +24,7 @@ function exim_client(text) { return between(" " after(text, " H="), " [", "]") }
 # <= a@b H=NAME [ADDRESS] P=esmtpsa A=plain:LOGIN S=900 id=…
 # <= a@b U=USER P=local S=900
 function note_exim_arrival(queue_id, text,   client, account, is_test, service) {
-  gsub(/"[^"]*"/, "", text)
+  if (index(text, "\"")) gsub(/"[^"]*"/, "", text)
   is_test = direction_of(exim_field(text, "id")) != ""
   if (is_test || text ~ /^<= <> /) keep("uncounted", queue_id, is_test ? "test" : "bounce", WEEK)
   client = exim_client(text)
@@ -45,8 +45,9 @@ function note_exim_arrival(queue_id, text,   client, account, is_test, service) 
 
 function count_exim_recipient(queue_id, text,   account, address, is_further) {
   if ((account = recall("sender", queue_id)) == "") return
-  if (match(text, / (R=|F=<|routing defer)|: /)) text = substr(text, 1, RSTART - 1)
-  address = text ~ />$/ ? between(text, " <", ">") : before(text, " ")
+  # After an alias, the address that the sender gave is in angle brackets.
+  text = before(before(text, " R="), ": ")
+  address = index(text, " <") ? between(text, " <", ">") : before(text, " ")
   is_further = recall("tried", queue_id) != ""
   if (is_first_time("tried", queue_id, address) && is_further) count_sending(account, queue_id, 1)
 }
@@ -61,7 +62,7 @@ function count_exim_delivery(queue_id, mark, text,   relay, error, stage) {
   if (!match(error, /: [45][0-9][0-9]([- ]|$)/)) return
   stage = substr(error, 1, RSTART); error = substr(error, RSTART + 2)
   count_failure(relay, queue_id, before(text, " "), error, \
-    stage ~ /^(pipelined )?(initial conn|EHLO|HELO|MAIL FROM)/)
+    stage ~ /^(pipelined )?(initial conn|EHLO|HELO|MAIL FROM)/, mark == "**")
 }
 
 function note_scanner_error(queue_id, text) {

@@ -8,10 +8,11 @@
 
 function count_postfix_line(line,   at, process, daemon, text, queue_id) {
   at = index(line, "]: "); process = substr(line, 1, at - 1); text = substr(line, at + 3)
-  if (!match(process, /\/[a-z]+[[][0-9]+$/) || index(process, ": ")) return
-  daemon = before(substr(process, RSTART + 1), "[")
-  if (!reach_line(line)) return
-  sub(/.* /, "", process)
+  if (index(process, ": ")) return
+  while ((at = index(process, " "))) process = substr(process, at + 1)
+  if (!index(process, "/") || !reach_line(line)) return
+  daemon = before(process, "[")
+  while ((at = index(daemon, "/"))) daemon = substr(daemon, at + 1)
   if (text ~ /^(dis)?connect from /) { forget("handling", process); return forget("complaint", process) }
   if (daemon == "dnsblog") return note_list_answer(text)
   if (text ~ /^DNSBL rank / && postscreen_drops) return note_screened(between(text, "[", "]"))
@@ -105,7 +106,7 @@ function count_postfix_delivery(queue_id, daemon, text,   outcome, relay, reply,
   is_early = outcome ~ / refused to talk to me: |in reply to MAIL FROM command[)]+$/
   sub(/( [(]in reply to [A-Za-z ]+[)])?[)]$/, "", reply)
   if (kind_of_host(daemon, relay) == "server")
-    count_failure(relay, queue_id, between(text, "to=<", ">, "), reply, is_early)
+    count_failure(relay, queue_id, between(text, "to=<", ">, "), reply, is_early, outcome ~ /^bounced/)
 }
 
 # reject: RCPT from NAME[ADDRESS]: 554 5.7.1 Service unavailable; Client host [ADDRESS] blocked using LIST

@@ -7,14 +7,14 @@ BEGIN {
 }
 
 function load_row(   row) {
-  if (NF < 4) return
   row = $1 " " $2; row_count[$1]++
   row_expiry[row] = $3 + 0; row_value[row] = substr($0, length(row) + length($3) + 3)
 }
 
 function print_state(   row) {
   print "clock run", number(present + YEAR), number(present), sprintf("%.0f", clock_shift), number(began)
-  for (row in row_value) if (row_expiry[row] > present) print row, number(row_expiry[row]), row_value[row]
+  for (row in row_value)
+    if (row_expiry[row] > present) printf "%s %.0f %s\n", row, row_expiry[row], row_value[row]
 }
 
 function recall(table, key,   row) {

@@ -1,4 +1,5 @@
 /** What counts as a delivery and as a rejection, and what is quoted. */
+import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { CountingReporter, dayS } from '../../support/responder/counting-reporter.ts'
 import { testId } from '../../support/responder/fake-reporter.ts'
@@ -94,4 +95,19 @@ test('a greeting that Postfix defers counts once for each recipient, also over d
     expect((await server.count()).providers).toMatchObject([{ rejected, recent }])
     log.nowS += 2 * dayS
   }
+})
+
+test('more deferred messages than the state holds are admitted, and hide no bounce', async () => {
+  const server = new CountingReporter('postfix')
+  for (let at = 0; at < 5; at++)
+    server.log.attempt(`A${at}`, { provider: 'gmx', stage: 'greeting', reply: '554 No SMTP service' })
+  server.log.send({ reply: '550 5.7.1 Blocked' })
+  server.write(
+    'program',
+    readFileSync(server.at('program'), 'utf8').replace(/rows_max = \d+/, 'rows_max = 4'),
+  )
+  expect(await server.count()).toMatchObject({
+    is_partial: true,
+    providers: [{ rejected: 1 }, { rejected: 4 }],
+  })
 })

@@ -34,6 +34,8 @@ export type Arrival = {
   filter?: 'open' | 'closed'
 }
 
+const tls = 'X=TLS1.3:ECDHE_X25519__RSA_PSS_RSAE_SHA256__AES_256_GCM:256 CV=no'
+
 export class MailLog {
   readonly system: System
   nowS: number
@@ -82,7 +84,7 @@ export class MailLog {
     this.postfix('cleanup', `${id}: message-id=<${messageId}>`)
     this.postfix('qmgr', `${id}: from=<${from}>, size=900, nrcpt=${recipients} (queue active)`)
     if (uid === undefined) this.postfix('smtpd', `disconnect from ${peer} ehlo=1 mail=1 data=1 quit=1`)
-    const remote = `H=([10.0.0.9]) [${client}] ${login ? `P=esmtpa A=plain:${login}` : 'P=esmtp'}`
+    const remote = `H=([10.0.0.9]) [${client}] ${login ? `P=esmtpsa ${tls} A=plain:${login}` : 'P=esmtp'}`
     const origin = uid === undefined ? remote : `U=zelda${uid} P=local`
     this.exim(`${id} <= ${from || '<>'} ${origin} S=900 id=${messageId} T="Zelda A=x:y"`)
     return id
@@ -92,7 +94,7 @@ export class MailLog {
     const { provider = 'google', to = `zelda${id}@zelda.example`, reply, stage = 'RCPT TO' } = attempt
     const host = `${exchangers[provider]}[192.0.2.1]`
     const head = `${id}: to=<${to}>, relay=${host}:25, delay=1, delays=0/0/0.5/0.5`
-    const [route, peer] = [`${to} R=dnslookup T=remote_smtp`, `H=${host.replace('[', ' [')}`]
+    const [route, peer] = [`${to} R=dnslookup T=remote_smtp`, `H=${host.replace('[', ' [')} ${tls}`]
     if (reply === undefined) {
       this.postfix('smtp', `${head}, dsn=2.0.0, status=sent (250 2.0.0 OK)`)
       this.exim(`${id} => ${route} ${peer} C="250 2.0.0 OK"`)
