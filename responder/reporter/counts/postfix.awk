@@ -49,7 +49,7 @@ function note_reception(queue_id, process, text,   client, account, user) {
     client = between(text, "[", "]"); account = account_of("login", between(text, ", sasl_username=", ", "))
     note_handling(queue_id, process, recall("complaint", process))
   }
-  keep("arriving", queue_id, before(process, "[") " " client " " account, HOUR)
+  keep("arriving", queue_id, before(process, "[") " " (client == "" ? "unknown" : client) " " account, HOUR)
 }
 
 function is_filter_user(user,   service) {
@@ -85,6 +85,8 @@ function note_activation(queue_id, text,   origin, is_test) {
   is_test = recall("uncounted", queue_id) == "test"
   if (text ~ /^from=<>/ && !is_test) keep("uncounted", queue_id, "bounce", DAY)
   if (!split(take("arriving", queue_id), origin, " ")) return
+  # gawk 5.2 can crash if a function is given an element that does not exist.
+  if (!(3 in origin)) origin[3] = ""
   note_acceptance(origin[1], origin[2], origin[3], is_test, take("unfiltered", queue_id))
   sub(/.*, nrcpt=/, "", text)
   if (origin[3] != "" && !is_test) count_sending(origin[3], queue_id, text + 0)

@@ -32,7 +32,7 @@ function count_sending(account, queue_id, recipients,   sent, surge, usual) {
     if (sent < surge_limit(usual)) return note_peak(account, slot_of(DAY), sent)
     # The climb to the limit was part of it.
     keep("peaks", account, ripe_peaks(account), history_days * DAY)
-    surge[1] = queue_id; surge[3] = number(moment); surge[6] = usual
+    surge[1] = queue_id; surge[3] = number(moment); surge[5] = sent; surge[6] = usual
   }
   if (sent * 2 < surge_limit(surge[6])) return
   surge[2] = queue_id; surge[4] = number(moment); surge[5] = larger(surge[5], sent)
