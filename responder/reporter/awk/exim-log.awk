@@ -1,11 +1,12 @@
 # ---- Exim: its main log ----------------------------------------------------------------------------------
 
-# Most lines are about the mail of others. This finds them without a regular expression, which is slow.
-function is_exim_routine(   at) {
-  # The queue id comes after the time, and after the zone and process id if those are logged.
-  for (at = 3; at < 5 && length($at) < 12; ) at++
-  if ($(at + 1) == "<=") return !may_be_our_id($0, index($0, " id=") + 4)
-  return ($(at + 1) == "=>" || $(at + 1) == "Completed") && !($at in message_with)
+# Most lines are about the mail of others. This finds them without fields or patterns, which are slow.
+function is_exim_routine(   head, at, mark) {
+  # After the date and the zone, the first hyphen is the seventh character of the queue id.
+  head = substr($0, index(substr($0, 26, 30), "-") + 19, 27)
+  mark = substr(head, at = index(head, " "), 4)
+  if (mark == " <= ") return !may_be_our_id($0, index($0, " id=") + 4)
+  return (mark == " => " || mark == " Com") && !(substr(head, 1, at - 1) in message_with)
 }
 
 function read_exim_line(line,   text, queue_id, message) {

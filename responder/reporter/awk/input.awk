@@ -1,12 +1,12 @@
 # ---- the sections of the input ---------------------------------------------------------------------------
 
 /^@section / { begin_section($2); next }
-$0 == "" { next }
 part == "log" {
   if (mail_system != "exim") read_postfix_line(substr($0, 1, 4000))
   else if (!is_exim_routine()) read_exim_line(substr($0, 1, 4000))
   next
 }
+$0 == "" { next }
 part == "queue" { if (mail_system == "exim") read_exim_queue(); else read_postfix_queue($0); next }
 part == "panic" { read_exim_panic(substr($0, 1, 4000)); next }
 part == "responder" { read_responder_line($0); next }
