@@ -60,11 +60,15 @@ for (const system of ['postfix', 'exim'] as const)
     await server.fillDisk()
     // The second is how cron runs it.
     for (const start of ['systemctl restart mailscout-reporter', 'mailscout-reporter']) {
-      const { spool, tests } = await server.report(start)
+      const { spool, tests, traffic } = await server.report(start)
       assert.deepEqual([spool?.free_bytes, tests[0]?.responder?.action], [0, 'answered'])
+      assert.ok(traffic)
     }
 
     await server.run('rm /var/filler /tmp/filler')
+    await server.report('mailscout-reporter')
+    const owner = await server.run("stat -c '%U %a' /var/lib/mailscout-reporter/counts*")
+    assert.equal(owner.trim(), 'mailscout-reporter 600')
     await server.install('--uninstall')
     const left = 'find /etc/systemd /etc/mailscout /usr/local/bin /var/lib -name "*reporter*" || true'
     assert.equal(await server.run(`${left}; systemctl list-timers --no-legend "mailscout*"`), '')

@@ -38,6 +38,7 @@ const casePackages: Readonly<Record<string, readonly Wanted[]>> = {
     ['zabbix-server-pgsql', '/usr/sbin/zabbix_server'],
   ],
   package: [systemd, caddy, ['jq', '/usr/bin/jq']],
+  'real-mail': [systemd],
   regions: [...machinePackages, caddy],
   'regions-debian': machinePackages,
   reporter: [systemd],

@@ -10,31 +10,37 @@ const packages = { postfix: 'dovecot-lmtpd', exim: 'exim4-daemon-light' }
 export type MailSystem = keyof typeof packages
 export const mailboxPassword = 'their-password'
 
-const downloads = new Map<MailSystem, string>()
+const downloads = new Map<string, string>()
 
 /** apt takes seconds to start, so each system's packages are fetched once. */
-function providePackages(box: Box, system: MailSystem): void {
-  const folder = downloads.get(system)
+function providePackages(box: Box, wanted: string): void {
+  const folder = downloads.get(wanted)
   if (folder === undefined) {
-    box.download([packages[system]])
-    downloads.set(system, box.folder)
+    box.download([wanted])
+    downloads.set(wanted, box.folder)
   } else for (const file of globSync(`${folder}/*.deb`)) cpSync(file, join(box.folder, basename(file)))
 }
 
 /** Adds NAME.test. This restarts the DNS, so add all servers before the first test message. */
-export async function addMailServer(lab: Lab, name: string, system: MailSystem) {
+export async function addMailServer(
+  lab: Lab,
+  name: string,
+  system: MailSystem,
+  { scansContent = false } = {},
+) {
   const host = lab.network.addHost({ name })
   const [domain, hostname] = [`${name}.test`, `mail.${name}.test`]
   await lab.dns.add({ domain, exchanger: hostname, host })
   const box = new Box(lab, name)
-  providePackages(box, system)
+  const wanted = system === 'exim' && scansContent ? 'exim4-daemon-heavy' : packages[system]
+  providePackages(box, wanted)
   cpSync(lab.authority.certificateFile, join(box.folder, 'ca.pem'))
   cpSync(lab.authority.issue(hostname), join(box.folder, 'server.pem'))
   const program = await buildResponder(join(box.folder, programName))
 
   return async function boot() {
     const running = await box.boot(host, 'mail-server.sh', {
-      words: [system, domain],
+      words: [system, domain, wanted],
       shared: ['hosting.sh'],
     })
     const install = (options: string) => running.run(`sh ${box.folder}/install.sh ${options}`)

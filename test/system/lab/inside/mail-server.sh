@@ -1,8 +1,8 @@
 # In a box with systemd, on a host of the lab: Debian's Postfix with Dovecot, or its Exim, with their default
 # times. It then waits, while the test runs commands there. The users are anna, bert and cleo.
 #
-#   mail-server.sh FOLDER NODE postfix|exim DOMAIN
-system=$3 domain=$4
+#   mail-server.sh FOLDER NODE postfix|exim DOMAIN PACKAGE
+system=$3 domain=$4 package=$5
 export HOME=/root PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 export DEBIAN_FRONTEND=noninteractive
 . "$1/hosting.sh"
@@ -75,7 +75,7 @@ exim4-config exim4/dc_local_interfaces string 0.0.0.0
 exim4-config exim4/use_split_config boolean true
 END
   apt-get install -q -y --no-download --no-install-recommends -o "Dir::Cache::archives=$folder" \
-    exim4-daemon-light
+    "$package"
   # Debian's Exim sends nothing to private addresses, which are all that the lab has.
   sed -i 's#10.0.0.0/8#192.0.2.0/24#' /etc/exim4/conf.d/router/200_*
   printf '%s\n' "MAIN_TLS_CERTKEY = $folder/server.pem" >/etc/exim4/conf.d/main/00_local
