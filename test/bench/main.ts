@@ -23,6 +23,7 @@ import { benchProbeCpu } from './probe-cpu.ts'
 import { benchProbeFootprint } from './probe-footprint.ts'
 import { print, type Row } from './report.ts'
 import { benchReport } from './report-time.ts'
+import { benchReporterCpu } from './reporter-cpu.ts'
 import { benchResponderCpu } from './responder-cpu.ts'
 import { benchSafetyNet } from './safety-net.ts'
 import { benchSendTest } from './send-test.ts'
@@ -44,6 +45,7 @@ const usual: Record<string, Bench> = {
   'probe-footprint': benchProbeFootprint,
   'send-test': benchSendTest,
   'responder-cpu': benchResponderCpu,
+  'reporter-cpu': benchReporterCpu,
   orders: benchAssignments,
   apply: benchApply,
   onboarding: benchOnboarding,
