@@ -50,13 +50,13 @@ export async function saveFinished(sql: Sql, finished: Finished[]): Promise<void
     where r.name = n.name`
 }
 
-/** Customers take turns at each server. Within a turn, requested look-ups and problems come first. */
+/** Customers take turns at each server. Requested look-ups come first, and problems have a head start. */
 export async function findNextWaiting(sql: Sql, origin: string): Promise<Waiting | undefined> {
   const [next] = await sql<Waiting[]>`
     select r.name, r.answer, r.failure, r.step, r.turn
     from registrations r join rdap_servers s using (origin) where origin = ${origin}
     order by r.turn <= s.last_turn, r.turn, r.is_requested desc,
-      r.state = any(${problemStates(true)}::text[]) desc, r.due_at
+      r.due_at - (r.state = any(${problemStates(true)}::text[]))::int * interval '12 hours'
     limit 1`
   return next
 }

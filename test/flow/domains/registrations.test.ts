@@ -1,8 +1,10 @@
 /** From a registry's responses to warnings and the domain's page. */
+
 import type { ServerResponse } from 'node:http'
 import { getCACertificates, setDefaultCACertificates } from 'node:tls'
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { teamId } from '../../../coordinator/core/access/team.ts'
+import { findNextWaiting } from '../../../coordinator/store/registrations/look-ups.ts'
 import { startTeam } from '../../support/alerting/team.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { checkedDomain, mx } from '../../support/samples/checked-domain.ts'
@@ -282,4 +284,16 @@ test("a customer's domain does not wait behind another's 10,000", async () => {
   await skipGaps()
   await ask()
   expect(registry.asked.slice(2)).toEqual(['small.example'])
+})
+
+test('domains with a problem go first, but cannot keep the others waiting for ever', async () => {
+  const origin = 'https://busy.example'
+  await api.admin`insert into rdap_servers (origin, free_at) values (${origin}, now() + interval '1 day')`
+  await api.admin`
+    insert into registrations (name, state, due_at, turn, step, origin) values
+      ('held.test', 'held', now(), ${teamId}, '{}', ${origin}),
+      ('fine.test', 'registered', now() - interval '1 hour', ${teamId}, '{}', ${origin})`
+  expect(await findNextWaiting(api.admin, origin)).toMatchObject({ name: 'held.test' })
+  await api.admin`update registrations set due_at = now() - interval '1 day' where name = 'fine.test'`
+  expect(await findNextWaiting(api.admin, origin)).toMatchObject({ name: 'fine.test' })
 })
