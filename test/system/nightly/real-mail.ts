@@ -94,8 +94,8 @@ async function watch(api: Api, server: MailServer) {
       await report()
       await server.run(ageState(minutes))
     },
-    /** Resolves with the text of the only warning of that kind, when no other is open. */
-    awaitWarning: (kind: string, state: 'open' | 'closed') =>
+    /** Resolves with the texts of exactly `count` warnings of that kind, when no other is open. */
+    awaitWarning: (kind: string, state: 'open' | 'closed', count = 1) =>
       until(
         `${kind} to be ${state}`,
         async () => {
@@ -103,9 +103,12 @@ async function watch(api: Api, server: MailServer) {
           const all = await list<Warning>(`/v1/findings?about=reporters&customer_id=${customer_id}`)
           const found = all.filter((one) => one.kind === kind || one.state === 'open')
           const states = found.map((one) => `${one.kind} ${one.state}`)
-          assert.deepEqual(states, [`${kind} ${state}`], JSON.stringify({ states, traffic }))
+          assert.deepEqual(states, Array(count).fill(`${kind} ${state}`), JSON.stringify({ states, traffic }))
           assert.equal(traffic?.is_partial, false)
-          return found[0]?.text
+          return found
+            .map(({ text }) => text)
+            .sort()
+            .join('\n')
         },
         patiently,
       ),
@@ -172,9 +175,9 @@ describe('faults in real mail', { concurrency: true, timeout: 20 * minuteMs }, (
         send(setup.submissionPort, `${messages} ${recipients} zelda#@${domain} zelda-login`)
       const receive = () => send(25, `3 1 anna@${server.domain}`)
       const configure = (change: string) => server.run(`${change}\n${setup.reload}`)
-      async function opens(kind: string): Promise<string> {
+      async function opens(kind: string, count = 1): Promise<string> {
         await passRoundTrip()
-        const text = await awaitWarning(kind, 'open')
+        const text = await awaitWarning(kind, 'open', count)
         t.diagnostic(text)
         return text
       }
@@ -193,10 +196,11 @@ describe('faults in real mail', { concurrency: true, timeout: 20 * minuteMs }, (
       await server.run('echo Hello | runuser -u zelda-web sendmail $(seq -f zelda%g@hotmail.test 500)')
       const sizes = async () => (await report()).traffic?.surges.map(({ recipients }) => recipients).join()
       await until('both surges', async () => (await sizes()) === '557,500', patiently)
-      const found = await server.run(/Run "(.*)" there/.exec(await opens('sending_surge'))?.[1] ?? 'false')
-      assert.match(found, /zelda-login.*(uid=4711|U=zelda-web)/s)
+      const [ofUser, ofLogin] = (await opens('sending_surge', 2)).matchAll(/Run "(.*)" there/g)
+      assert.match(await server.run(ofUser?.[1] ?? 'false'), /uid=4711|U=zelda-web/)
+      assert.match(await server.run(ofLogin?.[1] ?? 'false'), /zelda-login/)
       await age(27 * 60)
-      await awaitWarning('sending_surge', 'closed')
+      await awaitWarning('sending_surge', 'closed', 2)
 
       await configure(setup.useFilter)
       await receive()
