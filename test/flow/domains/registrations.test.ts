@@ -277,6 +277,8 @@ test("a customer's domain does not wait behind another's 10,000", async () => {
   await api.admin`
     insert into domains (customer_id, name, due_at)
     select ${monitor.customerId}, n || '.example', now() from generate_series(1, 10000) n`
+  // As autovacuum would. The foreign keys otherwise keep their plans for an empty table.
+  await api.admin`analyze domains`
   await schedule()
   await ask()
   await watch('small.example')
