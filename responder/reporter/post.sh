@@ -12,9 +12,17 @@ post_report() {
   [ -z "$found" ] || post_to "$found"
   # A broken resolver may also give wrong answers.
   if [ "$code" = 000 ] && [ -n "$known" ] && ! say "$found" | grep -Fxq "$known"; then post_to "$known"; fi
+  [ "$code" != 400 ] || post_without_counts
   [ "$code" = 204 ] || give_up "$problem"
   [ "$address" = "$known" ] || remember address "$host $address"
   remember status "$(date +%s) accepted"
+}
+
+# A coordinator before 0.7.0 refuses them, and alerts need the rest of the report.
+post_without_counts() {
+  say "mailscout-reporter: trying without the counts, because $problem" >&2
+  report=$(say "$report" | awk '/^  "/ { is_cut = /^  "traffic"/ } !is_cut')
+  post_to "$address"
 }
 
 give_up() {

@@ -5,6 +5,7 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text } from 'node:stream/consumers'
 import { expect, onTestFinished, test } from 'vitest'
+import { CountingReporter } from '../../support/responder/counting-reporter.ts'
 import { FakeReporter, token } from '../../support/responder/fake-reporter.ts'
 
 async function withCoordinator(status: number, body = '') {
@@ -60,4 +61,22 @@ test('without TLS only private addresses are used, and the token is in no comman
   expect((await reporter.run()).status).toBe(0)
   expect(readFileSync(settings, 'utf8')).toContain('resolve = "scout.example:80:10.0.0.1,[fd00::1]"')
   expect(readFileSync(words, 'utf8')).not.toContain(token)
+})
+
+test('a coordinator that refuses the counts, as 0.6.0 does, gets the rest of the report', async () => {
+  const reporter = new CountingReporter('postfix')
+  const posted = reporter.at('posted')
+  reporter.tool('df', '')
+  reporter.tool(
+    'curl',
+    `cat >${posted}; grep -q traffic ${posted} && code=400; echo @result \${code-204} ::1`,
+  )
+  reporter.log.send()
+  reporter.flush()
+  const { traffic: _, ...rest } = await reporter.report()
+  expect(await reporter.run()).toMatchObject({
+    status: 0,
+    stderr: expect.stringContaining('without the counts'),
+  })
+  expect(JSON.parse(readFileSync(posted, 'utf8'))).toEqual(rest)
 })
