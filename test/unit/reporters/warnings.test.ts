@@ -131,6 +131,12 @@ test('a provider that rejects mail is named with its response and the place to a
   ])
 })
 
+test("a ban that Microsoft's form cannot lift has its own address", () => {
+  const last_rejection = { response: '550 5.7.511 Access denied', age_s: 0, delivered_since: 0 }
+  const providers = [{ ...providerCounts('microsoft_365', 'xxx'), last_rejection }]
+  expect(openAfter(counted({ providers }))).toEqual([expect.stringMatching(/at delist@microsoft.com$/)])
+})
+
 test.each([{ rejected_recipients: 1 }, { rejected_messages: 1 }, { delivered: 5000 }])(
   'rejections with %o are no block',
   (changes) => {

@@ -1,7 +1,7 @@
 /** A receiving provider rejects most of a server's mail. Each has its own warning and remedy. */
 import { notesOf } from '../../../notifications/brief.ts'
 import { currentTraffic, type ServerEvidence } from '../../../reporters/evidence.ts'
-import { otherProviders, providers } from '../../../reporters/providers.ts'
+import { otherProviders, providers, removalFor } from '../../../reporters/providers.ts'
 import { isAccepting, isRejecting } from '../../../reporters/rejections.ts'
 import { amount } from '../../../text/numbers.ts'
 import { dailyTiming, type Kind, seenNow } from '../../kind.ts'
@@ -30,7 +30,7 @@ export const providerRejecting: Kind<Facts, ServerEvidence> = {
     return {
       forms: [`${who} your mail`],
       quote: response,
-      notes: notesOf(known && `Ask for removal at ${known.removal}`),
+      notes: notesOf(known && `Ask for removal at ${removalFor(known, response)}`),
     }
   },
   describe({ host, provider, delivered, rejected, response }) {
@@ -39,7 +39,7 @@ export const providerRejecting: Kind<Facts, ServerEvidence> = {
     const quote = response === '' ? '' : `: "${response}"`
     return known
       ? `${known.name} rejected mail from ${host} for ${share}${quote}. Fix what the response names, and ` +
-          `check that the server sends no spam. Then ask for removal at ${known.removal}`
+          `check that the server sends no spam. Then ask for removal at ${removalFor(known, response)}`
       : `Smaller receivers, or your relay, rejected mail from ${host} for ${share}${quote}. ` +
           'The mail log has their names and full responses'
   },
