@@ -13,7 +13,7 @@
 # and with --reporter:
 #   /usr/local/bin/mailscout-reporter                  the program, with its user and its timer
 #   /etc/mailscout/reporter.conf                       where to report, with the token
-#   /var/lib/mailscout-reporter                        the coordinator's last known address
+#   /var/lib/mailscout-reporter                        the coordinator's last known address, and the counts
 # What is there already is kept and extended. A second run changes nothing more, and one that fails is undone.
 #INCLUDE basics.sh
 

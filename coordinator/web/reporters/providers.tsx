@@ -57,7 +57,7 @@ export function Providers({ state: { traffic }, reportedMs }: { state: ServerSta
         <p>The reporter could read only part of the log, so some mail is not counted.</p>
       )}
       {rows.length === 0 ? (
-        <p class="quiet">No mail to other servers, apart from tests.</p>
+        <p class="quiet">No outgoing mail, apart from tests.</p>
       ) : (
         <>
           <Table label="Providers" columns={columns} rows={rows} keyOf={({ provider }) => provider} />

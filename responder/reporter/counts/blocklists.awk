@@ -3,6 +3,11 @@
 #   answer   client -> what postscreen was told about it: "listed", or the text of an error
 #   suspect  "list" -> LIST/PROVIDER for large providers that were rejected since mail last came in
 
+# A return domain such as gmail.com is shared with real senders.
+function is_probe(client_name, sender) {
+  return in_return_domain(sender) && provider_of(client_name) == "other"
+}
+
 # A subscriber has a secret key in front of the name.
 function blocked_using(name,   labels, count, at, kept) {
   count = split(name, labels, ".")

@@ -52,17 +52,28 @@ function count_exim_recipient(queue_id, text,   account, address, is_further) {
   if (is_first_time("tried", queue_id, address) && is_further) count_sending(account, queue_id, 1)
 }
 
-function count_exim_delivery(queue_id, mark, text,   relay, error, stage) {
-  count_exim_recipient(queue_id, text)
-  if (recall("uncounted", queue_id) != "") return
+# The provider that a hop counts for, if any.
+function exim_receiver(text,   relay) {
   relay = exim_host(text)
-  if (relay == "" || exim_next(text, relay) != "server") return
-  if (mark ~ />/) return count_delivery(relay)
+  # These routers of Debian take incoming mail to the mailbox server.
+  if (relay == "" || index(text, " R=hubbed_hosts ") || index(text, " R=dnslookup_relay_to_")) return ""
+  if (exim_next(text, relay) != "server") return ""
+  return index(text, " R=smart") ? "other" : receiver_at(relay)
+}
+
+function exim_stage(text, command) {
+  if (command ~ /^(pipelined )?(initial conn|EHLO|HELO|MAIL FROM)/) return "early"
+  return command ~ /end of data/ && index(before(text, " R="), " <") ? "forwarded" : "late"
+}
+
+function count_exim_delivery(queue_id, mark, text,   provider, error, command) {
+  count_exim_recipient(queue_id, text)
+  if (recall("uncounted", queue_id) != "" || (provider = exim_receiver(text)) == "") return
+  if (mark ~ />/) return count_outcome(provider, "delivered")
   error = after(text, "SMTP error from remote mail server after ")
   if (!match(error, /: [45][0-9][0-9]([- ]|$)/)) return
-  stage = substr(error, 1, RSTART); error = substr(error, RSTART + 2)
-  count_failure(relay, queue_id, before(text, " "), error, \
-    stage ~ /^(pipelined )?(initial conn|EHLO|HELO|MAIL FROM)/, mark == "**")
+  command = substr(error, 1, RSTART); error = substr(error, RSTART + 2)
+  count_failure(provider, queue_id, before(text, " "), error, exim_stage(text, command), mark == "**")
 }
 
 function note_scanner_error(queue_id, text) {
@@ -72,10 +83,11 @@ function note_scanner_error(queue_id, text) {
 }
 
 # H=NAME [ADDRESS] F=<a@b> rejected RCPT <c@d>: TEXT
-function note_exim_refusal(text,   reason) {
-  if (in_return_domain(between(text, " F=<", ">"))) return
+function note_exim_refusal(text,   name, reason) {
+  name = between(text, "H=", " ")
+  if (is_probe(name, between(text, " F=<", ">"))) return
   gsub(/"[^"]*"|<[^<>]*>/, "", text)
   if (!match(text, / rejected (RCPT|MAIL|connection)/)) return
   reason = after(substr(text, RSTART), ": ")
-  note_blocked(between(text, "H=", " "), exim_client(" " text), reason)
+  note_blocked(name, exim_client(" " text), reason)
 }

@@ -17,10 +17,11 @@ function network_of(client) {
 function note_acceptance(service, client, account, is_test, complaint,   way) {
   way = (account != "" ? before(account, ":") : network_of(client)) (is_test ? "/test" : "")
   if (complaint != "") note_fault("open_filter", service "/" way, client, complaint)
-  # Mail that returns from a content filter skips the checks, and looks like any other from this host.
-  if (way ~ /^loopback/) return
+  # Mail that returns from a content filter may skip the checks, and looks like any other from this host.
+  # So loopback is evidence only about a filter that no other SMTP client has missed.
+  if (way ~ /^loopback/ && recall("open_filter", "ways") ~ /\/(public|private|login)/) return
   if (complaint == "") note_pass("open_filter", service "/" way, client)
-  note_pass("broken_blocklist", way, client)
+  if (way !~ /^loopback/) note_pass("broken_blocklist", way, client)
   if (way == "public") forget("suspect", "list")
 }
 

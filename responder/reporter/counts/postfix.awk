@@ -19,7 +19,7 @@ function count_postfix_line(line,   at, process, daemon, text, queue_id) {
   queue_id = before(text, ": "); text = substr(text, length(queue_id) + 3)
   if (queue_id !~ /^[A-Za-z0-9]+$/ || length(queue_id) > 40) return
   if (queue_id == "warning") note_milter_warning(process, daemon, text)
-  else if (text ~ /^to=</) count_postfix_delivery(queue_id, daemon, text)
+  else if (text ~ /^to=</) count_postfix_delivery(queue_id, process, daemon, text)
   else if (text ~ /^from=<.*, nrcpt=/) note_activation(queue_id, text)
   else if (text ~ /^removed/) forget_message(queue_id)
   else if (text ~ /^(client|uid)=/) note_reception(queue_id, process, text)
@@ -92,12 +92,26 @@ function note_activation(queue_id, text,   origin, is_test) {
   if (origin[3] != "" && !is_test) count_sending(origin[3], queue_id, text + 0)
 }
 
-function count_postfix_delivery(queue_id, daemon, text,   outcome, relay, reply, is_early) {
-  if (daemon !~ /^(smtp|error)$/ || recall("uncounted", queue_id) != "") return
+# The provider that a hop counts for, if any.
+function postfix_receiver(daemon, relay) {
+  if (kind_of_host(daemon, relay) != "server") return ""
+  if (relay ~ /:(465|587)$/) return "other"
+  if (relay_host != "" && hop_key(before(relay, "[") after(relay, "]")) == relay_host) return "other"
+  return receiver_at(relay)
+}
+
+function postfix_stage(text) {
+  if (text ~ / refused to talk to me: |in reply to MAIL FROM command[)]+$/) return "early"
+  return text ~ />, orig_to=<.*in reply to end of DATA command[)]+$/ ? "forwarded" : "late"
+}
+
+function count_postfix_delivery(queue_id, process, daemon, text,   outcome, relay, reply, provider) {
+  # The transport "relay" takes incoming mail to the mailbox server.
+  if (daemon !~ /^(smtp|error)$/ || index(process, "/relay/") || recall("uncounted", queue_id) != "") return
   outcome = after(text, ", status=")
   if (outcome ~ /^sent /) {
-    relay = between(text, ", relay=", ", ")
-    if (kind_of_host(daemon, relay) == "server") count_delivery(relay)
+    provider = postfix_receiver(daemon, between(text, ", relay=", ", "))
+    if (provider != "") count_outcome(provider, "delivered")
     return
   }
   sub(/[(]delivery temporarily suspended: /, "(", outcome)
@@ -105,16 +119,17 @@ function count_postfix_delivery(queue_id, daemon, text,   outcome, relay, reply,
   reply = substr(outcome, RLENGTH); relay = between(outcome, "(host ", " ")
   # Only this field has the port.
   if (index(text, ", relay=" relay)) relay = between(text, ", relay=", ", ")
-  is_early = outcome ~ / refused to talk to me: |in reply to MAIL FROM command[)]+$/
+  if ((provider = postfix_receiver(daemon, relay)) == "") return
   sub(/( [(]in reply to [A-Za-z ]+[)])?[)]$/, "", reply)
-  if (kind_of_host(daemon, relay) == "server")
-    count_failure(relay, queue_id, between(text, "to=<", ">, "), reply, is_early, outcome ~ /^bounced/)
+  count_failure(provider, queue_id, between(text, "to=<", ">, "), reply, postfix_stage(text), \
+    outcome ~ /^bounced/)
 }
 
 # reject: RCPT from NAME[ADDRESS]: 554 5.7.1 Service unavailable; Client host [ADDRESS] blocked using LIST
-function note_postfix_block(daemon, text,   client, reason) {
-  if (in_return_domain(between(text, "; from=<", ">"))) return
+function note_postfix_block(daemon, text,   name, client, reason) {
+  name = between(text, " from ", "[")
+  if (is_probe(name, between(text, "; from=<", ">"))) return
   client = between(text, "[", "]"); reason = before(after(text, "]:"), "<")
   if (!index(reason, " blocked using ") || (daemon == "postscreen" && note_screened(client))) return
-  note_blocked(between(text, " from ", "["), client, reason)
+  note_blocked(name, client, reason)
 }

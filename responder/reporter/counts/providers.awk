@@ -32,16 +32,20 @@ function provider_of(relay,   name) {
   return name == "" ? "other" : provider_at[name]
 }
 
-function count_delivery(relay) { count_outcome(provider_of(relay), "delivered") }
+# Nothing for a server of the same site: what it accepts would hide what the others reject.
+function receiver_at(relay,   provider) {
+  provider = provider_of(relay)
+  return provider == "other" && network_of(between(relay, "[", "]")) != "public" ? "" : provider
+}
 
-function count_failure(relay, queue_id, address, reply, is_early, is_final,   provider, serial) {
+function count_failure(provider, queue_id, address, reply, stage, is_final,   serial) {
   if (reply !~ /^5[0-5][0-9]/) return
   reply = as_one_line(reply)
-  if (!is_policy_rejection(reply, is_early)) return
+  if (!is_policy_rejection(reply, stage)) return
   # A bounce needs no row, so that deferred mail which fills the table hides no other provider.
   if (is_final && has_word(recall("rejected", queue_id), digest_of(address))) return
   if (!is_final && !is_first_time("rejected", queue_id, address)) return
-  provider = provider_of(relay); serial = count_outcome(provider, "rejected")
+  serial = count_outcome(provider, "rejected")
   note_different(provider "/recipients", serial, digest_of(address))
   note_different(provider "/messages", serial, queue_id)
   keep("rejection", provider, serial " " number(moment) " " quotable(reply, address), WEEK)

@@ -66,7 +66,14 @@ test('postscreen counts only where an error was the reason for the rejection', a
 test.each(systems)('%s: a list is dead if it has three large providers and nobody passes', async (system) => {
   const server = new CountingReporter(system)
   const { log } = server
-  const names = ['mail-1.google.com', 'x.outbound.protection.outlook.com', 'sonic.mail.yahoo.com', 'unknown']
+  // As with a probe whose mailbox is at gmail.com.
+  server.configure({ return_domains: 'far.example' })
+  const names = [
+    'mail-1.google.com',
+    'x.outbound.protection.outlook.com',
+    'sonic.mail.yahoo.com',
+    'mout.gmx.net',
+  ]
   const block = (name: string) => log.block('203.0.113.1', 'Listed', 'dead.example', name)
   for (const name of names) {
     block(name)
@@ -75,4 +82,32 @@ test.each(systems)('%s: a list is dead if it has three large providers and nobod
   log.nowS += hourS
   for (const name of names) block(name)
   expect((await server.count()).broken_blocklist).toMatchObject({ messages: 2, since_s: 0 })
+})
+
+test('a filter that only mail from loopback uses, as behind Amavis, is seen to be repaired', async () => {
+  const server = new CountingReporter('postfix')
+  const { log } = server
+  log.arrive({ client: '127.0.0.1', filter: 'open' })
+  log.nowS += hourS
+  for (const _ of clients) log.arrive({ client: '127.0.0.1' })
+  expect(await server.count()).toMatchObject(healthy)
+  for (const client of ['127.0.0.1', ...clients]) log.arrive({ client, filter: 'open' })
+  log.nowS += hourS
+  for (const _ of clients) log.arrive({ client: '127.0.0.1' })
+  expect((await server.count()).open_filter).toMatchObject({ messages: 4 })
+})
+
+test.each(systems)('%s: a dropped client counts, but a mere warning does not', async (system) => {
+  const server = new CountingReporter(system)
+  const { log } = server
+  server.setPostfix('postscreen_dnsbl_action = drop')
+  const listing = 'is listed at zen.spamhaus.org (127.255.255.254: )'
+  for (const client of clients) {
+    log.postfix('dnsblog', `addr ${client} listed by domain zen.spamhaus.org as 127.255.255.254`)
+    log.exim(`H=(zelda) [${client}] Warning: ${client} ${listing}`)
+  }
+  log.postfix('postscreen', `DNSBL rank 3 for [${clients[0]}]:4711`)
+  log.exim(`H=[${clients[0]}] rejected connection in "connect" ACL: ${clients[0]} ${listing}`)
+  const text = 'blocked using zen.spamhaus.org; answer 127.255.255.254'
+  expect((await server.count()).broken_blocklist).toMatchObject({ messages: 1, text })
 })

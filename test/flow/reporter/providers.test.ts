@@ -1,6 +1,7 @@
 /** What counts as a delivery and as a rejection, and what is quoted. */
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
+import { otherProviders, providers } from '../../../coordinator/core/reporters/providers.ts'
 import { CountingReporter, dayS } from '../../support/responder/counting-reporter.ts'
 import { testId } from '../../support/responder/fake-reporter.ts'
 import { type Attempt, exchangers, type Provider, systems } from '../../support/responder/mail-log.ts'
@@ -64,10 +65,14 @@ test.each(systems)('%s: recipients, sizes, bounces, tests and local hops do not 
     '550 5.7.1 <zelda@x.example>: User unknown',
     '554 5.7.1 <zelda@gmial.example>: Relay access denied',
     '552 5.2.2 Over quota',
+    '554 5.7.1 <zelda@x.example>: Recipient address rejected: Not on file',
+    '525 5.7.13 Switched off',
+    '550 5.5.0 This recipient account is blocked',
     '450 4.7.1 Greylisted by policy',
   ])
     log.send({ reply })
   log.send({ stage: 'MAIL FROM', reply: '552 5.3.4 Message size exceeds fixed limit' })
+  log.send({ stage: 'greeting', reply: '521 gmial.example does not accept mail' })
   for (const message of [{ from: '' }, { messageId: `${testId(1)}.out@acme.example` }]) {
     log.send(message)
     log.send({ ...message, reply: '550 5.7.1 Blocked' })
@@ -110,4 +115,29 @@ test('more deferred messages than the state holds are admitted, and hide no boun
     is_partial: true,
     providers: [{ rejected: 1 }, { rejected: 4 }],
   })
+})
+
+test('the reporter and the coordinator know the same providers', () => {
+  const program = readFileSync(new CountingReporter('postfix').at('program'), 'utf8')
+  const ids = [...program.matchAll(/add_provider\("(\w+)"/g)].map(([, id]) => id)
+  expect(ids).toEqual([...providers.keys(), otherProviders])
+  expect(ids).toEqual(Object.keys(exchangers))
+})
+
+test('these count after RCPT TO, and are quoted whole', async () => {
+  const server = new CountingReporter('postfix')
+  const replies = [
+    '550 5.7.1 Recipient address rejected: SPF check failed',
+    '550 5.7.1 Message rejected due to local policy',
+    '550 DMARC check failed',
+    '550 5.1.0 sender rejected',
+    '501 5.1.0 Invalid sender',
+    '553 5.1.8 Domain of sender address does not exist',
+    '554 Host network not allowed',
+    '554 Message not allowed',
+    '553 Message filtered',
+  ]
+  const ids = Object.keys(exchangers) as Provider[]
+  for (const [at, reply] of replies.entries()) server.log.send({ provider: ids[at] ?? 'other', reply })
+  expect((await server.count()).providers.map((one) => one.last_rejection?.response)).toEqual(replies)
 })

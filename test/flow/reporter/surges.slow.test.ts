@@ -80,3 +80,12 @@ test('the largest five are listed, and the others counted', async () => {
   const surges = [506, 505, 504, 503, 502].map((recipients) => ({ by: 'login', recipients }))
   expect(await server.count()).toMatchObject({ surges, omitted_surges: 2 })
 })
+
+test('odd logins are remembered from run to run', async () => {
+  const server = established()
+  const logins = ['zelda@state.example', 'ACME\\zelda', `"zelda" o'%s&`, 'zelda é\t*', 'zelda'.repeat(99)]
+  for (const surges of [0, logins.length]) {
+    for (const login of logins) server.log.arrive({ login, recipients: 250 })
+    expect((await server.count()).surges).toHaveLength(surges)
+  }
+})

@@ -21,6 +21,8 @@ export type Provider = keyof typeof exchangers
 export type Attempt = {
   provider?: Provider
   to?: string
+  /** The address that is forwarded to `to`. */
+  alias?: string
   reply?: string
   stage?: 'greeting' | 'MAIL FROM' | 'RCPT TO' | 'end of DATA'
 }
@@ -93,8 +95,12 @@ export class MailLog {
   attempt(id: string, attempt: Attempt = {}): void {
     const { provider = 'google', to = `zelda${id}@zelda.example`, reply, stage = 'RCPT TO' } = attempt
     const host = `${exchangers[provider]}[192.0.2.1]`
-    const head = `${id}: to=<${to}>, relay=${host}:25, delay=1, delays=0/0/0.5/0.5`
-    const [route, peer] = [`${to} R=dnslookup T=remote_smtp`, `H=${host.replace('[', ' [')} ${tls}`]
+    const [original, parent] = attempt.alias
+      ? [` orig_to=<${attempt.alias}>,`, ` <${attempt.alias}>`]
+      : ['', '']
+    const head = `${id}: to=<${to}>,${original} relay=${host}:25, delay=1, delays=0/0/0.5/0.5`
+    const route = `${to}${parent} R=dnslookup T=remote_smtp`
+    const peer = `H=${host.replace('[', ' [')} ${tls}`
     if (reply === undefined) {
       this.postfix('smtp', `${head}, dsn=2.0.0, status=sent (250 2.0.0 OK)`)
       this.exim(`${id} => ${route} ${peer} C="250 2.0.0 OK"`)
