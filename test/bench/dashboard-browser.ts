@@ -1,6 +1,6 @@
 /** Loads the overview in Chromium with an empty cache, and measures time to interactive and script size. */
 import { setTimeout } from 'node:timers/promises'
-import { chromiumPath, launchChromium, noChromium } from '../support/browser/chromium.ts'
+import { chromiumArgs, chromiumPath, launchChromium, noChromium } from '../support/browser/chromium.ts'
 import { againstGoal, type Row } from './report.ts'
 import { sized } from './size.ts'
 
@@ -11,7 +11,7 @@ export async function benchOverview(link: string): Promise<Row[]> {
     console.error(`dashboard-overview: skipped: ${noChromium}`)
     return []
   }
-  const browser = await launchChromium(chromiumPath)
+  const browser = await launchChromium(chromiumPath, chromiumArgs)
   const usableMs: number[] = []
   const scriptKb: number[] = []
   for (let run = 0; run < runs; run++) {

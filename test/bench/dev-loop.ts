@@ -1,6 +1,6 @@
 /** How long a developer waits in `npm run dev`, from saving a file until the change shows. */
 import { setTimeout as pause } from 'node:timers/promises'
-import { chromiumPath, launchChromium, noChromium } from '../support/browser/chromium.ts'
+import { chromiumArgs, chromiumPath, launchChromium, noChromium } from '../support/browser/chromium.ts'
 import { answersAt, component, healthRoute, startDevCopy } from '../support/coordinator/dev-copy.ts'
 import { againstGoal, median, type Row } from './report.ts'
 import { sized } from './size.ts'
@@ -22,7 +22,7 @@ async function measure(row: string, goalMs: number, change: (run: number) => Pro
 export async function benchDevLoop(): Promise<Row[] | string> {
   if (chromiumPath === undefined) return noChromium
   const dev = await startDevCopy()
-  const browser = await launchChromium(chromiumPath)
+  const browser = await launchChromium(chromiumPath, chromiumArgs)
   try {
     const page = await browser.newPage()
     await page.goto(dev.dashboard)

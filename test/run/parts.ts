@@ -47,7 +47,7 @@ export const fastProjects = ['--project=pure', '--project=flow']
 
 const versions = Object.keys(releases)
 
-/** Each takes over four minutes. Started late, it would keep the gate waiting while the cores are idle. */
+/** Each takes several minutes. Started late, it would keep the gate waiting while the cores are idle. */
 const longCases = [
   'outages',
   'responder-hosting',
@@ -60,6 +60,11 @@ const longCases = [
   'fleet-relays',
   'fleet-inboxes',
   'impaired-probes',
+  'install-responder',
+  'package',
+  'services',
+  'without-references',
+  'strict-systems',
 ]
 const gateCases = [...new Set([...longCases, ...casesIn('cases')])]
 
@@ -71,10 +76,10 @@ export const gate: readonly Run[] = [
   // These files mostly wait, so a third worker saves minutes.
   { part: 'vitest', args: ['--project=slow', '--maxWorkers=3'], minutes: 60, isBusy: true },
   { part: 'bench', args: ['--tiny'], minutes: 60, packages: Object.values(peerPackages).flat() },
+  { part: 'upgrade', args: versions.slice(-1), minutes: 20 },
   ...gateCases.map(
     (name): Run => ({ part: 'system', args: [name], minutes: 30, packages: packagesOfCases([name]) }),
   ),
-  { part: 'upgrade', args: versions.slice(-1), minutes: 20 },
   { part: 'shell', args: [], minutes: 10, packages: [['shellcheck', '/usr/bin/shellcheck']] },
 ]
 

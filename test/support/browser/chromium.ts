@@ -27,7 +27,10 @@ export const chromiumArgs = [
   '--disable-sync',
 ]
 
-export async function launchChromium(executablePath: string): Promise<Browser> {
-  const browser = await chromium.launch({ executablePath, args: chromiumArgs })
+/** A test's page is closed before optimized code would repay its compilation. */
+const thriftyArgs = [...chromiumArgs, '--js-flags=--no-turbofan --no-maglev --single-threaded-gc']
+
+export async function launchChromium(executablePath: string, args = thriftyArgs): Promise<Browser> {
+  const browser = await chromium.launch({ executablePath, args })
   return browser.on('context', (context) => context.setDefaultTimeout(patienceMs))
 }
