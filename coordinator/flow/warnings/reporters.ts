@@ -1,12 +1,14 @@
 /** Opens and clears the warnings about one due reporter's server, and sends them. */
 import { minuteMs } from '../../../common/durations.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
+import { channelsWithoutAccount } from '../../channels/live-settings.ts'
 import { teamId } from '../../core/access/team.ts'
 import { Recipients } from '../../core/alerting/recipients.ts'
-import { sendsWarnings } from '../../core/warnings/notify.ts'
+import { needsSms, sendsWarnings } from '../../core/warnings/notify.ts'
 import { reconcile } from '../../core/warnings/reconcile.ts'
-import type { Sql } from '../../store/db/connection.ts'
+import type { Warning } from '../../core/warnings/warning.ts'
 import { readMaintenanceOf } from '../../store/monitors/maintenance.ts'
+import { smsLeftForWarnings } from '../../store/notifications/sms-allowance.ts'
 import {
   claimDueReporters,
   policiesInUse,
@@ -46,32 +48,51 @@ async function review(tx: Transaction, reporter: ReviewedReporter): Promise<void
     owner_id: customer_id ?? teamId,
     customer: customer_id === null ? undefined : { id: customer_id, name: customer_name ?? '' },
     situation: { now_ms, mail_arrives: false },
-    audienceOf: () => audienceOf(tx, reporter),
+    audienceOf: (warning) => audienceOf(tx, reporter, warning),
   }
   const { changed, waits } = await applyReview(tx, { subject, known, warnings })
   await announceWarnings(sql, changed)
   await scheduleReporterReview(sql, id, reporter.state !== null || waits.length > 0 ? reviewMs : null)
 }
 
-function audienceOf(tx: Transaction, { id, customer_id, now_ms }: ReviewedReporter): Audience {
+function audienceOf(
+  tx: Transaction,
+  { id, customer_id, now_ms }: ReviewedReporter,
+  warning: Warning,
+): Audience {
   if (customer_id === null) return { asked: 'until_sent', toWarn: async () => operatorRecipients(tx) }
   return {
     asked: 'until_sent',
-    toWarn: () => recipientsOf(tx.sql, customer_id, now_ms),
+    toWarn: () => recipientsOf(tx, customer_id, warning, now_ms),
     // Only a window for the whole customer applies, because no window names a reporter.
     maintenance: async () =>
       (await readMaintenanceOf(tx.sql, [{ customer_id, id, now_ms }]))({ customer_id, id }),
   }
 }
 
-async function recipientsOf(sql: Sql, customerId: string, now_ms: number): Promise<Recipient[]> {
+async function recipientsOf(
+  { sql, settings }: Transaction,
+  customerId: string,
+  warning: Warning,
+  now_ms: number,
+): Promise<Recipient[]> {
   const recipients: Recipient[] = []
   const byOwner = Map.groupBy(await policiesInUse(sql, customerId), (policy) => policy.customer_id)
   for (const [owner_id, policies] of byOwner) {
     const people = new Recipients({ ...(await readPeople(sql, owner_id, policies)), now_ms })
-    for (const policy of policies)
-      for (const method of people.first(policy))
-        if (sendsWarnings(policy.warnings, method.channel)) recipients.push({ ...method, owner_id })
+    // By address, because several policies may have the same phone.
+    const phones = new Map<string, Recipient>()
+    for (const policy of policies) {
+      const first = people.first(policy).map((method) => ({ ...method, owner_id }))
+      const chosen = first.filter(({ channel }) => sendsWarnings(policy.warnings, channel))
+      const bySms = needsSms(policy, warning, chosen, channelsWithoutAccount(settings))
+        ? first.filter(({ channel }) => channel === 'sms')
+        : []
+      if (bySms.length === 0) recipients.push(...chosen)
+      for (const phone of bySms) phones.set(phone.address, phone)
+    }
+    if (phones.size > 0)
+      recipients.push(...[...phones.values()].slice(0, await smsLeftForWarnings(sql, owner_id)))
   }
   return recipients
 }

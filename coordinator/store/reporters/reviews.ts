@@ -45,8 +45,8 @@ export async function lockReporter(sql: Sql, id: string): Promise<void> {
 
 /** The policies that get the warnings of a customer's running monitors: their own, or else the team's. */
 export const policiesInUse = (sql: Sql, customerId: string) =>
-  sql<Pick<ReviewedPolicy, 'customer_id' | 'warnings' | 'steps' | 'repeat'>[]>`
-    select customer_id, warnings, steps, repeat from escalation_policies
+  sql<Pick<ReviewedPolicy, 'customer_id' | 'warnings' | 'severe_warnings_by_sms' | 'steps' | 'repeat'>[]>`
+    select customer_id, warnings, severe_warnings_by_sms, steps, repeat from escalation_policies
     where id in (
       select coalesce(m.escalation_policy_id, ${teamPolicyOf(sql)}) from (
         select distinct customer_id, escalation_policy_id, team_policy_id from monitors

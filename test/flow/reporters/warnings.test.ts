@@ -108,6 +108,27 @@ test('each fault in the counts of real mail is sent once, even with an absurd ag
   expect((await warnings()).map(({ close_reason }) => close_reason)).toEqual(Array(5).fill('cleared'))
 })
 
+test('a customer with only a phone gets the severe ones by SMS, within its allowance', async () => {
+  const { id, ask } = await addCustomer('Phone only')
+  await api.admin`delete from contact_methods where customer_id = ${id} and kind = 'webhook'`
+  const { report, sent } = await watch(ask)
+  const broken_blocklist = { text: 'open resolver', messages: 9, since_s: 60, age_s: 0 }
+  await report({ ...piling, ...counted({ broken_blocklist }) })
+  expect(await sent()).toEqual(['warning sms'])
+  const [level] = await api.admin`
+    select id, sms_per_day from service_levels
+    where id = (select service_level_id from customers where id = ${id})`
+  const allow = (count: number) =>
+    api.admin`update service_levels set sms_per_day = ${count} where id = ${level?.id}`
+  const worse = counted({ broken_blocklist, surges: [surge()] })
+  await allow(1)
+  await report(worse)
+  expect(await sent()).toHaveLength(1)
+  await allow(level?.sms_per_day)
+  await report(worse)
+  expect(await sent()).toHaveLength(2)
+})
+
 test("the operator's goes to the operator alone, and is listed only on request", async () => {
   const { ask } = await addCustomer('Bystander')
   const { id, report, pages, warnings } = await watch(api.operator)

@@ -8,6 +8,7 @@ export const blocklistBroken: Kind<FaultFacts, ServerEvidence> = {
   title: 'Blocklist rejects all senders',
   // Each rejection loses a message, so there is no time to wait.
   ...lastingFault('broken_blocklist', 0),
+  isSevere: () => true,
   brief: ({ text }) => ({ forms: ['broken blocklist rejects all senders'], quote: text }),
   describe: ({ host, text, messages }) =>
     `${host} has rejected ${several(messages, 'message')} because a blocklist answers that every sender is ` +

@@ -24,6 +24,7 @@ export const providerRejecting: Kind<Facts, ServerEvidence> = {
       }),
   isOver: ({ provider }, evidence) =>
     countsOf(evidence).some((counts) => counts.provider === provider && isAccepting(counts)),
+  isSevere: () => true,
   brief({ provider, response }) {
     const known = providers.get(provider)
     const who = known ? `${known.name} rejects` : 'receivers reject'

@@ -36,6 +36,7 @@ export const sendingSurge: Kind<Facts, ServerEvidence> = {
       }))
   },
   isOver: (_, evidence) => currentTraffic(evidence)?.omitted_surges === 0,
+  isSevere: () => true,
   brief: ({ by, recipients, queue_id }) => ({
     forms: [`a ${senders[by].name} sent to ${several(recipients, 'recipient')} in 30 min`, 'sending surge'],
     notes: [`Search the mail log for ${queue_id}`, `If it is spam, ${senders[by].remedy}`],
