@@ -19,13 +19,14 @@ describe('round trips', { concurrency: true }, () => {
     const scout = await mailscout.watch('scout')
     await scout.awaitUp()
     // On a busy machine, it takes several tests until each region has had an undisturbed one.
-    const fastest = await scout.until('the nearer regions to be faster', 240_000, async () => {
+    const fastest = await scout.until('the nearest region to be fastest', 240_000, async () => {
       const results = (await scout.results()).filter(({ outcome }) => outcome === 'ok')
       const byRegion = regions.map((region) => results.filter((result) => result.region === region))
       if (byRegion.some((list) => list.length < 2)) return false
       const best = byRegion.map(fastestOf)
       const [eu = 0, us = 0, ap = 0] = best.map((result) => result.rtt_ms ?? 0)
-      return eu < us && us < ap && best
+      // ap's replies go to a mailbox, which spares them the distant SMTP session, so it can beat us.
+      return eu < us && eu < ap && best
     })
     for (const [index, result] of fastest.entries()) assertPlausible(result, regions[index] ?? '')
     assert.deepEqual(await scout.incidents(), [])
