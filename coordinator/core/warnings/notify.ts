@@ -24,16 +24,19 @@ export const severeBySmsDefault = ({ warnings }: { warnings?: unknown }): boolea
 export const fallsBackToSms = ({ warnings, severe_warnings_by_sms }: WarningSettings): boolean =>
   warnings === 'free_channels' && severe_warnings_by_sms
 
-/** Whether the warning needs an SMS, because none of the `chosen` channels can carry it. */
-export const needsSms = (
+/** The phones of the `first` step that get an SMS, because none of the `chosen` can carry the warning. */
+export function fallbackPhones<To extends { channel: ChannelKind }>(
   policy: WarningSettings,
   warning: Warning,
-  chosen: readonly { channel: ChannelKind }[],
+  { first, chosen }: { first: readonly To[]; chosen: readonly To[] },
   withoutAccount: readonly ChannelKind[],
-): boolean =>
-  fallsBackToSms(policy) &&
-  isSevere(warning) &&
-  chosen.every(({ channel }) => withoutAccount.includes(channel))
+): To[] {
+  const needsSms =
+    fallsBackToSms(policy) &&
+    isSevere(warning) &&
+    chosen.every(({ channel }) => withoutAccount.includes(channel))
+  return needsSms ? first.filter(({ channel }) => channel === 'sms') : []
+}
 
 export const escalatesBy = (policy: { escalate_warnings: boolean } | null, warning: Warning): boolean =>
   policy?.escalate_warnings === true && isSevere(warning)

@@ -3,7 +3,7 @@
 import { channelsWithoutAccount } from '../../channels/live-settings.ts'
 import { Recipients } from '../../core/alerting/recipients.ts'
 import { kindOf } from '../../core/warnings/kinds.ts'
-import { escalatesBy, isSentBy, needsSms } from '../../core/warnings/notify.ts'
+import { escalatesBy, fallbackPhones, isSentBy } from '../../core/warnings/notify.ts'
 import type { Warning } from '../../core/warnings/warning.ts'
 import { openWarningEscalation } from '../../store/alerting/reviews.ts'
 import type { Sql } from '../../store/db/connection.ts'
@@ -75,9 +75,7 @@ async function recipientsOf({ sql, settings }: Transaction, monitor: ReviewedMon
     .first(policy)
     .map((recipient) => ({ ...recipient, owner_id }))
   const chosen = first.filter(({ channel }) => isSentBy(policy, warning, channel))
-  const phones = needsSms(policy, warning, chosen, channelsWithoutAccount(settings))
-    ? first.filter(({ channel }) => channel === 'sms')
-    : []
+  const phones = fallbackPhones(policy, warning, { first, chosen }, channelsWithoutAccount(settings))
   if (chosen.length + phones.length === 0 || (await isSentElsewhere(sql, monitor, policy, warning))) return []
   const shared = asServerWarning(monitor, warning)
   const warned = shared === null ? new Set() : await readWarnedAddresses(sql, shared)

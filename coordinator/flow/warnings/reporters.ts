@@ -4,7 +4,7 @@ import { uuidv7 } from '../../../common/runtime.ts'
 import { channelsWithoutAccount } from '../../channels/live-settings.ts'
 import { teamId } from '../../core/access/team.ts'
 import { Recipients } from '../../core/alerting/recipients.ts'
-import { needsSms, sendsWarnings } from '../../core/warnings/notify.ts'
+import { fallbackPhones, sendsWarnings } from '../../core/warnings/notify.ts'
 import { reconcile } from '../../core/warnings/reconcile.ts'
 import type { Warning } from '../../core/warnings/warning.ts'
 import { readMaintenanceOf } from '../../store/monitors/maintenance.ts'
@@ -85,9 +85,7 @@ async function recipientsOf(
     for (const policy of policies) {
       const first = people.first(policy).map((method) => ({ ...method, owner_id }))
       const chosen = first.filter(({ channel }) => sendsWarnings(policy.warnings, channel))
-      const bySms = needsSms(policy, warning, chosen, channelsWithoutAccount(settings))
-        ? first.filter(({ channel }) => channel === 'sms')
-        : []
+      const bySms = fallbackPhones(policy, warning, { first, chosen }, channelsWithoutAccount(settings))
       if (bySms.length === 0) recipients.push(...chosen)
       for (const phone of bySms) phones.set(phone.address, phone)
     }
