@@ -24,8 +24,8 @@ export type ProviderCounts = Static<typeof ProviderCounts>
 
 /** One account sends far more than usual. The reporter decides that, because the history stays with it. */
 export const Surge = strict({
-  /** The same while it lasts. It says nothing about the account. */
-  id: Type.String({ pattern: '^[A-Za-z0-9-]{1,40}$' }),
+  /** The message with which it began, so this is the same while it lasts. */
+  id: QueueId,
   by: literals('login', 'local_user'),
   /** Its latest message, whose arrival in the log names the account. */
   queue_id: QueueId,
