@@ -2,14 +2,14 @@
  * Runs a real coordinator in its own process on embedded PostgreSQL, and measures the resource use of both.
  */
 
-import { chmodSync, readdirSync, readFileSync } from 'node:fs'
+import { appendFileSync, chmodSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { allocatorSettings } from '../../common/host/allocator.ts'
 import { silentLogger as logger } from '../../common/log.ts'
 import { systemRuntime as runtime } from '../../common/runtime.ts'
 import { connect } from '../../coordinator/store/db/connection.ts'
-import { runningConnection } from '../../coordinator/store/embedded/embedded.ts'
+import { runningConnection, startEmbeddedPostgres } from '../../coordinator/store/embedded/embedded.ts'
 import { createApi } from '../../demo/api.ts'
 import { startChild } from '../../demo/child.ts'
 import { freePort } from '../../demo/free-port.ts'
@@ -23,12 +23,15 @@ const key = 'the-key-of-the-operator-of-this-measurement'
 
 export type Usage = { pid: number; rss: number; heap: number }
 
-/** `main` is a program that listens on PORT and then prints `ready`. `release`: take it from there. */
+/** `release`: take the program from there. `postgres`: settings of its embedded database. */
+type Variant = { release?: Version | undefined; postgres?: Record<string, string> }
+
+/** `main` is a program that listens on PORT and then prints `ready`. */
 export async function startMeasured(
   main: string,
   ready: string,
   settings: Record<string, string> = {},
-  release?: Version,
+  { release, postgres }: Variant = {},
 ) {
   if (release) install(release)
   const isOurCoordinator = main === 'coordinator/main.ts' && !release
@@ -36,6 +39,8 @@ export async function startMeasured(
   const silences: string[] = []
   const directory = temporaryDirectory()
   chmodSync(directory.path, 0o755)
+  if (isOurCoordinator) withPreparedDatabase(directory.path)
+  if (postgres) await configureDatabase(directory.path, postgres)
   const port = Number(settings.PORT ?? (await freePort()))
   const usagePort = await freePort()
   const child = startChild({
@@ -45,7 +50,7 @@ export async function startMeasured(
     args: ['--max-semi-space-size=16', '--expose-gc', '--import', './test/bench/inside/tell-usage.ts', main],
     environment: {
       ...(release ? { MALLOC_ARENA_MAX: '2' } : allocatorSettings),
-      DATA_DIR: isOurCoordinator ? withPreparedDatabase(directory.path) : directory.path,
+      DATA_DIR: directory.path,
       DATABASE_URL: '',
       MAILSCOUT_DNS: '127.0.0.1:1',
       MAILSCOUT_OPERATOR_KEY: key,
@@ -74,8 +79,15 @@ export async function startMeasured(
   }
 }
 
-export async function startCoordinator(settings: Record<string, string> = {}, release?: Version) {
-  const measured = await startMeasured('coordinator/main.ts', 'coordinator ready', settings, release)
+/** Creates the server's files if there are none, but none of our tables. */
+async function configureDatabase(dataDir: string, settings: Record<string, string>): Promise<void> {
+  await (await startEmbeddedPostgres({ dataDir, programPath: process.env.PATH, logger, runtime })).stop()
+  for (const [name, value] of Object.entries(settings))
+    appendFileSync(join(dataDir, 'postgres/data/postgresql.auto.conf'), `${name} = '${value}'\n`)
+}
+
+export async function startCoordinator(settings: Record<string, string> = {}, variant: Variant = {}) {
+  const measured = await startMeasured('coordinator/main.ts', 'coordinator ready', settings, variant)
   const address = await runningConnection({ dataDir: measured.dataDir, logger, runtime })
   // Its connections close soon, because their memory counts as the database's.
   const admin = connect(address, { ...adminSession, statementMsMax: 0, lockMsMax: 0, idleSeconds: 2 })

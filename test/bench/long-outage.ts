@@ -36,7 +36,9 @@ export const benchLongOutage = (): Promise<Row> =>
       return (await evaluationLagS(admin)) + (unreported * periodS) / (3 * size.monitors)
     }
     const beforeS = await backlogS()
+    await scene.printWork('until it is steady')
     const ours = await cpuPercent(coordinator, measuredS)
+    await scene.printWork(`${measuredS} s of the outage`)
     const afterS = await backlogS()
     console.error('long-outage: backlog', { beforeS, afterS })
     return {

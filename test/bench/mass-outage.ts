@@ -33,6 +33,7 @@ export const benchMassOutage = (): Promise<Row[]> =>
     if (since_at === null) throw new Error('there was no mass-outage hold')
     const heldCount = [...scene.alertedMs.values()].filter((atMs) => atMs >= since_at + holdMs).length
     console.error('mass-outage:', { holdBeganS: (since_at - failedMs) / 1000, heldCount, idleS, meanwhileS })
+    await scene.printWork('until all are alerted')
     return [
       againstGoal('mass-outage-first', firstS, 40, 's', sinceFailure),
       againstGoal('mass-outage-all', lastS, 60, 's', sinceFailure),
@@ -41,32 +42,51 @@ export const benchMassOutage = (): Promise<Row[]> =>
     ]
   })
 
-/** `provider-outage`: all are at one server, so nothing is held. Then the server recovers. */
+/** The time from the first to the last confirmation varies by a factor of two. */
+const providerRuns = sized(3, 1)
+
+/** `provider-outage`: all are at one server, so nothing is held. In the last run, the server recovers. */
 export async function benchProviderOutage(): Promise<Row[]> {
-  const released = await withScene({ ...sizeOf(usualMonitors), release: '0.5' }, (scene) =>
-    failAll(scene, { isOneServer: true }),
-  )
-  return await withScene(sizeOf(usualMonitors), async (scene) => {
-    const { admin, probes } = scene
+  const size = sizeOf(usualMonitors)
+  const spansS = { ours: [] as number[], released: [] as number[] }
+  const fail = async (scene: Scene, spans: number[]) => {
     const { failedMs, firstS, lastS } = await failAll(scene, { isOneServer: true })
     const alertedS = ((await awaitAlerts(scene)) - failedMs) / 1000
-    console.error('provider-outage:', { firstS, lastS, released })
     await until('the alerting', waitSMax, async () => {
-      return (await admin`select from alert_reviews where due_at <= now() limit 1`).length === 0
+      return (await scene.admin`select from alert_reviews where due_at <= now() limit 1`).length === 0
     })
-    scene.fail([])
-    const recoveredMs = Date.now()
-    for (const probe of probes) probe.testFailing()
-    await until('the recovery', waitSMax, async () => (await countOpenIncidents(admin)) === 0)
-    const { last_ms } = only(
-      await admin<{ last_ms: number }[]>`select max(resolved_at) last_ms from incidents`,
-    )
-    return [
-      besideRelease('provider-outage', lastS - firstS, released.lastS - released.firstS, 0.5, 's'),
-      againstGoal('provider-outage-alerts', alertedS, 75, 's', sinceFailure),
-      againstGoal('provider-recovery', (last_ms - recoveredMs) / 1000, 60, 's', 'after the recovery'),
-    ]
-  })
+    console.error('provider-outage:', { firstS, lastS, alertedS })
+    await scene.printWork('until all are alerted')
+    spans.push(lastS - firstS)
+    return alertedS
+  }
+  const alertsS: number[] = []
+  let recoveredS = Number.NaN
+  for (let run = 1; run <= providerRuns; run++) {
+    await withScene({ ...size, release: '0.6' }, (scene) => fail(scene, spansS.released))
+    await withScene(size, async (scene) => {
+      alertsS.push(await fail(scene, spansS.ours))
+      if (run === providerRuns) recoveredS = await recover(scene)
+    })
+  }
+  const span = besideRelease('provider-outage', median(spansS.ours), median(spansS.released), 0.5, 's', '0.6')
+  return [
+    { ...span, runs: providerRuns },
+    { ...againstGoal('provider-outage-alerts', median(alertsS), 75, 's', sinceFailure), runs: providerRuns },
+    againstGoal('provider-recovery', recoveredS, 60, 's', 'after the recovery'),
+  ]
+}
+
+/** Returns the seconds until the last incident is resolved. */
+async function recover(scene: Scene): Promise<number> {
+  const { admin, probes } = scene
+  scene.fail([])
+  const recoveredMs = Date.now()
+  for (const probe of probes) probe.testFailing()
+  await until('the recovery', waitSMax, async () => (await countOpenIncidents(admin)) === 0)
+  await scene.printWork('recovery')
+  const { last_ms } = only(await admin<{ last_ms: number }[]>`select max(resolved_at) last_ms from incidents`)
+  return (last_ms - recoveredMs) / 1000
 }
 
 /**
@@ -81,6 +101,7 @@ export async function benchHugeOutage(): Promise<Row[]> {
     const { firstS, lastS } = await failAll(scene)
     const waitsS = await awaitAlertWaits(scene)
     console.error('huge-outage:', { firstS, lastS, released, medianWaitS: median(waitsS) })
+    await scene.printWork('until all are alerted')
     return [
       ...(released === null ? [] : [besideRelease('huge-outage', lastS, released.lastS, 1, 's')]),
       againstGoal('huge-outage-alerts', Math.max(...waitsS), 60, 's', 'after the confirmation or the hold'),

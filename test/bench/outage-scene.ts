@@ -9,6 +9,7 @@ import { systemRuntime as runtime, uuidv7 } from '../../common/runtime.ts'
 import type { Sql } from '../../coordinator/store/db/connection.ts'
 import { insertResults } from '../../coordinator/store/history/insert-results.ts'
 import { addCustomers, addMonitors } from '../support/samples/large-installation.ts'
+import { addPastWeeks } from '../support/samples/past-weeks.ts'
 import type { Version } from '../upgrade/install.ts'
 import { type Coordinator, startCoordinator } from './coordinator.ts'
 import { passedTest } from './passed-test.ts'
@@ -20,6 +21,14 @@ import {
   SimulatedProbe,
   startTesting,
 } from './simulated-probe.ts'
+import {
+  countingSettings,
+  forEachOf,
+  printCostliest,
+  readWork,
+  startCounting,
+  type Work,
+} from './work-counts.ts'
 
 export type Scene = {
   coordinator: Coordinator
@@ -32,12 +41,17 @@ export type Scene = {
   /** From now on, only these monitors fail, each at the server with its number. */
   fail(servers: readonly { id: string; server: number }[]): void
   peakMb(): number
+  /** Prints the work for each monitor since the start or the last call. */
+  printWork(title: string): Promise<void>
 }
 
 /** As many as an evaluation reads of a healthy location. */
 const passesPerLocation = 5
 
-/** Each customer has its own domain and SMS contact. A rejection counts as soon as it is re-tested. */
+/**
+ * Each customer has its own domain and SMS contact. A rejection counts as soon as it is re-tested. The results
+ * have as many partitions as in an old installation.
+ */
 export async function withScene<T>(
   { release, ...size }: { monitors: number; customers: number; release?: Version },
   play: (scene: Scene) => Promise<T>,
@@ -57,14 +71,17 @@ export async function withScene<T>(
     // The default, because a shorter margin makes the safety net check more often.
     MAILSCOUT_SILENCE_MARGIN_S: '900',
   }
-  const coordinator = await startCoordinator(settings, release)
+  const coordinator = await startCoordinator(settings, { release, postgres: countingSettings })
   const { admin, port, pid } = coordinator
   const probes: SimulatedProbe[] = []
   let stopTesting = () => {}
+  let before: Work | undefined
   try {
     const enrolled = await enrolProbes(admin, 3)
     await addPeople(admin, size)
     await addPasses(admin, enrolled)
+    await addPastWeeks(admin)
+    await startCounting(admin)
     return await play({
       coordinator,
       admin,
@@ -78,6 +95,14 @@ export async function withScene<T>(
         probes.push(...enrolled.map((probe) => new SimulatedProbe(probe, port)))
         await until('the assignments', 120, () => probes.every((one) => one.assignments >= size.monitors))
         stopTesting = startTesting(probes, 200)
+        await admin`select counts.pg_stat_statements_reset()`
+        before = await readWork(admin)
+      },
+      async printWork(title) {
+        const work = forEachOf(size.monitors, await readWork(admin, before))
+        console.error(`${release ?? 'ours'}, ${title}, for each monitor: ${JSON.stringify(work)}`)
+        await printCostliest(admin)
+        before = await readWork(admin)
       },
       fail(servers) {
         const addresses = new Map(servers.map(({ id, server: n }) => [id, `198.18.${n >> 8}.${n & 255}`]))

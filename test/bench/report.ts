@@ -1,4 +1,5 @@
 /** A benchmark row: our figure and a baseline (`floor`) or peer measured in the same run. */
+import type { Version } from '../upgrade/install.ts'
 
 export type Row = {
   row: string
@@ -49,20 +50,21 @@ export const againstGoal = (row: string, ours: number, most: number, unit: strin
   runs: 1,
 })
 
-/** For a figure that is to be at most `share` of what release 0.5.0 needs. */
+/** For a figure that is to be at most `share` of what a release needs. */
 export const besideRelease = (
   row: string,
   ours: number,
   floor: number,
   share: number,
   unit: string,
+  release: Version = '0.5',
 ): Row => ({
   row,
   ours,
   floor,
   ratio: ours / floor,
   met: ours <= share * floor,
-  goal: `at most ${Math.round(share * 100)} % of 0.5.0`,
+  goal: `at most ${Math.round(share * 100)} % of ${release}.0`,
   unit,
   runs: 1,
 })
