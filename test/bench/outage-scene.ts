@@ -5,22 +5,12 @@ import { readFileSync } from 'node:fs'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
-import { systemRuntime as runtime, uuidv7 } from '../../common/runtime.ts'
 import type { Sql } from '../../coordinator/store/db/connection.ts'
-import { insertResults } from '../../coordinator/store/history/insert-results.ts'
-import { addCustomers, addMonitors } from '../support/samples/large-installation.ts'
 import { addPastWeeks } from '../support/samples/past-weeks.ts'
 import type { Version } from '../upgrade/install.ts'
 import { type Coordinator, startCoordinator } from './coordinator.ts'
-import { passedTest } from './passed-test.ts'
-import {
-  type Enrolled,
-  enrolProbes,
-  loadAssignments,
-  retestWaitS,
-  SimulatedProbe,
-  startTesting,
-} from './simulated-probe.ts'
+import { addOutageData } from './outage-data.ts'
+import { loadAssignments, SimulatedProbe, startTesting } from './simulated-probe.ts'
 import {
   countingSettings,
   forEachOf,
@@ -45,13 +35,7 @@ export type Scene = {
   printWork(title: string): Promise<void>
 }
 
-/** As many as an evaluation reads of a healthy location. */
-const passesPerLocation = 5
-
-/**
- * Each customer has its own domain and SMS contact. A rejection counts as soon as it is re-tested. The results
- * have as many partitions as in an old installation.
- */
+/** The results have as many partitions as in an old installation. */
 export async function withScene<T>(
   { release, ...size }: { monitors: number; customers: number; release?: Version },
   play: (scene: Scene) => Promise<T>,
@@ -77,11 +61,11 @@ export async function withScene<T>(
   let stopTesting = () => {}
   let before: Work | undefined
   try {
-    const enrolled = await enrolProbes(admin, 3)
-    await addPeople(admin, size)
-    await addPasses(admin, enrolled)
+    const enrolled = await addOutageData(admin, size)
     await addPastWeeks(admin)
     await startCounting(admin)
+    await admin`vacuum analyze`
+    await admin`checkpoint`
     return await play({
       coordinator,
       admin,
@@ -90,7 +74,7 @@ export async function withScene<T>(
       async start() {
         await loadAssignments(admin)
         await admin`update fleet set counted_at = null`
-        await admin`vacuum analyze`
+        await admin`vacuum analyze customers, monitors, monitor_states, assignments`
         await admin`checkpoint`
         probes.push(...enrolled.map((probe) => new SimulatedProbe(probe, port)))
         await until('the assignments', 120, () => probes.every((one) => one.assignments >= size.monitors))
@@ -117,46 +101,6 @@ export async function withScene<T>(
     gateway.close()
     await coordinator.stop()
   }
-}
-
-async function addPeople(sql: Sql, counts: { monitors: number; customers: number }): Promise<void> {
-  const size = { ...counts, resultsPerLocation: 0, pastIncidents: 0 }
-  await addCustomers(sql, size)
-  await sql`analyze`
-  await addMonitors(sql, size, Date.now())
-  await sql`
-    update monitors
-    set target = jsonb_build_object('address', id || '@mail.' || customer_id || '.example'),
-      retest_wait_s = ${retestWaitS}, hard_confirm_s = 0`
-  await sql`insert into contacts (customer_id, id, name) select id, id, 'On call' from escalation_policies`
-  await sql`
-    insert into contact_methods (customer_id, id, contact_id, kind, address)
-    select id, id, id, 'sms', '+614' || 12000000 + row_number() over () from contacts`
-  await sql`
-    update escalation_policies
-    set steps = jsonb_build_array(jsonb_build_object('after_s', 0, 'contact_ids', array[id]))`
-}
-
-const monitorsAtOnce = 1000
-
-/** They lie seconds apart, so that they are current whatever interval the monitors get. */
-async function addPasses(sql: Sql, probes: readonly Enrolled[]): Promise<void> {
-  const monitors = await sql<{ customer_id: string; id: string }[]>`select customer_id, id from monitors`
-  const add = async ({ id }: Enrolled, n: number) => {
-    for (let first = 0; first < monitors.length; first += monitorsAtOnce) {
-      const results = monitors
-        .slice(first, first + monitorsAtOnce)
-        .flatMap(({ customer_id, id: monitorId }) =>
-          Array.from({ length: passesPerLocation }, (_, age) => ({
-            ...passedTest(monitorId, 0, Date.now() - (age + 1) * 2000),
-            id: uuidv7(runtime),
-            customer_id,
-          })),
-        )
-      await insertResults(sql, { id, region: `r${n}` }, results)
-    }
-  }
-  await Promise.all(probes.map(add))
 }
 
 export async function until(what: string, secondsMax: number, isDone: () => boolean | Promise<boolean>) {

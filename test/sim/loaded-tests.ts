@@ -46,36 +46,40 @@ export class ToldTests {
   /**
    * Returns the newest five by reported time, ignoring those in the probe's future, and up to 60 since the
    * confirmation round began, by corrected time. `lacksMs` is the known offset of the probe's clock.
-   * `endsAtPass`: nothing before the last plain pass that was over by `sinceMs`.
+   * Nothing is older than the last plain pass that was over by `passBeforeMs`.
    */
   read({
     nowMs,
     lacksMs,
     sinceMs,
-    endsAtPass,
+    passBeforeMs,
     periodS,
+    timeoutS,
   }: {
     nowMs: number
     lacksMs: number
     sinceMs: number
-    endsAtPass: boolean
+    passBeforeMs: number | null
     periodS: number
+    timeoutS: number
   }): TestFact[] {
     const tests = this.#newestFirst
     const askedMs = sinceMs - (periodS + 300) * 1000 - Math.max(lacksMs, 0)
+    const fromMs = Number.isFinite(sinceMs) ? askedMs : nowMs - (6 * periodS + timeoutS + 300) * 1000
+    const countMax = Number.isFinite(sinceMs) ? 60 : 5
     const first = tests.findIndex(({ toldMs }) => toldMs <= nowMs - lacksMs + clockMarginMs)
     const beforeAsked = tests.findIndex(({ toldMs }) => toldMs < askedMs)
     const isLastPass = ({ fact, toldMs }: ToldTest) =>
       fact.outcome === 'ok' &&
       ['slot', 'open'].includes(fact.cause) &&
       fact.first_test_id === null &&
-      fact.finished_ms <= sinceMs &&
-      toldMs >= askedMs &&
+      fact.finished_ms <= (passBeforeMs ?? Number.NEGATIVE_INFINITY) &&
+      toldMs >= fromMs &&
       Math.abs(fact.started_ms - toldMs - lacksMs) < 1000
-    const lastPass = endsAtPass ? tests.findIndex(isLastPass) : -1
+    const lastPass = tests.findIndex(isLastPass)
     const read = new Set(
-      lastPass >= 0
-        ? tests.slice(0, Math.min(60, lastPass + 1))
+      lastPass >= 0 && lastPass + 1 < countMax
+        ? tests.slice(0, lastPass + 1)
         : [
             ...tests.slice(0, 5),
             ...(first < 0 ? [] : tests.slice(first, first + 5)),

@@ -7,7 +7,7 @@ import { domainOf } from '../../common/mail/headers.ts'
 import type { LateReturn, Outcome, TestResult } from '../../common/wire/results.ts'
 import { domainOfTarget } from '../../coordinator/core/evaluation/contradiction.ts'
 import type { Evidence, LocationEvidence, MonitorState } from '../../coordinator/core/evaluation/evidence.ts'
-import { passSufficesBeforeMs, testsNeededSinceMs } from '../../coordinator/core/evaluation/long-outage.ts'
+import { passSufficesBeforeMs, testsNeededSinceMs } from '../../coordinator/core/evaluation/needed-tests.ts'
 import { isDelayedResult } from '../../coordinator/core/evaluation/past-outage.ts'
 import { isPass, isPossibleFailure, type TestFact } from '../../coordinator/core/evaluation/verdict.ts'
 import { type OwnChecks, withFleetProof } from '../../coordinator/core/fleet/fleet-proof.ts'
@@ -180,9 +180,9 @@ export class Results {
       this.#lateSinceMs ?? undefined,
     ]
     const sinceMs = Math.min(...asked.filter((ms) => ms !== undefined))
-    const endsAtPass = passSufficesBeforeMs(state) === sinceMs
+    const passBeforeMs = passSufficesBeforeMs(state, this.#around.rules, { nowMs: events.nowMs, sinceMs })
     return {
-      locations: voting.map((probe) => this.#location(probe, seats, sinceMs, endsAtPass)),
+      locations: voting.map((probe) => this.#location(probe, seats, sinceMs, passBeforeMs)),
       pool: probes
         .filter((probe) => !voting.includes(probe) && events.nowMs - lastSeenMs(probe.id) <= poolFreshMs)
         .map((probe) => ({ probe_id: probe.id, domain: probe.domain })),
@@ -247,7 +247,7 @@ export class Results {
       }),
     )
 
-  #location(probe: SimProbe, seats: Seats, sinceMs: number, endsAtPass: boolean): LocationEvidence {
+  #location(probe: SimProbe, seats: Seats, sinceMs: number, passBeforeMs: number | null): LocationEvidence {
     const { events, rules, lastSeenMs, connectedMs } = this.#around
     const nowMs = events.nowMs
     const seat = seats.of(probe.id)
@@ -268,7 +268,14 @@ export class Results {
       planned: seat !== undefined,
       lost: nowMs - lastSeenMs(probe.id) > lostMs,
       assigned_ms: seat?.assignedMs ?? nowMs,
-      tests: known.tests.read({ nowMs, lacksMs, sinceMs, endsAtPass, periodS: rules.period_s }),
+      tests: known.tests.read({
+        nowMs,
+        lacksMs,
+        sinceMs,
+        passBeforeMs,
+        periodS: rules.period_s,
+        timeoutS: rules.timeout_s,
+      }),
       overdue: overdue.map(({ test_id, started_at, ingestedMs }) => ({
         test_id,
         started_ms: Math.min(

@@ -1,4 +1,4 @@
-/** Keeps a long outage cheap: which results and tests cannot change the evaluation of an open incident. */
+/** Keeps a long outage cheap: which results cannot change the evaluation of an open incident. */
 import { isFailure, type TestResult } from '../../../common/wire/results.ts'
 import { applyVerdicts } from './counting.ts'
 import type { Evidence, MonitorRules, MonitorState } from './evidence.ts'
@@ -31,26 +31,3 @@ export function steadilyDownUntilMs(
 /** A failure during a server's login delay may count as a pass (logins.ts). */
 export const repeatsFailure = ({ outcome, detail }: Pick<TestResult, 'outcome' | 'detail'>): boolean =>
   isFailure(outcome) ? !detail.login_delay_s : outcome === 'not_run' && detail.login_skipped === 'backoff'
-
-/**
- * From when an evaluation needs every test. It also gets those of one interval and five minutes before, which
- * in an outage reaches back to the oldest test whose vote is not stale.
- */
-export function testsNeededSinceMs(
-  { suspicion, incident }: MonitorState,
-  rules: MonitorRules,
-  nowMs: number,
-): number {
-  const votingMs = incident?.kind === 'down' ? nowMs - (2 * rules.timeout_s + rules.hard_confirm_s) * 1000 : 0
-  return Math.min(
-    suspicion?.since_ms ?? Number.POSITIVE_INFINITY,
-    Math.max(incident?.since_ms ?? Number.POSITIVE_INFINITY, votingMs),
-  )
-}
-
-/**
- * In a confirmation, no rule looks behind a location's last pass that was over by this time. Null if older
- * tests may matter.
- */
-export const passSufficesBeforeMs = ({ suspicion, incident, late }: MonitorState): number | null =>
-  incident === null && late === null ? (suspicion?.since_ms ?? null) : null

@@ -4,17 +4,22 @@ import { contradictionWindowMs, isContradicted } from '../../core/evaluation/con
 import { failsWidely, isRejectedWidely } from '../../core/evaluation/verdict.ts'
 import { countByProbe, total } from '../../core/fleet/system-counts.ts'
 import { countWatchedDomains } from '../../store/alerting/mass-outage-hold.ts'
-import { loadFailures, loadRejections, saveProbeCounts } from '../../store/fleet/probe-failures.ts'
+import {
+  hasRecentFailures,
+  loadFailures,
+  loadRejections,
+  saveProbeCounts,
+} from '../../store/fleet/probe-failures.ts'
 import type { DatabaseContext } from '../context.ts'
 
 /** Runs every few seconds, to find a probe that fails for many monitors before its votes cause an alert. */
 export async function reviewFleet({ database, logger }: DatabaseContext): Promise<void> {
   const { system } = database
   await countWatchedDomains(system)
-  const contradicted = countByProbe(
-    (await loadFailures(system, contradictionWindowMs)).filter(isContradicted),
-  )
-  const rejected = countByProbe(await loadRejections(system, contradictionWindowMs))
+  const hasFailures = await hasRecentFailures(system, contradictionWindowMs)
+  const failures = hasFailures ? await loadFailures(system, contradictionWindowMs) : []
+  const contradicted = countByProbe(failures.filter(isContradicted))
+  const rejected = countByProbe(hasFailures ? await loadRejections(system, contradictionWindowMs) : [])
   const counts = [...new Set([...contradicted.keys(), ...rejected.keys()])].map((id) => {
     const byCustomer = { contradicted: contradicted.get(id) ?? {}, rejected_by: rejected.get(id) ?? {} }
     const totals = {

@@ -6,7 +6,7 @@ import type { CountsByCustomer } from '../../core/fleet/system-counts.ts'
 import { clockCorrection } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
-import { newestResults } from '../history/result-rows.ts'
+import { inWeeksSince, newestResults } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
 import { isIgnoredNewcomer } from '../incidents/unanswered.ts'
 import { ofTarget } from '../monitors/monitor-columns.ts'
@@ -24,10 +24,24 @@ const failedMonitorAt = (sql: Sql, probe: string) => ({
   probe_id: sql`${sql(probe)}.id`,
 })
 
+/** Only tests that are newer than a failure in the window can contradict it. */
+const inWeeksOf = (sql: Sql, windowMs: number) =>
+  inWeeksSince(sql, sql`now() - ${windowMs} * interval '1 millisecond'`)
+
 /** True if a test by `probes q` has passed since `probe_failures f`. */
-function hasPassedSince(sql: Sql) {
-  const passed = sql`r.started_at > f.started_at and ${isPassed(sql, 'r')}`
+function hasPassedSince(sql: Sql, windowMs: number) {
+  const passed = sql`r.started_at > f.started_at and ${isPassed(sql, 'r')} and ${inWeeksOf(sql, windowMs)}`
   return sql`exists (select from ${newestResults(sql, failedMonitorAt(sql, 'q'), 1, passed)} r)`
+}
+
+/** Cheap, unlike planning the statements below over all weeks of results. */
+export async function hasRecentFailures(sql: Sql, windowMs: number): Promise<boolean> {
+  const found = await sql`
+    select from probes q where exists (
+      select from probe_failures
+      where probe_id = q.id and started_at > now() - ${windowMs} * interval '1 millisecond')
+    limit 1`
+  return found.length > 0
 }
 
 /** Each probe's newest failures within the window, with every location's latest result for those monitors. */
@@ -36,13 +50,13 @@ export async function loadFailures(sql: Sql, windowMs: number): Promise<FailureO
     sql`${sql(test)}.started_at + ${clockCorrection(sql, probe)}`
   return await sql<FailureOfCustomer[]>`
     select q.id as probe_id, q.region, f.customer_id, f.domain, ${correctedStart('f', 'q')} as started_ms,
-      ${hasPassedSince(sql)} as returned_since,
+      ${hasPassedSince(sql, windowMs)} as returned_since,
       coalesce((
         select jsonb_agg(jsonb_build_object('region', o.region, 'outcome', n.outcome, 'started_ms',
           (extract(epoch from ${correctedStart('n', 'o')}) * 1000)::float8))
         from assignments a
         join probes o on o.id = a.probe_id
-        cross join lateral ${newestResults(sql, failedMonitorAt(sql, 'o'), 1)} n
+        cross join lateral ${newestResults(sql, failedMonitorAt(sql, 'o'), 1, inWeeksOf(sql, windowMs))} n
         where a.customer_id = f.customer_id and a.monitor_id = f.monitor_id and a.withdrawn_at is null), '[]')
         as others
     from probes q
@@ -71,7 +85,7 @@ export function loadRejections(
       where f.probe_id = q.id and f.started_at > now() - ${windowMs} * interval '1 millisecond'
         and f.outcome = 'blocked' and s.decision <> 'pending'
       order by f.started_at desc limit ${failuresMax}) f
-    where q.retired_at is null and not ${hasPassedSince(sql)}`
+    where q.retired_at is null and not ${hasPassedSince(sql, windowMs)}`
 }
 
 type Counts = Pick<Tables['probes'], 'contradicted' | 'rejected_by' | 'monitors_held'>

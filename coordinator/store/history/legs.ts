@@ -3,7 +3,7 @@ import type { StampedTest } from '../../core/history/legs.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofTarget } from '../monitors/monitor-columns.ts'
 import type { Tables } from '../tables.ts'
-import { latestOfMonitor } from './result-rows.ts'
+import { latestOfMonitor, startedSince } from './result-rows.ts'
 
 export type StampedTestRow = StampedTest & Pick<Tables['full_results'], 'probe_id' | 'region'>
 
@@ -22,7 +22,8 @@ export function listStampedTests(
   const generation = sql`(
     select target_generation from monitors
     where customer_id = ${monitor.customer_id} and id = ${monitor.id})`
-  const recent = sql`r.started_at >= ${sinceMs} and ${ofTarget(sql, sql`r`, generation)}`
+  const recent = sql`${startedSince(sql, sql`${sinceMs}::timestamptz`)}
+    and ${ofTarget(sql, sql`r`, generation)}`
   return sql<StampedTestRow[]>`
     select r.id, r.probe_id, r.region, r.started_at, r.sent_at, r.clock_offset_ms,
       (r.detail->>'clock_error_ms')::float8 as clock_error_ms,

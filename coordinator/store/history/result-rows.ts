@@ -53,21 +53,31 @@ export const newestResults = (sql: Sql, location: Location, count: number, where
   resultsOf(sql, location, where, { order: sql`started_at desc`, count, columns: allButStages(sql) })
 
 /**
- * Lets a query skip the earlier weeks, which are ranges of ids. It misses a full result whose id is days
- * older than its start, which no real probe makes.
+ * Lets a query skip the weeks before `since`, which are ranges of ids. It misses a full result whose id is
+ * days older than its start, which no real probe makes.
  */
+export const inWeeksSince = (sql: Sql, since: Part): Part =>
+  sql`r.id >= first_id_at(${since} - ${idErrorMsMax} * interval '1 millisecond')`
+
 export const startedSince = (sql: Sql, since: Part): Part =>
-  sql`r.started_at >= ${since} and r.id >= first_id_at(${since} - ${idErrorMsMax} * interval '1 millisecond')`
+  sql`r.started_at >= ${since} and ${inWeeksSince(sql, since)}`
+
+/**
+ * The first `count` rows of `newest`, a subquery that takes a condition on the weeks. It searches the earlier
+ * weeks only if the latest have too few.
+ */
+export function latestWeeksFirst(sql: Sql, count: number, newest: (weeks: Part) => Part): Part {
+  const boundary = sql`first_id_at(now() - ${idErrorMsMax} * interval '1 millisecond')`
+  return sql`(${newest(sql`r.id >= ${boundary}`)} union all ${newest(sql`r.id < ${boundary}`)} limit ${count})`
+}
+
+export const newestResult = (sql: Sql, location: Location, where: Part): Part =>
+  latestWeeksFirst(sql, 1, (weeks) => newestResults(sql, location, 1, sql`${where} and ${weeks}`))
 
 /** A location's plain passes. */
-export const compactSince = (
-  sql: Sql,
-  { customer_id, monitor_id, probe_id }: Location,
-  since: Part,
-): Part => sql`(
+export const compactResultsOf = (sql: Sql, { customer_id, monitor_id, probe_id }: Location): Part => sql`(
   select * from unpacked_results r
-  where r.vantage = (select vantage_key(${customer_id}, ${monitor_id}, ${probe_id}))
-    and ${startedSince(sql, since)})`
+  where r.vantage = (select vantage_key(${customer_id}, ${monitor_id}, ${probe_id})))`
 
 /**
  * Only the id, start, outcome and duration of the tests since `fromMs`. That is many times faster, because

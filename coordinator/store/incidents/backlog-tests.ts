@@ -2,7 +2,11 @@
 import { dayMs } from '../../../common/durations.ts'
 import { resultAgeMsMax } from '../../../common/limits.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import { resultsOfMonitor } from '../history/result-rows.ts'
+import { resultsOfMonitor, startedSince } from '../history/result-rows.ts'
+
+/** Older results are not accepted. */
+export const inBacklog = (sql: Sql): Part =>
+  startedSince(sql, sql`now() - ${resultAgeMsMax + dayMs} * interval '1 millisecond'`)
 
 /**
  * A subquery for the keys of the monitor's results `r` that match `where`. It skips those that are further
@@ -17,7 +21,6 @@ export function backlogKeys(
 ): Part {
   const window = sql`${windowMs} * interval '1 millisecond'`
   const outcome = sql`case when outcome = 'slow' then 'ok' else outcome end`
-  const recent = sql`r.started_at > now() - ${resultAgeMsMax + dayMs} * interval '1 millisecond'`
   return sql`
     select probe_id, started_at from (
       select probe_id, started_at,
@@ -28,6 +31,6 @@ export function backlogKeys(
           case when ${outcome} is distinct from
             lag(${outcome}) over (partition by probe_id order by started_at)
           then started_at end as changed_at
-        from ${resultsOfMonitor(sql, monitor, sql`${where} and ${recent}`)} r) t) t
+        from ${resultsOfMonitor(sql, monitor, sql`${where} and ${inBacklog(sql)}`)} r) t) t
     where started_at <= change_before + ${window} or started_at >= change_after - ${window}`
 }

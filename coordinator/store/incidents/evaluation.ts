@@ -25,7 +25,7 @@ export type ClaimedMonitor = Pick<
   Tables['monitor_states'],
   'customer_id' | 'monitor_id' | 'incident_id' | 'decision'
 > &
-  Pick<Tables['monitors'], 'name' | 'mail_system_id' | 'generation'> &
+  Pick<Tables['monitors'], 'name' | 'mail_system_id' | 'generation' | 'created_at'> &
   Pick<TestPlan, 'kind' | 'target'> &
   Narrowed<Tables['monitor_states'], { state: MonitorState; failing_locations: FailingLocations | null }> & {
     system_name: string | null
@@ -66,7 +66,7 @@ export async function readMonitors(sql: Sql, monitors: readonly OfMonitor[]): Pr
     select s.customer_id, s.monitor_id, ${targetDomain(sql)} as target_domain,
       ${servicePort(sql, sql`m.kind`, sql`m.target`)} as port, m.generation, m.target_generation, s.state,
       s.decision, s.incident_id, s.returned_late, (select clock_timestamp()) as now_ms,
-      ${systemName(sql)} as system_name, s.failing_locations,
+      ${systemName(sql)} as system_name, s.failing_locations, m.created_at,
       -- Results that waited long for evaluation count as delayed, like those that waited for a coordinator.
       least(s.late_since, case when s.judge_at < now() - ${delayedAfterMs} * interval '1 millisecond'
         then s.judge_at - m.timeout_s * interval '1 second' end) as late_since_ms,
@@ -85,7 +85,10 @@ export type SavedEvaluation = {
   incidentId: string | null
   /** A result that only repeats the status needs no evaluation. */
   quiet: boolean
-  /** While it is down: how each location fails (core/incidents/failure-change.ts). */
+  /**
+   * The failures that would be no news. While it is down: how each location fails
+   * (core/incidents/failure-change.ts). In a confirmation: probes (core/evaluation/expected-failures.ts).
+   */
   failures?: string[]
   failingLocations?: FailingLocations | null
   /** Its tests call for a review of its warnings. */

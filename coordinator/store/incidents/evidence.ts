@@ -3,13 +3,14 @@
  * number of statements does not depend on the number of monitors, and neither does any monitor's evidence.
  */
 
+import { dayMs } from '../../../common/durations.ts'
 import { followUpTimes } from '../../../common/follow-up.ts'
 import { setupOf } from '../../../common/monitor-types/kinds.ts'
 import { mailSystemOf } from '../../core/evaluation/contradiction.ts'
 import type { Evidence, LocationEvidence } from '../../core/evaluation/evidence.ts'
 import { deferralOf } from '../../core/evaluation/greylisting.ts'
-import { testsNeededSinceMs } from '../../core/evaluation/long-outage.ts'
-import { type TestFact, verdictOf } from '../../core/evaluation/verdict.ts'
+import { testsNeededSinceMs } from '../../core/evaluation/needed-tests.ts'
+import { isPass, type TestFact, verdictOf } from '../../core/evaluation/verdict.ts'
 import { isBehindOwnBlock, makesOwnChecks, withFleetProof } from '../../core/fleet/fleet-proof.ts'
 import { seemsOwnFault, withoutOlderIncidents } from '../../core/fleet/probe-health.ts'
 import { healthOf } from '../../core/fleet/service-health.ts'
@@ -44,12 +45,20 @@ export async function loadEvidence(
   const rowsOf = await loadTests(sql, locations, sinceMsOf)
   const hasTimeout = (monitor: ClaimedMonitor) =>
     locationsOf(monitor).some((location) => rowsOf(location).some(({ outcome }) => outcome === 'timeout'))
+  const lastPassOf = (location: LocationRow) => rowsOf(location).find(({ outcome }) => isPass(outcome))
+  // After a change of the return address, it depends on the probe's own clock which of them a test used.
+  const mayBeUnanswered = (location: LocationRow) =>
+    (lastPassOf(location)?.started_ms ?? Number.NEGATIVE_INFINITY) < (location.address_since_ms ?? 0) + dayMs
   const [recordOf, unansweredList] = await Promise.all([
     readProbeRecords(
       sql,
       locations.map((location) => ({ probe_id: location.probe_id, tests: rowsOf(location) })),
     ),
-    readUnanswered(sql, monitors.filter(hasTimeout).flatMap(locationsOf), returnDomains),
+    readUnanswered(
+      sql,
+      monitors.filter(hasTimeout).flatMap(locationsOf).filter(mayBeUnanswered),
+      returnDomains,
+    ),
   ])
   const unanswered = new Set(unansweredList)
   const facts = new Map(
@@ -77,17 +86,23 @@ export async function loadEvidence(
     const isAloneAndRejected = first && others.length === 0 && testsOf(first)[0]?.outcome === 'blocked'
     return isAloneAndRejected || locationsOf(monitor).some(({ lost }) => lost)
   }
-  const [passesOf, poolOf] = await Promise.all([
-    loadPasses(sql, monitors.filter(needsPasses).flatMap(locationsOf)),
+  const withPasses = new Set(monitors.filter(needsPasses).flatMap(locationsOf))
+  const [olderPassesOf, poolOf] = await Promise.all([
+    loadPasses(
+      sql,
+      [...withPasses].filter((location) => lastPassOf(location) === undefined),
+    ),
     loadPools(sql, monitors.filter(needsPool), locationsOf),
   ])
+  const passedMsOf = (location: LocationRow) =>
+    withPasses.has(location) ? (lastPassOf(location) ?? olderPassesOf(location)[0])?.started_ms : undefined
   const evidenceOf = (location: LocationRow): LocationEvidence => ({
     ...factsOfProbe(location),
     tests: testsOf(location),
     overdue: overdueOf(location.monitor)
       .filter(({ probe_id }) => probe_id === location.probe_id)
       .map(({ test_id, started_ms }) => ({ test_id, started_ms })),
-    passed_ms: passesOf(location)[0]?.started_ms ?? null,
+    passed_ms: passedMsOf(location) ?? null,
     ...(unanswered.has(location) && { unanswered: true }),
     ...(location.address_since_ms !== null &&
       setupOf(location.monitor.kind) === 'responder' && { answered_since_ms: location.address_since_ms }),

@@ -2,7 +2,7 @@ import type { Member } from '../../core/monitors/mail-system.ts'
 import { type Key, rowsFor, tableOf } from '../db/batch.ts'
 import { clockCorrection } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import { locationOf, newestResults } from '../history/result-rows.ts'
+import { locationOf, newestResults, startedSince } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
 import type { Tables } from '../tables.ts'
 
@@ -13,7 +13,7 @@ export async function readMembers(
 ): Promise<(systemId: string) => Member[]> {
   const ids = [...new Set(systemIds)]
   const ms = (time: Part) => sql`floor(extract(epoch from ${time}) * 1000)`
-  const passed = sql`r.started_at > now() - interval '2 days'
+  const passed = sql`${startedSince(sql, sql`now() - interval '2 days'`)}
     and (${isPassed(sql, 'r')} or (m.accept_echo and r.outcome = 'echo'))`
   return await rowsFor(
     ids,

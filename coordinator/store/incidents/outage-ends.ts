@@ -2,7 +2,7 @@
 import type { OutageEnd, OutageFacts, TimedTest } from '../../core/history/outage-end.ts'
 import { type Key, rowsFor, tableOf } from '../db/batch.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import { newestResults, resultsOf } from '../history/result-rows.ts'
+import { inWeeksSince, newestResults, resultsOf } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
 import { testCorrection } from './tests.ts'
 
@@ -31,10 +31,11 @@ export function readEndTests(sql: Sql, ended: readonly EndedOutage[]) {
   const margin = sql`interval '15 minutes'`
   // After the clock was set back, earlier results lie in the future.
   const isPast = sql`r.ingested_at <= clock_timestamp()`
-  const failed = sql`r.outcome not in ('ok', 'slow', 'not_run') and ${isPast}
+  const inWeeks = inWeeksSince(sql, sql`o.since_at - ${testsRead + 1} * o.period`)
+  const failed = sql`r.outcome not in ('ok', 'slow', 'not_run') and ${isPast} and ${inWeeks}
     and r.started_at >= o.since_at - ${margin} and ${start} >= o.since_at - interval '1 ms'
     and (${start} > to_timestamp(w.back_ms / 1000)) is not true`
-  const passed = sql`${isPassed(sql, 'r')} and ${isPast}`
+  const passed = sql`${isPassed(sql, 'r')} and ${isPast} and ${inWeeks}`
   const lastFail = sql`(select coalesce(max(started_ms) filter (where outcome <> 'blocked'), max(started_ms),
     o.since_at) from failures)`
   const before = sql`${passed} and ${start} <= ${lastFail}

@@ -3,7 +3,7 @@ import { storable } from '../../../common/storable.ts'
 import type { ReportedTest, ServerState } from '../../../common/wire/server-report.ts'
 import { monitorOfRow, monitorTable, type OfMonitor, rowsFor } from '../db/batch.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import { resultsOfMonitor } from '../history/result-rows.ts'
+import { resultsOfMonitor, startedSince } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
 
 /** A part that a later report lacks is kept, because the mail log is read only some minutes back. */
@@ -28,7 +28,7 @@ type Monitor = { customer_id: string | Part; monitor_id: string | Part }
 
 /** The monitor's latest tests `r`, with what the customer's or the operator's reporters `p` say in `t`. */
 export const reportedOf = (sql: Sql, monitor: Monitor): Part => sql`
-  ${resultsOfMonitor(sql, monitor, sql`r.started_at > now() - interval '6 hours'`, {
+  ${resultsOfMonitor(sql, monitor, startedSince(sql, sql`now() - interval '6 hours'`), {
     order: sql`started_at desc`,
     count: testsRead,
   })} r

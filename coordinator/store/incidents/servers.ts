@@ -4,7 +4,7 @@ import { type Contacted, type Server, serverOf } from '../../core/monitors/serve
 import { keyTable, monitorOfRow, monitorTable, type OfMonitor, rowsFor } from '../db/batch.ts'
 import type { Sql } from '../db/connection.ts'
 import { domainMxOf } from '../domains/domain-mx.ts'
-import { resultById, resultsOfMonitor } from '../history/result-rows.ts'
+import { resultById, resultsOfMonitor, startedSince } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
 
 type Voted = { customer_id: string; vantages: readonly VoteView[] }
@@ -37,7 +37,7 @@ export async function readServers(
 
 /** The host that took each monitor's last passed test of the past week, if a probe contacted it itself. */
 export function readLastPasses<T extends OfMonitor>(sql: Sql, monitors: readonly T[]) {
-  const passed = sql`${isPassed(sql, 'r')} and r.started_at > now() - interval '7 days'`
+  const passed = sql`${isPassed(sql, 'r')} and ${startedSince(sql, sql`now() - interval '7 days'`)}`
   const newest = { order: sql`started_at desc`, count: 1 }
   return rowsFor(
     monitors,

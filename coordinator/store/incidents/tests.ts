@@ -1,5 +1,5 @@
 /** The tests that evaluations read, for many locations at once. */
-import { passSufficesBeforeMs } from '../../core/evaluation/long-outage.ts'
+import { passSufficesBeforeMs } from '../../core/evaluation/needed-tests.ts'
 import { decisionWindowMs } from '../../core/evaluation/replay.ts'
 import type { TestFact } from '../../core/evaluation/verdict.ts'
 import type { OwnChecks } from '../../core/fleet/fleet-proof.ts'
@@ -7,10 +7,10 @@ import type { OwnTest } from '../../core/fleet/probe-health.ts'
 import { type Column, monitorOfRow, monitorTable, rowsFor } from '../db/batch.ts'
 import { clockCorrection } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import { compactSince, newestResults, resultsOf } from '../history/result-rows.ts'
+import { compactResultsOf, inWeeksSince, newestResult, resultsOf } from '../history/result-rows.ts'
 import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
 import { ofTarget } from '../monitors/monitor-columns.ts'
-import { backlogKeys } from './backlog-tests.ts'
+import { backlogKeys, inBacklog } from './backlog-tests.ts'
 import type { ClaimedMonitor } from './evaluation.ts'
 import type { LocationRow } from './locations.ts'
 
@@ -37,8 +37,8 @@ const sinceCountMax = 60
 /**
  * Loads each location's five newest tests, and up to 60 since one interval before `sinceMsOf`, newest first.
  * If failures were reported late, also loads the backlog since then. Of the logins skipped during a backoff,
- * only the newest is read, so that they do not crowd out real tests. In a confirmation, the tests end at the
- * last pass before it, which saves two thirds of them when thousands fail at once.
+ * only the newest is read, so that they do not crowd out real tests. The tests end at a pass behind which
+ * no rule looks, which saves two thirds of them when thousands fail at once.
  *
  * The index has the times as reported. After a fast clock is fixed, old tests look newest for a while, so
  * those in the future do not count towards the five.
@@ -48,45 +48,7 @@ export async function loadTests(
   locations: readonly LocationRow[],
   sinceMsOf: (monitor: ClaimedMonitor) => number,
 ): Promise<(location: LocationRow) => TestRow[]> {
-  const clockOffset = clockCorrection(sql, 'p')
-  const probeNow = sql`now() - ${clockOffset} + ${clockMarginS} * interval '1 second'`
-  const lag = sql`greatest(${clockOffset}, interval '0')`
-  const from = sql`least(to_timestamp(w.from_ms / 1000) - ${lag}, ${probeNow})`
-  const asked = eachLocation(sql, locations, {
-    from_ms: ['float8', ({ monitor }) => slotBefore(sinceMsOf(monitor), monitor)],
-    // A round trip never logs in, so it has no skipped login to look for.
-    kind: ['text', ({ monitor }) => monitor.kind],
-    count: ['int', ({ monitor }) => (Number.isFinite(sinceMsOf(monitor)) ? sinceCountMax : newestCount)],
-    pass_before_ms: [
-      'float8',
-      ({ monitor }) =>
-        passSufficesBeforeMs(monitor.state) === sinceMsOf(monitor) ? sinceMsOf(monitor) : null,
-    ],
-  })
-  const missing = sql`case when pass.started_at is null
-    then ${newestCount}::int - (select count(*) from since where started_at <= ${probeNow}) end`
-  const isSince = sql`r.started_at >= coalesce(pass.started_at, ${from})`
-  const older = sql`r.started_at <= ${probeNow}
-    and r.started_at < (select coalesce(min(started_at), 'infinity') from since)`
-  const recentOf = await rowsFor(
-    locations,
-    () => sql<Placed[]>`
-      select w.place, ${testColumns(sql)} from ${asked}
-      join probes p on p.id = w.probe_id
-      left join lateral ${lastCompactPass(sql, from)} pass on true
-      cross join lateral (
-        with since as materialized ${newestThatRan(sql, sql`w.count`, isSince)},
-        ran as materialized (
-          select * from since union all ${newestThatRan(sql, sql`greatest(0, ${missing})`, older)})
-        select * from ran
-        union all (
-          select ${storedColumns(sql)} from full_results r
-          where w.kind <> 'roundtrip'
-            and r.customer_id = w.customer_id and r.monitor_id = w.monitor_id and r.probe_id = w.probe_id
-            and r.started_at > (select coalesce(max(started_at), '-infinity') from ran)
-            and ${isCurrent(sql)} and ${isBackedOff(sql, 'r')}
-          order by started_at desc limit 1)) r`,
-  )
+  const recentOf = await rowsFor(locations, () => selectRecent(sql, locations, sinceMsOf))
   const isCut = (location: LocationRow) => recentOf(location).length >= sinceCountMax
   const behind = new Set(locations.filter(isCut).map(({ monitor }) => monitor))
   const backlogOf = await loadBacklogs(
@@ -102,10 +64,72 @@ export async function loadTests(
   return (location) => tests.get(location) ?? []
 }
 
+/** The stretch in which a monitor's tests are expected, so that the other weeks are usually left alone. */
+function stretchOf(monitor: ClaimedMonitor, sinceMs: number) {
+  const { state, rules, now_ms: nowMs } = monitor
+  const passBeforeMs = passSufficesBeforeMs(state, rules, { nowMs, sinceMs })
+  if (Number.isFinite(sinceMs)) {
+    const fromMs = slotBefore(sinceMs, monitor)
+    return { fromMs, count: sinceCountMax, passBeforeMs }
+  }
+  const fromMs = slotBefore(nowMs - (newestCount * rules.period_s + rules.timeout_s) * 1000, monitor)
+  return { fromMs, count: newestCount, passBeforeMs }
+}
+
+function selectRecent(
+  sql: Sql,
+  locations: readonly LocationRow[],
+  sinceMsOf: (monitor: ClaimedMonitor) => number,
+) {
+  const stretched = locations.map((location) => ({
+    ...keyOf(location),
+    ...stretchOf(location.monitor, sinceMsOf(location.monitor)),
+  }))
+  const asked = eachLocation(sql, stretched, {
+    from_ms: ['float8', ({ fromMs }) => fromMs],
+    count: ['int', ({ count }) => count],
+    pass_before_ms: ['float8', ({ passBeforeMs }) => passBeforeMs],
+    oldest_ms: ['float8', ({ monitor, fromMs }) => Math.min(monitor.created_at, fromMs)],
+    // A round trip never logs in, so it has no skipped login to look for.
+    kind: ['text', ({ monitor }) => monitor.kind],
+  })
+  const clockOffset = clockCorrection(sql, 'p')
+  const probeNow = sql`now() - ${clockOffset} + ${clockMarginS} * interval '1 second'`
+  const lag = sql`greatest(${clockOffset}, interval '0')`
+  const from = sql`least(to_timestamp(w.from_ms / 1000) - ${lag}, ${probeNow})`
+  // One bound for the whole statement, because only then does PostgreSQL not even open the other weeks.
+  const earliestMs = Math.min(...stretched.map(({ fromMs }) => fromMs))
+  const inWeeks = inWeeksSince(sql, sql`${earliestMs}::timestamptz`)
+  const inLifetime = inWeeksSince(sql, sql`to_timestamp(w.oldest_ms / 1000)`)
+  const isSince = sql`r.started_at >= coalesce(pass.started_at, ${from}) and ${inWeeks}`
+  const missing = sql`(
+    select case when pass.started_at is null or count(*) = w.count
+      then ${newestCount}::int - count(*) filter (where started_at <= ${probeNow}) end from since)`
+  const older = sql`r.started_at <= ${probeNow} and ${inLifetime}
+    and r.started_at < (select coalesce(min(started_at), 'infinity') from since)`
+  return sql<Placed[]>`
+    select w.place, ${testColumns(sql)} from ${asked}
+    join probes p on p.id = w.probe_id
+    left join lateral ${lastCompactPass(sql, sql`r.started_at >= ${from} and ${inWeeks}`)} pass on true
+    cross join lateral (
+      with since as materialized ${newestThatRan(sql, sql`w.count`, isSince)},
+      ran as materialized (
+        select * from since union all ${newestThatRan(sql, sql`greatest(0, ${missing})`, older)})
+      select * from ran
+      union all (
+        select ${storedColumns(sql)} from full_results r
+        where w.kind <> 'roundtrip'
+          and r.customer_id = w.customer_id and r.monitor_id = w.monitor_id and r.probe_id = w.probe_id
+          and r.started_at > (select coalesce(max(started_at), '-infinity') from ran) and ${inWeeks}
+          and ${isCurrent(sql)} and ${isBackedOff(sql, 'r')}
+        order by started_at desc limit 1)) r
+    ${joinCorrection(sql)}`
+}
+
 /** After the probe's clock was stepped, reported times are out of order, so the offset must be unchanged. */
-const lastCompactPass = (sql: Sql, from: Part): Part => sql`(
-  select r.started_at from ${compactSince(sql, locationOfRow(sql), from)} r
-  where w.pass_before_ms is not null and ${isCurrent(sql)}
+const lastCompactPass = (sql: Sql, where: Part): Part => sql`(
+  select r.started_at from ${compactResultsOf(sql, locationOfRow(sql))} r
+  where w.pass_before_ms is not null and ${where} and ${isCurrent(sql)}
     and r.finished_at + ${clockCorrection(sql, 'r')} <= to_timestamp(w.pass_before_ms / 1000)
     and abs(coalesce(r.clock_offset_ms, 0) - coalesce(p.clock_offset_ms, 0)) < 1000
   order by r.started_at desc limit 1)`
@@ -128,7 +152,8 @@ function loadBacklogs(sql: Sql, locations: readonly LocationRow[]) {
           from asked group by customer_id, monitor_id, generation, from_ms, window_ms) w
         cross join lateral (${backlogKeys(sql, monitorOfRow(sql), ofBacklog, sql`w.window_ms`)}) k)
       select w.place, ${testColumns(sql)} from asked w join keys k using (monitor_id, probe_id)
-      cross join lateral ${newestThatRan(sql, 2, sql`r.started_at = k.started_at`)} r`,
+      cross join lateral ${newestThatRan(sql, 2, sql`r.started_at = k.started_at and ${inBacklog(sql)}`)} r
+      ${joinCorrection(sql)}`,
   )
 }
 
@@ -141,16 +166,23 @@ export function loadPasses(sql: Sql, locations: readonly LocationRow[]) {
       select w.place, pass.started_at + ${clockCorrection(sql, 'p')} as started_ms
       from ${eachLocation(sql, locations)}
       join probes p on p.id = w.probe_id
-      cross join lateral ${newestResults(sql, locationOfRow(sql), 1, passed)} pass`,
+      cross join lateral ${newestResult(sql, locationOfRow(sql), passed)} pass`,
   )
 }
 
 const slotBefore = (atMs: number, { rules }: ClaimedMonitor): number => atMs - (rules.period_s + 300) * 1000
 
-const eachLocation = (
+const keyOf = ({ customer_id, monitor_id, probe_id, monitor }: LocationRow) => ({
+  customer_id,
+  monitor_id,
+  probe_id,
+  monitor,
+})
+
+const eachLocation = <Row extends ReturnType<typeof keyOf>>(
   sql: Sql,
-  locations: readonly LocationRow[],
-  more: Record<string, Column<LocationRow>> = {},
+  locations: readonly Row[],
+  more: Record<string, Column<Row>> = {},
 ): Part =>
   monitorTable(sql, locations, {
     probe_id: ['uuid', ({ probe_id }) => probe_id],
@@ -185,10 +217,13 @@ export function testCorrection(sql: Sql): Part {
     least(${clockCorrection(sql, 'r')}, r.ingested_at - r.finished_at), ${jobGiven} - r.started_at)`
 }
 
+/** Looks up a test's job only once. */
+const joinCorrection = (sql: Sql): Part =>
+  sql`cross join lateral (select ${testCorrection(sql)} as correction offset 0) c`
+
 function testColumns(sql: Sql): Part {
-  const correction = testCorrection(sql)
-  return sql`r.id, r.cause, r.attempt, r.first_test_id, r.started_at + ${correction} as started_ms,
-    r.finished_at + ${correction} as finished_ms, r.outcome, r.boot_id, r.started_uptime_ms,
+  return sql`r.id, r.cause, r.attempt, r.first_test_id, r.started_at + c.correction as started_ms,
+    r.finished_at + c.correction as finished_ms, r.outcome, r.boot_id, r.started_uptime_ms,
     r.finished_uptime_ms, ${failedStage(sql)} as stage, detail->>'mx' as mx, (detail->>'port')::int as port,
     r.ingested_at as reported_ms, detail->>'login_skipped' as login_skipped,
     (detail->>'login_delay_s')::int as login_delay_s, detail->>'address' as address,

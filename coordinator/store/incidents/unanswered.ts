@@ -1,6 +1,6 @@
 /** Whether a monitor's responder is known to reply to a probe (core/evaluation/counting.ts). */
 import type { Part, Sql } from '../db/connection.ts'
-import { locationOf, newestResults, resultsOf } from '../history/result-rows.ts'
+import { locationOf, newestResult, resultsOf } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
 import { kindsWith } from '../monitors/mail-kinds.ts'
 
@@ -19,7 +19,7 @@ export const isCurrent = (sql: Sql, probe: string): Part => sql`
 /** When the probe's newest passing test of `monitors m` began; null: none is known. */
 export function lastPassOf(sql: Sql, probe: string): Part {
   const passed = sql`${isCurrent(sql, probe)} and ${isPassed(sql, 'r')}`
-  return sql`(select started_at from ${newestResults(sql, locationOf(sql, 'm', probe), 1, passed)} r)`
+  return sql`(select started_at from ${newestResult(sql, locationOf(sql, 'm', probe), passed)} r)`
 }
 
 /**

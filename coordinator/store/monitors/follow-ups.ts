@@ -2,7 +2,7 @@
 import { type Reply, type ReplyHistory, repliesRead } from '../../core/monitors/reply-history.ts'
 import { monitorOfRow, monitorTable, type OfMonitor, rowsFor } from '../db/batch.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import { resultsOfMonitor } from '../history/result-rows.ts'
+import { latestWeeksFirst, resultsOfMonitor } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
 import { ofTarget } from './monitor-columns.ts'
 
@@ -19,15 +19,16 @@ export async function readReplyHistories(
   const read = (count: number, where: Part, backlog: Part) => {
     const columns = sql`id, started_at, outcome, rtt_ms, detail`
     const first = { order: sql`started_at desc, id desc`, count, columns }
+    const newest = (weeks: Part) => sql`(
+      select * from ${resultsOfMonitor(sql, monitorOfRow(sql), sql`${where} and ${weeks}`, first)} r
+      order by ${first.order} limit ${count})`
     return rowsFor(
       monitors,
       () => sql<{ place: number; reply: Reply }[]>`
         select w.place, jsonb_strip_nulls(jsonb_build_object('rtt_ms', rtt_ms,
           'is_of_backlog', ${backlog},
           'mailbox_wait_ms', detail->'mailbox_wait_ms', 'login_delay_s', detail->'login_delay_s')) as reply
-        from ${monitorTable(sql, monitors)} cross join lateral (
-          select * from ${resultsOfMonitor(sql, monitorOfRow(sql), where, first)} r
-          order by ${first.order} limit ${count}) r`,
+        from ${monitorTable(sql, monitors)} cross join lateral ${latestWeeksFirst(sql, count, newest)} r`,
     )
   }
   const [scheduledOf, newestOf] = await Promise.all([

@@ -131,8 +131,13 @@ describe.each([
 
     test('the newest five are loaded, newest first', async () => {
       await ground.tell('eu', { tests: many(300, 8) })
-      expect(await startsOf('eu')).toEqual([293, 294, 295, 296, 297])
+      expect(await startsOf('eu', { decision: 'slow' })).toEqual([293, 294, 295, 296, 297])
       expect(await startsOf('us')).toEqual([])
+    })
+
+    test('while it is up, none is older than the last pass before any test that may be unevaluated', async () => {
+      await ground.tell('eu', { tests: [...many(20, 5), ...many(12, 2)] })
+      expect(await startsOf('eu', { decision: 'up' })).toEqual([11, 12, 16])
     })
 
     test('all since one interval and five minutes before the confirmation began are loaded, up to sixty', async () => {

@@ -1,0 +1,38 @@
+/** How far back an evaluation can look, so that no more tests are read than its rules use. */
+import { isSteadilyUp } from './evaluate.ts'
+import type { MonitorRules, MonitorState } from './evidence.ts'
+
+/**
+ * From when an evaluation needs every test. It also gets those of one interval and five minutes before, which
+ * in an outage reaches back to the oldest test whose vote is not stale.
+ */
+export function testsNeededSinceMs(
+  { suspicion, incident }: MonitorState,
+  rules: MonitorRules,
+  nowMs: number,
+): number {
+  const votingMs = incident?.kind === 'down' ? nowMs - (2 * rules.timeout_s + rules.hard_confirm_s) * 1000 : 0
+  return Math.min(
+    suspicion?.since_ms ?? Number.POSITIVE_INFINITY,
+    Math.max(incident?.since_ms ?? Number.POSITIVE_INFINITY, votingMs),
+  )
+}
+
+/** More than a last search of the mailbox, a report and an evaluation take before results count as delayed. */
+const afterTimeoutMsMax = 300_000
+
+/**
+ * No rule looks behind a location's last pass that was over by this time: the start of the confirmation or,
+ * while the monitor is up, of any test that has not been evaluated yet. Null if older tests may matter.
+ * `sinceMs`: from when every test is asked for, which is earlier for delayed results and lost mail.
+ */
+export function passSufficesBeforeMs(
+  state: MonitorState,
+  rules: MonitorRules,
+  { nowMs, sinceMs }: { nowMs: number; sinceMs: number },
+): number | null {
+  const { suspicion, incident, late } = state
+  if (incident !== null || late !== null || sinceMs < testsNeededSinceMs(state, rules, nowMs)) return null
+  if (suspicion !== null) return suspicion.since_ms
+  return isSteadilyUp(state) ? nowMs - rules.timeout_s * 1000 - afterTimeoutMsMax : null
+}
