@@ -7,6 +7,7 @@
 import { sendsMail } from '../../../common/monitor-types/kinds.ts'
 import { evaluate, isSteadilyUp } from '../../core/evaluation/evaluate.ts'
 import type { Evaluation, VoteView } from '../../core/evaluation/evidence.ts'
+import { expectedFailures } from '../../core/evaluation/expected-failures.ts'
 import { steadilyDownUntilMs } from '../../core/evaluation/long-outage.ts'
 import { isPass } from '../../core/evaluation/verdict.ts'
 import { hasPassAfterRejection } from '../../core/loss/rejections.ts'
@@ -61,7 +62,7 @@ export async function evaluateMonitors(tx: Transaction, claimed: readonly OfMoni
     sql,
     all.map((one) => ({
       ...toSave(one, incidentOf(one.monitor)),
-      failures: failures.get(one.monitor) ?? [],
+      failures: failures.get(one.monitor) ?? expectedFailures(one, one.evidence),
     })),
   )
   await learnOverdue(

@@ -9,6 +9,7 @@ import { domainOf } from '../../../common/mail/headers.ts'
 import type { ResultBatch } from '../../../common/wire/documents.ts'
 import type { SelfCheck, TestResult } from '../../../common/wire/results.ts'
 import { mailSystemOf } from '../../core/evaluation/contradiction.ts'
+import { isRequestedFailure } from '../../core/evaluation/expected-failures.ts'
 import { repeatsFailure } from '../../core/evaluation/long-outage.ts'
 import { isDelayedResult } from '../../core/evaluation/past-outage.ts'
 import { isPass, isPossibleFailure } from '../../core/evaluation/verdict.ts'
@@ -117,6 +118,7 @@ export async function ingestBatch(
         monitor_id,
         key: locationFailureKey(probe.id, { outcome, detail: withReasonCode(outcome, detail) }),
       })),
+      unexpected: [...admitted.filter((result) => !isRequestedFailure(result)), ...notes.overdues],
       returned: notes.returned,
       late,
       proved,

@@ -1,5 +1,6 @@
 /** Which monitors are due for evaluation, and in which order they get their turn. */
 import { storable } from '../../../common/storable.ts'
+import { probeRecheckMs } from '../../core/evaluation/confirmation-jobs.ts'
 import { arrayOf } from '../db/arrays.ts'
 import { monitorTable, type OfMonitor } from '../db/batch.ts'
 import type { Sql } from '../db/connection.ts'
@@ -26,6 +27,8 @@ export type NewRecords = {
   changed: readonly OfMonitor[]
   /** How the others fail. That is news unless the last evaluation has seen it. */
   failures: readonly { monitor_id: string; key: string }[]
+  /** Monitors with a new record other than a requested test's failure (core/evaluation/expected-failures.ts). */
+  unexpected: readonly OfMonitor[]
   returned: readonly OfMonitor[]
   /** Failures that were reported late (core/evaluation/past-outage.ts), with clock-corrected start times. */
   late: readonly { monitor_id: string; started_at: number }[]
@@ -35,16 +38,16 @@ export type NewRecords = {
 
 /**
  * Marks monitors for evaluation, and returns how many. A `quiet` monitor is not marked by a result that only
- * repeats its status, and any other monitor by every record.
+ * repeats its status, and any other monitor by every record, except an expected failure in a backlog.
  *
- * Monitors that are already due are updated too. This locks them, so their evaluation waits for this commit.
+ * Monitors that need no update are locked too, so that their evaluation waits for this commit.
  * One that is being evaluated gets a request instead, so that ingest does not wait. Only late failures and
  * replies do wait, because an evaluation must not see them without their marks. All batches then lock in the
  * same order, so that they cannot deadlock.
  */
 export async function markForEvaluation(
   sql: Sql,
-  { probeId, told, troubled, changed, failures, returned, late, proved }: NewRecords,
+  { probeId, told, troubled, changed, failures, unexpected, returned, late, proved }: NewRecords,
 ): Promise<number> {
   const concerned = [...told, ...troubled, ...returned]
   const customerIds = [...new Set(concerned.map((monitor) => monitor.customer_id))]
@@ -58,6 +61,11 @@ export async function markForEvaluation(
   const idsOf = (monitors: readonly { monitor_id: string }[]) =>
     sql`${arrayOf([...monitors], ({ monitor_id }) => monitor_id)}::uuid[]`
   const failing = sql`${sql.json(storable(stillFailing) as never)}::jsonb`
+  const isProved = sql`${proved} and awaiting_proof @> array[${probeId}]::uuid[]`
+  const canWait = sql`failures ? ${probeId} and not (${isProved})
+    and monitor_id <> all(${idsOf(unexpected)})
+    and judge_at <= now() + ${probeRecheckMs} * interval '1 millisecond'
+    and (select min(judge_at) from monitor_states) < now() - interval '1 second'`
   const toMark = () => sql`
     select customer_id, monitor_id from monitor_states
     where customer_id = any(${customerIds}::uuid[]) and monitor_id = any(${idsOf(concerned)})
@@ -66,7 +74,7 @@ export async function markForEvaluation(
         else monitor_id = any(${idsOf(troubled)}) end)
     union
     select customer_id, monitor_id from monitor_states
-    where ${proved} and awaiting_proof @> array[${probeId}]::uuid[] and awaiting_proof <> '{}'
+    where ${isProved} and awaiting_proof <> '{}'
       -- In a backlog, every batch would update thousands that are waiting for their turn anyway.
       and (judge_at < now() - interval '1 second') is not true`
   // Nearly every batch has only passes of healthy monitors, and needs no statement that writes.
@@ -74,14 +82,16 @@ export async function markForEvaluation(
   const [marked] = await sql<{ count: number }[]>`
     with concerned as (${toMark()}),
     locked as (
-      select s.customer_id, s.monitor_id
+      select s.*
       from (select * from concerned order by customer_id, monitor_id) c
       cross join lateral (
-        select customer_id, monitor_id from monitor_states
+        select customer_id, monitor_id, not quiet and (judge_at <= now() or ${canWait}) as is_planned
+        from monitor_states
         where customer_id = c.customer_id and monitor_id = c.monitor_id
         for update ${late.length + returned.length > 0 ? sql`` : sql`skip locked`}) s),
     requested as (
-      insert into evaluation_requests select * from concerned except select * from locked),
+      insert into evaluation_requests
+      select * from concerned except select customer_id, monitor_id from locked),
     updated as (
       update monitor_states s set judge_at = least(s.judge_at, now()), quiet = false,
         returned_late = s.returned_late or s.monitor_id = any(${idsOf(returned)}),
@@ -91,7 +101,8 @@ export async function markForEvaluation(
             as told (monitor_id, started_at)
           where told.monitor_id = s.monitor_id))
       from locked l
-      where s.customer_id = l.customer_id and s.monitor_id = l.monitor_id)
+      where s.customer_id = l.customer_id and s.monitor_id = l.monitor_id
+        and (l.is_planned is not true or l.monitor_id = any(${idsOf([...returned, ...late])})))
     select count(*) from concerned`
   return marked?.count ?? 0
 }

@@ -165,6 +165,7 @@ describe('marking for evaluation', () => {
         told,
         troubled: told,
         changed: told,
+        unexpected: told,
         failures: [],
         returned: [],
         late: [],
