@@ -1,5 +1,6 @@
 import type { ServerReport } from '../../../common/wire/server-report.ts'
 import { withRetry } from '../../store/db/retry.ts'
+import { diagnoseWithReporter } from '../../store/incidents/diagnoses.ts'
 import { saveReportedTests } from '../../store/incidents/reported-tests.ts'
 import { saveQueueSample } from '../../store/reporters/queue-history.ts'
 import { saveServerState, trimReportedTests } from '../../store/reporters/server-reports.ts'
@@ -13,7 +14,9 @@ export function takeReport(
 ): Promise<boolean> {
   return withRetry(runtime, () =>
     database.system.begin(async (sql) => {
-      if (!(await saveServerState(sql, reporterId, state))) return false
+      const saved = await saveServerState(sql, reporterId, state)
+      if (saved === undefined) return false
+      if (saved.is_first) await diagnoseWithReporter(sql, reporterId)
       if (state.queue !== null) await saveQueueSample(sql, reporterId, state.queue)
       if (tests.length > 0) {
         await saveReportedTests(sql, reporterId, tests)

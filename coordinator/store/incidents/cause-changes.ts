@@ -3,6 +3,7 @@ import type { VoteView } from '../../core/evaluation/evidence.ts'
 import type { Cause } from '../../core/incidents/cause.ts'
 import { type Key, keyTable, rowsFor } from '../db/batch.ts'
 import type { Sql } from '../db/connection.ts'
+import { firstDiagnosisAt } from './diagnoses.ts'
 
 /** The votes are replaced too, because later diagnoses start from them. */
 export async function replaceCauses(
@@ -11,7 +12,9 @@ export async function replaceCauses(
 ): Promise<void> {
   const rows = changes.map(({ customer_id, id, cause, votes }) => ({ customer_id, id, cause, votes }))
   await sql`
-    update incidents i set cause = w.cause, vantages = w.votes, diagnose_at = now()
+    update incidents i set cause = w.cause, vantages = w.votes, diagnose_at = (
+      select ${firstDiagnosisAt(sql)} from monitors m
+      where m.customer_id = i.customer_id and m.id = i.monitor_id)
     from jsonb_to_recordset(${sql.json(rows)}) as w (customer_id uuid, id uuid, cause jsonb, votes jsonb)
     where i.customer_id = w.customer_id and i.id = w.id`
 }

@@ -26,6 +26,31 @@ export const diagnosisMsMax = 300_000
 export type DueIncident = { customer_id: string; id: string; monitor_id: string; has_evidence: boolean }
 
 /**
+ * When to review a new or changed incident of `monitors m`. Without a source of evidence, the review only
+ * looks whether there is one by then.
+ */
+export const firstDiagnosisAt = (sql: Sql): Part => sql`case
+  when m.kind not in ${mailKindList(sql)} then 'infinity'
+  when ${hasSources(sql)} then now() else now() + interval '5 min' end`
+
+const hasSources = (sql: Sql): Part => sql`(
+  exists (select from reporters where state is not null and coalesce(customer_id, m.customer_id) = m.customer_id)
+  or exists (
+    select from monitors other
+    where other.customer_id = m.customer_id and other.mail_system_id = m.mail_system_id
+      and other.kind <> m.kind offset 0))`
+
+/** For a reporter that begins to report. Incidents that are being evaluated keep their turn. */
+export async function diagnoseWithReporter(sql: Sql, reporterId: string): Promise<void> {
+  await sql`
+    update incidents set diagnose_at = now() where (customer_id, id) in (
+      select i.customer_id, i.id from incidents i join reporters p on p.id = ${reporterId}
+      where i.resolved_at is null and i.diagnose_at > now() and i.diagnose_at < 'infinity'
+        and i.customer_id = coalesce(p.customer_id, i.customer_id)
+      for no key update of i skip locked)`
+}
+
+/**
  * Schedules the next review of incidents that are due: often while people wait for an explanation, and rarely
  * later. `has_evidence`: a reporter or another monitor may know something, so the review is worth its cost.
  */
@@ -36,7 +61,8 @@ export const takeDueDiagnoses = (sql: Sql, { isDue }: Selection): Promise<DueInc
       order by diagnose_at limit ${incidentsAtOnce} for update skip locked)
     update incidents i set diagnose_at = case
       when m.kind not in ${mailKindList(sql)} then 'infinity'
-      when i.cause @> '{"diagnosis": {"is_fault": true}}' then now() + interval '5 min'
+      when i.cause @> '{"diagnosis": {"is_fault": true}}' or not ${hasSources(sql)}
+        then now() + interval '5 min'
       else now() + least(greatest((now() - i.opened_at) / 10, interval '20 s'), interval '5 min') end
     from due, monitors m
     where i.customer_id = due.customer_id and i.id = due.id

@@ -4,12 +4,13 @@ import type { Sql } from '../db/connection.ts'
 /** Twenty full reports, each of other tests. */
 export const reportedTestsMax = 20_000
 
-/** Locks the reporter until the commit. False if it has been revoked meanwhile. */
-export async function saveServerState(sql: Sql, id: string, state: ServerState): Promise<boolean> {
-  const { count } = await sql`
+/** Locks the reporter until the commit. Undefined if it has been revoked meanwhile. */
+export async function saveServerState(sql: Sql, id: string, state: ServerState) {
+  const [saved] = await sql<{ is_first: boolean }[]>`
+    with before as (select state is null as is_first from reporters where id = ${id})
     update reporters set state = ${sql.json(state)}, reported_at = now(), review_at = now()
-    where id = ${id} and revoked_at is null`
-  return count > 0
+    where id = ${id} and revoked_at is null returning (select is_first from before)`
+  return saved
 }
 
 /** Keeps the most recently reported. */
