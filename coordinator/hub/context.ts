@@ -32,7 +32,7 @@ export type Session = {
   peers?: readonly Peer[]
   /** The central mail setting that it last reported. */
   mailSettingId?: string
-  /** Recently sent jobs with their expiry, so that none is sent twice before the probe responds. */
+  /** Sent jobs with their expiry, until it is stored that the probe has accepted them. */
   jobsSent?: Map<string, number>
   /** Jobs that the probe has accepted, until that is stored. */
   jobsTaken?: string[]

@@ -3,6 +3,7 @@ import { errorMessage } from '../../common/errors.ts'
 import { KeyedLimiter } from '../../common/keyed-limiter.ts'
 import { wireVersion } from '../../common/wire/frames.ts'
 import { seal } from '../../common/wire/seal.ts'
+import { byIndex } from '../store/db/batch.ts'
 import {
   type JobToSend,
   markJobsTaken,
@@ -20,7 +21,9 @@ const jobRuns = new KeyedLimiter<Session>({ runningPerKeyMax: 1 })
 function updateJobs(context: HubContext, session: Session): Promise<void> {
   session.nextJobRun ??= jobRuns.run(session, async () => {
     session.nextJobRun = undefined
-    await markJobsTaken(context.database.system, session.probe.id, session.jobsTaken?.splice(0) ?? [])
+    const taken = session.jobsTaken?.splice(0) ?? []
+    await markJobsTaken(context.database.system, session.probe.id, taken)
+    for (const id of taken) session.jobsSent?.delete(id)
     if (session.takenUntilMore <= 0) await sendWaitingJobs(context, session)
   })
   return session.nextJobRun
@@ -98,16 +101,18 @@ const paced = (jobs: readonly JobToSend[], pace: Pace, nowMs: number): JobToSend
 /** Querying by customer reads the whole backlog, so it runs once per this multiple of its own duration. */
 const fairReadRestFactor = 20
 
-/** Reads the oldest jobs. Jobs expire, so during a backlog each customer's first jobs are added as well. */
+/** Reads the oldest unsent jobs. Jobs expire, so during a backlog each customer's first jobs are added as well. */
 async function readWaitingJobs(
   { database, runtime }: HubContext,
   session: Session,
   pace: Pace,
 ): Promise<JobToSend[]> {
-  const oldest = await readJobsToSend(database.system, session.probe.id)
+  const sentIds = [...(session.jobsSent?.keys() ?? [])]
+  const oldest = await byIndex(database.system, (sql) => readJobsToSend(sql, session.probe.id, sentIds))
   const startedMs = runtime.monotonicMs()
   const sendable = pace.left > 0 ? oldest : oldest.filter(isUrgent)
-  if (sendable.length < testsNowAtOnce || startedMs < (session.nextFairReadMs ?? startedMs)) return oldest
+  const isBacklog = sendable.length + sentIds.length >= testsNowAtOnce
+  if (!isBacklog || startedMs < (session.nextFairReadMs ?? startedMs)) return oldest
   const firsts = await readJobsByCustomer(database.system, session.probe.id)
   session.nextFairReadMs = startedMs + fairReadRestFactor * (runtime.monotonicMs() - startedMs)
   return [...new Map([...oldest.filter(isUrgent), ...firsts, ...oldest].map((job) => [job.id, job])).values()]

@@ -1,6 +1,6 @@
 /** Passes many monitors, incidents or results to one statement, and sorts its rows back to them. */
 import { arrayOf } from './arrays.ts'
-import type { Part, Sql } from './connection.ts'
+import type { Part, Sql, SqlPool } from './connection.ts'
 
 export type OfMonitor = { customer_id: string; monitor_id: string }
 /** Of an incident or a result. */
@@ -67,6 +67,10 @@ export async function preferIndexes(sql: Sql): Promise<void> {
 export async function planOnce(sql: Sql): Promise<void> {
   await sql`select set_config('plan_cache_mode', 'force_generic_plan', true)`
 }
+
+/** `preferIndexes` and `planOnce` for frequent work that needs no transaction otherwise. */
+export const byIndex = <T>(pool: SqlPool, work: (sql: Sql) => PromiseLike<T>): Promise<T> =>
+  pool.begin(async (sql) => (await Promise.all([preferIndexes(sql), planOnce(sql), work(sql)]))[2])
 
 /** Must come first in its transaction, whose statements then see the same data, and can change none. */
 export async function readOneSnapshot(sql: Sql): Promise<void> {

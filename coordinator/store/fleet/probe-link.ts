@@ -3,7 +3,8 @@ import type { TestPlan } from '../../../common/wire/assignment.ts'
 import { withoutFollowUps } from '../../../common/wire/assignment.ts'
 import type { Capabilities } from '../../../common/wire/capabilities.ts'
 import type { Health } from '../../../common/wire/results.ts'
-import { preferIndexes } from '../db/batch.ts'
+import { arrayOf } from '../db/arrays.ts'
+import { byIndex } from '../db/batch.ts'
 import type { Part, Sql, SqlPool } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
 import { ofTarget, planColumns } from '../monitors/monitor-columns.ts'
@@ -179,13 +180,27 @@ function jobOf(row: JobRow): JobToSend {
   return { id, customer_id, cause, retry_login, created_at, expires_at, wait_ms, plan }
 }
 
-/** The oldest jobs that the probe has not taken yet and may still start. */
-export async function readJobsToSend(sql: Sql, probeId: string): Promise<JobToSend[]> {
+/**
+ * The oldest jobs that the probe has not taken yet and may still start. Those in `sentIds` are left out, but
+ * count towards how many it may have on their way.
+ */
+export async function readJobsToSend(
+  sql: Sql,
+  probeId: string,
+  sentIds: readonly string[] = [],
+): Promise<JobToSend[]> {
+  const sent = sql`${arrayOf([...sentIds], (id) => id)}::uuid[]`
   // Sorted before the join, so that it stops at the limit.
   const waiting = (cause: Part) => sql`(
-    select * from jobs j where ${isWaitingFor(sql, probeId)} and ${cause} order by expires_at, id)`
-  const oldest = (cause: Part, limit: number) =>
-    sql`${sendable(sql, waiting(cause))} order by j.expires_at, j.id limit ${limit}`
+    select * from jobs j where ${isWaitingFor(sql, probeId)} and ${cause}
+      and j.id not in (select unnest(${sent})) order by expires_at, id)`
+  const onTheirWay = (cause: Part) => sql`(
+    select count(*) from unnest(${sent}) as sent (id)
+    cross join lateral (select * from jobs where id = sent.id offset 0) j
+    where ${isWaitingFor(sql, probeId)} and ${cause})`
+  const oldest = (cause: Part, limit: number) => sql`
+    ${sendable(sql, waiting(cause))} order by j.expires_at, j.id
+    limit greatest(0, ${limit}::int - ${onTheirWay(cause)})`
   const rows = await sql<JobRow[]>`
     (${oldest(sql`j.cause <> 'test_now'`, 500)})
     union all (${oldest(sql`j.cause = 'test_now'`, testsNowAtOnce)})`
@@ -232,7 +247,7 @@ export async function markJobsTaken(pool: SqlPool, probeId: string, jobIds: stri
   const mark = (sql: Sql) => sql`
     update jobs set taken_at = now() where id = any(${jobIds}::uuid[]) and ${isJobOf(sql, probeId)}
     returning set_config('synchronous_commit', 'off', true)`
-  await pool.begin((sql) => Promise.all([preferIndexes(sql), mark(sql)]))
+  await byIndex(pool, mark)
 }
 
 /**
