@@ -5,6 +5,7 @@
  */
 
 import { type Saturated, saturatedBy } from '../../core/notifications/capacity.ts'
+import { byIndex } from '../../store/db/batch.ts'
 import { isDatabaseUnavailable } from '../../store/db/errors.ts'
 import {
   claimDueNotifications,
@@ -27,12 +28,14 @@ export const takeNotifications = (
   inHand: readonly ClaimedNotification[],
   saturated: Saturated = saturatedBy(inHand),
 ): Promise<ClaimedNotification[]> =>
-  claimDueNotifications(database.system, selection, {
-    coordinatorId,
-    leaseMs,
-    saturated,
-    inHand: inHand.map(({ id }) => id),
-  })
+  byIndex(database.system, (sql) =>
+    claimDueNotifications(sql, selection, {
+      coordinatorId,
+      leaseMs,
+      saturated,
+      inHand: inHand.map(({ id }) => id),
+    }),
+  )
 
 /** It has one lane, because a process must not make concurrent claims. */
 export function notificationQueue(context: ChannelContext): Queue<ClaimedNotification> {
@@ -46,7 +49,7 @@ export function notificationQueue(context: ChannelContext): Queue<ClaimedNotific
     urgent: {
       channel: 'pages',
       worker: 'notification',
-      nextDue: () => nextNotificationDue(database.system),
+      nextDue: () => byIndex(database.system, nextNotificationDue),
       isVital: ({ kind }) => kind === 'fault',
     },
     claim: (_sql, selection, inHand) => takeNotifications(context, selection, inHand),

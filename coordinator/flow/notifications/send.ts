@@ -11,6 +11,7 @@ import { describeAlert, wholeText } from '../../core/notifications/message.ts'
 import { customerToName, inTimeZone } from '../../core/notifications/reader.ts'
 import { heldForMs, retryInMs } from '../../core/notifications/retries.ts'
 import type { ReadSecretKeys } from '../../keys/secret-keys.ts'
+import { byIndex } from '../../store/db/batch.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import { clearFailures } from '../../store/notifications/destination-failures.ts'
 import {
@@ -27,7 +28,7 @@ import {
   failAttempt,
   noteQueued,
 } from '../../store/notifications/outbox.ts'
-import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
+import type { DatabaseContext, Transaction } from '../context.ts'
 import { logIncidentEvent } from '../incidents/incident-log.ts'
 import { recordFailure } from './destination-health.ts'
 import { holdOf, recordHold } from './outage-hold.ts'
@@ -45,7 +46,7 @@ export async function attemptNotification(
   if (hold.action !== 'send') return () => recordHold(context, notification, hold)
   const key = destinationKeyOf(notification)
   const [facts, link] = await Promise.all([
-    readSendingFacts(context.database.system, notification, key),
+    byIndex(context.database.system, (sql) => readSendingFacts(sql, notification, key)),
     issueLink(context, notification),
   ])
   const receiptUrl =
@@ -166,8 +167,9 @@ function recordSent(
     givesReceipt = false,
   } = sent
   const tried = sent.attempts && { attempts: sent.attempts }
-  return inTransaction(context, async (tx) => {
-    const { sql, coordinatorId } = tx
+  const { database, coordinatorId } = context
+  return byIndex(database.system, async (sql) => {
+    const tx = { ...context, sql }
     if (outcome === 'accepted') {
       await acceptNotification(sql, notification, coordinatorId, { gateway, providerId, text, givesReceipt })
       // A gateway also accepts messages to a dead number, so wait for the receipt if there is one.

@@ -114,7 +114,9 @@ export async function readSendingFacts(
           where about_id = affected.about_id and channel in ('email', 'voice') and channel = ${channel}
             and accepted_at > now() - interval '24 hours' and merged_into is null
             and customer_id = ${key.customer_id} and recipient <> 'operator'))
-        from (select distinct about_id from pages where id = ${id} or merged_into = ${id}) affected)`
+        from (
+          select about_id from pages where id = ${id}
+          union select about_id from pages where merged_into = ${id}) affected)`
       : sql`0`
   const undeliveredBy =
     channel === 'sms'

@@ -3,10 +3,12 @@ import { expect, onTestFinished, test } from 'vitest'
 import { silentLogger as logger } from '../../../common/log.ts'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import { defaultPoolSizes } from '../../../coordinator/core/operations/connection-budget.ts'
+import { notificationQueue } from '../../../coordinator/flow/notifications/dispatcher.ts'
 import { openDatabase } from '../../../coordinator/store/db/database.ts'
 import { only } from '../../../coordinator/store/db/listing.ts'
 import { markJobsTaken } from '../../../coordinator/store/fleet/probe-link.ts'
-import { reviewAlertsNext } from '../../support/coordinator/queues.ts'
+import { queueContextOf } from '../../support/coordinator/all-queues.ts'
+import { reviewAlertsNext, stepsOf } from '../../support/coordinator/queues.ts'
 import { freshDatabase } from '../../support/database/database.ts'
 import { copyMonitor } from '../../support/samples/copy-monitor.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
@@ -15,7 +17,7 @@ const others = 1000
 /** After five runs of a statement, PostgreSQL may settle on one plan. */
 const quietOutages = 6
 
-test('an outage is confirmed and alerted without reading the rows of a thousand others', async () => {
+test('an outage is confirmed, alerted and sent without reading the rows of a thousand others', async () => {
   const fresh = await freshDatabase()
   const { admin, address } = fresh
   const poolSizes = { ...defaultPoolSizes, system: 1 }
@@ -32,7 +34,7 @@ test('an outage is confirmed and alerted without reading the rows of a thousand 
       await database.system<{ count: number }[]>`
         select sum(pg_stat_get_tuples_returned(c.oid))::int as count
         from pg_class c left join pg_index i on i.indexrelid = c.oid
-        where coalesce(i.indrelid, c.oid) = any('{incidents,escalations,jobs}'::regclass[])`,
+        where coalesce(i.indrelid, c.oid) = any('{incidents,escalations,jobs,pages}'::regclass[])`,
     )
     return count
   }
@@ -53,10 +55,14 @@ test('an outage is confirmed and alerted without reading the rows of a thousand 
     await count('ingest', () => monitor.report('us', [{ outcome: 'timeout', agoS: 600, ...job }]))
     await count('confirming', () => monitor.evaluate())
     await count('alerting', () => reviewAlertsNext(monitor.context))
-    expect(await monitor.events()).toContain('paged')
+    const context = queueContextOf(monitor.context)
+    const sending = notificationQueue(context)
+    await count('sending', stepsOf(context, sending))
+    await count('waiting for a retry', async () => sending.urgent?.nextDue?.([]))
+    expect(await monitor.events()).toEqual(expect.arrayContaining(['paged', 'page_accepted']))
     return counts
   }
-  await admin`vacuum analyze incidents, escalations, jobs`
+  await admin`vacuum analyze incidents, escalations, jobs, pages`
   for (let count = 0; count < quietOutages; count++) await outage()
   await copyMonitor(admin, first.id, others)
   // Confirmed long enough ago not to count towards a mass outage.
@@ -65,6 +71,9 @@ test('an outage is confirmed and alerted without reading the rows of a thousand 
     asked as (
       insert into jobs (customer_id, id, monitor_id, probe_id, cause, expires_at)
       select customer_id, id, id, ${first.probe('us').id}, 'confirm', now() from copies),
+    sent as (
+      insert into pages (customer_id, id, incident_id, kind, step, round, recipient, address, text, state, due_at)
+      select customer_id, id, id, 'down', 0, 0, id, id, '', 'accepted', now() from copies),
     escalated as (
       insert into escalations (customer_id, subject_id, owner_id, monitor_id)
       select customer_id, id, customer_id, id from copies)
