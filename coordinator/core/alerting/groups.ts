@@ -18,6 +18,21 @@ export const byAge = (a: Dated, b: Dated): number =>
 const keysOf = ({ is_warning, monitor_id, mail_system_id, server, server_name }: Groupable) =>
   is_warning ? [] : [monitor_id, mail_system_id, server, server_name]
 
+/** What joins other subjects to these in a run. `isUnconfirmed`: see `withTheirGroups`. */
+export function linksOf(subjects: readonly (Groupable & { customer_id: string })[]) {
+  const distinct = (read: (subject: (typeof subjects)[number]) => (string | null)[]): string[] =>
+    [...new Set(subjects.flatMap(read))].filter((key) => key !== null)
+  return {
+    customerIds: distinct(({ customer_id }) => [customer_id]),
+    monitorIds: distinct(({ monitor_id }) => [monitor_id]),
+    systemIds: distinct(({ mail_system_id }) => [mail_system_id]),
+    servers: distinct(({ server, server_name }) => [server, server_name]),
+    isUnconfirmed: subjects.some(({ was_unconfirmed }) => was_unconfirmed),
+  }
+}
+
+export type Links = ReturnType<typeof linksOf>
+
 /** Links are transitive, so a mail system that spans two servers joins them. */
 export const groupsOf = <T extends Groupable>(subjects: readonly T[]): T[][] => connected(subjects, keysOf)
 
@@ -51,7 +66,7 @@ function split<T extends Groupable>(group: T[], max: number): T[][] {
   return [...Map.groupBy(group, partOf).values()]
 }
 
-function connected<T>(items: readonly T[], linksOf: (item: T) => (string | null)[]): T[][] {
+function connected<T>(items: readonly T[], keysOfItem: (item: T) => (string | null)[]): T[][] {
   const parents = items.map((_, index) => index)
   const rootOf = (index: number): number => {
     let at = index
@@ -63,7 +78,7 @@ function connected<T>(items: readonly T[], linksOf: (item: T) => (string | null)
   }
   const firstWith = new Map<string, number>()
   for (const [index, item] of items.entries()) {
-    for (const link of linksOf(item).filter((one) => one !== null)) {
+    for (const link of keysOfItem(item).filter((one) => one !== null)) {
       if (!firstWith.has(link)) firstWith.set(link, index)
       parents[rootOf(index)] = rootOf(firstWith.get(link) ?? index)
     }

@@ -32,7 +32,7 @@ export const massOutageWindowMs = 5 * 60_000
 export const holdMs = 3 * 60_000
 /** A new hold can begin only after this long without a mass outage. */
 const apartMs = 30 * 60_000
-const failingMin = 5
+export const failingMin = 5
 const failingShare = 0.1
 
 const isMassOutage = ({ failing, watched }: OutageCounts): boolean =>

@@ -8,6 +8,7 @@ import {
   type Review,
   takeDueReviews,
 } from '../../store/alerting/reviews.ts'
+import { planOnce, preferIndexes } from '../../store/db/batch.ts'
 import type { DatabaseContext } from '../context.ts'
 import type { HeavyWork } from '../heavy-work.ts'
 import { HandOff, type Queue } from '../queues/queue.ts'
@@ -46,7 +47,11 @@ export function alertingQueue(context: DatabaseContext & { heavyWork: HeavyWork 
       nextDue: (inHand) => nextReviewDue(database.system, ownersOf(inHand)),
     },
     async claim(sql, selection, inHand) {
-      const due = await claimDueOwner(sql, selection, ownersOf(inHand))
+      const [, , due] = await Promise.all([
+        preferIndexes(sql),
+        planOnce(sql),
+        claimDueOwner(sql, selection, ownersOf(inHand)),
+      ])
       if (due === undefined) return []
       const reviews = await takeDueReviews(sql, selection, due.owner_id)
       const isIsolated = selection.only !== null

@@ -41,7 +41,7 @@ const workerSizeMax = 100_000
  * @throws ReviewTooLarge if the run exceeds `limits`
  */
 export async function runEngine(tx: Transaction, due: DueReviews, limits: ReviewLimits): Promise<boolean> {
-  const [, review] = await Promise.all([preferIndexes(tx.sql), loadReview(tx, due, limits)])
+  const review = await loadReview(tx, due, limits)
   const plan = planAlerts(review)
   await save(tx, due.owner_id, review, plan)
   return plan.messages.some(({ lines: [{ kind }], is_update }) => kind === 'down' && !is_update)
@@ -56,7 +56,7 @@ export const reviewOwner = (
 ): Promise<void> =>
   inTransaction(context, async (tx) => {
     const { sql } = tx
-    await lockOwner(sql, owner_id)
+    await Promise.all([preferIndexes(sql), lockOwner(sql, owner_id)])
     const subjectsMax = await subjectsIn(sql, owner_id, size)
     const now_ms = await databaseNowMs(sql)
     const reviews = await takeDueReviews(

@@ -6,6 +6,7 @@ import { deferEdit, dropReviews, type Review } from '../../store/alerting/review
 import { countDestinationsMax, listLive } from '../../store/alerting/subjects.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Transaction } from '../context.ts'
+import { findGroups } from './find-groups.ts'
 import { readInputs, refuseAt, subjectSize } from './read-inputs.ts'
 import { applySafeguards } from './safeguards.ts'
 
@@ -37,7 +38,7 @@ export async function loadReview(
   const edited = new Set(
     reviews.flatMap(({ subject_id, customer_id }) => (subject_id === null ? customer_id : [])),
   )
-  const live = await listLive(sql, ownerId, [...marked], sizeMax)
+  const live = await (edited.size > 0 ? listLive : findGroups)(sql, ownerId, [...marked], sizeMax)
   const editedIds = live.flatMap(({ id, customer_id }) => (edited.has(customer_id) ? id : []))
   const due = withTheirGroups(
     withoutSuspects(live, marked, isIsolated),

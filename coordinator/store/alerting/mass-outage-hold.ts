@@ -1,5 +1,6 @@
 /** How many mail systems fail at once, of how many, and the hold that follows from it. */
 import {
+  failingMin,
   type LargestCustomer,
   type MassOutageHold,
   type OutageCounts,
@@ -36,6 +37,10 @@ export async function lockMassOutageHold(
     >`select ${holdColumns(sql)}, watched from fleet for update`,
   )
   const systems = sql`least(count(distinct domain), count(distinct server))::int`
+  // Thousands of outages at a few servers cannot start a hold, whatever their domains are.
+  const isWorthCounting = sql`(
+    select ${hold.since_ms !== null} or count(distinct server) + count(*) filter (where server is null)
+      >= ${failingMin} from recent)`
   const [count] = await sql<
     { outages: number; domains: number; servers: number; largest: LargestCustomer | null }[]
   >`
@@ -45,7 +50,7 @@ export async function lockMassOutageHold(
         and (resolved_at is null or resolved_at = opened_at)),
     failing as (
       select i.customer_id, ${targetDomain(sql)} as domain, coalesce(i.server, ${targetDomain(sql)}) as server
-      from (select * from recent i where ${isUnannounced(sql)} offset 0) i
+      from (select * from recent i where ${isWorthCounting} and ${isUnannounced(sql)} offset 0) i
       join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id),
     largest as (select customer_id from failing group by customer_id order by ${systems} desc, 1 limit 1)
     select (select count(*)::int from recent) as outages, count(distinct domain)::int as domains,

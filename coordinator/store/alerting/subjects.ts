@@ -2,12 +2,13 @@
 
 import { teamId } from '../../core/access/team.ts'
 import type { LiveSubject } from '../../core/alerting/failed-runs.ts'
-import type { Groupable } from '../../core/alerting/groups.ts'
+import type { Groupable, Links } from '../../core/alerting/groups.ts'
 import type { Contact, Entry, Policy, Progress } from '../../core/alerting/inputs.ts'
 import type { StoredAcknowledgement, StoredIncident } from '../../core/alerting/stored-subject.ts'
 import { closings } from '../../core/notifications/alert.ts'
 import { teamPolicyOf } from '../access/team.ts'
-import type { Sql } from '../db/connection.ts'
+import type { Part, Sql } from '../db/connection.ts'
+import { only } from '../db/listing.ts'
 import { causeOf } from '../incidents/incidents.ts'
 import { namedDomain } from '../monitors/monitor-columns.ts'
 import { disabledReason } from '../notifications/destinations.ts'
@@ -17,10 +18,37 @@ const groupable = (sql: Sql) => sql`
   e.subject_id as id, e.monitor_id, m.mail_system_id, i.server, i.server_name, i.id is null as is_warning,
   i.id is not null and i.down_at is distinct from i.opened_at as was_unconfirmed`
 
+/** By id alone: with the customer too, a plan from before an outage may read all of that customer's rows. */
 const joined = (sql: Sql) => sql`
   escalations e
-  join monitors m on m.customer_id = e.customer_id and m.id = e.monitor_id
-  left join incidents i on i.customer_id = e.customer_id and i.id = e.subject_id`
+  cross join lateral (select * from monitors where id = e.monitor_id offset 0) m
+  left join lateral (select * from incidents where id = e.subject_id offset 0) i on true`
+
+/** Those in `ids`, plus the subjects that the query `others` names. */
+const listSubjects = (
+  sql: Sql,
+  ownerId: string,
+  ids: readonly string[],
+  others: Part,
+  limit: number | null,
+) =>
+  sql<LiveSubject[]>`
+    select ${groupable(sql)}, e.customer_id, e.owner_id || ' ' || e.subject_id in (
+      select item from failed_items where queue = ${alertReviews.queue}) as has_failed
+    from ${joined(sql)}
+    -- No single index finds both, so with "or" it would read the escalations of all owners.
+    where e.owner_id = ${ownerId} and e.subject_id = any(${ids}::uuid[] || array(${others}))
+    limit ${limit}`
+
+const liveOf = (sql: Sql, ownerId: string): Part =>
+  sql`select subject_id from escalations e where owner_id = ${ownerId} and is_live`
+
+export async function countLive(sql: Sql, ownerId: string, limit: number): Promise<number> {
+  const rows = await sql<
+    { count: number }[]
+  >`select count(*) from (${liveOf(sql, ownerId)} limit ${limit}) live`
+  return only(rows).count
+}
 
 /** Those in `ids`, plus up to `othersMax` of the owner's unfinished subjects. */
 export const listLive = (
@@ -29,15 +57,24 @@ export const listLive = (
   ids: readonly string[],
   limit: number | null,
   othersMax = limit,
-) =>
-  sql<LiveSubject[]>`
-    select ${groupable(sql)}, e.customer_id, e.owner_id || ' ' || e.subject_id in (
-      select item from failed_items where queue = ${alertReviews.queue}) as has_failed
-    from ${joined(sql)}
-    where e.owner_id = ${ownerId} and e.subject_id = any(${ids}::uuid[] || array(
-      -- No single index finds both, so with "or" it would read the escalations of all owners.
-      select subject_id from escalations where owner_id = ${ownerId} and is_live limit ${othersMax}))
-    limit ${limit}`
+) => listSubjects(sql, ownerId, ids, sql`${liveOf(sql, ownerId)} limit ${othersMax}`, limit)
+
+/** Those in `ids`, plus the owner's unfinished subjects that have one of these links. */
+export function listLinked(sql: Sql, ownerId: string, ids: readonly string[], links: Links, limit: number) {
+  const isSameSystem = sql`e.monitor_id = any(${links.monitorIds}::uuid[] || array(
+    select id from monitors
+    where customer_id = any(${links.customerIds}::uuid[]) and mail_system_id = any(${links.systemIds}::uuid[])))`
+  const isLinkedIncident = sql`(
+    select server = any(${links.servers}::text[]) or server_name = any(${links.servers}::text[])
+      or ${links.isUnconfirmed} and down_at is distinct from opened_at
+    from incidents where id = e.subject_id)`
+  // Only the escalations' own columns are cheap to compare.
+  const isLinked =
+    links.servers.length > 0 || links.isUnconfirmed
+      ? sql`${isSameSystem} or ${isLinkedIncident}`
+      : isSameSystem
+  return listSubjects(sql, ownerId, ids, sql`${liveOf(sql, ownerId)} and (${isLinked}) limit ${limit}`, limit)
+}
 
 /** The owner's policy for `monitors m`. */
 const policyIdOf = (sql: Sql) =>
@@ -110,9 +147,13 @@ export async function readLog(
         case when m.state <> 'accepted' then m.state when m.delivery = 'failed' then 'failed' else 'sent' end
           as state,
         p.created_at as written_ms, m.accepted_at as sent_ms, m.last_error as error
-      from pages p join pages m on m.id = coalesce(p.merged_into, p.id)
-      where (p.incident_id = any(${ids}::uuid[]) or p.finding_id = any(${ids}::uuid[]))
-        and p.customer_id = ${ownerId}
+      -- One index for each kind of subject. With "or", it would read all of the owner's notifications.
+      from (
+        select * from pages where incident_id = any(${ids}::uuid[])
+        union all select * from pages where finding_id = any(${ids}::uuid[]) and (incident_id is null) is true
+        offset 0) p
+      cross join lateral (select * from pages where id = coalesce(p.merged_into, p.id) offset 0) m
+      where p.customer_id = ${ownerId}
         and p.kind not in ('fleet', 'fleet_over', 'blind', 'blind_resolved', 'sms_exceeded')
       limit ${limit}) log
     order by subject_id, recipient = 'operator', address, kind, state, in_doubt,
