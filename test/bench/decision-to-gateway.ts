@@ -11,6 +11,7 @@ import { type Coordinator, startCoordinator } from './coordinator.ts'
 import { until } from './outage-scene.ts'
 import type { Row } from './report.ts'
 import { sized } from './size.ts'
+import { countingSettings, forEachOf, printCostliest, readWork, startCounting } from './work-counts.ts'
 
 const decisions = sized(260, 4)
 const everyMs = 50
@@ -33,13 +34,17 @@ export async function benchDecisionToGateway(): Promise<Row[]> {
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')
   const origin = `http://127.0.0.1:${(server.address() as AddressInfo).port}`
-  const coordinator = await startCoordinator({
-    MAILSCOUT_ALLOW_TARGETS: '127.0.0.0/8',
-    MAILSCOUT_SMS_GATEWAYS: JSON.stringify([
-      { kind: 'http', url: `${origin}/?id={reference}&to={to}&text={text}` },
-    ]),
-  })
+  const coordinator = await startCoordinator(
+    {
+      MAILSCOUT_ALLOW_TARGETS: '127.0.0.0/8',
+      MAILSCOUT_SMS_GATEWAYS: JSON.stringify([
+        { kind: 'http', url: `${origin}/?id={reference}&to={to}&text={text}` },
+      ]),
+    },
+    { postgres: countingSettings },
+  )
   try {
+    await startCounting(coordinator.admin)
     const { alerting, hanging } = await setUp(coordinator, origin)
     const measure = async (count: number, round: number, monitorIds: string[] = []) => {
       await until('the last round', waitSMax, () => isSettled(coordinator))
@@ -53,7 +58,12 @@ export async function benchDecisionToGateway(): Promise<Row[]> {
       return p99((await read()).map(({ id, created_ms }) => (arrivedMs.get(id) ?? Number.NaN) - created_ms))
     }
     await measure(warmUp, 0)
+    await coordinator.admin`select counts.pg_stat_statements_reset()`
+    const before = await readWork(coordinator.admin)
     const alone = await measure(decisions, 1)
+    const work = forEachOf(decisions, await readWork(coordinator.admin, before))
+    console.error(`decision-to-gateway, for each decision: ${JSON.stringify(work)}`)
+    await printCostliest(coordinator.admin)
     const floor = await measureFloor(coordinator, origin)
     // Runs long enough to include the hanging destinations' first attempts, timeouts and retries.
     const beside = await measure(decisions, 2, [hanging])

@@ -8,8 +8,13 @@ import { only } from '../../coordinator/store/db/listing.ts'
 /** `lookUps`: how often an index or a table was searched. Each partition counts on its own. */
 export type Work = Record<'evaluations' | 'alertingRuns' | 'statements' | 'lookUps' | 'rowsRead', number>
 
+const listsStatements = process.argv.includes('--statements')
+
 /** The server must have been started with these. */
-export const countingSettings = { shared_preload_libraries: 'pg_stat_statements' }
+export const countingSettings = {
+  shared_preload_libraries: 'pg_stat_statements',
+  'pg_stat_statements.track_planning': String(listsStatements),
+}
 
 /** Every evaluation saves `judged_at`, and every alerting run has one statement that saves `is_live`. */
 export async function startCounting(admin: Sql): Promise<void> {
@@ -50,13 +55,15 @@ const mapWork = (work: Work, change: (count: number, name: keyof Work) => number
 
 /** With `--statements`, prints where the database's time and reads have gone since the last call. */
 export async function printCostliest(admin: Sql): Promise<void> {
-  if (!process.argv.includes('--statements')) return
-  const statements = await admin<{ ms: number; calls: number; rows: number; text: string }[]>`
-    select round(total_exec_time + total_plan_time) as ms, calls, rows,
+  if (!listsStatements) return
+  const statements = await admin<
+    { ms: number; plan_ms: number; calls: number; rows: number; text: string }[]
+  >`
+    select round(total_exec_time + total_plan_time) as ms, round(total_plan_time) as plan_ms, calls, rows,
       left(regexp_replace(query, '\\s+', ' ', 'g'), 150) as text
     from counts.pg_stat_statements order by 1 desc limit 30`
-  for (const { ms, calls, rows, text } of statements)
-    console.error(`${ms} ms, ${calls} calls, ${rows} rows: ${text}`)
+  for (const { ms, plan_ms, calls, rows, text } of statements)
+    console.error(`${ms} ms (${plan_ms} planning), ${calls} calls, ${rows} rows: ${text}`)
   const relations = await admin<{ name: string; scans: number; rows: number }[]>`
     select relname::text as name, pg_stat_get_numscans(oid) as scans, pg_stat_get_tuples_returned(oid) as rows
     from pg_class where relnamespace = 'public'::regnamespace order by 3 desc limit 12`
