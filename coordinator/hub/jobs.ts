@@ -3,7 +3,6 @@ import { errorMessage } from '../../common/errors.ts'
 import { KeyedLimiter } from '../../common/keyed-limiter.ts'
 import { wireVersion } from '../../common/wire/frames.ts'
 import { seal } from '../../common/wire/seal.ts'
-import { byIndex } from '../store/db/batch.ts'
 import {
   type JobToSend,
   markJobsTaken,
@@ -108,7 +107,7 @@ async function readWaitingJobs(
   pace: Pace,
 ): Promise<JobToSend[]> {
   const sentIds = [...(session.jobsSent?.keys() ?? [])]
-  const oldest = await byIndex(database.system, (sql) => readJobsToSend(sql, session.probe.id, sentIds))
+  const oldest = await readJobsToSend(database.system, session.probe.id, sentIds)
   const startedMs = runtime.monotonicMs()
   const sendable = pace.left > 0 ? oldest : oldest.filter(isUrgent)
   const isBacklog = sendable.length + sentIds.length >= testsNowAtOnce

@@ -6,6 +6,8 @@ import type { Sql } from '../../store/db/connection.ts'
 
 /** Up to this many are read sooner than searched. So is a larger group, which takes several searches. */
 const fewMax = 40
+/** A search looks at each of the owner's subjects. More must count towards `limit`, and so go to a worker. */
+const searchedMax = 2000
 
 /** Returns at least those in `ids` and their groups, unless there are more than `limit`. */
 export async function findGroups(
@@ -14,7 +16,8 @@ export async function findGroups(
   ids: readonly string[],
   limit: number | null,
 ): Promise<LiveSubject[]> {
-  if (ids.length <= fewMax && (await countLive(sql, ownerId, fewMax + 1)) > fewMax) {
+  const count = ids.length <= fewMax ? await countLive(sql, ownerId, searchedMax) : 0
+  if (count > fewMax && count < searchedMax) {
     let found: LiveSubject[] = await listLive(sql, ownerId, ids, fewMax, 0)
     // Links are transitive, so each search starts from all that have been found.
     while (found.length <= fewMax) {

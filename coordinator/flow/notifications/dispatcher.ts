@@ -5,7 +5,6 @@
  */
 
 import { type Saturated, saturatedBy } from '../../core/notifications/capacity.ts'
-import { byIndex } from '../../store/db/batch.ts'
 import { isDatabaseUnavailable } from '../../store/db/errors.ts'
 import {
   claimDueNotifications,
@@ -28,14 +27,12 @@ export const takeNotifications = (
   inHand: readonly ClaimedNotification[],
   saturated: Saturated = saturatedBy(inHand),
 ): Promise<ClaimedNotification[]> =>
-  byIndex(database.system, (sql) =>
-    claimDueNotifications(sql, selection, {
-      coordinatorId,
-      leaseMs,
-      saturated,
-      inHand: inHand.map(({ id }) => id),
-    }),
-  )
+  claimDueNotifications(database.sender, selection, {
+    coordinatorId,
+    leaseMs,
+    saturated,
+    inHand: inHand.map(({ id }) => id),
+  })
 
 /** It has one lane, because a process must not make concurrent claims. */
 export function notificationQueue(context: ChannelContext): Queue<ClaimedNotification> {
@@ -49,7 +46,7 @@ export function notificationQueue(context: ChannelContext): Queue<ClaimedNotific
     urgent: {
       channel: 'pages',
       worker: 'notification',
-      nextDue: () => byIndex(database.system, nextNotificationDue),
+      nextDue: () => nextNotificationDue(database.sender),
       isVital: ({ kind }) => kind === 'fault',
     },
     claim: (_sql, selection, inHand) => takeNotifications(context, selection, inHand),

@@ -46,7 +46,7 @@ export async function attemptNotification(
   if (hold.action !== 'send') return () => recordHold(context, notification, hold)
   const key = destinationKeyOf(notification)
   const [facts, link] = await Promise.all([
-    byIndex(context.database.system, (sql) => readSendingFacts(sql, notification, key)),
+    readSendingFacts(context.database.sender, notification, key),
     issueLink(context, notification),
   ])
   const receiptUrl =

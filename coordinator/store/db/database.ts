@@ -27,6 +27,11 @@ export type Database = {
   /** Sees the rows of all customers. For the flows. */
   readonly system: SqlPool
   /**
+   * Like `system`, for the single statements between a notification's commit and its sending. On a connection
+   * of their own they wait for no other work, and keep their plans. They must look rows up by index.
+   */
+  readonly sender: Sql
+  /**
    * A transaction that sees and writes only this customer's rows. Use it for everything done on a customer's
    * behalf, so that even a query without a condition cannot expose another customer's rows.
    */
@@ -126,15 +131,23 @@ export const sessionsOf = (systemRole: string) =>
 function assemble(options: DatabaseOptions, systemRole: string): Database {
   const { address, runtime, logger, poolSizes = defaultPoolSizes } = options
   const { system: session, customer } = sessionsOf(systemRole)
-  const system = connect(address, { ...session, name: 'system', connectionsMax: poolSizes.system })
+  const system = connect(address, {
+    ...session,
+    name: 'system',
+    connectionsMax: poolSizes.system,
+    // The sender has the other one.
+    statementConnectionsMax: Math.max(1, poolSizes.system - 1),
+  })
+  const sender = connect(address, { ...session, name: 'sender', connectionsMax: 1, isByIndex: true })
   const customers = connect(address, { ...customer, name: 'customer', connectionsMax: poolSizes.customers })
   const checkPool = connect(address, { ...session, name: 'write check', connectionsMax: 1 })
   const listener = new Listener(address, { ...session, name: 'listener' })
-  const workPools = [system, customers]
+  const workPools = [system, sender, customers]
   const supervisor = new Supervisor({ workPools, checkPool, listener }, runtime, logger)
   return {
     access: { address, systemRole, poolSizes },
     system,
+    sender,
     asCustomer: (customerId, work) => asCustomer(customers, customerId, work),
     listen: (channel, onPayload, onListening) => listener.listen({ channel, onPayload, onListening }),
     async notify(channel, payload = '') {

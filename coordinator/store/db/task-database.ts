@@ -29,6 +29,7 @@ export function openForTasks(access: DatabaseAccess, replicaUrl: string | null, 
   const database: Database = {
     access,
     system,
+    sender: system,
     listen: unsupported,
     notify: unsupported,
     ping: unsupported,

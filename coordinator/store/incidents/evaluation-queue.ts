@@ -65,7 +65,8 @@ export async function markForEvaluation(
   const canWait = sql`failures ? ${probeId} and not (${isProved})
     and monitor_id <> all(${idsOf(unexpected)})
     and judge_at <= now() + ${probeRecheckMs} * interval '1 millisecond'
-    and (select min(judge_at) from monitor_states) < now() - interval '1 second'`
+    and (select judge_at from monitor_states s where ${isDue(sql, monitorsToEvaluate)} order by judge_at limit 1)
+      < now() - interval '1 second'`
   const toMark = () => sql`
     select customer_id, monitor_id from monitor_states
     where customer_id = any(${customerIds}::uuid[]) and monitor_id = any(${idsOf(concerned)})

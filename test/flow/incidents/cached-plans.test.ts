@@ -29,7 +29,7 @@ test('an outage is confirmed, alerted and sent without reading the rows of a tho
   const first = await WatchedMonitor.create(own)
   const probes = ['eu', 'us', 'ap'].map((region) => first.probe(region))
   const rowsRead = async (): Promise<number> => {
-    await database.system`select pg_stat_force_next_flush()`
+    for (const sql of [database.sender, database.system]) await sql`select pg_stat_force_next_flush()`
     const { count } = only(
       await database.system<{ count: number }[]>`
         select sum(pg_stat_get_tuples_returned(c.oid))::int as count

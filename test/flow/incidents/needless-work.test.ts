@@ -6,6 +6,8 @@ import { probeRecheckMs } from '../../../coordinator/core/evaluation/confirmatio
 import { takeReport } from '../../../coordinator/flow/reporters/take-server-report.ts'
 import { readJobsToSend, testsNowAtOnce } from '../../../coordinator/store/fleet/probe-link.ts'
 import { lockMonitor } from '../../../coordinator/store/incidents/evaluation.ts'
+import { monitorsToEvaluate } from '../../../coordinator/store/incidents/evaluation-queue.ts'
+import { saveFailure } from '../../../coordinator/store/queues/failures.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { loadEvidenceOf } from '../../support/evaluation/load-evidence.ts'
 import { serverReport } from '../../support/samples/server-reports.ts'
@@ -37,7 +39,7 @@ describe('while the first location awaits its re-test', () => {
     const isDue = async () =>
       (await own.admin`select from monitor_states where monitor_id = ${monitor.id} and judge_at <= now()`)
         .length > 0
-    return { monitor, answer, isDue }
+    return { monitor, waiting, answer, isDue }
   }
 
   test("the others' failures wait in a backlog, and count once the re-test has failed", async () => {
@@ -53,6 +55,15 @@ describe('while the first location awaits its re-test', () => {
 
   test('without a backlog they are evaluated at once, so that the dashboard shows them', async () => {
     const { answer, isDue } = await suspect({ hasBacklog: false })
+    await answer('us')
+    expect(await isDue()).toBe(true)
+  })
+
+  test('a monitor whose evaluation keeps failing is no backlog', async () => {
+    const { waiting, answer, isDue } = await suspect({ hasBacklog: true })
+    const failure = { item: waiting.id, title: '', error: 'odd', delaysAlerts: true, waitMsMax: 0 }
+    await saveFailure(own.admin, { ...monitorsToEvaluate, ...failure })
+    await own.admin`update failed_items set retry_at = now() + interval '1 hour'`
     await answer('us')
     expect(await isDue()).toBe(true)
   })

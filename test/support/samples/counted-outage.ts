@@ -122,11 +122,8 @@ export async function countOutage({ outcome, isOld, ...size }: Outage) {
       await drain(reviewDiagnoses)
     },
   }
-  // The statements outside transactions have a connection of their own.
   const flushed = async (before?: Work) => {
-    await system`select pg_stat_force_next_flush()`
-    await system.begin((sql) => sql`select pg_stat_force_next_flush()`)
-    await admin`select pg_stat_force_next_flush()`
+    for (const sql of [system, database.sender, admin]) await sql`select pg_stat_force_next_flush()`
     return await readWork(admin, before)
   }
   const work: Record<string, Work> = {}

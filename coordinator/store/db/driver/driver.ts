@@ -25,17 +25,21 @@ export class Driver {
   #error: unknown = null
 
   constructor(
-    session: SessionSettings & { connectionsMax: number; separatesTransactions?: boolean },
-    open: (ended: AbortSignal) => postgres.Sql,
+    session: SessionSettings & {
+      connectionsMax: number
+      statementConnectionsMax?: number
+      separatesTransactions?: boolean
+    },
+    open: (ended: AbortSignal, connectionsMax: number) => postgres.Sql,
   ) {
     this.#session = session
     this.deadlines = new Deadlines(session.statementMsMax)
-    this.statements = open(this.#ended.signal)
+    this.statements = open(this.#ended.signal, session.statementConnectionsMax ?? session.connectionsMax)
     // postgres.js 3.4 does not reserve the connection for a `begin` that fills its pipeline. That
     // transaction would stay open and capture other callers' statements. In a separate pool, nothing is
     // pipelined before a `begin`.
     const isShared = session.connectionsMax === 1 && !session.separatesTransactions
-    this.#transactions = isShared ? this.statements : open(this.#ended.signal)
+    this.#transactions = isShared ? this.statements : open(this.#ended.signal, session.connectionsMax)
     this.#begin = guardTransaction(this.#transactions.begin, this.deadlines)
     // postgres.js sends `begin` through `unsafe`, so this is the only way to see that statement.
     for (const sql of this.#instances()) {

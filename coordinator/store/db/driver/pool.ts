@@ -32,6 +32,8 @@ export type DatabaseAddress =
 export type Session = SessionSettings & {
   /** Applies separately to single statements and to transactions. If it is 1, they share one connection. */
   connectionsMax: number
+  /** For single statements, if they get fewer. */
+  statementConnectionsMax?: number
   /** They never share one, so that a transaction can wait for a single statement. */
   separatesTransactions?: boolean
   idleSeconds?: number
@@ -51,10 +53,10 @@ const keepAliveSeconds = 10
 export function connect(address: DatabaseAddress, session: Session): SqlPool {
   const destination = destinationOf(address)
   const open = (): Driver => {
-    const opened: Driver = new Driver(session, (signal) =>
+    const opened: Driver = new Driver(session, (signal, connectionsMax) =>
       openPostgres(
         destination,
-        session,
+        { ...session, connectionsMax },
         signal,
         () => opened === current && !isEnded && session.listener?.onLost(),
       ),

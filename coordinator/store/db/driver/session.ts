@@ -12,10 +12,18 @@ export type SessionSettings = {
   customer?: '*'
   statementMsMax: number
   lockMsMax: number
+  /** Has the settings of `preferIndexes` and `planOnce` (db/batch.ts) for all of its statements. */
+  isByIndex?: true
 }
 
 /** A transaction whose client has died must not hold its locks for long. */
 const idleInTransactionMsMax = 30_000
+
+const byIndexSettings = {
+  enable_seqscan: 'off',
+  enable_bitmapscan: 'off',
+  plan_cache_mode: 'force_generic_plan',
+}
 
 /** Settings from the URL override ours, except those that isolate customers. */
 export const sessionParameters = (
@@ -27,6 +35,7 @@ export const sessionParameters = (
   DateStyle: 'ISO',
   // JIT compilation takes longer than any of our statements, and large tables make the planner choose it.
   jit: 'off',
+  ...(session.isByIndex && byIndexSettings),
   statement_timeout: session.statementMsMax,
   lock_timeout: session.lockMsMax,
   idle_in_transaction_session_timeout: idleInTransactionMsMax,
