@@ -2,6 +2,7 @@
 
 import { type Static, Type } from 'typebox'
 import { responseCharsMax } from '../limits.ts'
+import { outcomes } from '../outcomes.ts'
 import type { ReasonCode } from '../reason-codes.ts'
 import { Hops } from './hops.ts'
 import { PeerCheck, PeerChecks } from './peers.ts'
@@ -18,24 +19,8 @@ import {
   Uuid,
 } from './schema.ts'
 
-const failures = [
-  'timeout',
-  'echo',
-  'bounced',
-  'refused',
-  'deferred',
-  'unreachable',
-  'tls',
-  'dns',
-  'auth',
-  'over_limit',
-] as const
-export const outcomes = ['ok', 'slow', ...failures, 'blocked', 'not_run'] as const
 export const Outcome = literals(...outcomes)
 export type Outcome = (typeof outcomes)[number]
-
-/** Whether the outcome is a failure of the customer's mail. `blocked` and `not_run` are on our side. */
-export const isFailure = (outcome: Outcome): boolean => (failures as readonly Outcome[]).includes(outcome)
 
 /**
  * Why the test ran: the schedule, the probe's own re-test, the shorter interval after a failed re-test, a
@@ -70,12 +55,6 @@ export const Certificate = strict({
   problem: Type.Optional(Text),
 })
 export type Certificate = Static<typeof Certificate>
-
-/** The `stage` of a test that counts as not run because the probe's control look-up failed. */
-export const ownNetworkStage = 'own_network'
-
-/** The `stage` of a test that counts as not run because the forward mailbox refused it or may be at fault. */
-export const forwardMailboxStage = 'forward_mailbox'
 
 const RelayPerHour = Type.Integer({ minimum: 1, maximum: 1_000_000 })
 

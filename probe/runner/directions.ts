@@ -3,7 +3,7 @@
  * timeout. The incoming one is `found` in the mailbox, and the outgoing one reaches the probe as an `echo`.
  * Pure.
  */
-import { isFailure } from '../../common/wire/results.ts'
+import { isFailure } from '../../common/outcomes.ts'
 import type { Ending, ReceivedReply, RoundTrip } from './round-trip-state.ts'
 
 /** The later of the two arrivals; null while one is missing. */

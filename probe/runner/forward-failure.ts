@@ -2,7 +2,7 @@
  * Decides whether a forward's failure may be that of the forward mailbox. Its control messages then decide
  * (probe/forwards/control-messages.ts). Pure.
  */
-import { forwardMailboxStage } from '../../common/wire/results.ts'
+import { forwardMailboxStage } from '../../common/outcomes.ts'
 import { controlGapMs, controlTimeoutMs } from '../forwards/control-messages.ts'
 import type { Ending, RoundTrip } from './round-trip-state.ts'
 

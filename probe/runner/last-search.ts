@@ -1,6 +1,8 @@
 /** A test that waits for mail in an IMAP mailbox times out only after that has been searched. Pure. */
+
+import { forwardMailboxStage } from '../../common/outcomes.ts'
 import type { Uncounted } from '../../common/reason-codes.ts'
-import { forwardMailboxStage, type ResultDetail } from '../../common/wire/results.ts'
+import type { ResultDetail } from '../../common/wire/results.ts'
 import { searchMsMax } from '../inbox/searches.ts'
 import { end } from './round-trip-end.ts'
 import type { Instant, RoundTrip, TestEvent, Transition } from './round-trip-state.ts'

@@ -3,8 +3,8 @@
  * show it. A control look-up then decides (probe/control-lookups.ts). Pure.
  */
 import type { PeerStep } from '../../common/monitor-types/peer-steps.ts'
+import { ownNetworkStage } from '../../common/outcomes.ts'
 import { scopeOf } from '../../common/smtp/address-policy.ts'
-import { ownNetworkStage } from '../../common/wire/results.ts'
 import { bounded } from './failed-attempt.ts'
 import type { Ending } from './round-trip-state.ts'
 

@@ -4,7 +4,7 @@
  * Pure.
  */
 import { selfCheckIntervalMsMin } from '../../common/limits.ts'
-import { isFailure } from '../../common/wire/results.ts'
+import { isFailure } from '../../common/outcomes.ts'
 import { isQuotaBounce } from '../relay/quota-bounces.ts'
 import { selfCheckMsMax } from '../schedule/self-checks.ts'
 import { selfCheckMarkOf } from './round-trip-marks.ts'

@@ -1,7 +1,7 @@
 /** The last steps of round-trip.ts. A failure that may be the probe's own is held before it is reported. */
 
+import { isFailure } from '../../common/outcomes.ts'
 import type { PeerCheck } from '../../common/wire/peers.ts'
-import { isFailure } from '../../common/wire/results.ts'
 import { shortDeadlineOf } from '../schedule/follow-up.ts'
 import { withDirection } from './directions.ts'
 import {

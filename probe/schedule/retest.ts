@@ -2,9 +2,10 @@
  * The tests that a probe schedules itself after a failure: one re-test and, if that fails too, tests at the
  * shorter incident interval until one passes. Pure.
  */
+
+import { isFailure } from '../../common/outcomes.ts'
 import type { TestPlan } from '../../common/wire/assignment.ts'
 import type { TestCause } from '../../common/wire/results.ts'
-import { isFailure } from '../../common/wire/results.ts'
 import type { Ending, Instant } from '../runner/round-trip-state.ts'
 
 export type Sequence = {

@@ -7,11 +7,12 @@
 
 import type { Logger } from '../../common/log.ts'
 import { arrivalOf, sendsMail } from '../../common/monitor-types/kinds.ts'
+import { isFailure } from '../../common/outcomes.ts'
 import { instantNow, uuidv7 } from '../../common/runtime.ts'
 import type { NotePort25 } from '../../common/smtp/try-hosts.ts'
 import { isReturnAddress } from '../../common/wire/abilities.ts'
 import type { Job } from '../../common/wire/assignment.ts'
-import { type Abilities, type Health, isFailure } from '../../common/wire/results.ts'
+import type { Abilities, Health } from '../../common/wire/results.ts'
 import { type Clock, createClock } from '../clock.ts'
 import type { ProbeConfig } from '../config.ts'
 import { ControlLookups, type LookUp } from '../control-lookups.ts'

@@ -1,7 +1,8 @@
 /** Invariants for any evidence: random tests, times, losses and self-checks, evaluated at random moments. */
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
-import { isFailure, type Outcome, outcomes } from '../../common/wire/results.ts'
+import { isFailure, outcomes } from '../../common/outcomes.ts'
+import type { Outcome } from '../../common/wire/results.ts'
 import { evaluate, initialMonitorState } from '../../coordinator/core/evaluation/evaluate.ts'
 import type {
   Evidence,

@@ -188,6 +188,7 @@ test('the core has no I/O: it imports itself, pure parts of common, a hash and t
     target.startsWith('common/monitor-types/') ||
     target === 'common/dialogue/login-advice.ts' ||
     target === 'common/greylisting.ts' ||
+    target === 'common/outcomes.ts' ||
     target === 'common/host/shell.ts' ||
     /^common\/mail\/(blocked-forward|headers|message|parts|plus-address)\.ts/.test(target) ||
     target === 'common/mail-providers.ts' ||

@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox'
 import { kinds } from '../../../common/monitor-types/kinds.ts'
-import { outcomes } from '../../../common/wire/results.ts'
+import { outcomes } from '../../../common/outcomes.ts'
 import { probeStatuses } from '../../core/fleet/probe-status.ts'
 import { traits } from '../../core/fleet/shared-locations.ts'
 import { nameSchemas } from '../names.ts'

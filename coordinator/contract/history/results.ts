@@ -1,5 +1,5 @@
 import { Type } from 'typebox'
-import { outcomes } from '../../../common/wire/results.ts'
+import { outcomes } from '../../../common/outcomes.ts'
 import { failureStages } from '../../core/incidents/failure-table.ts'
 import { nameSchemas } from '../names.ts'
 import {

@@ -1,5 +1,5 @@
 import { type Static, Type } from 'typebox'
-import { outcomes } from '../../../common/wire/results.ts'
+import { outcomes } from '../../../common/outcomes.ts'
 import { awaitedKinds } from '../../core/evaluation/quorum-progress.ts'
 import { verdicts } from '../monitors/monitors.ts'
 import { nameSchemas } from '../names.ts'

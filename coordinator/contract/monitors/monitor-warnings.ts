@@ -1,5 +1,5 @@
 import { Type } from 'typebox'
-import { outcomes } from '../../../common/wire/results.ts'
+import { outcomes } from '../../../common/outcomes.ts'
 import { urgencies } from '../../core/monitors/certificates.ts'
 import { settingWarningCodes } from '../../core/monitors/setting-warnings.ts'
 import { kindsAbout } from '../../core/warnings/kinds.ts'

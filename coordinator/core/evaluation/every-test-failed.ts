@@ -1,6 +1,6 @@
 /** Checks whether there was any sign that mail worked during an unconfirmed outage. */
 
-import { isFailure } from '../../../common/wire/results.ts'
+import { isFailure } from '../../../common/outcomes.ts'
 import type { VoteView } from './evidence.ts'
 
 /**

@@ -3,7 +3,8 @@
  * the tests that it caused at other locations decide nothing. They only change what the dashboard shows, so
  * in a backlog they wait for the confirmation's next evaluation, which is at most `probeRecheckMs` away.
  */
-import { isFailure, type TestResult } from '../../../common/wire/results.ts'
+import { isFailure } from '../../../common/outcomes.ts'
+import type { TestResult } from '../../../common/wire/results.ts'
 import type { Evaluation, Evidence } from './evidence.ts'
 
 /** The probes whose requested test can fail without any consequence. */

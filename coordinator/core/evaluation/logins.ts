@@ -6,7 +6,7 @@
  * - `delay`: the server allows one login per period, and another location has used it. This counts as a pass
  *   while some location logs in, and as a failure otherwise.
  */
-import { isFailure } from '../../../common/wire/results.ts'
+import { isFailure } from '../../../common/outcomes.ts'
 import { undetectedSkewMs } from '../fleet/probe-clock.ts'
 import type { Effect, Evaluation, Evidence, LoginRetry, MonitorRules } from './evidence.ts'
 import { isPass, staleAfterMs, type TestFact } from './verdict.ts'

@@ -1,5 +1,6 @@
 /** Keeps a long outage cheap: which results cannot change the evaluation of an open incident. */
-import { isFailure, type TestResult } from '../../../common/wire/results.ts'
+import { isFailure } from '../../../common/outcomes.ts'
+import type { TestResult } from '../../../common/wire/results.ts'
 import { applyVerdicts } from './counting.ts'
 import type { Evidence, MonitorRules, MonitorState } from './evidence.ts'
 import { withoutSkippedLogins } from './logins.ts'

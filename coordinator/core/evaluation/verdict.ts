@@ -1,6 +1,7 @@
 /** The verdict on one test, by the rules in counting.ts. Probes only report facts. */
 import { dayMs } from '../../../common/durations.ts'
-import { isFailure, type Outcome, type TestCause } from '../../../common/wire/results.ts'
+import { isFailure } from '../../../common/outcomes.ts'
+import type { Outcome, TestCause } from '../../../common/wire/results.ts'
 
 export type Verdict = 'pass' | 'slow' | 'fail' | 'abstain' | 'no_data'
 

@@ -1,7 +1,8 @@
 /** When an outage ended: after its last failed test began, and by the time that mail moved again. */
 import { secondMs } from '../../../common/durations.ts'
 import { overdueSMin } from '../../../common/follow-up.ts'
-import { isFailure, type Outcome } from '../../../common/wire/results.ts'
+import { isFailure } from '../../../common/outcomes.ts'
+import type { Outcome } from '../../../common/wire/results.ts'
 import { isPass } from '../evaluation/verdict.ts'
 
 export type TimedTest = {

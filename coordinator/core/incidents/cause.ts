@@ -1,11 +1,7 @@
 /** Chooses the evidence that explains an incident, and reduces it to the facts of a cause. */
 
-import {
-  forwardMailboxStage,
-  type Outcome,
-  ownNetworkStage,
-  type ResultDetail,
-} from '../../../common/wire/results.ts'
+import { forwardMailboxStage, ownNetworkStage } from '../../../common/outcomes.ts'
+import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { VoteView } from '../evaluation/evidence.ts'
 import { isPass } from '../evaluation/verdict.ts'
 import { releasedCauseFacts } from '../text/released-wording.ts'

@@ -4,8 +4,8 @@
  * each route separately, and their results neither alert nor vote.
  */
 import { dayMs, hourMs } from '../../../common/durations.ts'
+import { isFailure } from '../../../common/outcomes.ts'
 import type { MailRoute, Outcome, ResultDetail } from '../../../common/wire/results.ts'
-import { isFailure } from '../../../common/wire/results.ts'
 import { responseSuffix } from '../evaluation/blocked.ts'
 import { greylistMemoryMs, isPass } from '../evaluation/verdict.ts'
 import { shortTime } from '../notifications/short-time.ts'

@@ -1,8 +1,9 @@
 /** Tests one route to a service: every address of one host and IP version. */
+
+import { isFailure } from '../../../common/outcomes.ts'
 import { instantNow } from '../../../common/runtime.ts'
 import { checkTarget } from '../../../common/smtp/address-policy.ts'
 import { resolveHost } from '../../../common/smtp/mx.ts'
-import { isFailure } from '../../../common/wire/results.ts'
 import { bounded, failureOf } from '../../runner/failed-attempt.ts'
 import { mayLackIpv6 } from '../../runner/own-network.ts'
 import type { RouteOrder } from '../../runner/test-order.ts'

@@ -1,7 +1,8 @@
 /** Results that the wire schema accepts: mostly realistic, with odd text and numbers mixed in. */
 import { durationMsMax, timeMsMax } from '../../../common/limits.ts'
+import { outcomes } from '../../../common/outcomes.ts'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
-import { outcomes, type ResultDetail, type TestResult } from '../../../common/wire/results.ts'
+import type { ResultDetail, TestResult } from '../../../common/wire/results.ts'
 import type { Random } from '../../sim/random.ts'
 
 const oddTexts = [

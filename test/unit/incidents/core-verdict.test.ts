@@ -1,7 +1,8 @@
 /** How a probe's result becomes the coordinator's verdict. */
 import { describe, expect, test } from 'vitest'
 import { dayMs } from '../../../common/durations.ts'
-import { type Outcome, outcomes } from '../../../common/wire/results.ts'
+import { outcomes } from '../../../common/outcomes.ts'
+import type { Outcome } from '../../../common/wire/results.ts'
 import {
   type LocationContext,
   latestVerdict,
