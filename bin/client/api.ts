@@ -1,9 +1,10 @@
 /** Calls the coordinator that MAILSCOUT_URL names, with the key in MAILSCOUT_KEY. */
 import type { Environment } from '../../common/config.ts'
-import { errorMessage } from '../../common/errors.ts'
+import { causeMessage } from '../../common/errors.ts'
 import { unquoted } from '../../common/typed.ts'
 import type { Problem } from '../../coordinator/api/problem.ts'
 import { UsageError } from './command.ts'
+import { request } from './request.ts'
 
 /** `ifUnanswered` is added to the error if it is unknown whether the change was made. */
 export type Change = { body: string; ifUnanswered: string }
@@ -12,7 +13,7 @@ export async function callApi<T>(
   environment: Environment,
   path: string,
   change?: Change,
-  signal: AbortSignal | null = null,
+  signal?: AbortSignal,
 ): Promise<{ body: T } | { problem: Problem }> {
   const key = unquoted(environment.MAILSCOUT_KEY ?? '')
   if (!/^[!-~]+$/.test(key)) throw new UsageError('set MAILSCOUT_KEY to an API key')
@@ -21,19 +22,22 @@ export async function callApi<T>(
     throw new UsageError('MAILSCOUT_URL must look like https://mailscout.example')
   const root = base.origin + base.pathname.replace(/\/(v1\/?)?$/, '')
   const unknown = change === undefined ? '' : `. ${change.ifUnanswered}`
-  const response = await fetch(`${root}/v1/${path}`, {
-    ...(change !== undefined && { method: 'POST', body: change.body }),
-    headers: { authorization: `Bearer ${key}`, 'content-type': 'application/json' },
-    // The request contains secrets, so it must not follow a redirect to another host.
-    redirect: 'manual',
+  const headers = {
+    authorization: `Bearer ${key}`,
+    'content-type': 'application/json',
+    // Some firewalls refuse a request without one.
+    'user-agent': 'mailscout',
+  }
+  const { status, type, text } = await request(new URL(`${root}/v1/${path}`), {
+    headers,
+    body: change?.body,
     signal,
-  }).catch((error: Error) => {
-    throw new Error(`no response from ${root}: ${errorMessage(error.cause ?? error)}${unknown}`)
+  }).catch((error: unknown) => {
+    throw new Error(`no response from ${root}: ${causeMessage(error)}${unknown}`)
   })
-  const type = response.headers.get('content-type') ?? ''
-  if (type.includes('problem+json')) return { problem: (await response.json()) as Problem }
-  if (response.ok && type.includes('json')) return { body: (await response.json()) as T }
-  throw new Error(`${root} answered ${response.status}, but not as Mailscout: check MAILSCOUT_URL${unknown}`)
+  if (type.includes('problem+json')) return { problem: JSON.parse(text) as Problem }
+  if (status < 300 && type.includes('json')) return { body: JSON.parse(text) as T }
+  throw new Error(`${root} answered ${status}, but not as Mailscout: check MAILSCOUT_URL${unknown}`)
 }
 
 /** A script must not hang on a coordinator that does. */
