@@ -29,8 +29,8 @@ const ofDemo = { program: 'demo/signal.ts', named: true, data: ['trial'] } as co
 const coordinatorData = { data: ['coordinator'], units: ['mailscout-coordinator', 'mailscout'] } as const
 const ofCoordinator = { program: 'coordinator/main.ts', named: true, ...coordinatorData } as const
 const ofConfig = { program: 'bin/config.ts', named: true } as const
-const ofOperator = { program: 'bin/operate.ts', named: true } as const
 export const plugin = 'bin/plugin.ts'
+const ofPlugin = { program: plugin, named: true } as const
 const databaseUrl =
   '  DATABASE_URL               postgres://user:password@host/database (default: embedded database)'
 const passphrase = '  MAILSCOUT_BACKUP_PASSPHRASE  encrypts and decrypts the file (default: not encrypted)'
@@ -65,12 +65,12 @@ ${databaseUrl}`,
   check: {
     usage: 'TARGET',
     summary: 'checks a mail domain or one service, once; also works as a Nagios plugin',
-    program: plugin,
+    ...ofPlugin,
   },
   'send-test': {
     usage: 'ADDRESS …',
     summary: 'sends one test message and waits for it in a mailbox; also works as a Nagios plugin',
-    program: plugin,
+    ...ofPlugin,
   },
   dmarc: {
     usage: 'FILE…',
@@ -116,12 +116,13 @@ mailscout doctor probe ADDRESS …  also tests other probes' inboxes from here`,
   status: {
     usage: '…',
     summary: 'shows monitors, incidents, probes and readiness; also for Nagios and Checkmk',
-    ...ofOperator,
+    ...ofPlugin,
   },
   maintenance: {
     usage: 'start|stop',
     summary: "holds the alerts for a server's monitors, across customers",
-    ...ofOperator,
+    program: 'bin/operate.ts',
+    named: true,
   },
   backup: {
     usage: 'FILE',
