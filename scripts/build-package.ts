@@ -6,6 +6,7 @@
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { transform } from 'esbuild'
+import { buildCommand } from './build-command.ts'
 import { copyDependencies, root, serverFiles } from './build-dependencies.ts'
 import { buildProbe } from './build-probe.ts'
 import { buildResponder } from './build-responder.ts'
@@ -28,6 +29,7 @@ for (const file of serverFiles) {
 writeFileSync(join(lib, 'sbom.cdx.json'), await billOfMaterials())
 await Promise.all([
   copyDependencies(lib),
+  buildCommand(join(lib, 'bin')),
   buildResponder(join(lib, 'dist/mailscout-responder.cjs')),
   buildProbe(join(lib, 'dist/probe')),
   buildWeb(join(lib, 'dist/web')),

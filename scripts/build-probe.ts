@@ -5,7 +5,7 @@
 import { createHash } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
-import { type BuildOptions, build, type Plugin } from 'esbuild'
+import { build } from 'esbuild'
 import { allocatorSettings } from '../common/host/allocator.ts'
 import { probeFlags } from '../common/host/probe-flags.ts'
 import {
@@ -16,6 +16,7 @@ import {
 } from '../coordinator/core/fleet/probe-files.ts'
 import { version } from '../probe/version.ts'
 import { legal, locked, root } from './build-dependencies.ts'
+import { bundleOptions } from './bundle-options.ts'
 import { withIncludes } from './includes.ts'
 import { type Member, packArchive } from './tar.ts'
 
@@ -24,53 +25,6 @@ const read = (path: string) => readFileSync(join(root, path), 'utf8')
 /** A script of probe/install, with the value of each `@NAME@`. */
 const script = (name: string, values: Record<string, string> = {}): string =>
   withIncludes(join(root, 'probe/install', name)).replace(/@(\w+)@/g, (all, key) => values[key] ?? all)
-
-const forArchive: Plugin = {
-  name: 'archive',
-  setup(bundler) {
-    // Importing a module of Node evaluates all its lazy exports: `node:http` would load undici and HTTP/2.
-    bundler.onResolve({ filter: /^node:/ }, ({ path, kind }) =>
-      kind === 'import-statement' ? { path, namespace: 'required' } : undefined,
-    )
-    bundler.onLoad({ filter: /^/, namespace: 'required' }, ({ path }) => ({
-      contents: `module.exports = require('${path}')`,
-    }))
-    // The rest of package.json differs between a checkout and a package.
-    bundler.onLoad({ filter: /\/probe\/version\.ts$/ }, () => ({
-      contents: `export const version = ${JSON.stringify(version)}`,
-    }))
-    bundler.onLoad({ filter: /\.ts$/ }, ({ path }) => ({
-      contents: readFileSync(path, 'utf8')
-        .replace("dirname, './thread.ts'", "dirname, './thread.js'")
-        // A CommonJS package in a file of its own has only a default export, where Node also gives the names.
-        .replace(/await import\('[\w@][^']*'\)/g, '$&.then((loaded) => ({ ...loaded.default, ...loaded }))'),
-      loader: 'ts',
-    }))
-  },
-}
-
-export const bundleOptions = {
-  entryNames: '[name]',
-  absWorkingDir: root,
-  bundle: true,
-  // What is imported dynamically gets a file of its own, which costs no memory until it is used.
-  splitting: true,
-  format: 'esm',
-  platform: 'node',
-  target: 'node24',
-  // Neither a linked node_modules nor a missing tsconfig.json may change the result.
-  preserveSymlinks: true,
-  tsconfigRaw: {},
-  external: ['bufferutil', 'utf-8-validate'],
-  banner: { js: "const require = process.getBuiltinModule('module').createRequire(import.meta.url);" },
-  // V8 keeps the source in memory. Names stay, for stack traces.
-  minifyWhitespace: true,
-  minifySyntax: true,
-  lineLimit: 500,
-  legalComments: 'none',
-  logLevel: 'error',
-  plugins: [forArchive],
-} satisfies BuildOptions
 
 /** The files of the archive, and the paths of their sources. */
 export async function bundleProbe(): Promise<{ members: Member[]; sources: string[] }> {
