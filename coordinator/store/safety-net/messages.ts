@@ -7,26 +7,33 @@ import { ofMonitor } from './parts.ts'
 const isDelivered = (sql: Sql): Part => sql`n.state = 'accepted' and n.delivery is distinct from 'failed'`
 
 /**
+ * Its open incident, as `i`. The inner query hides "open" from the planner. Otherwise, while the statistics
+ * say that none is, it would read all open incidents for each monitor.
+ */
+const openIncident = (sql: Sql): Part => sql`(
+  select * from (select * from incidents i where ${ofMonitor(sql, 'i')} order by opened_at desc offset 0) i
+  where resolved_at is null limit 1) i`
+
+/**
  * Its open incident has been alerted or acknowledged. A single pass does not end that. An alert that was sent
  * for an earlier flap does not count.
  */
 export const isReported = (sql: Sql): Part => sql`exists (
-  select from incidents i
-  where ${ofMonitor(sql, 'i')} and i.resolved_at is null and (
+  select from ${openIncident(sql)}
+  where
     i.kind = 'down' and exists (
       select from escalations e where e.subject_id = i.id and e.acknowledged_at is not null offset 0)
     or exists (
       select from pages n
       where n.incident_id = i.id and n.kind in ('down', 'reminder') and ${isDelivered(sql)}
-        and n.accepted_at >= i.opened_at offset 0))
+        and n.accepted_at >= i.opened_at offset 0)
   offset 0)`
 
 /** An earlier message has said that it cannot be tested properly, and that has not ended. */
 export const wasDoubted = (sql: Sql): Part => sql`(
   exists (
-    select from incidents i join pages n on n.incident_id = i.id
-    where ${ofMonitor(sql, 'i')} and i.resolved_at is null and i.kind = 'unconfirmed'
-      and n.kind = 'unconfirmed' and ${isDelivered(sql)}
+    select from ${openIncident(sql)} join pages n on n.incident_id = i.id
+    where i.kind = 'unconfirmed' and n.kind = 'unconfirmed' and ${isDelivered(sql)}
     offset 0)
   or ${isCapReported(sql, sql`'epoch'`)})`
 
@@ -76,10 +83,10 @@ const newestToOperator = (sql: Sql, kinds: string[], condition = sql`true`): Par
  * because a pass of that time may not have been found.
  */
 export function isKnown(sql: Sql, since: Part): Part {
-  const open = sql`${ofMonitor(sql, 'i')} and i.resolved_at is null`
+  const open = openIncident(sql)
   return sql`(
     ${newestToOperator(sql, ['blind', 'blind_resolved'])} > ${since}
-      and exists (select from incidents i where ${open} and i.kind = 'unconfirmed' offset 0)
+      and exists (select from ${open} where i.kind = 'unconfirmed' offset 0)
     or exists (
       select from incidents i join pages n on n.incident_id = i.id
       where ${ofMonitor(sql, 'i')} and not i.closed
@@ -88,11 +95,11 @@ export function isKnown(sql: Sql, since: Part): Part {
         and n.accepted_at > ${since}
       offset 0)
     or exists (
-      select from incidents i left join escalations e on e.subject_id = i.id
-      where ${open} and greatest(e.acknowledged_at, i.put_off_at) >= ${since} offset 0)
+      select from ${open} left join escalations e on e.subject_id = i.id
+      where greatest(e.acknowledged_at, i.put_off_at) >= ${since} offset 0)
     or exists (
-      select from incidents i join escalations e on e.subject_id = i.id
-      where ${open} and ${newestToOperator(sql, ['unreached', 'unreached_over'], sql`n.kind = 'unreached'`)}
+      select from ${open} join escalations e on e.subject_id = i.id
+      where ${newestToOperator(sql, ['unreached', 'unreached_over'], sql`n.kind = 'unreached'`)}
         >= to_timestamp((e.progress#>>'{unreached,since_ms}')::float8 / 1000) offset 0)
     or ${isWarned(sql, since)} or ${isCapReported(sql, since)}) is true`
 }
