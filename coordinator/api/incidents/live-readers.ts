@@ -1,5 +1,6 @@
 /** Loads the resources for the event stream, in the same format as their own routes. */
 
+import { mapInTurns } from '../../../common/in-turns.ts'
 import type { ReadInstallation } from '../../flow/monitors/installation.ts'
 import { findProbes } from '../../store/fleet/probes.ts'
 import { findResults } from '../../store/history/results.ts'
@@ -25,7 +26,7 @@ export const liveReaders = (installation: ReadInstallation): Record<LiveKind, Li
   },
   monitor: async (sql, whose, events) => {
     const behind = await installation()
-    return (await findMonitors(sql, whose, idsOf(events))).map((row) => showMonitor(row, behind))
+    return await mapInTurns(await findMonitors(sql, whose, idsOf(events)), (row) => showMonitor(row, behind))
   },
   incident: async (sql, whose, events) => (await findIncidents(sql, whose, idsOf(events))).map(showIncident),
   page: async (sql, whose, events) =>

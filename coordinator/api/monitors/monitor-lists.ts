@@ -2,6 +2,7 @@
 
 import { domainToASCII } from 'node:url'
 import { type Static, Type } from 'typebox'
+import { mapInTurns } from '../../../common/in-turns.ts'
 import { identifierFilters } from '../../contract/labels.ts'
 import { Counts, type Decision, decisions } from '../../contract/monitors/monitors.ts'
 import { ListedMonitor } from '../../contract/monitors/summary.ts'
@@ -114,7 +115,7 @@ export function registerMonitorLists(app: ApiServer, context: ApiContext): void 
         const summary = summaries.get(row.id)
         return { ...showMonitor(row, installation), ...(summary && { summary }) }
       }
-      return { ...page, data: rows.map(show) }
+      return { ...page, data: await mapInTurns(rows, show) }
     },
   )
 

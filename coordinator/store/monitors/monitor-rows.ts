@@ -1,5 +1,6 @@
 /** Reads monitors with their status, for display. Evaluation is in ../incidents/evaluation.ts. */
 
+import { mapInTurns } from '../../../common/in-turns.ts'
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import type { MonitorIdentifiers } from '../../core/access/identifiers.ts'
 import type { Labels } from '../../core/access/labels.ts'
@@ -180,7 +181,7 @@ export async function withLatestTests(sql: Sql, monitors: readonly BareMonitor[]
     rows.map(({ probe_id }) => probe_id),
   )
   const loads = await listRelayLoads(sql, [...new Set(monitors.map(({ customer_id }) => customer_id))])
-  return monitors.map((monitor) => ({
+  return await mapInTurns(monitors, (monitor) => ({
     ...monitor,
     relay_loads: loads.filter(({ customer }) => customer.id === monitor.customer_id),
     maintenance: maintenanceOf(monitor),

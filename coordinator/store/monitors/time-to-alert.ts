@@ -3,7 +3,7 @@
  * reference servers reply to its probes.
  */
 
-import { setImmediate } from 'node:timers/promises'
+import { mapInTurns } from '../../../common/in-turns.ts'
 import { domainOf } from '../../../common/mail/headers.ts'
 import type { Outcome } from '../../../common/wire/results.ts'
 import { teamId } from '../../core/access/team.ts'
@@ -19,14 +19,6 @@ import { disabledReason } from '../notifications/destinations.ts'
 
 type Reachability = { has_phone: boolean; channels: ChannelKind[] }
 export type StoredStep = Reachability & { after_s: number }
-
-/** Yields to the event loop to let alerts out: one list can have 500 policies with 500 targets each. */
-async function* withPauses<T>(policies: readonly T[]): AsyncGenerator<T> {
-  for (const [index, policy] of policies.entries()) {
-    if (index % 50 === 49) await setImmediate()
-    yield policy
-  }
-}
 
 function union(ids: readonly string[], reachability: ReadonlyMap<string, Reachability>): Reachability {
   let has_phone = false
@@ -50,8 +42,10 @@ export async function stepsOfPolicies(
   const policies = await sql<Pick<EscalationPolicyRow, 'id' | 'steps'>[]>`
     select id, steps from escalation_policies where ${owned} and id = any(${ids}::uuid[])`
   const named = new Set<string>()
-  for await (const { steps } of withPauses(policies))
-    for (const id of steps.flatMap(targetIdsOf)) named.add(id)
+  // One list can have 500 policies with 500 targets each.
+  await mapInTurns(policies, ({ steps }) => {
+    for (const step of steps) for (const id of targetIdsOf(step)) named.add(id)
+  })
   const schedules = await sql<{ id: string; contact_ids: string[] }[]>`
     select id, to_jsonb(contact_ids) as contact_ids from schedules
     where ${owned} and id = any(${[...named]}::uuid[])`
@@ -68,11 +62,12 @@ export async function stepsOfPolicies(
     reachability.set(id, { has_phone: phones.some((phone) => phoneError(phone) === null), channels })
   for (const { id, contact_ids } of schedules) reachability.set(id, union(contact_ids, reachability))
   const steps = new Map<string, StoredStep[]>(ids.map((id) => [id, []]))
-  for await (const policy of withPauses(policies))
+  await mapInTurns(policies, (policy) =>
     steps.set(
       policy.id,
       policy.steps.map((step) => ({ after_s: step.after_s, ...union(targetIdsOf(step), reachability) })),
-    )
+    ),
+  )
   return steps
 }
 
