@@ -1,7 +1,6 @@
 /** The Fastify setup shared by the coordinator and its worker processes. */
 
 import type { Socket } from 'node:net'
-import fastJsonStringify from 'fast-json-stringify'
 import Fastify, {
   type FastifyReply,
   type FastifyRequest,
@@ -15,6 +14,7 @@ import type { ApiServer } from './context.ts'
 import { handleEtags } from './etag.ts'
 import { describeProblem, handleError } from './problem.ts'
 import { limitRequestSize } from './request-size.ts'
+import { serializerCompiler } from './serializer.ts'
 import { validatorCompiler } from './validation.ts'
 
 const bodyBytesMax = 256 * 1024
@@ -33,27 +33,6 @@ export function createFramework(context: DatabaseContext): ApiServer {
   limitRequestSize(app)
   handleEtags(app)
   return app
-}
-
-type Serializer = (value: unknown) => string
-
-/** By the schema's text. Many routes return the same resource, and compiling is slow. */
-const serializers = new Map<string, Serializer>()
-
-function serializerOf(schema: object): Serializer {
-  const text = JSON.stringify(schema)
-  const serializer = serializers.get(text) ?? fastJsonStringify(schema)
-  serializers.set(text, serializer)
-  return serializer
-}
-
-/** Fastify's own serializer, but compiled on first use like the validators. */
-function serializerCompiler({ schema }: { schema: object }): Serializer {
-  let serialize: Serializer | undefined
-  return (value) => {
-    serialize ??= serializerOf(schema)
-    return serialize(value)
-  }
 }
 
 function frameworkOptions({ logger, runtime }: DatabaseContext): FastifyServerOptions {
