@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import { itemsPerTurn } from '../../../common/in-turns.ts'
 import { liveReaders } from '../../../coordinator/api/incidents/live-readers.ts'
 import { createInstallation } from '../../../coordinator/flow/monitors/installation.ts'
-import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
 import { addCustomers, addMonitors } from '../../support/samples/large-installation.ts'
 
 const size = { monitors: 8 * itemsPerTurn, customers: 1, resultsPerLocation: 0, pastIncidents: 0 }
@@ -41,7 +41,7 @@ async function stream(count: number): Promise<void> {
   const rows = await api.admin<{ id: string; customer_id: string }[]>`
     select id, customer_id from monitors limit ${count}`
   const events = rows.map((row) => ({ ...row, kind: 'monitor' as const }))
-  const { monitor: read } = liveReaders(createInstallation(api.context, api.context.setup))
+  const { monitor: read } = liveReaders(createInstallation(api.context, testSetup()))
   expect(await read(api.admin, null, events)).toHaveLength(count)
 }
 
