@@ -29,7 +29,7 @@ for (const file of serverFiles) {
 writeFileSync(join(lib, 'sbom.cdx.json'), await billOfMaterials())
 await Promise.all([
   copyDependencies(lib),
-  buildCommand(join(lib, 'bin')),
+  buildCommand(lib),
   buildResponder(join(lib, 'dist/mailscout-responder.cjs')),
   buildProbe(join(lib, 'dist/probe')),
   buildWeb(join(lib, 'dist/web')),

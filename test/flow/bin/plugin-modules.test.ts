@@ -29,7 +29,7 @@ beforeAll(async () => {
   writeFileSync(observer, observing)
   writeFileSync(join(bundled, 'package.json'), '{ "type": "module" }')
   cpSync(join(checkout, 'bin/mailscout'), join(bundled, 'bin/mailscout'))
-  await buildCommand(join(bundled, 'dist/lib/bin'))
+  await buildCommand(join(bundled, 'dist/lib'))
 })
 afterAll(() => rmSync(bundled, { recursive: true }))
 
@@ -56,7 +56,7 @@ async function run(root: string, words: string[], settings: Record<string, strin
 /** The limits leave room for a few more files. Before raising one, see whether an import can wait. */
 describe.each([
   { from: 'a checkout', root: checkout, filesMax: { check: 120, sendTest: 190, status: 45 } },
-  { from: 'the package', root: bundled, filesMax: { check: 45, sendTest: 50, status: 30 } },
+  { from: 'the package', root: bundled, filesMax: { check: 14, sendTest: 14, status: 8 } },
 ])('from $from, one start of Node and no library', ({ root, filesMax }) => {
   const lean = (output: RegExp) => ({ output: expect.stringMatching(output), starts: 1, libraries: [] })
 
