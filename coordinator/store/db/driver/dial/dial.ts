@@ -9,6 +9,7 @@ import { isConnectionLost } from '../../errors.ts'
 import { chooseServer, withinTimeout } from './choose.ts'
 import type { Caller, Login } from './login.ts'
 import { refuseSharedSessions } from './pooler.ts'
+import { readInTurns } from './read-in-turns.ts'
 import { encode } from './wire.ts'
 
 type Settings = Readonly<Record<string, string | number>>
@@ -18,7 +19,10 @@ export async function dial(caller: Caller, settings: Settings): Promise<Socket> 
   try {
     const { wire, key } = await openSession(caller, settings)
     const socket = wire.release()
-    return onStartup(socket, () => socket.emit('data', Buffer.concat([encode('K', key), encode('Z', 'I')])))
+    return onStartup(socket, () => {
+      readInTurns(socket)
+      socket.emit('data', Buffer.concat([encode('K', key), encode('Z', 'I')]))
+    })
   } catch (error) {
     const socket = new Socket()
     return onStartup(socket, () => {
