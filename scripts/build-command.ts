@@ -1,6 +1,6 @@
 /**
  * Bundles the package's `mailscout` command, and the plugins that run in its process. Finding and linking
- * their 150 modules would take Node longer than a test does. Every other command starts a program of the tree.
+ * their 150 modules would take Node longer than a test does. Other commands start a program of the tree.
  */
 import { dirname, join, relative } from 'node:path'
 import { build, type Plugin } from 'esbuild'
