@@ -65,11 +65,13 @@ export function systemFacts(
   suspects: readonly PathStep[] = [],
 ): SystemFacts {
   const others = members.filter(({ monitor_id }) => monitor_id !== own.monitor_id)
-  const partOf = (part: Part): string => partName(name, part, [own, ...others])
+  const byKind = Map.groupBy([own, ...others], ({ kind }) => kind)
+  // Two of a type are enough to tell that it is not the only one.
+  const partOf = (part: Part): string => partName(name, part, byKind.get(part.kind)?.slice(0, 2) ?? [])
   const outages = members.flatMap(({ incident }) => (incident?.kind === 'down' ? [incident] : []))
+  const byStatus = Map.groupBy(others, (member) => statusOf(member, outages))
   const status = (wanted: Status) =>
-    others
-      .filter((member) => statusOf(member, outages) === wanted)
+    (byStatus.get(wanted) ?? [])
       .filter(({ kind, target = {} }) => wanted !== 'well' || !misleadsAbout(suspects, own, { kind, target }))
       .map(partOf)
   return {
