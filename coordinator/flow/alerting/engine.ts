@@ -9,7 +9,7 @@ import { teamId } from '../../core/access/team.ts'
 import type { RunInput } from '../../core/alerting/inputs.ts'
 import { type Plan, planAlerts } from '../../core/alerting/plan.ts'
 import type { Message } from '../../core/alerting/run-output.ts'
-import { systemFacts } from '../../core/monitors/mail-system.ts'
+import { type SystemFacts, systemFacts } from '../../core/monitors/mail-system.ts'
 import { clearAcknowledgements, saveEscalations } from '../../store/alerting/escalations.ts'
 import { alertReviews, lockOwner, takeDueReviews } from '../../store/alerting/reviews.ts'
 import { announceAll } from '../../store/db/announce.ts'
@@ -193,6 +193,8 @@ async function withMailSystems(
     sql,
     messages.flatMap((message) => systemOf(message)?.id ?? []),
   )
+  // One incident can have hundreds of recipients.
+  const known = new Map<string, SystemFacts>()
   return messages.map((message) => {
     const found = systemOf(message)
     if (found === null) return message
@@ -200,6 +202,9 @@ async function withMailSystems(
     const { monitor_id, monitor_name } = message.lines[0].subject
     const own = { monitor_id, name: monitor_name, kind: incident.monitor_kind }
     const suspects = alert.type === 'down' ? alert.diagnosis?.suspects : []
-    return { ...message, alert: { ...alert, system: systemFacts(name, own, membersOf(id), suspects) } }
+    const key = JSON.stringify([id, own, suspects])
+    const system = known.get(key) ?? systemFacts(name, own, membersOf(id), suspects)
+    known.set(key, system)
+    return { ...message, alert: { ...alert, system } }
   })
 }
