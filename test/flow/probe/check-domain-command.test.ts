@@ -104,7 +104,7 @@ test.each([
     registerHooks({ load: (url, context, next) => (console.error(url), next(url, context)) })`
   const cli = join(import.meta.dirname, '../../../bin/cli.ts')
   const text = ['--import', `data:text/javascript,${encodeURIComponent(hook)}`, cli, 'check', target]
-  const env = { ...process.env, MAILSCOUT_DNS: resolver.address }
+  const env = { ...process.env, MAILSCOUT_DNS: resolver.address, NODE_USE_SYSTEM_CA: '1' }
   const { stderr } = await promisify(execFile)(process.execPath, text, { env }).catch((error) => error)
   expect(stderr).toContain('probe/cli/run.ts')
   expect(['mailauth', 'typebox'].filter((name) => stderr.includes(`node_modules/${name}/`))).toEqual(expected)
