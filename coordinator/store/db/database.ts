@@ -90,7 +90,7 @@ export async function openDatabase(options: DatabaseOptions): Promise<Database> 
     await migrate(pool, { ...migrations, logger: options.logger })
     return await prepareServerRole(pool, options.logger)
   })
-  const database = assemble(options, systemRole)
+  const database = openPrepared(options, systemRole)
   try {
     // Starting a transaction verifies the connection's session settings.
     await database.system.begin(async () => {})
@@ -128,7 +128,8 @@ export const sessionsOf = (systemRole: string) =>
     customer: { role: appRole, statementMsMax: customerStatementMsMax, lockMsMax },
   }) as const
 
-function assemble(options: DatabaseOptions, systemRole: string): Database {
+/** For a database that already has its roles and migrations. It connects when it is first used. */
+export function openPrepared(options: DatabaseOptions, systemRole: string): Database {
   const { address, runtime, logger, poolSizes = defaultPoolSizes } = options
   const { system: session, customer } = sessionsOf(systemRole)
   const system = connect(address, {
