@@ -5,7 +5,7 @@ import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import { connect, type SqlPool } from '../../../coordinator/store/db/connection.ts'
 import { openDatabase } from '../../../coordinator/store/db/database.ts'
 import { adminSession } from './address.ts'
-import { emptyDatabase, type TestDatabase } from './database.ts'
+import { emptyDatabase, openCopy, type TestDatabase } from './database.ts'
 
 export type ClockedDatabase = TestDatabase & { setClock(ms: number): Promise<void> }
 
@@ -39,7 +39,10 @@ export async function clockedDatabase(
     end $$`)
   const admin = connect(empty.address, adminSession)
   await before(admin)
-  const database = await openDatabase({ address: empty.address, logger, runtime })
+  const database =
+    given === undefined
+      ? openCopy(empty.address)
+      : await openDatabase({ address: empty.address, logger, runtime })
   return {
     address: empty.address,
     admin,

@@ -1,11 +1,9 @@
-/**
- * A separate, migrated database for each test file, in about 50 ms. For tests under test/flow and test/e2e.
- */
+/** A separate, migrated database for each test file. For tests under test/flow and test/e2e. */
 import { inject } from 'vitest'
 import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { connect, type DatabaseAddress, type SqlPool } from '../../../coordinator/store/db/connection.ts'
-import { type Database, openDatabase } from '../../../coordinator/store/db/database.ts'
+import { type Database, openPrepared } from '../../../coordinator/store/db/database.ts'
 import { adminSession, inDatabase } from './address.ts'
 
 export type TestDatabase = {
@@ -22,11 +20,7 @@ let count = 0
 
 export async function freshDatabase(): Promise<TestDatabase> {
   const empty = await emptyDatabase(inject('databaseTemplate'))
-  const database = await openDatabase({
-    address: empty.address,
-    logger: silentLogger,
-    runtime: systemRuntime,
-  })
+  const database = openCopy(empty.address)
   return {
     ...empty,
     database,
@@ -36,6 +30,10 @@ export async function freshDatabase(): Promise<TestDatabase> {
     },
   }
 }
+
+/** Opens a copy of the template, which needs none of the preparations of a start. */
+export const openCopy = (address: DatabaseAddress): Database =>
+  openPrepared({ address, logger: silentLogger, runtime: systemRuntime }, inject('databaseRole'))
 
 /** A database without our tables, or with those of `template`, for tests of the preparation itself. */
 export async function emptyDatabase(template = 'template0'): Promise<Omit<TestDatabase, 'database'>> {
