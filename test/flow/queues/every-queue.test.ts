@@ -2,15 +2,29 @@
 
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { expect, test } from 'vitest'
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { declareQueues, type QueueContext } from '../../../coordinator/process/queues.ts'
 import { listDueKeys } from '../../../coordinator/store/queues/due-rows.ts'
 import { checkout } from '../../support/checkout.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
+import { rememberRows } from '../../support/database/rows.ts'
 import { addItemTo, mailbox, singleItemQueues } from './due-items.ts'
 import { startScene } from './scene.ts'
 
 // Declaring a queue uses nothing of its context.
 const queues = declareQueues({ database: {} } as QueueContext).map(({ rows }) => rows)
+
+let own: TestDatabase
+let restoreRows: () => Promise<void>
+beforeAll(async () => {
+  own = await freshDatabase()
+  restoreRows = await rememberRows(own.admin)
+})
+afterAll(() => own?.drop())
+beforeEach(async () => {
+  await own.admin`drop function if exists refuse cascade`
+  await restoreRows()
+})
 
 test('this test and ARCHITECTURE.md have every queue', () => {
   expect(Object.keys(addItemTo).toSorted()).toEqual(queues.map(({ queue }) => queue).toSorted())
@@ -20,7 +34,7 @@ test('this test and ARCHITECTURE.md have every queue', () => {
 })
 
 test.each(queues)('$queue: the others go on, and the operator hears of it and of its end', async (rows) => {
-  const scene = await startScene()
+  const scene = await startScene(own)
   const { admin, context } = scene
   const otherRows = singleItemQueues.includes(rows.queue)
     ? queues.find(({ queue }) => queue === 'pauses')

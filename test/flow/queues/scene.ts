@@ -1,4 +1,4 @@
-/** Runs every queue on a database of its own, with a fast poll. */
+/** Runs every queue, with a fast poll. */
 import { expect, onTestFinished } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { startRunner } from '../../../coordinator/flow/queues/runner.ts'
@@ -7,14 +7,15 @@ import { declareQueues, type QueueContext } from '../../../coordinator/process/q
 import { queueContextOf } from '../../support/coordinator/all-queues.ts'
 import { contextOf } from '../../support/coordinator/queues.ts'
 import { testSettings } from '../../support/coordinator/settings.ts'
-import { freshDatabase } from '../../support/database/database.ts'
+import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { fastRuntime } from '../../support/fast-runtime.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 export const operatorPhone = '+61491570000'
 
-export async function startScene() {
-  const own = await freshDatabase()
+/** Without `given`, the test has a database of its own. */
+export async function startScene(given?: TestDatabase) {
+  const own = given ?? (await freshDatabase())
   const { admin } = own
   const sent: { to: string; text: string }[] = []
   const send = async ({ to, text }: { to: string; text: string }) => {
@@ -26,7 +27,7 @@ export async function startScene() {
   let stop = async () => {}
   onTestFinished(async () => {
     await stop()
-    await own.drop()
+    if (given === undefined) await own.drop()
   })
   const failures = () => admin<{ queue: string; attempts: number; delay_s: number }[]>`
     select queue, error, attempts, round(date_part('epoch', retry_at - now())) as delay_s from failed_items`

@@ -6,6 +6,7 @@ import { Random } from '../../sim/random.ts'
 import { startTestApi } from '../coordinator/api.ts'
 import { testSettings } from '../coordinator/settings.ts'
 import { clockedDatabase } from '../database/clock.ts'
+import { rememberRows } from '../database/rows.ts'
 
 /** A Monday. The database makes no partitions for a future week. */
 export const startMs = Date.UTC(2024, 0, 8)
@@ -40,9 +41,7 @@ export async function startHost(options: { webRoot?: string } = {}) {
   await own.admin`update clock_mark set seen_at = now()`
   const settings = testSettings({ gateways: [gateway], operatorPhone })
   const api = await startTestApi({ ...options, runtime, settings }, own)
-  await own.admin.unsafe(
-    `create schema at_first; ${forEachTable('create table at_first.%1$I as table %1$I')}`,
-  )
+  const restoreRows = await rememberRows(own.admin)
   return {
     api,
     now,
@@ -51,17 +50,7 @@ export async function startHost(options: { webRoot?: string } = {}) {
     async reset(seed: number, onSms: (sms: Sms) => void): Promise<void> {
       Object.assign(now, { wallMs: startMs, random: new Random(BigInt(seed)).stream('ids'), onSms })
       now.monotonicMs += 60_000
-      await own.admin.unsafe(`
-        set local session_replication_role = replica;
-        ${forEachTable('delete from %1$I')};
-        ${forEachTable('insert into %1$I table at_first.%1$I', 'pg_relation_size(format($$at_first.%I$$, relname)) > 0')}`)
+      await restoreRows()
     },
   }
 }
-
-const forEachTable = (statement: string, where = 'true'): string => `
-  do $loop$ declare name text; begin
-    for name in select relname from pg_class
-      where case when relnamespace = 'public'::regnamespace and relkind = 'r' then ${where} end
-    loop execute format('${statement}', name); end loop;
-  end $loop$`
