@@ -8,18 +8,21 @@ const tsc = ['tsc', '--noEmit', '--singleThreaded']
 const env = { GOGC: '400' }
 
 const generate = ['node', 'scripts/api-types.ts']
-const checks = {
+const typeChecks = {
   types: tsc,
   'types of the dashboard': [...tsc, '-p', 'coordinator/web'],
-  lint: ['biome', 'check'],
 }
 
 export async function passesChecks(): Promise<boolean> {
-  using progress = new Progress(Object.keys(checks).length + 1)
-  const generated = await progress.follow('types of the API', () => runJob({ command: generate }))
-  const endings = await Promise.all(
-    Object.entries(checks).map(([name, command]) => progress.follow(name, () => runJob({ command, env }))),
-  )
+  using progress = new Progress(Object.keys(typeChecks).length + 2)
+  const run = (name: string, command: string[]) => progress.follow(name, () => runJob({ command, env }))
+  // The linter does not read the generated types, so it need not wait for them.
+  const linted = run('lint', ['biome', 'check'])
+  const generated = await run('types of the API', generate)
+  const endings = await Promise.all([
+    linted,
+    ...Object.entries(typeChecks).map(([name, command]) => run(name, command)),
+  ])
   return [generated, ...endings].every(({ verdict }) => verdict === 'passed')
 }
 
