@@ -1,7 +1,7 @@
 /** Mutations of the alerting engine. Most are caught by the model of its property test. */
 import type { Mutant } from './mutant.ts'
 
-const file = 'test/scenarios/alerting-properties.test.ts'
+const file = 'test/scenarios/alerting-properties.slow.test.ts'
 const untold = {
   file,
   test: 'every due recipient is notified of each outage in time, or the operator learns why not',

@@ -403,7 +403,7 @@ export const confirmationMutants: Mutant[] = [
     replace: '',
     why: 'A monitor that has never passed alerts nobody.',
     caughtBy: {
-      file: 'test/scenarios/evaluation-properties.test.ts',
+      file: 'test/scenarios/evaluation-properties.slow.test.ts',
       test: 'for any evidence > a monitor that has never passed alerts nobody',
     },
   },

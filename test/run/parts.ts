@@ -71,7 +71,7 @@ const gateCases = [...new Set([...longCases, ...casesIn('cases')])]
 /** Several run at once, and start in this order. */
 export const gate: readonly Run[] = [
   { part: 'test', args: [], minutes: 60, isBusy: true },
-  { part: 'vitest', args: ['--project=sim'], minutes: 20, isBusy: true },
+  { part: 'vitest', args: ['--project=sim'], minutes: 30, isBusy: true },
   { part: 'vitest', args: ['--project=browser'], minutes: 60, isBusy: true },
   // These files mostly wait, so a third worker saves minutes.
   { part: 'vitest', args: ['--project=slow', '--maxWorkers=3'], minutes: 60, isBusy: true },

@@ -146,7 +146,7 @@ test('the same reads show each customer its own data', async () => {
       collection === 'sending-addresses' ||
       collection === 'probe-installer' ||
       collection === 'probe-summaries' ||
-      // Its monitor is no forward. forwards.test.ts has two customers with one each.
+      // Its monitor is no forward. forwards.slow.test.ts has two customers with one each.
       url.includes('/forward') ||
       /\/(availability|certificate-changes|counts|history|preview|progress|report-records)$/.test(url)
     )

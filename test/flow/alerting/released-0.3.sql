@@ -1,4 +1,4 @@
--- What version 0.3 stored in the middle of the incidents that upgrade.test.ts describes, at 2026-12-27T10:48:20.194Z.
+-- What version 0.3 stored in the middle of the incidents that upgrade.slow.test.ts describes, at 2026-12-27T10:48:20.194Z.
 insert into service_levels ("id", "mode", "name", "quorum", "team_id", "channels", "vantages", "created_at", "sms_per_day", "period_min_s")
 select "id", "mode", "name", "quorum", "team_id", "channels", "vantages", "created_at", "sms_per_day", "period_min_s" from jsonb_populate_recordset(null::service_levels, $$[
 {"id":"01a2b71d-8e75-71ef-9020-8244b3557c02","mode":"seed","name":"single","quorum":1,"team_id":"00000000-0000-7000-8000-000000000005","channels":["sms"],"vantages":1,"created_at":"2026-12-27T10:48:17.279718+00:00","sms_per_day":20,"period_min_s":300},

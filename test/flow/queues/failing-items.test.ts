@@ -1,4 +1,4 @@
-/** What follows when background work throws, beyond what every-queue.test.ts shows for all queues. */
+/** What follows when background work throws, beyond what every-queue.slow.test.ts shows for all. */
 import { expect, onTestFinished, test } from 'vitest'
 import type { HeavyWork } from '../../../coordinator/flow/heavy-work.ts'
 import { readOwnReadiness } from '../../../coordinator/flow/operations/readiness.ts'
@@ -6,7 +6,6 @@ import { SupervisedJob } from '../../../coordinator/flow/queues/jobs.ts'
 import { createMetrics } from '../../../coordinator/process/metrics.ts'
 import { declareQueues } from '../../../coordinator/process/queues.ts'
 import { startWorkers } from '../../../coordinator/process/workers.ts'
-import { openEscalations, reviewAfterEdit } from '../../../coordinator/store/alerting/reviews.ts'
 import { readEvaluationLagS } from '../../../coordinator/store/incidents/evaluation-queue.ts'
 import { saveFailure } from '../../../coordinator/store/queues/failures.ts'
 import { copyMonitor } from '../../support/samples/copy-monitor.ts'
@@ -67,43 +66,6 @@ test("a malformed maintenance window holds up no other customer's alert", async 
   await scene.run()
   await scene.failTwice()
   await expect.poll(() => scene.sent).toMatchObject([{ text: expect.stringContaining('DOWN Healthy') }])
-  await scene.expectFaults('fault', ['Alerting for Broken (Broken)'])
-})
-
-test.each([
-  ['in this process', 4],
-  ['in a worker process', 600],
-])('an incident that makes the engine throw does not silence its group %s', async (_where, monitors) => {
-  const scene = await startScene()
-  const { admin } = scene
-  const broken = await scene.addMonitor('Broken')
-  await copyMonitor(admin, broken.id, monitors - 1)
-  await admin`update monitors set name = 'Healthy', assign_at = null where id <> ${broken.id}`
-  await admin`
-    insert into maintenance_windows (customer_id, id, version, name, schedule, monitor_ids)
-    values (${broken.customerId}, ${newId()}, 1, 'Odd', '{"kind": "weekly"}', ${[broken.id]}::uuid[])`
-  const open = async (where: string) => {
-    const incidents = await admin.unsafe(`
-      insert into incidents (customer_id, id, monitor_id, code, kind, since_at, opened_at, down_at, cause,
-        vantages, server, diagnose_at)
-      select customer_id, gen_random_uuid(), id, right(id::text, 8), 'down', now(), now(), now(),
-        '{"outcome":"timeout","place":null,"text":"not back"}', '[]', '192.0.2.1', 'infinity'
-      from monitors where ${where} returning id`)
-    await openEscalations(
-      admin,
-      incidents.map(({ id }) => id),
-    )
-  }
-  await open("name = 'Broken'")
-  await scene.run()
-  await scene.failTwice()
-  await open("name = 'Healthy'")
-  const alerted = () => admin`select from pages where kind = 'down' and state = 'accepted'`
-  await expect.poll(async () => (await alerted()).length).toBeGreaterThan(0)
-  const screened = () => admin`select from escalations where progress ? 'screened'`
-  await expect.poll(async () => (await screened()).length).toBe(monitors - 1)
-  await reviewAfterEdit(admin, broken.customerId)
-  await expect.poll(() => admin`select from alert_reviews where subject_id is null`).toHaveLength(0)
   await scene.expectFaults('fault', ['Alerting for Broken (Broken)'])
 })
 

@@ -1,6 +1,6 @@
 /**
  * Random histories run through the alerting engine and checked against a simple model. To run more:
- * `ALERTING_SEEDS=5000 ALERTING_FIRST_SEED=1000 npx vitest run test/scenarios/alerting-properties.test.ts`
+ * `ALERTING_SEEDS=5000 ALERTING_FIRST_SEED=1000 npm test -- alerting-properties`
  */
 import { beforeAll, expect, test } from 'vitest'
 import { drawHistory } from './alerting/history.ts'

@@ -1,7 +1,7 @@
 /**
  * Every message about a problem that is no outage. test/support/transcript.ts describes the format.
  *
- * `REWRITE=1 npx vitest run test/flow/warnings/transcripts.test.ts` writes the current results into the files.
+ * `REWRITE=1 npm test -- warnings/transcripts` writes the current results into the files.
  * Review the diff.
  */
 import { asTold, check, type Line, oneOf, type Step, secondsOf } from '../../support/transcript.ts'

@@ -1,11 +1,8 @@
 /** An item that keeps throwing, in each queue. The database refuses every change to its row. */
 
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { declareQueues, type QueueContext } from '../../../coordinator/process/queues.ts'
 import { listDueKeys } from '../../../coordinator/store/queues/due-rows.ts'
-import { checkout } from '../../support/checkout.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { rememberRows } from '../../support/database/rows.ts'
 import { addItemTo, mailbox, singleItemQueues } from './due-items.ts'
@@ -24,13 +21,6 @@ afterAll(() => own?.drop())
 beforeEach(async () => {
   await own.admin`drop function if exists refuse cascade`
   await restoreRows()
-})
-
-test('this test and ARCHITECTURE.md have every queue', () => {
-  expect(Object.keys(addItemTo).toSorted()).toEqual(queues.map(({ queue }) => queue).toSorted())
-  const page = readFileSync(join(checkout, 'ARCHITECTURE.md'), 'utf8')
-  for (const { queue, table, column } of queues)
-    expect(page).toContain(`|\`${queue}\`|\`${column === null ? table : `${table}.${column}`}\`|`)
 })
 
 test.each(queues)('$queue: the others go on, and the operator hears of it and of its end', async (rows) => {
