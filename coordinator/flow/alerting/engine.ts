@@ -4,6 +4,7 @@
  *   lock an owner ─► read its due groups ─► core/alerting decides ─► messages, log, next run ─► commit
  */
 
+import { mapInTurns } from '../../../common/in-turns.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { teamId } from '../../core/access/team.ts'
 import type { RunInput } from '../../core/alerting/inputs.ts'
@@ -85,7 +86,7 @@ async function save(tx: Transaction, ownerId: string, review: LoadedReview, plan
     review,
     messages.filter(({ to }) => !busy.has(to.address)),
   )
-  const notifications = sent.flatMap(({ to, alert, lines, listed = null, is_update = false }) => {
+  const notifications = await mapInTurns(sent, ({ to, alert, lines, listed = null, is_update = false }) => {
     const first = {
       ...buildNotification(tx, { customer_id: ownerId, id: null }, { kind: lines[0].kind, alert }, to),
       listed,
@@ -136,7 +137,7 @@ async function save(tx: Transaction, ownerId: string, review: LoadedReview, plan
     ),
   ]
   await Promise.all([
-    insertNotifications(sql, notifications, review.now_ms),
+    insertNotifications(sql, notifications.flat(), review.now_ms),
     carryNotifications(
       sql,
       plan.carried.map(({ subject, message_id }) => ({

@@ -41,13 +41,20 @@ const announceNotifications = (sql: Sql, notifications: readonly Changed[]): Pro
     ),
   )
 
+/** With their facts, more would hold up the thread while they are turned into JSON. */
+const notificationsPerStatement = 200
+
 /** The notifications are due immediately. */
 export async function insertNotifications(
   sql: Sql,
   notifications: NewNotification[],
   nowMs: number,
 ): Promise<void> {
-  if (notifications.length === 0) return
+  for (let first = 0; first < notifications.length; first += notificationsPerStatement)
+    await insertSome(sql, notifications.slice(first, first + notificationsPerStatement), nowMs)
+}
+
+async function insertSome(sql: Sql, notifications: NewNotification[], nowMs: number): Promise<void> {
   const columns = sql`id, customer_id, about_id, incident_id, finding_id, kind, step, round, recipient,
     contact_method_id, channel, address, facts, text, merged_into, listed`
   await Promise.all([
