@@ -1,5 +1,5 @@
 /**
- * The status tables in docs/internals/evaluation-rules.md list exactly the transitions that the evaluation
+ * The status tables in docs/internals/evaluation.md list exactly the transitions that the evaluation
  * makes in the transcripts and in hundreds of random histories.
  */
 import { globSync, readFileSync } from 'node:fs'
@@ -17,7 +17,7 @@ const stepOf = ({ from, to, reason }: Change): string =>
   from === to ? `${to} stands: ${reason}` : `${from} → ${to}: ${reason}`
 
 const notification = readFileSync(
-  join(import.meta.dirname, '../../docs/internals/evaluation-rules.md'),
+  join(import.meta.dirname, '../../docs/internals/evaluation.md'),
   'utf8',
 )
 const text = (cell: string): string[] => cell.replaceAll('`', '').split(', ')

@@ -1,5 +1,5 @@
 /**
- * Checks the vote table in docs/internals/evaluation-rules.md against the code. The first matching row
+ * Checks the vote table in docs/internals/votes.md against the code. The first matching row
  * decides.
  */
 import { readFileSync } from 'node:fs'
@@ -99,7 +99,7 @@ function voteOn({ test: latest, location, suspected, ...circumstances }: Situati
 }
 
 const notification = readFileSync(
-  join(import.meta.dirname, '../../docs/internals/evaluation-rules.md'),
+  join(import.meta.dirname, '../../docs/internals/votes.md'),
   'utf8',
 )
 const rows = [...notification.matchAll(/^\| .+ \| (pass|fail|abstain|missing) \| `(\w+)` \|$/gm)].map(

@@ -7,7 +7,7 @@
  *   steps     the parts of the mail's path that may be at fault
  *
  * The first matching row applies, and each claims no more than its evidence shows.
- * docs/internals/evaluation-rules.md has the same table, and a test keeps the two equal.
+ * docs/internals/failure-causes.md has the same table, and a test keeps the two equal.
  */
 
 import { isBlockedForward } from '../../../common/mail/blocked-forward.ts'

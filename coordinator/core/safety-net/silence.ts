@@ -34,7 +34,7 @@ export type Allowances = {
   delay_s: number
 }
 
-/** As documented in docs/internals/evaluation-rules.md. */
+/** As documented in docs/internals/running-tests.md. */
 const greylistingMs = 18 * minuteMs
 /** Longer than the limit of a monitor with the longest interval. */
 export const lookBackMs = 3 * dayMs

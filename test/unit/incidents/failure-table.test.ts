@@ -395,12 +395,12 @@ describe('the failure stage', () => {
     expect(new Set(failureTable.map(({ stage }) => stage))).toEqual(new Set([...failureStages, null]))
   })
 
-  it('table in docs/internals/evaluation-rules.md matches the code', () => {
+  it('table in docs/internals/failure-causes.md matches the code', () => {
     const notification = readFileSync(
-      join(import.meta.dirname, '../../../docs/internals/evaluation-rules.md'),
+      join(import.meta.dirname, '../../../docs/internals/failure-causes.md'),
       'utf8',
     )
-    const section = notification.split(/^## /m).find((text) => text.startsWith('Causes of failure'))
+    const section = notification.split(/^## /m).find((text) => text.startsWith('Failure stages'))
     const rows = (section ?? '').split('\n').filter((line) => line.startsWith('|'))
     const code = (name?: string | null) => (name ? `\`${name}\`` : '')
     const span = (steps: readonly string[]) => [...new Set([steps[0], steps.at(-1)])].map(code).join(' to ')
