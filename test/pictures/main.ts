@@ -1,7 +1,8 @@
-/** `npm run pictures`: takes the pictures in docs/images from a new demo. */
+/** `npm run pictures`: takes the screenshots in docs/images from a new demo. */
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
+import { dayMs, isoTime } from '../../common/durations.ts'
 import { demoDomains, findMonitor } from '../../demo/setup.ts'
 import { chromiumPath, launchChromium, noChromium } from '../support/browser/chromium.ts'
 import { drawn } from '../support/browser/page-checks.ts'
@@ -30,7 +31,7 @@ try {
   const page = await browser.newPage({ viewport: { width, height: 900 }, locale: 'en-GB', timezoneId: 'UTC' })
   await page.goto(demo.dashboard)
   await page.getByText('1 warning').waitFor()
-  const { id } = (await findMonitor(demo.api, demoDomains.stuck)) ?? {}
+  const { id, customer_id } = (await findMonitor(demo.api, demoDomains.stuck)) ?? {}
   // Until the bars of recent tests are full.
   const results = () =>
     demo.api.get<{ data: { started_at: string }[] }>(`/v1/monitors/${id}/results?limit=39`)
@@ -47,6 +48,14 @@ try {
   await page.getByRole('textbox').first().waitFor()
   await save(page, 'add-monitor', 560)
 
+  await page.goto(`${demo.url}/#/probes`)
+  await page.getByRole('link', { name: 'sydney' }).waitFor()
+  await save(page, 'locations', 520)
+
+  const day = (daysAgo: number) => isoTime(Date.now() - daysAgo * dayMs).slice(0, 10)
+  await page.goto(`${demo.url}/v1/reports/${customer_id}?format=html&first_day=${day(30)}&last_day=${day(1)}`)
+  await save(page, 'monthly-report', 1000)
+
   await page.goto(`${demo.url}/#/`)
   await page.getByRole('button', { name: 'Kill the spam filter' }).click()
   await page.locator('#demo-phone').getByText('content filter down').first().waitFor()
@@ -57,6 +66,13 @@ try {
   const ladder = page.getByRole('region', { name: 'Escalation' })
   await ladder.getByText('Team lead').waitFor()
   await ladder.screenshot({ path: join(checkout, 'docs/images/ladder.png') })
+  await page.evaluate('scrollTo(0, 0)')
+  await save(page, 'incident', 1330)
+
+  await page.goto(`${demo.url}/status/demo/`)
+  await page.setViewportSize({ width, height: 780 })
+  // Disabling its animations would skip to where the page marks itself as out of date.
+  await page.screenshot({ path: join(checkout, 'docs/images/status-page.png') })
 } finally {
   for (const stop of stops.reverse()) await stop()
 }
