@@ -37,7 +37,7 @@ const casePackages: Readonly<Record<string, readonly Wanted[]>> = {
     ['zabbix-frontend-php', '/usr/share/zabbix/api_jsonrpc.php'],
     ['zabbix-server-pgsql', '/usr/sbin/zabbix_server'],
   ],
-  package: [systemd, caddy, ['jq', '/usr/bin/jq']],
+  package: [systemd, caddy],
   'real-mail': [systemd],
   regions: [...machinePackages, caddy],
   'regions-debian': machinePackages,

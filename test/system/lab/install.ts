@@ -13,6 +13,7 @@ const ofTheLab: readonly Wanted[] = [
   ['iproute2', '/{usr/,}{s,}bin/ip'],
   ['nftables', '/usr/sbin/nft'],
   ['openssl', '/usr/bin/openssl'],
+  ['jq', '/usr/bin/jq'],
   ['python3-minimal', '/usr/bin/python3'],
   ['dnsmasq-base', '/usr/sbin/dnsmasq'],
   ['postfix', '/usr/sbin/postfix'],

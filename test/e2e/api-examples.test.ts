@@ -1,0 +1,85 @@
+/** Runs the API examples of the README and of the guides to onboarding and forwards against the demo. */
+import { execFile, spawnSync } from 'node:child_process'
+import { readFileSync, rmSync } from 'node:fs'
+import { join } from 'node:path'
+import { promisify } from 'node:util'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { checkout } from '../support/checkout.ts'
+import { startDemo } from '../support/coordinator/demo.ts'
+import { openFolder } from '../support/damage.ts'
+import { makeCertificate } from '../support/servers/certificate.ts'
+import { createDovecot, whyNoDovecot } from '../support/servers/dovecot.ts'
+
+const blocksOf = (page: string, language: string): string[] =>
+  [...readFileSync(join(checkout, page), 'utf8').matchAll(/```(\w+)\n(.*?)```/gs)].flatMap(
+    ([, its, text = '']) => (its === language ? text : []),
+  )
+
+/** Without the line in which readers enter their own address and key. */
+const examplesOf = (page: string): string[] =>
+  blocksOf(page, 'sh')
+    .filter((block) => /\bapi |curl "\$URL/.test(block))
+    .map((block) => block.replace(/^URL=.*\n/m, ''))
+
+const hasJq = spawnSync('jq', ['--version']).status === 0
+const certificate = makeCertificate('localhost')
+
+describe.skipIf(!hasJq || certificate === undefined || whyNoDovecot() !== undefined)('the examples', () => {
+  const DATA_DIR = openFolder()
+  const stops: (() => unknown)[] = [() => rmSync(DATA_DIR, { recursive: true })]
+  let demo: Awaited<ReturnType<typeof startDemo>>
+  beforeAll(async () => {
+    demo = await startDemo(DATA_DIR, (stop) => stops.push(stop))
+  })
+  afterAll(async () => {
+    for (const stop of stops.reverse()) await stop()
+  })
+
+  /** Any response that is an error ends the script. */
+  async function run(examples: readonly string[], variables: Record<string, string> = {}): Promise<string> {
+    const [defineApi = ''] = /^api\(\).*$/m.exec(blocksOf('docs/reference/api.md', 'sh').join('')) ?? []
+    const strict = 'set -euo pipefail; curl() { command curl --noproxy "*" --fail-with-body "$@" && echo; }'
+    const { stdout } = await promisify(execFile)('bash', ['-c', [strict, defineApi, ...examples].join('\n')], {
+      env: { PATH: process.env.PATH, URL: demo.url, KEY: demo.operatorKey, ...variables },
+    })
+    return stdout
+  }
+
+  test("of the README give the commands for a probe's host and for a mail server", async () => {
+    const printed = await run(examplesOf('README.md'))
+    expect(printed).toMatch(/^MAILSCOUT_ENROLMENT_TOKEN=mse1\..*\/probe\/install\.sh/)
+    expect(printed).toContain('--address scout@acme.example')
+  })
+
+  test('of the guide to onboarding give the response that it shows', async () => {
+    const page = 'docs/guides/billing.md'
+    // The README has onboarded the same customer.
+    const [onboarding = '', ...others] = examplesOf(page).map((one) => one.replaceAll('C-1042', 'C-1043'))
+    const shown = JSON.parse(blocksOf(page, 'json')[0] ?? '')
+    shown.monitors[0].locations = ['frankfurt', 'sydney', 'virginia']
+    const another = onboarding.replace('"Acme"', '"Acme 2"').replace('scout@acme', 'scout@acme-2')
+    expect(JSON.parse(await run([another]))).toEqual(shown)
+    expect(await run(others)).toContain('Invoice 114 is overdue.')
+  })
+
+  test('of the guide to forwards save a mailbox, and give the address to forward to', async () => {
+    if (certificate === undefined) return
+    const dovecot = await createDovecot(certificate)
+    onTestFinished(() => dovecot[Symbol.asyncDispose]())
+    await dovecot.start()
+    const login = JSON.stringify({
+      password: dovecot.password,
+      imap: { host: 'localhost', port: dovecot.imapsPort },
+      ca: certificate.cert,
+    }).slice(1, -1)
+    const [monitor = '', mailbox = '', ...others] = examplesOf('docs/guides/forward.md')
+    const { id } = await demo.api.post<{ id: string }>('/v1/customers', {
+      name: 'Forwarding',
+      service_level: 'standard',
+    })
+    const saving = mailbox.replace('"password": "…", "imap": {"host": "imap.operator.example"}', () => login)
+    expect(await run([saving, monitor, ...others], { CUSTOMER: id })).toMatch(
+      /^forwards\+\w{15}@operator\.example$/m,
+    )
+  })
+})
