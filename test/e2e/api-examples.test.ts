@@ -39,9 +39,13 @@ describe.skipIf(!hasJq || certificate === undefined || whyNoDovecot() !== undefi
   async function run(examples: readonly string[], variables: Record<string, string> = {}): Promise<string> {
     const [defineApi = ''] = /^api\(\).*$/m.exec(blocksOf('docs/reference/api.md', 'sh').join('')) ?? []
     const strict = 'set -euo pipefail; curl() { command curl --noproxy "*" --fail-with-body "$@" && echo; }'
-    const { stdout } = await promisify(execFile)('bash', ['-c', [strict, defineApi, ...examples].join('\n')], {
-      env: { PATH: process.env.PATH, URL: demo.url, KEY: demo.operatorKey, ...variables },
-    })
+    const { stdout } = await promisify(execFile)(
+      'bash',
+      ['-c', [strict, defineApi, ...examples].join('\n')],
+      {
+        env: { PATH: process.env.PATH, URL: demo.url, KEY: demo.operatorKey, ...variables },
+      },
+    )
     return stdout
   }
 

@@ -16,10 +16,7 @@ const historyCount = 600
 const stepOf = ({ from, to, reason }: Change): string =>
   from === to ? `${to} stands: ${reason}` : `${from} → ${to}: ${reason}`
 
-const notification = readFileSync(
-  join(import.meta.dirname, '../../docs/internals/evaluation.md'),
-  'utf8',
-)
+const notification = readFileSync(join(import.meta.dirname, '../../docs/internals/evaluation.md'), 'utf8')
 const text = (cell: string): string[] => cell.replaceAll('`', '').split(', ')
 const turns = [...notification.matchAll(/^\| ([`\w, ]+) \| ([\w, ]+) \| `(\w+)` \| .+ \|$/gm)].flatMap(
   ([, to = '', from = '', reason = '']) =>

@@ -98,10 +98,7 @@ function voteOn({ test: latest, location, suspected, ...circumstances }: Situati
   return `${vote} ${reason}`
 }
 
-const notification = readFileSync(
-  join(import.meta.dirname, '../../docs/internals/votes.md'),
-  'utf8',
-)
+const notification = readFileSync(join(import.meta.dirname, '../../docs/internals/votes.md'), 'utf8')
 const rows = [...notification.matchAll(/^\| .+ \| (pass|fail|abstain|missing) \| `(\w+)` \|$/gm)].map(
   ([, vote = '', reason = '']) => ({
     vote,

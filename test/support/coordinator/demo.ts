@@ -29,5 +29,15 @@ export async function startDemo(DATA_DIR: string, atEnd: (stop: () => Promise<vo
     until('the sample data', async () => !(await api.get<BarParts>('/demo/bar')).is_preparing, {
       withinMs: patienceMs,
     })
-  return { stop, output, awaitSamples, port: PORT, ports, api, url, operatorKey, dashboard: `${url}/#key=${operatorKey}` }
+  return {
+    stop,
+    output,
+    awaitSamples,
+    port: PORT,
+    ports,
+    api,
+    url,
+    operatorKey,
+    dashboard: `${url}/#key=${operatorKey}`,
+  }
 }
