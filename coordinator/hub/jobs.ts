@@ -100,7 +100,7 @@ const paced = (jobs: readonly JobToSend[], pace: Pace, nowMs: number): JobToSend
 /** Querying by customer reads the whole backlog, so it runs once per this multiple of its own duration. */
 const fairReadRestFactor = 20
 
-/** Reads the oldest unsent jobs. Jobs expire, so during a backlog each customer's first jobs are added as well. */
+/** Reads the oldest unsent jobs. Jobs expire, so a backlog also adds each customer's first ones. */
 async function readWaitingJobs(
   { database, runtime }: HubContext,
   session: Session,

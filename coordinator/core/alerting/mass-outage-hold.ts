@@ -78,7 +78,7 @@ export const holdsCustomer = (hold: Pick<MassOutageHold, 'customer_id'>, custome
 /** In a mass outage, counting for each of thousands of incidents would only delay their alerts. */
 const recountMsMax = 10_000
 /** So would counting as many at one server, which is no mass outage. */
-const manyOutages = 500
+export const manyOutages = 500
 const recountMsPerOutage = 0.2
 
 /** When a count of this many outages is repeated at the earliest. Null: for the very next outage. */

@@ -18,7 +18,7 @@ export function testsNeededSinceMs(
   )
 }
 
-/** More than a last search of the mailbox, a report and an evaluation take before results count as delayed. */
+/** Covers the mailbox's last search, and the report and evaluation of a result that is not delayed. */
 const afterTimeoutMsMax = 300_000
 
 /**

@@ -3,6 +3,7 @@ import {
   failingMin,
   type LargestCustomer,
   type MassOutageHold,
+  manyOutages,
   type OutageCounts,
   outageCountsOf,
 } from '../../core/alerting/mass-outage-hold.ts'
@@ -39,8 +40,9 @@ export async function lockMassOutageHold(
   const systems = sql`least(count(distinct domain), count(distinct server))::int`
   // Thousands of outages at a few servers cannot start a hold, whatever their domains are.
   const isWorthCounting = sql`(
-    select ${hold.since_ms !== null} or count(distinct server) + count(*) filter (where server is null)
-      >= ${failingMin} from recent)`
+    select ${hold.since_ms !== null} or count(*) < ${manyOutages}
+      or count(distinct server) + count(*) filter (where server is null) >= ${failingMin}
+    from recent)`
   const [count] = await sql<
     { outages: number; domains: number; servers: number; largest: LargestCustomer | null }[]
   >`

@@ -63,7 +63,8 @@ export const listLive = (
 export function listLinked(sql: Sql, ownerId: string, ids: readonly string[], links: Links, limit: number) {
   const isSameSystem = sql`e.monitor_id = any(${links.monitorIds}::uuid[] || array(
     select id from monitors
-    where customer_id = any(${links.customerIds}::uuid[]) and mail_system_id = any(${links.systemIds}::uuid[])))`
+    where customer_id = any(${links.customerIds}::uuid[])
+      and mail_system_id = any(${links.systemIds}::uuid[])))`
   const isLinkedIncident = sql`(
     select server = any(${links.servers}::text[]) or server_name = any(${links.servers}::text[])
       or ${links.isUnconfirmed} and down_at is distinct from opened_at

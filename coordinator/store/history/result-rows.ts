@@ -57,7 +57,7 @@ export const newestResults = (sql: Sql, location: Location, count: number, where
  * days older than its start, which no real probe makes.
  */
 export const inWeeksSince = (sql: Sql, since: Part): Part =>
-  sql`r.id >= first_id_at(${since} - ${idErrorMsMax} * interval '1 millisecond')`
+  sql`r.id >= first_id_at(greatest(${since} - ${idErrorMsMax} * interval '1 millisecond', 'epoch'))`
 
 export const startedSince = (sql: Sql, since: Part): Part =>
   sql`r.started_at >= ${since} and ${inWeeksSince(sql, since)}`
@@ -68,7 +68,8 @@ export const startedSince = (sql: Sql, since: Part): Part =>
  */
 export function latestWeeksFirst(sql: Sql, count: number, newest: (weeks: Part) => Part): Part {
   const boundary = sql`first_id_at(now() - ${idErrorMsMax} * interval '1 millisecond')`
-  return sql`(${newest(sql`r.id >= ${boundary}`)} union all ${newest(sql`r.id < ${boundary}`)} limit ${count})`
+  return sql`(
+    ${newest(sql`r.id >= ${boundary}`)} union all ${newest(sql`r.id < ${boundary}`)} limit ${count})`
 }
 
 export const newestResult = (sql: Sql, location: Location, where: Part): Part =>

@@ -34,7 +34,8 @@ export const firstDiagnosisAt = (sql: Sql): Part => sql`case
   when ${hasSources(sql)} then now() else now() + interval '5 min' end`
 
 const hasSources = (sql: Sql): Part => sql`(
-  exists (select from reporters where state is not null and coalesce(customer_id, m.customer_id) = m.customer_id)
+  exists (
+    select from reporters where state is not null and coalesce(customer_id, m.customer_id) = m.customer_id)
   or exists (
     select from monitors other
     where other.customer_id = m.customer_id and other.mail_system_id = m.mail_system_id

@@ -27,7 +27,7 @@ export type NewRecords = {
   changed: readonly OfMonitor[]
   /** How the others fail. That is news unless the last evaluation has seen it. */
   failures: readonly { monitor_id: string; key: string }[]
-  /** Monitors with a new record other than a requested test's failure (core/evaluation/expected-failures.ts). */
+  /** Monitors with a record other than a requested test's failure (core/evaluation/expected-failures.ts). */
   unexpected: readonly OfMonitor[]
   returned: readonly OfMonitor[]
   /** Failures that were reported late (core/evaluation/past-outage.ts), with clock-corrected start times. */
@@ -65,8 +65,8 @@ export async function markForEvaluation(
   const canWait = sql`failures ? ${probeId} and not (${isProved})
     and monitor_id <> all(${idsOf(unexpected)})
     and judge_at <= now() + ${probeRecheckMs} * interval '1 millisecond'
-    and (select judge_at from monitor_states s where ${isDue(sql, monitorsToEvaluate)} order by judge_at limit 1)
-      < now() - interval '1 second'`
+    and (select judge_at from monitor_states s where ${isDue(sql, monitorsToEvaluate)}
+      order by judge_at limit 1) < now() - interval '1 second'`
   const toMark = () => sql`
     select customer_id, monitor_id from monitor_states
     where customer_id = any(${customerIds}::uuid[]) and monitor_id = any(${idsOf(concerned)})
