@@ -45,9 +45,10 @@ async function fillPools(serverLimit: number, settings: Record<string, string>) 
   const workers = Array.from({ length: workerProcesses }, () =>
     openForTasks(database.access, databaseReadUrl, () => {}),
   )
-  const work = ({ system, asCustomer }: Database, onReplica: Database['asCustomer'] | undefined) =>
+  const work = ({ system, sender, asCustomer }: Database, onReplica: Database['asCustomer'] | undefined) =>
     Array.from({ length: 8 }, () => [
       read(system),
+      read(sender),
       system.begin(read),
       asCustomer(uuidOf(1), read),
       ...(onReplica === undefined ? [] : [onReplica(uuidOf(1), read)]),

@@ -155,6 +155,7 @@ describe('a server that cannot write', () => {
       await sql`lock table pages`
       const blocked = Array.from({ length: 8 }, () => [
         outcomeOf(count(database.system)),
+        outcomeOf(count(database.sender)),
         outcomeOf(database.system.begin(count)),
       ])
       await expect.poll(() => sessionsWaitingForLocks(sql)).toBe(14)
