@@ -62,11 +62,6 @@ export async function markForEvaluation(
     sql`${arrayOf([...monitors], ({ monitor_id }) => monitor_id)}::uuid[]`
   const failing = sql`${sql.json(storable(stillFailing) as never)}::jsonb`
   const isProved = sql`${proved} and awaiting_proof @> array[${probeId}]::uuid[]`
-  const canWait = sql`failures ? ${probeId} and not (${isProved})
-    and monitor_id <> all(${idsOf(unexpected)})
-    and judge_at <= now() + ${probeRecheckMs} * interval '1 millisecond'
-    and (select judge_at from monitor_states s where ${isDue(sql, monitorsToEvaluate)}
-      order by judge_at limit 1) < now() - interval '1 second'`
   const toMark = () => sql`
     select customer_id, monitor_id from monitor_states
     where customer_id = any(${customerIds}::uuid[]) and monitor_id = any(${idsOf(concerned)})
@@ -80,6 +75,11 @@ export async function markForEvaluation(
       and (judge_at < now() - interval '1 second') is not true`
   // Nearly every batch has only passes of healthy monitors, and needs no statement that writes.
   if (troubled.length === 0 && (await sql`${toMark()} limit 1`).length === 0) return 0
+  const canWait = sql`failures ? ${probeId} and not (${isProved})
+    and monitor_id <> all(${idsOf(unexpected)})
+    and judge_at <= now() + ${probeRecheckMs} * interval '1 millisecond'
+    and (select judge_at from monitor_states s where ${isDue(sql, monitorsToEvaluate)}
+      order by judge_at limit 1) < now() - interval '1 second'`
   const [marked] = await sql<{ count: number }[]>`
     with concerned as (${toMark()}),
     locked as (
