@@ -12,9 +12,7 @@ export async function replaceCauses(
 ): Promise<void> {
   const rows = changes.map(({ customer_id, id, cause, votes }) => ({ customer_id, id, cause, votes }))
   await sql`
-    update incidents i set cause = w.cause, vantages = w.votes, diagnose_at = (
-      select ${firstDiagnosisAt(sql)} from monitors m
-      where m.customer_id = i.customer_id and m.id = i.monitor_id)
+    update incidents i set cause = w.cause, vantages = w.votes, diagnose_at = ${firstDiagnosisAt(sql)}
     from jsonb_to_recordset(${sql.json(rows)}) as w (customer_id uuid, id uuid, cause jsonb, votes jsonb)
     where i.customer_id = w.customer_id and i.id = w.id`
 }

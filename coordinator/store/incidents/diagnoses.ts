@@ -26,12 +26,13 @@ export const diagnosisMsMax = 300_000
 export type DueIncident = { customer_id: string; id: string; monitor_id: string; has_evidence: boolean }
 
 /**
- * When to review a new or changed incident of `monitors m`. Without a source of evidence, the review only
- * looks whether there is one by then.
+ * When to review the new or changed incident `i`. Without a source of evidence, the review only looks whether
+ * there is one by then.
  */
-export const firstDiagnosisAt = (sql: Sql): Part => sql`case
-  when m.kind not in ${mailKindList(sql)} then 'infinity'
-  when ${hasSources(sql)} then now() else now() + interval '5 min' end`
+export const firstDiagnosisAt = (sql: Sql): Part => sql`(
+  select case when m.kind not in ${mailKindList(sql)} then 'infinity'
+    when ${hasSources(sql)} then now() else now() + interval '5 min' end
+  from monitors m where m.customer_id = i.customer_id and m.id = i.monitor_id)`
 
 const hasSources = (sql: Sql): Part => sql`(
   exists (

@@ -46,9 +46,7 @@ export async function insertIncidents(sql: Sql, incidents: readonly NewIncident[
     select customer_id, id, monitor_id, code, kind, ${time('since_at')}, ${time('last_good_at')},
       ${time('opened_at')}, case when kind = 'down' then ${time('opened_at')} end, flapping,
       ${time('witnessed_at')}, cause, vantages, ${time('resolved_at')}, ${time('last_fail_at')},
-      ${time('first_pass_at')}, server, server_name, quorum, coalesce((
-        select ${firstDiagnosisAt(sql)} from monitors m
-        where m.customer_id = i.customer_id and m.id = i.monitor_id), now())
+      ${time('first_pass_at')}, server, server_name, quorum, coalesce(${firstDiagnosisAt(sql)}, now())
     from jsonb_to_recordset(${sql.json(rows)}) as i (customer_id uuid, id uuid, monitor_id uuid, code text,
       kind text, since_at float8, last_good_at float8, opened_at float8, flapping boolean,
       witnessed_at float8, cause jsonb, vantages jsonb, resolved_at float8, last_fail_at float8,
