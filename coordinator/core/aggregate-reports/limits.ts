@@ -1,4 +1,4 @@
-/** The limits of DMARC and TLS reports: docs/reference/dmarc-reports.md. */
+/** The limits of DMARC and TLS reports: docs/guides/dmarc.md. */
 const mebibyte = 2 ** 20
 
 export const aggregateLimits = {
