@@ -58,7 +58,9 @@ export async function startHub(
       return dismiss(socket, '503 Service Unavailable\r\nRetry-After: 10')
     // From here on, `ws` handles errors.
     socket.off('error', note)
-    sockets.handleUpgrade(request, socket, head, (webSocket) => webSocket.serve(open, addressOf(request)))
+    sockets.handleUpgrade(request, socket, head, (webSocket) =>
+      webSocket.serve(open, socket, addressOf(request)),
+    )
   }
   httpServer.on('upgrade', onUpgrade)
   const stopWaking = await wakeSessions(context, open.sessions)

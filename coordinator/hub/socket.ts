@@ -3,6 +3,7 @@
  * connections, so they have no closures or timers of their own.
  */
 
+import type { Writable } from 'node:stream'
 import { type RawData, WebSocket } from 'ws'
 import { errorMessage, isMailscoutError } from '../../common/errors.ts'
 import { KeyedLimiter } from '../../common/keyed-limiter.ts'
@@ -40,9 +41,11 @@ export class ProbeSocket extends WebSocket implements Connection {
   openedWallMs = 0
   renewedWallMs = 0
   #open!: Open
+  #stream!: Writable
   #waiting = 0
 
-  serve(open: Open, address: string | null): void {
+  serve(open: Open, stream: Writable, address: string | null): void {
+    this.#stream = stream
     this.address = address
     this.#open = open
     open.all.add(this)
@@ -65,7 +68,13 @@ export class ProbeSocket extends WebSocket implements Connection {
   }
 
   sendFrame(frame: CoordinatorFrame): void {
-    if (this.readyState === this.OPEN) this.send(writeFrame(frame))
+    if (this.readyState !== this.OPEN) return
+    // In an outage, hundreds of jobs follow one another, and each would take a system call.
+    if (frame.type === 'job' && this.#stream.writableCorked === 0) {
+      this.#stream.cork()
+      process.nextTick(() => this.#stream.uncork())
+    }
+    this.send(writeFrame(frame))
   }
 
   /** A probe has only one session, so a new one closes the previous one. */
