@@ -9,7 +9,7 @@ import type { AddressInfo } from 'node:net'
 import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
 import { type Coordinator, startCoordinator } from './coordinator.ts'
 import { until } from './outage-scene.ts'
-import type { Row } from './report.ts'
+import { median, type Row } from './report.ts'
 import { sized } from './size.ts'
 import { countingSettings, forEachOf, printCostliest, readWork, startCounting } from './work-counts.ts'
 
@@ -55,29 +55,33 @@ export async function benchDecisionToGateway(): Promise<Row[]> {
         from pages p join incidents i on i.id = p.incident_id
         where p.round = ${round} and i.monitor_id <> ${hanging}`
       await until('the messages', waitSMax, () => arrivedMs.size >= expected)
-      return p99((await read()).map(({ id, created_ms }) => (arrivedMs.get(id) ?? Number.NaN) - created_ms))
+      return (await read()).map(({ id, created_ms }) => (arrivedMs.get(id) ?? Number.NaN) - created_ms)
     }
     await measure(warmUp, 0)
     await coordinator.admin`select counts.pg_stat_statements_reset()`
     const before = await readWork(coordinator.admin)
     const alone = await measure(decisions, 1)
     const work = forEachOf(decisions, await readWork(coordinator.admin, before))
+    console.error(`decision-to-gateway, median: ${median(alone).toFixed(1)} ms`)
     console.error(`decision-to-gateway, for each decision: ${JSON.stringify(work)}`)
     await printCostliest(coordinator.admin)
     const floor = await measureFloor(coordinator, origin)
     // Runs long enough to include the hanging destinations' first attempts, timeouts and retries.
     const beside = await measure(decisions, 2, [hanging])
-    const row = (name: string, ours: number, mostMs: number): Row => ({
+    const row = (name: string, ours: number, mostMs: number, goal = `${mostMs} ms`): Row => ({
       row: name,
       ours,
       floor,
       ratio: ours / floor,
       unit: 'ms',
       runs: 1,
-      goal: `under ${mostMs} ms at p99`,
+      goal: `under ${goal} at p99`,
       met: ours < mostMs,
     })
-    return [row('decision-to-gateway', alone, 50), row('… while 100 others hang', beside, 1000)]
+    return [
+      row('decision-to-gateway', p99(alone), 5 * floor, 'five times the floor'),
+      row('… while 100 others hang', p99(beside), 1000),
+    ]
   } finally {
     server.closeAllConnections()
     server.close()
