@@ -769,7 +769,7 @@ create table jobs (
 create index jobs_by_id on jobs (id);
 create index jobs_by_monitor on jobs (probe_id, monitor_id) where cause <> 'routes';
 create index jobs_by_turn on jobs (monitor_id, turn_at) where turn_at is not null;
-create index jobs_of_probe on jobs (probe_id, expires_at);
+create index jobs_taken on jobs (probe_id, expires_at) where taken_at is not null;
 create index jobs_to_send on jobs (probe_id, expires_at) where taken_at is null;
 create index jobs_to_send_first on jobs (probe_id, expires_at)
   where taken_at is null and cause <> 'test_now';

@@ -71,7 +71,7 @@ export const openEscalations = (sql: Sql, incidentIds: string[]): Promise<void> 
   open(
     sql,
     sql`select i.customer_id, i.id, owner_id, i.monitor_id from incidents i
-      join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id
+      cross join lateral (select * from monitors where id = i.monitor_id offset 0) m
       cross join unnest(array[i.customer_id, ${teamId}::uuid]) owner_id
       where i.id = any(${incidentIds}::uuid[])
         and (owner_id = i.customer_id or ${teamPolicyOf(sql)} is not null)`,
@@ -122,8 +122,9 @@ const reviewsAtOnce = 100
 export const takeDueReviews = (sql: Sql, { isDue }: Selection, ownerId: string): Promise<Review[]> =>
   sql<Review[]>`
     with due as (
-      select ctid as place, * from alert_reviews r where owner_id = ${ownerId} and ${isDue}
-      order by due_at limit ${reviewsAtOnce}),
+      -- The offset hides the due time, by whose index it would read the requests of all owners.
+      select * from (select ctid as place, * from alert_reviews where owner_id = ${ownerId} offset 0) r
+      where ${isDue} order by due_at limit ${reviewsAtOnce}),
     edits as (
       delete from alert_reviews where ctid = any(array(select place from due where subject_id is null)))
     select customer_id, owner_id, subject_id from due order by due_at`

@@ -159,6 +159,11 @@ export const testsNowAtOnce = 100
 const isWaitingFor = (sql: Sql, probeId: string | Part): Part =>
   sql`j.probe_id = ${probeId} and j.taken_at is null and j.expires_at > now()`
 
+/** The jobs that a probe may still start. Those that it has taken are in another index than the others. */
+export const currentJobsOf = (sql: Sql, probeId: string): Part => sql`(
+  select * from jobs j where ${isWaitingFor(sql, probeId)}
+  union all select * from jobs where probe_id = ${probeId} and taken_at is not null and expires_at > now())`
+
 /**
  * The jobs in `from` that still apply. Jobs for an earlier target are omitted. Monitors are looked up one by
  * one, because in a burst the statistics are out of date, and a join would read all of them.

@@ -59,16 +59,16 @@ export async function diagnoseWithReporter(sql: Sql, reporterId: string): Promis
 export const takeDueDiagnoses = (sql: Sql, { isDue }: Selection): Promise<DueIncident[]> =>
   sql<DueIncident[]>`
     with due as (
-      select customer_id, id from incidents where ${isDue}
+      select id, monitor_id from incidents where ${isDue}
       order by diagnose_at limit ${incidentsAtOnce} for update skip locked)
     update incidents i set diagnose_at = case
       when m.kind not in ${mailKindList(sql)} then 'infinity'
       when i.cause @> '{"diagnosis": {"is_fault": true}}' or not ${hasSources(sql)}
         then now() + interval '5 min'
       else now() + least(greatest((now() - i.opened_at) / 10, interval '20 s'), interval '5 min') end
-    from due, monitors m
-    where i.customer_id = due.customer_id and i.id = due.id
-      and m.customer_id = i.customer_id and m.id = i.monitor_id
+    from due cross join lateral (select * from monitors where id = due.monitor_id offset 0) m
+    -- Without the array, a plan from before the outage may search all incidents for each one that is due.
+    where i.id = any(array(select id from due)) and i.id = due.id
     returning i.customer_id, i.id, i.monitor_id,
       m.kind in ${mailKindList(sql)} and (${hasReporter(sql)} or ${hasLaterOutage(sql)}) as has_evidence`
 
@@ -78,9 +78,11 @@ const hasReporter = (sql: Sql): Part => sql`exists (select from reporters) and e
 /** Nothing explains it yet, and a monitor of another type in its mail system has failed with it or since. */
 const hasLaterOutage = (sql: Sql): Part => sql`i.cause #> '{facts,finding}' is null and exists (
   select from monitors other
-  join incidents its on its.customer_id = other.customer_id and its.monitor_id = other.id
+  cross join lateral (
+    select down_at from incidents
+    where customer_id = other.customer_id and monitor_id = other.id and resolved_at is null offset 0) its
   where other.customer_id = m.customer_id and other.mail_system_id = m.mail_system_id and other.kind <> m.kind
-    and its.resolved_at is null and its.down_at >= i.opened_at and its.down_at > now() - interval '6 min')`
+    and its.down_at >= i.opened_at and its.down_at > now() - interval '6 min')`
 
 /** Null if it has ended. */
 export async function lockOpenIncident(

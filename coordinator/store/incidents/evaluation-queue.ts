@@ -49,8 +49,7 @@ export async function markForEvaluation(
   sql: Sql,
   { probeId, told, troubled, changed, failures, unexpected, returned, late, proved }: NewRecords,
 ): Promise<number> {
-  const concerned = [...told, ...troubled, ...returned]
-  const customerIds = [...new Set(concerned.map((monitor) => monitor.customer_id))]
+  const concerned = new Map([...told, ...troubled, ...returned].map((one) => [one.monitor_id, one]))
   const withNews = new Set([...changed, ...returned, ...late].map(({ monitor_id }) => monitor_id))
   const failuresOf = Map.groupBy(failures, ({ monitor_id }) => monitor_id)
   const stillFailing = Object.fromEntries(
@@ -63,11 +62,13 @@ export async function markForEvaluation(
   const failing = sql`${sql.json(storable(stillFailing) as never)}::jsonb`
   const isProved = sql`${proved} and awaiting_proof @> array[${probeId}]::uuid[]`
   const toMark = () => sql`
-    select customer_id, monitor_id from monitor_states
-    where customer_id = any(${customerIds}::uuid[]) and monitor_id = any(${idsOf(concerned)})
-      and (not quiet or case when decision = 'down'
-        then (failures @> (${failing} -> monitor_id::text)) is not true
-        else monitor_id = any(${idsOf(troubled)}) end)
+    select w.customer_id, w.monitor_id from ${monitorTable(sql, [...concerned.values()])}
+    cross join lateral (
+      select quiet, decision, failures from monitor_states
+      where customer_id = w.customer_id and monitor_id = w.monitor_id offset 0) s
+    where not quiet or case when decision = 'down'
+      then (failures @> (${failing} -> w.monitor_id::text)) is not true
+      else w.monitor_id = any(${idsOf(troubled)}) end
     union
     select customer_id, monitor_id from monitor_states
     where ${isProved} and awaiting_proof <> '{}'

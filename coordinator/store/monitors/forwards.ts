@@ -2,6 +2,7 @@
 import type { ForwardMailbox } from '../../../common/wire/assignment.ts'
 import { type ForwardLoad, forwardQuotasOf } from '../../core/quotas/forward-quota.ts'
 import type { Sql } from '../db/connection.ts'
+import { currentJobsOf } from '../fleet/probe-link.ts'
 import { only } from '../db/listing.ts'
 
 export async function countForwards(sql: Sql): Promise<number> {
@@ -34,7 +35,8 @@ export async function testsForwards(sql: Sql, probeId: string): Promise<boolean>
       select from assignments
       where probe_id = ${probeId} and withdrawn_at is null and plan->>'kind' = 'forward')
     or exists (
-      select from jobs j join monitors m on m.customer_id = j.customer_id and m.id = j.monitor_id
-      where j.probe_id = ${probeId} and j.expires_at > now() and m.kind = 'forward') as tests`
+      select from ${currentJobsOf(sql, probeId)} j
+      join monitors m on m.customer_id = j.customer_id and m.id = j.monitor_id
+      where m.kind = 'forward') as tests`
   return only(rows).tests
 }

@@ -1,5 +1,6 @@
 /** Encrypted passwords. Their keys are in secret-keys.ts. */
 import type { Part, Sql } from '../db/connection.ts'
+import { currentJobsOf } from '../fleet/probe-link.ts'
 import type { Tables } from '../tables.ts'
 
 export type SecretName = Pick<Tables['secrets'], 'customer_id' | 'id'>
@@ -50,9 +51,8 @@ async function namedForProbe(
       select customer_id, ${secretIn(sql, sql`(plan->'target')`)} as id from assignments
       where probe_id = ${probeId} and withdrawn_at is null
       union
-      select m.customer_id, ${secretIn(sql, sql`m.target`)} from jobs j
+      select m.customer_id, ${secretIn(sql, sql`m.target`)} from ${currentJobsOf(sql, probeId)} j
       join monitors m on m.customer_id = j.customer_id and m.id = j.monitor_id
-      where j.probe_id = ${probeId} and j.expires_at > now()
     )
     select customer_id, id, key_id, box from named join secrets using (customer_id, id)
     where id = any(${ids}::uuid[]) and is_oauth = ${isOAuth}`
