@@ -5,6 +5,7 @@ import { type OfferedMail, rejectingOutcomes } from '../../core/loss/rejections.
 import { monitorTable, type OfMonitor } from '../db/batch.ts'
 import type { Sql } from '../db/connection.ts'
 import { readPasts } from '../history/past.ts'
+import { startedSince } from '../history/result-rows.ts'
 import { readMonitors } from '../incidents/evaluation.ts'
 import { readSentMessages } from './messages.ts'
 
@@ -43,9 +44,9 @@ function findSuspects(sql: Sql, monitors: readonly OfMonitor[]) {
       from findings where monitor_id = w.monitor_id and kind = 'mail_rejected') known
     where known.is_open or exists (
       select from probes p cross join lateral (
-        select started_at from full_results
+        select started_at from full_results r
         where customer_id = w.customer_id and monitor_id = w.monitor_id and probe_id = p.id
-          and started_at > now() - m.period_s * interval '1 second' * ${messagesToRead}
+          and ${startedSince(sql, sql`now() - m.period_s * interval '1 second' * ${messagesToRead}`)}
           and outcome = any(${rejectingOutcomes}::text[]) offset 0) r
       where not exists (
         select from incidents i

@@ -16,7 +16,7 @@ import { teamPolicyOf } from '../access/team.ts'
 import { reportsOfMonitors } from '../aggregate-reports/reviews.ts'
 import type { Sql } from '../db/connection.ts'
 import { domainsOfMonitors } from '../domains/links.ts'
-import { locationOf, newestResults } from '../history/result-rows.ts'
+import { locationOf, newestResult } from '../history/result-rows.ts'
 import { isBackedOff } from '../history/results.ts'
 import { offeredMailOfMonitors } from '../loss/rejections.ts'
 import { lossOfMonitors } from '../loss/states.ts'
@@ -159,7 +159,7 @@ async function latestTests(sql: Sql, monitorIds: string[]) {
     join assignments a on a.customer_id = m.customer_id and a.monitor_id = m.id and a.withdrawn_at is null
       and a.last_slot is null
     join probes p on p.id = a.probe_id
-    cross join lateral ${newestResults(sql, locationOf(sql, 'm', 'p'), 1, counts)} r
+    cross join lateral ${newestResult(sql, locationOf(sql, 'm', 'p'), counts)} r
     where m.id = any(${monitorIds}::uuid[])
     order by p.region, p.id`
   return Map.groupBy(rows, ({ monitor_id }) => monitor_id)
