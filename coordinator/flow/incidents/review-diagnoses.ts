@@ -10,6 +10,7 @@ import { isOtherFault } from '../../core/incidents/failure-change.ts'
 import { evaluationDelayS } from '../../core/time-to-alert/detection-bound.ts'
 import { reviewSubjects } from '../../store/alerting/reviews.ts'
 import { announce } from '../../store/db/announce.ts'
+import { byIndex } from '../../store/db/batch.ts'
 import { only } from '../../store/db/listing.ts'
 import {
   type DueIncident,
@@ -32,7 +33,7 @@ import { logIncidentEvent } from './incident-log.ts'
 export const diagnosisQueue = (context: DatabaseContext): Queue<DueIncident> => ({
   rows: incidentsToDiagnose,
   title: 'Diagnosis',
-  claim: takeDueDiagnoses,
+  claim: (_sql, selection) => byIndex(context.database.system, (sql) => takeDueDiagnoses(sql, selection)),
   keyOf: ({ id }) => id,
   leaseMs: diagnosisMsMax,
   async perform(incident) {

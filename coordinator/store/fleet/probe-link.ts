@@ -189,11 +189,10 @@ function jobOf(row: JobRow): JobToSend {
  * The oldest jobs that the probe has not taken yet and may still start. Those in `sentIds` are left out, but
  * count towards how many it may have on their way.
  */
-export async function readJobsToSend(
-  sql: Sql,
-  probeId: string,
-  sentIds: readonly string[] = [],
-): Promise<JobToSend[]> {
+export const readJobsToSend = (pool: SqlPool, probeId: string, sentIds: readonly string[] = []) =>
+  byIndex(pool, (sql) => selectJobsToSend(sql, probeId, sentIds))
+
+async function selectJobsToSend(sql: Sql, probeId: string, sentIds: readonly string[]): Promise<JobToSend[]> {
   const sent = sql`${arrayOf([...sentIds], (id) => id)}::uuid[]`
   // Sorted before the join, so that it stops at the limit.
   const waiting = (cause: Part) => sql`(
@@ -206,9 +205,10 @@ export async function readJobsToSend(
   const oldest = (cause: Part, limit: number) => sql`
     ${sendable(sql, waiting(cause))} order by j.expires_at, j.id
     limit greatest(0, ${limit}::int - ${onTheirWay(cause)})`
+  // "is true" keeps the planner from choosing the index of all jobs but route checks.
   const rows = await sql<JobRow[]>`
     (${oldest(sql`j.cause <> 'test_now'`, 500)})
-    union all (${oldest(sql`j.cause = 'test_now'`, testsNowAtOnce)})`
+    union all (${oldest(sql`(j.cause = 'test_now') is true`, testsNowAtOnce)})`
   return rows.map(jobOf)
 }
 

@@ -6,9 +6,9 @@ import { defaultPoolSizes } from '../../../coordinator/core/operations/connectio
 import { notificationQueue } from '../../../coordinator/flow/notifications/dispatcher.ts'
 import { openDatabase } from '../../../coordinator/store/db/database.ts'
 import { only } from '../../../coordinator/store/db/listing.ts'
-import { markJobsTaken } from '../../../coordinator/store/fleet/probe-link.ts'
+import { markJobsTaken, readJobsToSend } from '../../../coordinator/store/fleet/probe-link.ts'
 import { queueContextOf } from '../../support/coordinator/all-queues.ts'
-import { reviewAlertsNext, stepsOf } from '../../support/coordinator/queues.ts'
+import { reviewAlertsNext, reviewDiagnoses, stepsOf } from '../../support/coordinator/queues.ts'
 import { freshDatabase } from '../../support/database/database.ts'
 import { copyMonitor } from '../../support/samples/copy-monitor.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
@@ -50,11 +50,14 @@ test('an outage is confirmed, alerted and sent without reading the rows of a tho
     await monitor.report('eu', [{ outcome: 'timeout', agoS: 1230 }])
     await count('suspecting', () => monitor.evaluate())
     const job = await monitor.job('us')
+    await count('sending jobs', () => readJobsToSend(database.system, first.probe('us').id))
     await count('taking a job', () => markJobsTaken(database.system, first.probe('us').id, [job.job_id]))
     await monitor.report('eu', [{ outcome: 'timeout', agoS: 600, cause: 'retest', attempt: 2 }])
     await count('ingest', () => monitor.report('us', [{ outcome: 'timeout', agoS: 600, ...job }]))
     await count('confirming', () => monitor.evaluate())
     await count('alerting', () => reviewAlertsNext(monitor.context))
+    await admin`update incidents set diagnose_at = now() where monitor_id = ${monitor.id}`
+    await count('diagnosing', () => reviewDiagnoses(monitor.context))
     const context = queueContextOf(monitor.context)
     const sending = notificationQueue(context)
     await count('sending', stepsOf(context, sending))
@@ -69,16 +72,18 @@ test('an outage is confirmed, alerted and sent without reading the rows of a tho
   await admin`
     with copies as (select * from monitors where customer_id = ${first.customerId} and id <> ${first.id}),
     asked as (
-      insert into jobs (customer_id, id, monitor_id, probe_id, cause, expires_at)
-      select customer_id, id, id, ${first.probe('us').id}, 'confirm', now() from copies),
+      insert into jobs (customer_id, id, monitor_id, probe_id, cause, expires_at, taken_at)
+      select customer_id, id, id, ${first.probe('us').id}, 'confirm', now() + interval '1 hour', now()
+      from copies),
     sent as (
       insert into pages (customer_id, id, incident_id, kind, step, round, recipient, address, text, state, due_at)
       select customer_id, id, id, 'down', 0, 0, id, id, '', 'accepted', now() from copies),
     escalated as (
       insert into escalations (customer_id, subject_id, owner_id, monitor_id)
       select customer_id, id, customer_id, id from copies)
-    insert into incidents (customer_id, id, monitor_id, code, kind, since_at, opened_at, down_at, cause, vantages)
-    select customer_id, id, id, right(id::text, 8), 'down', at, at, at, '{}', '[]'
+    insert into incidents (customer_id, id, monitor_id, code, kind, since_at, opened_at, down_at, cause,
+      vantages, diagnose_at)
+    select customer_id, id, id, right(id::text, 8), 'down', at, at, at, '{}', '[]', 'infinity'
     from copies, date_trunc('day', now() - interval '1 day') at`
 
   expect(Object.entries(await outage()).filter(([, count]) => count >= others)).toEqual([])
