@@ -2,8 +2,8 @@
 import type { ForwardMailbox } from '../../../common/wire/assignment.ts'
 import { type ForwardLoad, forwardQuotasOf } from '../../core/quotas/forward-quota.ts'
 import type { Sql } from '../db/connection.ts'
-import { currentJobsOf } from '../fleet/probe-link.ts'
 import { only } from '../db/listing.ts'
+import { currentJobsOf } from '../fleet/probe-link.ts'
 
 export async function countForwards(sql: Sql): Promise<number> {
   const rows = await sql<{ count: number }[]>`
