@@ -109,9 +109,12 @@ export class MailscoutError extends Error {
 export const isMailscoutError = (error: unknown, code?: ErrorCode): error is MailscoutError =>
   error instanceof MailscoutError && (code === undefined || error.code === code)
 
-/** The message of anything that was thrown. */
-export const errorMessage = (error: unknown): string =>
-  error instanceof Error ? error.message : String(error)
+/** The message of anything that was thrown. If all addresses of a host fail, Node's error has none itself. */
+export function errorMessage(error: unknown): string {
+  if (error instanceof AggregateError && error.message === '')
+    return error.errors.map(errorMessage).join('; ')
+  return error instanceof Error ? error.message : String(error)
+}
 
 /** For `fetch`, whose own message is always "fetch failed". */
 export const causeMessage = (error: unknown): string =>

@@ -22,6 +22,11 @@ export async function request(url: URL, { headers, body, signal }: Request): Pro
     sent.on('response', resolve).on('error', reject).end(body)
   })
   let text = ''
-  for await (const chunk of response.setEncoding('utf8')) text += chunk
+  try {
+    for await (const chunk of response.setEncoding('utf8')) text += chunk
+  } catch (error) {
+    // The response itself only says "aborted".
+    throw signal?.aborted ? signal.reason : error
+  }
   return { status: response.statusCode ?? 0, type: response.headers['content-type'] ?? '', text }
 }
