@@ -28,7 +28,9 @@ const expiryConditions = (sql: Sql): Record<string, Part> => ({
   probe_greetings: sql`started_at < now() - interval '8 days'`,
   probe_failures: sql`started_at < now() - interval '1 day'`,
   probe_hours: sql`start_at < now() - interval '2 days'`,
-  jobs: sql`probe_id = any(array(select id from probes)) and expires_at < now() - interval '8 days'`,
+  // Jobs that were taken are in another index than the others.
+  jobs: sql`probe_id = any(array(select id from probes)) and expires_at < now() - interval '8 days'
+    and (taken_at is null or taken_at is not null)`,
   // A disconnected probe keeps running its old assignments for three more days.
   assignments: sql`withdrawn_at < now() - interval '11 days'`,
   // A passed test of a route is remembered for 30 days (core/evaluation/verdict.ts).
