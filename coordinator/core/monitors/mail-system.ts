@@ -49,13 +49,14 @@ export type SystemFacts = {
 export const nameWithin = (system: string, name: string): string =>
   name.startsWith(`${system} `) ? name.slice(system.length + 1) : name
 
-type Part = Pick<Member, 'name' | 'kind'>
+type Part = Pick<Member, 'name' | 'kind' | 'target'>
+
+/** An SMTP monitor that checks only DNS says nothing about SMTP. */
+const typeName = ({ kind, target }: Part): string => (target?.dns_only ? 'DNS' : kindName(kind))
 
 /** A monitor's type, if no other in the mail system has it. */
 export const partName = (system: string, part: Part, all: readonly Part[]): string =>
-  all.filter(({ kind }) => kind === part.kind).length === 1
-    ? kindName(part.kind)
-    : nameWithin(system, part.name)
+  all.filter(({ kind }) => kind === part.kind).length === 1 ? typeName(part) : nameWithin(system, part.name)
 
 /** `suspects`: the steps at which `own` may fail. */
 export function systemFacts(
@@ -76,7 +77,7 @@ export function systemFacts(
       .map(partOf)
   return {
     name,
-    part: partOf(own),
+    part: partOf(members.find(({ monitor_id }) => monitor_id === own.monitor_id) ?? own),
     others: { down: status('down'), unclear: status('unclear'), well: status('well') },
     ...(others.some(({ decision }) => decision === 'slow') && { has_slow: true }),
   }

@@ -62,6 +62,13 @@ describe('an SMS about a monitor of a mail system', () => {
     expect(wellWith('queue')).toEqual(['SMTP'])
   })
 
+  test('calls a monitor that checks only DNS by that name', () => {
+    const dns = member('smtp', { target: { dns_only: true } })
+    const members = [failing('roundtrip'), dns]
+    expect(systemFacts('Acme mail', failing('roundtrip'), members, ['mx']).others.well).toEqual(['DNS'])
+    expect(systemFacts('Acme mail', failing('smtp'), members).part).toBe('DNS')
+  })
+
   test('calls no monitor healthy that has not passed a test since the outage began', () => {
     const system = among(member('imap', { passed_ms: nowMs - 11 * minuteMs }), member('pop3'))
     expect(smsText({ ...facts, type: 'down', system })).toContain('; IMAP unknown; POP3 up')
