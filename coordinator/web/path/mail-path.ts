@@ -33,6 +33,15 @@ export type ShownStep = { name: PathStep; state: StepState; monitor?: Monitor; f
 
 export const isPassing = (monitor: Monitor): boolean => ['up', 'slow'].includes(statusOf(monitor))
 
+/**
+ * `failures`: each location's latest, oldest first. One that agrees with the incident's `outcome` goes first,
+ * because behind a relay the same outage shows later, and only as a timeout.
+ */
+export const failureToShow = <Result extends { outcome: string }>(
+  failures: readonly Result[],
+  outcome: string | null | undefined,
+): Result | undefined => failures.findLast((result) => result.outcome === outcome) ?? failures.at(-1)
+
 /** These are left out unless a monitor tests them. */
 const optionalSteps: readonly PathStep[] = ['relay', 'forward', 'pop3']
 /** A forward takes their place. */

@@ -19,7 +19,14 @@ import { useSession } from '../state/session.tsx'
 import { failingFromMark } from '../text/locations.ts'
 import { explanation, hasUnknownAddress, unknownAddressText } from '../text/results.ts'
 import { type Mark, outcomeMark } from '../text/verdicts.ts'
-import { type Failure, isPassing, mailPath, type ShownStep, type StepState } from './mail-path.ts'
+import {
+  type Failure,
+  failureToShow,
+  isPassing,
+  mailPath,
+  type ShownStep,
+  type StepState,
+} from './mail-path.ts'
 
 const marks: Record<StepState, Omit<Mark, 'meaning'>> = {
   failed: { tone: 'bad', shape: 'cross', word: 'Fails here' },
@@ -163,10 +170,11 @@ function useFailures(monitors: readonly Monitor[]): (monitor: Monitor) => Failur
       ({ probe_id, outcome }) => current.has(probe_id) && outcome !== 'not_run',
     )
     const latest = new Set(new Map(counted.map((result) => [result.probe_id, result])).values())
-    const failed = counted.findLast(
-      (result) => latest.has(result) && outcomeMark(result.outcome).tone === 'bad',
-    )
     const incident = state.incidents.get(incident_id ?? '')
+    const failed = failureToShow(
+      counted.filter((result) => latest.has(result) && outcomeMark(result.outcome).tone === 'bad'),
+      incident?.cause.outcome,
+    )
     // The diagnosis knows more than a result, unless the tests have begun to fail in another way.
     if (
       incident?.kind === 'down' &&

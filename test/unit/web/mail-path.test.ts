@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { type Failure, positionByTest } from '../../../coordinator/core/incidents/by-test.ts'
 import { isDelivery } from '../../../coordinator/core/incidents/steps.ts'
 import type { Monitor } from '../../../coordinator/web/api/resources.ts'
-import { mailPath } from '../../../coordinator/web/path/mail-path.ts'
+import { failureToShow, mailPath } from '../../../coordinator/web/path/mail-path.ts'
 import { at, sampleMonitor } from '../../support/browser/web-samples.ts'
 
 type Given = Partial<Monitor> & { failure?: Failure }
@@ -85,4 +85,11 @@ test.each<[string, Given[], string]>([
   const lane = (wanted: boolean) =>
     steps.flatMap(({ name, state }) => (isDelivery(name) === wanted ? signs[state] : [])).join('')
   expect(`${lane(true)} ${lane(false)}`).toBe(expected)
+})
+
+test("a relayed location's later timeout does not replace the failure that the incident names", () => {
+  const [direct, relayed] = [{ outcome: 'no_connection' }, { outcome: 'timeout' }]
+  expect(failureToShow([direct, relayed], 'no_connection')).toBe(direct)
+  expect(failureToShow([direct, relayed], 'refused')).toBe(relayed)
+  expect(failureToShow([direct, relayed], undefined)).toBe(relayed)
 })
