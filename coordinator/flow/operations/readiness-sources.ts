@@ -36,8 +36,8 @@ import {
   listReachedPhones,
   listUsedPolicies,
   nameLongPending,
-  nameMonitorsOf,
   nameSilentSteps,
+  nameUnansweredMonitors,
   nameUntestedPhones,
   readMonitorFacts,
   readNewest,
@@ -126,7 +126,7 @@ export const readinessSources: Sources<Context, Read> = {
     what: 'the use of return domains',
     read({ sql, installation, setup }) {
       const outside = probesOutside(installation.probes, setup.returnDomains).map(({ id }) => id)
-      return nameMonitorsOf(sql, outside)
+      return nameUnansweredMonitors(sql, outside, setup.returnDomains)
     },
   },
 }

@@ -138,7 +138,7 @@ test('a probe that goes offline has an item, however many others are connected',
   )
 })
 
-test('a probe outside the configured return domains is reported with the monitors it tests', async () => {
+test('a probe outside the configured return domains is reported with the responders that predate it', async () => {
   const probe = await addProbe(api.admin, 'sa')
   const gamma = await api.customer('Gamma')
   const { body: monitor } = await gamma.ask('POST', '/v1/monitors', {
@@ -148,15 +148,22 @@ test('a probe outside the configured return domains is reported with the monitor
   })
   await api.admin`update assignments set withdrawn_at = now() where monitor_id = ${monitor.id}`
   await addAssignment(api.admin, monitor, probe.id)
-  const { items } = await readReadiness({
-    ...api.context,
-    database: api.database,
-    settings: testSettings(),
-    rootKey: 'x',
-    secretKeys: secretKeysOf('any key'),
-    setup: testSetup({ returnDomains: ['eu.probe.example', 'us.probe.example'] }),
-  })
-  expect(items.find((item) => item.id === 'return_domains')).toMatchObject({
+  const readItem = async () => {
+    const { items } = await readReadiness({
+      ...api.context,
+      database: api.database,
+      settings: testSettings(),
+      rootKey: 'x',
+      secretKeys: secretKeysOf('any key'),
+      setup: testSetup({ returnDomains: ['eu.probe.example', 'us.probe.example'] }),
+    })
+    return items.find((item) => item.id === 'return_domains')
+  }
+  // Its installation command had this probe's domain.
+  expect(await readItem()).toMatchObject({ status: 'ok' })
+
+  await api.admin`update probes set enrolled_at = now() where id = ${probe.id}`
+  expect(await readItem()).toMatchObject({
     status: 'failing',
     finding: expect.stringContaining('probe-sa (sa.probe.example)'),
     concerns: { count: 1, first: [{ kind: 'monitor', id: monitor.id, name: 'Gamma mail' }] },
