@@ -11,7 +11,7 @@ import type { Installation } from './installation.ts'
  */
 const restMsMax = 240_000
 
-type Monitor = { id: string; decision: string }
+type Monitor = { id: string; decision: string; verdicts: { at: string | null }[] }
 
 export async function allUp(
   api: Api,
@@ -30,19 +30,23 @@ export async function allUp(
 }
 
 /**
- * Waits until no incident is open and no notification is pending. All processes and mail systems work, so
- * anything that does not finish is a bug.
+ * Waits until the probes have delivered their queues, no incident is open and no notification is pending. All
+ * processes and mail systems work, so anything that does not finish is a bug.
  */
 export async function atRest({ api, coordinators }: Installation, signal: AbortSignal): Promise<void> {
   for (const coordinator of Object.values(coordinators)) await coordinator.ready()
-  const deadlineMs = Date.now() + restMsMax
+  const readyMs = Date.now()
+  const deadlineMs = readyMs + restMsMax
+  // A probe reports in order, so after a newer result it has none left from before.
+  const isBusy = ({ decision, verdicts }: Monitor) =>
+    decision !== 'up' || verdicts.some(({ at }) => at === null || Date.parse(at) < readyMs)
   for (;;) {
     const [monitors, open, notifications] = await Promise.all([
       api.all<Monitor>('/v1/monitors'),
       api.all('/v1/incidents?open=true'),
       api.get<{ data: { state: string }[] }>('/v1/pages?limit=500'),
     ])
-    const busy = monitors.filter(({ decision }) => decision !== 'up').length + open.length
+    const busy = monitors.filter(isBusy).length + open.length
     const waiting = notifications.data.filter(
       ({ state }) => state === 'pending' || state === 'sending',
     ).length
