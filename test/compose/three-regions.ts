@@ -96,11 +96,14 @@ test('coordinators that are killed in turn report an outage once', async () => {
 })
 
 test('a killed database causes only a log line', async () => {
+  // On a busy host, the database may have been too slow once before.
+  const before = (await logOf('coordinator-a')).length
+  const newLog = async () => (await logOf('coordinator-a')).slice(before)
   await sh(`docker kill ${containers.db}`)
-  await soon('the line', async () => (await logOf('coordinator-a')).includes('the database is unavailable'))
+  await soon('the line', async () => (await newLog()).includes('the database is unavailable'))
   await sh(`docker start ${containers.db}`)
   await mailFlows()
-  const log = await logOf('coordinator-a')
+  const log = await newLog()
   assert.deepEqual(log.match(/the database is unavailable|.*"stack".*/g), ['the database is unavailable'])
 })
 
