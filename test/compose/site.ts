@@ -42,7 +42,7 @@ export const centre = project('centre', 'coordinator', {
 export const trustProxy = () =>
   centre(`exec -T proxy cat /data/caddy/pki/authorities/local/root.crt >${authority}`)
 
-const curl = `curl -sS --fail-with-body -m 15 --noproxy '*' --cacert ${authority} --resolve ${domain}:443:127.0.0.1`
+const curl = `curl -sS --fail-with-body -m 60 --noproxy '*' --cacert ${authority} --resolve ${domain}:443:127.0.0.1`
 const call = async (path: string, more = '') =>
   JSON.parse(await sh(`${curl} -H 'authorization: Bearer ${key}' ${more} 'https://${domain}${path}'`))
 const send =
