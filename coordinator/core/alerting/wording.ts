@@ -116,7 +116,8 @@ function waitOf({ subject, kind, step = 0, round = 0 }: Line, nowMs: number): Un
   // An outage that has just joined an escalation, or a step without a delay, has waited for nobody.
   if ((progress.last?.taken_ms ?? 0) < firstMs + secondMs) return {}
   const waitedMs = nowMs - firstMs
-  const unitMs = waitedMs < minuteMs ? secondMs : minuteMs
+  // The first alert took a moment to send, which must not turn a step's minute into 58 s.
+  const unitMs = [minuteMs, 5 * secondMs].find((ms) => waitedMs >= ms) ?? secondMs
   return { unacknowledged_ms: Math.round(waitedMs / unitMs) * unitMs }
 }
 
