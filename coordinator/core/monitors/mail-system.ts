@@ -55,8 +55,10 @@ type Part = Pick<Member, 'name' | 'kind' | 'target'>
 const typeName = ({ kind, target }: Part): string => (target?.dns_only ? 'DNS' : kindName(kind))
 
 /** A monitor's type, if no other in the mail system has it. */
-export const partName = (system: string, part: Part, all: readonly Part[]): string =>
-  all.filter(({ kind }) => kind === part.kind).length === 1 ? typeName(part) : nameWithin(system, part.name)
+export function partName(system: string, part: Part, all: readonly Part[]): string {
+  const type = typeName(part)
+  return all.filter((other) => typeName(other) === type).length === 1 ? type : nameWithin(system, part.name)
+}
 
 /** `suspects`: the steps at which `own` may fail. */
 export function systemFacts(
@@ -66,9 +68,10 @@ export function systemFacts(
   suspects: readonly PathStep[] = [],
 ): SystemFacts {
   const others = members.filter(({ monitor_id }) => monitor_id !== own.monitor_id)
-  const byKind = Map.groupBy([own, ...others], ({ kind }) => kind)
+  const subject = members.find(({ monitor_id }) => monitor_id === own.monitor_id) ?? own
+  const byType = Map.groupBy([subject, ...others], typeName)
   // Two of a type are enough to tell that it is not the only one.
-  const partOf = (part: Part): string => partName(name, part, byKind.get(part.kind)?.slice(0, 2) ?? [])
+  const partOf = (part: Part): string => partName(name, part, byType.get(typeName(part))?.slice(0, 2) ?? [])
   const outages = members.flatMap(({ incident }) => (incident?.kind === 'down' ? [incident] : []))
   const byStatus = Map.groupBy(others, (member) => statusOf(member, outages))
   const status = (wanted: Status) =>
@@ -77,7 +80,7 @@ export function systemFacts(
       .map(partOf)
   return {
     name,
-    part: partOf(members.find(({ monitor_id }) => monitor_id === own.monitor_id) ?? own),
+    part: partOf(subject),
     others: { down: status('down'), unclear: status('unclear'), well: status('well') },
     ...(others.some(({ decision }) => decision === 'slow') && { has_slow: true }),
   }

@@ -67,6 +67,11 @@ describe('an SMS about a monitor of a mail system', () => {
     const members = [failing('roundtrip'), dns]
     expect(systemFacts('Acme mail', failing('roundtrip'), members, ['mx']).others.well).toEqual(['DNS'])
     expect(systemFacts('Acme mail', failing('smtp'), members).part).toBe('DNS')
+    const beside = [failing('smtp'), { ...dns, monitor_id: 'dns', name: 'Records' }]
+    expect(systemFacts('Acme mail', failing('smtp'), beside)).toMatchObject({
+      part: 'SMTP',
+      others: { well: ['DNS'] },
+    })
   })
 
   test('calls no monitor healthy that has not passed a test since the outage began', () => {
