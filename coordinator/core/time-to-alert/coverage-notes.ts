@@ -21,8 +21,10 @@ function ofChannels({ missing_channels }: Coverage): string | null {
   return `cannot alert by ${names} until the operator sets that up in the settings.`
 }
 
-function ofLocations({ independent_locations: count, vantages, quorum, is_paused }: Coverage): string | null {
+function ofLocations(coverage: Coverage): string | null {
+  const { independent_locations: count, vantages, quorum, is_paused, lacks_mail_account } = coverage
   if (is_paused) return 'is paused, so it alerts nobody.'
+  if (lacks_mail_account) return 'cannot be tested until the operator sets up an account for test messages.'
   if (count >= vantages) return null
   if (count === 0) return 'has no probe that can test it now, so its time to alert does not apply yet.'
   const consequence = count < quorum ? 'an outage cannot be confirmed' : 'an alert can take longer'

@@ -42,6 +42,8 @@ export type Coverage = Pick<
   alerts: 'no_policy' | 'nobody' | 'once' | 'again'
   /** The channels of its contacts for which the installation has no gateway or account. */
   missing_channels: ChannelKind[]
+  /** It sends test messages, and no probe is set up for them. */
+  lacks_mail_account: boolean
   /** Null unless Quick is faster. It has `period_s` if that is shorter, which a sending limit may forbid. */
   quick: { detection_bound_s: number; period_s?: number } | null
 }
@@ -71,6 +73,10 @@ export function coverageOf(
     independent_locations: independentCount(working.map((domain) => ({ domain }))),
     alerts: alertsOf(policies, notSetUp),
     missing_channels: notSetUp.filter((channel) => used.has(channel)),
+    lacks_mail_account:
+      sendsMail(monitor.kind) &&
+      probes.length > 0 &&
+      probes.every(({ abilities }) => abilities?.return_mail === false),
     quick: quick !== null && quick.detection_bound_s < detection_bound_s ? quick : null,
   }
 }

@@ -113,6 +113,16 @@ test.each([
   expect(notes.join()).toMatch(note)
 })
 
+test('a note asks for an account for test messages if that is what the probes lack', async () => {
+  onTestFinished(async () => void (await api.admin`update probes set health = null`))
+  await api.admin`update probes set health = '{"abilities": {"return_mail": false}}'`
+  const imap = { external_id: 'imap', name: 'IMAP', kind: 'imap', target: { host: 'imap.acme.example' } }
+  const { notes } = await customer()({ monitors: [mail, imap] })
+  expect(notes.filter((note: string) => /probe|account/.test(note))).toEqual([
+    'The monitor "Mail" cannot be tested until the operator sets up an account for test messages.',
+  ])
+})
+
 test("apply says the same in a dry run, with a customer's key, and once for monitors that are alike", async () => {
   const { ask } = await api.customer('Filed')
   const { body: config } = await ask('GET', '/v1/config')
