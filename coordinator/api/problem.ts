@@ -121,7 +121,9 @@ export function sendProblem(reply: FastifyReply, problem: Problem): FastifyReply
 
 export function handleError(error: unknown, request: FastifyRequest, reply: FastifyReply): FastifyReply {
   const problem = problemOf(error, request.id, request.identity)
-  if (problem.status >= 500) request.log.error({ err: error, code: problem.code }, 'a request failed')
+  // An open dashboard meets NOT_READY at every restart, and retries.
+  const level = problem.code === 'NOT_READY' ? 'warn' : 'error'
+  if (problem.status >= 500) request.log[level]({ err: error, code: problem.code }, 'a request failed')
   // After a 401, a browser forgets the password of a proxy's Basic authentication, and asks for it again.
   if (problem.status === 401 && request.headers[dashboardHeader] !== undefined)
     return sendProblem(reply, { ...problem, status: 403, title: titleOf(403) })

@@ -116,10 +116,7 @@ async function usableFolder(
     // Another coordinator was faster.
     if (!(await stat(copy).catch(() => undefined))) throw error
   })
-  logger.warn(
-    { copy },
-    `the PostgreSQL programs were copied to ${copy}: the server's user cannot run them in ${native}`,
-  )
+  logger.info({ copy }, `PostgreSQL runs from ${copy}, a copy of the programs in ${native}`)
   return copy
 }
 

@@ -8,7 +8,9 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import fastJsonStringify from 'fast-json-stringify'
 import { Compile } from 'typebox/compile'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
+import { MailscoutError } from '../../../common/errors.ts'
+import { createLogger } from '../../../common/log.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { dereference } from '../../support/coordinator/openapi.ts'
 
@@ -386,4 +388,17 @@ test('a request that is not HTTP gets a problem response and is disconnected', a
     socket.on('close', () => resolve(text))
   })
   expect(answer).toMatch(/^HTTP\/1.1 400 .*application\/problem\+json/s)
+})
+
+test('a request that only has to be repeated is logged as a warning, and a fault as an error', async () => {
+  const levels: string[] = []
+  const logger = createLogger('test', 'warn', undefined, {
+    write: (line) => void levels.push(JSON.parse(line).level),
+  })
+  const errors = [new MailscoutError('NOT_READY', 'This coordinator is shutting down'), new Error('a bug')]
+  const own = await startTestApi({ logger, heavyWork: { run: () => Promise.reject(errors.shift()) } })
+  onTestFinished(() => own.stop())
+  expect((await own.operator('GET', '/v1/config')).status).toBe(503)
+  expect((await own.operator('GET', '/v1/config')).status).toBe(500)
+  expect(levels).toEqual(['warn', 'error'])
 })
