@@ -269,6 +269,15 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     await headline('Service levels')
   })
 
+  it('lists Customers as soon as a second one is added by API', async () => {
+    await open()
+    const entry = page.getByRole('link', { name: 'Customers', exact: true })
+    expect(await entry.count()).toBe(0)
+    const { ask } = await api.customer('Second')
+    await ask('POST', '/v1/monitors', { name: 'IMAP', kind: 'imap', target: { host: 'imap.second.example' } })
+    await entry.waitFor()
+  })
+
   it('counts all monitors but loads only a few, and finds the others by search', async () => {
     const size = { monitors: 1997, customers: 1, resultsPerLocation: 0, pastIncidents: 0 }
     await addCustomers(api.admin, size)

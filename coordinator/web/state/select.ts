@@ -4,7 +4,7 @@ import { labelsOf } from '../../core/access/identifiers.ts'
 import { hasAllLabels, readLabelFilter } from '../../core/access/labels.ts'
 import { statuses } from '../../core/monitors/display-status.ts'
 import { searchWords } from '../../core/monitors/search-words.ts'
-import { builtInProbeId } from '../../core/operations/built-in.ts'
+import { builtInProbeId, ownCustomerId } from '../../core/operations/built-in.ts'
 import type { Counts, Incident, Me, Monitor, Notification } from '../api/resources.ts'
 import { apiUrl, type UrlParams } from '../api/routes.ts'
 import { inMaintenance } from '../text/maintenance.ts'
@@ -125,6 +125,12 @@ export function isOutdated({ counts, monitors, listed }: State, nowMs: number): 
     return !unproblematic.includes(status) && counted !== known
   })
 }
+
+/** A new customer has no event, but its first monitor has. */
+export const isOfNewCustomer = ({ monitors }: State, { kind, resource }: StreamEvent): boolean =>
+  kind === 'monitor' &&
+  resource.customer_id !== ownCustomerId &&
+  ![...monitors.values()].some(({ customer_id }) => customer_id === resource.customer_id)
 
 /** Whether an event may change the counts. A monitor that is up and not loaded does not. */
 export function changesCounts({ monitors }: State, { kind, resource }: StreamEvent): boolean {

@@ -15,6 +15,7 @@ import { reduce } from './reduce.ts'
 import { type Routing, useRouting } from './route.ts'
 import {
   changesCounts,
+  isOfNewCustomer,
   isOutdated,
   listPath,
   type MonitorQuery,
@@ -83,13 +84,13 @@ export const createBrowserApi = (onServerClock: ApiOptions['onServerClock'] = ()
   })
 
 export function useLiveSession(options: SessionOptions): Session {
-  const { me, onRead, onRefused } = options
+  const { me, hasOneCustomer, onRead, onRefused } = options
   const [state, dispatch] = useReducer(reduce, initialState)
   const routing = useRouting()
   const reloaders = useRef({ load() {}, count() {} })
   const [serverOffsetMs, onServerClock] = useState(0)
-  const latest = useRef({ state, serverOffsetMs })
-  latest.current = { state, serverOffsetMs }
+  const latest = useRef({ state, serverOffsetMs, hasOneCustomer })
+  latest.current = { state, serverOffsetMs, hasOneCustomer }
   const api = useMemo(() => createBrowserApi(onServerClock), [])
   // Before the first paint, so that loading does not wait for it.
   useLayoutEffect(() => {
@@ -127,8 +128,10 @@ export function useLiveSession(options: SessionOptions): Session {
       },
       onLive: () => dispatch({ type: 'live', nowMs: browser.wallMs() }),
       onEvents(events) {
-        if (events.some((event) => changesCounts(latest.current.state, event))) recountSoon()
+        const { state, hasOneCustomer } = latest.current
+        if (events.some((event) => changesCounts(state, event))) recountSoon()
         dispatch({ type: 'events', events, nowMs: browser.wallMs() })
+        if (hasOneCustomer && events.some((event) => isOfNewCustomer(state, event))) reloaders.current.load()
       },
       onLost: (error, retryAtMs) => dispatch({ type: 'lost', retryAtMs, sentence: errorSentence(error) }),
       onRefused: (error) => onRefused(error.message),
