@@ -73,8 +73,9 @@ test('an outage is confirmed, alerted and sent without reading the rows of a tho
     with copies as (select * from monitors where customer_id = ${first.customerId} and id <> ${first.id}),
     asked as (
       insert into jobs (customer_id, id, monitor_id, probe_id, cause, expires_at, taken_at)
-      select customer_id, id, id, ${first.probe('us').id}, 'confirm', now() + interval '1 hour', now()
-      from copies),
+      select customer_id, gen_random_uuid(), id, probe_id, 'confirm', now() + interval '1 hour', taken_at
+      from copies, (values (${first.probe('us').id}::uuid, now()), (${first.probe('ap').id}::uuid, null))
+        asked (probe_id, taken_at)),
     sent as (
       insert into pages (customer_id, id, incident_id, kind, step, round, recipient, address, text, state, due_at)
       select customer_id, id, id, 'down', 0, 0, id, id, '', 'accepted', now() from copies),
