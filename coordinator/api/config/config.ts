@@ -14,6 +14,7 @@ import { tryLockConfig } from '../../store/config/snapshot.ts'
 import { dryRun } from '../../store/db/dry-run.ts'
 import { change } from '../change.ts'
 import { type ApiServer, type RouteContext, read } from '../context.ts'
+import { forwardNotes } from '../monitors/no-forward-mailbox.ts'
 import { validatorCompiler } from '../validation.ts'
 import { fileRoute } from './file-route.ts'
 import { readConfig } from './read-config.ts'
@@ -82,7 +83,11 @@ export function registerConfig(app: ApiServer, context: RouteContext): void {
         )
         const changes = steps.map(showChange)
         const monitors = await coverageOfSaved(tx, monitorIds)
-        const notes = [...newLinkNotes(steps), ...coverageNotes(monitors)]
+        const notes = [
+          ...newLinkNotes(steps),
+          ...coverageNotes(monitors),
+          ...forwardNotes(context, actor, monitors),
+        ]
         await finish()
         return { dry_run, changes, unchanged, kept: kept.length, monitors, notes }
       }

@@ -7,7 +7,7 @@ import { readNeighbors } from '../../store/monitors/monitors.ts'
 import { showCustomer } from '../access/customers.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
-import { noForwardMailbox } from '../monitors/forwards.ts'
+import { forwardNotes } from '../monitors/no-forward-mailbox.ts'
 import { noReturnDomains, prepareGuides } from '../monitors/responder.ts'
 import { showChange } from './config.ts'
 
@@ -45,8 +45,7 @@ export function registerOnboarding(app: ApiServer, context: ApiContext): void {
         return guide?.one_line?.command ?? null
       }
       const mailbox = context.settings.forwardMailbox?.address
-      if (mailbox === undefined && monitors.some(({ forward_tag }) => forward_tag !== null))
-        notes.add(`${noForwardMailbox(request.identity)}.`)
+      for (const note of forwardNotes(context, request.identity, monitors)) notes.add(note)
       const shown = monitors.map((monitor) => ({
         ...monitor,
         responder_command: commandOf(monitor),

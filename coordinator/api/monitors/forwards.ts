@@ -6,14 +6,12 @@ import { isOfKind } from '../../../common/wire/assignment.ts'
 import { ForwardConfirmations, ForwardGuide } from '../../contract/monitors/forwards.ts'
 import { ById } from '../../contract/schemas.ts'
 import { forwardAddressOf, forwardSteps } from '../../core/forwards/guide.ts'
-import { type Reader, remedyFor } from '../../core/text/remedies.ts'
+import type { Reader } from '../../core/text/remedies.ts'
 import { Confirmations } from '../../flow/forwards/confirmations.ts'
 import { knownMonitor } from '../../manage/monitors/monitors.ts'
 import { requireRights } from '../access/auth.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
-
-export const noForwardMailbox = (reader: Reader): string =>
-  `There is no forward mailbox yet: ${remedyFor(reader, 'add_forward_mailbox')}`
+import { noForwardMailbox } from './no-forward-mailbox.ts'
 
 export function registerForwards(app: ApiServer, context: ApiContext): void {
   const tags = ['monitors']

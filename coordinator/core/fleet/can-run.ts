@@ -20,6 +20,11 @@ export const lacksPort25 = (probe: Impaired & { abilities?: { port_25: string } 
 const needsPort25 = ({ abilities }: Fitness, test: Test): boolean =>
   usesPort25(test, Boolean(abilities?.relay))
 
+/** An account for test messages would let it run this test. */
+export const needsMailAccount = (probe: Fitness, test: Test): boolean =>
+  sendsMail(test.kind) &&
+  (probe.abilities?.return_mail === false || (lacksPort25(probe) && needsPort25(probe, test)))
+
 /** What keeps it from this test. A failing relay does not, because only using it shows the repair. */
 export function obstaclesTo(probe: Fitness, test: Test): Impairment[] {
   const relevant: Impairment[] = [...disabling]

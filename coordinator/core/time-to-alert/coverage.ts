@@ -4,6 +4,7 @@ import { followUpTimes } from '../../../common/follow-up.ts'
 import { sendsMail } from '../../../common/monitor-types/kinds.ts'
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import { independentCount } from '../evaluation/failure-domain.ts'
+import { needsMailAccount } from '../fleet/can-run.ts'
 import { chooseHolders, type HeldPhase, type ProbeCandidate } from '../fleet/succession.ts'
 import type { ChannelKind } from '../notifications/channels.ts'
 import { quickLocationsEnough, quickPeriodMinS } from '../quotas/quick-interval.ts'
@@ -34,7 +35,7 @@ export type CoveringProbe = ProbeCandidate & { follows_up: boolean }
 
 export type Coverage = Pick<
   SavedMonitor,
-  'id' | 'name' | 'customer' | 'vantages' | 'quorum' | 'is_paused'
+  'id' | 'name' | 'kind' | 'customer' | 'vantages' | 'quorum' | 'is_paused'
 > & {
   detection_bound_s: number
   locations: string[]
@@ -42,7 +43,7 @@ export type Coverage = Pick<
   alerts: 'no_policy' | 'nobody' | 'once' | 'again'
   /** The channels of its contacts for which the installation has no gateway or account. */
   missing_channels: ChannelKind[]
-  /** It sends test messages, and no probe is set up for them. */
+  /** It sends test messages, and no probe can send them and receive the replies. */
   lacks_mail_account: boolean
   /** Null unless Quick is faster. It has `period_s` if that is shorter, which a sending limit may forbid. */
   quick: { detection_bound_s: number; period_s?: number } | null
@@ -53,7 +54,7 @@ export function coverageOf(
   probes: readonly CoveringProbe[],
   notSetUp: readonly ChannelKind[],
 ): Coverage {
-  const { id, name, customer, vantages, quorum, is_paused, follow_up, policies } = monitor
+  const { id, name, kind, customer, vantages, quorum, is_paused, follow_up, policies } = monitor
   const holders = is_paused ? [] : holdersOf(monitor, probes)
   const working = holders.filter(({ healthy }) => healthy)
   const overdue_s = holders.every(({ follows_up }) => follows_up) ? monitor.overdue_s : null
@@ -64,6 +65,7 @@ export function coverageOf(
   return {
     id,
     name,
+    kind,
     customer,
     vantages,
     quorum,
@@ -73,10 +75,7 @@ export function coverageOf(
     independent_locations: independentCount(working.map((domain) => ({ domain }))),
     alerts: alertsOf(policies, notSetUp),
     missing_channels: notSetUp.filter((channel) => used.has(channel)),
-    lacks_mail_account:
-      sendsMail(monitor.kind) &&
-      probes.length > 0 &&
-      probes.every(({ abilities }) => abilities?.return_mail === false),
+    lacks_mail_account: probes.length > 0 && probes.every((probe) => needsMailAccount(probe, monitor)),
     quick: quick !== null && quick.detection_bound_s < detection_bound_s ? quick : null,
   }
 }

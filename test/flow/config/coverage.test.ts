@@ -113,9 +113,12 @@ test.each([
   expect(notes.join()).toMatch(note)
 })
 
-test('a note asks for an account for test messages if that is what the probes lack', async () => {
+test.each([
+  { return_mail: false, relay: null, port_25: 'open' },
+  { return_mail: true, relay: null, port_25: 'blocked' },
+])('a note asks for an account for test messages if all probes have %j', async (abilities) => {
   onTestFinished(async () => void (await api.admin`update probes set health = null`))
-  await api.admin`update probes set health = '{"abilities": {"return_mail": false}}'`
+  await api.admin`update probes set health = ${api.admin.json({ abilities })}`
   const imap = { external_id: 'imap', name: 'IMAP', kind: 'imap', target: { host: 'imap.acme.example' } }
   const { notes } = await customer()({ monitors: [mail, imap] })
   expect(notes.filter((note: string) => /probe|account/.test(note))).toEqual([
@@ -148,4 +151,16 @@ test('a note names the channels that are not set up', async () => {
   const request = { external_id: 'a', name: 'A', service_level: 'standard', contacts, monitors: [mail] }
   const { body } = await bare.operator('POST', '/v1/customers/onboard', request)
   expect(body.notes.join()).toMatch(/alerts nobody, .* cannot alert by SMS or e-?mail until/i)
+})
+
+test('apply and onboarding say that a forward has no mailbox yet', async () => {
+  const forward = { name: 'Forward', kind: 'forward', target: { address: 'ann@acme.example' } }
+  const { notes } = await customer()({ monitors: [{ ...forward, external_id: 'forward' }] })
+  expect(notes.join()).toContain('no forward mailbox yet')
+
+  const { ask } = await api.customer('Forwarding')
+  const { body: config } = await ask('GET', '/v1/config')
+  config.customers[0].monitors = [forward]
+  const { body: tried } = await ask('POST', '/v1/config/apply?dry_run=true', config)
+  expect(tried.notes.join()).toContain('no forward mailbox yet: ask your provider')
 })
