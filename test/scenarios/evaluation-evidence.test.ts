@@ -125,8 +125,9 @@ describe('a confirmation round', () => {
   })
 
   test('is not opened by an old failure', () => {
-    const well = (region: string) => location(region, [ended('ok', 9, 5)])
-    const old = evidence([location('eu', [ended('timeout', 5000, 4400)]), well('us'), well('ap')])
+    // With two passes, a round would end as soon as it opened.
+    const others = [location('us', [ended('ok', 9, 5)]), location('ap', [], { assigned_ms: nowMs })]
+    const old = evidence([location('eu', [ended('timeout', 5000, 4400)]), ...others])
     expect(effects(up, old)).toEqual([])
     expect(evaluate(up, defaultRules, old, nowMs).state).toMatchObject({ decision: 'up', suspicion: null })
   })
