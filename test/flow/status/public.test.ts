@@ -5,7 +5,7 @@ import { get } from 'node:http'
 import { gunzipSync } from 'node:zlib'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { WebSocket } from 'ws'
-import { dayMs, isoTime } from '../../../common/durations.ts'
+import { hourMs, isoTime } from '../../../common/durations.ts'
 import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { refreshMs, trustedMs } from '../../../coordinator/api/status/copies.ts'
@@ -138,7 +138,7 @@ test('stale data reads unknown', async () => {
     await backdate('0')
     expect(await status()).toBe('operational')
   }
-  await addOutage(admin, monitor, probe.id, dayMs / 24, null)
+  await addOutage(admin, monitor, probe.id, Date.now() - hourMs, null)
   expect(await readAfresh(pathOf(page))).toMatchObject({ status: 'outage', incidents: [{ ended_at: null }] })
   await post(`/v1/monitors/${monitor.id}/pause`, {})
   expect(await status()).toBe('unknown')

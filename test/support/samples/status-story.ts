@@ -10,16 +10,15 @@ type Post = (path: string, body: object) => Promise<any>
 
 let codes = 1000
 
-/** An outage that began `agoMs` ago. Without a length it is still open. */
+/** Without a length, the outage is still open. */
 export async function addOutage(
   sql: Sql,
   monitor: RecordedMonitor,
   probeId: string,
-  agoMs: number,
+  sinceMs: number,
   minutes: number | null,
 ): Promise<string> {
   const { id } = await addIncident(sql, monitor, probeId, String(++codes))
-  const sinceMs = Date.now() - agoMs
   const endMs = minutes === null ? null : sinceMs + minutes * minuteMs
   await sql`
     update incidents set since_at = ${sinceMs}, last_good_at = ${sinceMs - minuteMs}, opened_at = ${sinceMs},
@@ -56,6 +55,9 @@ export async function addWatched(sql: Sql, post: Post, customer_id: string, days
   return { probe, monitors }
 }
 
+/** A fixed time of day, so that no outage is split between two days, whenever the test runs. */
+const morningOf = (daysAgo: number): number => (Math.floor(Date.now() / dayMs) - daysAgo) * dayMs + 8 * hourMs
+
 const names = ['Incoming mail', 'Outgoing mail', 'Mailboxes (IMAP)', 'Newsletter relay']
 
 /**
@@ -65,10 +67,16 @@ const names = ['Incoming mail', 'Outgoing mail', 'Mailboxes (IMAP)', 'Newsletter
 export async function addStatusStory(sql: Sql, post: Post, customer_id: string, settings: object) {
   await sql`update customers set time_zone = 'Europe/Berlin' where id = ${customer_id}`
   const { probe, monitors } = await addWatched(sql, post, customer_id, [100, 100, 100, 41])
-  const outage = (index: number, daysAgo: number, minutes: number) =>
-    addOutage(sql, monitors[index] as RecordedMonitor, probe.id, daysAgo * dayMs, minutes)
-  const incidents = [await outage(0, 6.2, 47), await outage(2, 6.19, 25), await outage(1, 23.5, 6)]
-  incidents.push(await outage(0, 58.1, 9), await outage(3, 17.3, 132))
+  const outage = (index: number, sinceMs: number, minutes: number) =>
+    addOutage(sql, monitors[index] as RecordedMonitor, probe.id, sinceMs, minutes)
+  const diskFullMs = morningOf(6)
+  const incidents = [
+    await outage(0, diskFullMs, 47),
+    await outage(2, diskFullMs + 14 * minuteMs, 25),
+    await outage(1, morningOf(23), 6),
+    await outage(0, morningOf(58), 9),
+    await outage(3, morningOf(17), 132),
+  ]
   const starts_at = Math.ceil(Date.now() / dayMs) * dayMs + 3 * dayMs + hourMs
   const window = await post('/v1/maintenance-windows', {
     customer_id,
@@ -96,7 +104,7 @@ export async function addStatusStory(sql: Sql, post: Post, customer_id: string, 
       state,
       text,
     })
-    const postedMs = Date.now() - 6.2 * dayMs + minutes * minuteMs
+    const postedMs = diskFullMs + minutes * minuteMs
     await sql`update status_updates set created_at = ${postedMs} where id = ${id}`
     updates.push(id)
   }
