@@ -1,5 +1,6 @@
 /** A customer's last three months, as a status page shows them. Everything private has `secret` in it. */
 import { dayMs, hourMs, isoTime, minuteMs } from '../../../common/durations.ts'
+import { localDayMs } from '../../../coordinator/core/time/local-time.ts'
 import type { Sql } from '../../../coordinator/store/db/connection.ts'
 import { addCoverage } from './coverage.ts'
 import { addAssignment, addIncident, addProbe, addResult, type RecordedMonitor } from './records.ts'
@@ -55,9 +56,6 @@ export async function addWatched(sql: Sql, post: Post, customer_id: string, days
   return { probe, monitors }
 }
 
-/** A fixed time of day, so that no outage is split between two days, whenever the test runs. */
-const morningOf = (daysAgo: number): number => (Math.floor(Date.now() / dayMs) - daysAgo) * dayMs + 8 * hourMs
-
 const names = ['Incoming mail', 'Outgoing mail', 'Mailboxes (IMAP)', 'Newsletter relay']
 
 /**
@@ -69,6 +67,9 @@ export async function addStatusStory(sql: Sql, post: Post, customer_id: string, 
   const { probe, monitors } = await addWatched(sql, post, customer_id, [100, 100, 100, 41])
   const outage = (index: number, sinceMs: number, minutes: number) =>
     addOutage(sql, monitors[index] as RecordedMonitor, probe.id, sinceMs, minutes)
+  const todayMs = localDayMs('UTC', Date.now())
+  // A fixed time of day, so that no outage is split between two days, whenever the test runs.
+  const morningOf = (daysAgo: number) => todayMs - daysAgo * dayMs + 8 * hourMs
   const diskFullMs = morningOf(6)
   const incidents = [
     await outage(0, diskFullMs, 47),
@@ -77,7 +78,7 @@ export async function addStatusStory(sql: Sql, post: Post, customer_id: string, 
     await outage(0, morningOf(58), 9),
     await outage(3, morningOf(17), 132),
   ]
-  const starts_at = Math.ceil(Date.now() / dayMs) * dayMs + 3 * dayMs + hourMs
+  const starts_at = todayMs + 4 * dayMs + hourMs
   const window = await post('/v1/maintenance-windows', {
     customer_id,
     name: 'secret migration',
