@@ -17,9 +17,9 @@ import {
 import { basename, join } from 'node:path'
 import type { TestContext } from 'node:test'
 import { setTimeout } from 'node:timers/promises'
+import { createCgroup, isEmptyCgroup, removeCgroup } from '../support/cgroup.ts'
 import type { Wanted } from '../system/lab/install.ts'
 import type { Host } from '../system/lab/network.ts'
-import { createCgroup, isEmptyCgroup, removeCgroup } from './cgroup.ts'
 
 export const suites = { 12: 'bookworm', 13: 'trixie' } as const
 export type Release = keyof typeof suites
@@ -142,6 +142,7 @@ export class Machine {
   }
 
   async #boot(): Promise<void> {
+    // In a group of its own, its systemd changes none of this machine's.
     const cgroup = createCgroup(`mailscout-${basename(this.#folder)}`)
     const binds = [`--bind=${shared}:/shared`, `--bind=${downloads}:/var/cache/apt/archives`]
     const boot = [join(import.meta.dirname, 'boot.sh'), this.#base, this.#folder, ...binds]

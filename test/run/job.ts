@@ -4,6 +4,7 @@ import { once } from 'node:events'
 import { closeSync, mkdtempDisposableSync, openSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { JobGroup, signalIfAlive } from './job-group.ts'
 
 export type Job = {
   command: readonly string[]
@@ -19,6 +20,8 @@ export type Ending = {
   output: string
   /** The arguments that repeat only what has failed, if the command has named them (`noteFailed`). */
   failed: string[]
+  /** Of all its processes. It is known only where control groups may be made, which usually needs root. */
+  cpuSeconds?: number
 }
 
 /** The exit status of a command that cannot run on this machine, as in Automake. */
@@ -47,7 +50,8 @@ export async function runJob({ command, env, minutes, isLive = false }: Job): Pr
   // A file, because a server that the job has left behind would keep a pipe open.
   const descriptor = openSync(outputFile, 'a')
   const output = isLive ? 'inherit' : descriptor
-  const [program = '', ...args] = command
+  await using group = JobGroup.create()
+  const [program = '', ...args] = group?.enclose(command) ?? command
   const child = spawn(program, args, {
     env: { ...process.env, ...env, TEST_FAILED: failedFile },
     stdio: ['ignore', output, output],
@@ -76,6 +80,7 @@ export async function runJob({ command, env, minutes, isLive = false }: Job): Pr
     verdict: isLate ? 'timed out' : verdictOf(status),
     output: readFileSync(outputFile, 'utf8'),
     failed: [...new Set(readFileSync(failedFile, 'utf8').split('\n').filter(Boolean))],
+    ...(group && { cpuSeconds: group.cpuSeconds }),
   }
 }
 
@@ -85,9 +90,5 @@ function verdictOf(status: number | null): Ending['verdict'] {
 }
 
 function signalGroup(pid: number | undefined, signal: NodeJS.Signals): void {
-  try {
-    if (pid !== undefined) process.kill(-pid, signal)
-  } catch {
-    // The whole group has just exited.
-  }
+  if (pid !== undefined) signalIfAlive(-pid, signal)
 }

@@ -12,14 +12,17 @@ export class Progress {
   readonly #running = new Set<string>()
   readonly #ticker = setInterval(() => this.#draw(), 1000).unref()
   #done = 0
+  #cpuSeconds = 0
 
   constructor(total: number, out: Terminal = process.stdout) {
     this.#total = total
     this.#out = out
   }
 
-  get elapsed(): string {
-    return timeSince(this.#startedMs)
+  /** The time so far, and the CPU time of the jobs that have ended. */
+  get spent(): string {
+    const elapsed = timeSince(this.#startedMs)
+    return this.#cpuSeconds > 0 ? `${elapsed} and ${cpuText(this.#cpuSeconds)}` : elapsed
   }
 
   /** Shows the output only of a job that has not passed. */
@@ -29,10 +32,14 @@ export class Progress {
     this.#draw()
     const ending = await job()
     this.#running.delete(name)
+    this.#cpuSeconds += ending.cpuSeconds ?? 0
     this.#done = Math.min(this.#done + 1, this.#total)
     const output = ending.verdict === 'passed' ? '' : ending.output
     this.#erase()
-    this.#out.write(`${output}${ending.verdict.padEnd(9)} ${timeSince(startedMs).padStart(6)}  ${name}\n`)
+    const cpu = ending.cpuSeconds === undefined ? '' : `  ${cpuText(ending.cpuSeconds).padStart(11)}`
+    this.#out.write(
+      `${output}${ending.verdict.padEnd(9)} ${timeSince(startedMs).padStart(6)}${cpu}  ${name}\n`,
+    )
     this.#draw()
     return ending
   }
@@ -47,11 +54,14 @@ export class Progress {
 
   #draw(): void {
     if (!this.#out.isTTY || this.#running.size === 0) return
-    const line = `${this.elapsed}  ${this.#done} of ${this.#total} done; running: ${[...this.#running].join(', ')}`
+    const running = [...this.#running].join(', ')
+    const line = `${timeSince(this.#startedMs)}  ${this.#done} of ${this.#total} done; running: ${running}`
     // A line that wraps could not be erased.
     this.#out.write(clearLine + line.slice(0, (this.#out.columns || 80) - 1))
   }
 }
+
+const cpuText = (seconds: number) => `${Math.round(seconds)} s CPU`
 
 function timeSince(startedMs: number): string {
   const seconds = Math.round((performance.now() - startedMs) / 1000)
