@@ -1,8 +1,10 @@
 /** Tests deploy/prometheus-rules.yml with promtool: the one on the PATH, or else Debian's. */
+
 import { spawnSync } from 'node:child_process'
 import { mkdtempDisposableSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { readCommandLine } from '../support/command-line.ts'
 import { apt } from '../system/lab/install.ts'
 import { unpack } from '../system/lab/unpack.ts'
 
@@ -11,6 +13,8 @@ function debianPromtool(directory: string): string {
   unpack([apt(['download', '--print-uris', 'promtool']).status === 0 ? 'promtool' : 'prometheus'], directory)
   return join(directory, 'usr/bin/promtool')
 }
+
+readCommandLine('Usage: npm run test:all -- alert-rules', {})
 
 const scratch = mkdtempDisposableSync(join(tmpdir(), 'mailscout-promtool-'))
 try {

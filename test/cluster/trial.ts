@@ -2,24 +2,22 @@
  * The installation of test/kills on a Patroni cluster, which fails again and again while mail breaks and
  * recovers. The checks are those of test/kills, and that alerts resume in time. main.ts starts this.
  */
+
 import { mkdirSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { evaluate } from '../kills/checks.ts'
-import { commonOptions, positive, report, say, seedOf } from '../kills/command.ts'
+import { positive, report, say, seedOf } from '../kills/command.ts'
 import { figuresOf } from '../kills/figures.ts'
 import { run } from '../kills/run.ts'
 import { Random } from '../sim/random.ts'
 import { directoryOf } from '../system/lab/lab.ts'
 import { Failures } from './failures.ts'
+import { options } from './options.ts'
 import { drawFailures, lateRecoveries, recoveryFigures } from './recoveries.ts'
 import { ClusterSite } from './site.ts'
 
 const { values } = parseArgs({
-  options: {
-    ...commonOptions,
-    failures: { type: 'string', default: '20' },
-    run: { type: 'string', default: '' },
-  },
+  options: { ...options, run: { type: 'string', default: '' } },
 })
 const count = positive('failures', values.failures)
 const seed = seedOf(values.seed)

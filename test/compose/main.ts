@@ -1,7 +1,11 @@
 /** `npm run test:all -- compose`: the containers. It needs Docker, and ports 25, 80 and 443 on loopback. */
+
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { notRunStatus } from '../run/job.ts'
+import { readCommandLine } from '../support/command-line.ts'
+
+readCommandLine('Usage: npm run test:all -- compose', {})
 
 if (spawnSync('docker', ['version']).status !== 0) {
   console.error('The compose tests were not run: no Docker engine answers.')

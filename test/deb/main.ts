@@ -1,14 +1,13 @@
 /**
- * `npm run test:all -- deb [--debian 13] [CASE…]`: builds the packages, and tries them on a minimal Debian
- * that boots with systemd. A CASE is the name of a file in `cases`. Those that choose their own release run
- * only when named.
+ * Builds the packages, and tries them on a minimal Debian that boots with systemd. A CASE is the name of a
+ * file in `cases`. Those that choose their own release run only when named.
  */
 import { execFileSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { parseArgs } from 'node:util'
 import { version } from '../../coordinator/version.ts'
 import { buildResponder } from '../../scripts/build-responder.ts'
+import { readCommandLine } from '../support/command-line.ts'
 import { checkOutRelease } from '../support/released.ts'
 import { root as rootKey } from '../support/responder/mails.ts'
 import { genuineMail } from '../system/lab/box.ts'
@@ -16,7 +15,8 @@ import { install } from '../system/lab/install.ts'
 import { cache, machinePackages, type Release, shared, suites } from './machine.ts'
 
 const checkout = join(import.meta.dirname, '../..')
-const { values, positionals } = parseArgs({
+const usage = 'Usage: npm run test:all -- deb [--debian 13] [CASE…]'
+const { values, positionals } = readCommandLine(usage, {
   options: { debian: { type: 'string', default: '12' } },
   allowPositionals: true,
 })

@@ -1,6 +1,4 @@
 /**
- * npm run test:all -- kills --kills N [--seed S] [--every SECONDS] [--monitors M] [--json] [--keep]
- *
  * Kills coordinators N times, and the database and probes as well, while mail breaks and recovers. Then it
  * checks from the outside that nothing was lost, doubled, late or stuck. On a fault it exits with 1, prints
  * the seed, and keeps the logs and the whole history. SIGTERM or Ctrl-C ends it early and stops everything it
@@ -9,10 +7,10 @@
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { parseArgs } from 'node:util'
 import { createLogger } from '../../common/log.ts'
 import { freePort } from '../../demo/free-port.ts'
 import { Random } from '../sim/random.ts'
+import { readCommandLine } from '../support/command-line.ts'
 import { evaluate } from './checks.ts'
 import { commonOptions, positive, report, say, seedOf } from './command.ts'
 import { Database } from './database.ts'
@@ -22,7 +20,9 @@ import { run } from './run.ts'
 
 const systems = { breakable: 8, healthy: 2 }
 
-const { values } = parseArgs({
+const usage = `Usage: npm run test:all -- kills [--kills N] [--seed S] [--every SECONDS] [--monitors M]
+  [--json] [--keep]`
+const { values } = readCommandLine(usage, {
   options: {
     kills: { type: 'string', default: '20' },
     every: { type: 'string', default: '5' },

@@ -1,5 +1,5 @@
 /**
- * npm run test:all -- mutants [name …]: shows that the tests can fail.
+ * Shows that the tests can fail.
  *
  * Breaks one product rule at a time, each in a copy of the tree, and expects the named test to pass without
  * the mutation and fail with it. Exits with 0 if every mutant was caught, 1 if one was not, and 2 if a name
@@ -7,6 +7,7 @@
  */
 
 import { noteFailed } from '../support/ci-reporter.ts'
+import { readCommandLine } from '../support/command-line.ts'
 import { mutants } from './list.ts'
 import type { Mutant } from './mutant.ts'
 import { type Fate, type Named, stopTrials, tryTests } from './trial.ts'
@@ -14,7 +15,11 @@ import { type Fate, type Named, stopTrials, tryTests } from './trial.ts'
 /** Each copy of vitest keeps a core busy. */
 const workersMax = 2
 
-const wanted = process.argv.slice(2)
+// The tests must catch a mutant with the seeds that they have in the gate.
+delete process.env.TEST_THOROUGH
+
+const usage = 'Usage: npm run test:all -- mutants [NAME…]'
+const { positionals: wanted } = readCommandLine(usage, { allowPositionals: true })
 const unknown = wanted.filter((name) => !mutants.some((mutant) => mutant.name === name))
 if (unknown.length > 0) {
   console.error(

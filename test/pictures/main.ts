@@ -1,4 +1,5 @@
 /** `npm run pictures`: takes the screenshots in docs/images from a new demo. */
+
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Page } from 'playwright-core'
@@ -7,8 +8,11 @@ import { demoDomains, findMonitor } from '../../demo/setup.ts'
 import { chromiumPath, launchChromium, noChromium } from '../support/browser/chromium.ts'
 import { drawn } from '../support/browser/page-checks.ts'
 import { checkout } from '../support/checkout.ts'
+import { readCommandLine } from '../support/command-line.ts'
 import { startDemo } from '../support/coordinator/demo.ts'
 import { openFolder } from '../support/damage.ts'
+
+readCommandLine('Usage: npm run pictures', {})
 
 const width = 1280
 

@@ -1,18 +1,17 @@
 /**
- * npm run sim -- --seeds N --years Y [--seed S] [--no-outages] [--away] [--quick] [--lost] [--no-references]
- *   [--log] [--json]
- *
  * Runs N seeds starting at S, each for Y years of one monitor, skipping healthy periods. Exits with 1 on any
  * violation, and prints each failing seed with the command that replays it.
  */
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
-import { parseArgs } from 'node:util'
+import { readCommandLine } from '../support/command-line.ts'
 import { seedAt } from './random.ts'
 import { simulate } from './run.ts'
 import { addRun, emptyTotals, isError } from './totals.ts'
 
-const { values } = parseArgs({
+const usage = `Usage: npm run sim -- [--seeds N] [--years Y] [--seed S] [--no-outages] [--away] [--quick]
+  [--lost] [--no-references] [--log] [--json]`
+const { values } = readCommandLine(usage, {
   options: {
     seeds: { type: 'string', default: '20' },
     years: { type: 'string', default: '1' },

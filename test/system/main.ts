@@ -1,8 +1,6 @@
 /**
  * The system tests: install what is missing, start the lab, run the cases in this process, remove the lab.
  *
- *   .ci/run system [--keep] CASE…
- *
  * A CASE is the name of a file in `cases` or `nightly`. A failed run, or one with --keep, leaves its logs and
  * mailboxes behind and prints where they are.
  */
@@ -10,8 +8,8 @@ import { globSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { run } from 'node:test'
 import { spec } from 'node:test/reporters'
-import { parseArgs } from 'node:util'
 import { refusesSkips } from '../support/ci-reporter.ts'
+import { readCommandLine } from '../support/command-line.ts'
 import { isSilenceLine } from '../support/safety-net.ts'
 import { packagesOfCases } from './lab/case-packages.ts'
 import { setLab } from './lab/current.ts'
@@ -22,7 +20,11 @@ const caseTimeoutMs = 30 * 60_000
 
 const started = performance.now()
 const runId = String(process.pid)
-const { values, positionals } = parseArgs({ options: { keep: { type: 'boolean' } }, allowPositionals: true })
+const usage = 'Usage: .ci/run system [--keep] CASE…'
+const { values, positionals } = readCommandLine(usage, {
+  options: { keep: { type: 'boolean' } },
+  allowPositionals: true,
+})
 const names = positionals.map((name) => basename(name, '.ts'))
 const known = new Map(
   globSync(join(import.meta.dirname, '{cases,nightly}/*.ts')).map((file) => [basename(file, '.ts'), file]),

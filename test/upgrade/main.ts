@@ -1,23 +1,23 @@
 /**
- * node test/upgrade/main.ts [RELEASE…]
- *
  * Runs scenario.ts for each release, all at once because they mostly wait. Needs root on Linux. A network
  * namespace keeps all traffic on loopback, and a PID namespace ends every process with its scenario.
  */
+
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
+import { readCommandLine, refuse } from '../support/command-line.ts'
 import { releases } from '../support/released.ts'
 import { install, type Version } from './install.ts'
 
 const known = Object.keys(releases)
-const versions = process.argv.length > 2 ? process.argv.slice(2) : known
-if (!versions.every((name): name is Version => known.includes(name)) || process.getuid?.() !== 0) {
-  console.error(`usage, as root: node test/upgrade/main.ts [${known.join('|')}]`)
-  process.exit(64)
-}
+const usage = `Usage, as root: .ci/run upgrade [${known.join('|')}]…`
+const { positionals } = readCommandLine(usage, { allowPositionals: true })
+const versions = positionals.length > 0 ? positionals : known
+if (!versions.every((name): name is Version => known.includes(name)) || process.getuid?.() !== 0)
+  refuse(usage)
 for (const version of versions) install(version)
 console.log(`Upgrading from ${versions.join(', ')}. This takes a few minutes.`)
 await Promise.all(versions.map(run))

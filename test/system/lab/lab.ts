@@ -157,5 +157,5 @@ export function namespacePrefix(runId: string): string {
 /** A zombie has no command line, and another program that got the same id later has a different one. */
 function usesLab(pid: number): boolean {
   const file = `/proc/${pid}/cmdline`
-  return existsSync(file) && /(system|bench|cluster)\/main\.ts/.test(readFileSync(file, 'utf8'))
+  return existsSync(file) && /(system|cluster)\/main\.ts|bench\/row\.ts/.test(readFileSync(file, 'utf8'))
 }
