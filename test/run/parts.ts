@@ -1,7 +1,6 @@
 /** What the gate and `npm run test:all` consist of. Within a part, a test's folder or name decides. */
 import { globSync } from 'node:fs'
 import { basename } from 'node:path'
-import { peerPackages } from '../bench/peers.ts'
 import { checkout } from '../support/checkout.ts'
 import { releases } from '../support/released.ts'
 import { packagesOfCases } from '../system/lab/case-packages.ts'
@@ -52,18 +51,15 @@ const longCases = [
   'outages',
   'responder-hosting',
   'forwards',
-  'wizard',
   'one-host',
   'regions',
   'survival',
   'domains',
   'fleet-relays',
-  'fleet-inboxes',
   'impaired-probes',
   'install-responder',
   'package',
   'services',
-  'without-references',
   'strict-systems',
 ]
 const gateCases = [...new Set([...longCases, ...casesIn('cases')])]
@@ -75,7 +71,6 @@ export const gate: readonly Run[] = [
   { part: 'vitest', args: ['--project=browser'], minutes: 60, isBusy: true },
   // These files mostly wait, so a third worker saves minutes.
   { part: 'vitest', args: ['--project=slow', '--maxWorkers=3'], minutes: 60, isBusy: true },
-  { part: 'bench', args: ['--tiny'], minutes: 60, packages: Object.values(peerPackages).flat() },
   { part: 'upgrade', args: versions.slice(-1), minutes: 20 },
   ...gateCases.map(
     (name): Run => ({ part: 'system', args: [name], minutes: 30, packages: packagesOfCases([name]) }),
@@ -96,6 +91,7 @@ export const nightly: readonly Run[] = [
   { part: 'kills', args: ['--kills', '20', '--monitors', '20'], minutes: 15 },
   { part: 'cluster', args: ['--failures', '1'], minutes: 15 },
   ...casesIn('nightly').map((name): Run => ({ part: 'system', args: [name], minutes: 50 })),
+  { part: 'bench', args: ['--tiny'], minutes: 60 },
   { part: 'bench', args: ['year'], minutes: 30 },
   { part: 'bench', args: ['--tiny', 'soak', 'worst-day-holding'], minutes: 30 },
   { part: 'deb', args: [], minutes: 45 },

@@ -3,6 +3,7 @@ import { globSync } from 'node:fs'
 import { matchesGlob } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { projects } from '../../vitest.config.ts'
+import { affectedBy, rows } from '../run/affected.ts'
 import { type Ending, notRunStatus, runJob } from '../run/job.ts'
 import { inLanes } from '../run/lanes.ts'
 import { commands, fastProjects, gate, nightly, type Run } from '../run/parts.ts'
@@ -38,6 +39,40 @@ describe('the levels', () => {
   })
 })
 
+describe('a change', () => {
+  const all = [...gate, ...nightly]
+  const namesFor = (...files: string[]) =>
+    affectedBy(files, all).map(({ part, args }) => [part, ...args].join(' '))
+
+  test.each([
+    [['test/system/cases/routes.ts'], ['test', 'system routes']],
+    [['test/system/nightly/regions-debian.ts'], ['test', 'system regions-debian']],
+    [['test/system/cases/regions.ts'], ['test', 'system regions']],
+    [
+      ['test/e2e/wizard.test.ts', 'test/compose/main.ts'],
+      ['test', 'vitest --project=browser', 'compose'],
+    ],
+  ])('of %s affects only its own runs', (files, names) => {
+    expect(namesFor(...files)).toEqual(names)
+  })
+
+  test.each(['probe/main.ts', 'test/support/patience.ts', 'a-new-folder/file.ts'])(
+    'of %s affects every run',
+    (file) => {
+      expect(affectedBy(['README.md', file], all)).toEqual(all)
+    },
+  )
+
+  test.each(rows)('in %s names only runs that exist', (pattern, affects) => {
+    const files = globSync(pattern, { cwd: checkout }).filter((file) => /\.\w+$/.test(file))
+    const names = namesFor('package.json').map((name) => `${name} `)
+    expect(files).not.toEqual([])
+    expect(
+      files.flatMap(affects).filter((start) => !names.some((name) => name.startsWith(`${start} `))),
+    ).toEqual([])
+  })
+})
+
 describe('a job', () => {
   test.each([
     ['echo well', { verdict: 'passed', output: 'well\n', failed: [] }],
@@ -48,7 +83,7 @@ describe('a job', () => {
       { verdict: 'failed', output: 'out\nerror\n', failed: ['a', 'b'] },
     ],
   ])('that runs: %s', async (script, ending) => {
-    expect(await runJob({ command: ['sh', '-c', script] })).toEqual(ending)
+    expect(await runJob({ command: ['sh', '-c', script] })).toMatchObject(ending)
   })
 
   test('that hangs is ended, and has not passed even if it exits with 0', async () => {
@@ -128,10 +163,13 @@ test.each([true, false])(
       verdict,
       output: `why ${verdict}\n`,
       failed: [],
+      ...(verdict === 'passed' && { cpuSeconds: 12.4 }),
     })
     await progress.follow('types', ending('passed'))
     await progress.follow('lint', ending('failed'))
     expect(shown.includes('1 of 2 done; running: lint')).toBe(isTTY)
+    expect(shown).toMatch(/passed +\d+:\d\d +12 s CPU {2}types\n/)
+    expect(progress.spent).toMatch(/ and 12 s CPU$/)
     expect(shown).not.toContain('why passed')
     expect(shown).toMatch(/why failed\nfailed +\d+:\d\d {2}lint\n$/)
   },

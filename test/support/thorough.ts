@@ -1,0 +1,4 @@
+/** `npm run test:all` also runs the tests of the gate, with more seeds, larger sizes and further variants. */
+export const isThorough = process.env.TEST_THOROUGH === '1'
+
+export const byLevel = <T>({ gate, all }: { gate: T; all: T }): T => (isThorough ? all : gate)
