@@ -36,7 +36,7 @@ describe('the responder, installed with the commands from its guide', { concurre
   for (const [kind, system, ...packages] of systems)
     test(`on ${kind}`, async () => {
       const box = new Box(useLab(), kind)
-      if (packages.length > 0) box.download(packages)
+      if (packages.length > 0) await box.download(packages)
       box.write({
         'install-scout': (await box.page(system, 'scout@acme.test')).install,
         'install-kept': (await box.page(system, 'kept@acme.test')).install,

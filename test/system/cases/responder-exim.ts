@@ -7,7 +7,7 @@ import { useLab } from '../lab/current.ts'
 
 test('a single address is answered however Exim routes it', async () => {
   const box = new Box(useLab(), 'exim-routes')
-  box.download(['exim4-daemon-light'])
+  await box.download(['exim4-daemon-light'])
   await box.page('exim', 'scout@acme.test')
   box.write({ key: root.x })
   for (const name of ['plain', 'virtual', 'forbidden', 'unset'])

@@ -1,6 +1,7 @@
 /** Runs a scenario in a copy of this machine, where the responder is installed as its guide says. */
+
 import { execFile } from 'node:child_process'
-import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { cpSync, existsSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { recipientHash } from '../../../common/mail/token.ts'
@@ -12,8 +13,9 @@ import {
 } from '../../../coordinator/api/monitors/responder-files.ts'
 import { responderGuide } from '../../../coordinator/api/monitors/responder-guide.ts'
 import { buildResponder } from '../../../scripts/build-responder.ts'
+import { madeOnce } from '../../support/once-per-run.ts'
 import { makeTestMail, makeToken, root } from '../../support/responder/mails.ts'
-import { apt } from './install.ts'
+import { aptArguments } from './install.ts'
 import type { Lab } from './lab.ts'
 import type { Host } from './network.ts'
 import { mustRunInside, type Program } from './processes.ts'
@@ -61,11 +63,13 @@ export class Box {
     for (const [name, content] of Object.entries(files)) writeFileSync(join(this.folder, name), content)
   }
 
-  /** The box has no way to the internet. */
-  download(packages: readonly string[]): void {
-    const wanted = ['install', '-y', '--download-only', '--no-install-recommends', ...packages]
-    const { status, output } = apt([...wanted, '-o', `Dir::Cache::archives=${this.folder}`])
-    if (status !== 0) throw new Error(output)
+  /** The box has no way to the internet. apt takes seconds to start, so a run fetches each set only once. */
+  async download(packages: readonly string[]): Promise<void> {
+    const script = 'mkdir partial; apt-get "$@" -o "Dir::Cache::archives=$PWD"'
+    // Without --reinstall, a package that this machine has would be left out.
+    const wanted = ['install', '-y', '--download-only', '--reinstall', '--no-install-recommends', ...packages]
+    const folder = await madeOnce(`debs-${packages.join('-')}`, script, ...aptArguments, ...wanted)
+    for (const name of globSync('*.deb', { cwd: folder })) cpSync(join(folder, name), join(this.folder, name))
   }
 
   /** Returns what the script has written into the file `story`; throws with the end of its `log`. */

@@ -8,7 +8,7 @@ const ticksPerSecond = 100
 export async function startHostingServer(lab: Lab, system: keyof typeof packages) {
   const host = lab.network.addHost({ name: `many-${system}` })
   const box = new Box(lab, `many-${system}`)
-  box.download([packages[system]])
+  await box.download([packages[system]])
   const { run, stop } = await box.boot(host, 'hosting-many.sh', {
     words: [system, packages[system]],
     shared: ['hosting.sh'],

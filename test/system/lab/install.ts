@@ -32,6 +32,8 @@ const aptOptions = [
   'Dir::Cache::srcpkgcache=srcpkgcache.bin',
 ]
 
+export const aptArguments = ['-q', ...aptOptions.flatMap((option) => ['-o', option])]
+
 const policy = '/usr/sbin/policy-rc.d'
 
 /**
@@ -64,7 +66,7 @@ function aptInstall(names: readonly string[]) {
 }
 
 export function apt(args: readonly string[], cwd = '/'): { status: number | null; output: string } {
-  const done = spawnSync('apt-get', ['-q', ...aptOptions.flatMap((option) => ['-o', option]), ...args], {
+  const done = spawnSync('apt-get', [...aptArguments, ...args], {
     cwd,
     env: { ...process.env, DEBIAN_FRONTEND: 'noninteractive' },
     encoding: 'utf8',
