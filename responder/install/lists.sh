@@ -50,7 +50,7 @@ check_lists() {
   sed -n 's/ foreign$//p' "$work/verdicts" >"$work/foreign"
   refuse_foreign
   sed -n 's/ copy$//p' "$work/verdicts" >>"$work/keeping"
-  domains report || fail "$system does not deliver test messages to the responder; the reason is above"
+  domains report /dev/null "$work/verdicts" || fail "$system does not deliver test messages to the responder; the reason is above"
   domains unanswered <"$work/verdicts" >"$work/unanswered"
 }
 

@@ -2,6 +2,7 @@
 # Tells which domains Postfix or Exim hosts, and where their test messages go. It changes nothing.
 #
 #   report [FILE]        for the doctor: which addresses would get no reply; FILE has more domains to check
+#   report FILE KNOWN    the same for the installer; KNOWN has the verdicts that it has just asked for
 #   list                 the hosted domains; tables that cannot be listed are named on standard error
 #   verdicts             "ADDRESS VERDICT" for each address on standard input
 #   unanswered           of such lines, those that get no reply, with the reason
@@ -36,7 +37,7 @@ trap 'rm -rf "$work"' EXIT
 trap 'exit 1' HUP INT TERM PIPE
 
 case $1 in
-  report) report "${2-/dev/null}" ;;
+  report) report "${2-/dev/null}" "${3-/dev/null}" ;;
   list) list_domains ;;
   verdicts) "${system}_verdicts" ;;
   unanswered) unanswered ;;

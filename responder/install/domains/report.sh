@@ -34,7 +34,7 @@ report() {
   if [ -f "$service_unit" ] && ! systemctl is-active --quiet "$service_name"; then
     fault "The service $service_name is not running." "See journalctl -u $service_name"
   fi
-  [ "$status" != 0 ] || report_addresses "$1"
+  [ "$status" != 0 ] || report_addresses "$1" "$2"
   return "$status"
 }
 
@@ -52,7 +52,9 @@ report_addresses() {
     keys "$lists/addresses"
     for name in $(keys "$lists/local-parts"); do sed "s/^/$name@/" "$work/hosted"; done
   } | sort -u >"$work/addresses"
-  "${system}_verdicts" <"$work/addresses" >"$work/verdicts"
+  # A verdict takes Postfix about thirty look-ups.
+  except "$2" <"$work/addresses" | "${system}_verdicts" >"$work/further"
+  among "$work/addresses" <"$2" | sort - "$work/further" >"$work/verdicts"
   unanswered <"$work/verdicts" >"$work/unanswered"
   total=$(count "$work/verdicts") missing=$(count "$work/unanswered")
   if [ "$missing" -gt 0 ] && [ "$missing" = "$total" ]; then

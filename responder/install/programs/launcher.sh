@@ -1,6 +1,6 @@
 case ${1-pipe} in
   pipe) ;;
-  domains) shift && exec /bin/sh "$domains" report "$@" ;;
+  domains) shift && exec /bin/sh "$domains" report "${1-/dev/null}" ;;
   *) exec "$node" "$program" "$@" ;;
 esac
 

@@ -1,7 +1,9 @@
 /** One installation for every domain of a real Postfix or Exim, and what it must leave to others. */
+
 import assert from 'node:assert/strict'
 import { describe, test } from 'node:test'
 import { root } from '../../support/responder/mails.ts'
+import { byLevel, isThorough } from '../../support/thorough.ts'
 import { Box, genuineMail } from '../lab/box.ts'
 import { useLab } from '../lab/current.ts'
 
@@ -9,6 +11,8 @@ const answered = (address: string, letterTo = 'nobody', testTo = 'nobody') =>
   `${address}: 1 replies, 0 bounces; test to ${testTo}, letter to ${letterTo}`
 const leftTo = (address: string, mailbox: string) =>
   `${address}: 0 replies, 0 bounces; test to ${mailbox}, letter to ${mailbox}`
+
+const [many, repliesPerHour] = byLevel({ gate: [2000, 241_020], all: [20_000, 2_401_020] })
 
 const onPostfix = `a foreign address in a list: status 1, 0 changes
 a run that fails at its end: status 1, 0 changes, 0 users
@@ -56,14 +60,15 @@ scout@plain.test: rejected
 -- a local user, by .forward or through the tables
 ${answered('kept@acme.test', 'kept', 'kept')}
 ${answered('probe@acme.test', 'owner')}
--- 20,000 from a file
-status 0: installed for 20000 addresses; "replies_per_hour": 2401020
-${answered('scout@many9999.test')}
+-- ${many} from a file
+verdicts for one address: 1
+status 0: installed for ${many} addresses; "replies_per_hour": ${repliesPerHour}
+${answered('scout@many99.test')}
 ${leftTo('kept@plain.test', 'new')}
 with another table: FAULT  Postfix has other lookup table
 after a run without options: 0 faults
 after a change of the table type: status 0
-${answered('scout@many9999.test')}
+${answered('scout@many99.test')}
 uninstalled: status 0, 0 traces
 `
 
@@ -92,23 +97,31 @@ uninstalled: status 0, 0 changes
 
 const scenarios = [
   ['Postfix', 'hosting-postfix.sh', 'cjs', onPostfix],
+  ['Exim, configured in many files', 'hosting-exim.sh', 'true', onExim, 'exim4-daemon-light'],
+] as const
+const variants = [
   ['Postfix, without Node.js', 'hosting-postfix.sh', 'sh', onPostfix],
   ['Exim, configured in one file', 'hosting-exim.sh', 'false', onExim, 'exim4-daemon-light'],
-  ['Exim, configured in many files', 'hosting-exim.sh', 'true', onExim, 'exim4-daemon-light'],
 ] as const
 
 describe('the responder on a hosting server', { concurrency: 2 }, () => {
-  for (const [name, script, variant, expected, ...packages] of scenarios)
+  for (const [name, script, variant, expected, ...packages] of [
+    ...scenarios,
+    ...(isThorough ? variants : []),
+  ])
     test(name, async () => {
       const box = new Box(useLab(), `hosting-${variant}`)
-      if (packages.length > 0) box.download(packages)
+      if (packages.length > 0) await box.download(packages)
       await box.page('postfix', 'scout@acme.test')
       const addresses = expected.match(/^\S+@\S+(?=:)/gm) ?? []
       box.write({
         key: root.x,
         ...Object.fromEntries(addresses.map((to) => [`genuine-${to}`, genuineMail(to)])),
       })
-      assert.equal(await box.run(script, { words: [variant], shared: ['hosting.sh'] }), expected)
+      assert.equal(
+        await box.run(script, { words: [variant, String(many)], shared: ['hosting.sh'] }),
+        expected,
+      )
     })
 })
 

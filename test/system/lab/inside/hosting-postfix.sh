@@ -1,7 +1,7 @@
 # In a box: one installation on a Postfix that has its domains in main.cf, a plain file and a table.
 #
-#   hosting-postfix.sh FOLDER NODE cjs|sh
-form=$3
+#   hosting-postfix.sh FOLDER NODE cjs|sh SIZE-OF-A-LONG-LIST
+form=$3 many=$4
 . "$1/hosting.sh"
 # A reply is written before the test message leaves the queue, but may not be listed yet.
 is_idle() {
@@ -113,14 +113,22 @@ try probe@acme.test
 setup --local-part kept
 setup --uninstall --address kept@acme.test
 
-tell '-- 20,000 from a file'
-seq 20000 | sed 's/.*/many&.test ok/' >>/etc/postfix/domains
+tell "-- $many from a file"
+seq "$many" | sed 's/.*/many&.test ok/' >>/etc/postfix/domains
 add domains
-seq 20000 | sed 's/.*/Scout@many&.test\r/' | iconv -t utf-16 >list
+seq "$many" | sed 's/.*/Scout@many&.test\r/' | iconv -t utf-16 >list
+# Each address takes dozens of look-ups.
+cat >/usr/local/sbin/postmap <<'END'
+#!/bin/sh
+case "$*" in *mailscout/verdict*) tee -a /tmp/asked | /usr/sbin/postmap "$@" ;; *) exec /usr/sbin/postmap "$@" ;; esac
+END
+chmod 755 /usr/local/sbin/postmap
 setup --addresses-from list
+rm /usr/local/sbin/postmap
+tell "verdicts for one address: $(grep -cx scout@many99.test /tmp/asked)"
 tell "status $status: $(tail -n 1 said); $(grep -o '"replies_per_hour.*[0-9]' /etc/mailscout/responder.json)"
 reload
-try scout@many9999.test
+try scout@many99.test
 
 postconf -e "virtual_mailbox_maps=$(postconf -h virtual_mailbox_maps), inline:{ kept@plain.test=new }"
 reload
@@ -134,7 +142,7 @@ postconf -e default_database_type=btree
 setup
 tell "after a change of the table type: status $status"
 reload
-try scout@many9999.test
+try scout@many99.test
 
 setup --uninstall
 tell "uninstalled: status $status," \
