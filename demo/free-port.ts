@@ -14,12 +14,22 @@ export async function freePort(): Promise<number> {
     if (given.has(port)) continue
     given.add(port)
     try {
+      await reserve(port)
       await tryPort(port, '127.0.0.1')
       return port
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'EADDRINUSE') throw error
     }
   }
+}
+
+/**
+ * Keeps other demos and tests from choosing the port before its server listens. A name in Linux's abstract
+ * namespace needs no file, and is released when this process ends.
+ */
+async function reserve(port: number): Promise<void> {
+  if (process.platform !== 'linux') return
+  await once(createServer().listen(`\0mailscout-port-${port}`).unref(), 'listening')
 }
 
 /** Throws if a server could not listen there. */
