@@ -2,13 +2,15 @@
  * Random histories run through the alerting engine and checked against a simple model. To run more:
  * `ALERTING_SEEDS=5000 ALERTING_FIRST_SEED=1000 npm test -- alerting-properties`
  */
+
 import { beforeAll, expect, test } from 'vitest'
+import { byLevel } from '../support/thorough.ts'
 import { drawHistory } from './alerting/history.ts'
 import { Model } from './alerting/model.ts'
 import { play } from './alerting/play.ts'
 
 const firstSeed = Number(process.env.ALERTING_FIRST_SEED ?? 1)
-const seeds = Number(process.env.ALERTING_SEEDS ?? 120)
+const seeds = Number(process.env.ALERTING_SEEDS ?? byLevel({ gate: 60, all: 120 }))
 const rules = ['untold', 'unreported', 'untrue', 'hasty', 'excess'] as const
 const faults: Record<(typeof rules)[number], string[]> = {
   untold: [],

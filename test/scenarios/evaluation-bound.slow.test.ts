@@ -2,14 +2,16 @@
  * Measures the maximum time to alert. The worst case is an outage that begins just after a scheduled test,
  * and there the formula is accurate to the second.
  */
+
 import { describe, expect, test } from 'vitest'
 import type { Mode, MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
 import { detectionBoundS, detectionBudgetS } from '../../coordinator/core/time-to-alert/detection-bound.ts'
 import { defaultRules, type Setting } from '../support/evaluation/setting.ts'
 import { Story } from '../support/evaluation/story.ts'
+import { byLevel } from '../support/thorough.ts'
 
 const modes: Mode[] = ['seed', 'fast', 'hedged']
-const courses = [1, 2, 3, 4, 8].flatMap((vantages) =>
+const courses = byLevel({ gate: [1, 2, 3], all: [1, 2, 3, 4, 8] }).flatMap((vantages) =>
   [2, 3]
     .filter((quorum) => vantages === 1 || quorum <= vantages)
     .flatMap((quorum) => modes.map((mode) => ({ vantages, quorum: Math.min(quorum, vantages), mode }))),

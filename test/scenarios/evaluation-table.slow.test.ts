@@ -2,16 +2,18 @@
  * The status tables in docs/internals/evaluation.md list exactly the transitions that the evaluation
  * makes in the transcripts and in hundreds of random histories.
  */
+
 import { globSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { drawHistory, playHistory } from '../support/evaluation/histories.ts'
 import type { Change } from '../support/evaluation/story.ts'
 import { playTranscript } from '../support/evaluation/transcript.ts'
+import { byLevel, isThorough } from '../support/thorough.ts'
 import { parseTranscripts } from '../support/transcript.ts'
 
 /** Transitions rarer than one in a hundred histories have their own transcript: testdata/rare-steps.txt. */
-const historyCount = 600
+const historyCount = byLevel({ gate: 100, all: 600 })
 
 const stepOf = ({ from, to, reason }: Change): string =>
   from === to ? `${to} stands: ${reason}` : `${from} → ${to}: ${reason}`
@@ -50,7 +52,8 @@ describe('the tables of status changes', () => {
     expect([...seen].filter((step) => !listed.includes(step))).toEqual([])
   })
 
-  test('list no transition that never occurs', () => {
-    expect(listed.filter((step) => !seen.has(step))).toEqual([])
-  })
+  if (isThorough)
+    test('list no transition that never occurs', () => {
+      expect(listed.filter((step) => !seen.has(step))).toEqual([])
+    })
 })

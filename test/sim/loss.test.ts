@@ -1,6 +1,8 @@
 /** Partial loss, and the faults that resemble it, for a Quick monitor. */
+
 import { describe, expect, test } from 'vitest'
 import { dayMs, hourMs, minuteMs } from '../../common/durations.ts'
+import { byLevel } from '../support/thorough.ts'
 import { quickWorld, reportTimesMs, warningsPerDecade } from './loss-goals.ts'
 import type { Trouble } from './setting.ts'
 
@@ -47,7 +49,7 @@ describe.each([1, 3])('from %i locations', (locations) => {
       (at) => often((minute) => ({ kind: 'inbox', probe: 'probe-0', loses: false, ...at(minute, 8) })),
     ],
   ])('%s is not loss', (_, troubles) => {
-    for (let seed = 0; seed < 15; seed++) {
+    for (let seed = 0; seed < byLevel({ gate: 4, all: 15 }); seed++) {
       const world = quickWorld(locations, seed)
       const { nowMs } = world.events
       const at: At = (from, minutes) => ({

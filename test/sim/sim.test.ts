@@ -2,13 +2,15 @@
  * The simulator with fixed seeds. Each covers two months of one monitor with many faults, with and without
  * real outages.
  */
+
 import { describe, expect, test } from 'vitest'
+import { byLevel } from '../support/thorough.ts'
 import { Random } from './random.ts'
 import { simulate } from './run.ts'
 import { addRun, emptyTotals, isError, type Totals } from './totals.ts'
 
 const years = 1 / 6
-const batches = [1, 2, 3, 4, 5, 6, 7, 8]
+const batches = byLevel({ gate: [1, 2], all: [1, 2, 3, 4, 5, 6, 7, 8] })
 const seedsPerBatch = 30
 
 /** Runs the seeds of one batch and returns the violations, each with its replay command. */
@@ -29,7 +31,7 @@ function play(batch: number, outages: boolean): { totals: Totals; faults: string
   return { totals, faults }
 }
 
-describe('240 fixed seeds', () => {
+describe('fixed seeds', () => {
   test.each(batches.filter((batch) => batch % 2 === 0))(
     'batch %i: outages among other faults are reported once, in time',
     (batch) => {

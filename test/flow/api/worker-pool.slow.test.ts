@@ -55,7 +55,7 @@ test.each([
   ['eats memory', 'crashed', 'memory limit of 100 MB'],
   ['throws', 'failed', 'on purpose'],
   ['is late', 'timeout', 'longer than 15 s'],
-  ['spins', 'timeout', 'longer than 15 s'],
+  ['blocks', 'timeout', 'longer than 15 s'],
 ] as const)('a task that %s changes nothing, says why, and is counted', async (oddity, outcome, text) => {
   await expect(run(oddity)).rejects.toThrow(text)
   expect(await api.admin`select from service_levels where name = 'standard' for update`).toHaveLength(1)

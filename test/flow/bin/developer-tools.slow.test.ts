@@ -1,4 +1,5 @@
 /** The tools that developers run start nothing by accident, and leave nothing behind. */
+
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { chmodSync, globSync, mkdtempDisposableSync, readdirSync, readFileSync } from 'node:fs'
@@ -7,6 +8,7 @@ import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { checkout } from '../../support/checkout.ts'
 import { patienceMs } from '../../support/patience.ts'
+import { byLevel } from '../../support/thorough.ts'
 
 // `paused` passes its arguments on to another command.
 const tools = globSync('test/*/main.ts', { cwd: checkout }).filter((file) => !file.includes('paused'))
@@ -14,13 +16,16 @@ const tools = globSync('test/*/main.ts', { cwd: checkout }).filter((file) => !fi
 const run = (...args: string[]) =>
   spawnSync(process.execPath, args, { cwd: checkout, encoding: 'utf8', timeout: patienceMs })
 
-test.each(tools)('%s refuses an unknown option with its usage', (tool) => {
-  expect(run(tool, '--tinny')).toMatchObject({
-    status: 2,
-    stdout: '',
-    stderr: expect.stringMatching(/^Unknown option '--tinny'.*\n\nUsage/),
-  })
-})
+test.each(byLevel({ gate: ['test/bench/main.ts', 'test/run/main.ts'], all: tools }))(
+  '%s refuses an unknown option with its usage',
+  (tool) => {
+    expect(run(tool, '--tinny')).toMatchObject({
+      status: 2,
+      stdout: '',
+      stderr: expect.stringMatching(/^Unknown option '--tinny'.*\n\nUsage/),
+    })
+  },
+)
 
 test('the benchmark only prints its usage for --help, and for a row that it does not have', () => {
   const usage = expect.stringContaining('Usage: npm run bench')

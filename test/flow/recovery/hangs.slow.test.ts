@@ -1,4 +1,5 @@
 /** A folder, the built-in probe or the main thread of `mailscout serve` hangs. Each takes a real minute. */
+
 import { execFileSync, spawnSync } from 'node:child_process'
 import {
   chmodSync,
@@ -22,6 +23,7 @@ import {
 import { connect } from '../../../coordinator/store/db/connection.ts'
 import { type Served, startServe } from '../../support/coordinator/served.ts'
 import { adminSession } from '../../support/database/address.ts'
+import { withPreparedDatabase } from '../../support/database/prepared.ts'
 import { patienceMs } from '../../support/patience.ts'
 import { pop3Server } from '../../support/servers/pop3-server.ts'
 
@@ -39,7 +41,7 @@ function settingsOf(name: string) {
   mkdirSync(folder)
   execFileSync('mkfifo', [join(root, `${name}.pipe`)])
   return {
-    DATA_DIR: join(folder, 'data'),
+    DATA_DIR: withPreparedDatabase(join(folder, 'data')),
     MAILSCOUT_OPERATOR_PHONE: '+61491570006',
     MAILSCOUT_ALLOW_TARGETS: '127.0.0.0/8',
     MAILSCOUT_BACKUP_KEEP: '0',

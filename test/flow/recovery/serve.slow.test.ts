@@ -1,4 +1,5 @@
 /** `mailscout serve` as a whole, after a power cut or a move. Each test gets a copy of one installation. */
+
 import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, globSync, readFileSync, rmSync } from 'node:fs'
 import { delimiter, dirname, join } from 'node:path'
@@ -7,6 +8,7 @@ import { builtInProbeId } from '../../../coordinator/core/operations/built-in.ts
 import { type Served, startServe } from '../../support/coordinator/served.ts'
 import { commandIn, damages, openFolder } from '../../support/damage.ts'
 import { patienceMs } from '../../support/patience.ts'
+import { byLevel, isThorough } from '../../support/thorough.ts'
 
 const checkout = join(import.meta.dirname, '../../..')
 const folder = openFolder()
@@ -78,22 +80,28 @@ test('comes back from `cp -r` with every file zeroed that can be rebuilt, and ke
   expect(served.output()).toContain('probe.pem.damaged')
 })
 
-test('the command for a damaged key takes it from a backup', async () => {
-  const dataDir = copy()
-  damages.truncated(join(dataDir, 'keys/root.pem'))
-  follow(await failureOf(dataDir), dataDir)
-  expect(readFileSync(join(dataDir, 'keys/root.pem'))).toEqual(readFileSync(join(original, 'keys/root.pem')))
-})
+if (isThorough)
+  test('the command for a damaged key takes it from a backup', async () => {
+    const dataDir = copy()
+    damages.truncated(join(dataDir, 'keys/root.pem'))
+    follow(await failureOf(dataDir), dataDir)
+    expect(readFileSync(join(dataDir, 'keys/root.pem'))).toEqual(
+      readFileSync(join(original, 'keys/root.pem')),
+    )
+  })
 
-test.each(['keys/root.pem', 'keys'])('the command for a missing %s takes it from a backup', async (name) => {
-  const dataDir = copy()
-  rmSync(join(dataDir, name), { recursive: true })
-  const message = await failureOf(dataDir)
-  expect(message).toContain('has no root key')
-  follow(message, dataDir)
-  for (const file of ['keys/root.pem', 'keys/coordinator.pem', 'keys/secrets.key'])
-    expect(readFileSync(join(dataDir, file)), file).toEqual(readFileSync(join(original, file)))
-})
+test.each(byLevel({ gate: ['keys'], all: ['keys/root.pem', 'keys'] }))(
+  'the command for a missing %s takes it from a backup',
+  async (name) => {
+    const dataDir = copy()
+    rmSync(join(dataDir, name), { recursive: true })
+    const message = await failureOf(dataDir)
+    expect(message).toContain('has no root key')
+    follow(message, dataDir)
+    for (const file of ['keys/root.pem', 'keys/coordinator.pem', 'keys/secrets.key'])
+      expect(readFileSync(join(dataDir, file)), file).toEqual(readFileSync(join(original, file)))
+  },
+)
 
 test('after the root key is replaced, the built-in probe enrolls by itself and keeps its files', async () => {
   const dataDir = copy()
@@ -118,11 +126,12 @@ test('the command for a database that starts but is damaged restores a backup', 
   await expectWorking(await start(dataDir))
 })
 
-test('a database that crashes on each connection is not waited for', async () => {
-  const dataDir = copy()
-  damages.empty(join(dataDir, 'postgres/data/global/pg_filenode.map'))
-  expect(await failureOf(dataDir)).toContain('mailscout restore FILE')
-})
+if (isThorough)
+  test('a database that crashes on each connection is not waited for', async () => {
+    const dataDir = copy()
+    damages.empty(join(dataDir, 'postgres/data/global/pg_filenode.map'))
+    expect(await failureOf(dataDir)).toContain('mailscout restore FILE')
+  })
 
 test('a missing database is not replaced silently', async () => {
   const dataDir = copy()
@@ -135,7 +144,9 @@ const canBeNobody =
   process.getuid?.() === 0 &&
   spawnSync(process.execPath, [join(checkout, 'bin/cli.ts'), '--version'], nobody).status === 0
 
-test.runIf(canBeNobody).each(['.', 'postgres', 'postgres/data/global/pg_control'])(
+const deepest = 'postgres/data/global/pg_control'
+
+test.runIf(canBeNobody).each(byLevel({ gate: [deepest], all: ['.', 'postgres', deepest] }))(
   "the service's user is told how to take over %s from root",
   (name) => {
     const DATA_DIR = copy()

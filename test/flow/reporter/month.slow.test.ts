@@ -1,4 +1,5 @@
 /** A month of ordinary mail through the real script and the real kinds of warnings, with a run each day. */
+
 import assert from 'node:assert/strict'
 import { randomUUID } from 'node:crypto'
 import { statSync } from 'node:fs'
@@ -7,8 +8,11 @@ import { reconcile } from '../../../coordinator/core/warnings/reconcile.ts'
 import type { Warning } from '../../../coordinator/core/warnings/warning.ts'
 import { CountingReporter, dayS, hourS, totalOf } from '../../support/responder/counting-reporter.ts'
 import type { MailLog, Provider } from '../../support/responder/mail-log.ts'
+import { byLevel } from '../../support/thorough.ts'
 
 const providers: Provider[] = ['google', 'other', 'microsoft_365', 'google', 'gmx', 'other', 'yahoo']
+/** The second newsletter is sent on day 9. */
+const days = byLevel({ gate: 10, all: 30 })
 const rotations = ['mv $0 $0.1', 'cp $0 $0.1; : >$0', 'mv $0 $0.1; gzip $0.1']
 
 /** The divisors are primes, so that the mishaps meet in ever new ways. */
@@ -43,7 +47,7 @@ test.each([
     const opened = new Map<string, string>()
     let warnings: Warning<'reporter'>[] = []
     let serial = 0
-    for (let day = 0; day < 30; day++) {
+    for (let day = 0; day < days; day++) {
       const sent = { delivered: 0, rejected: 0, mistyped: 0 }
       log.nowS = startS + day * dayS + 8 * hourS
       for (let at = 0; at < daily; at++) {

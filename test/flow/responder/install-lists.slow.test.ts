@@ -1,4 +1,5 @@
 /** install.sh with several addresses, and what it proves before it reports success. */
+
 import { existsSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
@@ -25,6 +26,7 @@ import {
   write,
 } from '../../support/responder/fake-server.ts'
 import { makeKeys, makeTestMail, makeToken, root, target } from '../../support/responder/mails.ts'
+import { byLevel } from '../../support/thorough.ts'
 
 useFakeServer()
 
@@ -75,14 +77,17 @@ describe('several addresses', () => {
     expect([command, join(server, configFile), join(server, forwardFile)].filter(existsSync)).toEqual([])
   })
 
-  test.each(forms)('20,000 come from a file and raise the reply limit, for %s', (_, program) => {
-    installed(...onOpenSmtpd, '--program', program, ...listFile(many(20_000).join('\n')))
-    expect(['scout@customer-19999.example', 'scout@customer-20000.example'].map(isAnswered)).toEqual([
-      true,
-      false,
-    ])
-    expect(config().replies_per_hour).toBe(60 * 20_002)
-  })
+  test.each(byLevel({ gate: forms.slice(0, 1), all: forms }))(
+    '20,000 come from a file and raise the reply limit, for %s',
+    (_, program) => {
+      installed(...onOpenSmtpd, '--program', program, ...listFile(many(20_000).join('\n')))
+      expect(['scout@customer-19999.example', 'scout@customer-20000.example'].map(isAnswered)).toEqual([
+        true,
+        false,
+      ])
+      expect(config().replies_per_hour).toBe(60 * 20_002)
+    },
+  )
 
   test.each<[string, string | Buffer]>([
     ['Windows', Buffer.from('\ufeffa@one.example\r\nb@two.example\r\n', 'utf16le')],

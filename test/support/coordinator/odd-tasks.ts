@@ -2,7 +2,7 @@
 import { sleep } from '../../../common/runtime.ts'
 import type { TaskContext } from '../../../coordinator/flow/heavy-work.ts'
 
-export type Oddity = 'none' | 'spins' | 'is late' | 'eats memory' | 'throws'
+export type Oddity = 'none' | 'blocks' | 'is late' | 'eats memory' | 'throws'
 
 export const renameLevels = ({ database, runtime, logger }: TaskContext, oddity: Oddity): Promise<number> =>
   database.system.begin(async (sql) => {
@@ -12,7 +12,8 @@ export const renameLevels = ({ database, runtime, logger }: TaskContext, oddity:
     if (oddity === 'is late') await sleep(runtime, lateMs)
     const kept = []
     while (oddity === 'eats memory') kept.push(Array(1e6).fill(kept.length))
-    while (oddity === 'spins') {}
+    // As deaf to signals and timers as an endless loop, without its CPU time.
+    if (oddity === 'blocks') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0)
     return process.pid
   })
 

@@ -1,4 +1,5 @@
 /** What holds for every SMS, whatever its names, scripts and responses. */
+
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Alert } from '../../../coordinator/core/notifications/alert.ts'
@@ -7,6 +8,7 @@ import { tidy } from '../../../coordinator/core/text/tidy.ts'
 import { causeSamples, keywordSamples } from '../../support/sms/alerts.ts'
 import { asksToAcknowledge, link, sentText } from '../../support/sms/scene.ts'
 import { warningSamples } from '../../support/sms/warnings.ts'
+import { byLevel } from '../../support/thorough.ts'
 
 const alerts = [...keywordSamples, ...causeSamples, ...warningSamples].map(([, alert]) => alert)
 
@@ -74,7 +76,7 @@ test('no extra segment, and the keyword, the cause and the code are always there
     const forms = ('brief' in alert && alert.brief?.forms) || []
     expect(forms.some((form) => text.includes(form))).toBe(forms.some((form) => usual.includes(form)))
   })
-  fc.assert(property, { numRuns: 600 })
+  fc.assert(property, { numRuns: byLevel({ gate: 200, all: 600 }) })
 })
 
 /** A host, code or queue ID is one word. */
@@ -102,5 +104,5 @@ test('no word, host, code or queue ID is cut, and an ordinary name keeps the lin
     const isOrdinary = alert.type === 'down' && name.length < 8 && !one.isLater
     if (isOrdinary && url !== null) expect(text.endsWith(` ${url}`)).toBe(true)
   })
-  fc.assert(property, { numRuns: 1000 })
+  fc.assert(property, { numRuns: byLevel({ gate: 300, all: 1000 }) })
 })
