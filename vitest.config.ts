@@ -26,13 +26,20 @@ const withDashboard = { ...withDatabase, globalSetup: [...withDatabase.globalSet
 /** Files that mostly wait for real processes and timers, or that sweep over many cases. */
 const slow = '**/*.slow.test.ts'
 
-/** `npm test` runs `pure` and `flow`, and the gate all. PostgreSQL is started only when a file needs it. */
+/** Browser tests of our own tools, and further journeys through what the gate already tests. */
+const nightly = '**/*.nightly.test.ts'
+
+/**
+ * `npm test` runs `pure` and `flow`, and the gate all but `nightly`. PostgreSQL is started only when a file
+ * needs it.
+ */
 export const projects: { name: string; include: string[]; exclude?: string[] }[] = [
   { name: 'pure', include: ['test/{unit,scenarios}/**/*.test.ts'], exclude: [slow], ...shared },
   { name: 'flow', include: ['test/flow/**/*.test.ts'], exclude: [slow], ...withDatabase },
   { name: 'slow', include: [`test/flow/${slow}`], ...withDatabase },
   { name: 'sim', include: ['test/sim/**/*.test.ts', `test/{unit,scenarios}/${slow}`], ...shared },
-  { name: 'browser', include: ['test/e2e/**/*.test.ts'], ...withDashboard },
+  { name: 'browser', include: ['test/e2e/**/*.test.ts'], exclude: [nightly], ...withDashboard },
+  { name: 'nightly', include: [`test/e2e/${nightly}`], ...withDashboard },
 ]
 
 export default defineConfig({

@@ -1,12 +1,14 @@
 /** Accounts in a phone-sized browser, on the real API. SCREENSHOTS names a folder for pictures. */
+
 import { join } from 'node:path'
-import axe from 'axe-core'
+import type axe from 'axe-core'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { systemRuntime } from '../../common/runtime.ts'
 import { createSignInLink } from '../../coordinator/manage/access/sign-in-links.ts'
 import { webDirectory } from '../../scripts/build-web.ts'
 import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
+import { loadAxe } from '../support/browser/page-checks.ts'
 import { startTestApi, type TestApi } from '../support/coordinator/api.ts'
 import { codeAt, password } from '../support/coordinator/people.ts'
 import { logoOf } from '../support/samples/logos.ts'
@@ -45,7 +47,7 @@ async function see(page: Page, text: string): Promise<void> {
     /customer|operator|coordinator|service level|quorum/i,
   )
   expect(await page.evaluate('document.documentElement.scrollWidth'), text).toBe(390)
-  await page.evaluate(`if (!window.axe) { ${axe.source} }`)
+  await loadAxe(page)
   const { violations } = await page.evaluate<axe.AxeResults>('axe.run("main")')
   expect(
     violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`),

@@ -6,7 +6,7 @@ import { responderSystems } from '../../coordinator/contract/monitors/responder.
 import { webDirectory } from '../../scripts/build-web.ts'
 import { chromiumPath, launchChromium, noChromium } from '../support/browser/chromium.ts'
 import { watchFaults } from '../support/browser/faults.ts'
-import { checkPage, tooWide } from '../support/browser/page-checks.ts'
+import { checkEveryLook, tooWide } from '../support/browser/page-checks.ts'
 import { startTestApi, type TestApi } from '../support/coordinator/api.ts'
 import { testSettings } from '../support/coordinator/settings.ts'
 import { addCustomers, addMonitors } from '../support/samples/large-installation.ts'
@@ -107,7 +107,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     await page.getByRole('img', { name: 'Last 30 tests, 3 failed' }).waitFor()
     await page.getByRole('log').getByText('Incident K1QX').waitFor({ state: 'attached' })
     expect(await page.title()).toBe('✕ 1 down · Mailscout')
-    expect(await checkPage(page)).toEqual([])
+    expect(await checkEveryLook(page)).toEqual([])
     await press('Acknowledge')
     await see(/Acknowledged .* by /)
     await follow('Incident K1QX')
@@ -125,7 +125,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     await path().toContain('MX Passed, Queue Fails here, Mailbox Not reached')
     await see('Still works: IMAP, SMTP.')
     await see('-e 4F1A2B7C -e fatal: /var/log/mail.log')
-    expect(await checkPage(page)).toEqual([])
+    expect(await checkEveryLook(page)).toEqual([])
     await press('Test now')
     await see('Test started.')
   })
@@ -138,7 +138,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     await api.admin`update monitor_states set incident_id = null`
     await scene.setStatus(own.roundTrip, 'pending')
     await see('The test address does not exist yet.')
-    expect(await checkPage(page)).toEqual([])
+    expect(await checkEveryLook(page)).toEqual([])
     await page.locator('.path-response').getByRole('link', { name: 'Install the responder' }).click()
     await page.getByRole('heading', { name: 'Install the responder' }).waitFor()
   })
@@ -178,7 +178,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     await open(`monitors/${own.roundTrip.id}`)
     await see('93 tests from 3 locations in the last 6 hours, 3 failed.')
     expect(await page.evaluate<number>('document.documentElement.scrollHeight')).toBeLessThan(1500)
-    expect(await checkPage(page)).toEqual([])
+    expect(await checkEveryLook(page)).toEqual([])
     await page.getByRole('application').press('End')
     await page.getByRole('status').getByText('deferred').first().waitFor()
     await page.getByText('1 h', { exact: true }).click()

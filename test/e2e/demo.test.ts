@@ -1,4 +1,5 @@
 /** The demo as a new user meets it. The domains' buttons are pressed together. */
+
 import { rmSync } from 'node:fs'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
@@ -8,15 +9,17 @@ import { tryPort } from '../../demo/free-port.ts'
 import { findMonitor } from '../../demo/setup.ts'
 import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
 import { checkPage } from '../support/browser/page-checks.ts'
-import { startDemo } from '../support/coordinator/demo.ts'
+import { type Demo, startDemo } from '../support/coordinator/demo.ts'
 import { openFolder } from '../support/damage.ts'
 import { patienceMs } from '../support/patience.ts'
+import { isThorough } from '../support/thorough.ts'
+import { lacksTools, testApiExamples } from './api-examples.ts'
 
 type List<T> = { data: T[] }
 
 describe.skipIf(chromiumPath === undefined)('the demo', () => {
   const stops: (() => unknown)[] = []
-  let demo: Awaited<ReturnType<typeof startDemo>>
+  let demo: Demo
   let page: Page
   const press = (name: string) => page.getByRole('button', { name }).click()
   const message = (text: RegExp) => page.locator('#demo-phone > li').filter({ hasText: text }).first()
@@ -102,9 +105,8 @@ describe.skipIf(chromiumPath === undefined)('the demo', () => {
     socket.terminate()
   })
 
-  test('each button has its alert, or none, and its recovery', { timeout: 12 * minuteMs }, async () => {
-    for (const name of ['Kill the spam filter', 'Stop the server', 'Lose some mail', 'Cut off one region'])
-      await press(name)
+  test('each outage has its alert, or none, and its recovery', { timeout: 12 * minuteMs }, async () => {
+    for (const name of ['Kill the spam filter', 'Stop the server', 'Cut off one region']) await press(name)
     await message(/Night shift.*DOWN Demo customer mail.*connection refused/s).waitFor()
     // Who is woken next is one click from the overview, and follows the escalation live.
     await page.locator('.incident', { hasText: 'Demo customer mail' }).getByText('Who is next?').click()
@@ -125,25 +127,32 @@ describe.skipIf(chromiumPath === undefined)('the demo', () => {
       .waitFor()
     await row('shop.example SMTP').getByText('Up').waitFor()
     await row('hotel.example delivery').getByText('Partial').waitFor()
-    await message(/WARNING school\.example.*accepted, then lost/).waitFor({ timeout: 2 * patienceMs })
-    await row('school.example delivery').getByText('1 warning').waitFor()
     expect(await barHeightAt(390)).toBeLessThan(290)
     expect(await barHeightAt(1280)).toBeLessThan(230)
     expect(await checkPage(page)).toEqual([])
 
-    for (const name of ['Restart the filter', 'Start the server', 'Stop losing mail', 'Reconnect the region'])
-      await press(name)
+    for (const name of ['Restart the filter', 'Start the server', 'Reconnect the region']) await press(name)
     await message(/(UP|SLOW) shop\.example/).waitFor()
     await message(/UP Demo customer mail/).waitFor()
     await awaitAllUp()
-    // The warning clears after a number of arrivals, which take minutes at the demo's interval.
-    const lossy = await findMonitor(demo.api, 'school.example')
-    await demo.api.patch(`/v1/service-levels/${await levelId()}`, { period_min_s: 1 })
-    await demo.api.patch(`/v1/monitors/${lossy?.id}`, { period_s: 2, open_period_s: 2 })
-    await message(/CLEARED school\.example/).waitFor({ timeout: 3 * patienceMs })
     const sent = await demo.api.get<List<{ text: string }>>('/v1/pages')
     expect(sent.data.filter(({ text }) => /hotel|school|clinic/.test(text))).toEqual([])
   })
+
+  if (isThorough)
+    test('lost mail gives a warning and no alert', { timeout: 12 * minuteMs }, async () => {
+      await press('Lose some mail')
+      await message(/WARNING school\.example.*accepted, then lost/).waitFor({ timeout: 3 * patienceMs })
+      await row('school.example delivery').getByText('1 warning').waitFor()
+      await press('Stop losing mail')
+      // The warning clears after a number of arrivals, which take minutes at the demo's interval.
+      const lossy = await findMonitor(demo.api, 'school.example')
+      await demo.api.patch(`/v1/service-levels/${await levelId()}`, { period_min_s: 1 })
+      await demo.api.patch(`/v1/monitors/${lossy?.id}`, { period_s: 2, open_period_s: 2 })
+      await message(/CLEARED school\.example/).waitFor({ timeout: 3 * patienceMs })
+      const sent = await demo.api.get<List<{ text: string }>>('/v1/pages')
+      expect(sent.data.filter(({ text }) => /hotel|school|clinic/.test(text))).toEqual([])
+    })
 
   test('stops a probe, and starts it again', async () => {
     await press('Stop a probe')
@@ -154,6 +163,8 @@ describe.skipIf(chromiumPath === undefined)('the demo', () => {
     await press('Start the probe')
     await expect.poll(() => regionsSeenSince(stoppedMs)).toContain('virginia')
   })
+
+  describe.skipIf(lacksTools)('the API examples', () => testApiExamples(() => demo))
 
   const regionsSeenSince = async (ms: number) =>
     (await demo.api.get<List<{ region: string; last_seen_at: string }>>('/v1/probes')).data

@@ -1,8 +1,10 @@
 /** From the dashboard to a report and its files, in a real browser on the real API. */
-import axe from 'axe-core'
+
+import type axe from 'axe-core'
 import { expect, onTestFinished, test } from 'vitest'
 import { webDirectory } from '../../scripts/build-web.ts'
 import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
+import { loadAxe } from '../support/browser/page-checks.ts'
 import { startTestApi } from '../support/coordinator/api.ts'
 import { addKnownMonth, expected, month } from '../support/samples/known-month.ts'
 
@@ -20,9 +22,9 @@ test.skipIf(chromiumPath === undefined)(
     await api.customer('Other')
     await api.admin`update service_levels set uptime_target_percent = 99.999`
     const context = await browser.newContext({ viewport: { width: 390, height: 800 } })
-    await context.addInitScript(axe.source)
     const dashboard = await context.newPage()
     const isFit = async (page = dashboard) => {
+      await loadAxe(page)
       const violations = await page.evaluate<axe.Result[]>('axe.run().then((found) => found.violations)')
       expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([])
       expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390)

@@ -9,11 +9,12 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import axe from 'axe-core'
+import type axe from 'axe-core'
 import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { ownCustomerId as customer_id } from '../../coordinator/core/operations/built-in.ts'
 import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
+import { loadAxe } from '../support/browser/page-checks.ts'
 import { providerWords } from '../support/browser/provider-words.ts'
 import { type Served, startServe } from '../support/coordinator/served.ts'
 import { withPreparedDatabase } from '../support/database/prepared.ts'
@@ -48,7 +49,6 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
     await served.signIn(await served.command('sign-in'))
     browser = await launchChromium(chromiumPath ?? '')
     page = await browser.newPage({ timezoneId: 'Australia/Sydney' })
-    await page.addInitScript(axe.source)
     await page.goto(`${served.url}/${/#link=\S+/.exec(await served.command('sign-in'))}`)
     await page.getByRole('button', { name: 'Sign in' }).click()
   })
@@ -78,6 +78,7 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
       expect(await page.evaluate('document.documentElement.scrollWidth'), name).toBe(width)
     }
     expect(await mainText()).not.toMatch(providerWords)
+    await loadAxe(page)
     const violations = await page.evaluate<axe.Result[]>('axe.run("main").then((found) => found.violations)')
     expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([])
   }

@@ -1,8 +1,10 @@
 /** A status page in a phone's browser, behind a proxy that serves the coordinator below a path. */
-import axe from 'axe-core'
+
+import type axe from 'axe-core'
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { chromiumPath, launchChromium, noChromium } from '../support/browser/chromium.ts'
+import { loadAxe } from '../support/browser/page-checks.ts'
 import { startTestApi, type TestApi } from '../support/coordinator/api.ts'
 import { patienceMs } from '../support/patience.ts'
 import { addStatusStory } from '../support/samples/status-story.ts'
@@ -58,7 +60,7 @@ describe.skipIf(chromiumPath === undefined)('a status page', () => {
 
   it.each(['light', 'dark'] as const)('passes axe in %s mode', async (colorScheme) => {
     const page = await open({ colorScheme })
-    await page.evaluate(axe.source)
+    await loadAxe(page)
     const violations = await page.evaluate<axe.Result[]>('axe.run().then((found) => found.violations)')
     expect(violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([])
   })

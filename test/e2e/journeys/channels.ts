@@ -2,16 +2,19 @@
  * Steps for alerts without an SMS gateway, and for the settings page. They start with probes and no
  * customers.
  */
+
 import assert from 'node:assert/strict'
 import { Webhook } from 'standardwebhooks'
 import type { Person } from '../../support/browser/person.ts'
 import { noNtfy } from '../../support/servers/ntfy.ts'
+import { isThorough } from '../../support/thorough.ts'
 import type { Steps } from './walk.ts'
 
 const topic = 'mail-alerts-7f3k9q'
 const banner = (ann: Person) => ann.page.getByText('Alerts are not being sent.')
 
-export const channelSteps: Steps = {
+/** The gate has ntfy in first-evening.test.ts. */
+const ntfySteps: Steps = {
   async 'without an SMS gateway, a real ntfy server gets the alert and the recovery'(world, context) {
     const { ann, site, mailSystem } = world
     const { ntfy } = site
@@ -63,6 +66,10 @@ export const channelSteps: Steps = {
     await ann.press('Audit log')
     await ann.see('contact Me by ntfy acknowledged incident')
   },
+}
+
+export const channelSteps: Steps = {
+  ...(isThorough && ntfySteps),
 
   async 'a webhook shows its secret once, keeps it when saved again, and shows the response'({ ann, site }) {
     const { url, received } = site.receiver

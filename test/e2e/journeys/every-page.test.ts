@@ -1,9 +1,11 @@
 /** Ordered steps from an empty coordinator through every dashboard page, with real probes and real mail. */
+
 import assert from 'node:assert/strict'
 import { dayMs } from '../../../common/durations.ts'
 import { demoRegions } from '../../../demo/setup.ts'
 import type { Person } from '../../support/browser/person.ts'
 import { addMadeUpYear } from '../../support/samples/made-up-year.ts'
+import { isThorough } from '../../support/thorough.ts'
 import { channelSteps } from './channels.ts'
 import { discoverySteps } from './discovery.ts'
 import { domainSteps } from './domains.ts'
@@ -283,7 +285,8 @@ const steps: Steps = {
     })
   },
 
-  ...discoverySteps,
+  // The gate has discovery in wizard.test.ts and first-evening.test.ts.
+  ...(isThorough && discoverySteps),
 
   async 'every list, and every form of it'({ ann }) {
     for (const title of [

@@ -9,6 +9,8 @@ import { until } from '../../system/lab/until.ts'
 import { patienceMs } from '../patience.ts'
 import { untilRunning } from './running.ts'
 
+export type Demo = Awaited<ReturnType<typeof startDemo>>
+
 /** Runs the demo of `npm start`. `atEnd` gets the function that stops it, such as Vitest's `onTestFinished`. */
 export async function startDemo(DATA_DIR: string, atEnd: (stop: () => Promise<void>) => void) {
   const PORT = String(await freePort())

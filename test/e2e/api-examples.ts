@@ -1,12 +1,11 @@
 /** Runs the API examples of the README and of the guides to onboarding and forwards against the demo. */
 import { execFile, spawnSync } from 'node:child_process'
-import { readFileSync, rmSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
-import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
+import { beforeAll, expect, onTestFinished, test } from 'vitest'
 import { checkout } from '../support/checkout.ts'
-import { startDemo } from '../support/coordinator/demo.ts'
-import { openFolder } from '../support/damage.ts'
+import type { Demo } from '../support/coordinator/demo.ts'
 import { makeCertificate } from '../support/servers/certificate.ts'
 import { createDovecot, whyNoDovecot } from '../support/servers/dovecot.ts'
 
@@ -24,15 +23,13 @@ const examplesOf = (page: string): string[] =>
 const hasJq = spawnSync('jq', ['--version']).status === 0
 const certificate = makeCertificate('localhost')
 
-describe.skipIf(!hasJq || certificate === undefined || whyNoDovecot() !== undefined)('the examples', () => {
-  const DATA_DIR = openFolder()
-  const stops: (() => unknown)[] = [() => rmSync(DATA_DIR, { recursive: true })]
-  let demo: Awaited<ReturnType<typeof startDemo>>
-  beforeAll(async () => {
-    demo = await startDemo(DATA_DIR, (stop) => stops.push(stop))
-  })
-  afterAll(async () => {
-    for (const stop of stops.reverse()) await stop()
+export const lacksTools = !hasJq || certificate === undefined || whyNoDovecot() !== undefined
+
+/** The examples add customers and monitors to the demo. */
+export function testApiExamples(runningDemo: () => Demo): void {
+  let demo: Demo
+  beforeAll(() => {
+    demo = runningDemo()
   })
 
   /** Any response that is an error ends the script. */
@@ -86,4 +83,4 @@ describe.skipIf(!hasJq || certificate === undefined || whyNoDovecot() !== undefi
       /^forwards\+\w{15}@operator\.example$/m,
     )
   })
-})
+}
