@@ -2,9 +2,11 @@
 import { basename, matchesGlob } from 'node:path'
 import type { Run } from './parts.ts'
 
-/** The start of a run's name, in whole words: `system` is every lab, and `system package` is that lab. */
-type Start = string
+/** A part, and perhaps one of its arguments: `system` is every lab, and `system package` is that lab. */
+type Name = string
+type Named = Pick<Run, 'part' | 'args'>
 
+const inBrowser = ['vitest --project=browser', 'vitest --project=nightly']
 const withDashboard = ['one-host', 'wizard', 'regions', 'regions-debian', 'package'].map(
   (name) => `system ${name}`,
 )
@@ -13,14 +15,14 @@ const withDashboard = ['one-host', 'wizard', 'regions', 'regions-debian', 'packa
  * The first row that matches a file counts. A file without a row affects every run: most runs start a whole
  * installation, so that is true of the coordinator, the probe, the responder and the shared test helpers.
  */
-export const rows: readonly [pattern: string, affects: (file: string) => Start[]][] = [
+export const rows: readonly [pattern: string, affects: (file: string) => Name[]][] = [
   // Tests follow the commands of these guides.
   ['docs/getting-started/**', () => ['vitest', ...withDashboard, 'deb']],
   ['docs/guides/reverse-proxy.md', () => ['vitest', 'system package', 'deb']],
   ['docs/guides/other-monitors.md', () => ['system other-monitors']],
   ['{docs/**,*.md}', () => ['vitest']],
-  ['coordinator/web/**', () => ['vitest --project=browser', ...withDashboard, 'bench', 'deb', 'compose']],
-  ['test/e2e/**', () => ['vitest --project=browser']],
+  ['coordinator/web/**', () => [...inBrowser, ...withDashboard, 'bench', 'deb', 'compose']],
+  ['test/e2e/**', () => inBrowser],
   ['test/{unit,scenarios,flow}/**', () => ['vitest --project=sim', 'vitest --project=slow', 'mutants']],
   ['test/system/{cases,nightly}/*.ts', (file) => [`system ${basename(file, '.ts')}`]],
   ['test/upgrade/**', () => ['upgrade', 'bench']],
@@ -29,17 +31,17 @@ export const rows: readonly [pattern: string, affects: (file: string) => Start[]
 ]
 
 /** `npm test` has the type check and the linter, so it is always among them. */
-export function affectedBy<T extends Pick<Run, 'part' | 'args'>>(
-  files: readonly string[],
-  runs: readonly T[],
-): T[] {
-  const starts = ['test']
+export function affectedBy<T extends Named>(files: readonly string[], runs: readonly T[]): T[] {
+  const names = ['test']
   for (const file of files) {
     const affects = rows.find(([pattern]) => matchesGlob(file, pattern))?.[1]
     if (affects === undefined) return [...runs]
-    starts.push(...affects(file), ...(file.endsWith('.sh') ? ['shell'] : []))
+    names.push(...affects(file), ...(file.endsWith('.sh') ? ['shell'] : []))
   }
-  return runs.filter(({ part, args }) =>
-    starts.some((start) => `${part} ${args.join(' ')} `.startsWith(`${start} `)),
-  )
+  return runs.filter((run) => names.some((name) => isNamedBy(name, run)))
+}
+
+export function isNamedBy(name: Name, run: Named): boolean {
+  const [part, argument] = name.split(' ')
+  return part === run.part && (argument === undefined || run.args.includes(argument))
 }

@@ -13,7 +13,7 @@ import { Progress } from './progress.ts'
 import { type Outcome, rerunOf, summaryOf } from './verdict.ts'
 
 /** With more, the installations in the labs would use up the cores while they only wait. */
-const waitingLanes = 4
+const waitingLanes = 3
 /** For the checkout and the packages of a job of the nightly workflow. */
 const setUpMinutes = 15
 const thoroughGateMinutes = 150

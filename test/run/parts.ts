@@ -46,43 +46,52 @@ export const fastProjects = ['--project=pure', '--project=flow']
 
 const versions = Object.keys(releases)
 
-/** Each takes several minutes. Started late, it would keep the gate waiting while the cores are idle. */
-const longCases = [
-  'outages',
-  'responder-hosting',
-  'forwards',
-  'one-host',
-  'regions',
-  'survival',
-  'domains',
-  'fleet-relays',
-  'impaired-probes',
-  'install-responder',
-  'package',
-  'services',
-  'strict-systems',
+/**
+ * The cases of a line share a lab, and run in this order. The longest come first: started late, they would keep
+ * the gate waiting while the cores are idle. Any other case gets a lab of its own.
+ */
+const labs = [
+  ['regions'],
+  ['probe-link', 'refusals', 'round-trips'],
+  ['package'],
+  ['responder-hosting'],
+  ['survival'],
+  ['one-host'],
+  ['fleet-relays'],
+  ['domains', 'smtp-alerts', 'sms-replies'],
+  ['outages'],
+  ['install-responder'],
+  ['forwards'],
+  ['services'],
+  ['doctor', 'gateways', 'polite-client', 'probe-orders', 'responder-exim', 'responder-units'],
+  ['event-sink', 'imail'],
 ]
-const gateCases = [...new Set([...longCases, ...casesIn('cases')])]
+const ownLabs = casesIn('cases').flatMap((name) => (labs.flat().includes(name) ? [] : [[name]]))
 
 /** Several run at once, and start in this order. */
 export const gate: readonly Run[] = [
   { part: 'test', args: [], minutes: 60, isBusy: true },
-  { part: 'vitest', args: ['--project=sim'], minutes: 30, isBusy: true },
   { part: 'vitest', args: ['--project=browser'], minutes: 60, isBusy: true },
   // These files mostly wait, so a third worker saves minutes.
   { part: 'vitest', args: ['--project=slow', '--maxWorkers=3'], minutes: 60, isBusy: true },
   { part: 'upgrade', args: versions.slice(-1), minutes: 20 },
-  ...gateCases.map(
-    (name): Run => ({ part: 'system', args: [name], minutes: 30, packages: packagesOfCases([name]) }),
+  ...[...labs, ...ownLabs].map(
+    (args): Run => ({ part: 'system', args, minutes: 30, packages: packagesOfCases(args) }),
   ),
+  // It fills the cores while the last slow files wait.
+  { part: 'vitest', args: ['--project=sim'], minutes: 30 },
   { part: 'shell', args: [], minutes: 10, packages: [['shellcheck', '/usr/bin/shellcheck']] },
 ]
 
 const years = ['--years', '0.25']
 
-/** What needs real timings, large packages, Docker or hours. They run one at a time, with random seeds. */
+/**
+ * What needs real timings, large packages, Docker or hours, and further variants. They run one at a time, with
+ * random seeds.
+ */
 export const nightly: readonly Run[] = [
   { part: 'upgrade', args: versions.slice(0, -1), minutes: 20 },
+  { part: 'vitest', args: ['--project=nightly'], minutes: 30 },
   { part: 'alert-rules', args: [], minutes: 5 },
   { part: 'sim', args: ['--seeds', '10', ...years], minutes: 10 },
   { part: 'sim', args: ['--seeds', '20', ...years, '--no-outages'], minutes: 10 },

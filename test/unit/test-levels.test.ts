@@ -1,9 +1,9 @@
 /** The runner of the gate: no test is left out, a failure is never lost, and it names what repeats it. */
 import { globSync } from 'node:fs'
-import { matchesGlob } from 'node:path'
+import { basename, matchesGlob } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { projects } from '../../vitest.config.ts'
-import { affectedBy, rows } from '../run/affected.ts'
+import { affectedBy, isNamedBy, rows } from '../run/affected.ts'
 import { type Ending, notRunStatus, runJob } from '../run/job.ts'
 import { inLanes } from '../run/lanes.ts'
 import { commands, fastProjects, gate, nightly, type Run } from '../run/parts.ts'
@@ -24,11 +24,19 @@ describe('the levels', () => {
     expect(files.filter((file) => projectsOf(file).length !== 1)).toEqual([])
   })
 
-  test('the gate runs every project once', () => {
-    const args = gate.flatMap(({ part, args }) =>
+  test('every project runs once', () => {
+    const args = [...gate, ...nightly].flatMap(({ part, args }) =>
       part === 'test' ? fastProjects : part === 'vitest' ? args.slice(0, 1) : [],
     )
     expect(args.toSorted()).toEqual(projects.map(({ name }) => `--project=${name}`).toSorted())
+  })
+
+  test('every lab case runs once', () => {
+    const cases = globSync('test/system/{cases,nightly}/*.ts', { cwd: checkout }).map((file) =>
+      basename(file, '.ts'),
+    )
+    const named = [...gate, ...nightly].flatMap(({ part, args }) => (part === 'system' ? args : []))
+    expect(named.toSorted()).toEqual(cases.toSorted())
   })
 
   test('every suite with a program of its own is run at some level', () => {
@@ -45,12 +53,12 @@ describe('a change', () => {
     affectedBy(files, all).map(({ part, args }) => [part, ...args].join(' '))
 
   test.each([
-    [['test/system/cases/routes.ts'], ['test', 'system routes']],
+    [['test/system/cases/refusals.ts'], ['test', 'system probe-link refusals round-trips']],
     [['test/system/nightly/regions-debian.ts'], ['test', 'system regions-debian']],
     [['test/system/cases/regions.ts'], ['test', 'system regions']],
     [
       ['test/e2e/wizard.test.ts', 'test/compose/main.ts'],
-      ['test', 'vitest --project=browser', 'compose'],
+      ['test', 'vitest --project=browser', 'vitest --project=nightly', 'compose'],
     ],
   ])('of %s affects only its own runs', (files, names) => {
     expect(namesFor(...files)).toEqual(names)
@@ -65,11 +73,8 @@ describe('a change', () => {
 
   test.each(rows)('in %s names only runs that exist', (pattern, affects) => {
     const files = globSync(pattern, { cwd: checkout }).filter((file) => /\.\w+$/.test(file))
-    const names = namesFor('package.json').map((name) => `${name} `)
     expect(files).not.toEqual([])
-    expect(
-      files.flatMap(affects).filter((start) => !names.some((name) => name.startsWith(`${start} `))),
-    ).toEqual([])
+    expect(files.flatMap(affects).filter((words) => !all.some((run) => isNamedBy(words, run)))).toEqual([])
   })
 })
 

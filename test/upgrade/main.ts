@@ -30,9 +30,10 @@ async function run(version: Version): Promise<void> {
   // The shell stays as process 1, because Node would not reap orphans.
   const shell = ['sh', '-ec', 'ip link set lo up; "$@" & wait $!', 'sh']
   const scenario = [process.execPath, join(import.meta.dirname, 'scenario.ts'), version, folder]
+  const { PATH, NODE_COMPILE_CACHE, TEST_THOROUGH } = process.env
   const child = spawn('unshare', [...namespaces, ...shell, ...scenario], {
     // The caller's settings, such as DATABASE_URL, must not reach the programs.
-    env: { PATH: process.env.PATH, NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE },
+    env: { PATH, NODE_COMPILE_CACHE, TEST_THOROUGH },
     stdio: ['ignore', 'pipe', 'inherit'],
   })
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => child.kill('SIGKILL'))

@@ -1,4 +1,5 @@
 /** Upgrades one release to this checkout, part by part. main.ts runs it in namespaces of its own. */
+
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -8,6 +9,7 @@ import { createApi } from '../../demo/api.ts'
 import { demoDomains, type setUpMonitor } from '../../demo/setup.ts'
 import { patienceMs } from '../support/patience.ts'
 import { testResolver } from '../support/servers/resolver.ts'
+import { byLevel } from '../support/thorough.ts'
 import { checkDomainWithBlocklistCodes } from './domain-checks.ts'
 import { folderOf, type Version } from './install.ts'
 import { api, createInstallation, ports, url } from './installation.ts'
@@ -18,7 +20,12 @@ const [version, folder] = process.argv.slice(2) as [Version, string]
 const old = folderOf(version)
 const current = join(import.meta.dirname, '../..')
 const dataDir = join(folder, 'coordinator')
-const backups = version === '0.1' ? [] : version === '0.2' ? ['plain'] : ['plain', 'encrypted']
+const backups =
+  version === '0.1'
+    ? []
+    : version === '0.2'
+      ? ['plain']
+      : byLevel({ gate: ['encrypted'], all: ['plain', 'encrypted'] })
 const demoFile = version < '0.4' ? 'bin/demo.ts' : version === '0.4' ? 'bin/demo-setup.ts' : 'demo/setup.ts'
 const backupFile = (kind: string) => join(folder, `${kind}.backup`)
 const passphrase = (kind: string) =>

@@ -2,9 +2,11 @@
  * Deliverability from end to end: nsd, unbound, rbldnsd, Postfix with OpenDKIM, and probes at two locations.
  * Each fault has a domain of its own, so that all of them can happen, and be repaired, at the same time.
  */
+
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
+import { byLevel } from '../../support/thorough.ts'
 import { useLab } from '../lab/current.ts'
 import { type DomainSetup, type Domains, exchanger, Hosting } from '../lab/deliverability/hosting.ts'
 import { type Installation, startInstallation } from '../lab/deliverability/installation.ts'
@@ -32,7 +34,7 @@ const sound: DomainSetup = {
   transport: 'smtp',
 }
 
-const faults: Fault[] = [
+const everyFault: Fault[] = [
   {
     title: 'a key rotated without DNS',
     name: 'rotated',
@@ -105,6 +107,11 @@ const faults: Fault[] = [
     text: /is listed on bl.test/,
   },
 ]
+/** The gate has one fault for each real part: OpenDKIM, the zone's records, TLS and rbldnsd. */
+const faults = byLevel({
+  gate: everyFault.filter(({ name }) => ['rotated', 'nodmarc', 'stale', 'listed'].includes(name)),
+  all: everyFault,
+})
 const healthy: Story = { name: 'healthy', start: { policyMx: exchanger } }
 const oneSided: Story = { name: 'onesided', fault: { failsAt: 'south' }, noMailAt: ['south'] }
 const stories = [...faults, healthy, oneSided]

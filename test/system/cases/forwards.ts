@@ -1,9 +1,11 @@
 /** Round trips with nothing installed: each mail system forwards the test address to one address. */
+
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { before, describe, test } from 'node:test'
 import { googleKey, signedByGoogle } from '../../support/samples/google-signature.ts'
 import { googleConfirmation } from '../../support/servers/forwarding-rule.ts'
+import { byLevel, isThorough } from '../../support/thorough.ts'
 import { useLab, useMailscout } from '../lab/current.ts'
 import { addForwardMailbox, type ForwardMailbox } from '../lab/forward-mailbox.ts'
 import { startForwarders } from '../lab/forwarders.ts'
@@ -37,8 +39,11 @@ describe('forwards', () => {
     await lab.dns.setTexts(googleKey)
     mailscout = await useMailscout()
     await mailbox.setUp(mailscout.api)
-    for (const [name, { address }] of Object.entries(forwarders))
-      monitors.set(name as Name, await mailscout.watchForward(name, address))
+    const names = byLevel<Name[]>({
+      gate: ['alias', 'sieve', 'gmail'],
+      all: Object.keys(forwarders) as Name[],
+    })
+    for (const name of names) monitors.set(name, await mailscout.watchForward(name, forwarders[name].address))
     to = (await monitorOf('alias').monitor()).forward_address ?? ''
   })
 
@@ -67,43 +72,45 @@ describe('forwards', () => {
     assert.match(mailbox.server.log(), /from=<SRS0=/)
   })
 
-  test('all pass if the mailbox files them by their tag', async (t) => {
-    const { server } = mailbox
-    t.after(() => server.setForward('forwards', undefined))
-    server.setForward(
-      'forwards',
-      `${join(server.home('forwards'), 'Maildir', `.INBOX.${to.split(/[+@]/)[1]}`)}/`,
-    )
-    const filedMs = Date.now()
-    await all(async (watched) => {
-      await watched.awaitResult(
-        'a pass from that folder',
-        [],
-        withinMs,
-        ({ outcome, started_at }) => outcome === 'ok' && Date.parse(started_at) > filedMs,
+  if (isThorough)
+    test('all pass if the mailbox files them by their tag', async (t) => {
+      const { server } = mailbox
+      t.after(() => server.setForward('forwards', undefined))
+      server.setForward(
+        'forwards',
+        `${join(server.home('forwards'), 'Maildir', `.INBOX.${to.split(/[+@]/)[1]}`)}/`,
       )
-      assert.deepEqual(await watched.incidents(), [])
+      const filedMs = Date.now()
+      await all(async (watched) => {
+        await watched.awaitResult(
+          'a pass from that folder',
+          [],
+          withinMs,
+          ({ outcome, started_at }) => outcome === 'ok' && Date.parse(started_at) > filedMs,
+        )
+        assert.deepEqual(await watched.incidents(), [])
+      })
     })
-  })
 
   let retiredMs = 0
-  test('all stay up while a probe is replaced', async () => {
-    const { api, parts } = mailscout
-    await startProbe(lab, api, 'spare')
-    await api.delete(`/v1/probes/${(await mailscout.probeOf('us')).id}`)
-    await parts.probes.us.stop()
-    await all(async (watched) => {
-      await watched.awaitResult(
-        'a pass from the new probe',
-        [],
-        withinMs,
-        ({ region, outcome }) => region === 'spare' && outcome === 'ok',
-      )
-      await watched.awaitUp(withinMs)
-      assert.deepEqual([(await watched.monitor()).forward_address, await watched.incidents()], [to, []])
+  if (isThorough)
+    test('all stay up while a probe is replaced', async () => {
+      const { api, parts } = mailscout
+      await startProbe(lab, api, 'spare')
+      await api.delete(`/v1/probes/${(await mailscout.probeOf('us')).id}`)
+      await parts.probes.us.stop()
+      await all(async (watched) => {
+        await watched.awaitResult(
+          'a pass from the new probe',
+          [],
+          withinMs,
+          ({ region, outcome }) => region === 'spare' && outcome === 'ok',
+        )
+        await watched.awaitUp(withinMs)
+        assert.deepEqual([(await watched.monitor()).forward_address, await watched.incidents()], [to, []])
+      })
+      retiredMs = Date.now()
     })
-    retiredMs = Date.now()
-  })
 
   test('each alerts when its forward is removed or blocked, and recovers', async () => {
     const causes: Partial<Record<Name, RegExp>> = {
@@ -144,30 +151,31 @@ describe('forwards', () => {
     )
   })
 
-  test('a mailbox that discards everything gives no DOWN', async () => {
-    mailbox.faults.discarding.begin()
-    assert.match(await mailbox.tryPlusAddress(mailscout.api), /accepted, but not found/)
-    await all(async (watched) => {
-      const before = await watched.results()
-      const known = new Set(before.map(({ id }) => id))
-      await watched.until('two tests of each location not to count', withinMs, async () => {
-        const later = (await watched.results()).filter(
-          ({ id, outcome }) => !known.has(id) && outcome === 'not_run',
+  if (isThorough)
+    test('a mailbox that discards everything gives no DOWN', async () => {
+      mailbox.faults.discarding.begin()
+      assert.match(await mailbox.tryPlusAddress(mailscout.api), /accepted, but not found/)
+      await all(async (watched) => {
+        const before = await watched.results()
+        const known = new Set(before.map(({ id }) => id))
+        await watched.until('two tests of each location not to count', withinMs, async () => {
+          const later = (await watched.results()).filter(
+            ({ id, outcome }) => !known.has(id) && outcome === 'not_run',
+          )
+          return later.length >= 6
+        })
+        const { kind, cause } = await watched.awaitIncident(withinMs)
+        assert.deepEqual(
+          [kind, cause.text.split(';')[0]],
+          ['unconfirmed', 'our forward mailbox may be at fault'],
         )
-        return later.length >= 6
+        assert.equal(texts(watched).length, 2, texts(watched).join('\n'))
       })
-      const { kind, cause } = await watched.awaitIncident(withinMs)
-      assert.deepEqual(
-        [kind, cause.text.split(';')[0]],
-        ['unconfirmed', 'our forward mailbox may be at fault'],
+      const problem = await until(
+        'the problem',
+        async () => (await mailbox.problem(mailscout.api)) ?? false,
+        patiently,
       )
-      assert.equal(texts(watched).length, 2, texts(watched).join('\n'))
+      assert.match(problem, /control message was accepted, but was not found/)
     })
-    const problem = await until(
-      'the problem',
-      async () => (await mailbox.problem(mailscout.api)) ?? false,
-      patiently,
-    )
-    assert.match(problem, /control message was accepted, but was not found/)
-  })
 })

@@ -1,10 +1,12 @@
 /** From the installed package to three locations, following the README: one command, then the browser. */
 
 import assert from 'node:assert/strict'
+import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { chromiumPath, noChromium } from '../../support/browser/chromium.ts'
 import { settingsIn } from '../../support/probe/install-command.ts'
 import { noNtfy, ntfyPath } from '../../support/servers/ntfy.ts'
+import { isThorough } from '../../support/thorough.ts'
 import type { Monitor, Result } from '../lab/api.ts'
 import { useLab } from '../lab/current.ts'
 import { monitorHost, type OneHostWorld, passwords, startOneHostWorld } from '../lab/one-host.ts'
@@ -48,7 +50,7 @@ describe('one host without port 25', { skip }, () => {
       assert.ok(!hasFailed, 'an earlier step has failed')
       await work().catch(async (error: unknown) => {
         hasFailed = true
-        await world.anna.look('failure')
+        await world.anna.page.screenshot({ path: join(lab.directory, 'failure.png'), fullPage: true })
         throw new Error(`${name}; pushed: ${await titles(/./)}`, { cause: error })
       })
     })
@@ -174,116 +176,121 @@ describe('one host without port 25', { skip }, () => {
     assert.equal((await passed(names.delivery))?.stages.at(-1)?.name, 'outgoing')
     await anna.press('Overview')
     await anna.look('overview')
+    assert.deepEqual(anna.faults, [])
   })
 
-  step('stopping the relay gives no DOWN', async () => {
-    const { anna, provider } = world
-    await provider.stop()
-    const notRun = async (name: string) =>
-      (await results(name)).filter(({ outcome }) => outcome === 'not_run').length
-    await until(
-      'two tests of each kind not to run',
-      async () => Math.min(await notRun(names.roundTrip), await notRun(names.delivery)) >= 2,
-      patiently,
-    )
-    await anna.press('Locations')
-    await anna.look('relay-down')
-    await provider.start()
-    await until(
-      'the round trip to pass again',
-      async () => (await results(names.roundTrip))[0]?.outcome === 'ok',
-      patiently,
-    )
-    await allAre('up')
-    assert.deepEqual(await titles(/DOWN/), [])
-  })
-
-  step("stopping the customer's Postfix gives a DOWN and an update, and starting it one UP", async () => {
-    const { anna, own, provider } = world
-    await own.stop()
-    await allAre('down', [names.submission, names.roundTrip, names.delivery])
-    // Later failures are reported in one update, two minutes after the first alert.
-    const withinRateLimit = { withinMs: 150_000, everyMs: 5000 }
-    const update = await until('the update', async () => (await world.pushes())[1], withinRateLimit)
-    assert.match(update.title, /^DOWN/)
-    assert.match(update.message, /Round trip/i)
-    assert.doesNotMatch((await world.pushes())[0]?.message ?? '', /Customer/)
-    await anna.press('Overview')
-    await anna.look('outage')
-    await own.start()
-    await provider.flush()
-    await allAre('up')
-    await until('the UP', async () => (await titles(/^UP/)).length > 0, patiently)
-  })
-
-  step(
-    'two more probes do not outvote the first, and then make a quorum that keeps the history',
-    async () => {
-      const { anna, remotes } = world
-      const oldest = (await results(names.roundTrip)).at(-1)?.id
-      for (const { host, domain } of remotes) {
-        await anna.press('Locations', 'Add probe')
-        await anna.fill({ Name: host.name, Region: host.name })
-        await anna.press('Add probe')
-        const settings = Object.entries({
-          ...settingsIn(await anna.copy('command')),
-          MAILSCOUT_RETURN_ADDRESS: `rt@${domain}`,
-          MAILSCOUT_INBOX: 'smtp://0.0.0.0:25',
-          MAILSCOUT_ALLOW_TARGETS: '10.77.0.0/16',
-        })
-        world.run(host, `${settings.map((setting) => setting.join('=')).join(' ')} mailscout probe`)
-        await anna.see('Fixed on the host.', 60_000)
-      }
-      await anna.see('Responders to update')
-      await anna.press('Test from the new locations')
-      const fromNew = async (outcome: string) =>
-        new Set(
-          (await results(names.roundTrip))
-            .filter((one) => one.outcome === outcome && one.region !== 'local')
-            .map(({ region }) => region),
-        ).size === 2
-      await until('both new locations to lose a message', () => fromNew('timeout'), patiently)
-      await anna.look('new-locations')
-      assert.equal((await monitor(names.roundTrip)).decision, 'up')
-
-      installResponder({ ...responderConfig, ...JSON.parse(`{${await anna.copy('responder setting')}}`) })
-      await anna.press('Test from the new locations')
-      await anna.page
-        .getByText('Not passed from every location yet')
-        .waitFor({ state: 'detached', timeout: 90_000 })
-      await anna.look('quorum-offer')
-      await anna.press('Use a quorum of two')
-      await anna.see('Quorum of two set for 4 monitors.')
+  if (isThorough)
+    step('stopping the relay gives no DOWN', async () => {
+      const { anna, provider } = world
+      await provider.stop()
+      const notRun = async (name: string) =>
+        (await results(name)).filter(({ outcome }) => outcome === 'not_run').length
       await until(
-        'all monitors to pass from three locations',
-        async () =>
-          (await monitors()).every(
-            ({ quorum, verdicts }) =>
-              quorum === 2 && verdicts.filter(({ verdict }) => verdict === 'pass').length === 3,
-          ),
+        'two tests of each kind not to run',
+        async () => Math.min(await notRun(names.roundTrip), await notRun(names.delivery)) >= 2,
         patiently,
       )
-      assert.ok((await results(names.roundTrip)).some(({ id }) => id === oldest))
-      await anna.press('Overview')
-      await anna.look('three-locations')
-      const alerts = (await world.pushes()).map(({ title }) => title)
-      assert.deepEqual(
-        alerts.map((title) => title.split(':')[0]),
-        ['DOWN', 'DOWN', 'UP'],
-        alerts.join('\n'),
+      await anna.press('Locations')
+      await anna.look('relay-down')
+      await provider.start()
+      await until(
+        'the round trip to pass again',
+        async () => (await results(names.roundTrip))[0]?.outcome === 'ok',
+        patiently,
       )
-      assert.deepEqual(anna.faults, [])
-    },
-  )
+      await allAre('up')
+      assert.deepEqual(await titles(/DOWN/), [])
+    })
 
-  step("another probe finds a probe's incoming port 25 closed, and open again", async () => {
-    const { anna, remotes } = world
-    const { host } = remotes[0] ?? assert.fail()
-    const open = lab.network.faults.dropPort(host, 25)
-    await anna.press('Locations', host.name, 'Run the checks')
-    await anna.see('west gets no connection to its incoming port 25', 120_000)
-    open()
-    await anna.press('Run the checks')
-    await anna.see(/^Ready$/, 120_000)
-  })
+  if (isThorough)
+    step("stopping the customer's Postfix gives a DOWN and an update, and starting it one UP", async () => {
+      const { anna, own, provider } = world
+      await own.stop()
+      await allAre('down', [names.submission, names.roundTrip, names.delivery])
+      // Later failures are reported in one update, two minutes after the first alert.
+      const withinRateLimit = { withinMs: 150_000, everyMs: 5000 }
+      const update = await until('the update', async () => (await world.pushes())[1], withinRateLimit)
+      assert.match(update.title, /^DOWN/)
+      assert.match(update.message, /Round trip/i)
+      assert.doesNotMatch((await world.pushes())[0]?.message ?? '', /Customer/)
+      await anna.press('Overview')
+      await anna.look('outage')
+      await own.start()
+      await provider.flush()
+      await allAre('up')
+      await until('the UP', async () => (await titles(/^UP/)).length > 0, patiently)
+    })
+
+  if (isThorough)
+    step(
+      'two more probes do not outvote the first, and then make a quorum that keeps the history',
+      async () => {
+        const { anna, remotes } = world
+        const oldest = (await results(names.roundTrip)).at(-1)?.id
+        for (const { host, domain } of remotes) {
+          await anna.press('Locations', 'Add probe')
+          await anna.fill({ Name: host.name, Region: host.name })
+          await anna.press('Add probe')
+          const settings = Object.entries({
+            ...settingsIn(await anna.copy('command')),
+            MAILSCOUT_RETURN_ADDRESS: `rt@${domain}`,
+            MAILSCOUT_INBOX: 'smtp://0.0.0.0:25',
+            MAILSCOUT_ALLOW_TARGETS: '10.77.0.0/16',
+          })
+          world.run(host, `${settings.map((setting) => setting.join('=')).join(' ')} mailscout probe`)
+          await anna.see('Fixed on the host.', 60_000)
+        }
+        await anna.see('Responders to update')
+        await anna.press('Test from the new locations')
+        const fromNew = async (outcome: string) =>
+          new Set(
+            (await results(names.roundTrip))
+              .filter((one) => one.outcome === outcome && one.region !== 'local')
+              .map(({ region }) => region),
+          ).size === 2
+        await until('both new locations to lose a message', () => fromNew('timeout'), patiently)
+        await anna.look('new-locations')
+        assert.equal((await monitor(names.roundTrip)).decision, 'up')
+
+        installResponder({ ...responderConfig, ...JSON.parse(`{${await anna.copy('responder setting')}}`) })
+        await anna.press('Test from the new locations')
+        await anna.page
+          .getByText('Not passed from every location yet')
+          .waitFor({ state: 'detached', timeout: 90_000 })
+        await anna.look('quorum-offer')
+        await anna.press('Use a quorum of two')
+        await anna.see('Quorum of two set for 4 monitors.')
+        await until(
+          'all monitors to pass from three locations',
+          async () =>
+            (await monitors()).every(
+              ({ quorum, verdicts }) =>
+                quorum === 2 && verdicts.filter(({ verdict }) => verdict === 'pass').length === 3,
+            ),
+          patiently,
+        )
+        assert.ok((await results(names.roundTrip)).some(({ id }) => id === oldest))
+        await anna.press('Overview')
+        await anna.look('three-locations')
+        const alerts = (await world.pushes()).map(({ title }) => title)
+        assert.deepEqual(
+          alerts.map((title) => title.split(':')[0]),
+          ['DOWN', 'DOWN', 'UP'],
+          alerts.join('\n'),
+        )
+        assert.deepEqual(anna.faults, [])
+      },
+    )
+
+  if (isThorough)
+    step("another probe finds a probe's incoming port 25 closed, and open again", async () => {
+      const { anna, remotes } = world
+      const { host } = remotes[0] ?? assert.fail()
+      const open = lab.network.faults.dropPort(host, 25)
+      await anna.press('Locations', host.name, 'Run the checks')
+      await anna.see('west gets no connection to its incoming port 25', 120_000)
+      open()
+      await anna.press('Run the checks')
+      await anna.see(/^Ready$/, 120_000)
+    })
 })

@@ -1,8 +1,10 @@
 /**
  * Failures of a customer's mail system and the resulting alerts, observed through the API and on the phone.
  */
+
 import assert from 'node:assert/strict'
 import { before, describe, type TestContext, test } from 'node:test'
+import { isThorough } from '../../support/thorough.ts'
 import type { Incident } from '../lab/api.ts'
 import { useLab, useMailscout } from '../lab/current.ts'
 import { type Mailscout, operatorPhone } from '../lab/mailscout.ts'
@@ -46,18 +48,19 @@ describe('failures', () => {
       assert.match(incident.cause.text, /connection refused by mail\.stopped\.test/)
     })
 
-    test('port 25 of the customer’s mail server does not respond', async (t) => {
-      const { dropped } = mailscout.parts.customers
-      const watched = await watch(t, 'scout', { on: dropped })
-      let undo = () => {}
-      await assertOneIncident(watched, {
-        outcome: 'unreachable',
-        begin: () => {
-          undo = lab.network.faults.dropPort(dropped.host, 25)
-        },
-        end: () => undo(),
+    if (isThorough)
+      test('port 25 of the customer’s mail server does not respond', async (t) => {
+        const { dropped } = mailscout.parts.customers
+        const watched = await watch(t, 'scout', { on: dropped })
+        let undo = () => {}
+        await assertOneIncident(watched, {
+          outcome: 'unreachable',
+          begin: () => {
+            undo = lab.network.faults.dropPort(dropped.host, 25)
+          },
+          end: () => undo(),
+        })
       })
-    })
 
     test('mail is accepted and discarded', async (t) => {
       const user = 'swallowed'
@@ -69,18 +72,19 @@ describe('failures', () => {
       })
     })
 
-    test('the responder is removed, and mail stays in the mailbox', async (t) => {
-      const watched = await watch(t, 'forgotten')
-      const forward = watched.on.forwardOf('forgotten')
-      await assertOneIncident(watched, {
-        outcome: 'timeout',
-        begin: () => watched.on.setForward('forgotten', undefined),
-        end: () => {
-          assert.ok(watched.on.mails('forgotten').length > 0)
-          watched.on.setForward('forgotten', forward)
-        },
+    if (isThorough)
+      test('the responder is removed, and mail stays in the mailbox', async (t) => {
+        const watched = await watch(t, 'forgotten')
+        const forward = watched.on.forwardOf('forgotten')
+        await assertOneIncident(watched, {
+          outcome: 'timeout',
+          begin: () => watched.on.setForward('forgotten', undefined),
+          end: () => {
+            assert.ok(watched.on.mails('forgotten').length > 0)
+            watched.on.setForward('forgotten', forward)
+          },
+        })
       })
-    })
 
     test('the mail server rejects messages: the incident quotes its response', async (t) => {
       const user = 'dismissed'
@@ -99,67 +103,73 @@ describe('failures', () => {
       assert.ok(heldMs >= 15_000, `a refusal must last hard_confirm_s: it opened after ${heldMs} ms`)
     })
 
-    test('mail bounces after it was accepted', async (t) => {
-      const user = 'bounced'
-      const watched = await watch(t, user)
-      const forward = watched.on.forwardOf(user)
-      await assertOneIncident(watched, {
-        outcome: 'bounced',
-        // A bounce for another address would end the test only at its timeout.
-        begin: () => watched.on.setForward(user, '"|exit 69"'),
-        end: () => watched.on.setForward(user, forward),
+    if (isThorough)
+      test('mail bounces after it was accepted', async (t) => {
+        const user = 'bounced'
+        const watched = await watch(t, user)
+        const forward = watched.on.forwardOf(user)
+        await assertOneIncident(watched, {
+          outcome: 'bounced',
+          // A bounce for another address would end the test only at its timeout.
+          begin: () => watched.on.setForward(user, '"|exit 69"'),
+          end: () => watched.on.setForward(user, forward),
+        })
+      })
+  })
+
+  if (isThorough)
+    describe('while the SMS gateway fails too', atOnce, () => {
+      test('it accepts the SMS but its response is lost: the SMS is resent as a repeat, because a duplicate is better than no alert', async (t) => {
+        const user = 'doubtful'
+        const watched = await watch(t, user)
+        await watched.awaitUp()
+        const { detection_bound_s } = await watched.monitor()
+        lab.sms.behave('accept-then-hang', watched.phones[0])
+        lab.customer.discard(user)
+        await watched.awaitSms(1, detection_bound_s * 1000)
+        lab.sms.behave('accept', watched.phones[0])
+        const texts = (await watched.awaitSms(2, 60_000)).map(({ text }) => text)
+        assert.match(texts[0] ?? '', /^DOWN doubtful\b/)
+        assert.match(
+          texts[1] ?? '',
+          new RegExp(`^\\(repeat\\) DOWN doubtful\\b.*Code ${texts[0]?.slice(-4)}$`),
+        )
+        lab.customer.accept(user)
+        assert.match((await watched.awaitSms(3, recoveryWithinMs))[2]?.text ?? '', /^UP doubtful /)
+        await never('a fourth SMS', () => watched.sms().length > 3, calmMs)
+      })
+
+      test('it is down for a while: the SMS is sent once when it works again', async (t) => {
+        const user = 'delayed'
+        const watched = await watch(t, user)
+        await watched.awaitUp()
+        const { detection_bound_s } = await watched.monitor()
+        lab.sms.behave('refuse', watched.phones[0])
+        lab.customer.discard(user)
+        const attempts = () => lab.sms.requests(watched.phones[0]).length
+        await watched.until('two attempts', detection_bound_s * 1000, () => attempts() >= 2)
+        lab.sms.behave('accept', watched.phones[0])
+        assert.match((await watched.awaitSms(1, 60_000))[0]?.text ?? '', /^DOWN delayed\b/)
+        lab.customer.accept(user)
+        assert.match((await watched.awaitSms(2, recoveryWithinMs))[1]?.text ?? '', /^UP delayed /)
+        await never('a third SMS', () => watched.sms().length > 2, calmMs)
       })
     })
-  })
-
-  describe('while the SMS gateway fails too', atOnce, () => {
-    test('it accepts the SMS but its response is lost: the SMS is resent as a repeat, because a duplicate is better than no alert', async (t) => {
-      const user = 'doubtful'
-      const watched = await watch(t, user)
-      await watched.awaitUp()
-      const { detection_bound_s } = await watched.monitor()
-      lab.sms.behave('accept-then-hang', watched.phones[0])
-      lab.customer.discard(user)
-      await watched.awaitSms(1, detection_bound_s * 1000)
-      lab.sms.behave('accept', watched.phones[0])
-      const texts = (await watched.awaitSms(2, 60_000)).map(({ text }) => text)
-      assert.match(texts[0] ?? '', /^DOWN doubtful\b/)
-      assert.match(texts[1] ?? '', new RegExp(`^\\(repeat\\) DOWN doubtful\\b.*Code ${texts[0]?.slice(-4)}$`))
-      lab.customer.accept(user)
-      assert.match((await watched.awaitSms(3, recoveryWithinMs))[2]?.text ?? '', /^UP doubtful /)
-      await never('a fourth SMS', () => watched.sms().length > 3, calmMs)
-    })
-
-    test('it is down for a while: the SMS is sent once when it works again', async (t) => {
-      const user = 'delayed'
-      const watched = await watch(t, user)
-      await watched.awaitUp()
-      const { detection_bound_s } = await watched.monitor()
-      lab.sms.behave('refuse', watched.phones[0])
-      lab.customer.discard(user)
-      const attempts = () => lab.sms.requests(watched.phones[0]).length
-      await watched.until('two attempts', detection_bound_s * 1000, () => attempts() >= 2)
-      lab.sms.behave('accept', watched.phones[0])
-      assert.match((await watched.awaitSms(1, 60_000))[0]?.text ?? '', /^DOWN delayed\b/)
-      lab.customer.accept(user)
-      assert.match((await watched.awaitSms(2, recoveryWithinMs))[1]?.text ?? '', /^UP delayed /)
-      await never('a third SMS', () => watched.sms().length > 2, calmMs)
-    })
-  })
 
   describe('that cause no alert', atOnce, () => {
-    test('a brief rejection', async (t) => {
-      const user = 'slipped'
-      const watched = await watch(t, user, { settings: { hard_confirm_s: 25 } })
-      await watched.awaitUp()
-      const before = await watched.results()
-      lab.customer.refuse('550 5.1.1 No such user, the configuration says', user)
-      await watched.awaitResult('a refusal', before, 60_000, ({ outcome }) => outcome === 'refused')
-      await watched.awaitDecision('suspected', 15_000)
-      lab.customer.accept(user)
-      await watched.awaitDecision('up', 90_000)
-      await assertCalm(watched)
-    })
+    if (isThorough)
+      test('a brief rejection', async (t) => {
+        const user = 'slipped'
+        const watched = await watch(t, user, { settings: { hard_confirm_s: 25 } })
+        await watched.awaitUp()
+        const before = await watched.results()
+        lab.customer.refuse('550 5.1.1 No such user, the configuration says', user)
+        await watched.awaitResult('a refusal', before, 60_000, ({ outcome }) => outcome === 'refused')
+        await watched.awaitDecision('suspected', 15_000)
+        lab.customer.accept(user)
+        await watched.awaitDecision('up', 90_000)
+        await assertCalm(watched)
+      })
 
     test('greylisting that lets the second attempt pass', async (t) => {
       const user = 'greylisted-later'
@@ -176,44 +186,46 @@ describe('failures', () => {
       await assertCalm(watched)
     })
 
-    test('mail that is slow', async (t) => {
-      const user = 'slow'
-      const watched = await watch(t, user, { settings: { slow_s: 8 } })
-      await watched.awaitUp()
-      const before = await watched.results()
-      lab.customer.hold(user)
-      await watched.until('a mail to wait beyond the slow mark', 60_000, async () =>
-        (await lab.customer.held(user)).some(({ arrivedMs }) => Date.now() - arrivedMs > 9_000),
-      )
-      await lab.customer.release(user)
-      await watched.awaitResult('a slow return', before, 60_000, ({ outcome }) => outcome === 'slow')
-      await watched.awaitDecision('up', 90_000)
-      await assertCalm(watched)
-    })
+    if (isThorough)
+      test('mail that is slow', async (t) => {
+        const user = 'slow'
+        const watched = await watch(t, user, { settings: { slow_s: 8 } })
+        await watched.awaitUp()
+        const before = await watched.results()
+        lab.customer.hold(user)
+        await watched.until('a mail to wait beyond the slow mark', 60_000, async () =>
+          (await lab.customer.held(user)).some(({ arrivedMs }) => Date.now() - arrivedMs > 9_000),
+        )
+        await lab.customer.release(user)
+        await watched.awaitResult('a slow return', before, 60_000, ({ outcome }) => outcome === 'slow')
+        await watched.awaitDecision('up', 90_000)
+        await assertCalm(watched)
+      })
 
-    test('a reply after the timeout: it is recorded, and does not change the result', async (t) => {
-      const user = 'late'
-      const watched = await watch(t, user)
-      await watched.awaitUp()
-      const before = await watched.results()
-      lab.customer.hold(user)
-      const lost = await watched.awaitResult(
-        'a timeout',
-        before,
-        90_000,
-        ({ outcome }) => outcome === 'timeout',
-      )
-      await lab.customer.release(user)
-      const late = await watched.awaitResult(
-        'its late return',
-        [],
-        60_000,
-        ({ id, late_returned_at }) => id === lost.id && late_returned_at !== null,
-      )
-      assert.equal(late.outcome, 'timeout')
-      await watched.awaitDecision('up', 90_000)
-      await assertCalm(watched)
-    })
+    if (isThorough)
+      test('a reply after the timeout: it is recorded, and does not change the result', async (t) => {
+        const user = 'late'
+        const watched = await watch(t, user)
+        await watched.awaitUp()
+        const before = await watched.results()
+        lab.customer.hold(user)
+        const lost = await watched.awaitResult(
+          'a timeout',
+          before,
+          90_000,
+          ({ outcome }) => outcome === 'timeout',
+        )
+        await lab.customer.release(user)
+        const late = await watched.awaitResult(
+          'its late return',
+          [],
+          60_000,
+          ({ id, late_returned_at }) => id === lost.id && late_returned_at !== null,
+        )
+        assert.equal(late.outcome, 'timeout')
+        await watched.awaitDecision('up', 90_000)
+        await assertCalm(watched)
+      })
 
     test('one region that cannot reach the customer: the status is partial', async (t) => {
       const { partial } = mailscout.parts.customers

@@ -4,14 +4,16 @@ import assert from 'node:assert/strict'
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { before, describe, test } from 'node:test'
+import { isThorough } from '../../support/thorough.ts'
 import { Box } from '../lab/box.ts'
 import { useLab } from '../lab/current.ts'
 import { installPackage } from '../lab/package.ts'
 
-const expected = `monitors: 9
+const afterInstalling = `monitors: 9
 installed: round trips from three regions
 PORT=8081 mailscout demo
-after the backup: round trips from three regions
+`
+const afterRestoring = `after the backup: round trips from three regions
 and another: round trips from three regions
 restored: round trips from three regions
 moved: round trips from three regions
@@ -77,8 +79,9 @@ describe('the package', () => {
     assert.ok(JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')).dependencies.fastify)
   })
 
-  test('an ordinary user runs what root has installed without scripts, and loses no history', async () => {
-    assert.equal(await box.run('installed-package.sh', {}), expected)
+  test('an ordinary user runs what root has installed without scripts', async () => {
+    const story = await box.run('installed-package.sh', { words: [isThorough ? 'restore' : 'backup'] })
+    assert.equal(story, isThorough ? afterInstalling + afterRestoring : afterInstalling)
   })
 
   test('its units run an installation behind a proxy, and the doctor finds what is broken', async () => {

@@ -1,4 +1,5 @@
 /** Compares `mailscout check` with Postfix's `posttls-finger`, on nsd, unbound and a Postfix server. */
+
 import assert from 'node:assert/strict'
 import { hash, X509Certificate } from 'node:crypto'
 import { appendFileSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
@@ -8,13 +9,21 @@ import { problemOf } from '../../../common/deliverability/problems.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import type { DomainCheckOutput } from '../../../probe/cli/deliverability.ts'
 import { selfSigned } from '../../../probe/inbox/self-signed.ts'
+import { byLevel } from '../../support/thorough.ts'
 import { useLab } from '../lab/current.ts'
 import { SignedZones, txt, type Zone } from '../lab/deliverability/signed-zones.ts'
-import { type Delivery, type Row, rows } from '../lab/deliverability/tls-table.ts'
+import { type Delivery, rows as everyRow, type Row } from '../lab/deliverability/tls-table.ts'
 import { Unbound } from '../lab/deliverability/unbound.ts'
 import { MailHost } from '../lab/mail-host.ts'
 import { type Host, removeNamespaces } from '../lab/network.ts'
 import { mustRunInside, Programs, runInside } from '../lab/processes.ts'
+
+const kindOf = (row: Row) => `${row.policy ? 'MTA-STS' : 'DANE'} ${row.delivery}`
+/** The gate has one row for each verdict. */
+const rows = byLevel({
+  gate: [...Map.groupBy(everyRow, kindOf).values()].flatMap((like) => like.slice(0, 1)),
+  all: everyRow,
+})
 
 const named = (row: Row, text: string): string =>
   text.replace(/\bT?HERE\b/g, (word) => `${word.toLowerCase()}${rows.indexOf(row)}.test`)

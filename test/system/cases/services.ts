@@ -1,6 +1,8 @@
 /** Service checks: how services fail, and what the SMS says about it. */
+
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
+import { byLevel, isThorough } from '../../support/thorough.ts'
 import { useLab, useMailscout } from '../lab/current.ts'
 import {
   type Account,
@@ -42,14 +44,21 @@ const accountOutages: [Service, Account, string, RegExp][] = [
   ['imap', 'full', 'over_limit', /mailbox is \d+ % full/],
   ['pop3', 'full', 'over_limit', /mailbox has 4 messages/],
 ]
+/** The gate has each trouble on one service, and each service with several troubles. */
+const servicesAt = (site: Trouble) =>
+  byLevel({
+    gate: services.filter((_, at) => at === troubles.indexOf(site) % services.length),
+    all: services,
+  })
+const testedOften = byLevel({ gate: services.slice(0, 1), all: services })
 const outages = [
-  ...services.map((service) => ({
+  ...testedOften.map((service) => ({
     name: `${service}-often`,
     outcome: 'unreachable',
     words: /connection refused/,
   })),
   ...siteOutages.flatMap(([site, outcome, words]) =>
-    services.map((service) => ({ name: `${service}-${site}`, outcome, words })),
+    servicesAt(site).map((service) => ({ name: `${service}-${site}`, outcome, words })),
   ),
   ...accountOutages.map(([service, user, outcome, words]) => ({
     name: `${service}-${user}`,
@@ -58,7 +67,7 @@ const outages = [
   })),
 ]
 const failing = outages.map(({ name }) => name)
-const eachOf = (site: Trouble) => services.map((service) => `${service}-${site}`)
+const eachOf = (site: Trouble) => servicesAt(site).map((service) => `${service}-${site}`)
 
 /** A target that logs in as this account with this password. */
 const accountTarget = (service: Service, user: Account, host: string, password: string) => ({
@@ -92,13 +101,13 @@ describe('services', () => {
     for (const site of troubles) {
       // A probe's TLS failures count only after it has seen working TLS elsewhere on that port.
       const more = site === 'neighbour' ? { period_s: 3, open_period_s: 3 } : {}
-      for (const kind of services) {
+      for (const kind of site === 'neighbour' ? services : servicesAt(site)) {
         const target = { host: sites.hostname(site), port: ports[kind], tls: 'starttls' }
         await watch(`${kind}-${site}`, { kind, target, ...more })
       }
     }
     // Tested more often than a probe runs self-checks, so that the newest failure always awaits one.
-    for (const kind of services) {
+    for (const kind of testedOften) {
       const target = { host: sites.hostname('stopped'), port: ports[kind], tls: 'starttls' }
       await watch(`${kind}-often`, { kind, target, period_s: 6, open_period_s: 6 })
     }
@@ -189,28 +198,29 @@ describe('services', () => {
   })
 
   // Runs last, because a recovery is not reported as UP while other monitors at its server are down.
-  test('logins that fail briefly alert nobody, and those that keep failing alert and stay down until "Test now"', async () => {
-    const target = accountTarget('imap', 'unsteady', sites.hostname('accounts'), password)
-    const settings = { kind: 'imap' as const, target, hard_confirm_s: 20 }
-    const watched = await mailscout.watchService('imap-unsteady', sites.mailHost, settings)
-    const testNow = () => mailscout.api.post(`/v1/monitors/${watched.id}/test`, {})
-    await watched.awaitUp()
-    sites.setPassword('unsteady', changedPassword)
-    await watched.until('failed logins from two locations', 60_000, async () => {
-      const failed = (await watched.results()).filter(({ outcome }) => outcome === 'auth')
-      return new Set(failed.map(({ region }) => region)).size >= 2
-    })
-    sites.setPassword('unsteady', password)
-    await watched.awaitDecision('up', 60_000)
-    assert.deepEqual([await watched.incidents(), watched.sms()], [[], []])
+  if (isThorough)
+    test('logins that fail briefly alert nobody, and those that keep failing alert and stay down until "Test now"', async () => {
+      const target = accountTarget('imap', 'unsteady', sites.hostname('accounts'), password)
+      const settings = { kind: 'imap' as const, target, hard_confirm_s: 20 }
+      const watched = await mailscout.watchService('imap-unsteady', sites.mailHost, settings)
+      const testNow = () => mailscout.api.post(`/v1/monitors/${watched.id}/test`, {})
+      await watched.awaitUp()
+      sites.setPassword('unsteady', changedPassword)
+      await watched.until('failed logins from two locations', 60_000, async () => {
+        const failed = (await watched.results()).filter(({ outcome }) => outcome === 'auth')
+        return new Set(failed.map(({ region }) => region)).size >= 2
+      })
+      sites.setPassword('unsteady', password)
+      await watched.awaitDecision('up', 60_000)
+      assert.deepEqual([await watched.incidents(), watched.sms()], [[], []])
 
-    sites.setPassword('unsteady', changedPassword)
-    const [alert] = await watched.awaitSms(1, (await watched.monitor()).detection_bound_s * 1000)
-    assert.match(alert?.text ?? '', /^DOWN imap-unsteady .*login failed/)
-    sites.setPassword('unsteady', password)
-    await testNow()
-    const [, recovery] = await watched.awaitSms(2, recoveryWithinMs)
-    assert.match(recovery?.text ?? '', /^UP imap-unsteady /)
-    await mailscout.unwatch(watched)
-  })
+      sites.setPassword('unsteady', changedPassword)
+      const [alert] = await watched.awaitSms(1, (await watched.monitor()).detection_bound_s * 1000)
+      assert.match(alert?.text ?? '', /^DOWN imap-unsteady .*login failed/)
+      sites.setPassword('unsteady', password)
+      await testNow()
+      const [, recovery] = await watched.awaitSms(2, recoveryWithinMs)
+      assert.match(recovery?.text ?? '', /^UP imap-unsteady /)
+      await mailscout.unwatch(watched)
+    })
 })

@@ -1,8 +1,10 @@
 /**
  * Processes that die or lose their connection. The cases run in sequence, because they affect every monitor.
  */
+
 import assert from 'node:assert/strict'
 import { after, before, describe, test } from 'node:test'
+import { isThorough } from '../../support/thorough.ts'
 import type { Result } from '../lab/api.ts'
 import { useLab, useMailscout } from '../lab/current.ts'
 import { type Mailscout, operatorPhone, type Region, regions, returnAddress } from '../lab/mailscout.ts'
@@ -43,35 +45,36 @@ describe('survival', () => {
     await assertUndisturbed(watched)
   })
 
-  test('a probe that is killed with a message in flight recognizes the reply after the restart, and tests no slot twice', async () => {
-    const user = 'orphaned'
-    const watched = await mailscout.watch(user)
-    await watched.awaitUp()
-    const sinceMs = Date.now()
-    const earlier = await watched.results()
-    lab.customer.hold(user)
-    // The probe counts the message as sent only on the server's reply, a moment after the server has it.
-    const isOut = ({ sender, arrivedMs }: { sender: string; arrivedMs: number }) =>
-      sender === returnAddress('us') && Date.now() - arrivedMs > 3_000
-    await watched.until('a mail from us to be out', 60_000, async () =>
-      (await lab.customer.held(user)).some(isOut),
-    )
-    const us = mailscout.parts.probes.us
-    await us.kill()
-    us.start()
-    await us.awaitLog(/probe ready/)
-    await lab.customer.release(user)
-    const result = await watched.awaitResult(
-      'the result of that mail',
-      earlier,
-      60_000,
-      ({ region }) => region === 'us',
-    )
-    assert.match(result.outcome, /^(ok|slow)$/, JSON.stringify(result))
-    await awaitSlots(watched, 'us', sinceMs, Date.now())
-    await watched.awaitDecision('up', 90_000)
-    await assertUndisturbed(watched)
-  })
+  if (isThorough)
+    test('a probe that is killed with a message in flight recognizes the reply after the restart, and tests no slot twice', async () => {
+      const user = 'orphaned'
+      const watched = await mailscout.watch(user)
+      await watched.awaitUp()
+      const sinceMs = Date.now()
+      const earlier = await watched.results()
+      lab.customer.hold(user)
+      // The probe counts the message as sent only on the server's reply, a moment after the server has it.
+      const isOut = ({ sender, arrivedMs }: { sender: string; arrivedMs: number }) =>
+        sender === returnAddress('us') && Date.now() - arrivedMs > 3_000
+      await watched.until('a mail from us to be out', 60_000, async () =>
+        (await lab.customer.held(user)).some(isOut),
+      )
+      const us = mailscout.parts.probes.us
+      await us.kill()
+      us.start()
+      await us.awaitLog(/probe ready/)
+      await lab.customer.release(user)
+      const result = await watched.awaitResult(
+        'the result of that mail',
+        earlier,
+        60_000,
+        ({ region }) => region === 'us',
+      )
+      assert.match(result.outcome, /^(ok|slow)$/, JSON.stringify(result))
+      await awaitSlots(watched, 'us', sinceMs, Date.now())
+      await watched.awaitDecision('up', 90_000)
+      await assertUndisturbed(watched)
+    })
 
   test('the coordinator is killed in the middle of an incident: no second SMS, the next step happens, no result is lost', async () => {
     const user = 'interrupted'

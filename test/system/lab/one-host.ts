@@ -5,7 +5,6 @@
  *                          │ 587, 993       └─► provider.test, the outside account
  *                          └─► own.test ◄── 25 ──┘
  */
-import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { Person } from '../../support/browser/person.ts'
 import type { Push } from '../../support/servers/ntfy.ts'
@@ -48,8 +47,6 @@ export async function startOneHostWorld(lab: Lab, programs: { chromium: string; 
   const phone = await HttpClient.to(lab.programs, push.host, 80, lab.directory)
 
   const browser = await launchOnLaptop(lab, 'laptop', programs.chromium)
-  const shots = join(lab.directory, 'screenshots')
-  mkdirSync(shots)
   await installing
   const started: Program[] = [ntfy]
 
@@ -58,7 +55,7 @@ export async function startOneHostWorld(lab: Lab, programs: { chromium: string; 
     provider,
     remotes,
     rented: rented.host,
-    anna: await Person.at(browser, 8080, shots, monitorHost),
+    anna: await Person.at(browser, 8080, process.env.SCREENSHOTS, monitorHost),
     topicUrl: `http://${push.domain}/${topic}`,
     pushAddress: push.host.address,
     responder: join(folder, 'prefix/lib/node_modules/mailscout/dist/lib/dist/mailscout-responder.cjs'),

@@ -1,7 +1,9 @@
 # In a box: an ordinary user runs the package that root has installed, backs it up, loses everything, restores
 # it, and moves it to a PostgreSQL where he is no superuser.
 #
-#   installed-package.sh FOLDER
+#   installed-package.sh FOLDER NODE backup|restore
+#
+# With `backup` it ends after the backup.
 set -eu
 cd "$1"
 exec 3>story >log 2>&1
@@ -52,6 +54,10 @@ done
 DATA_DIR=other $mailscout demo 2>&1 | grep -o 'PORT=.*' >&3
 $mailscout mend
 DATA_DIR=$data $mailscout backup nightly
+if [ "$3" = backup ]; then
+  stop
+  exit
+fi
 new_monitor 'after the backup'
 new_monitor 'and another'
 stop

@@ -1,8 +1,11 @@
 /** The steps of docs/getting-started/three-regions.md, with ordinary mistakes on the way. */
+
 import assert from 'node:assert/strict'
+import { join } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import type { Probe } from '../../../../coordinator/contract/fleet/probes.ts'
 import { chromiumPath, noChromium } from '../../../support/browser/chromium.ts'
+import { isThorough } from '../../../support/thorough.ts'
 import type { Monitor } from '../api.ts'
 import { useLab } from '../current.ts'
 import { until } from '../until.ts'
@@ -35,7 +38,7 @@ export function followTutorial({ namesDomainsLate, version, timings, withinMs, .
       assert.ok(!hasFailed, 'an earlier step has failed')
       await work(world).catch(async (error: unknown) => {
         hasFailed = true
-        await world.anna.look('failure')
+        await world.anna.page.screenshot({ path: join(lab.directory, 'failure.png'), fullPage: true })
         throw new Error(await world.anna.page.getByRole('main').innerText(), { cause: error })
       })
     })
@@ -170,19 +173,20 @@ export function followTutorial({ namesDomainsLate, version, timings, withinMs, .
       await heading('Ready')
     })
 
-    step('a password that the provider has changed is named, and corrected', async ({ anna, second }) => {
-      await anna.press('Locations', 'west')
-      second.dovecot.setPassword('probe', 'another password')
-      await anna.press('Run the checks')
-      await heading('Not ready')
-      await anna.see(/Relay mail\.second\.test: .*535/)
-      await anna.open('checks')
-      await anna.look('west-not-ready')
-      await anna.press('Change')
-      await anna.fill({ Password: 'another password' })
-      await anna.press('Test and save')
-      await heading('Ready')
-    })
+    if (isThorough)
+      step('a password that the provider has changed is named, and corrected', async ({ anna, second }) => {
+        await anna.press('Locations', 'west')
+        second.dovecot.setPassword('probe', 'another password')
+        await anna.press('Run the checks')
+        await heading('Not ready')
+        await anna.see(/Relay mail\.second\.test: .*535/)
+        await anna.open('checks')
+        await anna.look('west-not-ready')
+        await anna.press('Change')
+        await anna.fill({ Password: 'another password' })
+        await anna.press('Test and save')
+        await heading('Ready')
+      })
 
     step('the monitor gets a quorum without a visit to its mail server', async ({ anna, hosts }) => {
       await anna.press('Locations', 'Test from the new locations')

@@ -7,8 +7,7 @@
  *
  * All three test own.test.
  */
-import { mkdirSync, readFileSync } from 'node:fs'
-import { join } from 'node:path'
+import { readFileSync } from 'node:fs'
 import { Machine } from '../../../deb/machine.ts'
 import { Person } from '../../../support/browser/person.ts'
 import type { Lab } from '../lab.ts'
@@ -62,15 +61,13 @@ export async function startWorld(lab: Lab, chromium: string, { startCenter, star
   const remotes = { east: await boot(hosts.east), west: await boot(hosts.west) }
 
   const browser = await launchOnLaptop(lab, 'laptop', chromium)
-  const shots = join(lab.directory, 'screenshots')
-  mkdirSync(shots, { recursive: true })
   return {
     own,
     second,
     hosts,
     center,
     remotes,
-    anna: await Person.atUrl(browser, `https://${centerName}`, shots),
+    anna: await Person.atUrl(browser, `https://${centerName}`, process.env.SCREENSHOTS),
     async stop(): Promise<void> {
       await browser.close()
       for (const machine of machines) await machine.remove()

@@ -5,7 +5,6 @@
  *   laptop (Chromium) ─► monitor (mailscout serve) ─ 587, 993 ─► outside.test ◄─ 25 ─► acme.test, hosted.test
  */
 import assert from 'node:assert/strict'
-import { mkdirSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import { after, before, describe, test } from 'node:test'
 import { chromiumPath, noChromium } from '../../support/browser/chromium.ts'
@@ -51,9 +50,13 @@ async function startWorld() {
   const [link] = await serve.awaitLog(/#link=\S+/)
   const browser = await launchOnLaptop(lab, 'desk', chromiumPath ?? '')
   cleanUps.push(() => browser.close())
-  const shots = join(lab.directory, 'wizard-screenshots')
-  mkdirSync(shots)
-  return { server, outside, hosted, link, anna: await Person.at(browser, 8080, shots, monitorHost) }
+  return {
+    server,
+    outside,
+    hosted,
+    link,
+    anna: await Person.at(browser, 8080, process.env.SCREENSHOTS, monitorHost),
+  }
 }
 
 const skip = chromiumPath === undefined && noChromium
