@@ -4,6 +4,12 @@ import { globSync } from 'node:fs'
 import { join } from 'node:path'
 import { withIncludes } from './includes.ts'
 
+const [option] = process.argv.slice(2)
+if (option !== undefined) {
+  console.error('Usage: .ci/run shell\nIt has no options.')
+  process.exit(option === '--help' ? 0 : 2)
+}
+
 const root = join(import.meta.dirname, '..')
 const installer = join(root, 'responder/install')
 const ofProbe = join(root, 'probe/install')

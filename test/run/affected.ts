@@ -21,11 +21,12 @@ export const rows: readonly [pattern: string, affects: (file: string) => Name[]]
   ['docs/guides/reverse-proxy.md', () => ['vitest', 'system package', 'deb']],
   ['docs/guides/other-monitors.md', () => ['system other-monitors']],
   ['{docs/**,*.md}', () => ['vitest']],
-  ['coordinator/web/**', () => [...inBrowser, ...withDashboard, 'bench', 'deb', 'compose']],
+  // Tests of many parts import the dashboard's plain modules.
+  ['coordinator/web/**/*.{tsx,css}', () => ['vitest', ...withDashboard, 'bench', 'deb', 'compose']],
   ['test/e2e/**', () => inBrowser],
   ['test/{unit,scenarios,flow}/**', () => ['vitest --project=sim', 'vitest --project=slow', 'mutants']],
   ['test/system/{cases,nightly}/*.ts', (file) => [`system ${basename(file, '.ts')}`]],
-  ['test/upgrade/**', () => ['upgrade', 'bench']],
+  ['test/upgrade/**', () => ['upgrade', 'bench', 'vitest']],
   ['test/{kills,cluster}/**', () => ['kills', 'cluster', 'vitest --project=sim']],
   ['test/{alert-rules,compose,mutants}/**', (file) => file.split('/').slice(1, 2)],
 ]

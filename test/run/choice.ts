@@ -1,5 +1,5 @@
 /** What the command line of `.ci/run` and `npm run test:all` asks for. */
-import { existsSync } from 'node:fs'
+import { statSync } from 'node:fs'
 import { relative, resolve } from 'node:path'
 import { checkout } from '../support/checkout.ts'
 import { readCommandLine, refuse } from '../support/command-line.ts'
@@ -8,7 +8,8 @@ import { commands, gate, nightly, type Part, type Run } from './parts.ts'
 
 const usage = `Usage: .ci/run [PART [ARGUMENT…]]
        npm run test:all [-- PART [ARGUMENT…]]
-       npm run test:all -- [--list] --affected FILE…
+       npm run test:all -- --affected FILE…
+       npm run test:all -- --list [PART | --affected FILE…]
 
 Without arguments, .ci/run runs the gate. test:all runs the gate with more seeds and variants, and then the
 nightly tests.
@@ -35,7 +36,8 @@ export function readChoice(words: readonly string[]): Choice {
   const [first = '-', ...args] = words.slice(isAll ? 1 : 0)
   const none = { isAll, isList: false, ofGate: [], ofNightly: [], isEverything: false }
   // What follows a part belongs to that part.
-  if (isPart(first) && args.length > 0) return { ...none, single: { part: first, args } }
+  if (isPart(first) && args.length > 0 && !args.includes('--list'))
+    return { ...none, single: { part: first, args } }
 
   const { values, positionals } = readCommandLine(usage, {
     args: words.slice(isAll ? 1 : 0),
@@ -44,7 +46,8 @@ export function readChoice(words: readonly string[]): Choice {
   })
   const narrow = values.affected ? byFiles(positionals) : byPart(positionals)
   const chosen = narrow(isAll ? [...gate, ...nightly] : gate)
-  if (chosen.length === 0) refuse(`The gate has no ${first}. Run: npm run test:all -- ${first}`)
+  const [name] = positionals
+  if (chosen.length === 0) refuse(`The gate has no ${name}. Run: npm run test:all -- ${name}`)
   return {
     isAll,
     isList: values.list,
@@ -59,9 +62,13 @@ type Narrow = (runs: readonly Run[]) => readonly Run[]
 function byFiles(names: readonly string[]): Narrow {
   if (names.length === 0) refuse('Name the changed files, as in: --affected $(git diff --name-only main)')
   const files = names.map((name) => relative(checkout, resolve(checkout, name)))
-  // A deleted file is a change too, so this is no reason to refuse.
-  for (const file of files.filter((file) => !existsSync(resolve(checkout, file))))
-    console.error(`There is no file ${file}. It counts as deleted.`)
+  for (const name of names) {
+    const found = statSync(resolve(checkout, name), { throwIfNoEntry: false })
+    if (found?.isDirectory())
+      refuse(`${name} is a folder. Name its files, as in: --affected $(git ls-files ${name})`)
+    // A deleted file is a change too, so this is no reason to refuse.
+    if (found === undefined) console.error(`There is no file ${name}. It counts as deleted.`)
+  }
   return (runs) => affectedBy(files, runs)
 }
 

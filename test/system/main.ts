@@ -8,7 +8,7 @@ import { globSync, readFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { run } from 'node:test'
 import { spec } from 'node:test/reporters'
-import { refusesSkips } from '../support/ci-reporter.ts'
+import { noteFailed, refusesSkips } from '../support/ci-reporter.ts'
 import { readCommandLine } from '../support/command-line.ts'
 import { isSilenceLine } from '../support/safety-net.ts'
 import { packagesOfCases } from './lab/case-packages.ts'
@@ -50,6 +50,8 @@ tests.on('test:summary', ({ counts, success }) => {
   const args = `system tests: ${passed} of ${total} passed, ${failed} failed, ${skipped} skipped`
   verdict = [success && total > 0 && !(refusesSkips && skipped > 0) ? 0 : 1, args]
 })
+const failedFiles: string[] = []
+tests.on('test:fail', ({ file = '' }) => failedFiles.push(file))
 const report = tests.compose(spec)
 report.pipe(process.stdout)
 // The reporter prints why tests failed after their summary.
@@ -58,6 +60,9 @@ report.on('end', () => {
     .flatMap((file) => readFileSync(file, 'utf8').split('\n'))
     .filter(isSilenceLine)
   if (silences.length > 0) end(1, silences.join('\n'))
+  // A test that a helper defines does not name its case.
+  if (failedFiles.every((file) => files.includes(file)))
+    noteFailed(failedFiles.map((file) => basename(file, '.ts')))
   end(verdict[0], `${verdict[1]}, ${elapsedSeconds()} s`)
 })
 
