@@ -72,8 +72,8 @@ const ownLabs = casesIn('cases').flatMap((name) => (labs.flat().includes(name) ?
 export const gate: readonly Run[] = [
   { part: 'test', args: [], minutes: 60, isBusy: true },
   { part: 'vitest', args: ['--project=browser'], minutes: 60, isBusy: true },
-  // These files mostly wait, so a third worker saves minutes.
-  { part: 'vitest', args: ['--project=slow', '--maxWorkers=3'], minutes: 60, isBusy: true },
+  // These files mostly wait, so more workers than cores save minutes.
+  { part: 'vitest', args: ['--project=slow', '--maxWorkers=4'], minutes: 60, isBusy: true },
   { part: 'upgrade', args: versions.slice(-1), minutes: 20 },
   ...[...labs, ...ownLabs].map(
     (args): Run => ({ part: 'system', args, minutes: 30, packages: packagesOfCases(args) }),

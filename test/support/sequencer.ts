@@ -1,11 +1,11 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node'
 
-const isScenario = ({ moduleId }: TestSpecification) => moduleId.includes('/test/scenarios/')
+const isScenario = ({ moduleId }: TestSpecification) => /\/test\/scenarios\/|\/transcripts\./.test(moduleId)
 const isPure = ({ project }: TestSpecification) => project.name === 'pure'
 
 /**
- * Starts with the scenarios, and goes on with the other pure tests. Vitest starts large files first, but a
- * scenario is a small file that may compute for a minute, while the other workers would have nothing left.
+ * Starts with the scenarios and transcripts, and goes on with the other pure tests. Vitest starts large files
+ * first, but these small files may compute for a minute, while the other workers would have nothing left.
  */
 export class ScenariosFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
