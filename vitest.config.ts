@@ -26,7 +26,7 @@ const withDashboard = { ...withDatabase, globalSetup: [...withDatabase.globalSet
 /** Files that mostly wait for real processes and timers, or that sweep over many cases. */
 const slow = '**/*.slow.test.ts'
 
-/** Browser tests of our own tools, and further journeys through what the gate already tests. */
+/** Tests of our own tools and examples, and further journeys through what the gate already tests. */
 const nightly = '**/*.nightly.test.ts'
 
 /**
@@ -35,11 +35,11 @@ const nightly = '**/*.nightly.test.ts'
  */
 export const projects: { name: string; include: string[]; exclude?: string[] }[] = [
   { name: 'pure', include: ['test/{unit,scenarios}/**/*.test.ts'], exclude: [slow], ...shared },
-  { name: 'flow', include: ['test/flow/**/*.test.ts'], exclude: [slow], ...withDatabase },
+  { name: 'flow', include: ['test/flow/**/*.test.ts'], exclude: [slow, nightly], ...withDatabase },
   { name: 'slow', include: [`test/flow/${slow}`], ...withDatabase },
   { name: 'sim', include: ['test/sim/**/*.test.ts', `test/{unit,scenarios}/${slow}`], ...shared },
   { name: 'browser', include: ['test/e2e/**/*.test.ts'], exclude: [nightly], ...withDashboard },
-  { name: 'nightly', include: [`test/e2e/${nightly}`], ...withDashboard },
+  { name: 'nightly', include: [`test/{e2e,flow}/${nightly}`], ...withDashboard },
 ]
 
 export default defineConfig({

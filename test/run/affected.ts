@@ -24,6 +24,7 @@ export const rows: readonly [pattern: string, affects: (file: string) => Name[]]
   // Tests of many parts import the dashboard's plain modules.
   ['coordinator/web/**/*.{tsx,css}', () => ['vitest', ...withDashboard, 'bench', 'deb', 'compose']],
   ['test/e2e/**', () => inBrowser],
+  ['test/flow/**/*.nightly.test.ts', () => ['vitest --project=nightly']],
   ['test/{unit,scenarios,flow}/**', () => ['vitest --project=sim', 'vitest --project=slow', 'mutants']],
   ['test/system/{cases,nightly}/*.ts', (file) => [`system ${basename(file, '.ts')}`]],
   ['test/upgrade/**', () => ['upgrade', 'bench', 'vitest']],

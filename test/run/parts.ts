@@ -71,8 +71,8 @@ const ownLabs = casesIn('cases').flatMap((name) => (labs.flat().includes(name) ?
 /** Several run at once, and start in this order. */
 export const gate: readonly Run[] = [
   { part: 'test', args: [], minutes: 60, isBusy: true },
-  { part: 'vitest', args: ['--project=browser'], minutes: 60, isBusy: true },
-  // These files mostly wait, so more workers than cores save minutes.
+  // Many of these files mostly wait, so more workers than cores save minutes.
+  { part: 'vitest', args: ['--project=browser', '--maxWorkers=3'], minutes: 60, isBusy: true },
   { part: 'vitest', args: ['--project=slow', '--maxWorkers=4'], minutes: 60, isBusy: true },
   { part: 'upgrade', args: versions.slice(-1), minutes: 20 },
   ...[...labs, ...ownLabs].map(

@@ -58,7 +58,7 @@ describe('a change', () => {
     [['test/system/cases/regions.ts'], ['test', 'system regions']],
     [
       ['test/e2e/wizard.test.ts', 'test/compose/main.ts'],
-      ['test', 'vitest --project=browser', 'vitest --project=nightly', 'compose'],
+      ['test', 'vitest --project=browser --maxWorkers=3', 'vitest --project=nightly', 'compose'],
     ],
   ])('of %s affects only its own runs', (files, names) => {
     expect(namesFor(...files)).toEqual(names)

@@ -5,7 +5,7 @@ import { dayMs } from '../../../common/durations.ts'
 import { demoRegions } from '../../../demo/setup.ts'
 import type { Person } from '../../support/browser/person.ts'
 import { addMadeUpYear } from '../../support/samples/made-up-year.ts'
-import { isThorough } from '../../support/thorough.ts'
+import { byLevel, isThorough } from '../../support/thorough.ts'
 import { channelSteps } from './channels.ts'
 import { discoverySteps } from './discovery.ts'
 import { domainSteps } from './domains.ts'
@@ -324,7 +324,7 @@ const steps: Steps = {
   async 'each role has its pages, and is signed out when its key is revoked'({ ann, another }) {
     const common =
       'Monitors: Overview, Domains, Maintenance, Status pages; Incidents: Incidents, Warnings, Notifications; Alerting: Contacts, Schedules, Escalation policies'
-    for (const [role, pages, adds] of [
+    const roles = [
       [
         'Viewer',
         `${common}; Locations; Reports; Settings: General, People, API keys, Audit log, Your account, More features`,
@@ -336,7 +336,8 @@ const steps: Steps = {
         1,
       ],
       ['Viewer, without settings', `${common}; Reports; Settings`, 0],
-    ] as const) {
+    ] as const
+    for (const [role, pages, adds] of byLevel({ gate: roles.slice(0, 2), all: [...roles] })) {
       const other = await another()
       await other.page.goto('/')
       await signIn(other, await addKey(ann, role, role))
