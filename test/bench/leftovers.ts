@@ -1,9 +1,9 @@
 /** Removes what a row leaves behind when it fails or is interrupted: databases, files and its lab. */
-import { chmodSync, existsSync, globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
+import { chmodSync, existsSync, globSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { signalIfAlive } from '../run/job-group.ts'
 import { patienceMs } from '../support/patience.ts'
+import { readOrNothing, signalIfAlive } from '../support/processes.ts'
 import { removeLeftovers } from '../system/lab/lab.ts'
 import { until } from '../system/lab/until.ts'
 
@@ -24,17 +24,9 @@ export function rowFolder() {
 
 /** A database has its own session, so only a control group, which needs root, has ended it with the row. */
 async function stopDatabase(pidFile: string): Promise<void> {
-  const [pid = '', dataFolder = ''] = readIfPresent(pidFile).split('\n')
+  const [pid = '', dataFolder = ''] = readOrNothing(pidFile).split('\n')
   // After a kill the file stays, and another program may get that process id.
-  const isRunning = () => dataFolder !== '' && readIfPresent(`/proc/${pid}/cmdline`).includes(dataFolder)
+  const isRunning = () => dataFolder !== '' && readOrNothing(`/proc/${pid}/cmdline`).includes(dataFolder)
   if (isRunning()) signalIfAlive(Number(pid), 'SIGQUIT')
   await until(`the end of the database in ${dataFolder}`, () => !isRunning(), { withinMs: patienceMs })
-}
-
-function readIfPresent(file: string): string {
-  try {
-    return readFileSync(file, 'utf8')
-  } catch {
-    return ''
-  }
 }

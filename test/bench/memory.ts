@@ -1,5 +1,6 @@
 /** The proportional set size (PSS), which counts pages that processes share once. */
-import { globSync, readFileSync } from 'node:fs'
+import { globSync } from 'node:fs'
+import { readOrNothing } from '../support/processes.ts'
 
 /** The process and its descendants. */
 export const family = (pid: number): number[] => [
@@ -8,15 +9,6 @@ export const family = (pid: number): number[] => [
     .flatMap((path) => readOrNothing(path).match(/\d+/g) ?? [])
     .flatMap((child) => family(Number(child))),
 ]
-
-/** A process may end while it is being read. */
-export function readOrNothing(path: string): string {
-  try {
-    return readFileSync(path, 'utf8')
-  } catch {
-    return ''
-  }
-}
 
 export const pssMb = (pid: number): number =>
   (Number(/^Pss: +(\d+)/m.exec(readOrNothing(`/proc/${pid}/smaps_rollup`))?.[1] ?? 0) * 1024) / 1e6

@@ -5,6 +5,7 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readdirSync, readFileSync } from 'node:fs'
+import { signalIfAlive } from '../support/processes.ts'
 
 const tickMs = 25
 /** About how much of the time each process is paused. */
@@ -30,14 +31,6 @@ function descendantsOf(pid: number): number[] {
   }
 }
 
-function signal(pid: number, name: NodeJS.Signals): void {
-  try {
-    process.kill(pid, name)
-  } catch {
-    // The process has just exited.
-  }
-}
-
 const command = spawn(program, args, { stdio: 'inherit' })
 await once(command, 'spawn')
 const paused = new Set<number>()
@@ -46,10 +39,10 @@ const ticker = setInterval(() => {
     // Most pauses are short: on average a third of the longest.
     if (paused.has(pid) || Math.random() > (pausedShare * tickMs) / (pauseMsMax / 3)) continue
     paused.add(pid)
-    signal(pid, 'SIGSTOP')
+    signalIfAlive(pid, 'SIGSTOP')
     const resume = () => {
       paused.delete(pid)
-      signal(pid, 'SIGCONT')
+      signalIfAlive(pid, 'SIGCONT')
     }
     setTimeout(resume, Math.random() ** 2 * pauseMsMax)
   }

@@ -10,6 +10,7 @@ import {
   processesOfCgroup,
   removeCgroup,
 } from '../support/cgroup.ts'
+import { signalIfAlive } from '../support/processes.ts'
 
 /** PostgreSQL removes its shared memory only if it may shut down. */
 const shutDownMsMax = 5000
@@ -61,13 +62,5 @@ export class JobGroup {
       await pause(50)
     }
     return true
-  }
-}
-
-export function signalIfAlive(pid: number, signal: NodeJS.Signals): void {
-  try {
-    process.kill(pid, signal)
-  } catch {
-    // It has just exited.
   }
 }

@@ -4,7 +4,8 @@ import { once } from 'node:events'
 import { closeSync, mkdtempDisposableSync, openSync, readFileSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { JobGroup, signalIfAlive } from './job-group.ts'
+import { signalIfAlive } from '../support/processes.ts'
+import { JobGroup } from './job-group.ts'
 
 export type Job = {
   command: readonly string[]

@@ -1,6 +1,7 @@
 /** Control groups of version 2. A process stays in its group even if it becomes a daemon. */
 import { existsSync, globSync, mkdirSync, readdirSync, readFileSync, rmdirSync } from 'node:fs'
 import { join } from 'node:path'
+import { readOrNothing } from './processes.ts'
 
 /** Makes an empty group below that of this process, and returns its folder. */
 export function createCgroup(name: string): string {
@@ -22,14 +23,10 @@ export function cpuSecondsOf(folder: string): number {
 
 /** Also those of the groups below it. */
 export function processesOfCgroup(folder: string): number[] {
-  return globSync('**/cgroup.procs', { cwd: folder }).flatMap((file) => {
-    try {
-      return readFileSync(join(folder, file), 'utf8').split('\n').map(Number).filter(Boolean)
-    } catch {
-      // A booted system has just removed that group.
-      return []
-    }
-  })
+  return globSync('**/cgroup.procs', { cwd: folder }).flatMap((file) =>
+    // A booted system may have just removed that group.
+    readOrNothing(join(folder, file)).split('\n').map(Number).filter(Boolean),
+  )
 }
 
 export function removeCgroup(folder: string): void {

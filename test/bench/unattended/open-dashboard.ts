@@ -1,9 +1,9 @@
 /** A browser tab that stays open on the dashboard, and is never reloaded. */
 import { patienceMs } from '../../support/patience.ts'
+import { readOrNothing } from '../../support/processes.ts'
 import type { Lab } from '../../system/lab/lab.ts'
 import { processesIn } from '../../system/lab/network.ts'
 import { until } from '../../system/lab/until.ts'
-import { readOrNothing } from '../memory.ts'
 import { openBareTab } from './bare-tab.ts'
 import type { Installation } from './installation.ts'
 

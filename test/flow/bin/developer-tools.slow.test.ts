@@ -2,12 +2,13 @@
 
 import { spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { chmodSync, globSync, mkdtempDisposableSync, readdirSync, readFileSync } from 'node:fs'
+import { chmodSync, globSync, mkdtempDisposableSync, readdirSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { checkout } from '../../support/checkout.ts'
 import { patienceMs } from '../../support/patience.ts'
+import { readOrNothing } from '../../support/processes.ts'
 import { byLevel } from '../../support/thorough.ts'
 
 // `paused` passes its arguments on to another command.
@@ -48,7 +49,7 @@ test('an interrupted benchmark stops its database, and removes its files', async
   const exit = once(bench, 'exit')
   const servers = () =>
     globSync(join(folder.path, '**/postmaster.pid'))
-      .map(contentOf)
+      .map(readOrNothing)
       .filter((text) => text.includes('ready'))
       .map((text) => Number.parseInt(text, 10))
   let pids: number[]
@@ -59,14 +60,6 @@ test('an interrupted benchmark stops its database, and removes its files', async
     bench.kill('SIGINT')
   }
   expect(await exit).toEqual([130, null])
-  expect(pids.map((pid) => contentOf(`/proc/${pid}/cmdline`))).toEqual([''])
+  expect(pids.map((pid) => readOrNothing(`/proc/${pid}/cmdline`))).toEqual([''])
   expect(readdirSync(folder.path)).toEqual([])
 })
-
-function contentOf(file: string): string {
-  try {
-    return readFileSync(file, 'utf8')
-  } catch {
-    return ''
-  }
-}

@@ -10,6 +10,7 @@
 import { execFileSync } from 'node:child_process'
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { signalIfAlive } from '../../support/processes.ts'
 import { Faults } from './faults.ts'
 import type { Programs } from './processes.ts'
 
@@ -166,13 +167,7 @@ export function processesIn(namespace: string): number[] {
  */
 export function killAllIn(namespace: string): number {
   const pids = processesIn(namespace)
-  for (const pid of pids) {
-    try {
-      process.kill(pid, 'SIGKILL')
-    } catch {
-      // The process has already exited.
-    }
-  }
+  for (const pid of pids) signalIfAlive(pid, 'SIGKILL')
   return pids.length
 }
 
