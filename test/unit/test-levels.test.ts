@@ -88,7 +88,9 @@ describe('a job', () => {
       { verdict: 'failed', output: 'out\nerror\n', failed: ['a', 'b'] },
     ],
   ])('that runs: %s', async (script, ending) => {
-    expect(await runJob({ command: ['sh', '-c', script] })).toMatchObject(ending)
+    // The CPU time is known only with control groups.
+    const { cpuSeconds: _, ...found } = await runJob({ command: ['sh', '-c', script] })
+    expect(found).toEqual(ending)
   })
 
   test('that hangs is ended, and has not passed even if it exits with 0', async () => {
