@@ -22,6 +22,8 @@ export type CheckOptions = {
   lacksRoute?: LacksRoute
   /** The probe's own address, from which test messages are sent. */
   sender: string
+  /** For EHLO. Undefined: the connection's own address. */
+  heloName?: string | undefined
   deadlineMs: number
   signal: AbortSignal
   /** Undefined: the check goes as far as it can without logging in. */

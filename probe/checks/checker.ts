@@ -27,6 +27,7 @@ export type CheckerOptions = {
   identity: Pick<Identity, 'returnAddress'>
   resolver: MailResolver
   policy: AddressPolicy
+  heloName?: () => string | undefined
   notePort25?: NotePort25
   /** Waits up to `waitMs` for a login's password (link/secrets.ts). Rejects with a reason. */
   passwordOf: (secret: string, waitMs: number) => Promise<string>
@@ -73,6 +74,7 @@ export function createChecker(options: CheckerOptions): Checker {
       onContents,
       notePort25,
       sender: identity.returnAddress,
+      heloName: options.heloName?.(),
       admit: (address, port) => checkTarget(address, port, policy),
       lacksRoute,
       deadlineMs: endMs - begunAt.monotonicMs,

@@ -1,7 +1,7 @@
 /** Sends a message to the probe through the customer's own server: a smart host, or that of a mailbox. */
 
 import { credentialsOf } from '../../common/dialogue/credentials.ts'
-import { domainOf, isMailAddress } from '../../common/mail/headers.ts'
+import { isMailAddress } from '../../common/mail/headers.ts'
 import { envelopeId } from '../../common/mail/token.ts'
 import { instantNow } from '../../common/runtime.ts'
 import { checkTarget } from '../../common/smtp/address-policy.ts'
@@ -36,6 +36,7 @@ export function createOutgoing({
   resolver,
   policy,
   passwordOf,
+  heloName,
 }: CheckerOptions & { identity: Sender }) {
   // Tracked separately from the mailbox logins, whose success would reset the back-off on every test.
   const logins = new Logins(runtime)
@@ -71,7 +72,7 @@ export function createOutgoing({
           tls: tlsModes[tls],
           verify: target.verify_tls,
           auth: auth && credentialsOf(auth, await passwordOf(auth.secret, passwordMsMax)),
-          heloName: domainOf(identity.returnAddress),
+          heloName: heloName?.(),
           envelope: { from, to: identity.returnAddress },
           // In a mailbox test, bounces would pile up in the mailbox.
           dsn: { envid: envelopeId(order.id), notify: [isOutgoingOrder(order) ? 'FAILURE' : 'NEVER'] },

@@ -1,8 +1,10 @@
 import { errorMessage } from '../../common/errors.ts'
 import { dnsQueryMsMax } from '../../common/limits.ts'
+import { domainOf } from '../../common/mail/headers.ts'
 import { checkTarget } from '../../common/smtp/address-policy.ts'
 import { createResolver } from '../../common/smtp/mx.ts'
 import { oneLine } from '../../common/typed.ts'
+import { isReturnAddress } from '../../common/wire/abilities.ts'
 import { checkService } from '../checks/service.ts'
 import { readCheckConfig } from '../config.ts'
 import { type Arguments, parseArguments } from './arguments.ts'
@@ -38,10 +40,12 @@ async function check(args: Arguments, machine: Machine): Promise<CheckOutput> {
   const target = parseTarget(args.target)
   const { dnsServers, proxies, password } = readCheckConfig(machine.environment)
   const policy = ownPolicy()
+  const sender = args.from ?? defaultSender(machine)
   const options = {
     runtime,
     resolver: createResolver(dnsServers, Math.min(dnsQueryMsMax, args.timeoutMs)),
-    sender: args.from ?? defaultSender(machine),
+    sender,
+    heloName: isReturnAddress(sender) ? domainOf(sender) : undefined,
     deadlineMs: args.timeoutMs,
     signal: new AbortController().signal,
   }

@@ -35,6 +35,7 @@ export type DeliverabilityOptions = {
   runtime: Runtime
   settings: ThreadSettings
   sender: () => string
+  heloName?: () => string | undefined
   port25Blocked: () => boolean
   /** Whether a coordinator that supports samples is connected. */
   takesSamples: () => boolean

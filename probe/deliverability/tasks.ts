@@ -19,6 +19,12 @@ export type Tasks = {
 }
 
 export type Task = {
-  [K in keyof Tasks]: { id: number; sender: string; kind: K; input: Tasks[K]['input'] }
+  [K in keyof Tasks]: {
+    id: number
+    sender: string
+    heloName: string | undefined
+    kind: K
+    input: Tasks[K]['input']
+  }
 }[keyof Tasks]
 export type Answer = { id: number; output: unknown } | { id: number; error: string }

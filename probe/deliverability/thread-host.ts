@@ -24,6 +24,7 @@ export type ThreadHostOptions = {
   settings: ThreadSettings
   /** The probe's present return address. */
   sender: () => string
+  heloName?: () => string | undefined
   logger: Logger
   /** The thread's program. */
   file?: string
@@ -61,7 +62,8 @@ export class ThreadHost {
     const cancel = this.#options.runtime.setTimer(hangMs, () => this.#fail('it did not answer in time'))
     try {
       this.#worker ??= this.#start()
-      this.#worker.postMessage({ id, kind, input, sender: this.#options.sender() })
+      const { sender, heloName } = this.#options
+      this.#worker.postMessage({ id, kind, input, sender: sender(), heloName: heloName?.() })
     } catch (error) {
       this.#fail(errorMessage(error))
     }

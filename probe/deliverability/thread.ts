@@ -14,13 +14,13 @@ const { dnsServers } = settings
 const policy = createAddressPolicy(settings.allowTargets)
 const proxies = readProxies(settings.proxyVariables)
 
-async function perform({ kind, input, sender }: Task): Promise<unknown> {
+async function perform({ kind, input, sender, heloName }: Task): Promise<unknown> {
   if (kind === 'message')
     return await authenticate(input, { runtime, dnsServers, policy, returnAddress: sender })
   const { request, port25Blocked } = input
   // Nothing is aborted from outside: the probe ends the whole thread.
   const { signal } = new AbortController()
-  return await checkDomain(request, { runtime, dnsServers, policy, proxies, sender, port25Blocked, signal })
+  return await checkDomain(request, { runtime, dnsServers, policy, proxies, heloName, port25Blocked, signal })
 }
 
 parentPort?.on('message', async (task: Task) => {

@@ -14,8 +14,8 @@ import { resultOf } from './result.ts'
 export type DiscovererOptions = {
   runtime: Runtime
   config: Pick<ProbeConfig, 'dnsServers' | 'allowTargets' | 'proxies'>
-  /** The domain of this address is used as the EHLO name. */
   sender: string
+  heloName?: string | undefined
   notePort25: NotePort25
 }
 
@@ -25,7 +25,7 @@ const checkMsMax = 8000
 export async function runDiscovery(
   { id, subject }: DiscoveryRequest,
   signal: AbortSignal,
-  { runtime, config, sender, notePort25 }: DiscovererOptions,
+  { runtime, config, sender, heloName, notePort25 }: DiscovererOptions,
 ): Promise<DiscoveryResult> {
   // Each check listens for the abort, and Node warns about more than ten listeners.
   setMaxListeners(0, signal)
@@ -33,6 +33,7 @@ export async function runDiscovery(
   const network = createNetwork({
     runtime,
     sender,
+    heloName,
     signal,
     notePort25,
     deadlineMs: checkMsMax,

@@ -11,7 +11,7 @@ import type { DiscoveryNetwork } from './discover.ts'
 
 export type NetworkOptions = Pick<
   CheckOptions,
-  'runtime' | 'sender' | 'deadlineMs' | 'signal' | 'notePort25'
+  'runtime' | 'sender' | 'heloName' | 'deadlineMs' | 'signal' | 'notePort25'
 > &
   Pick<DiscoveryNetwork, 'resolver'> & {
     policy: AddressPolicy

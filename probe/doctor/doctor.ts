@@ -49,7 +49,7 @@ function inEffect(config: ProbeConfig, runtime: Runtime): ProbeConfig {
 
 async function examineMail(config: ProbeConfig, runtime: Runtime, others: string[]): Promise<Finding[]> {
   const { returnAddress, relay, dataDir, proxies } = config
-  const options = sessionOptions(config, runtime, AbortSignal.timeout(3 * answerMsMax))
+  const options = await sessionOptions(config, runtime, AbortSignal.timeout(3 * answerMsMax))
   const { references = [], peers = [] } = storedManifest(dataDir) ?? {}
   const servers = serversOf([...references, ...peers, ...others.map((address) => ({ address }))])
   const sendsDirectly = returnAddress !== undefined && relay === undefined

@@ -12,9 +12,14 @@ import { checkSmtp } from '../checks/smtp/check.ts'
 import type { ProbeConfig } from '../config.ts'
 import type { ReadCredentials } from '../relay/credentials.ts'
 import type { RelayAccount } from '../relay/setting.ts'
+import { findHeloName } from '../sending/helo-name.ts'
 
 /** For sessions that obey the host's address policy. */
-export function sessionOptions(config: ProbeConfig, runtime: Runtime, signal: AbortSignal): CheckOptions {
+export async function sessionOptions(
+  config: ProbeConfig,
+  runtime: Runtime,
+  signal: AbortSignal,
+): Promise<CheckOptions> {
   const policy = createAddressPolicy(config.allowTargets)
   return {
     runtime,
@@ -23,6 +28,7 @@ export function sessionOptions(config: ProbeConfig, runtime: Runtime, signal: Ab
     resolver: createResolver(config.dnsServers),
     deadlineMs: answerMsMax,
     sender: config.returnAddress ?? `probe@doctor.${noReturnDomain}`,
+    heloName: await findHeloName(config, runtime, signal),
     admit: (address, port) => checkTarget(address, port, policy),
   }
 }

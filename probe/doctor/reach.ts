@@ -13,7 +13,7 @@ export async function reachInbox(
 ): Promise<Reach> {
   const { outcome, noConnection, detail } = await checkService(
     { kind: 'smtp', target: { address, port: smtpPort, tls: 'none' } },
-    sessionOptions(config, runtime, signal),
+    await sessionOptions(config, runtime, signal),
   )
   if (outcome === 'ok') return { outcome: 'accepted' }
   if (noConnection !== undefined) return { outcome: 'silent' }

@@ -31,7 +31,7 @@ export async function examineForCoordinator(
   { config, runtime, store, tester }: Parts,
 ): Promise<DoctorReport> {
   const { dataDir, returnAddress, relay, dnsServers, proxies } = config
-  const options = sessionOptions(config, runtime, signal)
+  const options = await sessionOptions(config, runtime, signal)
   const port25 = tryPort25(servers, tester.abilities().port_25, { ...options, notePort25: tester.notePort25 })
   const linkAndClock = examineLinkAndClock(config, runtime)
   const sendsDirectly = returnAddress !== undefined && relay === undefined

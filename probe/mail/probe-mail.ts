@@ -69,6 +69,10 @@ export class ProbeMail {
 
   readonly sign: Sign = (message) => this.#active.sending.sign(message)
 
+  heloName(): string | undefined {
+    return this.#active.heloName()
+  }
+
   /** Only the active mailbox decides, because no test that began with another can fail. */
   async search(): Promise<boolean> {
     for (const { inbox } of this.#former.keys()) void inbox.search?.()

@@ -11,6 +11,7 @@ import type { Inbox, OnMail } from '../inbox/inbox.ts'
 import { type ReturnDomainWatch, watchReturnDomain } from '../inbox/return-domain.ts'
 import type { SharedListener } from '../inbox/shared-listener.ts'
 import { credentialsOf } from '../relay/credentials.ts'
+import { watchHeloName } from '../sending/helo-name.ts'
 import { OwnSending } from '../sending/sending.ts'
 import type { Store } from '../store.ts'
 import { type SecretOf, withCentralMail } from './central.ts'
@@ -34,6 +35,7 @@ export class MailSetup {
   readonly config: ProbeConfig
   readonly inbox: Inbox
   readonly sending: OwnSending
+  readonly heloName: () => string | undefined
   readonly #options: SetupOptions
   readonly #stopping = new AbortController()
   #returnDomain: ReturnDomainWatch | undefined
@@ -51,6 +53,7 @@ export class MailSetup {
         ? listener.inboxFor(setting.return_address, onMail)
         : createInbox({ config, runtime, logger }, store, onMail)
     this.sending = new OwnSending({ runtime, config, logger })
+    this.heloName = watchHeloName(config, runtime, this.#stopping.signal)
   }
 
   /** It has its login, and its inbox has been started. */

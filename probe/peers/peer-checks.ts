@@ -42,12 +42,18 @@ export class PeerChecker {
   /** By monitor, the tests without a connection or a reply since its last pass. */
   readonly #failures = new Map<string, number>()
   #peers: readonly Peer[] = []
+  #testsPort25 = true
 
   constructor(options: Options) {
-    const { runtime, openSession, exchangeMessages } = options
+    const { runtime, exchangeMessages } = options
     this.#options = options
     this.#rounds = {
-      port_25: new CheckRounds({ runtime, ask: openSession, headStartMs: 2000, pauseMs: sessionPauseMs }),
+      port_25: new CheckRounds({
+        runtime,
+        ask: (...asked) => this.#openSession(...asked),
+        headStartMs: 2000,
+        pauseMs: sessionPauseMs,
+      }),
       inbox: new CheckRounds({
         runtime,
         ask: exchangeMessages,
@@ -58,11 +64,17 @@ export class PeerChecker {
   }
 
   /** Sessions go on beside reference servers, because they also show whose port or MX is broken. */
-  setPeers(peers: readonly Peer[], { hasReferences }: { hasReferences: boolean }): void {
+  setPeers(
+    peers: readonly Peer[],
+    { hasReferences, testsPort25 = true }: { hasReferences: boolean; testsPort25?: boolean },
+  ): void {
     const { inbox } = this.#options
+    const hasFirstTest = testsPort25 && !this.#testsPort25
+    this.#testsPort25 = testsPort25
     const needsMessages = !hasReferences && (inbox === 'listener' || inbox === 'mailbox')
     this.#peers = peers
     this.#rounds.port_25.setPeers(peers)
+    if (hasFirstTest) this.#rounds.port_25.request(Number.POSITIVE_INFINITY, 'routine')
     this.#rounds.inbox.setPeers(
       peers
         .filter(({ answers_messages }) => needsMessages && answers_messages)
@@ -116,6 +128,16 @@ export class PeerChecker {
     else if (ending?.outcome === 'timeout' || ending?.outcome === 'unreachable')
       this.#failures.set(monitor_id, (this.#failures.get(monitor_id) ?? 0) + 1)
     if (back !== null && course.peerSteps?.includes('inbox')) this.#rounds.inbox.noteSuccess()
+  }
+
+  /**
+   * A provider may list an address that connects and sends nothing, so its MX is spared unless a test needs
+   * port 25. Sessions that fail go on, because only they show the repair.
+   */
+  #openSession(...[peer, need, done]: Parameters<AskPeer>): void {
+    const isFailing = (this.#rounds.port_25.latest() ?? 'passed') !== 'passed'
+    if (peer.uses_account && need !== 'failure' && !this.#testsPort25 && !isFailing) done('not_tried')
+    else this.#options.openSession(peer, need, done)
   }
 
   #needOf(order: TestOrder): Need {

@@ -1,6 +1,7 @@
 /** Connects the peer checks to the network, the inbox and the manifest. */
 import { setMaxListeners } from 'node:events'
 import { minuteMs } from '../../common/durations.ts'
+import { usesPort25 } from '../../common/monitor-types/peer-steps.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { PeerChecks } from '../../common/wire/peers.ts'
 import type { AssignmentSet } from '../link/assignments.ts'
@@ -17,6 +18,7 @@ type Options = Pick<MailAccess, 'resolver' | 'policy' | 'port25' | 'runner'> & {
   runtime: Runtime
   mail: () => MailInUse
   identity: Pick<Identity, 'returnAddress' | 'rootX'>
+  heloName?: () => string | undefined
   store: Store
   routing: Routing
   assignments: AssignmentSet
@@ -32,12 +34,12 @@ export type Peers = {
 }
 
 export function createPeers(options: Options): Peers {
-  const { runtime, identity, store, assignments } = options
+  const { runtime, store, assignments } = options
   const stopping = new AbortController()
   const { signal } = stopping
   // Each open session listens to it.
   setMaxListeners(0, signal)
-  const sessions = new PeerSessions({ ...options, signal, sender: () => identity.returnAddress })
+  const sessions = new PeerSessions({ ...options, signal })
   const bound = dailyBound(store, runtime)
   const messages = new PeerMessages({ ...options, signal, mayUseAccount: bound.take })
   const checker = new PeerChecker({
@@ -49,8 +51,10 @@ export function createPeers(options: Options): Peers {
     },
   })
   const takePeers = () => {
-    const { peers = [], references } = assignments.current()
-    checker.setPeers(peers, { hasReferences: references.length > 0 })
+    const { peers = [], references, assignments: given } = assignments.current()
+    const hasRelay = options.mail().relay !== undefined
+    const testsPort25 = given.some(({ plan }) => usesPort25(plan, hasRelay))
+    checker.setPeers(peers, { hasReferences: references.length > 0, testsPort25 })
   }
   let cancelLookUp = (): void => {}
   const keepLookingUp = () => {

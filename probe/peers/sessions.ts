@@ -13,7 +13,7 @@ import type { AskPeer } from './ask-peers.ts'
 type Options = Pick<MailAccess, 'resolver' | 'policy'> & {
   port25: Pick<MailAccess['port25'], 'note'>
   runtime: Runtime
-  sender: () => string
+  heloName?: (() => string | undefined) | undefined
   signal: AbortSignal
   /** Default: 25. */
   port?: number
@@ -58,7 +58,7 @@ export class PeerSessions {
 
   /** Undefined if DNS gives no answer, or this probe may not or cannot use the addresses. Never rejects. */
   async #try(domain: string): Promise<PeerMx | undefined> {
-    const { runtime, resolver, policy, port25, sender, signal, port = smtpPort } = this.#options
+    const { runtime, resolver, policy, port25, heloName, signal, port = smtpPort } = this.#options
     try {
       const { address } = await runCheck(
         { kind: 'smtp', target: { domain, implicit_mx: true, port, tls: 'none' } },
@@ -66,7 +66,8 @@ export class PeerSessions {
           runtime,
           resolver,
           signal,
-          sender: sender(),
+          sender: '',
+          heloName: heloName?.(),
           deadlineMs,
           login: undefined,
           admit: (candidate) => checkTarget(candidate, port, policy),

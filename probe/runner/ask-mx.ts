@@ -21,12 +21,13 @@ type Options = {
   policy: AddressPolicy
   port25: Pick<Port25, 'state' | 'note'>
   sender: () => string
+  heloName?: () => string | undefined
 }
 
 const deadlineMs = 45_000
 
 export const createAskMx =
-  ({ runtime, resolver, policy, port25, sender }: Options): AskMx =>
+  ({ runtime, resolver, policy, port25, sender, heloName }: Options): AskMx =>
   async (address, signal) => {
     if (port25.state() === 'blocked') return undefined
     const result = await checkService(
@@ -36,6 +37,7 @@ export const createAskMx =
         resolver,
         signal,
         sender: sender(),
+        heloName: heloName?.(),
         deadlineMs,
         login: undefined,
         admit: (candidate, port) => checkTarget(candidate, port, policy),

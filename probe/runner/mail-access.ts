@@ -28,6 +28,8 @@ export type MailAccessOptions = {
   store: Store
   passwordOf: CheckerOptions['passwordOf']
   sign?: Sign
+  /** For EHLO (sending/helo-name.ts). */
+  heloName?: () => string | undefined
   /** A server has accepted a test's connection on port 25. */
   onPort25Answer?: () => void
   onFoundLate?: (testId: string) => void
@@ -49,7 +51,7 @@ export type MailAccess = {
 }
 
 export function mailAccess(options: MailAccessOptions): MailAccess {
-  const { runtime, identity, config, store, passwordOf, sign } = options
+  const { runtime, identity, config, store, passwordOf, sign, heloName = () => undefined } = options
   const policy = createAddressPolicy(config.allowTargets)
   const resolver = createResolver(config.dnsServers)
   const { proxies = noProxies } = config
@@ -67,6 +69,7 @@ export function mailAccess(options: MailAccessOptions): MailAccess {
           resolver,
           signal,
           sender: identity.returnAddress,
+          heloName: heloName(),
           login: undefined,
           admit: (address, port) => checkTarget(address, port, policy),
           deadlineMs: 20_000,
@@ -86,6 +89,7 @@ export function mailAccess(options: MailAccessOptions): MailAccess {
       passwordOf,
       relay: () => relay,
       sign,
+      heloName,
       onFoundLate: options.onFoundLate,
       onUncounted: options.onUncounted,
       notePort25(address, what) {
@@ -95,7 +99,7 @@ export function mailAccess(options: MailAccessOptions): MailAccess {
     }),
     findRoutes: createRouteCheck({ runtime, resolver }),
     findServer: createFindServer({ runtime, resolver }),
-    askMx: createAskMx({ runtime, resolver, policy, port25, sender: () => identity.returnAddress }),
+    askMx: createAskMx({ runtime, resolver, policy, port25, heloName, sender: () => identity.returnAddress }),
     lookUp: resolver.resolve4,
     port25,
     relay: () => relay,

@@ -5,7 +5,6 @@
  */
 
 import { DialogueFailure, formatResponse } from '../../common/dialogue/failure.ts'
-import { domainOf } from '../../common/mail/headers.ts'
 import { envelopeId } from '../../common/mail/token.ts'
 import { instantNow, type Runtime } from '../../common/runtime.ts'
 import { type AddressPolicy, checkTarget } from '../../common/smtp/address-policy.ts'
@@ -38,6 +37,7 @@ export type MailerOptions = {
   resolver: MailResolver
   policy: AddressPolicy
   relay?: () => Pick<Relay, 'send'> | undefined
+  heloName?: () => string | undefined
   notePort25?: NotePort25
   /** Signs messages that are sent directly. Must not reject. */
   sign?: Sign | undefined
@@ -73,6 +73,7 @@ async function deliver(
     brokenTls,
     notePort25,
     sign,
+    heloName,
   }: MailerOptions & { brokenTls: BrokenTls },
   order: MailOrder,
   startedAt: Instant,
@@ -87,7 +88,7 @@ async function deliver(
     notePort25,
     admit: (candidate: string, candidatePort: number) => checkTarget(candidate, candidatePort, policy),
     lacksRoute,
-    heloName: domainOf(identity.returnAddress),
+    heloName: heloName?.(),
     // The envelope sender is real and never changes, because greylisting keys on it.
     envelope: { from: identity.returnAddress, to: address },
     dsn: { envid: envelopeId(order.id), notify: ['FAILURE', 'DELAY'] },

@@ -14,7 +14,7 @@ import { connectionOnly } from './connection-only.ts'
 import { AddressInspector } from './inspect-address.ts'
 
 /** The function that it returns never rejects. */
-export function createRouteChecker({ runtime, identity, resolver, policy }: CheckerOptions) {
+export function createRouteChecker({ runtime, identity, resolver, policy, heloName }: CheckerOptions) {
   const inspector = new AddressInspector(runtime)
 
   async function inspect(order: RouteOrder, address: string, signal: AbortSignal): Promise<ServiceResult[]> {
@@ -24,6 +24,7 @@ export function createRouteChecker({ runtime, identity, resolver, policy }: Chec
       signal,
       login: undefined,
       sender: identity.returnAddress,
+      heloName: heloName?.(),
       resolver: { resolveMx: async () => [], resolve4: only('ipv4'), resolve6: only('ipv6') },
       admit: (address, port) => checkTarget(address, port, policy),
       deadlineMs: order.plan.timeout_s * 1000,

@@ -1,7 +1,6 @@
 /** Checks that an SMTP server is ready for mail and, if an address is given, accepts it as a recipient. */
 
 import { formatResponse } from '../../../common/dialogue/failure.ts'
-import { domainOf } from '../../../common/mail/headers.ts'
 import { encodeBody } from '../../../common/smtp/commands.ts'
 import { SmtpDialogue, type TlsMode } from '../../../common/smtp/dialogue.ts'
 import { smtpPort } from '../../../common/smtp/mx.ts'
@@ -13,10 +12,10 @@ import { hostsOf } from './hosts.ts'
 
 const noMail = encodeBody(new Uint8Array())
 
-export const checkSmtp: Check<'smtp'> = (target, { login, sender, ...options }) => {
+export const checkSmtp: Check<'smtp'> = (target, { login, sender, heloName, ...options }) => {
   const { address, port, ca, legacy_tls } = target
   const findHosts = () => hostsOf(target, options)
-  const [from, heloName] = isReturnAddress(sender) ? [sender, domainOf(sender)] : ['', undefined]
+  const from = isReturnAddress(sender) ? sender : ''
   const session = { ...options, heloName, ca, legacy_tls, auth: login, verify: verifiesSmtp(target) }
   return atHosts({ ...options, port, tls: tlsModes[target.tls] }, findHosts, async (turn) => {
     const dialogue = new SmtpDialogue({ ...session, port, ...turn })

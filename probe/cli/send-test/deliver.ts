@@ -4,7 +4,7 @@ import { DialogueFailure, formatResponse, type StageTime } from '../../../common
 import { domainOf } from '../../../common/mail/headers.ts'
 import { envelopeId } from '../../../common/mail/token.ts'
 import { smtpPort } from '../../../common/smtp/mx.ts'
-import { submitByMx, submitMail } from '../../../common/smtp/submit.ts'
+import { machineName, submitByMx, submitMail } from '../../../common/smtp/submit.ts'
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { CheckOptions, Contents } from '../../checks/check.ts'
 import { checkService } from '../../checks/service.ts'
@@ -137,7 +137,8 @@ async function send(
     ca,
     legacy_tls,
     auth: logins.via,
-    heloName: domainOf(sender),
+    // The sender's domain is then usually a provider's.
+    heloName: via === undefined ? domainOf(sender) : machineName(),
     envelope: { from: sender, to: address },
     dsn: { envid: envelopeId(message.id), notify: ['FAILURE'] },
     message: Buffer.from(message.text),

@@ -15,8 +15,7 @@ export type DomainCheckOptions = {
   dnsServers: readonly string[]
   policy: AddressPolicy
   proxies: Proxies
-  /** The domain of this address is used as the EHLO name. */
-  sender: string
+  heloName?: string | undefined
   port25Blocked: boolean
   signal: AbortSignal
 }

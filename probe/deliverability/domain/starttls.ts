@@ -3,7 +3,6 @@
 import type { X509Certificate } from 'node:crypto'
 import type { ProblemCode } from '../../../common/deliverability/problems.ts'
 import { DialogueFailure } from '../../../common/dialogue/failure.ts'
-import { domainOf } from '../../../common/mail/headers.ts'
 import type { Runtime } from '../../../common/runtime.ts'
 import { type AddressPolicy, checkTarget } from '../../../common/smtp/address-policy.ts'
 import { SmtpDialogue } from '../../../common/smtp/dialogue.ts'
@@ -26,7 +25,7 @@ export type Visit =
 export type VisitOptions = {
   runtime: Runtime
   policy: AddressPolicy
-  sender: string
+  heloName?: string | undefined
   port: number
   /** An authority to trust besides the public ones. */
   ca?: string
@@ -92,9 +91,7 @@ function visitAddress(
   { host, address, server }: { host: string; address: string; server: string },
   options: VisitOptions,
 ): Promise<Visit> {
-  const { runtime, port, ca, signal } = options
-  const domain = domainOf(options.sender)
-  const heloName = isHostName(domain) ? domain : undefined
+  const { runtime, port, ca, signal, heloName } = options
   const where = { host, address, port, ca, connectMs, deadlineMs }
   const dialogue = new SmtpDialogue({ ...where, runtime, signal, heloName, tls: 'opportunistic' })
   const { channel } = dialogue.talk

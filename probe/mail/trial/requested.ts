@@ -34,7 +34,10 @@ export async function tryCentralMail(
       if (state === 'open') return { state, servers: [] }
       const { peers = [] } = assignments.current()
       const servers = serversOf(peers)
-      return await tryPort25(servers, state, { ...sessionOptions(config, runtime, signal), deadlineMs })
+      return await tryPort25(servers, state, {
+        ...(await sessionOptions(config, runtime, signal)),
+        deadlineMs,
+      })
     },
   })
 }

@@ -32,7 +32,7 @@ export async function sendDirectly(trial: Trial, isToItself: boolean): Promise<v
       ...guard,
       runtime,
       signal,
-      heloName: domain,
+      heloName: await trial.heloName(),
       envelope: { from: address, to: address },
       message: Buffer.from(messageOf(trial)),
       deadlineMs: trial.stepMs(),

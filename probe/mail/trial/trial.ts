@@ -7,6 +7,7 @@ import type { Port25Evidence } from '../../doctor/port-25.ts'
 import type { Guard } from '../../inbox/allowed-address.ts'
 import type { SharedListener } from '../../inbox/shared-listener.ts'
 import type { ReadCredentials } from '../../relay/credentials.ts'
+import { findHeloName } from '../../sending/helo-name.ts'
 import { guardOf } from '../central.ts'
 
 export type TrialParts = {
@@ -25,6 +26,7 @@ export type Trial = TrialParts & {
   id: string
   address: string
   guard: Guard
+  heloName(): Promise<string | undefined>
   /** Monotonic. */
   endMs: number
   /** How long the next exchange may take. */
@@ -44,5 +46,6 @@ export function beginTrial(address: string, config: ProbeConfig, parts: TrialPar
   const endMs = runtime.monotonicMs() + trialMsMax
   const stepMs = () => Math.max(stepMsMin, Math.min(stepMsMax, Math.round(endMs - runtime.monotonicMs())))
   const lookUp: Trial['lookUp'] = (pending) => within({ runtime, signal, deadlineMs: stepMs() }, pending)
-  return { ...parts, id: uuidv7(runtime), address, guard: guardOf(config), endMs, stepMs, lookUp }
+  const heloName = () => findHeloName(config, runtime, signal)
+  return { ...parts, id: uuidv7(runtime), address, guard: guardOf(config), heloName, endMs, stepMs, lookUp }
 }

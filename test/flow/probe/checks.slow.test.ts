@@ -17,6 +17,7 @@ const newChecker = () =>
   createChecker({
     runtime: systemRuntime,
     identity: { returnAddress: 'rt@eu.probe.example' },
+    heloName: () => 'eu.probe.example',
     resolver: {
       resolveMx: async () => [{ exchange: 'mx.acme.example', priority: 1 }],
       resolve4: async () => ['127.0.0.1'],

@@ -24,6 +24,7 @@ async function check(target: Partial<TargetOf<'smtp'>>) {
   const checker = createChecker({
     runtime: systemRuntime,
     identity: { returnAddress: 'rt@eu.probe.example' },
+    heloName: () => 'eu.probe.example',
     resolver: createResolver([dns.address]),
     policy: createAddressPolicy(['127.0.0.0/8']),
     passwordOf: async () => '',

@@ -156,6 +156,7 @@ describe.concurrent('the probe process', () => {
       attempt: 1,
       detail: { server_words: expect.stringContaining('No such user') },
     })
+    expect(mailServer.received[0]).toBe('EHLO eu.probe.example')
     probe.child.kill('SIGTERM')
     expect(await probe.ended).toBe(0)
 

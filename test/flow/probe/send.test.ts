@@ -38,6 +38,7 @@ function sender(options: Options = {}): (target: TargetOf<'roundtrip'>) => Promi
     policy,
     passwordOf: noPassword,
     sign: options.sign,
+    heloName: () => 'eu.probe.example',
   })
   return (target) => {
     const order = jobOrder(uuidOf(3), { id: uuidOf(4), cause: 'test_now', plan: testPlan({ target }) })
@@ -52,7 +53,7 @@ const address = 'scout@customer.example'
 const failureOf = (outcome: AttemptOutcome) => (outcome.kind === 'failed' ? outcome.failure : undefined)
 
 describe('an attempt to send', () => {
-  it('goes to the mail server of the domain, with one stable sender and a HELO of its domain', async () => {
+  it('goes to the mail server of the domain, with one stable sender and its HELO name', async () => {
     await using server = await scriptServer(acceptingScript())
     const outcome = await send({ address, port: server.port })
     expect(outcome).toMatchObject({

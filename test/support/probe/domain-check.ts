@@ -38,7 +38,7 @@ export async function checkAcme(resolver: TestResolver, setting: CheckSetting = 
     dnsServers: [resolver.address],
     policy: createAddressPolicy(servers ? ['127.0.0.1'] : []),
     proxies: noProxies,
-    sender: 'rt@probe.test',
+    heloName: 'probe.test',
     port25Blocked: false,
     signal: new AbortController().signal,
     ...given,

@@ -113,3 +113,20 @@ test("a server that stays down costs a provider's MX four sessions an hour", () 
   expect([...checks]).toEqual(['passed'])
   expect(sessions).toBeLessThanOrEqual(100)
 })
+
+test("a provider's MX gets no session until the probe has a test on port 25", async () => {
+  const runtime = new FakeRuntime()
+  const asked: string[] = []
+  const openSession: AskPeer = ({ probe_id }, _need, done) => {
+    asked.push(probe_id)
+    done('answered')
+  }
+  const checker = new PeerChecker({ runtime, openSession, exchangeMessages: () => {}, inbox: 'relay' })
+  const peers = [peer('provider', true)]
+  checker.setPeers(peers, { hasReferences: false, testsPort25: false })
+  await runtime.advanceAsync(3 * 3_600_000 + 60_000)
+  expect(asked).toEqual([])
+  checker.setPeers(peers, { hasReferences: false, testsPort25: true })
+  await runtime.advanceAsync(1000)
+  expect(asked).toEqual(['provider'])
+})

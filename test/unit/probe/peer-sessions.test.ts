@@ -23,7 +23,6 @@ async function peerThatGreets(greeting: string, dns = { isPublished: true }) {
     policy: createAddressPolicy(['127.0.0.0/8']),
     port: (server.address() as AddressInfo).port,
     port25: { note: () => {} },
-    sender: () => 'rt@eu.example',
     signal: new AbortController().signal,
   })
   const response = await new Promise((resolve) => sessions.open(peer, 'routine', resolve))
