@@ -2,10 +2,12 @@
  * Persists what must survive a restart: running tests, used slots, the last day's tests (to match late
  * replies), and pending re-tests. A slot is recorded before its message is sent, so it never runs twice.
  */
+
 import { hourMs } from '../../common/durations.ts'
 import { lateMailMsMax } from '../../common/limits.ts'
 import type { Sequence } from '../schedule/retest.ts'
 import type { Store } from '../store.ts'
+import { withHeldSteps } from './held-steps.ts'
 import type { Instant, RoundTrip } from './round-trip-state.ts'
 import type { RunningTest } from './test-order.ts'
 
@@ -88,9 +90,10 @@ export function createJournal(options: { store: Store; bootId: string }): Journa
     save: (id, state) => void updateState.run(JSON.stringify(state), id),
     end: (id, returned, nowMs) => void close.run(nowMs, returned ? 1 : 0, id),
     underWay: () =>
-      selectOpen
-        .all()
-        .map((row) => ({ ...(JSON.parse(String(row.trip)) as RunningTest), bootId: String(row.boot_id) })),
+      selectOpen.all().map((row) => {
+        const { order, state } = JSON.parse(String(row.trip)) as RunningTest
+        return { order, state: withHeldSteps(state), bootId: String(row.boot_id) }
+      }),
     past(id) {
       const row = selectPast.get(id)
       if (row === undefined) return undefined

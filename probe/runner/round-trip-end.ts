@@ -1,25 +1,13 @@
 /** The last steps of round-trip.ts. A failure that may be the probe's own is held before it is reported. */
 
 import { isFailure } from '../../common/outcomes.ts'
-import type { PeerCheck } from '../../common/wire/peers.ts'
 import { shortDeadlineOf } from '../schedule/follow-up.ts'
 import { withDirection } from './directions.ts'
-import {
-  blamedOnMailbox,
-  dependsOnMailbox,
-  mailboxHoldEndOf,
-  mayBeRefusedByMailbox,
-} from './forward-failure.ts'
-import { failedPeerStep, needsLookup, withoutWorkingNetwork, withWorkingNetwork } from './network-failure.ts'
-import {
-  confirmedEnding,
-  holdEndOf,
-  selfCheckSinceMs,
-  unconfirmed,
-  withSelfCheck,
-} from './relayed-failure.ts'
+import { type Checked, heldSteps, holds } from './held-steps.ts'
+import { withSelfCheck } from './relayed-failure.ts'
 import type {
   Ending,
+  HeldStep,
   Instant,
   ReceivedReply,
   RoundTrip,
@@ -40,101 +28,38 @@ export function end(state: RoundTrip, how: Omit<Ending, 'finishedAt'>, now: Inst
   const isShort = isFailure(how.outcome) && timedOutMs >= shortDeadlineOf(state)
   const ending = isShort ? { ...blamed, detail: { ...blamed.detail, short_timeout_s } } : blamed
   if (state.mailChanged && state.back === null) return report(state, ending)
-  if (!dependsOnMailbox(state, ending)) return reportOrAwaitRelay(state, ending)
-  const sinceMs = selfCheckSinceMs(state, ending)
+  return check(state, { ending }, heldSteps)
+}
+
+/** Holds the result for the first of these steps that it has to wait for, or else reports it. */
+function check(state: RoundTrip, { ending, isFinal }: Checked, awaits: readonly HeldStep[]): Transition {
+  const [step, ...others] = awaits
+  if (isFinal || step === undefined) return report(state, ending)
+  const next = holds[step].begin(state, ending)
+  if ('ending' in next) return check(state, next, others)
   return {
-    state: { ...state, phase: 'held', retryAtMs: null, held: ending, awaitsMailbox: true },
-    effects: [{ kind: 'check_mailbox', sinceMs }],
+    state: { ...state, phase: 'held', retryAtMs: null, held: ending, awaits },
+    effects: [next],
     reason: 'failure_held',
   }
-}
-
-function whileAwaitingMailbox(before: RoundTrip, held: Ending, event: TestEvent, now: Instant): Transition {
-  const ending = { ...held, finishedAt: now }
-  const worked = event.kind === 'mailbox_checked' && event.worked
-  if (worked && !mayBeRefusedByMailbox(held))
-    return reportOrAwaitRelay({ ...before, awaitsMailbox: false }, ending)
-  const resumed = event.kind === 'resume' && ({ resumed: event.sameBoot ? 'same_boot' : 'new_boot' } as const)
-  // A forward that arrives together with the control message was most likely stuck in the same place.
-  const hasArrived = event.kind === 'echo' && before.back === null
-  if (resumed || hasArrived || event.kind === 'mailbox_checked' || now.monotonicMs >= mailboxHoldEndOf(held))
-    return report({ ...before, ...resumed, back: null }, blamedOnMailbox(ending, worked))
-  const state = event.kind === 'control_ended' ? withSelfCheck(before, event) : before
-  return { state, effects: [], reason: 'nothing_to_do' }
-}
-
-function reportOrAwaitRelay(state: RoundTrip, ending: Ending): Transition {
-  const confirmed = confirmedEnding(state, ending)
-  if (confirmed !== undefined) return reportOrLookUp(state, confirmed)
-  return {
-    state: { ...state, phase: 'held', retryAtMs: null, held: ending },
-    effects: [{ kind: 'self_check', sinceMs: selfCheckSinceMs(state, ending) }],
-    reason: 'failure_held',
-  }
-}
-
-function reportOrLookUp(state: RoundTrip, ending: Ending): Transition {
-  if (!state.course.checksNetwork) return report(state, ending)
-  if (!needsLookup(ending)) return reportOrAskPeers(state, withWorkingNetwork(ending))
-  return {
-    state: { ...state, phase: 'held', retryAtMs: null, held: ending, awaitsLookup: true },
-    effects: [{ kind: 'check_network', isAwaited: true }],
-    reason: 'failure_held',
-  }
-}
-
-function whileLookingUp(state: RoundTrip, held: Ending, event: TestEvent, now: Instant): Transition {
-  if (event.kind === 'resume') {
-    const resumed = event.sameBoot ? 'same_boot' : 'new_boot'
-    return report({ ...state, resumed }, withoutWorkingNetwork({ ...held, finishedAt: now }))
-  }
-  if (event.kind === 'network_checked' && event.worked)
-    return reportOrAskPeers(state, withWorkingNetwork(held))
-  if (event.kind === 'network_checked' || now.monotonicMs >= holdEndOf(held))
-    return reportOrAskPeers(state, withoutWorkingNetwork(held))
-  return { state, effects: [], reason: 'nothing_to_do' }
-}
-
-function reportOrAskPeers(state: RoundTrip, ending: Ending): Transition {
-  const step = failedPeerStep(ending, state.course.peerSteps)
-  if (step === undefined) return report(state, ending)
-  return {
-    state: { ...state, phase: 'held', retryAtMs: null, held: ending, awaitsPeers: true },
-    effects: [{ kind: 'check_peers', step, sinceMs: selfCheckSinceMs(state, ending) }],
-    reason: 'failure_held',
-  }
-}
-
-/** Whatever the peers do, the outcome stays, because a peer that does not answer may be at fault itself. */
-function whileAskingPeers(state: RoundTrip, held: Ending, event: TestEvent, now: Instant): Transition {
-  const checked = (peer_check: PeerCheck): Ending => ({ ...held, detail: { ...held.detail, peer_check } })
-  if (event.kind === 'peers_checked') return report(state, event.check ? checked(event.check) : held)
-  if (event.kind === 'resume') {
-    const resumed = event.sameBoot ? 'same_boot' : 'new_boot'
-    return report({ ...state, resumed }, { ...checked('unanswered'), finishedAt: now })
-  }
-  // A reply that arrives together with the peer's was most likely stuck in the same place.
-  if (event.kind === 'returned' || event.kind === 'echo' || now.monotonicMs >= holdEndOf(held))
-    return report(state, checked('unanswered'))
-  return { state, effects: [], reason: 'nothing_to_do' }
 }
 
 export function whileHeld(before: RoundTrip, held: Ending, event: TestEvent, now: Instant): Transition {
-  if (before.awaitsMailbox) return whileAwaitingMailbox(before, held, event, now)
-  if (before.awaitsPeers) return whileAskingPeers(before, held, event, now)
-  if (before.awaitsLookup) return whileLookingUp(before, held, event, now)
-  const ending = { ...held, finishedAt: now }
+  const hold = holdOf(before)
   if (event.kind === 'resume') {
+    const { ending } = hold.unanswered(before, held, now)
     const resumed = event.sameBoot ? 'same_boot' : 'new_boot'
-    return report({ ...before, resumed }, unconfirmed(before, ending))
+    return report({ ...before, resumed }, { ...ending, finishedAt: now })
   }
-  // A reply that arrives together with the self-check was most likely stuck in the same place.
-  if (event.kind === (before.course.bothWays ? 'echo' : 'returned') || now.monotonicMs >= holdEndOf(held))
-    return report(before, unconfirmed(before, ending))
   const state = event.kind === 'control_ended' ? withSelfCheck(before, event) : before
-  const confirmed = confirmedEnding(state, ending)
-  return confirmed === undefined ? { state, effects: [], reason: 'nothing_to_do' } : report(state, confirmed)
+  const checked =
+    hold.answered(state, held, event, now) ??
+    (now.monotonicMs >= hold.endMs(held) ? hold.unanswered(state, held, now) : undefined)
+  if (checked === undefined) return { state, effects: [], reason: 'nothing_to_do' }
+  return check(state, checked, state.awaits?.slice(1) ?? [])
 }
+
+export const holdOf = ({ awaits: [step = 'relay'] = [] }: RoundTrip) => holds[step]
 
 const asksForSelfCheck = ({ kind }: RoundTripRules): boolean => kind === 'test' || kind === 'check'
 
@@ -151,7 +76,9 @@ function report(state: RoundTrip, found: Ending): Transition {
   if (asksForSelfCheck(state.course) && isFailure(ending.outcome)) {
     effects.push({ kind: 'self_check', sinceMs: state.startedAt.monotonicMs })
   }
-  return { state: { ...state, phase: 'over', retryAtMs: null, ending }, effects, reason: 'ended' }
+  // A slow forward has arrived, but says nothing if the mailbox may have delayed it.
+  const back = ending.outcome === 'not_run' && state.awaits?.[0] === 'forward_mailbox' ? null : state.back
+  return { state: { ...state, phase: 'over', retryAtMs: null, ending, back }, effects, reason: 'ended' }
 }
 
 /** From start to arrival, on the monotonic clock. Both must be from the same boot. */

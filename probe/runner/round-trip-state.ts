@@ -30,9 +30,11 @@ export type RoundTripRules = {
   searchAfterMs?: number
   /** If the message is overdue, a second one is sent (probe/schedule/follow-up.ts). */
   followUp?: FollowUpTimes
-  /** There is no reference server, so a failure may need a control look-up (network-failure.ts). */
+  /** A failure may need a control look-up (network-failure.ts). */
   checksNetwork?: true
-  /** The steps that the probe then checks against its peers if they fail (probe/peers). */
+  /** Reference servers can stand in for a look-up that fails. */
+  hasReferences?: true
+  /** The steps that the probe checks against its peers if they fail (probe/peers). */
   peerSteps?: readonly PeerStep[]
 }
 
@@ -114,13 +116,13 @@ export type RoundTrip = {
   readonly mxAnswer?: MxAnswer | 'accepts'
   /** `startedMs` is monotonic. `ended`: the follow-up has its own result, or could not be sent. */
   readonly followUp?: { readonly startedMs: number; readonly ended?: true }
-  /** A failure that is waiting for a self-check through the relay, or else for what the next three name. */
+  /** A failure that is waiting for the check of the first step in `awaits`. The others follow. */
   readonly held?: Ending
-  readonly awaitsLookup?: true
-  readonly awaitsPeers?: true
-  readonly awaitsMailbox?: boolean
+  readonly awaits?: readonly HeldStep[]
   readonly ending: Ending | null
 }
+
+export type HeldStep = 'forward_mailbox' | 'relay' | 'network' | 'peers'
 
 export type TestEvent =
   | { kind: 'sent'; attempt: number; sent: Sent }

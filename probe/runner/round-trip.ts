@@ -9,13 +9,12 @@
 
 import { followUpMarkOf, shortDeadlineOf } from '../schedule/follow-up.ts'
 import { bothArrived } from './directions.ts'
-import { mailboxHoldEndOf } from './forward-failure.ts'
 import { afterSearch, earlySearchMarkOf, searchEndOf } from './last-search.ts'
 import { needsLookup } from './network-failure.ts'
-import { holdEndOf, withSelfCheck } from './relayed-failure.ts'
+import { withSelfCheck } from './relayed-failure.ts'
 import { retryOffsetsMs } from './retry.ts'
 import { arrivedInTime, endAtDeadline, failureToReport, withLateEvent } from './round-trip-deadline.ts'
-import { end, endReturned, whileHeld } from './round-trip-end.ts'
+import { end, endReturned, holdOf, whileHeld } from './round-trip-end.ts'
 import {
   budgetMs,
   deadlineOf,
@@ -137,7 +136,7 @@ export function step(state: RoundTrip, event: TestEvent, now: Instant): Transiti
 /** When `step` next needs a timer event (monotonic), or null once the test has ended. */
 export function nextWakeAt(state: RoundTrip): number | null {
   if (state.phase === 'over') return null
-  if (state.held !== undefined) return (state.awaitsMailbox ? mailboxHoldEndOf : holdEndOf)(state.held)
+  if (state.held !== undefined) return holdOf(state).endMs(state.held)
   const deadline = deadlineOf(state)
   if (state.back !== null) return Math.min(deadline, state.back.at.monotonicMs + answerWaitMs)
   const marks = [

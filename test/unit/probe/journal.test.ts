@@ -39,6 +39,19 @@ describe('the journal of a probe', () => {
     expect(journal.begin(test(2, 7, { id: uuidOf(200), generation: 2 }))).toBe(false)
   })
 
+  it.each([
+    [{ awaitsMailbox: true }, 'forward_mailbox'],
+    [{ awaitsMailbox: false }, 'relay'],
+    [{ awaitsLookup: true }, 'network'],
+    [{ awaitsLookup: true, awaitsPeers: true }, 'peers'],
+  ])('reads the flags %j of a test that 0.7 held', (flags, step) => {
+    const journal = journalAt()
+    const { order, state } = test(1, 7)
+    const held = { outcome: 'timeout', hard: false, detail: {}, finishedAt: startedAt } as const
+    journal.begin({ order, state: { ...state, phase: 'held', held, ...flags } })
+    expect(journal.underWay()[0]?.state.awaits?.[0]).toBe(step)
+  })
+
   it('gives running tests to the next process, as last saved', () => {
     const directory = mkdtempSync(join(tmpdir(), 'mailscout-journal-'))
     onTestFinished(() => rmSync(directory, { recursive: true }))
