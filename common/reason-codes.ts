@@ -9,6 +9,8 @@ export type ReasonCode =
   | Uncounted
   /** The message was not found, but not every folder of the mailbox could be read to its end in time. */
   | 'search_unfinished'
+  /** DNS has answered that the name has no server. */
+  | 'no_such_server'
   | 'connection_refused'
   | 'connection_reset'
   | 'no_route'

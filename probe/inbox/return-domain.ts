@@ -30,7 +30,7 @@ export function watchReturnDomain(
   }
 
   // Mail for a listener on another port may be routed without DNS.
-  if (returnAddress !== undefined && inbox?.kind === 'smtp' && inbox.port === smtpPort)
+  if (returnAddress !== undefined && (inbox?.kind === 'imap' || inbox?.port === smtpPort))
     void lookUp(domainOf(returnAddress))
   return {
     report: () =>

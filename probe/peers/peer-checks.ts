@@ -1,14 +1,16 @@
 /**
- * A probe without a reference server checks itself against probes at other locations. A session with a peer's
- * MX shows that port 25 is open, and a peer's reply to a message shows that the inbox works. This decides
+ * A probe checks itself against probes at other locations. A session with a peer's MX shows that port 25 is
+ * open, and a peer's reply to a message shows that nothing intercepts it and that the inbox works. This decides
  * when to do either. It uses callbacks instead of promises, so that the simulator can run it.
  */
 import { hourMs, minuteMs } from '../../common/durations.ts'
 import { selfCheckIntervalMsMin } from '../../common/limits.ts'
 import { type PeerStep, peerStepsOf } from '../../common/monitor-types/peer-steps.ts'
+import { isFailure } from '../../common/outcomes.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { TestPlan } from '../../common/wire/assignment.ts'
 import type { Peer, PeerCheck } from '../../common/wire/peers.ts'
+import type { Outcome } from '../../common/wire/results.ts'
 import type { RunningTest, TestOrder } from '../runner/test-order.ts'
 import type { AskPeer, Need } from './ask-peers.ts'
 import { type Answer, CheckRounds, type Question } from './check-rounds.ts'
@@ -23,6 +25,8 @@ type Options = {
 
 /** By then its outage is confirmed, and a monitor that stays down must leave messages for the others. */
 const pressingFailuresMax = 4
+
+const answers: readonly Outcome[] = ['refused', 'deferred', 'bounced']
 
 const allUseAccounts = (peers: readonly Peer[]): boolean => peers.every(({ uses_account }) => uses_account)
 
@@ -39,7 +43,7 @@ function messagePauseMs(peers: readonly Peer[], failures: number): number {
 export class PeerChecker {
   readonly #options: Options
   readonly #rounds: Record<PeerStep, CheckRounds>
-  /** By monitor, the tests without a connection or a reply since its last pass. */
+  /** By monitor, the failed tests since its last pass. */
   readonly #failures = new Map<string, number>()
   #peers: readonly Peer[] = []
   #testsPort25 = true
@@ -63,15 +67,11 @@ export class PeerChecker {
     }
   }
 
-  /** Sessions go on beside reference servers, because they also show whose port or MX is broken. */
-  setPeers(
-    peers: readonly Peer[],
-    { hasReferences, testsPort25 = true }: { hasReferences: boolean; testsPort25?: boolean },
-  ): void {
+  setPeers(peers: readonly Peer[], { testsPort25 } = { testsPort25: true }): void {
     const { inbox } = this.#options
     const hasFirstTest = testsPort25 && !this.#testsPort25
     this.#testsPort25 = testsPort25
-    const needsMessages = !hasReferences && (inbox === 'listener' || inbox === 'mailbox')
+    const needsMessages = inbox === 'listener' || inbox === 'mailbox'
     this.#peers = peers
     this.#rounds.port_25.setPeers(peers)
     if (hasFirstTest) this.#rounds.port_25.request(Number.POSITIVE_INFINITY, 'routine')
@@ -84,7 +84,7 @@ export class PeerChecker {
   }
 
   stop(): void {
-    this.setPeers([], { hasReferences: false })
+    this.setPeers([])
   }
 
   stepsOf(plan: TestPlan): PeerStep[] {
@@ -106,9 +106,12 @@ export class PeerChecker {
 
   /** Messages go out at the times of a self-check. An account is used only if the test is about to fail. */
   selfCheckDue(test: RunningTest, sinceMs: number): void {
-    const { course, phase, told, followUp } = test.state
-    if (!course.peerSteps?.includes('inbox') || phase === 'over') return
-    const isFailing = phase === 'out' && (told.control || followUp !== undefined)
+    const { course, phase, told, followUp, ending } = test.state
+    // An error response may come from a host that intercepts port 25. Only a message rules that out.
+    const wasAnswered = ending !== null && answers.includes(ending.outcome)
+    const step = phase === 'over' ? wasAnswered && 'port_25' : 'inbox'
+    if (!step || !course.peerSteps?.includes(step)) return
+    const isFailing = wasAnswered || (phase === 'out' && (told.control || followUp !== undefined))
     this.#rounds.inbox.request(sinceMs, isFailing ? this.#needOf(test.order) : 'precaution')
   }
 
@@ -125,7 +128,7 @@ export class PeerChecker {
     if (order.kind !== 'test' || this.#peers.length === 0) return
     const { monitor_id } = order.plan
     if (back !== null) this.#failures.delete(monitor_id)
-    else if (ending?.outcome === 'timeout' || ending?.outcome === 'unreachable')
+    else if (ending !== null && isFailure(ending.outcome))
       this.#failures.set(monitor_id, (this.#failures.get(monitor_id) ?? 0) + 1)
     if (back !== null && course.peerSteps?.includes('inbox')) this.#rounds.inbox.noteSuccess()
   }

@@ -51,10 +51,10 @@ export function createPeers(options: Options): Peers {
     },
   })
   const takePeers = () => {
-    const { peers = [], references, assignments: given } = assignments.current()
+    const { peers = [], assignments: given } = assignments.current()
     const hasRelay = options.mail().relay !== undefined
     const testsPort25 = given.some(({ plan }) => usesPort25(plan, hasRelay))
-    checker.setPeers(peers, { hasReferences: references.length > 0, testsPort25 })
+    checker.setPeers(peers, { testsPort25 })
   }
   let cancelLookUp = (): void => {}
   const keepLookingUp = () => {

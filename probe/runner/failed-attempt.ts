@@ -68,7 +68,8 @@ function failureBeforeDialogue(error: unknown): Failure {
   if (isMailscoutError(error, 'DNS_UNAVAILABLE'))
     return { ...failure, outcome: 'dns', permanent: false, silent: true }
   if (isMailscoutError(error, 'MAIL_HOST_NOT_FOUND') || isMailscoutError(error, 'MAIL_NOT_ACCEPTED')) {
-    return { ...failure, outcome: 'dns', permanent: true }
+    const detail = { ...failure.detail, reason_code: 'no_such_server' } as const
+    return { ...failure, detail, outcome: 'dns', permanent: true }
   }
   if (isMailscoutError(error, 'OAUTH_REJECTED'))
     return { stages: [], detail: { ...failure.detail, stage: 'oauth' }, outcome: 'not_run', permanent: true }

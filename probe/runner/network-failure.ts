@@ -1,6 +1,6 @@
 /**
- * Decides whether a failure may be that of the probe's own resolver or uplink, where no reference server can
- * show it. A control look-up then decides (probe/control-lookups.ts). Pure.
+ * Decides whether a failure may be that of the probe's own resolver or uplink. A control look-up then
+ * decides (probe/control-lookups.ts). Pure.
  */
 import type { PeerStep } from '../../common/monitor-types/peer-steps.ts'
 import { ownNetworkStage } from '../../common/outcomes.ts'

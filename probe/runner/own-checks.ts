@@ -1,4 +1,4 @@
-/** Runs the control look-ups and peer checks that tests need where the probe has no reference server. */
+/** Runs the control look-ups and peer checks that tests need. */
 import type { ControlLookups } from '../control-lookups.ts'
 import type { PeerChecker } from '../peers/peer-checks.ts'
 import { failedPeerStep } from './network-failure.ts'
@@ -7,7 +7,7 @@ import type { RunningTest, TestOrder } from './test-order.ts'
 
 export type OwnChecks = {
   /** What a test that starts now relies on. */
-  rulesFor(order: TestOrder): Pick<RoundTripRules, 'checksNetwork' | 'peerSteps'>
+  rulesFor(order: TestOrder): Pick<RoundTripRules, 'checksNetwork' | 'hasReferences' | 'peerSteps'>
   /** Ignores the effects that are not its own. `answer` may be called at once. */
   perform(test: RunningTest, effect: TestEffect, answer: (event: TestEvent) => void): void
   attemptFailed(order: TestOrder, failure: Failure): void
@@ -18,8 +18,9 @@ type Options = { lookups: ControlLookups; peers: PeerChecker; hasReferences: () 
 
 export const createOwnChecks = ({ lookups, peers, hasReferences }: Options): OwnChecks => ({
   rulesFor(order) {
-    if (order.kind !== 'test' || hasReferences()) return {}
-    return { checksNetwork: true, peerSteps: peers.stepsOf(order.plan) }
+    if (order.kind !== 'test') return {}
+    const peerSteps = peers.stepsOf(order.plan)
+    return { checksNetwork: true, peerSteps, ...(hasReferences() && { hasReferences: true }) }
   },
   perform(test, effect, answer) {
     if (effect.kind === 'self_check') peers.selfCheckDue(test, effect.sinceMs)

@@ -202,11 +202,12 @@ function bounced(state: RoundTrip, { blocked, detail }: Bounce, now: Instant): T
   if (state.back !== null) return proceed(state, 'nothing_to_do', now)
   if (detail.dsn_recipient !== undefined)
     return proceed({ ...state, otherBounce: state.otherBounce ?? { blocked, detail } }, 'bounce_noted', now)
-  const { preferred_mx, mx } = state.sent?.detail ?? {}
-  const backup = preferred_mx && mx !== undefined ? { preferred_mx, mx } : {}
+  // The coordinator tells by these whether many bounces are those of one server.
+  const { preferred_mx, mx, address } = state.sent?.detail ?? {}
+  const server = { ...(mx && { mx }), ...(address && { address }), ...(preferred_mx && { preferred_mx }) }
   return end(
     state,
-    { outcome: blocked ? 'blocked' : 'bounced', hard: !blocked, detail: { ...detail, ...backup } },
+    { outcome: blocked ? 'blocked' : 'bounced', hard: !blocked, detail: { ...detail, ...server } },
     now,
   )
 }

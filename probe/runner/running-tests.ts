@@ -57,7 +57,6 @@ export type RunningTestsOptions = {
   /** Called once a test has ended and no longer counts as running. */
   afterEnd?: (test: RunningTest) => void
   onControlWanted: (sinceMs: number, testTimeoutMs: number, test: RunningTest) => void
-  /** Absent where only reference servers are used. */
   ownChecks?: OwnChecks
   /** `workedFor` never rejects. */
   forwardMailbox?: { isInTrouble(): boolean; workedFor(test: RoundTrip, sinceMs: number): Promise<boolean> }

@@ -61,7 +61,7 @@ export class SimOwnChecks implements OwnChecks {
       exchangeMessages: this.#exchangeMessages,
       inbox: 'listener',
     })
-    peers.setPeers(this.#network.peersOf(this.#id), { hasReferences: false })
+    peers.setPeers(this.#network.peersOf(this.#id))
     return { peers, checks: createOwnChecks({ lookups, peers, hasReferences: () => false }) }
   }
 

@@ -1,4 +1,4 @@
-/** A probe without reference servers, whose own uplink or resolver fails. */
+/** A probe whose own uplink or resolver fails. */
 import { expect, onTestFinished, test } from 'vitest'
 import { MailscoutError } from '../../../common/errors.ts'
 import { silentLogger } from '../../../common/log.ts'
@@ -126,13 +126,15 @@ test.each([
   expect(asked.length === 0).toBe(answer === 'not needed')
 })
 
-test('with a reference server, self-checks decide instead', async () => {
-  const world = { answer: 'ETIMEOUT', failure: failures['a DNS timeout'] }
-  const { begin, wait, outcomes, asked } = probe(world, [{ address: 'rt@reference.example' }])
+test.each([
+  ['ETIMEOUT', undefined],
+  ['ENOTFOUND', true],
+])('beside a reference server, a look-up with %s can only support the failure', async (answer, networkOk) => {
+  const world = { answer, failure: failures['a DNS timeout'] }
+  const { begin, wait, results } = probe(world, [{ address: 'rt@reference.example' }])
   begin(service)
   await wait(20)
-  expect(outcomes()).toEqual(['dns'])
-  expect(asked).toEqual([])
+  expect(results.map(({ outcome, detail }) => [outcome, detail.network_ok])).toEqual([['dns', networkOk]])
 })
 
 test('a test during which the uplink returns does not count, but the next one does', async () => {

@@ -96,7 +96,7 @@ test("a server that stays down costs a provider's MX four sessions an hour", () 
     done('answered')
   }
   const checker = new PeerChecker({ runtime, openSession, exchangeMessages: () => {}, inbox: 'none' })
-  checker.setPeers([peer('us', true)], { hasReferences: false })
+  checker.setPeers([peer('us', true)])
   const order = jobOrder(uuidOf(1), { id: uuidOf(2), cause: 'open', plan: testPlan() })
   const checks = new Set<PeerCheck | undefined>()
   for (let minute = 0; minute < 24 * 60; minute++) {
@@ -123,10 +123,29 @@ test("a provider's MX gets no session until the probe has a test on port 25", as
   }
   const checker = new PeerChecker({ runtime, openSession, exchangeMessages: () => {}, inbox: 'relay' })
   const peers = [peer('provider', true)]
-  checker.setPeers(peers, { hasReferences: false, testsPort25: false })
+  checker.setPeers(peers, { testsPort25: false })
   await runtime.advanceAsync(3 * 3_600_000 + 60_000)
   expect(asked).toEqual([])
-  checker.setPeers(peers, { hasReferences: false, testsPort25: true })
+  checker.setPeers(peers, { testsPort25: true })
   await runtime.advanceAsync(1000)
   expect(asked).toEqual(['provider'])
+})
+
+test('a rejection is followed by a message to a peer, even through an account', () => {
+  const runtime = new FakeRuntime()
+  const needs: string[] = []
+  const exchangeMessages: AskPeer = (_peer, need, done) => {
+    needs.push(need)
+    done('answered')
+  }
+  const checker = new PeerChecker({ runtime, openSession: () => {}, exchangeMessages, inbox: 'listener' })
+  checker.setPeers([peer('us', true)])
+  runtime.advance(60_000)
+  const order = jobOrder(uuidOf(1), { id: uuidOf(2), cause: 'open', plan: testPlan() })
+  const now = instantNow(runtime)
+  const { state } = begin({ ...roundTripRulesOf(order), peerSteps: ['port_25', 'inbox'] }, now)
+  const ending = { outcome: 'refused', finishedAt: now, hard: true, detail: {} } as const
+  checker.selfCheckDue({ order, state: { ...state, phase: 'over', ending } }, now.monotonicMs)
+  runtime.advance(1000)
+  expect(needs).toEqual(['routine', 'failure'])
 })
