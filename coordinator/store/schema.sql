@@ -1278,7 +1278,8 @@ create table probes (
   link_address text,
   replaced_enrolment_hashes text[] not null default '{}',
   enrolment_refusal jsonb,
-  approved_addresses text[] not null default '{}'
+  approved_addresses text[] not null default '{}',
+  past_impairments jsonb not null default '[]'
 );
 grant select, insert, update, delete on probes to mailscout_app;
 

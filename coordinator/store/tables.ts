@@ -802,6 +802,7 @@ export type Tables = {
     replaced_enrolment_hashes: string[]
     enrolment_refusal: unknown
     approved_addresses: string[]
+    past_impairments: unknown
   }
   queue_samples: {
     reporter_id: string

@@ -1,7 +1,7 @@
 /**
  * A probe checks itself against probes at other locations. A session with a peer's MX shows that port 25 is
- * open, and a peer's reply to a message shows that nothing intercepts it and that the inbox works. This decides
- * when to do either. It uses callbacks instead of promises, so that the simulator can run it.
+ * open, and a peer's reply to a message shows that nothing intercepts it and that the inbox works. This
+ * decides when to do either. It uses callbacks instead of promises, so that the simulator can run it.
  */
 import { hourMs, minuteMs } from '../../common/durations.ts'
 import { selfCheckIntervalMsMin } from '../../common/limits.ts'

@@ -47,9 +47,9 @@ export const healthyServerMutants: Mutant[] = [
   },
   {
     name: 'control-look-up-clears-nothing',
-    file: 'coordinator/core/evaluation/verdict.ts',
-    find: '(isSuspect && !network_confirmed)',
-    replace: 'isSuspect',
+    file: 'coordinator/core/evaluation/self-checks/table.ts',
+    find: "test.network_ok ? 'unknown' : 'broken'",
+    replace: "'broken'",
     why: 'Two servers can fail together.',
     caughtBy: story('own-network > one host sees all its servers fail'),
   },

@@ -16,11 +16,13 @@ import { probeMutants } from './probe.ts'
 import { remainingLocationMutants } from './remaining-locations.ts'
 import { rotaMutants } from './rotas.ts'
 import { routeMutants } from './routes.ts'
+import { selfCheckMutants } from './self-checks.ts'
 import { quorumMutants, verdictMutants } from './votes.ts'
 
 export const mutants: Mutant[] = [
   ...quorumMutants,
   ...verdictMutants,
+  ...selfCheckMutants,
   ...confirmationMutants,
   ...incidentMutants,
   ...noticeMutants,

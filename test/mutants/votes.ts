@@ -3,7 +3,6 @@ import type { Mutant } from './mutant.ts'
 
 const quorum = 'test/unit/incidents/core-quorum.test.ts'
 const verdict = 'test/unit/incidents/core-verdict.test.ts'
-const health = 'test/unit/fleet/core-probe-health.test.ts'
 const evidence = 'test/scenarios/evaluation-evidence.test.ts'
 const votes = 'test/unit/incidents/core-unconfirmed.test.ts'
 const transcripts = 'test/scenarios/evaluation-transcripts.test.ts'
@@ -106,113 +105,6 @@ export const verdictMutants: Mutant[] = [
     },
   },
   {
-    name: 'proof-of-health-not-required',
-    file: 'coordinator/core/evaluation/verdict.ts',
-    find: '!doubted && (proved || proved_since)',
-    replace: '!doubted',
-    why: 'A failure counts only from a probe that has proved its own health.',
-    caughtBy: { file: verdict, test: 'a verdict > without proof yet, it is waited for' },
-  },
-  {
-    name: 'older-proof-taken',
-    file: 'coordinator/core/fleet/probe-health.ts',
-    find: 'boot_id === test.boot_id && started_uptime_ms >= test.started_uptime_ms',
-    replace: 'boot_id === test.boot_id',
-    why: 'The proof must have been sent after the failing test was.',
-    caughtBy: {
-      file: health,
-      test: 'a reply that has arrived since > and was sent before proves nothing of it',
-    },
-  },
-  {
-    name: 'loss-just-before-ignored',
-    file: 'coordinator/core/fleet/probe-health.ts',
-    find: 'started_uptime_ms >= test.started_uptime_ms - selfCheckIntervalMsMin &&',
-    replace: 'started_uptime_ms >= test.started_uptime_ms &&',
-    why: 'A test sent right after a lost self-check had none of its own, and is in doubt too.',
-    caughtBy: {
-      file: health,
-      test: 'the self-checks around a test > one was lost just before, none with it',
-    },
-  },
-  {
-    name: 'another-boot-believed',
-    file: 'coordinator/core/fleet/probe-health.ts',
-    find: 'boot_id === test.boot_id && atMs >= span.start_ms',
-    replace: 'boot_id !== test.outcome && atMs >= span.start_ms',
-    why: 'The times of two boots cannot be compared.',
-    caughtBy: {
-      file: health,
-      test: 'the self-checks around a test > from another boot do not count, and a test with boot id "another boot" has none',
-    },
-  },
-  {
-    name: 'way-back-speaks-of-way-out',
-    file: 'coordinator/core/fleet/probe-health.ts',
-    find: '(wasSent(outcome) && !wasSent(test.outcome))',
-    replace: 'outcome === test.boot_id',
-    why: 'A self-check that was sent and lost says nothing about a test that could not send.',
-    caughtBy: {
-      file: health,
-      test: 'the evidence that a failing test needs depends on its outcome > a lost self-check to a reference server given by address is no evidence about DNS',
-    },
-  },
-  {
-    name: 'partner-clears-the-probe',
-    file: 'coordinator/core/fleet/probe-health.ts',
-    find: 'next.started_uptime_ms > selfCheck.started_uptime_ms',
-    replace: 'next.started_uptime_ms < selfCheck.started_uptime_ms',
-    why: 'A reference that answers the next self-check was working, so the probe lost the message.',
-    caughtBy: {
-      file: health,
-      test: 'the self-checks around a test > one of two returned at the edge of a gap in our own inbox: the reference of the other answers the next',
-    },
-  },
-  {
-    name: 'reference-out-of-order-blamed-on-probe',
-    file: 'coordinator/core/fleet/probe-health.ts',
-    find: '!(otherReferencePassed(selfCheck, answered) || selfCheck.beside',
-    replace: '!(selfCheck.beside',
-    why: 'If mail to the other reference came back, this reference is out of order and not the probe.',
-    caughtBy: {
-      file: health,
-      test: 'the self-checks around a test > one of two that were sent at the same time returned: the other reference is out of order',
-    },
-  },
-  {
-    name: 'own-mail-system-proves',
-    file: 'coordinator/core/fleet/probe-health.ts',
-    find: 'domain !== targetDomain && boot_id === test.boot_id',
-    replace: 'boot_id === test.boot_id',
-    why: 'Only an unrelated mail system can prove the health of the probe.',
-    caughtBy: {
-      file: health,
-      test: "the self-checks around a test > one returned from the customer's own domain",
-    },
-  },
-  {
-    name: 'dead-reference-doubts',
-    file: 'coordinator/core/fleet/probe-health.ts',
-    find: '!selfCheck.dead && !shows(selfCheck)',
-    replace: '!shows(selfCheck)',
-    why: 'A reference that answered nobody before says nothing about the probe that meets it.',
-    caughtBy: {
-      file: health,
-      test: 'the self-checks around a test > one was lost to a reference that had answered nobody before',
-    },
-  },
-  {
-    name: 'intercepted-port-believed',
-    file: 'coordinator/core/fleet/probe-health.ts',
-    find: 'doubted: failsAlike(test, record, target)',
-    replace: 'doubted: false',
-    why: 'If every mail server refuses a probe, something on its way may be refusing for them.',
-    caughtBy: {
-      file: health,
-      test: 'the evidence that a failing test needs depends on its outcome > a rejection, where the only other mail system said no as well',
-    },
-  },
-  {
     name: 'pass-overlooked-by-witnesses',
     file: 'coordinator/core/evaluation/corroboration.ts',
     find: 'return failing >= quorum && passing === 0',
@@ -221,17 +113,6 @@ export const verdictMutants: Mutant[] = [
     caughtBy: {
       file: votes,
       test: 'an outage is corroborated > by a quorum with or without self-checks, unless a location passed',
-    },
-  },
-  {
-    name: 'doubts-ignored',
-    file: 'coordinator/core/evaluation/verdict.ts',
-    find: 'if (!isDoubted && (isProven(test) || self_check_waived))',
-    replace: 'if (test.proved || test.proved_since || (!isDoubted && self_check_waived))',
-    why: 'A probe that lost its self-check during the test was unhealthy, even if it has recovered.',
-    caughtBy: {
-      file: verdict,
-      test: 'a verdict > a probe whose self-check was lost meanwhile is not cleared by recovering',
     },
   },
   {

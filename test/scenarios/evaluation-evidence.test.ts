@@ -2,6 +2,7 @@
  * Single evaluations of fixed evidence, for cases where a whole scenario would be contrived. Ages are in
  * seconds.
  */
+
 import { describe, expect, test } from 'vitest'
 import type { Outcome } from '../../common/wire/results.ts'
 import { newIncident } from '../../coordinator/core/evaluation/confirmation.ts'
@@ -14,6 +15,7 @@ import type {
 } from '../../coordinator/core/evaluation/evidence.ts'
 import type { TestFact } from '../../coordinator/core/evaluation/verdict.ts'
 import { defaultRules } from '../support/evaluation/setting.ts'
+import { inbox } from '../support/evaluation/steps.ts'
 
 const nowMs = Date.UTC(2026, 10, 23, 12)
 const ago = (seconds: number) => nowMs - seconds * 1000
@@ -32,9 +34,7 @@ const ended = (
   started_ms: ago(startedAgo),
   finished_ms: ago(endedAgo),
   outcome,
-  doubted: false,
-  proved: false,
-  proved_since: true,
+  steps: inbox.workedLater,
 })
 const location = (
   region: string,

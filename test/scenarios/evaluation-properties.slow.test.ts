@@ -1,4 +1,5 @@
 /** Invariants for any evidence: random tests, times, losses and self-checks, evaluated at random moments. */
+
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { isFailure, outcomes } from '../../common/outcomes.ts'
@@ -13,6 +14,7 @@ import type {
 import { independentLocations } from '../../coordinator/core/evaluation/failure-domain.ts'
 import type { TestFact } from '../../coordinator/core/evaluation/verdict.ts'
 import { defaultRules } from '../support/evaluation/setting.ts'
+import { inbox } from '../support/evaluation/steps.ts'
 
 const nowMs = Date.UTC(2026, 10, 23, 12)
 const s = 1000
@@ -71,6 +73,7 @@ const locationOf = (
     .map((test, number): TestFact => {
       const started_ms = nowMs - test.startedAgoS * s
       const finished_ms = Math.min(nowMs, started_ms + test.tookS * s)
+      const hasPassedSince = drawn.proved !== null && nowMs - drawn.proved * s >= started_ms
       return {
         id: `${index}-${number}`,
         cause: test.cause,
@@ -79,9 +82,13 @@ const locationOf = (
         started_ms,
         finished_ms,
         outcome: test.outcome,
-        doubted: test.doubted,
-        proved: test.proved,
-        proved_since: drawn.proved !== null && nowMs - drawn.proved * s >= started_ms,
+        steps: test.doubted
+          ? inbox.lostSelfCheck
+          : test.proved
+            ? inbox.works
+            : hasPassedSince
+              ? inbox.workedLater
+              : inbox.unknown,
       }
     })
     .toSorted((a, b) => b.started_ms - a.started_ms),
@@ -172,8 +179,7 @@ describe('for any evidence', () => {
             const location = evidence.locations.find((other) => other.probe_id === probe_id)
             const failed = location?.tests.find(({ id }) => id === test_id)
             expect(failed && (isFailure(failed.outcome) || failed.outcome === 'blocked')).toBe(true)
-            expect(failed?.doubted).toBe(false)
-            expect(failed?.proved || failed?.proved_since).toBe(true)
+            expect(failed?.steps).toMatchObject([{ state: 'works' }])
             expect(failed?.started_ms).toBeGreaterThanOrEqual(effect.since_ms)
           }
           expect(

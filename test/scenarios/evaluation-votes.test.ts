@@ -2,6 +2,7 @@
  * Checks the vote table in docs/internals/votes.md against the code. The first matching row
  * decides.
  */
+
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
@@ -9,6 +10,7 @@ import type { LocationEvidence, VoteView } from '../../coordinator/core/evaluati
 import { type Circumstances, type TestFact, verdictOf } from '../../coordinator/core/evaluation/verdict.ts'
 import { castVote } from '../../coordinator/core/evaluation/votes.ts'
 import { defaultRules } from '../support/evaluation/setting.ts'
+import { inbox } from '../support/evaluation/steps.ts'
 
 const nowMs = Date.UTC(2026, 10, 23, 12)
 const ago = (seconds: number): number => nowMs - seconds * 1000
@@ -28,9 +30,7 @@ const lost: TestFact = {
   outcome: 'timeout',
   started_ms: ago(601),
   finished_ms: ago(1),
-  doubted: false,
-  proved: false,
-  proved_since: true,
+  steps: inbox.works,
 }
 const proven: Situation = { test: lost, location: {}, suspected: false }
 
@@ -47,7 +47,7 @@ const longAgo = ended({
   started_ms: ago(1200 + 600 + 60 + 180 + 601),
   finished_ms: ago(1200 + 600 + 60 + 180 + 1),
 })
-const unproven = ended({ proved_since: false })
+const unproven = ended({ steps: inbox.unknown })
 
 /** For each row's reason, the change that makes the row apply. */
 const situations: Record<VoteView['reason'], (situation: Situation) => Situation> = {
@@ -56,6 +56,7 @@ const situations: Record<VoteView['reason'], (situation: Situation) => Situation
   returned: ended({ outcome: 'ok' }),
   returned_slow: ended({ outcome: 'slow' }),
   not_run: ended({ outcome: 'not_run' }),
+  probe_broken: ended({ steps: inbox.impaired }),
   sender_blocked: ended({ outcome: 'blocked' }),
   never_passed_greylisting: (situation) =>
     known({ passed_ms: null })(ended({ outcome: 'deferred' })(situation)),

@@ -3,15 +3,12 @@
  * coordinator/store/incidents/tests.ts.
  */
 
+import type { OwnTest } from '../../coordinator/core/evaluation/self-checks/record.ts'
+import { needsSteps } from '../../coordinator/core/evaluation/self-checks/table.ts'
 import type { TestFact } from '../../coordinator/core/evaluation/verdict.ts'
-import { needsSelfCheck, type OwnTest } from '../../coordinator/core/fleet/probe-health.ts'
 
 /** `toldMs`: the start by the probe's own clock. `own`: the test as only its probe knows it. */
 export type ToldTest = { fact: TestFact; toldMs: number; own: OwnTest; acceptedMs?: number | null }
-
-export type HealthEvidence = Pick<TestFact, 'doubted' | 'proved' | 'proved_since'>
-
-export const unproved: HealthEvidence = { doubted: false, proved: false, proved_since: false }
 
 const clockMarginMs = 10_000
 const testsKept = 120
@@ -31,16 +28,16 @@ export class ToldTests {
     const older = this.#newestFirst.findIndex(({ toldMs }) => toldMs < test.toldMs)
     this.#newestFirst.splice(older < 0 ? this.#newestFirst.length : older, 0, test)
     this.#inOrder.push(test)
-    if (needsSelfCheck(test.own)) this.#unproved.push(test)
+    if (needsSteps(test.own)) this.#unproved.push(test)
     const dropped = this.#inOrder.length > testsKept ? this.#inOrder.shift() : undefined
     if (dropped === undefined) return
     this.#newestFirst.splice(this.#newestFirst.lastIndexOf(dropped), 1)
     if (this.#unproved[0] === dropped) this.#unproved.shift()
   }
 
-  /** Updates the tests that got no reply with new evidence of the probe's health. */
-  prove(healthBeside: (test: OwnTest) => HealthEvidence): void {
-    for (const test of this.#unproved) test.fact = { ...test.fact, ...healthBeside(test.own) }
+  /** Updates the failed tests with new evidence of the probe's health. */
+  prove(stepsOf: (test: OwnTest) => TestFact['steps']): void {
+    for (const test of this.#unproved) test.fact = { ...test.fact, steps: stepsOf(test.own) }
   }
 
   /**

@@ -77,7 +77,10 @@ const dialogueFaults: Partial<Record<MailFault, { failure: Failure; hangs: boole
   deferred: { failure: failing('deferred', false, '452 4.3.1 Insufficient system storage'), hangs: false },
   tls: { failure: failing('tls', false), hangs: false },
   auth: { failure: failing('auth', false), hangs: false },
-  dns_missing: { failure: failing('dns', true), hangs: false },
+  dns_missing: {
+    failure: { ...failing('dns', true), detail: { reason_code: 'no_such_server' } },
+    hangs: false,
+  },
   dns_silent: { failure: { ...failing('dns', false), silent: true }, hangs: true },
 }
 

@@ -9,19 +9,16 @@ import { domainOfTarget } from '../../coordinator/core/evaluation/contradiction.
 import type { Evidence, LocationEvidence, MonitorState } from '../../coordinator/core/evaluation/evidence.ts'
 import { passSufficesBeforeMs, testsNeededSinceMs } from '../../coordinator/core/evaluation/needed-tests.ts'
 import { isDelayedResult } from '../../coordinator/core/evaluation/past-outage.ts'
-import { isPass, isPossibleFailure, type TestFact } from '../../coordinator/core/evaluation/verdict.ts'
-import { type OwnChecks, withFleetProof } from '../../coordinator/core/fleet/fleet-proof.ts'
-import { estimateOffsetMs } from '../../coordinator/core/fleet/probe-clock.ts'
 import {
-  healthDuring,
   type NewestReturn,
-  needsSelfCheck,
-  type OtherFailure,
+  noOtherTests,
   type OwnTest,
   type SelfCheck,
-  sameMomentMs,
-  seemsOwnFault,
-} from '../../coordinator/core/fleet/probe-health.ts'
+} from '../../coordinator/core/evaluation/self-checks/record.ts'
+import { sameMomentMs } from '../../coordinator/core/evaluation/self-checks/references.ts'
+import { needsSteps, readSteps } from '../../coordinator/core/evaluation/self-checks/table.ts'
+import { isPass, isPossibleFailure, type TestFact } from '../../coordinator/core/evaluation/verdict.ts'
+import { estimateOffsetMs } from '../../coordinator/core/fleet/probe-clock.ts'
 import type { TimedTest } from '../../coordinator/core/history/outage-end.ts'
 import type { TestEvidence } from '../../coordinator/core/incidents/failure-table.ts'
 import { admit } from '../../coordinator/core/ingest/admission.ts'
@@ -29,7 +26,7 @@ import { referenceStateAfter } from '../../coordinator/core/ingest/reference-sta
 import type { LateReturnRow } from '../../coordinator/store/incidents/late-returns.ts'
 import type { SimBatch, SimJob, Surroundings } from './coordination.ts'
 import type { SpoolRecord } from './journal.ts'
-import { ToldTests, unproved } from './loaded-tests.ts'
+import { ToldTests } from './loaded-tests.ts'
 import type { SimProbe } from './probe.ts'
 import { lostMs, type Seats, slotBefore, slotStartedMs } from './seats.ts'
 import { wholeSecond } from './signatures.ts'
@@ -45,8 +42,6 @@ type Known = {
   selfChecks: (SelfCheck & { id: string })[]
   /** Replies for other monitors, which are not simulated. One arrives whenever a self-check could pass. */
   returns: NewestReturn[]
-  /** Failures of other monitors, which are not simulated. */
-  failures: OtherFailure[]
   passedMs: number
 }
 
@@ -85,7 +80,6 @@ export class Results {
         overdue: [],
         selfChecks: [],
         returns: [],
-        failures: [],
         passedMs: Number.NEGATIVE_INFINITY,
       })
     }
@@ -113,8 +107,8 @@ export class Results {
       const finished_ms = Math.min(nowMs, startedMs + 3000)
       const id = `${probeId}-healthy-${startedMs}`
       const uptime = { boot_id: null, started_uptime_ms: 0, finished_uptime_ms: 0 }
-      const own = { outcome: 'ok' as const, stage: null, mx: null, ...uptime }
       const times = { started_ms: startedMs, finished_ms }
+      const own = { outcome: 'ok' as const, stage: null, ...uptime, ...times }
       const fact = {
         id,
         cause: 'slot' as const,
@@ -123,7 +117,7 @@ export class Results {
         outcome: own.outcome,
         stage: null,
         ...times,
-        ...unproved,
+        steps: [],
       }
       known.tests.add({ fact, toldMs: wallMs - nowMs + startedMs, own })
       known.passedMs = startedMs
@@ -254,7 +248,7 @@ export class Results {
     const known = this.#knownOf(probe.id)
     const toldSinceMs = nowMs - (rules.timeout_s + 60) * 1000
     const { passedMs } = known
-    if (known.healthChanged) known.tests.prove((own) => this.#healthOf(own, known))
+    if (known.healthChanged) known.tests.prove((own) => this.#stepsOf(own, known))
     known.healthChanged = false
     const lacksMs = this.#lackMs(probe, wholeSecond(probe.clock.wallMs(nowMs)))
     const overdue = known.overdue.filter(
@@ -292,14 +286,13 @@ export class Results {
     }
   }
 
-  #healthOf(own: OwnTest & OwnChecks, known: Known) {
-    const { plan, rules, withoutReferences } = this.#around
-    const domain = domainOfTarget(plan.target)
-    const target = { domain, system: domain }
-    const health = healthDuring(own, known, target)
-    if (!withoutReferences) return health
-    const doubted = health.doubted || seemsOwnFault(own, health, known, target, true)
-    return withFleetProof({ ...health, doubted }, own, own, { ...plan, quorum: rules.quorum })
+  #stepsOf(test: OwnTest, { selfChecks, returns }: Known) {
+    const { kind, target } = this.#around.plan
+    return readSteps({
+      test,
+      record: { ...noOtherTests, selfChecks, returns, impaired: [], peer_message_ms: 0 },
+      monitor: { kind, target, domain: domainOfTarget(target), port: null, trouble_since_ms: 0 },
+    })
   }
 
   #addResult(
@@ -324,8 +317,9 @@ export class Results {
       result
     const started_ms = result.started_at + rightMs
     const finished_ms = result.finished_at + rightMs
-    const { stage = null, mx = null, peer_check, network_ok } = result.detail
-    const own = { outcome, stage, mx, peer_check, network_ok, boot_id, started_uptime_ms, finished_uptime_ms }
+    const { stage = null } = result.detail
+    const uptime = { boot_id, started_uptime_ms, finished_uptime_ms }
+    const own = { ...result.detail, outcome, stage, started_ms, finished_ms, ...uptime }
     const fact = {
       id,
       cause,
@@ -335,14 +329,13 @@ export class Results {
       finished_ms,
       outcome,
       stage,
-      ...unproved,
-      ...(network_ok && { network_ok: true as const }),
-      ...(this.#around.withoutReferences && { reported_ms: this.#around.events.nowMs }),
+      steps: [],
+      reported_ms: this.#around.events.nowMs,
       ...(result.detail.short_timeout_s && { followed_up: true as const }),
     }
     const acceptedMs = result.sent_at === null ? null : result.sent_at + rightMs
     known.tests.add({ fact, toldMs: result.started_at, own, acceptedMs })
-    known.healthChanged ||= needsSelfCheck(own)
+    known.healthChanged ||= needsSteps(own)
     if (isPossibleFailure(outcome) && isDelayedResult(finished_ms, this.#around.events.nowMs))
       this.#lateSinceMs = Math.min(this.#lateSinceMs ?? Number.POSITIVE_INFINITY, started_ms)
     news.told = true

@@ -47,6 +47,7 @@ export function showMonitor(monitor: MonitorRow, installation: Installation): Mo
     resume_at,
     effective_team_policy_id,
     forward_tag,
+    evidence: ___,
     failed_attempts: _,
     suspected_ms: __,
     ...row
@@ -94,7 +95,7 @@ export function showMonitor(monitor: MonitorRow, installation: Installation): Mo
       ...quotaWarnings('relay_cap', [relayExcess(relays, row.period_s, { isCounted: true })]),
       ...(allowsLegacyTls(row.target) ? [legacyTlsWarning] : []),
       ...(lacksBudget ? sendingWarnings(row, []) : []),
-      ...missingForwards(latest),
+      ...missingForwards(locations),
     ],
     routes: routes.map((route) => showRoute(route, now_ms)),
     certificates: showCertificates({ target: row.target, latest, routes }),

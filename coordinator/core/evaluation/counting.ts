@@ -5,26 +5,29 @@
  * 2. A pass always counts.
  * 3. A failure does not count if it may be specific to the probe as a sender: it is rejected while another
  *    location passes, greylisted as a new sender, or unknown to the responder.
- * 4. Any other failure counts once its probe has shown that the failed step works elsewhere.
+ * 4. Any other failure counts if the steps that it depends on worked at its probe (self-checks/rule.ts).
  *
  * verdict.ts applies these rules to one test. This file supplies the context from the other locations.
  */
+import type { Outcome } from '../../../common/wire/results.ts'
 import type { Span } from '../time/spans.ts'
 import { firstPassSince } from './blocked.ts'
 import type { Evidence, Location, LocationEvidence, Moment, MonitorRules, MonitorState } from './evidence.ts'
 import { independentCount } from './failure-domain.ts'
 import { isOffline } from './presence.ts'
+import { allWork } from './self-checks/rule.ts'
 import type { Circumstances, TestFact } from './verdict.ts'
-import { isKnownSender, isPass, isProven, isRejectedWidely, verdictOf } from './verdict.ts'
+import { isKnownSender, isPass, isRejectedWidely, verdictOf } from './verdict.ts'
 import { castVote, isGone, plannedOf, sawFailure } from './votes.ts'
 
 type Known = Pick<MonitorState, 'blocked' | 'incident'>
 
+/** Without a reference server, a re-test replaces missing evidence if no other location has to agree. */
+const mayRepeatInstead = ({ quorum }: MonitorRules, evidence: Evidence): boolean =>
+  evidence.without_references === true && (quorum === 1 || independentCount(plannedOf(evidence)) < quorum)
+
 export function applyVerdicts(state: Known, rules: MonitorRules, evidence: Evidence, nowMs: number): Moment {
-  // Without a reference server, a re-test replaces the self-check if no other location has to agree.
-  const isWaived =
-    evidence.without_references === true &&
-    (rules.quorum === 1 || independentCount(plannedOf(evidence)) < rules.quorum)
+  const isWaived = mayRepeatInstead(rules, evidence)
   return withAllVerdicts(state, rules, evidence, nowMs, () => isWaived)
 }
 
@@ -57,7 +60,7 @@ function withAllVerdicts(
   waivesSelfCheck: Waiver,
 ): Moment {
   const rejections = rejectionPeriods(state, evidence)
-  const port_confirmed = independentCount(evidence.locations.filter(hasProvenOutage)) >= 2
+  const agreed = agreedOutcomes(evidence)
   const withVerdicts = (
     location: LocationEvidence,
     more = (_: TestFact): Circumstances => ({}),
@@ -67,22 +70,17 @@ function withAllVerdicts(
       const rejects_all = rejections.some(
         (at) => test.started_ms >= at.start_ms && test.started_ms < at.end_ms,
       )
-      const self_check_waived =
-        waivesSelfCheck(location) && !isProven(test) && !wasCutOff(location, test, evidence)
-      // Otherwise servers that fail together would each cast doubt on the other's failure.
-      const network_confirmed = waivesSelfCheck(location) && test.network_ok === true
       const circumstances = {
         rejects_all,
-        self_check_waived,
-        port_confirmed,
-        network_confirmed,
+        may_repeat: waivesSelfCheck(location) && !wasCutOff(location, test, evidence),
+        locations_agree: agreed.includes(test.outcome),
         maybe_ignored:
           test.outcome === 'timeout' &&
           test.started_ms < (location.answered_since_ms ?? Number.NEGATIVE_INFINITY),
         ...more(test),
       }
       // This runs for every test of every evaluation, and adding fields to a spread is slow.
-      return Object.assign({}, test, { self_check_waived }, verdictOf(test, location, nowMs, circumstances))
+      return Object.assign({}, test, verdictOf(test, location, nowMs, circumstances))
     }),
   })
   const answered = evidence.locations.filter(({ unanswered }) => !unanswered).map((one) => withVerdicts(one))
@@ -114,12 +112,15 @@ function rejectionPeriods({ blocked, incident }: Known, evidence: Evidence): Spa
   })
 }
 
-/** The location used to pass, and has since failed while its self-check passed. */
-function hasProvenOutage({ tests, passed_ms }: LocationEvidence): boolean {
-  const decisive = tests.find(
-    (test) => isPass(test.outcome) || (test.outcome !== 'not_run' && isProven(test)),
+/** How two independent locations that used to pass now fail, although all their steps work. */
+function agreedOutcomes({ locations }: Evidence): Outcome[] {
+  const failing = locations.flatMap(({ domain, tests, passed_ms }) => {
+    const newest = tests.find(({ outcome, steps }) => outcome !== 'not_run' && allWork(steps))
+    return passed_ms === null || newest === undefined ? [] : { domain, outcome: newest.outcome }
+  })
+  return [...Map.groupBy(failing, ({ outcome }) => outcome)].flatMap(([outcome, alike]) =>
+    !isPass(outcome) && independentCount(alike) >= 2 ? outcome : [],
   )
-  return passed_ms !== null && decisive !== undefined && !isPass(decisive.outcome)
 }
 
 /** A connected probe reports a failure within this time. */

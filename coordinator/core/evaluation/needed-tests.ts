@@ -36,3 +36,11 @@ export function passSufficesBeforeMs(
   if (suspicion !== null) return suspicion.since_ms
   return isSteadilyUp(state) ? nowMs - rules.timeout_s * 1000 - afterTimeoutMsMax : null
 }
+
+/** A time at which the monitor still worked, before whatever trouble it may now have. */
+export const troubleSinceMs = (
+  { incident }: MonitorState,
+  rules: MonitorRules,
+  { nowMs, sinceMs }: { nowMs: number; sinceMs: number },
+): number =>
+  Math.min(sinceMs, incident?.since_ms ?? nowMs, nowMs - rules.timeout_s * 1000) - rules.period_s * 1000

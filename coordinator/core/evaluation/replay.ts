@@ -5,6 +5,7 @@ import { roundMs } from './confirmation-round.ts'
 import { applyVerdicts } from './counting.ts'
 import type { Evidence, Moment, MonitorRules, MonitorState } from './evidence.ts'
 import { greylistingMsMax } from './greylisting.ts'
+import { asKnownAtTheTime } from './self-checks/rule.ts'
 import type { TestFact } from './verdict.ts'
 
 /** The longest time from a change in a location's outcome until the resulting status is decided. */
@@ -43,9 +44,7 @@ export function* replay(
     const location = locations[index]
     if (location === undefined) continue
     const nowMs = test.finished_ms
-    // A faulty probe passes its self-check as soon as it recovers, so only the self-checks around a test show
-    // its health at that time.
-    const tests = [{ ...test, proved_since: false }, ...location.tests]
+    const tests = [{ ...test, steps: asKnownAtTheTime(test.steps) }, ...location.tests]
       .sort((a, b) => b.started_ms - a.started_ms)
       .filter(({ finished_ms }, age) => age < newestKept || finished_ms >= nowMs - lookbackMs(rules))
     locations[index] = { ...location, tests }

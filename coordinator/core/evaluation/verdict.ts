@@ -1,7 +1,10 @@
 /** The verdict on one test, by the rules in counting.ts. Probes only report facts. */
+
 import { dayMs } from '../../../common/durations.ts'
 import { isFailure } from '../../../common/outcomes.ts'
 import type { Outcome, TestCause } from '../../../common/wire/results.ts'
+import { type Leeway, weigh } from './self-checks/rule.ts'
+import type { StepState } from './self-checks/steps.ts'
 
 export type Verdict = 'pass' | 'slow' | 'fail' | 'abstain' | 'no_data'
 
@@ -11,6 +14,7 @@ export type VerdictReason =
   | 'failed'
   | 'awaiting_proof'
   | 'probe_unproven'
+  | 'probe_broken'
   | 'fails_widely'
   | 'never_passed_greylisting'
   | 'responder_not_updated'
@@ -30,23 +34,15 @@ export type TestFact = {
   outcome: Outcome
   /** The stage of the dialogue with the server in which the test failed, if any. */
   stage?: string | null
-  /** A self-check failed while the test ran, not due to the reference server: the probe was unhealthy. */
-  doubted: boolean
-  /** A self-check that started during the test, or within `selfCheckWaitMs` after it, has passed. */
-  proved: boolean
-  /** A later test of another mail system has passed. */
-  proved_since: boolean
+  /** If it failed, the state of each step of the probe's that it depends on (self-checks/table.ts). */
+  steps: readonly StepState[]
   /** Its follow-up test got no reply either, so the failure is confirmed at this location. */
   followed_up?: true
-  /** The same port fails for this probe at another server too, so its own firewall may be blocking it. */
-  port_suspect?: true
-  /** The probe has ruled out its own resolver and uplink (probe/runner/network-failure.ts). */
-  network_ok?: true
   /** The server's response fits greylisting (greylisting.ts). */
   maybe_greylisted?: true
   /** The server knew the user, so it does not matter whether it knows this location. */
   deferred_after_login?: true
-  /** When a coordinator received the result. Only known, and needed, if there is no reference server. */
+  /** When a coordinator received the result. */
   reported_ms?: number
   /** These three are explained in logins.ts. */
   login_skipped?: 'backoff' | 'delay' | null
@@ -55,20 +51,15 @@ export type TestFact = {
 }
 
 /** Context for a failure from the monitor's other locations. counting.ts explains each flag. */
-export type Circumstances = Partial<
-  Record<
-    | 'rejects_all'
-    | 'maybe_ignored'
-    | 'unsupported'
-    | 'port_confirmed'
-    | 'network_confirmed'
-    | 'self_check_waived',
-    boolean
-  >
->
+export type Circumstances = Leeway & Partial<Record<'rejects_all' | 'maybe_ignored' | 'unsupported', boolean>>
 
-type TestVerdict = { verdict: Exclude<Verdict, 'no_data'> | 'waiting'; reason: VerdictReason }
-export type TestWithVerdict = TestFact & TestVerdict & Pick<Circumstances, 'self_check_waived'>
+/** `needs_retest`: the failure counts only together with a second one. */
+type TestVerdict = {
+  verdict: Exclude<Verdict, 'no_data'> | 'waiting'
+  reason: VerdictReason
+  needs_retest?: true
+}
+export type TestWithVerdict = TestFact & TestVerdict
 
 export type LocationContext = {
   /** The start of the newest passing test from this probe to this recipient, or null if none is known. */
@@ -98,22 +89,20 @@ export const isPossibleFailure = (outcome: Outcome): boolean => isFailure(outcom
 /** A failure that is known at once: 5xx, a bounce, an unknown domain, a TLS error or a failed login. */
 export const isHardFailure = (outcome: Outcome): boolean => hardFailures.has(outcome)
 
+export const passVerdict = (outcome: Outcome): TestVerdict =>
+  outcome === 'slow' ? { verdict: 'slow', reason: 'returned_slow' } : { verdict: 'pass', reason: 'returned' }
+
 export function verdictOf(
   test: TestFact,
   context: LocationContext,
   nowMs: number,
-  {
-    rejects_all,
-    maybe_ignored,
-    unsupported,
-    port_confirmed,
-    network_confirmed,
-    self_check_waived,
-  }: Circumstances = {},
+  circumstances: Circumstances = {},
 ): TestVerdict {
-  if (test.outcome === 'ok') return { verdict: 'pass', reason: 'returned' }
-  if (test.outcome === 'slow') return { verdict: 'slow', reason: 'returned_slow' }
+  const { rejects_all, maybe_ignored, unsupported } = circumstances
+  if (isPass(test.outcome)) return passVerdict(test.outcome)
   if (test.outcome === 'not_run') return { verdict: 'abstain', reason: 'not_run' }
+  const weight = weigh(test.steps, circumstances)
+  if (weight === 'void') return { verdict: 'abstain', reason: 'probe_broken' }
   if (test.outcome === 'blocked' && (!rejects_all || isRejectedWidely(context)))
     return { verdict: 'abstain', reason: 'sender_blocked' }
   const isAboutUser = test.stage === 'auth' || test.deferred_after_login
@@ -121,9 +110,9 @@ export function verdictOf(
     return { verdict: 'abstain', reason: 'never_passed_greylisting' }
   if (maybe_ignored) return { verdict: 'abstain', reason: 'responder_not_updated' }
   if (failsWidely(context)) return { verdict: 'abstain', reason: 'fails_widely' }
-  const isSuspect = test.doubted || (test.port_suspect && !port_confirmed)
-  const isDoubted = unsupported || (isSuspect && !network_confirmed)
-  if (!isDoubted && (isProven(test) || self_check_waived)) return { verdict: 'fail', reason: 'failed' }
+  if (weight === 'counts' && !unsupported) return { verdict: 'fail', reason: 'failed' }
+  if (weight === 'if_repeated' && !unsupported)
+    return { verdict: 'fail', reason: 'failed', needs_retest: true }
   if (nowMs < test.finished_ms + selfCheckWaitMs) return { verdict: 'waiting', reason: 'awaiting_proof' }
   return { verdict: 'abstain', reason: 'probe_unproven' }
 }
@@ -140,13 +129,6 @@ export const isKnownSender = (
   { passed_ms, address_since_ms }: Pick<LocationContext, 'passed_ms' | 'address_since_ms'>,
 ): boolean =>
   passed_ms !== null && passed_ms >= atMs - greylistMemoryMs && passed_ms >= (address_since_ms ?? 0)
-
-/**
- * A later self-check or test has passed, and no self-check failed while this test ran. A pass alone is not
- * enough: a probe that has just recovered may have been faulty before.
- */
-export const isProven = ({ doubted, proved, proved_since }: TestFact): boolean =>
-  !doubted && (proved || proved_since)
 
 /**
  * A probe that tests thousands of mail systems always finds a few that only it cannot reach. The threshold
@@ -173,7 +155,8 @@ export const isRejectedWidely = ({
   failsWidely({ contradicted: rejected_by, monitors_held })
 
 /** The time from which a test ages. Skipped logins after it keep it current. */
-export const currentUntilMs = (test: TestFact): number => test.skipped_until_ms ?? test.finished_ms
+export const currentUntilMs = (test: Pick<TestFact, 'finished_ms' | 'skipped_until_ms'>): number =>
+  test.skipped_until_ms ?? test.finished_ms
 
 /** A verdict is stale after the interval, the timeout and a minute. */
 export const staleAfterMs = (monitor: { period_s: number; timeout_s: number }): number =>
@@ -181,13 +164,11 @@ export const staleAfterMs = (monitor: { period_s: number; timeout_s: number }): 
 
 /** The verdict shown for a location: that of its newest test, unless that is stale. */
 export function latestVerdict(
-  test: TestWithVerdict | null,
+  test: (Pick<TestFact, 'finished_ms' | 'skipped_until_ms'> & TestVerdict) | null,
   monitor: { period_s: number; timeout_s: number },
   nowMs: number,
 ): { verdict: Verdict; reason: VerdictReason } {
   if (test === null) return { verdict: 'no_data', reason: 'no_test_yet' }
   if (nowMs > currentUntilMs(test) + staleAfterMs(monitor)) return { verdict: 'no_data', reason: 'stale' }
-  if (test.login_skipped === 'delay' && test.outcome === 'not_run')
-    return { verdict: 'pass', reason: 'returned' }
   return { verdict: test.verdict === 'waiting' ? 'fail' : test.verdict, reason: test.reason }
 }

@@ -95,8 +95,8 @@ export const isRetestOf = (test: TestFact, earlier: TestFact, rules: MonitorRule
  * The votes of the assigned locations and their substitutes in a confirmation. A substitute replaces an
  * offline location only until that location reports again.
  *
- * In mode `seed`, the location that failed first needs a re-test. So does any location whose self-check was
- * waived, and every location if too few remain for a quorum.
+ * In mode `seed`, the location that failed first needs a re-test. So does any location that lacks a
+ * self-check, and every location if too few remain for a quorum.
  */
 export function confirmationVotes(confirmation: Confirmation, moment: Moment): CastVote[] {
   const { rules, evidence } = moment
@@ -107,7 +107,7 @@ export function confirmationVotes(confirmation: Confirmation, moment: Moment): C
       location,
       confirmation.since_ms,
       moment,
-      (test) => isFirst || isAlone || !!test.self_check_waived,
+      (test) => isFirst || isAlone || !!test.needs_retest,
     )
   }
   const votes = evidence.locations

@@ -2,7 +2,7 @@
  * What can be wrong with a probe. find-impairments.ts decides, can-run.ts derives the tests that it can still
  * run, and impairment-text.ts has the words.
  */
-import { secondMs } from '../../../common/durations.ts'
+import { dayMs, minuteMs, secondMs } from '../../../common/durations.ts'
 import type { Health } from '../../../common/wire/results.ts'
 
 /** These stop every test. */
@@ -38,9 +38,13 @@ export type ProbeCondition = {
   /** Its latest attempt to connect was rejected because of its clock. */
   clock_rejected: boolean
   runs_twice: boolean
-  /** The starts of its newest test or self-check that got no reply, and that got no connection to port 25. */
+  /** The starts of its newest test or self-check that got no reply, and an error response on port 25. */
   no_reply_ms: number
-  no_connection_ms: number
+  refused_ms: number
+  /** Its newest failures to connect to port 25. */
+  unconnected: readonly { domain: string; address: string | null; started_ms: number }[]
+  /** How many mail systems fail for it but pass from other locations. */
+  contradicted: number
 }
 
 /** Since when each has been found without a break. */
@@ -48,7 +52,8 @@ export type ImpairmentsSeen = Partial<Record<Impairment, number>>
 
 /** Longer than the time between two health reports, so that a mailbox that reconnects moves no monitors. */
 const settlesMs = 40 * secondMs
-const certain: readonly Impairment[] = [...disabling, 'runs_twice']
+/** The probe's own word leaves no doubt about these. */
+export const certainImpairments: readonly Impairment[] = [...disabling, 'runs_twice']
 
 /** `impairments`: those that have lasted long enough to act on. */
 export function settle(
@@ -59,6 +64,52 @@ export function settle(
   const sinceMs = (code: Impairment) => Math.min(before[code] ?? nowMs, nowMs)
   return {
     seen: Object.fromEntries(found.map((code) => [code, sinceMs(code)])),
-    impairments: found.filter((code) => certain.includes(code) || nowMs - sinceMs(code) >= settlesMs),
+    impairments: found.filter(
+      (code) => certainImpairments.includes(code) || nowMs - sinceMs(code) >= settlesMs,
+    ),
   }
+}
+
+/** `until_ms` is null while it lasts. */
+export type ImpairedSpan = { code: Impairment; from_ms: number; until_ms: number | null }
+
+export type ImpairmentHistory = {
+  impairments: readonly Impairment[]
+  seen: ImpairmentsSeen
+  past: readonly ImpairedSpan[]
+}
+
+/** How long these can have spoiled results before anything shows them. */
+const unnoticedMs: ImpairmentsSeen = { return_domain_missing: 6 * minuteMs, clock_wrong: minuteMs }
+
+const spanOf = (code: Impairment, seen: ImpairmentsSeen, until_ms: number | null): ImpairedSpan => ({
+  code,
+  from_ms: (seen[code] ?? 0) - (unnoticedMs[code] ?? 0),
+  until_ms,
+})
+
+/** Includes those that have not settled, because an alert must not be quicker than the diagnosis. */
+export const impairedSpans = ({ impairments, seen, past }: ImpairmentHistory): ImpairedSpan[] => [
+  ...past,
+  ...impairmentCodes
+    .filter((code) => impairments.includes(code) || code in seen)
+    .map((code) => spanOf(code, seen, null)),
+]
+
+/** Longer than a probe keeps results that it cannot report. */
+const pastKeptMs = 8 * dayMs
+const pastMax = 50
+
+/** The past impairments, once only those in `remaining` are left. */
+export function pastAfter(
+  { impairments, seen, past }: ImpairmentHistory,
+  remaining: readonly Impairment[],
+  nowMs: number,
+): ImpairedSpan[] {
+  const ended = impairments
+    .filter((code) => !remaining.includes(code))
+    .map((code) => spanOf(code, seen, nowMs))
+  return [...past, ...ended]
+    .filter(({ until_ms }) => (until_ms ?? nowMs) > nowMs - pastKeptMs)
+    .slice(-pastMax)
 }

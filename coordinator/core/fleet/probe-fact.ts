@@ -33,6 +33,7 @@ export type ProbeFact = {
   /** The customer whose test it last skipped at its relay cap, if that was within an hour. */
   relay_cap: { customer: { id: string; name: string }; per_hour: number } | null
   clock_offset_ms: number | null
+  version?: string | null
   /** Absent for a probe before 0.7. */
   peer_checks?: PeerChecks | undefined
   /** Its latest self-checks, newest first. */

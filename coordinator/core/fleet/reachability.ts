@@ -2,8 +2,11 @@
  * Who is at fault when one probe cannot reach another's MX. A silent peer alone blames nobody, and neither do
  * customers' failures. Mail that really moves outweighs both.
  */
+
 import { dayMs, minuteMs } from '../../../common/durations.ts'
 import type { PeerMx } from '../../../common/wire/peers.ts'
+import { byWitness } from '../evaluation/self-checks/witnesses.ts'
+import { inboxSourceOf } from '../text/released-wording.ts'
 import type { ProbeCondition } from './impairments.ts'
 
 type Session = { from: ProbeCondition; to: ProbeCondition; mx: PeerMx; since_ms: number }
@@ -58,15 +61,23 @@ export function isPort25Blocked(probe: ProbeCondition, view: FleetView): boolean
   if (probe.health?.traffic === undefined || reachesPeers(probe)) return false
   const { peer_checks, abilities } = probe.health
   const hasStopped = peer_checks?.port_25 === 'stopped'
-  const failsElsewhere =
-    abilities?.port_25 === 'blocked' || (hasStopped && probe.no_connection_ms > lastAnswerMs(probe))
-  const isReachedByOthers = ({ to, since_ms }: Session) =>
-    view.to(to).some(isAnswered) || (hasStopped && outweighs(lastMailMs(to), since_ms, to))
+  const servers = byWitness(probe.unconnected.filter(({ started_ms }) => started_ms > lastAnswerMs(probe)))
+  // The provider of a peer's account may be the very one that a customer uses, which makes one witness.
+  const failsElsewhere = ({ to }: Session) =>
+    servers.length > (hasOwnInbox(to) || probe.contradicted > 0 ? 0 : 1)
+  // A provider delivers its own users' mail without its MX.
+  const getsMail = ({ to, since_ms }: Session) => hasOwnInbox(to) && outweighs(lastMailMs(to), since_ms, to)
+  const isBlamed = (session: Session) =>
+    abilities?.port_25 === 'blocked' ||
+    view.to(session.to).some(isAnswered) ||
+    (hasStopped && (failsElsewhere(session) || getsMail(session)))
   return view
     .from(probe)
     .filter(({ mx, since_ms }) => mx === 'silent' && !outweighs(lastAnswerMs(probe), since_ms, probe))
-    .some((session) => failsElsewhere || isReachedByOthers(session))
+    .some(isBlamed)
 }
+
+const hasOwnInbox = ({ health }: ProbeCondition): boolean => inboxSourceOf(health)?.kind === 'listener'
 
 export function inboxByPeers(
   probe: ProbeCondition,
@@ -78,8 +89,11 @@ export function inboxByPeers(
   const missesMail = probe.no_reply_ms > mailMs || peer_checks?.inbox === 'stopped'
   // A firewall may admit only the monitored servers, so earlier mail counts too, until some goes missing.
   const stands = (hintMs: number) => !outweighs(mailMs, missesMail ? hintMs : 0, probe)
-  if (return_domain_missing_s !== undefined && stands(timeOf(probe, return_domain_missing_s)))
-    return 'return_domain_missing'
+  if (return_domain_missing_s !== undefined) {
+    const missingMs = timeOf(probe, return_domain_missing_s)
+    const isRefusedSince = probe.refused_ms > mailMs && missingMs > mailMs
+    if (stands(missingMs) || isRefusedSince) return 'return_domain_missing'
+  }
   if (!view.hasAnswers || view.to(probe).some(isAnswered)) return null
   const failed = view.to(probe).filter(({ since_ms }) => stands(since_ms))
   if (failed.some(({ mx }) => mx === 'not_found')) return 'return_domain_missing'

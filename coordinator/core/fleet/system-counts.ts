@@ -3,16 +3,17 @@
  * its own systems counts, and all systems of another customer count as one. Otherwise a customer whose
  * firewall blocks a probe would disqualify that probe for everybody.
  */
+import { byWitness } from '../evaluation/self-checks/witnesses.ts'
 
 /** Mail systems by customer. A system that several customers share is counted for the first. */
 export type ByCustomer = Readonly<Record<string, number>>
 export type CountsByCustomer = { contradicted?: ByCustomer; rejected_by?: ByCustomer }
 
-type SystemFailure = { probe_id: string; customer_id: string; domain: string }
+type SystemFailure = { probe_id: string; customer_id: string; domain: string; address?: string | null }
 
 export function countByProbe(failures: readonly SystemFailure[]): Map<string, ByCustomer> {
   const counts = [...Map.groupBy(failures, ({ probe_id }) => probe_id)].map(([probeId, ofProbe]) => {
-    const systems = [...Map.groupBy(ofProbe, ({ domain }) => domain).values()]
+    const systems = byWitness(ofProbe)
     const owners = systems.map((found) => found.map(({ customer_id }) => customer_id).sort()[0] ?? '')
     const byOwner = [...Map.groupBy(owners, (owner) => owner)].map(([owner, { length }]) => [owner, length])
     return [probeId, Object.fromEntries(byOwner)] as const

@@ -147,6 +147,7 @@ const doubts: Partial<Record<VoteView['reason'], Doubt>> = {
   // The self-check can still be pending at the confirmation deadline, because each new test gets another
   // minute for it.
   awaiting_proof: 'not_verified',
+  probe_broken: 'may_be_faulty',
   fails_widely: 'may_be_faulty',
   never_passed_greylisting: 'may_be_greylisted',
   responder_not_updated: 'unknown_to_responder',

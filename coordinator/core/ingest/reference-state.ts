@@ -1,5 +1,6 @@
 import type { Outcome } from '../../../common/wire/results.ts'
-import { cameBack, referenceAnswers, type SelfCheck } from '../fleet/probe-health.ts'
+import type { SelfCheck } from '../evaluation/self-checks/record.ts'
+import { cameBack, referenceAnswers } from '../evaluation/self-checks/references.ts'
 
 /**
  * Whether a reference server counts as answering after this self-check, or null if that stays as it is.

@@ -2,6 +2,7 @@
  * Follows the locations that fail while the monitor is not down. The status cannot show how long that has
  * lasted: with a failure that lacks its self-check, it alternates between `up` and `suspected`.
  */
+
 import { hourMs } from '../../../common/durations.ts'
 import { applyVerdicts } from '../evaluation/counting.ts'
 import { isPaused } from '../evaluation/evaluate.ts'
@@ -9,6 +10,7 @@ import type { Evidence, Location, Moment, MonitorRules, MonitorState } from '../
 import { regionsOf } from '../evaluation/failure-domain.ts'
 import { withoutSkippedLogins } from '../evaluation/logins.ts'
 import { isOffline } from '../evaluation/presence.ts'
+import { pointsToProbe } from '../evaluation/self-checks/rule.ts'
 import { isPass } from '../evaluation/verdict.ts'
 import { isStale, plannedOf, sawFailure } from '../evaluation/votes.ts'
 
@@ -59,5 +61,5 @@ function failureOf({ probe_id, tests }: Location, { rules, nowMs }: Moment): Fai
   // The newest failure often still awaits its self-check.
   const test = ran.find(({ verdict }) => verdict !== 'waiting') ?? newest
   if (test.verdict === 'fail') return { probe_id, is_proven: true }
-  return sawFailure(test) && !test.doubted && !test.port_suspect ? { probe_id, is_proven: false } : null
+  return sawFailure(test) && !pointsToProbe(test.steps) ? { probe_id, is_proven: false } : null
 }

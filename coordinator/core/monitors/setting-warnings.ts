@@ -1,4 +1,5 @@
 /** Warnings about settings that are allowed but have drawbacks. */
+import type { VerdictReason } from '../evaluation/verdict.ts'
 import type { Excess } from '../quotas/monitor-quota.ts'
 import { type SendingUse, sendingRisk } from '../quotas/sending-quota.ts'
 
@@ -41,12 +42,12 @@ export const legacyTlsWarning: SettingWarning = {
   period_s: null,
 }
 
-/** `return_address`: set with `accept_echo`. `maybe_ignored`: it timed out, and has never passed. */
-type Location = { return_address: string | null; test: { maybe_ignored: boolean } | null }
+/** `return_address`: set with `accept_echo`. */
+type Location = { return_address: string | null; reason: VerdictReason }
 
 export function missingForwards(locations: readonly Location[]): SettingWarning[] {
   const missing = locations.flatMap(
-    ({ return_address, test }) => (test?.maybe_ignored && return_address) || [],
+    ({ return_address, reason }) => (reason === 'responder_not_updated' && return_address) || [],
   )
   if (missing.length === 0) return []
   const text =

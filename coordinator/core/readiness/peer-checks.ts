@@ -1,9 +1,9 @@
 /** Finds where probes without a reference server cannot check themselves well enough for a quorum. */
 import type { PeerStep } from '../../../common/monitor-types/peer-steps.ts'
+import { expectedSteps } from '../evaluation/self-checks/outlook.ts'
 import { canRun, type Fitness } from '../fleet/can-run.ts'
 import type { ProbeFact } from '../fleet/probe-fact.ts'
 import type { MonitorGroup } from '../fleet/quorum-loss.ts'
-import { uncheckedSteps } from '../time-to-alert/unchecked-steps.ts'
 
 export type ProofGaps = { monitors: number; probes: Record<PeerStep, ProbeFact[]> }
 
@@ -14,7 +14,7 @@ export function findProofGaps(groups: readonly MonitorGroup[], online: readonly 
       .filter((probe) => canRun(fitnessOf(probe), group) === 'yes')
       .map((probe) => ({
         probe,
-        steps: uncheckedSteps(group, Boolean(probe.abilities?.relay), probe.peer_checks),
+        steps: uncheckedSteps(group, probe),
       }))
     const unproven = able.filter(({ steps }) => steps.length > 0)
     const spare = Math.min(group.vantages, able.length) - group.quorum
@@ -32,6 +32,15 @@ export function findProofGaps(groups: readonly MonitorGroup[], online: readonly 
     probes: { port_25: lacking('port_25'), inbox: lacking('inbox') },
   }
 }
+
+const uncheckedSteps = (group: MonitorGroup, { abilities, peer_checks }: ProbeFact) =>
+  expectedSteps(group, {
+    impairments: [],
+    has_relay: Boolean(abilities?.relay),
+    makes_own_checks: true,
+    peer_checks,
+    other_source: null,
+  }).flatMap(({ step, state }) => (state === 'works' ? [] : step))
 
 const fitnessOf = ({ abilities, return_domain, impairments }: ProbeFact): Fitness => ({
   impairments,

@@ -1,4 +1,5 @@
 /** The readiness item about reference servers: whether the probes can check themselves. */
+import { checksBesideReferences } from '../../../common/wire/knows.ts'
 import type { ProbeFact } from '../fleet/probe-fact.ts'
 import { canSelfCheck, selfCheckDomainsMin } from '../time-to-alert/time-to-alert.ts'
 import { setting } from './commands.ts'
@@ -48,13 +49,15 @@ export function references(facts: ReadinessFacts): ReadinessItem {
       consequence: effect,
       steps: [again],
     })
-  const unproven = online.filter(({ selfChecks }) => !canSelfCheck(selfChecks, null, installationOf(facts)))
+  const unanswered = online.filter(({ selfChecks }) => !canSelfCheck(selfChecks, null, installationOf(facts)))
+  const unproven = unanswered.filter((probe) => !hasWorkingPeers(probe))
   const status: Status = unproven.some(({ selfChecks }) => selfChecks.length > 0) ? 'failing' : 'warning'
   return item('references', title, status, `${silent.slice(0, shown).join('. ')}.`, {
     consequence:
       unproven.length > 0
         ? effect
-        : 'Self-checks rely on the remaining servers. If those fail too, outages stay unconfirmed.',
+        : `Self-checks rely on ${unanswered.length > 0 ? 'the other probes' : 'the remaining servers'}. ` +
+          'If those fail too, outages stay unconfirmed.',
     steps: [
       ...(unproven
         .concat(online)
@@ -73,6 +76,11 @@ export function references(facts: ReadinessFacts): ReadinessItem {
     concerns: concerning(unproven),
   })
 }
+
+const hasWorkingPeers = ({ version, peer_checks }: ProbeFact): boolean =>
+  checksBesideReferences(version ?? undefined) &&
+  peer_checks?.port_25 === 'passed' &&
+  peer_checks.inbox === 'passed'
 
 /** It asks for a reference server only where one would change what is reported. */
 function withoutReferences(facts: ReadinessFacts): ReadinessItem {
@@ -131,7 +139,10 @@ const provableSteps = [
 function workingReferences(warning: string, online: readonly ProbeFact[]): ReadinessItem {
   const unproven = provableSteps.filter(({ reach }) =>
     online.some(
-      ({ selfChecks }) => !selfChecks.some(({ reached, returned }) => reached?.includes(reach) ?? returned),
+      ({ selfChecks, version }) =>
+        // Its control look-ups show that DNS works.
+        !(reach === 'lookup' && checksBesideReferences(version ?? undefined)) &&
+        !selfChecks.some(({ reached, returned }) => reached?.includes(reach) ?? returned),
     ),
   )
   if (unproven.length === 0) return item('references', title, 'ok', warning)

@@ -3,6 +3,9 @@
  * that can prove their health, a working channel and a contact.
  */
 
+import type { ProbeOutlook } from '../evaluation/self-checks/outlook.ts'
+import { weigh } from '../evaluation/self-checks/rule.ts'
+import type { StepState } from '../evaluation/self-checks/steps.ts'
 import { failsWidely } from '../evaluation/verdict.ts'
 import type { ChannelKind } from '../notifications/channels.ts'
 import type { SmsDelivery } from '../sms/delivery.ts'
@@ -35,10 +38,8 @@ export type Installation = {
 export type ReferenceSelfCheck = { reference: string; domain: string; returned: boolean }
 
 export type TimedLocation = CurrentLocation & {
-  /** Newest first. */
-  selfChecks: readonly ReferenceSelfCheck[]
-  /** It needs no reference server for this monitor, because of its peers, its relay or control look-ups. */
-  checks_itself: boolean
+  /** The present state of the steps that its tests depend on. */
+  steps: readonly StepState[]
   contradicted: number
   monitors_held: number
 }
@@ -57,7 +58,7 @@ export type TimeToAlert = {
 }
 
 export function timeToAlert(
-  monitor: Timing & { domain: string; pending: boolean; paused?: boolean },
+  monitor: Timing & { pending: boolean; paused?: boolean },
   locations: readonly TimedLocation[],
   reach: Reach,
   installation: Installation,
@@ -76,14 +77,14 @@ export function timeToAlert(
     ? locations.map((location) => ({ ...location, verdict: 'pass' as const }))
     : locations
   const activeBoundS = boundS(monitor, activeLocations(assumed))
-  // Without a self-check, it takes two failed tests (core/evaluation/counting.ts).
-  const isWaived = isSelfCheckWaived(monitor, installation) && !canSelfCheck([], null, installation)
-  const provenBoundS = boundS(
-    isWaived ? { ...monitor, mode: 'seed' } : monitor,
-    activeLocations(
-      assumed.map((location) => unlessProven(location, monitor.domain, installation, isWaived)),
-    ),
+  const may_repeat = monitor.quorum === 1 && installation.references.length === 0
+  const weightOf = (location: TimedLocation) =>
+    failsWidely(location) ? 'void' : weigh(location.steps, { may_repeat })
+  const counting = assumed.map((location) =>
+    ['counts', 'if_repeated'].includes(weightOf(location)) ? location : { ...location, lost: true },
   )
+  const needsRetest = assumed.some((location) => weightOf(location) === 'if_repeated')
+  const provenBoundS = boundS(needsRetest ? { ...monitor, mode: 'seed' } : monitor, activeLocations(counting))
   const missing: Record<Lack, boolean> = {
     running: monitor.paused === true,
     policy: reach === null,
@@ -116,22 +117,18 @@ function firstAlertS(reach: Reach): number | null {
   return null
 }
 
-export const isSelfCheckWaived = (
-  { quorum }: Pick<Timing, 'quorum'>,
-  { references }: Installation,
-): boolean => quorum === 1 && references.length === 0
-
-/** Treats a location whose failures would not count as offline. */
-const unlessProven = (
-  location: TimedLocation,
-  domain: string,
-  installation: Installation,
-  isWaived: boolean,
-): TimedLocation =>
-  (isWaived || location.checks_itself || canSelfCheck(location.selfChecks, domain, installation)) &&
-  !failsWidely(location)
-    ? location
-    : { ...location, lost: true }
+/** What can show a probe's steps to work, besides its own checks. */
+export function otherSourceOf(
+  selfChecks: readonly ReferenceSelfCheck[],
+  targetDomain: string | null,
+  installation: Pick<Installation, 'references' | 'watched_domains'>,
+  hasRelay: boolean,
+): ProbeOutlook['other_source'] {
+  const hasReferences = installation.references.length > 0
+  // A probe with a relay sends its self-checks to its own address, and only after a failure.
+  if (!(hasRelay && hasReferences) && !canSelfCheck(selfChecks, targetDomain, installation)) return null
+  return hasReferences ? 'reference' : 'pass_elsewhere'
+}
 
 /**
  * Without a reference server, this many monitored domains are enough for self-checks, because a test of

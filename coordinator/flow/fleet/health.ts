@@ -3,7 +3,7 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Health } from '../../../common/wire/results.ts'
 import { findImpairments } from '../../core/fleet/find-impairments.ts'
-import { settle } from '../../core/fleet/impairments.ts'
+import { pastAfter, settle } from '../../core/fleet/impairments.ts'
 import { announce } from '../../store/db/announce.ts'
 import type { Sql, SqlPool } from '../../store/db/connection.ts'
 import { readConditions, saveImpairments } from '../../store/fleet/impairments.ts'
@@ -21,13 +21,16 @@ export async function takeHealth(sql: Sql, probeId: string, health: Health): Pro
 export async function reviewImpairments(pool: SqlPool): Promise<void> {
   const fleet = await readConditions(pool)
   const found = findImpairments(fleet)
-  for (const { id, seen, impairments, now_ms } of fleet) {
+  for (const { id, seen, impairments, past, now_ms } of fleet) {
     const next = settle(found.get(id) ?? [], seen, now_ms)
     if (isDeepStrictEqual(next, { seen, impairments })) continue
     await pool.begin(async (sql) => {
       // The probe's row last, because heartbeats wait for its lock.
       if (!isDeepStrictEqual(next.impairments, impairments)) await reconsider(sql, id)
-      await saveImpairments(sql, id, next)
+      await saveImpairments(sql, id, {
+        ...next,
+        past: pastAfter({ impairments, seen, past }, next.impairments, now_ms),
+      })
     })
   }
 }

@@ -8,10 +8,10 @@
 import { domainOf } from '../../../common/mail/headers.ts'
 import type { ResultBatch } from '../../../common/wire/documents.ts'
 import type { SelfCheck, TestResult } from '../../../common/wire/results.ts'
-import { mailSystemOf } from '../../core/evaluation/contradiction.ts'
 import { isRequestedFailure } from '../../core/evaluation/expected-failures.ts'
 import { repeatsFailure } from '../../core/evaluation/long-outage.ts'
 import { isDelayedResult } from '../../core/evaluation/past-outage.ts'
+import { systemOf } from '../../core/evaluation/self-checks/witnesses.ts'
 import { isPass, isPossibleFailure } from '../../core/evaluation/verdict.ts'
 import { estimateOffsetMs } from '../../core/fleet/probe-clock.ts'
 import { locationFailureKey } from '../../core/incidents/failure-change.ts'
@@ -39,6 +39,7 @@ import {
 } from '../../store/ingest/ingest.ts'
 import type { DatabaseContext } from '../context.ts'
 import { afterIngest } from './after-ingest.ts'
+import { withDnsAnswers } from './dns-answers.ts'
 
 type Admitted = AdmittedResult & {
   target_domain: string | null
@@ -76,7 +77,7 @@ function estimated(result: TestResult, clock_offset_ms: number | null): TestResu
 
 const withMailSystem = (result: Admitted) => ({
   ...result,
-  mail_system: result.target_domain === null ? null : mailSystemOf(result.target_domain, result.detail.mx),
+  mail_system: result.target_domain === null ? null : systemOf(result.target_domain, result.detail.mx),
 })
 
 /** Commits the batch and returns the rejected records. All others are durable when it resolves. */
@@ -90,7 +91,8 @@ export async function ingestBatch(
   const refused: Rejection[] = []
   const admitted: Admitted[] = []
   const { lates, overdues, attempts } = await system.begin(async (sql) => {
-    admitted.push(...(await admitResults(sql, probe, batch.results, refused)))
+    const results = await withDnsAnswers({ ...context, sql }, probe.id, batch.results)
+    admitted.push(...(await admitResults(sql, probe, results, refused)))
     // Pipelined to save network round trips. The database still runs them in order.
     const [told, notes, proved] = await Promise.all([
       insertResults(sql, probe, admitted),

@@ -1,16 +1,16 @@
 /** The maximum time to alert that a monitor states now, and the verdicts on which that rests. */
 import { domainOfTarget } from '../../core/evaluation/contradiction.ts'
-import { latestVerdict, verdictOf } from '../../core/evaluation/verdict.ts'
-import { isBehindOwnBlock, makesOwnChecks, withFleetProof } from '../../core/fleet/fleet-proof.ts'
+import { readMoment } from '../../core/evaluation/evaluate.ts'
+import { expectedSteps, makesOwnChecks } from '../../core/evaluation/self-checks/outlook.ts'
+import { isPass, latestVerdict, passVerdict, type TestWithVerdict } from '../../core/evaluation/verdict.ts'
 import { activeLocations, firstTestWaitS, type Timing } from '../../core/time-to-alert/detection-bound.ts'
 import {
   type Installation,
-  isSelfCheckWaived,
+  otherSourceOf,
   type TimedLocation,
   type TimeToAlert,
   timeToAlert,
 } from '../../core/time-to-alert/time-to-alert.ts'
-import { checksItself } from '../../core/time-to-alert/unchecked-steps.ts'
 import type { LatestTest } from '../../store/monitors/latest-tests.ts'
 import type { MonitorRow } from '../../store/monitors/monitor-rows.ts'
 
@@ -18,29 +18,35 @@ export type EvaluatedLocation = LatestTest & ReturnType<typeof latestVerdict>
 
 type Shown = Pick<
   MonitorRow,
-  'kind' | 'target' | 'overdue_s' | 'latest' | 'now_ms' | 'decision' | 'pause' | 'steps'
+  'kind' | 'target' | 'overdue_s' | 'latest' | 'evidence' | 'now_ms' | 'decision' | 'pause' | 'steps'
 >
 
 export function statedTimeToAlert(
   monitor: Timing & Shown,
   installation: Installation,
 ): { locations: EvaluatedLocation[]; alertTime: TimeToAlert } {
-  const { latest, now_ms, decision } = monitor
-  const known = {
-    self_check_waived: isSelfCheckWaived(monitor, installation),
-    port_confirmed: decision === 'down',
-  }
-  const locations = latest.map((location) => {
-    const test = location.test && { ...location.test, ...ownProofOf(location, monitor, installation) }
-    const network_confirmed = known.self_check_waived && location.detail?.network_ok === true
-    const unsupported = isBehindOwnBlock(location.detail ?? {}, location)
-    const withVerdict = test && {
-      ...test,
-      ...verdictOf(test, location, now_ms, { ...known, network_confirmed, unsupported, ...test }),
-    }
-    return { ...location, test, ...latestVerdict(withVerdict, monitor, now_ms) }
+  const evaluated = newestEvaluated(monitor, installation)
+  const locations = monitor.latest.map((location) => {
+    const { test, probe_id } = location
+    const newest =
+      test && isPass(test.outcome) ? { ...test, ...passVerdict(test.outcome) } : evaluated(probe_id)
+    return { ...location, ...latestVerdict(newest, monitor, monitor.now_ms) }
   })
   return { locations, alertTime: timeWith(monitor, locations, installation).alertTime }
+}
+
+/** Each location's newest test, with the verdict that an evaluation would give it now. */
+function newestEvaluated({ evidence: loaded }: Shown, { references }: Installation) {
+  if (loaded === null) return () => null
+  const { state, rules, now_ms } = loaded.monitor
+  // Before the first reply, messages from all locations time out alike, and none of them is new.
+  const known = loaded.evidence.locations.map(({ unanswered, ...location }) =>
+    unanswered && state.watched ? { ...location, unanswered } : location,
+  )
+  const evidence = { ...loaded.evidence, locations: known, without_references: references.length === 0 }
+  const { locations } = readMoment(state, rules, evidence, now_ms).moment.evidence
+  return (probeId: string): TestWithVerdict | null =>
+    locations.find(({ probe_id }) => probe_id === probeId)?.tests[0] ?? null
 }
 
 /** The longest time from the start of a failing test to the alert, or null if none can be stated. */
@@ -67,32 +73,33 @@ function timeWith(
   // Nobody is alerted before the first reply has arrived.
   const watched = {
     ...monitor,
-    domain: domainOfTarget(monitor.target),
     pending: decision === 'pending',
     paused: monitor.pause !== null,
     overdue_s: latest.every(({ follows_up }) => follows_up) ? monitor.overdue_s : null,
   }
   const timed = locations.map((location) => ({
     ...timedLocation(location),
-    checks_itself: checksItself(monitor, probeOf(location, installation), installation.references.length > 0),
+    steps: stepsAt(location, monitor, installation),
   }))
   return { timed, alertTime: timeToAlert(watched, timed, monitor.steps, installation) }
 }
 
-const hasOwnChecks = ({ domain, capabilities }: LatestTest, { references }: Installation): boolean =>
-  makesOwnChecks({ return_domain: domain.return_domain, capabilities }, references.length > 0)
-
-function ownProofOf(location: LatestTest, monitor: Timing & Shown, installation: Installation) {
-  const { test, detail } = location
-  if (test === null || !hasOwnChecks(location, installation)) return {}
-  return withFleetProof(test, { outcome: test.outcome, stage: test.stage ?? null }, detail ?? {}, monitor)
+function stepsAt(location: LatestTest, monitor: Shown, installation: Installation) {
+  const { domain, capabilities, version, impairments, peer_checks, selfChecks } = location
+  const release = { return_domain: domain.return_domain, capabilities, version }
+  return expectedSteps(monitor, {
+    impairments,
+    peer_checks,
+    has_relay: domain.relay != null,
+    makes_own_checks: makesOwnChecks(release, installation.references.length > 0),
+    other_source: otherSourceOf(
+      selfChecks,
+      domainOfTarget(monitor.target),
+      installation,
+      domain.relay != null,
+    ),
+  })
 }
-
-const probeOf = (location: LatestTest, installation: Installation) => ({
-  hasRelay: location.domain.relay != null,
-  makesOwnChecks: hasOwnChecks(location, installation),
-  checks: location.peer_checks,
-})
 
 /**
  * Tests are scheduled by the probe's clock, so its offset is added, rounded to seconds. `detectionBudgetS`
@@ -105,7 +112,7 @@ function timedLocation({
   verdict,
   reason,
   ...location
-}: EvaluatedLocation): Omit<TimedLocation, 'checks_itself'> {
+}: EvaluatedLocation): Omit<TimedLocation, 'steps'> {
   const start_ms = phase_ms + Math.round((clock_offset_ms ?? 0) / 1000) * 1000
   return { ...location, start_ms, verdict: reason === 'awaiting_proof' ? 'abstain' : verdict }
 }

@@ -33,11 +33,14 @@ export const monitorsWithTeam = (sql: Sql): Part => sql`(
   where level.team_policy_id is not null)`
 
 /** Reads the team's rows within a customer's transaction. Nothing else may run in it meanwhile. */
-export async function asTeam<T>(sql: Sql, read: () => Promise<T>): Promise<T> {
+export const asTeam = <T>(sql: Sql, read: () => Promise<T>): Promise<T> => readAs(sql, teamId, read)
+
+/** The same for any customer. `*` is all of them. */
+export async function readAs<T>(sql: Sql, customerId: string, read: () => Promise<T>): Promise<T> {
   const { before } = only(
     await sql<{ before: string }[]>`select coalesce(current_setting('app.customer', true), '') as before`,
   )
-  await sql`select set_config('app.customer', ${teamId}, true)`
+  await sql`select set_config('app.customer', ${customerId}, true)`
   const result = await read()
   await sql`select set_config('app.customer', ${before}, true)`
   return result

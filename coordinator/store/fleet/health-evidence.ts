@@ -1,15 +1,16 @@
-/** Loads the evidence that core/fleet/probe-health.ts uses to decide whether a probe is healthy. */
+/** Loads a probe's other tests, as sources for core/evaluation/self-checks/table.ts. */
 import { domainOf } from '../../../common/mail/headers.ts'
 import {
+  type Greeting,
   type NewestReturn,
-  needsSelfCheck,
+  noOtherTests,
   type OtherFailure,
+  type OtherTests,
   type OwnTest,
-  type ProbeRecord,
   type SelfCheck,
-  spanOfSelfChecks,
-} from '../../core/fleet/probe-health.ts'
-import type { Greeting } from '../../core/fleet/service-health.ts'
+} from '../../core/evaluation/self-checks/record.ts'
+import { spanOfSelfChecks } from '../../core/evaluation/self-checks/references.ts'
+import { needsSteps } from '../../core/evaluation/self-checks/table.ts'
 import { merged } from '../../core/time/spans.ts'
 import type { Part, Sql } from '../db/connection.ts'
 
@@ -17,20 +18,16 @@ type Location = { probe_id: string; tests: readonly OwnTest[] }
 /** The tests that one probe ran between two reboots. */
 type Boot = { probe_id: string; boot_id: string; tests: OwnTest[] }
 
-export type HealthRecord = ProbeRecord & { greetings: readonly Greeting[] }
-
-const noRecord: HealthRecord = { selfChecks: [], returns: [], failures: [], greetings: [] }
-
 /**
- * Reads the probes' health evidence around all these tests once, and nothing if none needs a self-check.
+ * Reads the probes' health evidence around all these tests once, and nothing if none has failed.
  * Returns a way to get the part of it that is about some of the tests.
  */
-export async function readProbeRecords(
+export async function readOtherTests(
   sql: Sql,
   locations: readonly Location[],
-): Promise<(probeId: string, tests: readonly OwnTest[]) => HealthRecord> {
+): Promise<(probeId: string, tests: readonly OwnTest[]) => OtherTests> {
   const boots = bootsOf(locations)
-  if (boots.length === 0) return () => noRecord
+  if (boots.length === 0) return () => noOtherTests
   const [selfChecks, returns, failures, greetings] = await Promise.all([
     readSelfChecks(sql, boots),
     readReturns(sql, boots),
@@ -42,8 +39,8 @@ export async function readProbeRecords(
   const failuresOf = byProbe(failures)
   const greetingsOf = byProbe(greetings)
   return (probeId, tests) => {
-    const spans = merged(tests.filter(needsSelfCheck).map(spanOfSelfChecks))
-    if (spans.length === 0) return noRecord
+    const spans = merged(tests.filter(needsSteps).map(spanOfSelfChecks))
+    if (spans.length === 0) return noOtherTests
     const isNear = ({ started_uptime_ms: atMs }: SelfCheck) =>
       spans.some(({ start_ms, end_ms }) => atMs >= start_ms && atMs <= end_ms)
     return {
@@ -60,7 +57,7 @@ const byProbe = <T extends { probe_id: string }>(rows: readonly T[]): Map<string
 
 const bootsOf = (locations: readonly Location[]): Boot[] =>
   [...byProbe(locations)].flatMap(([probe_id, its]) => {
-    const failed = its.flatMap(({ tests }) => tests.filter(needsSelfCheck))
+    const failed = its.flatMap(({ tests }) => tests.filter(needsSteps))
     return [...Map.groupBy(failed, ({ boot_id }) => boot_id)].flatMap(([boot_id, tests]) =>
       boot_id === null ? [] : { probe_id, boot_id, tests },
     )

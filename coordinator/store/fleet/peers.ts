@@ -1,6 +1,14 @@
 import type { FleetMember } from '../../core/fleet/peers.ts'
 import type { Sql } from '../db/connection.ts'
+import { only } from '../db/listing.ts'
 import { isLost, relayOf, returnAddressOf } from './probes.ts'
+
+export const readRelease = async (sql: Sql, probeId: string) =>
+  only(
+    await sql<{ return_domain: string; capabilities: string[] | null }[]>`
+      select split_part(return_address, '@', 2) as return_domain, capabilities
+      from probes where id = ${probeId}`,
+  )
 
 /** The probes that have enrolled under the present root key, and are not retired. */
 export const readFleet = async (sql: Sql): Promise<FleetMember[]> =>

@@ -1,9 +1,9 @@
 import { domainOf } from '../../../common/mail/headers.ts'
 import { isReturnAddress } from '../../../common/wire/abilities.ts'
 import type { Health, Outcome, Reach } from '../../../common/wire/results.ts'
+import { cameBack } from '../../core/evaluation/self-checks/references.ts'
 import { findImpairments } from '../../core/fleet/find-impairments.ts'
 import type { ProbeFact } from '../../core/fleet/probe-fact.ts'
-import { cameBack } from '../../core/fleet/probe-health.ts'
 import type { Sql } from '../db/connection.ts'
 import { readConditions } from './impairments.ts'
 import { isConnected, isDrained } from './probes.ts'
@@ -17,7 +17,7 @@ export async function readProbeFacts(sql: Sql, hasBlocklists: boolean): Promise<
   }
   const rows = await sql<Row[]>`
     select p.id, p.name, p.region, p.asn, lower(split_part(p.return_address, '@', 2)) as return_domain,
-      p.health, p.clock_offset_ms, p.rejected_by, p.monitors_held, p.needs_new_token,
+      p.health, p.version, p.clock_offset_ms, p.rejected_by, p.monitors_held, p.needs_new_token,
       ${isDrained(sql)} as drained, (p.recovered_at > now() - interval '10 minutes') is true as is_recovering,
       (select string_agg(tally#>>'{problem,seen,detail}', ' ')
         from domains d, jsonb_array_elements(d.tallies) tally

@@ -15,7 +15,7 @@ import type { Tables } from '../tables.ts'
 /** How many of a probe's newest failures are read: enough for `failsWidely` in core/evaluation/verdict.ts. */
 const failuresMax = 100
 
-type FailureOfCustomer = ProbeFailure & { customer_id: string }
+type FailureOfCustomer = ProbeFailure & { customer_id: string; address: string | null }
 
 /** The monitor of `probe_failures f`, as tested by this row of `probes`. */
 const failedMonitorAt = (sql: Sql, probe: string) => ({
@@ -49,7 +49,8 @@ export async function loadFailures(sql: Sql, windowMs: number): Promise<FailureO
   const correctedStart = (test: string, probe: string) =>
     sql`${sql(test)}.started_at + ${clockCorrection(sql, probe)}`
   return await sql<FailureOfCustomer[]>`
-    select q.id as probe_id, q.region, f.customer_id, f.domain, ${correctedStart('f', 'q')} as started_ms,
+    select q.id as probe_id, q.region, f.customer_id, f.domain, f.address,
+      ${correctedStart('f', 'q')} as started_ms,
       ${hasPassedSince(sql, windowMs)} as returned_since,
       coalesce((
         select jsonb_agg(jsonb_build_object('region', o.region, 'outcome', n.outcome, 'started_ms',
@@ -75,9 +76,9 @@ export async function loadFailures(sql: Sql, windowMs: number): Promise<FailureO
 export function loadRejections(
   sql: Sql,
   windowMs: number,
-): Promise<{ probe_id: string; customer_id: string; domain: string }[]> {
+): Promise<{ probe_id: string; customer_id: string; domain: string; address: string | null }[]> {
   return sql`
-    select q.id as probe_id, f.customer_id, f.domain
+    select q.id as probe_id, f.customer_id, f.domain, f.address
     from probes q
     cross join lateral (
       select f.* from probe_failures f

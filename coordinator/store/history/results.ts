@@ -1,7 +1,7 @@
 /** Reads results for display, each with its late return if there was one. */
 
 import type { Outcome, ResultDetail, Stage } from '../../../common/wire/results.ts'
-import { expiredCertificate } from '../../core/fleet/probe-health.ts'
+import { expiredCertificate } from '../../core/evaluation/self-checks/record.ts'
 import type { TestEvidence } from '../../core/incidents/failure-table.ts'
 import { withReasonCode } from '../../core/text/released-wording.ts'
 import { type Key, keyTable } from '../db/batch.ts'

@@ -6,19 +6,17 @@
 import { dayMs } from '../../../common/durations.ts'
 import { followUpTimes } from '../../../common/follow-up.ts'
 import { setupOf } from '../../../common/monitor-types/kinds.ts'
-import { mailSystemOf } from '../../core/evaluation/contradiction.ts'
 import type { Evidence, LocationEvidence } from '../../core/evaluation/evidence.ts'
 import { deferralOf } from '../../core/evaluation/greylisting.ts'
-import { testsNeededSinceMs } from '../../core/evaluation/needed-tests.ts'
+import { testsNeededSinceMs, troubleSinceMs } from '../../core/evaluation/needed-tests.ts'
+import { type Failure, recordOf } from '../../core/evaluation/self-checks/record.ts'
+import { readSteps } from '../../core/evaluation/self-checks/table.ts'
 import { isPass, type TestFact, verdictOf } from '../../core/evaluation/verdict.ts'
-import { isBehindOwnBlock, makesOwnChecks, withFleetProof } from '../../core/fleet/fleet-proof.ts'
-import { seemsOwnFault, withoutOlderIncidents } from '../../core/fleet/probe-health.ts'
-import { healthOf } from '../../core/fleet/service-health.ts'
 import { countFor } from '../../core/fleet/system-counts.ts'
 import { monitorTable, rowsFor } from '../db/batch.ts'
 import { clockCorrection, runningSince } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
-import { type HealthRecord, readProbeRecords } from '../fleet/health-evidence.ts'
+import { readOtherTests } from '../fleet/health-evidence.ts'
 import type { ClaimedMonitor } from './evaluation.ts'
 import { type LocationRow, loadLocations, loadPools } from './locations.ts'
 import { loadPasses, loadTests, type TestRow } from './tests.ts'
@@ -49,8 +47,8 @@ export async function loadEvidence(
   // After a change of the return address, it depends on the probe's own clock which of them a test used.
   const mayBeUnanswered = (location: LocationRow) =>
     (lastPassOf(location)?.started_ms ?? Number.NEGATIVE_INFINITY) < (location.address_since_ms ?? 0) + dayMs
-  const [recordOf, unansweredList] = await Promise.all([
-    readProbeRecords(
+  const [otherTestsOf, unansweredList] = await Promise.all([
+    readOtherTests(
       sql,
       locations.map((location) => ({ probe_id: location.probe_id, tests: rowsOf(location) })),
     ),
@@ -64,16 +62,13 @@ export async function loadEvidence(
   const facts = new Map(
     locations.map((location) => {
       const { monitor, probe_id } = location
-      const { now_ms, rules } = monitor
-      const troubleSinceMs =
-        Math.min(
-          sinceMsOf(monitor),
-          monitor.state.incident?.since_ms ?? now_ms,
-          now_ms - rules.timeout_s * 1000,
-        ) -
-        rules.period_s * 1000
-      const record = withoutOlderIncidents(recordOf(probe_id, rowsOf(location)), troubleSinceMs)
-      return [location, rowsOf(location).map((row) => factOf(row, location, record, withoutReferences))]
+      const { state, rules, now_ms: nowMs, kind, target, port, target_domain: domain } = monitor
+      const trouble_since_ms = troubleSinceMs(state, rules, { nowMs, sinceMs: sinceMsOf(monitor) })
+      const around = {
+        record: recordOf(otherTestsOf(probe_id, rowsOf(location)), location),
+        monitor: { kind, target, port, domain, trouble_since_ms },
+      }
+      return [location, rowsOf(location).map((row) => factOf(row, around))]
     }),
   )
   const testsOf = (location: LocationRow) => facts.get(location) ?? []
@@ -138,27 +133,8 @@ function factsOfProbe(location: LocationRow): Omit<LocationEvidence, 'tests' | '
   }
 }
 
-function factOf(
-  row: TestRow,
-  location: LocationRow,
-  record: HealthRecord,
-  withoutReferences: boolean,
-): TestFact {
-  const { monitor, inbox_ok } = location
-  const { target_domain: domain } = monitor
-  const { mx, address, login_skipped, login_delay_s } = row
-  const target = {
-    domain,
-    system: mailSystemOf(domain, mx ?? undefined),
-    port: row.port ?? monitor.port,
-    address,
-  }
-  let health = healthOf(row, record, target)
-  if (withoutReferences && seemsOwnFault(row, health, record, target, inbox_ok)) health.doubted = true
-  if (makesOwnChecks(location, !withoutReferences)) {
-    const tested = { kind: monitor.kind, target: monitor.target, quorum: monitor.rules.quorum }
-    health = withFleetProof(health, row, row, tested)
-  }
+function factOf(row: TestRow, { record, monitor }: Omit<Failure, 'test'>): TestFact {
+  const { login_skipped, login_delay_s } = row
   // Built field by field, because this runs for every test of every evaluation.
   const test: TestFact = {
     id: row.id,
@@ -169,17 +145,12 @@ function factOf(
     finished_ms: row.finished_ms,
     outcome: row.outcome,
     stage: row.stage,
-    doubted: health.doubted,
-    proved: health.proved,
-    proved_since: health.proved_since,
+    reported_ms: row.reported_ms,
+    steps: readSteps({ test: row, record, monitor }),
   }
-  if (health.port_suspect) test.port_suspect = true
   if (login_skipped || login_delay_s) Object.assign(test, { login_skipped, login_delay_s })
   if (row.is_short) test.followed_up = true
-  if (isBehindOwnBlock(row, location)) test.doubted = true
-  else if (row.network_ok) test.network_ok = true
   Object.assign(test, deferralOf(row, row.response, monitor.target))
-  if (withoutReferences) test.reported_ms = row.reported_ms
   return test
 }
 

@@ -3,8 +3,8 @@
 import { knowsPlan } from '../../../common/wire/knows.ts'
 import type { Evidence } from '../../core/evaluation/evidence.ts'
 import type { FailureDomain } from '../../core/evaluation/failure-domain.ts'
+import type { ProbeReport } from '../../core/evaluation/self-checks/record.ts'
 import { canRun, type Fitness, runsNothing } from '../../core/fleet/can-run.ts'
-import { has, ofInbox } from '../../core/fleet/impairments.ts'
 import type { CountsByCustomer } from '../../core/fleet/system-counts.ts'
 import { monitorTable, type OfMonitor, rowsFor } from '../db/batch.ts'
 import type { Sql } from '../db/connection.ts'
@@ -15,16 +15,15 @@ import type { ClaimedMonitor } from './evaluation.ts'
 
 type ProbeRow = Pick<Tables['probes'], 'region' | 'asn' | 'contradicted' | 'rejected_by' | 'monitors_held'> &
   Narrowed<Tables['probes'], { counts_by_customer: CountsByCustomer }> &
-  Fitness & {
+  Fitness &
+  ProbeReport & {
     probe_id: string
     return_domain: string
     relay: string | null
     lost: boolean
     connected_ms: number | null
     only_reconnected: boolean
-    capabilities: string[] | null
     address_since_ms: number | null
-    inbox_ok: boolean
     now_ms: number
   }
 
@@ -46,10 +45,13 @@ export async function loadLocations(
     select p.id as probe_id, p.region, p.asn, split_part(p.return_address, '@', 2) as return_domain,
       ${relayOf(sql)} as relay, ${isLost(sql)} as lost, p.connected_at as connected_ms,
       p.return_address_since as address_since_ms, p.contradicted, p.rejected_by, p.counts_by_customer,
-      p.monitors_held, coalesce((p.health->>'inbox_ok')::boolean, true) as inbox_ok, now() as now_ms,
+      p.monitors_held, now() as now_ms, p.impairments_seen as seen, p.past_impairments as past,
+      coalesce(p.health_at, 'epoch') as health_ms, jsonb_strip_nulls(jsonb_build_object(
+        'inbox_ok', p.health->'inbox_ok', 'traffic', p.health->'traffic',
+        'peer_checks', (p.health->'peer_checks') - 'peers')) as health,
       (p.connected_at > now() - interval '1 minute' and p.enrolled_at < now() - interval '1 minute'
         and (p.recovered_at > now() - interval '1 minute') is not true) is true as only_reconnected,
-      p.capabilities, ${fitnessColumns(sql)}
+      ${fitnessColumns(sql)}
     from probes p where p.id = any(${[...new Set(monitors.flatMap(probeIdsOf))]}::uuid[])
     order by p.region, p.id`
   const locationsOf = (monitor: ClaimedMonitor): LocationRow[] => {
@@ -61,7 +63,6 @@ export async function loadLocations(
         return {
           ...probe,
           lost: probe.lost || runsNothing(probe),
-          inbox_ok: probe.inbox_ok && !has(probe, ...ofInbox, 'runs_twice'),
           monitor,
           customer_id: monitor.customer_id,
           monitor_id: monitor.monitor_id,

@@ -1,9 +1,8 @@
 /** The tests that evaluations read, for many locations at once. */
 import { passSufficesBeforeMs } from '../../core/evaluation/needed-tests.ts'
 import { decisionWindowMs } from '../../core/evaluation/replay.ts'
+import type { OwnTest } from '../../core/evaluation/self-checks/record.ts'
 import type { TestFact } from '../../core/evaluation/verdict.ts'
-import type { OwnChecks } from '../../core/fleet/fleet-proof.ts'
-import type { OwnTest } from '../../core/fleet/probe-health.ts'
 import { type Column, monitorOfRow, monitorTable, rowsFor } from '../db/batch.ts'
 import { clockCorrection } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
@@ -19,11 +18,7 @@ export type TestRow = Pick<
   'id' | 'cause' | 'attempt' | 'first_test_id' | 'started_ms' | 'finished_ms'
 > &
   Required<Pick<TestFact, 'login_skipped' | 'login_delay_s' | 'reported_ms'>> &
-  OwnChecks &
   OwnTest & {
-    /** Set if the result names the port itself. */
-    port: number | null
-    address: string | null
     is_short: boolean
     response: string
   }
@@ -229,7 +224,7 @@ function testColumns(sql: Sql): Part {
     (detail->>'login_delay_s')::int as login_delay_s, detail->>'address' as address,
     detail ? 'short_timeout_s' as is_short, detail @> '{"network_ok": true}' as network_ok,
     detail->>'peer_check' as peer_check, detail->>'reason_code' as reason_code,
-    detail->>'direction' as direction,
+    detail->>'direction' as direction, detail->>'relay' as relay,
     case when r.outcome in ('deferred', 'blocked') then coalesce(detail->>'server_words', '') else '' end
       as response`
 }

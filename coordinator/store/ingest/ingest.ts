@@ -1,7 +1,7 @@
 /** Stores what probes report, each record once. */
 import type { LateReturn, Overdue, Reach, SelfCheck } from '../../../common/wire/results.ts'
+import { sameMomentMs } from '../../core/evaluation/self-checks/references.ts'
 import { isPass } from '../../core/evaluation/verdict.ts'
-import { sameMomentMs } from '../../core/fleet/probe-health.ts'
 import type { GivenJob, HeldAssignment } from '../../core/ingest/admission.ts'
 import { referenceStateAfter } from '../../core/ingest/reference-state.ts'
 import { arrayOf } from '../db/arrays.ts'

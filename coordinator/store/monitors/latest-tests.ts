@@ -2,30 +2,24 @@
 
 import type { PeerChecks } from '../../../common/wire/peers.ts'
 import type { ResultDetail } from '../../../common/wire/results.ts'
-import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
-import { domainOfTarget, mailSystemOf } from '../../core/evaluation/contradiction.ts'
 import type { FailureDomain } from '../../core/evaluation/failure-domain.ts'
-import { deferralOf } from '../../core/evaluation/greylisting.ts'
 import type { TestFact } from '../../core/evaluation/verdict.ts'
 import type { Impairment } from '../../core/fleet/impairments.ts'
-import type { OwnTest } from '../../core/fleet/probe-health.ts'
-import { healthOf } from '../../core/fleet/service-health.ts'
 import { type CountsByCustomer, countFor } from '../../core/fleet/system-counts.ts'
 import type { ReferenceSelfCheck } from '../../core/time-to-alert/time-to-alert.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import type { HealthRecord } from '../fleet/health-evidence.ts'
 import { isDisabled } from '../fleet/impairments.ts'
 import { isLost, relayOf } from '../fleet/probes.ts'
 import { locationOf, newestResults, startedSince } from '../history/result-rows.ts'
-import { failedStage, isBackedOff, isPassed } from '../history/results.ts'
+import { isBackedOff } from '../history/results.ts'
 import type { Tables } from '../tables.ts'
 import { kindsWith, mailKindList } from './mail-kinds.ts'
-import { activeLocations, ofTarget, servicePort } from './monitor-columns.ts'
+import { activeLocations, ofTarget } from './monitor-columns.ts'
 import type { MonitorKey } from './pauses.ts'
 
-/** One location's newest test, with the inputs of its verdict. */
+/** One location's newest test, and what its probe can check. */
 export type LatestTest = Pick<Tables['assignments'], 'probe_id' | 'phase_ms'> &
-  Pick<Tables['probes'], 'region' | 'contradicted' | 'monitors_held'> & {
+  Pick<Tables['probes'], 'region' | 'version' | 'contradicted' | 'monitors_held'> & {
     probe_name: string
     /** Null unless the monitor has `accept_echo`. */
     return_address: string | null
@@ -40,24 +34,21 @@ export type LatestTest = Pick<Tables['assignments'], 'probe_id' | 'phase_ms'> &
     capabilities: string[]
     peer_checks: Omit<PeerChecks, 'peers'> | null
     impairments: Impairment[]
-    test: (TestFact & { maybe_ignored: boolean }) | null
+    test: ResultColumns | null
     detail: ResultDetail | null
     rtt_ms: number | null
     /** The start of a later test that is overdue and has not ended. */
     overdue_ms: number | null
-    passed_ms: number | null
-    address_since_ms: number | null
     selfChecks: ReferenceSelfCheck[]
   }
 
-type ResultColumns = Omit<TestFact, 'doubted' | 'proved' | 'proved_since'> & OwnTest & { port: number | null }
+type ResultColumns = Pick<TestFact, 'id' | 'started_ms' | 'finished_ms' | 'outcome'>
 type LatestTestColumns = Omit<LatestTest, 'test' | 'domain' | 'selfChecks'> &
   FailureDomain & {
     monitor_id: string
     counts_by_customer: CountsByCustomer
-    skipped_until_ms: number | null
   } & (ResultColumns | { [K in keyof ResultColumns]: null })
-export const hasResult = <T extends { id: string | null }>(row: T): row is Extract<T, { id: string }> =>
+const hasResult = <T extends { id: string | null }>(row: T): row is Extract<T, { id: string }> =>
   row.id !== null
 
 /** Each location's newest test takes one index lookup, however many results there are. */
@@ -67,7 +58,7 @@ export async function readLatestTests(
 ): Promise<LatestTestColumns[]> {
   const current = ofTarget(sql, sql`r`, sql`m.target_generation`)
   const newest = (where: Part) => newestResults(sql, locationOf(sql, 'm', 'p'), 1, where)
-  const read = (some: readonly MonitorKey[], earlier: Part, among = sql`true`) => sql<LatestTestColumns[]>`
+  const read = (some: readonly MonitorKey[], among = sql`true`) => sql<LatestTestColumns[]>`
     select a.monitor_id, a.probe_id, a.phase_ms, p.name as probe_name, p.region, p.asn,
       ${relayOf(sql)} as relay, coalesce('follow_ups' = any(p.capabilities), false) as follows_up,
       array(select c from unnest('{control_lookup,peer_checks}'::text[]) c where c = any(p.capabilities))
@@ -78,49 +69,33 @@ export async function readLatestTests(
         as return_address,
       split_part(p.return_address, '@', 2) as return_domain, p.retired_at is not null
       or ${isLost(sql)} or ${isDisabled(sql)} as lost,
-      p.clock_offset_ms, p.return_address_since as address_since_ms,
-      p.contradicted, p.monitors_held, r.id, r.cause, r.attempt, r.first_test_id, r.started_at as started_ms,
-      r.finished_at as finished_ms, r.outcome, r.rtt_ms, r.boot_id, r.started_uptime_ms, r.finished_uptime_ms,
-      r.detail, ${failedStage(sql)} as stage, r.detail->>'mx' as mx, p.counts_by_customer,
-      coalesce((r.detail->>'port')::int, ${servicePort(sql, sql`m.kind`, sql`m.target`)}) as port,
+      p.clock_offset_ms, p.version, p.counts_by_customer,
+      p.contradicted, p.monitors_held, r.id, r.started_at as started_ms, r.finished_at as finished_ms,
+      r.outcome, r.rtt_ms, r.detail,
       case when m.kind in ${mailKindList(sql)} then (
         select min(o.started_at) from overdues o
         where o.customer_id = m.customer_id and o.monitor_id = m.id and o.probe_id = p.id
           and o.at > now() - m.timeout_s * interval '1 second'
-          and o.started_at > coalesce(r.started_at, '-infinity')) end as overdue_ms,
-      ${earlier}
+          and o.started_at > coalesce(r.started_at, '-infinity')) end as overdue_ms
     from ${activeLocations(sql, some)}
     left join lateral ${newest(sql`not ${isBackedOff(sql, 'r')} and ${current} and ${among}`)} r on true
     order by p.region, p.id`
   const isRecent = startedSince(sql, sql`now() - interval '2 days'`)
-  const rows = await read(monitors, sql`null as skipped_until_ms, null as passed_ms`, isRecent)
+  const rows = await read(monitors, isRecent)
   // Few monitors need more results, and each subquery on the weeks of results is slow to plan and start.
-  const few = new Set(
-    rows
-      .filter(({ outcome }) => outcome === null || outcome === 'auth' || outcome === 'deferred')
-      .map((row) => row.monitor_id),
-  )
+  const few = new Set(rows.filter(({ outcome }) => outcome === null).map((row) => row.monitor_id))
   if (few.size === 0) return rows
-  const completed = await read(
-    monitors.filter(({ id }) => few.has(id)),
-    sql`
-      case when r.outcome = 'auth' then (
-        select finished_at from ${newest(sql`true`)} b) end as skipped_until_ms,
-      case when r.outcome = 'deferred' then (
-        select started_at from ${newest(sql`${current} and ${isPassed(sql, 'r')}`)} b) end as passed_ms`,
-  )
+  const completed = await read(monitors.filter(({ id }) => few.has(id)))
   return [...rows.filter(({ monitor_id }) => !few.has(monitor_id)), ...completed]
 }
 
 export function latestTestOf(
   row: LatestTestColumns,
-  { target, customer_id }: MonitorKey & Pick<MonitorSettings, 'target'>,
-  recordOf: (probeId: string, tests: readonly OwnTest[]) => HealthRecord,
-  maybe_ignored: boolean,
+  { customer_id }: MonitorKey,
 ): Omit<LatestTest, 'selfChecks'> {
   // Built field by field, because a page of monitors has hundreds of these.
-  const { probe_id, region, asn, return_domain, relay, detail, skipped_until_ms } = row
-  const location: Omit<LatestTest, 'selfChecks'> = {
+  const { probe_id, region, asn, return_domain, relay, detail } = row
+  return {
     probe_id,
     probe_name: row.probe_name,
     return_address: row.return_address,
@@ -136,29 +111,11 @@ export function latestTestOf(
     overdue_ms: row.overdue_ms,
     rtt_ms: row.rtt_ms,
     detail,
-    passed_ms: row.passed_ms,
-    address_since_ms: row.address_since_ms,
+    version: row.version,
     contradicted: countFor(customer_id, row.contradicted, row.counts_by_customer.contradicted),
     monitors_held: row.monitors_held,
-    test: null,
+    test: hasResult(row)
+      ? { id: row.id, started_ms: row.started_ms, finished_ms: row.finished_ms, outcome: row.outcome }
+      : null,
   }
-  if (!hasResult(row)) return location
-  const domain = domainOfTarget(target)
-  const system = mailSystemOf(domain, row.mx ?? undefined)
-  location.test = {
-    id: row.id,
-    cause: row.cause,
-    attempt: row.attempt,
-    first_test_id: row.first_test_id,
-    started_ms: row.started_ms,
-    finished_ms: row.finished_ms,
-    outcome: row.outcome,
-    stage: row.stage,
-    login_skipped: detail?.login_skipped ?? null,
-    maybe_ignored,
-    ...(detail && deferralOf({ ...detail, outcome: row.outcome }, detail.server_words ?? '', target)),
-    ...healthOf(row, recordOf(probe_id, [row]), { domain, system, port: row.port }),
-    ...(skipped_until_ms ? { skipped_until_ms } : {}),
-  }
-  return location
 }

@@ -4,22 +4,23 @@ import { mapInTurns } from '../../../common/in-turns.ts'
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import type { MonitorIdentifiers } from '../../core/access/identifiers.ts'
 import type { Labels } from '../../core/access/labels.ts'
+import { isPass } from '../../core/evaluation/verdict.ts'
 import type { FailedAttempt } from '../../core/monitors/current-failure.ts'
 import type { CheckedRoute } from '../../core/monitors/mail-routes.ts'
 import type { Maintenance } from '../../core/monitors/maintenance.ts'
 import type { RelayLoad } from '../../core/quotas/relay-cap.ts'
 import type { Warning } from '../../core/warnings/warning.ts'
-import { teamPolicyOf } from '../access/team.ts'
+import { readAs, teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
-import { readProbeRecords } from '../fleet/health-evidence.ts'
 import { listRelayLoads } from '../fleet/relay-caps.ts'
-import { readUnanswered } from '../incidents/unanswered.ts'
+import { readMonitors } from '../incidents/evaluation.ts'
+import { loadEvidence, type WithEvidence } from '../incidents/evidence.ts'
 import type { Tables } from '../tables.ts'
 import { observedWarnings } from '../warnings/rows.ts'
 import { failedAttemptsOf } from './failed-attempts.ts'
-import { hasResult, type LatestTest, latestTestOf, readLatestTests } from './latest-tests.ts'
+import { type LatestTest, latestTestOf, readLatestTests } from './latest-tests.ts'
 import { routesOfMonitors } from './mail-routes.ts'
 import { readMaintained, readMaintenanceOf } from './maintenance.ts'
 import {
@@ -64,6 +65,8 @@ export type MonitorRow = MonitorSettings &
     /** While set, no alerts are sent. */
     maintenance: Maintenance | null
     latest: LatestTest[]
+    /** What an evaluation would read. Null if every location's newest test has passed. */
+    evidence: WithEvidence | null
     failed_attempts: FailedAttempt[]
     /** The start of the first failed test, while a failure is being confirmed. */
     suspected_ms: number | null
@@ -129,7 +132,7 @@ export async function findMonitor(sql: Sql, whose: Whose, id: string): Promise<M
 
 export type BareMonitor = Omit<
   MonitorRow,
-  'latest' | 'maintenance' | 'warnings' | 'routes' | 'steps' | 'relay_loads'
+  'latest' | 'evidence' | 'maintenance' | 'warnings' | 'routes' | 'steps' | 'relay_loads'
 >
 
 const bareMonitors = (sql: Sql) => sql`
@@ -159,15 +162,12 @@ export async function withLatestTests(sql: Sql, monitors: readonly BareMonitor[]
   if (monitors.length === 0) return []
   const rows = await readLatestTests(sql, monitors)
   const byMonitor = Map.groupBy(rows, (row) => row.monitor_id)
-  const recordOf = await readProbeRecords(
+  const evidenceOf = await readEvidenceOf(
     sql,
-    rows.filter(hasResult).map((row) => ({ probe_id: row.probe_id, tests: [row] })),
+    monitors.filter(({ id }) =>
+      byMonitor.get(id)?.some(({ outcome }) => outcome !== null && !isPass(outcome)),
+    ),
   )
-  // Before the first reply and during an outage, messages from all locations time out alike.
-  const lostAlone = monitors
-    .filter(({ decision }) => decision !== 'pending' && decision !== 'down')
-    .flatMap(({ id }) => byMonitor.get(id)?.filter(({ outcome }) => outcome === 'timeout') ?? [])
-  const ignored = new Set(await readUnanswered(sql, lostAlone, []))
   const maintenanceOf = await readMaintenanceOf(sql, monitors)
   const warnings = await observedWarnings(
     sql,
@@ -191,9 +191,21 @@ export async function withLatestTests(sql: Sql, monitors: readonly BareMonitor[]
       steps.get(monitor.escalation_policy_id ?? '') ??
       teamSteps.get(monitor.effective_team_policy_id ?? '') ??
       null,
+    evidence: evidenceOf.get(monitor.id) ?? null,
     latest: (byMonitor.get(monitor.id) ?? []).map((row) => ({
-      ...latestTestOf(row, monitor, recordOf, ignored.has(row)),
+      ...latestTestOf(row, monitor),
       selfChecks: selfChecks.get(row.probe_id) ?? [],
     })),
   }))
+}
+
+/** Whether a failure counts depends on the probe's tests for other customers. Only that verdict is shown. */
+async function readEvidenceOf(
+  sql: Sql,
+  monitors: readonly BareMonitor[],
+): Promise<Map<string, WithEvidence>> {
+  if (monitors.length === 0) return new Map()
+  const keys = monitors.map(({ customer_id, id }) => ({ customer_id, monitor_id: id }))
+  const loaded = await readAs(sql, '*', async () => loadEvidence(sql, await readMonitors(sql, keys)))
+  return new Map(loaded.map((one) => [one.monitor.monitor_id, one]))
 }

@@ -36,6 +36,7 @@ const verdictReasons: Record<VerdictReason | 'retest_awaited', KindText> = {
   failed: { mail: 'no reply was received', service: 'the service check failed' },
   awaiting_proof: 'waiting for the probe’s self-check',
   probe_unproven: 'the probe did not pass its self-check',
+  probe_broken: 'the probe itself had a fault during the test',
   never_passed_greylisting: 'greylisted on first contact, which does not count',
   responder_not_updated: 'no reply, but the responder or forward may not know this location yet',
   fails_widely: 'the probe fails for many domains that are up from other locations',

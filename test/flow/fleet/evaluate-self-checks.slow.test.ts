@@ -1,11 +1,12 @@
 /**
- * Checks on a real database that all self-checks that the probe health rule needs are loaded. The rule itself
- * is tested in test/unit/fleet/core-probe-health.test.ts.
+ * Checks on a real database that all self-checks that the table of steps needs are loaded. The table itself
+ * is tested in test/unit/incidents/self-checks.test.ts.
  */
+
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { asKnownAtTheTime } from '../../../coordinator/core/evaluation/self-checks/rule.ts'
 import { lockMonitor } from '../../../coordinator/store/incidents/evaluation.ts'
 import { recordHealthEvidence } from '../../../coordinator/store/ingest/ingest.ts'
-import { findMonitors } from '../../../coordinator/store/monitors/monitor-rows.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { loadEvidenceOf } from '../../support/evaluation/load-evidence.ts'
 import { type SelfCheckCase, selfCheckCases } from '../../support/evaluation/self-check-cases.ts'
@@ -27,7 +28,7 @@ describe('the self-checks around a test', () => {
    * self-checks.
    */
   const expectIn = async (known: SelfCheckCase, setS = 0) => {
-    const { trips, elsewhereAtS, toCustomerAtS, outcome = 'timeout', doubted, proved } = known
+    const { trips, elsewhereAtS, toCustomerAtS, outcome = 'timeout', state } = known
     const monitor = await WatchedMonitor.create(own, { regions: ['eu'] })
     // The reference servers of the other regions have replied before.
     for (const reference of ['echo@a.example', 'echo@b.example'])
@@ -60,9 +61,8 @@ describe('the self-checks around a test', () => {
     const claimed = await lockMonitor(monitor.sql, monitor.customerId, monitor.id)
     if (claimed === null) throw new Error('the monitor is not there')
     const evidence = await loadEvidenceOf(monitor.sql, claimed)
-    expect(evidence.locations[0]?.tests).toMatchObject([{ outcome, doubted, proved }])
-    const [shown] = await findMonitors(monitor.sql, monitor.customerId, [monitor.id])
-    expect(shown?.latest[0]?.test).toMatchObject({ doubted, proved })
+    const [found] = evidence.locations[0]?.tests ?? []
+    expect(asKnownAtTheTime(found?.steps ?? []).at(-1)?.state).toBe(state)
   }
 
   test.each(selfCheckCases)('$what', (known) => expectIn(known))

@@ -94,11 +94,12 @@ test('but a plain DOWN if all its domains vanish at once while its own look-ups 
   expect([(await first.state()).decision, (await second.state()).decision]).toEqual(['down', 'down'])
 })
 
-test("no plain DOWN for a lost message while the probe's inbox is broken", async () => {
+test("no alert for a lost message while the probe's inbox is broken", async () => {
   const monitor = await alone()
   await own.admin`update probes set health = '{"inbox_ok": false}'`
   await failsTwice(monitor, { outcome: 'timeout' })
-  expect((await monitor.state()).decision).toBe('suspected')
+  expect(await monitor.state()).toMatchObject({ decision: 'up' })
+  expect(await toCustomer(monitor)).toEqual([])
 })
 
 test('the only probe is rejected: MAYBE DOWN', async () => {

@@ -2,14 +2,15 @@
  * Evidence of a probe's health in mailbox checks: mail delivery for sending, and the mailbox's port at other
  * mail systems for reading.
  */
+
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { dayMs } from '../../../common/durations.ts'
 import type { TargetOf } from '../../../common/wire/assignment.ts'
 import type { ResultDetail } from '../../../common/wire/results.ts'
 import { lockMonitor } from '../../../coordinator/store/incidents/evaluation.ts'
-import { findMonitors } from '../../../coordinator/store/monitors/monitor-rows.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { loadEvidenceOf } from '../../support/evaluation/load-evidence.ts'
+import { decidingStep } from '../../support/evaluation/steps.ts'
 import {
   type KnownProbe,
   newId,
@@ -40,15 +41,11 @@ const monitorOf = (domain: string, probes?: KnownProbe[]) =>
     ...(probes && { probes }),
   })
 
-/** The probe's health at the newest test, as both the evaluation and the dashboard see it. */
+/** The step that decides about the newest test. */
 async function healthIn(monitor: WatchedMonitor) {
   const claimed = await lockMonitor(monitor.sql, monitor.customerId, monitor.id)
   if (claimed === null) throw new Error('the monitor is not there')
-  const { doubted, proved, port_suspect } =
-    (await loadEvidenceOf(monitor.sql, claimed)).locations[0]?.tests[0] ?? {}
-  const [shown] = await findMonitors(monitor.sql, monitor.customerId, [monitor.id])
-  expect(shown?.latest[0]?.test).toMatchObject({ doubted, proved })
-  return { doubted: doubted || port_suspect === true, proved }
+  return decidingStep((await loadEvidenceOf(monitor.sql, claimed)).locations[0]?.tests[0]?.steps)
 }
 
 test('a failure to reach the mailbox is compared with that port elsewhere, and a failure to send with mail delivery', async () => {
@@ -65,12 +62,12 @@ test('a failure to reach the mailbox is compared with that port elsewhere, and a
   const inMailbox = { port: 993, mx: 'imap.customer.example' }
   await monitor.report('eu', [failed(600, inMailbox)])
   await other.report('eu', [failed(590, { port: 993, mx: 'imap.other.example' })])
-  expect(await healthIn(monitor)).toMatchObject({ doubted: true })
+  expect(await healthIn(monitor)).toBe('port works pass_elsewhere (broken if alone)')
 
   await monitor.report('eu', [failed(500, { mx: 'mx.customer.example' })], {
     controls: [monitor.selfCheck(498)],
   })
-  expect(await healthIn(monitor)).toEqual({ doubted: false, proved: true })
+  expect(await healthIn(monitor)).toBe('port_25 works reference')
 
   await monitor.report('eu', [failed(400, inMailbox)])
   const found: ResultSpec = {
@@ -81,7 +78,7 @@ test('a failure to reach the mailbox is compared with that port elsewhere, and a
     reached: ['ehlo'],
   }
   await other.report('eu', [found], { controls: [] })
-  expect(await healthIn(monitor)).toEqual({ doubted: false, proved: true })
+  expect(await healthIn(monitor)).toBe('port works pass_elsewhere')
   // The probe has received no reply from that domain.
   const proofs = await monitor.sql`select domain from probe_proofs where not control`
   expect(proofs).toEqual([])
@@ -105,5 +102,5 @@ test.each([
   await monitor.report('eu', [{ outcome: 'tls', agoS, tookS: 1, cause: 'retest', attempt: 2, detail }], {
     controls: [{ ...monitor.selfCheck(agoS - 2), reached: ['lookup', 'ehlo'] }],
   })
-  expect(await healthIn(monitor)).toMatchObject({ proved })
+  expect(await healthIn(monitor)).toBe(proved ? 'tls works answer' : 'tls unknown none')
 })

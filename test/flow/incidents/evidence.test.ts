@@ -2,6 +2,7 @@
  * The evidence that an evaluation loads about a monitor's locations. PostgreSQL and the simulator's model
  * must agree. Times are minutes before the start of the test.
  */
+
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import type {
   Confirmation,
@@ -16,6 +17,7 @@ import {
   simulatedEvidence,
   standby,
 } from '../../support/evaluation/evidence-grounds.ts'
+import { decidingStep } from '../../support/evaluation/steps.ts'
 
 let own: TestDatabase
 beforeAll(async () => {
@@ -170,11 +172,13 @@ describe.each([
           { outcome: 'slow', agoMin: 15, tookMin: 5, cause: 'retest' },
         ],
       })
-      const told = (await location('eu')).tests.map(({ id: _, started_ms, finished_ms, ...fact }) => ({
-        ...fact,
-        ran: [ago(started_ms), ago(finished_ms)],
-      }))
-      const health = { doubted: false, proved: false, proved_since: false, first_test_id: null, stage: null }
+      const told = (await location('eu')).tests.map(
+        ({ id: _, started_ms, finished_ms, steps: __, reported_ms: ___, ...fact }) => ({
+          ...fact,
+          ran: [ago(started_ms), ago(finished_ms)],
+        }),
+      )
+      const health = { first_test_id: null, stage: null }
       expect(told).toEqual([
         { outcome: 'slow', cause: 'retest', attempt: 2, ran: [15, 10], ...health },
         { outcome: 'timeout', cause: 'open', attempt: 1, ran: [30, 20], ...health },
@@ -225,37 +229,34 @@ describe.each([
 
   describe('the self-checks around a failing test', () => {
     const failing = { outcome: 'timeout' as const, agoMin: 30, tookMin: 10 }
-    const health = async () => {
-      const [{ doubted, proved, proved_since } = {}] = (await location('eu')).tests
-      return { doubted, proved, proved_since }
-    }
+    const health = async () => decidingStep((await location('eu')).tests[0]?.steps)
 
     test.each([
-      { what: 'nothing', trips: [], says: { doubted: false, proved: false, proved_since: false } },
+      { what: 'nothing', trips: [], says: 'inbox unknown none' },
       {
         what: 'a self-check that passed',
         trips: [{ agoMin: 25, outcome: 'ok' as const }],
-        says: { doubted: false, proved: true, proved_since: true },
+        says: 'inbox works reference',
       },
       {
         what: 'a self-check that passed long after',
         trips: [{ agoMin: 5, outcome: 'ok' as const }],
-        says: { doubted: false, proved: false, proved_since: true },
+        says: 'inbox works pass_elsewhere',
       },
       {
         what: 'a self-check that passed before',
         trips: [{ agoMin: 31, outcome: 'ok' as const }],
-        says: { doubted: false, proved: false, proved_since: false },
+        says: 'inbox unknown none',
       },
       {
         what: 'a self-check that was lost',
         trips: [{ agoMin: 25, outcome: 'timeout' as const }],
-        says: { doubted: true, proved: false, proved_since: false },
+        says: 'inbox broken reference',
       },
       {
         what: "a self-check answered from the customer's own domain",
         trips: [{ agoMin: 25, outcome: 'ok' as const, reference: 'echo@customer.example' }],
-        says: { doubted: false, proved: false, proved_since: false },
+        says: 'inbox unknown none',
       },
       {
         what: 'one of two that were sent together',
@@ -263,7 +264,7 @@ describe.each([
           { agoMin: 25, outcome: 'timeout' as const },
           { agoMin: 25, outcome: 'ok' as const, reference: 'echo@second.example' },
         ],
-        says: { doubted: false, proved: true, proved_since: true },
+        says: 'inbox works reference',
       },
     ])('$what', async ({ trips, says }) => {
       await ground.tell('eu', { tests: [failing], trips })
@@ -273,7 +274,7 @@ describe.each([
     test('those reported in a later batch count as well', async () => {
       await ground.tell('eu', { tests: [failing] })
       await ground.tell('eu', { trips: [{ agoMin: 15, outcome: 'ok' }] })
-      expect(await health()).toEqual({ doubted: false, proved: false, proved_since: true })
+      expect(await health()).toEqual('inbox works pass_elsewhere')
     })
   })
 

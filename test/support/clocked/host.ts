@@ -14,7 +14,7 @@ export const operatorPhone = '+61491570000'
 
 export type Host = Awaited<ReturnType<typeof startHost>>
 
-export async function startHost(options: { webRoot?: string } = {}) {
+export async function startHost({ references, ...options }: { webRoot?: string; references?: [] } = {}) {
   // Planning takes longer than running, in tables this small.
   const own = await clockedDatabase(undefined, (admin) =>
     admin.unsafe(`do $$ begin
@@ -39,7 +39,7 @@ export async function startHost(options: { webRoot?: string } = {}) {
   await own.setClock(startMs)
   await addComingWeeks(own.admin)
   await own.admin`update clock_mark set seen_at = now()`
-  const settings = testSettings({ gateways: [gateway], operatorPhone })
+  const settings = testSettings({ gateways: [gateway], operatorPhone, ...(references && { references }) })
   const api = await startTestApi({ ...options, runtime, settings }, own)
   const restoreRows = await rememberRows(own.admin)
   return {

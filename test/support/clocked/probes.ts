@@ -3,7 +3,7 @@ import { type Runtime, uuidv7 } from '../../../common/runtime.ts'
 import { firstSlotFrom, type Rate, slotStartMs } from '../../../common/timetable.ts'
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import type { ResultBatch } from '../../../common/wire/documents.ts'
-import type { Outcome, TestResult } from '../../../common/wire/results.ts'
+import type { Health, Outcome, TestResult } from '../../../common/wire/results.ts'
 import { startUptimeOf, uptimeOf } from '../evaluation/uptime.ts'
 
 /** `allows`: the regions whose probes it lets in, by default all. `failure`: how its tests fail instead. */
@@ -11,8 +11,9 @@ export type MailServer = {
   address: string
   isUp: boolean
   allows?: string[] | undefined
-  failure?: Pick<TestResult, 'outcome' | 'detail'>
+  failure?: Ending
 }
+export type Ending = Pick<TestResult, 'outcome' | 'detail'>
 
 type Given = { generation: number; plan: TestPlan }
 export type Orders = {
@@ -34,6 +35,8 @@ export class ClockedProbe {
   isOnline = true
   /** While connected, it runs no test, fails every test and self-check, or reports nothing. */
   trouble: 'abstains' | 'fails' | 'mute' | null = null
+  /** Set for a probe that checks itself against its peers: what it reports, and how its own side ends a test. */
+  own: { health(): Partial<Health>; ending(server: MailServer): Ending | undefined } | undefined
   readonly #runtime: Runtime
   readonly #serverOf: (host: string) => MailServer
   #running: Test[] = []
@@ -87,7 +90,11 @@ export class ClockedProbe {
       Object.assign(result, { finished_at: nowMs }, uptimeOf(result.started_at, nowMs))
       if (result.cause === 'job') continue
       if (result.outcome === 'ok') this.#retests.delete(plan.monitor_id)
-      else if (result.cause === 'slot' && !this.#retests.has(plan.monitor_id))
+      else if (
+        result.cause === 'slot' &&
+        !(this.own && result.outcome === 'not_run') &&
+        !this.#retests.has(plan.monitor_id)
+      )
         this.#retests.set(plan.monitor_id, { cause: 'retest', dueMs: nowMs + plan.retest_wait_s * 1000 })
     }
     return this.isOnline && this.trouble !== 'mute' ? ended : []
@@ -113,14 +120,16 @@ export class ClockedProbe {
         reached: [],
       }),
     })
-    const controls = results.some(({ outcome }) => outcome !== 'ok') ? [selfCheck()] : []
+    const controls = !this.own && results.some(({ outcome }) => outcome !== 'ok') ? [selfCheck()] : []
     return { boot_id: 'boot', health, results, overdues: [], lates: [], controls }
   }
 
   #begin(plan: TestPlan, order: Order): void {
     const nowMs = this.#runtime.wallMs()
     const server = this.#serverOf(hostOf(plan))
-    const passes = this.trouble === null && server.isUp && (server.allows?.includes(this.region) ?? true)
+    const own = this.own?.ending(server)
+    const passes =
+      !own && this.trouble === null && server.isUp && (server.allows?.includes(this.region) ?? true)
     const failure: Outcome =
       server.failure?.outcome ?? (plan.kind === 'roundtrip' ? 'timeout' : 'unreachable')
     const contacted = { mx: hostOf(plan), address: server.address }
@@ -146,6 +155,7 @@ export class ClockedProbe {
       reached: passes ? ['lookup', 'ehlo', 'verified_tls'] : ['lookup'],
       ...order,
     }
+    if (own) Object.assign(result, { outcome: own.outcome, detail: { ...result.detail, ...own.detail } })
     this.#running.push({ result, plan, server })
   }
 }

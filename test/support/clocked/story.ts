@@ -2,11 +2,13 @@
  * A whole coordinator on PostgreSQL with a test clock. People use its API, made-up probes test made-up
  * servers, and its SMS are collected. Only the probe link is left out.
  */
+
 import { minuteMs } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import type { TestResult } from '../../../common/wire/results.ts'
 import type { Sms } from '../../../coordinator/channels/sms/gateways/gateway.ts'
+import { takeHealth } from '../../../coordinator/flow/fleet/health.ts'
 import { ingestBatch } from '../../../coordinator/flow/ingest/ingest.ts'
 import type { Json } from '../coordinator/api.ts'
 import { type Host, operatorPhone, startMs } from './host.ts'
@@ -115,6 +117,8 @@ export class Story {
     await this.#setClock(this.#host.now.wallMs + minutes * minuteMs)
     await this.#test()
     if (!this.isRunning) return
+    for (const { id, own, isOnline } of this.probes)
+      if (own && isOnline) await takeHealth(this.admin, id, { ...health, ...own.health() })
     await this.work.runJobs(this.#host.now.wallMs)
     await this.#settle()
   }

@@ -2,15 +2,17 @@
  * The probes of an evaluation story: what each has tested, and the re-tests that follow a failure
  * (probe/schedule/retest.ts).
  */
+
 import { afterFailedLogin, type LoginBackoff } from '../../../common/login-backoff.ts'
 import type { LocationEvidence, MonitorRules } from '../../../coordinator/core/evaluation/evidence.ts'
 import type { TestFact } from '../../../coordinator/core/evaluation/verdict.ts'
+import type { ReportedTest } from './reported-test.ts'
 
 export type Probe = {
   region: string
   planned: boolean
   phase: number
-  tests: TestFact[]
+  tests: ReportedTest[]
   overdue: { test_id: string; started_ms: number }[]
   spool: (() => boolean)[]
   proofMs: number | null
@@ -23,7 +25,7 @@ export type Probe = {
   backoff?: LoginBackoff | undefined
 }
 
-export type Ended = Omit<TestFact, 'doubted' | 'proved' | 'proved_since'>
+export type Ended = Omit<TestFact, 'steps'>
 
 export const makeProbe = (region: string, planned: boolean, phase: number, startMs: number): Probe => ({
   region,
@@ -54,8 +56,8 @@ export const evidenceOf = (
   assigned_ms: assignedMs,
   tests: probe.tests
     .slice(-testsMax)
-    .sort((a, b) => b.started_ms - a.started_ms)
-    .map((test) => ({ ...test, proved_since: probe.proofMs !== null && probe.proofMs >= test.started_ms })),
+    .map((test) => test.factAfter(probe.proofMs))
+    .sort((a, b) => b.started_ms - a.started_ms),
   overdue: probe.overdue,
   slot_started_ms: probe.slot,
   connected_ms: probe.connectedMs,

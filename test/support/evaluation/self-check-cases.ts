@@ -14,8 +14,8 @@ export type SelfCheckCase = {
   elsewhereAtS?: number
   /** The same for another monitor in the customer's own mail domain. */
   toCustomerAtS?: number
-  doubted: boolean
-  proved: boolean
+  /** That of the step at which the test failed. */
+  state: 'works' | 'broken' | 'unknown'
 }
 
 const longOutage = Array.from({ length: 400 }, (_, index) => ({
@@ -25,28 +25,25 @@ const longOutage = Array.from({ length: 400 }, (_, index) => ({
 }))
 
 export const selfCheckCases: SelfCheckCase[] = [
-  { what: 'none is known', trips: [], doubted: false, proved: false },
-  { what: 'one returned', trips: [{ to: 'a', atS: 120 }], doubted: false, proved: true },
+  { what: 'none is known', trips: [], state: 'unknown' },
+  { what: 'one returned', trips: [{ to: 'a', atS: 120 }], state: 'works' },
   {
     what: 'one returned that was sent a minute after the end',
     trips: [{ to: 'a', atS: 660 }],
-    doubted: false,
-    proved: true,
+    state: 'works',
   },
-  { what: 'one returned that was sent later', trips: [{ to: 'a', atS: 661 }], doubted: false, proved: false },
-  { what: 'one returned that was sent before', trips: [{ to: 'a', atS: -1 }], doubted: false, proved: false },
-  { what: 'one was lost', trips: [{ to: 'a', atS: 120, lost: true }], doubted: true, proved: false },
+  { what: 'one returned that was sent later', trips: [{ to: 'a', atS: 661 }], state: 'unknown' },
+  { what: 'one returned that was sent before', trips: [{ to: 'a', atS: -1 }], state: 'unknown' },
+  { what: 'one was lost', trips: [{ to: 'a', atS: 120, lost: true }], state: 'broken' },
   {
     what: 'one was lost to a reference that had answered nobody before',
     trips: [{ to: 'dead', atS: 120, lost: true }],
-    doubted: false,
-    proved: false,
+    state: 'unknown',
   },
   {
     what: 'one was lost long before',
     trips: [{ to: 'a', atS: -8, lost: true }],
-    doubted: false,
-    proved: false,
+    state: 'unknown',
   },
   {
     what: 'one was lost just before, none with it',
@@ -54,8 +51,7 @@ export const selfCheckCases: SelfCheckCase[] = [
       { to: 'a', atS: -0.4, lost: true },
       { to: 'a', atS: 6.6 },
     ],
-    doubted: true,
-    proved: true,
+    state: 'broken',
   },
   {
     what: 'one of two was lost just before, and the other returned',
@@ -63,18 +59,16 @@ export const selfCheckCases: SelfCheckCase[] = [
       { to: 'a', atS: -0.4, lost: true },
       { to: 'b', atS: -0.4 },
     ],
-    doubted: false,
-    proved: false,
+    state: 'unknown',
   },
-  { what: 'one was lost after', trips: [{ to: 'a', atS: 601, lost: true }], doubted: false, proved: false },
+  { what: 'one was lost after', trips: [{ to: 'a', atS: 601, lost: true }], state: 'unknown' },
   {
     what: 'one of two that were sent at the same time returned: the other reference is out of order',
     trips: [
       { to: 'a', atS: 120, lost: true },
       { to: 'b', atS: 120 },
     ],
-    doubted: false,
-    proved: true,
+    state: 'works',
   },
   {
     what: 'another returned that was sent in the same minute, when a gap in our own inbox may have been over',
@@ -82,35 +76,30 @@ export const selfCheckCases: SelfCheckCase[] = [
       { to: 'a', atS: 120, lost: true },
       { to: 'b', atS: 130 },
     ],
-    doubted: true,
-    proved: true,
+    state: 'broken',
   },
   {
     what: 'one was lost, and mail sent elsewhere beside it came back',
     trips: [{ to: 'a', atS: 120, lost: true }],
     elsewhereAtS: 121,
-    doubted: false,
-    proved: false,
+    state: 'unknown',
   },
   {
     what: 'one was lost, and mail sent elsewhere came back that was sent too long after it',
     trips: [{ to: 'a', atS: 120, lost: true }],
     elsewhereAtS: 121.001,
-    doubted: true,
-    proved: false,
+    state: 'broken',
   },
   {
     what: "one was lost, and mail to the customer's own domain beside it came back",
     trips: [{ to: 'a', atS: 120, lost: true }],
     toCustomerAtS: 121,
-    doubted: true,
-    proved: false,
+    state: 'broken',
   },
   {
     what: "one returned from the customer's own domain",
     trips: [{ to: 'customer', atS: 120 }],
-    doubted: false,
-    proved: false,
+    state: 'unknown',
   },
   {
     what: 'one was lost, mail sent elsewhere beside it came back, and the reference answers the next',
@@ -119,8 +108,7 @@ export const selfCheckCases: SelfCheckCase[] = [
       { to: 'a', atS: 540 },
     ],
     elsewhereAtS: 121,
-    doubted: true,
-    proved: true,
+    state: 'broken',
   },
   {
     what: 'one of two returned at the edge of a gap in our own inbox: the reference of the other answers the next',
@@ -130,8 +118,7 @@ export const selfCheckCases: SelfCheckCase[] = [
       { to: 'a', atS: 127 },
       { to: 'b', atS: 127 },
     ],
-    doubted: true,
-    proved: true,
+    state: 'broken',
   },
   {
     what: 'a reference that was out of order answers again when the test is long over',
@@ -140,20 +127,17 @@ export const selfCheckCases: SelfCheckCase[] = [
       { to: 'b', atS: 120 },
       { to: 'a', atS: 661 },
     ],
-    doubted: false,
-    proved: true,
+    state: 'works',
   },
   {
     what: 'one was lost, and hundreds were after it',
     trips: [{ to: 'a', atS: 120, lost: true }, ...longOutage],
-    doubted: true,
-    proved: false,
+    state: 'broken',
   },
   {
     what: 'one came back without a stamp: that reference has no responder',
     trips: [{ to: 'a', atS: 120, lost: 'echo' }],
-    doubted: false,
-    proved: true,
+    state: 'works',
   },
   {
     what: 'one got out and was lost, beside a test whose mail never got out',
@@ -162,8 +146,7 @@ export const selfCheckCases: SelfCheckCase[] = [
       { to: 'a', atS: 120, lost: true },
       { to: 'a', atS: 540 },
     ],
-    doubted: false,
-    proved: true,
+    state: 'works',
   },
   {
     what: 'one never got out, as the mail of the test',
@@ -172,8 +155,7 @@ export const selfCheckCases: SelfCheckCase[] = [
       { to: 'a', atS: 120, lost: 'unreachable' },
       { to: 'a', atS: 540 },
     ],
-    doubted: true,
-    proved: true,
+    state: 'broken',
   },
   {
     what: 'one was cut short as the probe was started again, beside a test that never got its mail out',
@@ -182,8 +164,7 @@ export const selfCheckCases: SelfCheckCase[] = [
       { to: 'a', atS: 120, lost: 'not_run' },
       { to: 'a', atS: 540 },
     ],
-    doubted: false,
-    proved: true,
+    state: 'works',
   },
   {
     what: 'one never got out, beside a test whose mail did not come back',
@@ -191,7 +172,6 @@ export const selfCheckCases: SelfCheckCase[] = [
       { to: 'a', atS: 120, lost: 'unreachable' },
       { to: 'a', atS: 540 },
     ],
-    doubted: true,
-    proved: true,
+    state: 'broken',
   },
 ]

@@ -105,11 +105,8 @@ export const outcomeOf: Record<Fate, Outcome> = {
   not_run: 'not_run',
 }
 
-export const factsOf: Partial<
-  Record<Fate, Pick<TestFact, 'maybe_greylisted' | 'port_suspect' | 'network_ok'>>
-> = {
+export const factsOf: Partial<Record<Fate, Pick<TestFact, 'maybe_greylisted'>>> = {
   deferred: { maybe_greylisted: true },
   greylisted: { maybe_greylisted: true },
   put_off: { maybe_greylisted: true },
-  closed: { port_suspect: true, network_ok: true },
 }

@@ -29,6 +29,7 @@ import type {
 import { isDelayedResult } from '../../../coordinator/core/evaluation/past-outage.ts'
 import { isPossibleFailure, type TestFact } from '../../../coordinator/core/evaluation/verdict.ts'
 import { type Ended, evidenceOf, goOn, makeProbe, noteLogin, type Probe } from './probe.ts'
+import { ReportedTest } from './reported-test.ts'
 import { defaultRules, type Fate, factsOf, fateMs, lateMs, outcomeOf, type Setting } from './setting.ts'
 import { ballots, clock, startMs } from './words.ts'
 
@@ -315,13 +316,15 @@ export class Story {
       )
     const proves = this.#setting.proves(probe.region, this.second())
     const slowMs = test.started_ms + this.rules.slow_s * 1000
-    const doubted =
-      !this.#setting.withoutReferences &&
-      slowMs < test.finished_ms &&
-      !this.#setting.proves(probe.region, (slowMs - startMs) / 1000)
+    const worked = (atMs: number) => this.#setting.proves(probe.region, (atMs - startMs) / 1000)
+    const checks = {
+      atEnd: proves,
+      slowMs,
+      atSlowMark: worked(slowMs),
+      byPeers: this.#setting.withoutReferences,
+    }
     this.#report(probe, () => {
-      const health = { doubted, proved: proves && !passes, proved_since: false }
-      probe.tests.push({ ...test, ...health, reported_ms: this.#nowMs })
+      probe.tests.push(new ReportedTest({ ...test, reported_ms: this.#nowMs }, fate, checks))
       if (proves && !passes) probe.proofMs = Math.max(probe.proofMs ?? 0, test.finished_ms)
       if (isPossibleFailure(test.outcome) && isDelayedResult(test.finished_ms, this.#nowMs))
         this.#lateSinceMs = Math.min(this.#lateSinceMs ?? test.started_ms, test.started_ms)

@@ -12,6 +12,7 @@ export const loopbackOptions = (): Omit<CheckOptions, 'login'> => ({
   resolver: { resolveMx: async () => [], resolve4: async () => ['127.0.0.1'], resolve6: async () => [] },
   admit: (address, port) => checkTarget(address, port, policy),
   sender: 'rt@eu.probe.example',
+  heloName: 'eu.probe.example',
   deadlineMs: 5000,
   signal: new AbortController().signal,
 })

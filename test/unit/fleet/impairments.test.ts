@@ -23,8 +23,11 @@ function probe(id: string, peers: Record<string, PeerMx>, more: More = {}): Prob
     clock_rejected: false,
     runs_twice: false,
     no_reply_ms: 0,
-    no_connection_ms: 0,
+    refused_ms: 0,
+    unconnected: [],
+    contradicted: 0,
     health: {
+      inbox_source: { kind: 'listener' },
       traffic: { mail_ago_s, port_25_ago_s },
       peer_checks: {
         port_25: Object.values(peers).includes('answered') ? 'passed' : check,
@@ -41,12 +44,25 @@ const a = (more?: More) => probe('a', { b: 'silent' }, more)
 const b = (more?: More) => probe('b', { a: 'answered' }, more)
 const c = probe('c', { b: 'answered' })
 const workingA = a({ port_25_ago_s: 5 })
-const cutOff: More = { check: 'stopped', no_connection_ms: nowMs }
+const server = (host: number) => ({
+  domain: `${host}.example`,
+  address: `192.0.2.${host}`,
+  started_ms: nowMs,
+})
+const cutOff: More = { check: 'stopped', unconnected: [server(1)] }
+const atProvider = b({
+  mail_ago_s: 5,
+  health: { inbox_source: { kind: 'mailbox', host: 'imap.provider.test' } },
+})
 const noDomain = { return_domain_missing_s: 60 }
 
 test.each<[string, ProbeCondition[], string[]]>([
   ['a silent peer alone', [a({ check: 'stopped' }), b()], []],
-  ["customers' failures alone", [probe('a', {}, { no_connection_ms: nowMs, no_reply_ms: nowMs })], []],
+  [
+    "customers' failures alone",
+    [probe('a', {}, { unconnected: [server(1), server(2)], no_reply_ms: nowMs })],
+    [],
+  ],
   ['a silent peer that another reaches', [a(), b(), c], ['a port_25_blocked']],
   ['the same while other servers answer', [workingA, b(), c], []],
   ['a peer that has just started', [a(), b({ connected_ms: nowMs - 10_000 }), c], []],
@@ -66,6 +82,18 @@ test.each<[string, ProbeCondition[], string[]]>([
     [a(cutOff), probe('b', { a: 'silent' }, cutOff)],
     ['a port_25_blocked', 'b port_25_blocked'],
   ],
+  ["a peer's provider and one server, which may be the same", [a(cutOff), atProvider], []],
+  ['the same while its mailbox is down too', [a(cutOff), b({ health: { inbox_source: null } })], []],
+  [
+    'the same if that server passes elsewhere',
+    [a({ ...cutOff, contradicted: 1 }), atProvider],
+    ['a port_25_blocked'],
+  ],
+  [
+    "a peer's provider and two servers",
+    [a({ ...cutOff, unconnected: [server(1), server(2)] }), atProvider],
+    ['a port_25_blocked'],
+  ],
   ['an MX that a working port cannot reach', [workingA, b()], ['b inbox_unreachable']],
   ['the same while mail arrives', [workingA, b({ mail_ago_s: 5, no_reply_ms: nowMs })], []],
   ['the same while no mail is missed', [workingA, b({ mail_ago_s: 3600 })], []],
@@ -78,6 +106,11 @@ test.each<[string, ProbeCondition[], string[]]>([
   ['a fleet without MX records', [probe('a', { b: 'not_found' }), probe('b', { a: 'not_found' })], []],
   ['a sole probe without DNS records', [probe('a', {}, { health: noDomain })], ['a return_domain_missing']],
   ['the same with split DNS', [probe('a', {}, { health: noDomain, mail_ago_s: 5 })], []],
+  [
+    'the same once a server rejects it',
+    [probe('a', {}, { health: noDomain, mail_ago_s: 600, refused_ms: nowMs })],
+    ['a return_domain_missing'],
+  ],
   ['a copy that takes the mail', [workingA, b({ runs_twice: true })], ['b runs_twice']],
 ])('%s', (_, fleet, expected) => {
   const found = [...findImpairments(fleet)].flatMap(([id, codes]) => codes.map((code) => `${id} ${code}`))

@@ -1,4 +1,5 @@
 /** Passing tests never settle a failure that was sent after them. Times are seconds from a fixed moment. */
+
 import { describe, expect, test } from 'vitest'
 import type { Outcome } from '../../../common/wire/results.ts'
 import { newIncident } from '../../../coordinator/core/evaluation/confirmation.ts'
@@ -11,6 +12,7 @@ import type {
 import { findPastOutage } from '../../../coordinator/core/evaluation/past-outage.ts'
 import type { TestFact } from '../../../coordinator/core/evaluation/verdict.ts'
 import { defaultRules } from '../../support/evaluation/setting.ts'
+import { inbox } from '../../support/evaluation/steps.ts'
 
 const at = (seconds: number) => Date.UTC(2026, 10, 23) + seconds * 1000
 const fastRules = { ...defaultRules, mode: 'fast' as const }
@@ -27,9 +29,7 @@ const sent = (
   attempt: 1,
   first_test_id: null,
   outcome,
-  doubted: false,
-  proved: true,
-  proved_since: false,
+  steps: inbox.works,
   started_ms: at(startedS),
   finished_ms: at(finishedS),
   ...changes,

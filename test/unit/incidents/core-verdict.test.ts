@@ -1,4 +1,5 @@
 /** How a probe's result becomes the coordinator's verdict. */
+
 import { describe, expect, test } from 'vitest'
 import { dayMs } from '../../../common/durations.ts'
 import { outcomes } from '../../../common/outcomes.ts'
@@ -9,6 +10,7 @@ import {
   type TestFact,
   verdictOf,
 } from '../../../coordinator/core/evaluation/verdict.ts'
+import { inbox } from '../../support/evaluation/steps.ts'
 
 const startedMs = Date.UTC(2026, 10, 23, 12)
 const ended = (outcome: Outcome): TestFact => ({
@@ -19,9 +21,7 @@ const ended = (outcome: Outcome): TestFact => ({
   started_ms: startedMs,
   finished_ms: startedMs + 600_000,
   outcome,
-  doubted: false,
-  proved: false,
-  proved_since: true,
+  steps: inbox.works,
 })
 const proven: LocationContext = {
   passed_ms: startedMs - dayMs,
@@ -57,32 +57,22 @@ describe('a verdict', () => {
   })
 
   test.each<[string, Partial<LocationContext & TestFact>, number, string]>([
-    ['without proof yet, it is waited for', { proved_since: false }, soon, 'waiting awaiting_proof'],
+    ['without proof yet, it is waited for', { steps: inbox.unknown }, soon, 'waiting awaiting_proof'],
     [
       'after a minute without proof the word does not count',
-      { proved_since: false },
+      { steps: inbox.unknown },
       later,
       'abstain probe_unproven',
     ],
     [
       'a probe whose self-check was lost meanwhile is not cleared by recovering',
-      { doubted: true },
+      { steps: inbox.lostSelfCheck },
       later,
       'abstain probe_unproven',
     ],
-    [
-      'a concurrent self-check that passed is enough',
-      { proved_since: false, proved: true },
-      later,
-      'fail failed',
-    ],
-    [
-      'one lost self-check outweighs one that passed',
-      { proved: true, doubted: true },
-      later,
-      'abstain probe_unproven',
-    ],
-    ['a proof that comes late still counts', { proved_since: true }, later, 'fail failed'],
+    ['a concurrent self-check that passed is enough', { steps: inbox.works }, later, 'fail failed'],
+    ['a known fault of the probe is not waited out', { steps: inbox.impaired }, soon, 'abstain probe_broken'],
+    ['a proof that comes late still counts', { steps: inbox.workedLater }, later, 'fail failed'],
   ])('%s', (_, context, nowMs, expected) => {
     const { verdict, reason } = verdictOf(
       { ...ended('timeout'), ...context },
@@ -155,7 +145,7 @@ describe("a location's latest verdict", () => {
     })
   })
   test('shows a failure that still awaits its self-check as a failure', () => {
-    expect(latestVerdict(weighed({ ...ended('timeout'), proved_since: false }), monitor, soon).verdict).toBe(
+    expect(latestVerdict(weighed({ ...ended('timeout'), steps: inbox.unknown }), monitor, soon).verdict).toBe(
       'fail',
     )
   })

@@ -9,10 +9,11 @@ import {
   type TimedLocation,
   timeToAlert,
 } from '../../../coordinator/core/time-to-alert/time-to-alert.ts'
+import { inbox } from '../../support/evaluation/steps.ts'
 import { sampleRules } from '../../support/samples/sample-settings.ts'
 
 const timing = { ...sampleRules, vantages: 2 }
-const monitor = { ...timing, domain: 'customer.example', pending: false }
+const monitor = { ...timing, pending: false }
 const trip = (reference: string, returned = true) => ({
   reference,
   domain: reference.split('@')[1] ?? '',
@@ -24,8 +25,7 @@ const location = (region: string, changes: Partial<TimedLocation> = {}): TimedLo
   domain: { region, asn: null, return_domain: `${region}.probe.example` },
   lost: false,
   verdict: 'pass',
-  selfChecks: [trip(reference)],
-  checks_itself: false,
+  steps: inbox.works,
   contradicted: 0,
   monitors_held: 1,
   ...changes,
@@ -95,8 +95,19 @@ describe("a monitor's maximum time to alert", () => {
       ['vantages'],
     ],
     [
-      'the reference was never asked',
-      [monitor, [location('eu'), location('us', { selfChecks: [] })], atOnce, backing],
+      'nothing shows that an inbox works',
+      [monitor, [location('eu'), location('us', { steps: inbox.unknown })], atOnce, backing],
+      null,
+      ['proof'],
+    ],
+    [
+      'the only location has a broken inbox, which no second test makes up for',
+      [
+        { ...monitor, vantages: 1, quorum: 1 },
+        [location('eu', { steps: inbox.impaired })],
+        atOnce,
+        { ...backing, references: [] },
+      ],
       null,
       ['proof'],
     ],

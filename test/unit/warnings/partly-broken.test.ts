@@ -9,6 +9,7 @@ import type { MonitorEvidence } from '../../../coordinator/core/warnings/evidenc
 import { failingSinceEdit } from '../../../coordinator/core/warnings/kinds/monitor/failing-since-edit.ts'
 import { locationFailing } from '../../../coordinator/core/warnings/kinds/monitor/location-failing.ts'
 import { sentMessages } from '../../support/evaluation/sent-messages.ts'
+import { inbox } from '../../support/evaluation/steps.ts'
 import { sampleTimes } from '../../support/samples/sample-settings.ts'
 
 const nowMs = 2 * hourMs
@@ -36,7 +37,6 @@ test.each([
 function location(region: string, test: Partial<TestFact>): LocationEvidence {
   const atMs = nowMs - 2 * minuteMs
   const times = { started_ms: atMs, finished_ms: atMs }
-  const health = { doubted: false, proved: false, proved_since: false }
   return {
     probe_id: region,
     region,
@@ -52,7 +52,7 @@ function location(region: string, test: Partial<TestFact>): LocationEvidence {
         first_test_id: null,
         outcome: 'ok',
         ...times,
-        ...health,
+        steps: inbox.unknown,
         ...test,
       },
     ],
@@ -67,11 +67,11 @@ function location(region: string, test: Partial<TestFact>): LocationEvidence {
 }
 
 test.each<[string, Partial<TestFact>, Partial<LocationEvidence>, boolean | undefined]>([
-  ['with a self-check is named', { proved: true }, {}, true],
+  ['with a self-check is named', { steps: inbox.works }, {}, true],
   ['without one is named as unproven', {}, {}, false],
-  ['whose self-check fails is not', { doubted: true }, {}, undefined],
-  ['at many other servers too is not', { proved: true }, { contradicted: 5 }, undefined],
-  ['and has gone offline is not', { proved: true }, { lost: true }, undefined],
+  ['whose self-check fails is not', { steps: inbox.lostSelfCheck }, {}, undefined],
+  ['at many other servers too is not', { steps: inbox.works }, { contradicted: 5 }, undefined],
+  ['and has gone offline is not', { steps: inbox.works }, { lost: true }, undefined],
   ['because its address is rejected is not', { outcome: 'blocked' }, {}, undefined],
 ])('a location that keeps failing %s', (_, failure, probe, isProven) => {
   const rules: MonitorRules = { ...sampleTimes, period_s: 300, mode: 'fast', vantages: 2, quorum: 2 }

@@ -1,0 +1,180 @@
+/**
+ * The state of each step during a failed test. The first source with something to say decides, so their order
+ * is the table of docs/internals/self-checks.md. rule.ts draws the conclusion.
+ */
+import { isFailure } from '../../../../common/outcomes.ts'
+import { certainImpairments, type Impairment, impairmentCodes } from '../../fleet/impairments.ts'
+import {
+  expiredCertificate,
+  type Failure,
+  hasStartedSince,
+  type NewestReturn,
+  type OwnTest,
+} from './record.ts'
+import { byReferences, selfChecksAround, tookStep } from './references.ts'
+import {
+  assumedSteps,
+  type Finding,
+  portStepOf,
+  type Source,
+  type Step,
+  type StepState,
+  stepsBrokenBy,
+  stepsOfFailure,
+  wasRelayed,
+} from './steps.ts'
+import { failsAlike } from './witnesses.ts'
+
+type Look = (step: Step, failure: Failure) => Finding | false | undefined
+
+const works = (source: Source): Finding => ({ state: 'works', source })
+
+/** The steps that need another server to show that they work. */
+const networkSteps: readonly Step[] = ['resolving', 'port_25', 'port', 'tls', 'inbox']
+
+const impairedBy =
+  (codes: readonly Impairment[]): Look =>
+  (step, { test, record }) =>
+    record.impaired.some(
+      ({ code, from_ms, until_ms }) =>
+        codes.includes(code) &&
+        stepsBrokenBy[code].includes(step) &&
+        from_ms <= test.finished_ms &&
+        (until_ms ?? Number.POSITIVE_INFINITY) >= test.started_ms,
+    ) && { state: 'broken', source: 'impairment' }
+
+const peerSteps: readonly Step[] = ['resolving', 'port_25', 'inbox']
+
+const peerAnswered: Look = (step, { test }) =>
+  test.peer_check === 'passed' && peerSteps.includes(step) && works('peer')
+
+/** The probe reports these failures only after a control message has arrived (probe/runner/held-steps.ts). */
+const controlMessageArrived: Look = (step, { test }) =>
+  (step === 'forward_mailbox' || (wasRelayed(test) && (step === 'relay' || step === 'inbox'))) &&
+  works('control_message')
+
+/** Providers block port 25 alone, so a working uplink says nothing about it. */
+const lookupWorked: Look = (step, { test }) =>
+  test.network_ok === true && (step === 'resolving' || step === 'port') && works('control_lookup')
+
+/** Stages from common/smtp/client.ts. Until EHLO is answered, it may not be a mail server. */
+const beforeDialogue: readonly (string | null)[] = [null, 'connect', 'banner', 'ehlo']
+
+const wasSilent = ({ outcome, stage }: OwnTest): boolean =>
+  outcome === 'unreachable' && beforeDialogue.includes(stage)
+
+/** An answer proves the steps before it. */
+const serverAnswered: Look = (step, failure) => {
+  const { test } = failure
+  const hasFoundServer = test.outcome !== 'dns' && (!wasSilent(test) || Boolean(test.mx))
+  const isProven: Partial<Record<Step, boolean>> = {
+    resolving: hasFoundServer || test.reason_code === 'no_such_server',
+    port_25: !wasSilent(test),
+    port: !wasSilent(test),
+    tls: step === 'tls' && (test.stage === expiredCertificate || !distrustsReferences(failure)),
+    mailbox: true,
+  }
+  return isProven[step] && works('answer')
+}
+
+/** The probe does not trust the reference servers either, so its list of authorities may be at fault. */
+const distrustsReferences = (failure: Failure): boolean => {
+  const reached = selfChecksAround(failure).filter((selfCheck) => tookStep('port_25', selfCheck))
+  return reached.length > 0 && !reached.some((selfCheck) => tookStep('tls', selfCheck))
+}
+
+const isSinceElsewhere = (other: NewestReturn, { test, monitor }: Failure): boolean =>
+  other.domain !== monitor.domain && hasStartedSince(test, other)
+
+const tookStepSince = (step: Step, others: readonly NewestReturn[], failure: Failure): boolean =>
+  others.some((other) => isSinceElsewhere(other, failure) && tookStep(step, { ...other, outcome: 'ok' }))
+
+const greetingsOnPort = ({ test, record, monitor }: Failure) =>
+  record.greetings.filter(({ port }) => port === (test.port ?? monitor.port))
+
+/** Reference servers use port 25, so for another port this is the better evidence. */
+const serviceAnsweredElsewhere: Look = (step, failure) =>
+  networkSteps.includes(step) &&
+  portStepOf(failure.test, failure.monitor) === 'port' &&
+  step !== 'inbox' &&
+  tookStepSince(step, greetingsOnPort(failure), failure) &&
+  works('pass_elsewhere')
+
+const references: Look = (step, failure) => networkSteps.includes(step) && byReferences(step, failure)
+
+/** Peers may have stopped themselves, but a later pass may only show that the probe has been repaired. */
+const peersStopped: Look = (step, { test }) =>
+  test.peer_check === 'stopped' && peerSteps.includes(step) && { state: 'unknown', source: 'peer' }
+
+/** Providers block port 25 by dropping packets. Where no peer can tell, a refusal is taken as an answer. */
+const connectionRefused: Look = (step, { test: { network_ok, peer_check, reason_code } }) =>
+  step === 'port_25' &&
+  network_ok === true &&
+  !peer_check &&
+  reason_code === 'connection_refused' &&
+  works('answer')
+
+const passedElsewhere: Look = (step, failure) => {
+  const others = [...failure.record.returns, ...(step === 'inbox' ? [] : greetingsOnPort(failure))]
+  return (
+    networkSteps.includes(step) &&
+    tookStepSince(step, others, failure) && { ...works('pass_elsewhere'), is_later: true }
+  )
+}
+
+const looks: readonly Look[] = [
+  impairedBy(certainImpairments),
+  peerAnswered,
+  controlMessageArrived,
+  lookupWorked,
+  serverAnswered,
+  serviceAnsweredElsewhere,
+  impairedBy(impairmentCodes),
+  references,
+  peersStopped,
+  connectionRefused,
+  passedElsewhere,
+]
+
+function findingOf(step: Step, failure: Failure): Finding {
+  for (const look of looks) {
+    const finding = look(step, failure)
+    if (finding) return finding
+  }
+  return { state: assumedSteps.includes(step) ? 'works' : 'unknown', source: 'none' }
+}
+
+/** The step that would explain it if other servers fail alike. None if something has got through it since. */
+function suspectStepOf(failure: Failure): Step | undefined {
+  const { test, record, monitor } = failure
+  const isForwardLost = monitor.kind === 'forward' && test.outcome === 'timeout'
+  if (test.peer_check === 'passed' || wasRelayed(test) || isForwardLost) return undefined
+  const port = portStepOf(test, monitor)
+  const isMessage = (test.port ?? monitor.port) === null
+  const hasReturned = record.returns.some((back) => isSinceElsewhere(back, failure))
+  const wasGreeted = (step: Step) => tookStepSince(step, greetingsOnPort(failure), failure)
+  if (test.outcome === 'dns')
+    return test.network_ok || hasReturned || wasGreeted('resolving') ? undefined : 'resolving'
+  if (test.outcome === 'tls' && test.stage !== expiredCertificate)
+    return (isMessage && hasReturned) || wasGreeted('tls') ? undefined : 'tls'
+  if (wasSilent(test) && wasGreeted(port)) return undefined
+  // Nothing intercepts a service's port and then speaks its protocol.
+  if (port === 'port' && !isMessage) return wasSilent(test) ? port : undefined
+  // A host that intercepts port 25 can answer EHLO, but it cannot make a message come back.
+  return hasReturned || record.peer_message_ms >= test.started_ms ? undefined : port
+}
+
+export const needsSteps = ({ outcome }: Pick<OwnTest, 'outcome'>): boolean =>
+  isFailure(outcome) || outcome === 'blocked'
+
+/** Empty unless the test failed. */
+export function readSteps(failure: Failure): StepState[] {
+  const { test, monitor } = failure
+  if (!needsSteps(test)) return []
+  const suspect = failsAlike(failure) ? suspectStepOf(failure) : undefined
+  return stepsOfFailure(test, monitor).map((step): StepState => {
+    const found = { step, ...findingOf(step, failure) }
+    // With a working uplink, servers that fail together are as likely as a firewall.
+    return step === suspect ? { ...found, if_alone: test.network_ok ? 'unknown' : 'broken' } : found
+  })
+}
