@@ -10,6 +10,7 @@ const verdict = (test: string) => ({
   test: `a verdict > ${test}`,
 })
 const story = (test: string) => ({ file: 'test/flow/silence/shared-causes.slow.test.ts', test })
+const moved = (test: string) => ({ file: 'test/flow/silence/stalled-locations.slow.test.ts', test })
 
 export const selfCheckMutants: Mutant[] = [
   {
@@ -167,5 +168,23 @@ export const selfCheckMutants: Mutant[] = [
     replace: '0',
     why: "A peer's provider and a customer's server may be the same witness.",
     caughtBy: story("the only customer's provider, which has one probe's account, stops taking mail"),
+  },
+  {
+    name: 'stalled-location-stays',
+    file: 'coordinator/core/fleet/succession.ts',
+    find: '(!able.has(probe) || isReplaced)',
+    replace: '!able.has(probe)',
+    why: 'A location without usable results hands over to a spare, also if no fault is known.',
+    caughtBy: moved('after a dead resolver, a monitor with 1 locations moves, and a later outage alerts'),
+  },
+  {
+    name: 'spare-never-votes',
+    file: 'coordinator/core/fleet/succession.ts',
+    find: '[...holders, ...standIns]',
+    replace: 'holders',
+    why: "In an outage no spare can pass, so the spare's failures must count.",
+    caughtBy: moved(
+      "in an outage the location stays, the spare's failures vote, and its pass completes the move",
+    ),
   },
 ]

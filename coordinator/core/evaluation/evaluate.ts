@@ -30,6 +30,7 @@ import {
 } from './past-outage.ts'
 import { withAbsences } from './presence.ts'
 import { rewound } from './rewind.ts'
+import { withStalled } from './stalled.ts'
 import { evaluateSteadyState } from './steady-state.ts'
 import { isPass } from './verdict.ts'
 
@@ -66,6 +67,7 @@ export const isSteadilyUp = ({
   late,
   blocked,
   unusable,
+  stalled,
 }: MonitorState): boolean =>
   decision === 'up' &&
   suspicion === null &&
@@ -73,6 +75,7 @@ export const isSteadilyUp = ({
   hedge === null &&
   late === null &&
   unusable === undefined &&
+  stalled === undefined &&
   Object.keys(blocked).length === 0
 
 /** One evaluation step can trigger another (down → the incident's first step). This bounds the loop. */
@@ -99,7 +102,7 @@ export function evaluate(
   )
   const all = {
     ...evaluation,
-    state: withAbsences({ ...evaluation.state, blocked }, moment),
+    state: withStalled(withAbsences({ ...evaluation.state, blocked }, moment), moment),
     effects: [...evaluation.effects, ...effects],
   }
   const awaiting_proof = moment.evidence.locations.flatMap(({ probe_id, tests }) =>
@@ -206,7 +209,10 @@ export function resolveByHand(state: MonitorState, nowMs: number): MonitorState 
 }
 
 /** A paused monitor is not evaluated, even if results still arrive. */
-export const paused = ({ unusable: _, ...state }: MonitorState, nowMs: number): MonitorState => ({
+export const paused = (
+  { unusable: _, stalled: __, ...state }: MonitorState,
+  nowMs: number,
+): MonitorState => ({
   ...(state.watched ? resolveByHand(state, nowMs) : state),
   blocked: {},
   reason: 'paused',

@@ -122,6 +122,8 @@ export type MonitorState = {
   absent?: number
   /** The connected probes that leave it without a quorum, for the operator's fault (presence.ts). */
   unusable?: string[]
+  /** The connected probes without usable results, whether or not it has a quorum (stalled.ts). */
+  stalled?: string[]
   /** Set when failures have arrived late and more may follow (past-outage.ts). */
   late: DelayedResults | null
   /** The root key was replaced by this one, and no test has passed since. */

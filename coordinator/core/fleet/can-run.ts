@@ -1,6 +1,6 @@
 /** Which tests a probe can run now, by how it is set up and what is wrong with it (impairments.ts). */
 import { sendsMail } from '../../../common/monitor-types/kinds.ts'
-import { usesInbox, usesPort25 } from '../../../common/monitor-types/peer-steps.ts'
+import { usesInbox, usesPort25, usesRelay } from '../../../common/monitor-types/peer-steps.ts'
 import { needsVersion03 } from '../../../common/wire/abilities.ts'
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import type { Abilities } from '../../../common/wire/results.ts'
@@ -25,12 +25,13 @@ export const needsMailAccount = (probe: Fitness, test: Test): boolean =>
   sendsMail(test.kind) &&
   (probe.abilities?.return_mail === false || (lacksPort25(probe) && needsPort25(probe, test)))
 
-/** What keeps it from this test. A failing relay does not, because only using it shows the repair. */
+/** What keeps it from this test. */
 export function obstaclesTo(probe: Fitness, test: Test): Impairment[] {
   const relevant: Impairment[] = [...disabling]
   // Each copy takes some of the other's mail.
   if (sendsMail(test.kind)) relevant.push('runs_twice')
   if (usesInbox(test)) relevant.push(...ofInbox)
+  if (usesRelay(test, Boolean(probe.abilities?.relay))) relevant.push('relay_failing')
   if (needsPort25(probe, test)) relevant.push('port_25_blocked')
   return relevant.filter((code) => has(probe, code))
 }

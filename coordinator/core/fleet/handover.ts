@@ -9,9 +9,15 @@ import { independentCount } from '../evaluation/failure-domain.ts'
 import { type Candidate, fillPositions, type Holder, isInService, type ProbeState } from './placement.ts'
 
 /** A probe's newest tests of a monitor's present target, and the newest request for one. 0: none is known. */
-export type TrackRecord = { passed_ms: number; failed_ms: number; asked_ms: number }
+export type TrackRecord = {
+  passed_ms: number
+  failed_ms: number
+  asked_ms: number
+  /** Its first and last tests that really ran and failed. Read only if it was asked for one. */
+  failures?: { first_ms: number; last_ms: number } | null
+}
 
-/** `is_unsuited`: it seems unable to run such a test, so it only keeps its monitors until they move. */
+/** `is_unsuited`: it seems unable to run such a test, or has no usable results. It stays until replaced. */
 export type Contender = Candidate & ProbeState & TrackRecord & { is_unsuited: boolean }
 
 export type Moving = {
@@ -33,7 +39,7 @@ export type Handover = {
   /** A location that would be better has failed its tests. */
   isRefused: boolean
   /** A holder has never passed, so a probe that has passed takes over again when it is back. */
-  hasStandIn: boolean
+  hasUnproven: boolean
   /** When to look again, unless a result comes first. Null: nothing is left to find out. */
   review_ms: number | null
 }
@@ -41,7 +47,7 @@ export type Handover = {
 /** A firewall or a responder may have changed since. It is also the longest drain. */
 const passLastsMs = 7 * dayMs
 /** While a holder is drained or offline, somebody is likely to be repairing the cause. */
-const urgentRetryMs = 15 * minuteMs
+export const retryUrgentMs = 15 * minuteMs
 const retryMs = dayMs
 
 export function handOver(monitor: Moving, current: readonly Holder[], all: readonly Contender[]): Handover {
@@ -63,7 +69,7 @@ export function handOver(monitor: Moving, current: readonly Holder[], all: reado
   const retryAtMs = (probe: Contender) =>
     passes(probe)
       ? 0
-      : probe.failed_ms + (isUrgent ? Math.max(urgentRetryMs, monitor.period_s * 1000) : retryMs)
+      : probe.failed_ms + (isUrgent ? Math.max(retryUrgentMs, monitor.period_s * 1000) : retryMs)
   const isNew = (probe: Contender) => !isAmong(holders, probe) && !isHolder(probe) && isInService(probe)
   const isWanted = (probe: Contender) => !(isHolder(probe) && onlyFails(probe))
   const hoped = choose((probe) => isWanted(probe) && (!isNew(probe) || retryAtMs(probe) <= now_ms))
@@ -87,7 +93,7 @@ export function handOver(monitor: Moving, current: readonly Holder[], all: reado
     asked: trials.filter((probe) => !isAwaited(probe)),
     hoped,
     isRefused: refused.length > 0 || trials.some(({ failed_ms, passed_ms }) => failed_ms > passed_ms),
-    hasStandIn:
+    hasUnproven:
       all.some((probe) => isAmong(holders, probe) && probe.passed_ms === 0) &&
       all.some((probe) => !isAmong(holders, probe) && probe.passed_ms > 0),
     review_ms: times.length === 0 ? null : Math.min(...times),
@@ -135,9 +141,9 @@ function withProvenProbes(
       .toSorted((a, b) => proofOf(a.probe) - proofOf(b.probe))
     if (seat !== undefined) seat.probe = spare
   }
-  // If no suited probe may take an unsuited holder's position, it is still free.
+  // An unsuited holder keeps a position that nobody takes: the diagnosis may be wrong, or it may be repaired.
   for (const { probe_id, position } of current.filter((holder) => holder.position < vantages)) {
-    const probe = spares.find((one) => one.probe_id === probe_id && one.is_unsuited && passes(one))
+    const probe = spares.find((one) => one.probe_id === probe_id && one.is_unsuited)
     const isFree = !seats.some((seat) => seat.position === position || seat.probe === probe)
     if (probe !== undefined && isFree) seats.push({ probe, position })
   }

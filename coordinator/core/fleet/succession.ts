@@ -8,8 +8,9 @@ import type { Assignment, TestPlan } from '../../../common/wire/assignment.ts'
 import { knowsPlan } from '../../../common/wire/knows.ts'
 import { type FailureDomain, independentCount } from '../evaluation/failure-domain.ts'
 import { ableToRun, canRun, type Fitness, runsNothing } from './can-run.ts'
-import { type Contender, type Handover, handOver, type TrackRecord } from './handover.ts'
-import { isInService, type ProbeState, phaseMs } from './placement.ts'
+import { type Contender, type Handover, handOver, isAmong, type TrackRecord } from './handover.ts'
+import { type Holder, isInService, type ProbeState, phaseMs } from './placement.ts'
+import { chooseStandIns, withoutStandIns } from './stand-ins.ts'
 
 export type ProbeCandidate = {
   probe_id: string
@@ -38,6 +39,8 @@ export type MonitorToAssign = {
   daily_budget?: number | null
   /** A test of its present target has passed. */
   is_watched: boolean
+  /** The probes that have no usable results for it (evaluation/stalled.ts). */
+  stalled?: readonly string[] | null
   /** No probe should test the monitor. */
   idle: boolean
   plan: TestPlan
@@ -65,11 +68,12 @@ export function succession(
   const { generation, epoch_ms, vantages, idle, plan, now_ms } = monitor
   const {
     holders = [],
+    standIns = [],
     asked = [],
-    hasStandIn = false,
+    hasUnproven = false,
     review_ms = null,
   } = idle ? {} : chooseHolders(monitor, current, probes, records)
-  const wanted = holders.map(({ probe_id, position }) => ({
+  const wanted = [...holders, ...standIns].map(({ probe_id, position }) => ({
     probe_id,
     phase_ms: phaseMs(plan.period_s, position, vantages),
   }))
@@ -99,7 +103,12 @@ export function succession(
       .filter((held) => !wanted.some((placement) => holds(held, placement)))
       .map((held) => ({ id: held.id, probe_id: held.probe_id, last_slot: lastSlot(held) })),
     testsAtOnce: current.every(isOfOldTarget),
-    isShort: !idle && (review_ms !== null || hasStandIn || locationsInService(wanted, probes) < vantages),
+    isShort:
+      !idle &&
+      (review_ms !== null ||
+        hasUnproven ||
+        Boolean(monitor.stalled) ||
+        locationsInService(wanted, probes) < vantages),
     askedIds: asked.map(({ probe_id }) => probe_id),
     review_ms,
   }
@@ -117,7 +126,10 @@ export const locationsInService = (
   )
 
 /** What the choice of a monitor's locations depends on. */
-export type MonitorToPlace = Pick<MonitorToAssign, 'vantages' | 'quorum' | 'now_ms'> & {
+export type MonitorToPlace = Pick<
+  MonitorToAssign,
+  'vantages' | 'quorum' | 'now_ms' | 'stalled' | 'daily_budget'
+> & {
   plan: Pick<TestPlan, 'monitor_id' | 'kind' | 'target' | 'period_s' | 'timeout_s'>
 }
 /** By probe. There are none for a monitor that is pending, which has no location to lose. */
@@ -127,22 +139,28 @@ export type HeldPhase = Pick<CurrentAssignment, 'probe_id' | 'phase_ms' | 'perio
 const noRecord: TrackRecord = { passed_ms: 0, failed_ms: 0, asked_ms: 0 }
 
 export function chooseHolders(
-  { plan, vantages, quorum, now_ms }: MonitorToPlace,
-  current: readonly HeldPhase[],
+  { plan, vantages, quorum, now_ms, stalled, daily_budget }: MonitorToPlace,
+  assigned: readonly HeldPhase[],
   probes: readonly ProbeCandidate[],
   records?: TrackRecords,
-): Handover {
+): Handover & { standIns: Holder[] } {
+  const recordOf = (probeId: string) => records?.get(probeId) ?? noRecord
+  const current = withoutStandIns(assigned, recordOf)
+  const isStalled = ({ probe_id }: { probe_id: string }) => stalled?.includes(probe_id) === true
   const compatible = probes.filter(({ version }) => knowsPlan(version, plan))
   // An impaired probe is better than one that is offline.
   const online = compatible.filter(({ healthy }) => healthy)
   const able = new Set([...ableToRun(compatible, plan), ...ableToRun(online, plan)])
+  // A spare with a fault that hinders this test would fare no better.
+  const hasSpare = online.some((probe) => !isAmong(current, probe) && canRun(probe, plan) === 'yes')
   const contenders = compatible.flatMap((probe): Contender[] => {
     const { probe_id, healthy, drained = false, region, asn, return_domain, relay = null } = probe
     const domain = { region, asn, return_domain, relay }
-    const record = records?.get(probe_id) ?? noRecord
+    const record = recordOf(probe_id)
     if (canRun(probe, plan) === 'no') return []
     // One that runs nothing counts as offline. Any other that has passed stays until a replacement has too.
-    const is_unsuited = !able.has(probe) && !runsNothing(probe)
+    const isReplaced = hasSpare && isStalled(probe) && isAmong(current, probe) && record.passed_ms > 0
+    const is_unsuited = (!able.has(probe) || isReplaced) && !runsNothing(probe)
     if (is_unsuited && record.passed_ms === 0) return []
     return [{ probe_id, healthy, drained, domain, is_unsuited, ...record }]
   })
@@ -160,5 +178,16 @@ export function chooseHolders(
     distinct,
     contenders,
   )
-  return records === undefined ? { ...handover, trials: [], asked: [], review_ms: null } : handover
+  if (records === undefined) return { ...handover, standIns: [], trials: [], asked: [], review_ms: null }
+  const usable = assigned.filter((probe) => !isStalled(probe))
+  // A budget pays for only one timetable in each position.
+  const standIns = daily_budget ? [] : chooseStandIns(handover.holders, contenders, usable)
+  if (standIns.length === 0) return { ...handover, standIns }
+  const review_ms = Math.min(handover.review_ms ?? Number.POSITIVE_INFINITY, now_ms + period_s * 1000)
+  return {
+    ...handover,
+    standIns,
+    asked: handover.asked.filter((probe) => !isAmong(standIns, probe)),
+    review_ms,
+  }
 }

@@ -18,6 +18,7 @@ import {
   setAssigned,
   withdrawEnded,
 } from '../../store/fleet/assignments.ts'
+import { findIdleRelays } from '../../store/fleet/idle-relays.ts'
 import { findBusyProbes } from '../../store/fleet/probe-link.ts'
 import { readTrackRecords } from '../../store/fleet/track-records.ts'
 import { insertJobs, type NewJob } from '../../store/incidents/evaluation.ts'
@@ -126,9 +127,19 @@ async function announceAssignments(sql: Sql, changed: readonly AssignmentChange[
 }
 
 /** Marks monitors for reassignment if they have too few locations, or a faulty one that can be replaced. */
-export async function reviewAssignments({ database: { system } }: DatabaseContext): Promise<void> {
+export async function reviewAssignments({ database: { system }, runtime }: DatabaseContext): Promise<void> {
   await reviewImpairments(system)
   const waiting = (await reassignShort(system)) + (await reassignFromOfflineProbes(system))
   if (waiting > 0) await announce(system, 'assign')
   await system.begin(async (sql) => announceAssignments(sql, await withdrawEnded(sql)))
+  const tries = (await findIdleRelays(system)).map((job) => ({ ...job, id: uuidv7(runtime) }))
+  if (tries.length === 0) return
+  await system.begin(async (sql) => {
+    const asked = await insertJobs(sql, tries, 'test_now', jobStartMsMax)
+    await announceAll(
+      sql,
+      'probe',
+      asked.map(({ probe_id }) => ({ probe_id })),
+    )
+  })
 }

@@ -6,14 +6,15 @@
 
 import { sendsMail } from '../../../common/monitor-types/kinds.ts'
 import { evaluate, isSteadilyUp } from '../../core/evaluation/evaluate.ts'
-import type { Evaluation, VoteView } from '../../core/evaluation/evidence.ts'
+import type { Evaluation, MonitorState, VoteView } from '../../core/evaluation/evidence.ts'
 import { expectedFailures } from '../../core/evaluation/expected-failures.ts'
 import { steadilyDownUntilMs } from '../../core/evaluation/long-outage.ts'
 import { isPass } from '../../core/evaluation/verdict.ts'
 import { hasPassAfterRejection } from '../../core/loss/rejections.ts'
 import { type FailingLocations, followFailingLocations } from '../../core/monitors/failing-locations.ts'
-import { announceAll } from '../../store/db/announce.ts'
+import { announce, announceAll } from '../../store/db/announce.ts'
 import type { OfMonitor } from '../../store/db/batch.ts'
+import { reassignStalled } from '../../store/fleet/assignments.ts'
 import { readMonitors, type SavedEvaluation, saveEvaluations } from '../../store/incidents/evaluation.ts'
 import { loadEvidence, type WithEvidence } from '../../store/incidents/evidence.ts'
 import type { Transaction } from '../context.ts'
@@ -65,6 +66,7 @@ export async function evaluateMonitors(tx: Transaction, claimed: readonly OfMoni
       failures: failures.get(one.monitor) ?? expectedFailures(one, one.evidence),
     })),
   )
+  await reviewPlacement(tx, all)
   await learnOverdue(
     sql,
     all.filter(showsReplyTimes).map(({ monitor }) => monitor),
@@ -74,6 +76,15 @@ export async function evaluateMonitors(tx: Transaction, claimed: readonly OfMoni
     .flatMap(({ monitor }) => monitor.mail_system_id ?? [])
   if (mail_system_ids.length > 0) await testEarly(tx, { mail_system_ids })
   await announceDecisions(tx, all.filter(looksDifferent))
+}
+
+async function reviewPlacement({ sql }: Transaction, all: readonly Evaluated[]): Promise<void> {
+  const idsOf = (some: readonly Evaluated[]) => some.map(({ monitor }) => monitor.monitor_id)
+  // Whether a spare stands in also depends on the other locations' results.
+  const keyOf = ({ stalled, decision }: MonitorState) => stalled && [decision, ...stalled].join()
+  const changed = all.filter(({ monitor, state }) => keyOf(state) !== keyOf(monitor.state))
+  const stalled = all.filter(({ state }) => state.stalled !== undefined)
+  if ((await reassignStalled(sql, idsOf(changed), idsOf(stalled))) > 0) await announce(sql, 'assign')
 }
 
 const looksDifferent = ({ monitor, state, failingLocations }: Evaluated): boolean =>

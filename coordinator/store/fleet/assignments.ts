@@ -36,6 +36,8 @@ export const claimMonitorsToAssign = (
     (isDue) => sql<DueMonitor[]>`
       select customer_id, generation, target_generation, vantages, quorum, daily_budget, assign_at,
         ${isWatched(sql)} as is_watched,
+        (select state->'stalled' from monitor_states s
+          where s.customer_id = m.customer_id and s.monitor_id = m.id) as stalled,
         deleted_at is not null or pause is not null as idle,
         (extract(epoch from epoch_at) * 1000)::int8 as epoch_ms, clock_timestamp() as now_ms,
         (select json_strip_nulls(to_json(plan))
@@ -183,4 +185,19 @@ export async function reassignFromOfflineProbes(sql: Sql): Promise<number> {
         where id = ${id} and ${awaySince} < now() - interval '90 seconds'`
   }
   return marked
+}
+
+/**
+ * Requeues monitors whose stalled locations have changed. A monitor that is locked is skipped, so one that is
+ * stalled and not under review is taken at any later evaluation.
+ */
+export async function reassignStalled(sql: Sql, changed: string[], stalled: string[]): Promise<number> {
+  if (changed.length + stalled.length === 0) return 0
+  const { count } = await sql`
+    update monitors set assign_at = now() where id = any(array(
+      select id from monitors
+      where id = any(${[...changed, ...stalled]}::uuid[])
+        and (id = any(${changed}::uuid[]) or assign_at is null and short_among is null)
+      for no key update skip locked))`
+  return count
 }

@@ -32,18 +32,23 @@ export async function readTrackRecords<Monitor extends Asked>(
 
 function read(sql: Sql, monitors: readonly Asked[], isRecent: boolean) {
   const fromMs = isRecent ? (monitors[0]?.now_ms ?? 0) - recentMs : 0
-  const newestMs = (where: Part) => sql`coalesce((
+  const newestMs = (where: Part, order = sql`started_at desc`) => sql`coalesce((
     select least(started_at + ${clockCorrection(sql, 'p')}, now()) from ${resultsOf(
       sql,
       locationOf(sql, 'm', 'p'),
       sql`r.id >= (select first_id_at(${fromMs})) and ${isCurrent(sql, 'p')} and ${where}`,
-      { order: sql`started_at desc`, count: 1, columns: sql`started_at` },
+      { order, count: 1, columns: sql`started_at` },
     )} r), 'epoch')`
   // A test that is not run counts as failed, because a probe refuses targets that it may not contact.
   const failed = sql`not ${isPassed(sql, 'r')} and r.detail->>'login_skipped' is distinct from 'delay'`
+  const ranAndFailed = sql`not ${isPassed(sql, 'r')} and r.outcome <> 'not_run'`
+  const msOf = (time: Part) => sql`extract(epoch from ${time}) * 1000`
   return sql<(TrackRecord & { monitor_id: string; probe_id: string })[]>`
     select m.id as monitor_id, p.id as probe_id, coalesce(asked.at, 'epoch') as asked_ms,
-      ${newestMs(isPassed(sql, 'r'))} as passed_ms, ${newestMs(failed)} as failed_ms
+      ${newestMs(isPassed(sql, 'r'))} as passed_ms, ${newestMs(failed)} as failed_ms,
+      case when asked.at is not null then jsonb_build_object(
+        'first_ms', ${msOf(newestMs(ranAndFailed, sql`started_at`))},
+        'last_ms', ${msOf(newestMs(ranAndFailed))}) end as failures
     from unnest(${monitors.map(({ customer_id }) => customer_id)}::uuid[],
       ${monitors.map(({ plan }) => plan.monitor_id)}::uuid[]) as w (customer_id, id)
     cross join lateral (select * from monitors where customer_id = w.customer_id and id = w.id offset 0) m
