@@ -139,6 +139,8 @@ export class CheckRounds {
     if (answeredId !== undefined) this.#passed(round, answeredId)
     else if (hasFailed) this.#failed(round)
     if (answeredId !== undefined || round.need !== 'precaution') this.#planRoutine()
+    // A precaution spares the accounts, which must take over before a test depends on them.
+    else if (hasFailed && this.#failures === 1) this.request(Number.POSITIVE_INFINITY, 'routine')
     this.#answerWaiting()
   }
 

@@ -26,7 +26,7 @@ type Options = {
 /** By then its outage is confirmed, and a monitor that stays down must leave messages for the others. */
 const pressingFailuresMax = 4
 
-const answers: readonly Outcome[] = ['refused', 'deferred', 'bounced']
+const answers: readonly Outcome[] = ['refused', 'deferred', 'bounced', 'dns', 'tls']
 
 const allUseAccounts = (peers: readonly Peer[]): boolean => peers.every(({ uses_account }) => uses_account)
 
@@ -107,7 +107,7 @@ export class PeerChecker {
   /** Messages go out at the times of a self-check. An account is used only if the test is about to fail. */
   selfCheckDue(test: RunningTest, sinceMs: number): void {
     const { course, phase, told, followUp, ending } = test.state
-    // An error response may come from a host that intercepts port 25. Only a message rules that out.
+    // An error may come from a host that intercepts port 25 or DNS. Only a message rules that out.
     const wasAnswered = ending !== null && answers.includes(ending.outcome)
     const step = phase === 'over' ? wasAnswered && 'port_25' : 'inbox'
     if (!step || !course.peerSteps?.includes(step)) return

@@ -132,7 +132,7 @@ export const selfCheckMutants: Mutant[] = [
   {
     name: 'peer-message-clears-nothing',
     file: `${folder}/table.ts`,
-    find: '|| record.peer_message_ms >= test.started_ms',
+    find: 'record.peer_message_ms >= test.started_ms ||',
     replace: '',
     why: 'A message that gets through shows that nothing intercepts port 25.',
     caughtBy: others("a rejection, where a peer's message has got through since"),

@@ -97,6 +97,8 @@ export const nightly: readonly Run[] = [
   { part: 'sim', args: ['--seeds', '20', ...years, '--no-outages'], minutes: 10 },
   { part: 'sim', args: ['--seeds', '10', ...years, '--away'], minutes: 10 },
   { part: 'sim', args: ['--seeds', '20', ...years, '--away', '--quick'], minutes: 10 },
+  { part: 'sim', args: ['--seeds', '40', ...years, '--shared'], minutes: 10 },
+  { part: 'sim', args: ['--seeds', '40', ...years, '--shared', '--quick'], minutes: 10 },
   { part: 'kills', args: ['--kills', '20', '--monitors', '20'], minutes: 15 },
   { part: 'cluster', args: ['--failures', '1'], minutes: 15 },
   ...casesIn('nightly').map((name): Run => ({ part: 'system', args: [name], minutes: 50 })),

@@ -52,7 +52,8 @@ export class MemoryDisk implements Journal {
 
   begin({ order, state }: Parameters<Journal['begin']>[0]): boolean {
     const slot = order.kind === 'test' ? order.slot : null
-    const names = slot === null ? [] : [`${slot.assignmentId} ${slot.number}`, `at ${slot.atMs}`]
+    const monitorId = order.kind === 'test' && order.plan.monitor_id
+    const names = slot === null ? [] : [`${slot.assignmentId} ${slot.number}`, `${monitorId} at ${slot.atMs}`]
     if (names.some((name) => this.#slots.has(name))) return false
     const test = { order, state, bootId: this.bootId }
     this.#write(() => {

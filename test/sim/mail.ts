@@ -1,4 +1,5 @@
 /** Simulated mail delivery: the outcome of one attempt to send a message, given the active faults. */
+import type { ResultDetail } from '../../common/wire/results.ts'
 import { timestampedReply } from '../../probe/runner/match-mail.ts'
 import type { Failure, Instant, TestEvent } from '../../probe/runner/round-trip-state.ts'
 import type { Stamping } from '../../responder/decide.ts'
@@ -13,7 +14,7 @@ export type Homecoming = { atMs: number } & (
 )
 
 /** A test message to the customer, with the region that sends it. */
-export type CustomerMail = TestMail & { region: string }
+export type CustomerMail = TestMail & { region: string; monitorId?: string }
 
 export type Carried = {
   /** When the dialogue with the server has ended. */
@@ -22,6 +23,8 @@ export type Carried = {
   back: Homecoming[]
   /** True if mail delivery, rather than the probe, is at fault when this message is not back in time. */
   fault: boolean
+  /** The server or relay that took it. */
+  detail?: ResultDetail
 }
 
 /** Why and when a message was lost or delayed. `mail` means a fault of the kind `mail`. */

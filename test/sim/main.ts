@@ -2,15 +2,18 @@
  * Runs N seeds starting at S, each for Y years of one monitor, skipping healthy periods. Exits with 1 on any
  * violation, and prints each failing seed with the command that replays it.
  */
+
 import { execFileSync } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { readCommandLine } from '../support/command-line.ts'
 import { seedAt } from './random.ts'
 import { simulate } from './run.ts'
+import { runShared } from './shared/main.ts'
 import { addRun, emptyTotals, isError } from './totals.ts'
 
 const usage = `Usage: npm run sim -- [--seeds N] [--years Y] [--seed S] [--no-outages] [--away] [--quick]
-  [--lost] [--no-references] [--log] [--json]`
+  [--lost] [--no-references] [--log] [--json]
+       npm run sim -- --shared [--seeds N] [--years Y] [--seed S] [--quick] [--log]`
 const { values } = readCommandLine(usage, {
   options: {
     seeds: { type: 'string', default: '20' },
@@ -21,6 +24,7 @@ const { values } = readCommandLine(usage, {
     quick: { type: 'boolean', default: false },
     lost: { type: 'boolean', default: false },
     'no-references': { type: 'boolean', default: false },
+    shared: { type: 'boolean', default: false },
     log: { type: 'boolean', default: false },
     json: { type: 'boolean', default: false },
   },
@@ -48,6 +52,10 @@ const say = (line: string) => process.stderr.write(`${line}\n`)
 
 if (!values.json)
   say(`seeds ${firstSeed} to ${seedAt(firstSeed, seeds - 1)}, ${years} years each, commit ${commit}`)
+if (values.shared) {
+  const options = { seed: firstSeed, years, quick: values.quick, ...(values.log && { log: say }) }
+  process.exit(runShared(options, seeds, say) ? 0 : 1)
+}
 for (let index = 0; index < seeds; index++) {
   const seed = seedAt(firstSeed, index)
   const options = { seed, years, weather, ...(values.log ? { log: say } : {}) }

@@ -46,10 +46,12 @@ const budgetMs = 30_000
 /** How long after a given moment a message in transit, or reported late, may still fail or pass. */
 const marginMs = 120_000
 
+type OracleSetting = Pick<WorldSetting, 'rules' | 'probes' | 'greylistMs' | 'lostProbe'>
+
 export type Span = { fromMs: number; toMs: number }
 
-export type History = {
-  setting: WorldSetting
+export type History<Setting = WorldSetting> = {
+  setting: Setting
   troubles: readonly Trouble[]
   pages: readonly Notification[]
   watches: readonly Watch[]
@@ -57,7 +59,7 @@ export type History = {
   failedMails: ReadonlySet<string>
 }
 
-export function evaluateHistory(history: History): Account {
+export function evaluateHistory(history: History<OracleSetting>): Account {
   const { setting, troubles, pages, watches } = history
   const total = totalOutages(troubles)
   // A probe waits out greylisting first, so the short timeout does not apply.
@@ -96,7 +98,7 @@ export const totalOutages = (troubles: readonly Trouble[]): Span[] =>
  * The maximum time to alert in ms, using the largest gap between the healthy locations' tests. With a short
  * timeout, the alert delay after a rejection dominates.
  */
-export function boundMs(setting: WorldSetting, healthy: Watch['healthy']): number {
+export function boundMs(setting: OracleSetting, healthy: Watch['healthy']): number {
   const { rules } = setting
   const periodMs = rules.period_s * 1000
   const starts = healthy.map(({ startsMs }) => startsMs).sort((a, b) => a - b)
@@ -123,7 +125,7 @@ export function boundMs(setting: WorldSetting, healthy: Watch['healthy']): numbe
  * The longest time from one scheduled test until a quorum of independent locations has tested: (k - 1) g if
  * all locations are independent.
  */
-function quorumBySlotsMs({ rules, probes }: WorldSetting, healthy: Watch['healthy']): number {
+function quorumBySlotsMs({ rules, probes }: OracleSetting, healthy: Watch['healthy']): number {
   const periodMs = rules.period_s * 1000
   const inTurn = [...healthy].sort((a, b) => a.startsMs - b.startsMs)
   const domainsOf = (ids: string[]) => probes.filter(({ id }) => ids.includes(id)).map(({ domain }) => domain)
@@ -158,7 +160,7 @@ export function independentCount(domains: readonly FailureDomain[]): number {
 }
 
 function accountOf(
-  setting: WorldSetting,
+  setting: OracleSetting,
   outage: Span,
   notifications: readonly Notification[],
   watches: readonly Watch[],
@@ -182,7 +184,7 @@ function accountOf(
  * must be notified, at least of an unconfirmed outage, even without self-checks. True if that did not happen.
  */
 function isSilent(
-  setting: WorldSetting,
+  setting: OracleSetting,
   outage: Span,
   notifications: readonly Notification[],
   watches: readonly Watch[],
@@ -205,7 +207,7 @@ function isSilent(
 
 /** The first moment of the outage from which the preconditions held unchanged for the whole maximum time. */
 function duty(
-  setting: WorldSetting,
+  setting: OracleSetting,
   outage: Span,
   watches: readonly Watch[],
   moreMs = 0,
@@ -230,7 +232,7 @@ function duty(
 
 /** Finds alerts without a cause or quorum, duplicate alerts, and recovery notifications during an outage. */
 function notificationFaults(
-  { setting, troubles, pages, failedMails }: History,
+  { setting, troubles, pages, failedMails }: History<OracleSetting>,
   total: readonly Span[],
 ): Account['violations'] {
   const faults: Account['violations'] = []
@@ -301,13 +303,13 @@ function notificationFaults(
 }
 
 /** How long results from before the outage may still be reported. */
-const settledMs = ({ rules }: WorldSetting): number => rules.timeout_s * 1000 + marginMs
+const settledMs = ({ rules }: OracleSetting): number => rules.timeout_s * 1000 + marginMs
 
 /**
  * The faults within the period that one evaluation's votes may cover. The period is extended by the time for
  * which results may have been delayed: a link or coordinator was down, or a clock step cut a probe off.
  */
-function near(setting: WorldSetting, troubles: readonly Trouble[], notification: Notification): Trouble[] {
+function near(setting: OracleSetting, troubles: readonly Trouble[], notification: Notification): Trouble[] {
   const { period_s, timeout_s, retest_wait_s, hard_confirm_s } = setting.rules
   const awayMs = troubles.reduce(
     (sum, trouble) => (keepsNewsBack(trouble) ? sum + trouble.toMs - trouble.fromMs : sum),
@@ -320,7 +322,7 @@ function near(setting: WorldSetting, troubles: readonly Trouble[], notification:
 }
 
 /** Whether mail really failed for a quorum, for long enough to count. Brownouts are checked per message. */
-function hasCause(setting: WorldSetting, troubles: readonly Trouble[], notification: Notification): boolean {
+function hasCause(setting: OracleSetting, troubles: readonly Trouble[], notification: Notification): boolean {
   const around = near(setting, troubles, notification)
   const blocked = around.filter((trouble) => trouble.kind === 'blocked')
   // While no location passes, a policy rejection counts as a failure, like a lost message.
@@ -348,7 +350,7 @@ const keepsNewsBack = ({ kind }: Trouble): boolean =>
  * A shorter outage cannot affect two tests that count: in mode `seed` a test and its re-test, otherwise two
  * scheduled tests or a test and its confirmation.
  */
-function shortestMs({ rules }: WorldSetting): number {
+function shortestMs({ rules }: OracleSetting): number {
   const gapMs = (rules.period_s * 1000) / rules.vantages
   if (rules.overdue_s) return 80_000
   const mode = rules.vantages === 1 ? 'seed' : rules.mode
@@ -360,7 +362,7 @@ function shortestMs({ rules }: WorldSetting): number {
 
 /** Whether a fault in these regions affects all independent locations, or a quorum of them. */
 function coversQuorum(
-  setting: WorldSetting,
+  setting: OracleSetting,
   regions: readonly string[] | null,
   whom: 'all' | 'quorum',
 ): boolean {

@@ -3,7 +3,7 @@
 import type { Runtime } from '../../common/runtime.ts'
 import type { Peer } from '../../common/wire/peers.ts'
 import { ControlLookups } from '../../probe/control-lookups.ts'
-import type { AskPeer } from '../../probe/peers/ask-peers.ts'
+import type { AskPeer, PeerResponse } from '../../probe/peers/ask-peers.ts'
 import { PeerChecker } from '../../probe/peers/peer-checks.ts'
 import { createOwnChecks, type OwnChecks } from '../../probe/runner/own-checks.ts'
 import { selfCheckMsMax } from '../../probe/schedule/self-checks.ts'
@@ -13,12 +13,13 @@ export type PeerNetwork = {
   peersOf: (probeId: string) => Peer[]
   resolves: (probeId: string) => boolean
   sends: (probeId: string) => boolean
-  /** Its MX answers, even if it then loses the message. */
-  accepts: (probeId: string) => boolean
-  receives: (probeId: string) => boolean
+  /** How the peer would respond at this moment. */
+  session: (probeId: string, peerId: string) => PeerResponse
+  exchange: (probeId: string, peerId: string) => PeerResponse
   dialogueMs: () => number
 }
 
+type Setup = { hasRelay: boolean; hasReferences: boolean }
 type Timers = Pick<Runtime, 'monotonicMs' | 'setTimer'>
 
 /** As in common/dns, probe/peers/sessions.ts and probe/peers/messages.ts. */
@@ -29,9 +30,11 @@ export class SimOwnChecks implements OwnChecks {
   readonly #id: string
   readonly #timers: Timers
   readonly #network: PeerNetwork
+  readonly #setup: Setup
   #current: { checks: OwnChecks; peers: PeerChecker }
 
-  constructor(probeId: string, timers: Timers, network: PeerNetwork) {
+  constructor(probeId: string, timers: Timers, network: PeerNetwork, setup: Setup) {
+    this.#setup = setup
     this.#id = probeId
     this.#timers = timers
     this.#network = network
@@ -42,6 +45,7 @@ export class SimOwnChecks implements OwnChecks {
   perform: OwnChecks['perform'] = (...given) => this.#current.checks.perform(...given)
   attemptFailed: OwnChecks['attemptFailed'] = (...given) => this.#current.checks.attemptFailed(...given)
   testEnded: OwnChecks['testEnded'] = (test) => this.#current.checks.testEnded(test)
+  latest = () => this.#current.peers.latest()
   serverAnswered = (): void => this.#current.peers.serverAnswered()
 
   /** Skipping a healthy period discards all timers. */
@@ -59,10 +63,13 @@ export class SimOwnChecks implements OwnChecks {
       runtime: this.#timers,
       openSession: this.#openSession,
       exchangeMessages: this.#exchangeMessages,
-      inbox: 'listener',
+      inbox: this.#setup.hasRelay ? 'relay' : 'listener',
     })
     peers.setPeers(this.#network.peersOf(this.#id))
-    return { peers, checks: createOwnChecks({ lookups, peers, hasReferences: () => false }) }
+    return {
+      peers,
+      checks: createOwnChecks({ lookups, peers, hasReferences: () => this.#setup.hasReferences }),
+    }
   }
 
   #lookUp(): PromiseLike<unknown> {
@@ -75,21 +82,23 @@ export class SimOwnChecks implements OwnChecks {
   }
 
   readonly #openSession: AskPeer = ({ probe_id }, _need, done) => {
-    const { sends, accepts, dialogueMs } = this.#network
-    if (sends(this.#id) && accepts(probe_id)) this.#timers.setTimer(dialogueMs(), () => done('answered'))
-    else this.#timers.setTimer(timeoutsMs.session, () => done('silent'))
+    const response = this.#network.session(this.#id, probe_id)
+    this.#timers.setTimer(response === 'silent' ? timeoutsMs.session : this.#network.dialogueMs(), () =>
+      done(response),
+    )
   }
 
-  readonly #exchangeMessages: AskPeer = ({ probe_id }, _need, done) => {
-    const { sends, accepts, receives, dialogueMs } = this.#network
+  readonly #exchangeMessages: AskPeer = ({ probe_id, uses_account }, need, done) => {
+    const network = this.#network
     const { setTimer } = this.#timers
-    if (!sends(this.#id) || !accepts(probe_id)) {
+    if (uses_account && need === 'precaution') return done('not_tried')
+    if (network.session(this.#id, probe_id) !== 'answered') {
       setTimer(timeoutsMs.message, () => done('silent'))
       return
     }
-    const bothWaysMs = dialogueMs() + dialogueMs()
+    const bothWaysMs = network.dialogueMs() + network.dialogueMs()
     setTimer(bothWaysMs, () => {
-      if (receives(probe_id) && sends(probe_id) && receives(this.#id)) done('answered')
+      if (network.exchange(this.#id, probe_id) === 'answered') done('answered')
       else setTimer(selfCheckMsMax - bothWaysMs, () => done('silent'))
     })
   }

@@ -6,10 +6,13 @@
 import { followUpTimes } from '../../common/follow-up.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Assignment, Job, Reference } from '../../common/wire/assignment.ts'
+import type { RelayConfig } from '../../probe/relay/setting.ts'
 import type { Instant, SendingOutcome } from '../../probe/runner/round-trip-state.ts'
+import { createRouting, type Routing } from '../../probe/runner/routing.ts'
 import { RunningTests } from '../../probe/runner/running-tests.ts'
 import {
   followUpOrder,
+  isRelayed,
   jobOrder,
   type RunningTest,
   sequenceOrder,
@@ -33,22 +36,27 @@ import type { ProbeSetting } from './setting.ts'
 
 export type ProbeSurroundings = {
   events: Events
-  mail: MailWorld
+  mail: Pick<MailWorld, 'toCustomer'> & {
+    toReference(nowMs: number, budgetMs: number, reaches: boolean, probeId: string): Carried
+  }
   references: readonly Reference[]
+  /** Otherwise it is a probe before 0.8, which leaves all checks to the reference servers. */
+  checksBesideReferences?: boolean
   network: PeerNetwork
   /** Whether the probe can currently send, and receive, mail. */
   uplinkWorks: (probeId: string) => boolean
-  inboxWorks: (probeId: string) => boolean
-  inboxLoses: (probeId: string) => boolean
+  inboxWorks?: (probeId: string) => boolean
+  inboxLoses?: (probeId: string) => boolean
   /** Whether the process crashes at this point. If so, the crash has already been applied. */
-  dies: (probe: SimProbe, point: CrashPoint) => boolean
+  dies?: (probe: SimProbe, point: CrashPoint) => boolean
   /** How long before a test's start or end another monitor triggers a self-check, or null for never. */
-  selfCheckLeadMs: () => number | null
-  onBegin: (id: string) => void
+  selfCheckLeadMs?: () => number | null
+  onBegin?: (id: string) => void
   /** Called when a message leaves the probe. */
-  onMail: (probeId: string, order: TestOrder) => void
+  onMail?: (probeId: string, order: TestOrder) => void
   /** Called when mail delivery fails this message. */
-  onMailFault: (testId: string) => void
+  onMailFault?: (testId: string) => void
+  onArrival?: (probeId: string) => void
   /** Called when a record is added to the spool. */
   onRecord: (probe: SimProbe) => void
   note: (line: () => string) => void
@@ -77,6 +85,7 @@ export class SimProbe {
   readonly disk = new MemoryDisk('boot-1')
   assignments: readonly Assignment[] = []
   readonly #around: ProbeSurroundings
+  readonly #routing: Routing
   #process: Process | null = null
   #wake = 0
   #ids = 0
@@ -88,6 +97,8 @@ export class SimProbe {
     this.domain = domain
     this.clock = new MachineClock(clock, around.events.nowMs - 1_000_000)
     this.#around = around
+    const relay = domain.relay ? ({ host: domain.relay, perHour: 1_000_000 } as RelayConfig) : undefined
+    this.#routing = createRouting(`${id}@${domain.return_domain}`, relay)
     this.start()
   }
 
@@ -114,12 +125,14 @@ export class SimProbe {
     const process = this.#newProcess()
     this.#process = process
     process.life.live(() => {
-      process.controls.setReferences(this.#around.references)
+      process.controls.setReferences(this.#routing.references(this.#around.references))
       process.sequences.load(this.disk.bootId, this.#now())
       process.trips.resume()
       this.takeAssignments(this.assignments)
     })
   }
+
+  peerChecks = () => this.#process?.ownChecks?.latest() ?? { port_25: null, inbox: null }
 
   crash(reboot: boolean): void {
     this.#process?.life.end()
@@ -172,7 +185,7 @@ export class SimProbe {
 
   #newProcess(): Process {
     const { events } = this.#around
-    const life = new Life((point) => this.#around.dies(this, point))
+    const life = new Life((point) => this.#around.dies?.(this, point) ?? false)
     const opened = openDisk(this.disk, life)
     const sequences = new Sequences(opened.journal)
     const controls = new SelfCheckRounds()
@@ -183,7 +196,8 @@ export class SimProbe {
       life.pass('recorded')
       this.#around.onRecord(this)
     }
-    const ownChecks = this.#around.references.length === 0 ? this.#newOwnChecks(life) : undefined
+    const { references, checksBesideReferences } = this.#around
+    const ownChecks = references.length === 0 || checksBesideReferences ? this.#newOwnChecks(life) : undefined
     const trips: RunningTests = new RunningTests({
       ...(ownChecks && { ownChecks }),
       ...opened,
@@ -199,8 +213,11 @@ export class SimProbe {
         look: () => Promise.reject(new Error('no monitor here has a mailbox')),
       },
       clock: () => this.clock.reading(events.nowMs),
-      onEnd: (test, afterCommit) => this.#ended({ sequences, controls }, test, afterCommit),
-      onControlWanted: (sinceMs, timeoutMs) => controls.request(sinceMs, timeoutMs),
+      onEnd: (test, afterCommit) => this.#ended({ sequences, controls, trips }, test, afterCommit),
+      onControlWanted: (sinceMs, timeoutMs, test) => {
+        if (this.#routing.grantsControl(test, { references }, this.uptimeMs))
+          controls.request(sinceMs, timeoutMs)
+      },
       followUp: (first) => {
         const id = this.#newId()
         this.#begin({ trips }, followUpOrder(id, first))
@@ -221,7 +238,9 @@ export class SimProbe {
         isCancelled = true
       }
     }
-    return new SimOwnChecks(this.id, { monotonicMs: () => this.uptimeMs, setTimer }, this.#around.network)
+    const { network, references } = this.#around
+    const setup = { hasRelay: Boolean(this.domain.relay), hasReferences: references.length > 0 }
+    return new SimOwnChecks(this.id, { monotonicMs: () => this.uptimeMs, setTimer }, network, setup)
   }
 
   #work(): void {
@@ -277,19 +296,20 @@ export class SimProbe {
     this.#around.note(
       () => `${this.id} begins ${order.kind === 'test' ? order.cause : order.kind} ${order.id}`,
     )
-    this.#around.onBegin(order.id)
+    this.#around.onBegin?.(order.id)
     if (order.kind === 'test') {
       const { period_s, timeout_s } = order.plan
       const { sendS = 0, timeoutS = 0 } = followUpTimes(order.plan) ?? {}
       for (const inS of [period_s, timeout_s, sendS, timeoutS]) this.#selfCheckOfOthers(inS * 1000, timeout_s)
     }
-    const began = trips.begin(order, options)
+    const routed = order.kind === 'test' ? this.#routing.test(order, this.uptimeMs).order : order
+    const began = trips.begin(routed.kind === 'control' ? this.#routing.control(routed) : routed, options)
     if (!began) this.#around.note(() => `${this.id} had taken the slot of ${order.id}`)
   }
 
   /** Simulates another monitor requesting a self-check shortly before, so that ours must wait its turn. */
   #selfCheckOfOthers(inMs: number, timeoutS: number): void {
-    const leadMs = this.#around.selfCheckLeadMs()
+    const leadMs = this.#around.selfCheckLeadMs?.() ?? null
     if (leadMs === null || leadMs > inMs) return
     this.#around.events.after(inMs - leadMs, () => {
       this.#process?.controls.request(this.#now().monotonicMs, timeoutS * 1000)
@@ -298,7 +318,7 @@ export class SimProbe {
   }
 
   #ended(
-    { sequences, controls }: Pick<Process, 'sequences' | 'controls'>,
+    { sequences, controls, trips }: Pick<Process, 'sequences' | 'controls' | 'trips'>,
     { order, state }: RunningTest,
     afterCommit: AfterCommit,
   ): void {
@@ -307,6 +327,10 @@ export class SimProbe {
     if (ending?.detail.peer_check)
       this.#around.note(() => `${this.id} peer check ${ending.detail.peer_check}`)
     if (order.kind === 'control') afterCommit(() => controls.ended(order.id, state.back !== null))
+    if (order.kind === 'control' && isRelayed(order)) {
+      const ended = { startedMs: startedAt.monotonicMs, returned: state.back !== null }
+      afterCommit(() => trips.reportRelayed({ kind: 'control_ended', ...ended }))
+    }
     if (ending === null || order.kind !== 'test') return
     const { id, cause, attempt, plan } = order
     const test = { id, monitorId: plan.monitor_id, cause, attempt, startedAt, ending }
@@ -316,14 +340,14 @@ export class SimProbe {
   /** A crash ends the SMTP dialogue, but a message that was already handed over is still delivered. */
   #send(life: Life, order: TestOrder, begunAt: Instant, budgetMs: number): PromiseLike<SendingOutcome> {
     const { events, mail, network } = this.#around
-    this.#around.onMail(this.id, order)
+    this.#around.onMail?.(this.id, order)
     const reaches = network.sends(this.id)
     const carried: Carried =
       order.kind === 'control'
-        ? mail.toReference(events.nowMs, budgetMs, reaches)
+        ? mail.toReference(events.nowMs, budgetMs, reaches, this.id)
         : mail.toCustomer(this.#mailOf(order, begunAt), events.nowMs, budgetMs, reaches)
-    if (carried.failure === null) this.#process?.ownChecks?.serverAnswered()
-    if (carried.fault) this.#around.onMailFault(order.id)
+    if (carried.failure === null && !isRelayed(order)) this.#process?.ownChecks?.serverAnswered()
+    if (carried.fault) this.#around.onMailFault?.(order.id)
     for (const home of carried.back) events.at(home.atMs, () => this.#arrive(order, home))
     life.pass('sent')
     const startedAt = this.#now()
@@ -331,7 +355,12 @@ export class SimProbe {
       carried.failure === null
         ? {
             kind: 'sent',
-            sent: { startedAt, at: this.#now(), stages: [], detail: { address: publicAddress } },
+            sent: {
+              startedAt,
+              at: this.#now(),
+              stages: [],
+              detail: carried.detail ?? { address: publicAddress },
+            },
           }
         : { kind: 'failed', failure: carried.failure }
     return atEvent((done) => events.at(carried.endsMs, () => life.isOver || done(outcome())))
@@ -340,13 +369,14 @@ export class SimProbe {
   /** If delivery fails or the probe crashes while receiving, the sender retries for a day. */
   #arrive(order: TestOrder, home: Homecoming): void {
     const { events, uplinkWorks, inboxWorks, inboxLoses } = this.#around
-    if (inboxLoses(this.id)) return
+    if (inboxLoses?.(this.id)) return
     const process = this.#process
     const taken =
       process !== null &&
       uplinkWorks(this.id) &&
-      inboxWorks(this.id) &&
+      inboxWorks?.(this.id) !== false &&
       process.life.live(() => receive(process, order.id, home, this.#now()))
+    if (taken) this.#around.onArrival?.(this.id)
     if (taken || events.nowMs - home.atMs >= mailWaitsMsMax) return
     events.after(queueRetryMs, () => this.#arrive(order, home))
   }
@@ -371,6 +401,7 @@ export class SimProbe {
     tid: order.id,
     probeId: this.id,
     region: this.region,
+    ...(order.kind === 'test' && { monitorId: order.plan.monitor_id }),
     window: tokenWindow(order, startedAt),
   })
   #newId = (): string => `${this.id}-${++this.#ids}`

@@ -127,7 +127,7 @@ export const isSameKind = (a: Trouble, b: Trouble): boolean =>
 export const describeTrouble = ({ fromMs, toMs, ...what }: Trouble): string =>
   `${Object.values(what).map(String).join(' ')} for ${Math.round((toMs - fromMs) / 1000)} s`
 
-export const planOf = ({ rules }: WorldSetting): TestPlan => ({
+export const planOf = ({ rules }: Pick<WorldSetting, 'rules'>): TestPlan => ({
   monitor_id: 'monitor-1',
   kind: 'roundtrip',
   target: { address: 'scout@customer.example' },

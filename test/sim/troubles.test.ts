@@ -70,7 +70,7 @@ const one = { regions: ['region-1'] }
 
 describe('two hours without reference servers, and with', () => {
   /**
-   * The status is `down` if the mail server responded or something came back, and otherwise `unconfirmed`.
+   * The status is `down` if DNS or the mail server responded or something came back, and otherwise `unconfirmed`.
    */
   test.each<[MailFault, string]>([
     ['refused', 'down'],
@@ -78,11 +78,11 @@ describe('two hours without reference servers, and with', () => {
     ['auth', 'down'],
     ['bounced', 'down'],
     ['unstamped', 'down'],
+    ['dns_missing', 'down'],
+    ['tls', 'down'],
     ['swallowed', 'unconfirmed'],
     ['dropped', 'unconfirmed'],
     ['closed', 'unconfirmed'],
-    ['dns_missing', 'unconfirmed'],
-    ['tls', 'unconfirmed'],
   ])('mail that is %s', (fault, told) => {
     const { pages, violations, witnessed } = play({ kind: 'references' }, { kind: 'mail', fault, ...all })
     expect(pages[0]).toBe(told)

@@ -160,13 +160,17 @@ export class World {
     }))
     const resolves = (id: string) => !this.#has('uplink', id) && !this.#has('resolver', id)
     const isReachable = (id: string) => this.#probe(id)?.isUp === true && !this.#has('uplink', id)
+    const sends = (id: string) => resolves(id) && !this.#has('port', id)
+    // Its MX answers, even if it then loses the message.
+    const accepts = (id: string) =>
+      isReachable(id) && (!this.#has('inbox', id) || this.#has('inbox', id, { loses: true }))
+    const receives = (id: string) => isReachable(id) && !this.#has('inbox', id)
     return {
       peersOf: (id) => peersOf(id, fleet),
       resolves,
-      sends: (id) => resolves(id) && !this.#has('port', id),
-      accepts: (id) =>
-        isReachable(id) && (!this.#has('inbox', id) || this.#has('inbox', id, { loses: true })),
-      receives: (id) => isReachable(id) && !this.#has('inbox', id),
+      sends,
+      session: (id, peerId) => (sends(id) && accepts(peerId) ? 'answered' : 'silent'),
+      exchange: (id, peerId) => (receives(peerId) && sends(peerId) && receives(id) ? 'answered' : 'silent'),
       dialogueMs: () => this.#lasting(pace.dialogue),
     }
   }

@@ -78,7 +78,10 @@ export function loadRejections(
   windowMs: number,
 ): Promise<{ probe_id: string; customer_id: string; domain: string; address: string | null }[]> {
   return sql`
-    select q.id as probe_id, f.customer_id, f.domain, f.address
+    select q.id as probe_id, f.customer_id, f.domain, coalesce(f.address, (
+      -- A relay does not say which server rejected the message, but another location may have seen it.
+      select min(o.address) from probes p
+      join probe_failures o on o.probe_id = p.id and o.monitor_id = f.monitor_id)) as address
     from probes q
     cross join lateral (
       select f.* from probe_failures f

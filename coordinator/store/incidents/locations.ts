@@ -48,6 +48,7 @@ export async function loadLocations(
       p.monitors_held, now() as now_ms, p.impairments_seen as seen, p.past_impairments as past,
       coalesce(p.health_at, 'epoch') as health_ms, jsonb_strip_nulls(jsonb_build_object(
         'inbox_ok', p.health->'inbox_ok', 'traffic', p.health->'traffic',
+        'return_domain_missing_s', p.health->'return_domain_missing_s',
         'peer_checks', (p.health->'peer_checks') - 'peers')) as health,
       (p.connected_at > now() - interval '1 minute' and p.enrolled_at < now() - interval '1 minute'
         and (p.recovered_at > now() - interval '1 minute') is not true) is true as only_reconnected,

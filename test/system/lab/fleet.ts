@@ -1,4 +1,4 @@
-/** An installation with three locations, one customer and no reference server. */
+/** An installation with up to three locations, one customer and by default no reference server. */
 
 import { randomBytes } from 'node:crypto'
 import { join, resolve } from 'node:path'
@@ -23,12 +23,16 @@ const port = 8080
 const level = { name: 'lab', vantages: 3, quorum: 2, period_min_s: 1, mode: 'seed', channels: ['sms'] }
 const timing = { period_s: 20, timeout_s: 18, slow_s: 17, retest_wait_s: 3, open_period_s: 15 }
 
-/** `sendings`: how each location sends and receives, by its name. */
-export async function startFleet(lab: Lab, sendings: Record<string, Sending>) {
+/** `sendings`: how each location sends and receives, by its name. `env`: more settings of the coordinator. */
+export async function startFleet(
+  lab: Lab,
+  sendings: Record<string, Sending>,
+  env: Record<string, string> = {},
+) {
   const locations: Location[] = []
   for (const [name, sending] of Object.entries(sendings))
     locations.push(await addLocation(lab, name, sending))
-  const api = await startCoordinator(lab)
+  const api = await startCoordinator(lab, env)
   const probes = await Promise.all(locations.map((location) => startProbe(lab, api, location)))
   await api.post('/v1/service-levels', { ...level, sms_per_day: 10_000 })
   const customer = await api.post<{ id: string }>('/v1/customers', { name: 'Lab', service_level: level.name })
@@ -40,7 +44,13 @@ export async function startFleet(lab: Lab, sendings: Record<string, Sending>) {
   await testSms(api, {})
 
   /** Creates a monitor with its own phone. */
-  async function watch(name: string, on: MailHost, kind: string, target: object): Promise<Watched> {
+  async function watch(
+    name: string,
+    on: MailHost,
+    kind: string,
+    target: object,
+    more: object = {},
+  ): Promise<Watched> {
     const phone = `+6140002000${++phones}`
     const contact_id = await make('contacts', { name, methods: [{ kind: 'sms', address: phone }] })
     await testSms(api, { contact_id })
@@ -53,12 +63,29 @@ export async function startFleet(lab: Lab, sendings: Record<string, Sending>) {
       ...timing,
       hard_confirm_s: 15,
       escalation_policy_id,
+      ...more,
     })
     return new Watched({ api, sms: lab.sms, id, user: name, phones: [phone], on, address: '' })
   }
 
-  function watchRoundTrip(user: string, on: MailHost, return_domains?: string[]): Promise<Watched> {
-    const address = on.addUser(user)
+  /** `domain`: another one that the host takes mail for. `more`: settings of the monitor. */
+  function watchRoundTrip(
+    user: string,
+    on: MailHost,
+    {
+      return_domains,
+      domain = on.domain,
+      ...more
+    }: {
+      return_domains?: string[]
+      domain?: string
+      vantages?: number
+      quorum?: number
+      hard_confirm_s?: number
+    } = {},
+  ): Promise<Watched> {
+    on.addUser(user)
+    const address = `${user}@${domain}`
     const config = {
       ...responderConfig,
       ...(return_domains && { return_domains }),
@@ -67,7 +94,7 @@ export async function startFleet(lab: Lab, sendings: Record<string, Sending>) {
     }
     const file = on.writeFor(user, 'responder.json', JSON.stringify(config), 0o644)
     on.setForward(user, `"|env MAILSCOUT_RESPONDER_CONFIG=${file} ${lab.userNode} ${bundle}"`)
-    return watch(user, on, 'roundtrip', { address })
+    return watch(user, on, 'roundtrip', { address }, more)
   }
 
   return { api, locations, probes, watch, watchRoundTrip }
@@ -93,7 +120,7 @@ async function addLocation(lab: Lab, name: string, sending: Sending): Promise<Lo
   return { name, host, sending, provider: undefined }
 }
 
-async function startCoordinator(lab: Lab): Promise<Api> {
+async function startCoordinator(lab: Lab, env: Record<string, string>): Promise<Api> {
   const key = randomBytes(32).toString('base64url')
   const at = lab.host('coordinator')
   const coordinator = lab.programs.start({
@@ -109,6 +136,7 @@ async function startCoordinator(lab: Lab): Promise<Api> {
       MAILSCOUT_OPERATOR_KEY: key,
       MAILSCOUT_OPERATOR_PHONE: operatorPhone,
       MAILSCOUT_SMS_GATEWAYS: JSON.stringify([{ name: 'lab', kind: 'http', url: lab.sms.url }]),
+      ...env,
     },
   })
   await coordinator.awaitLog(/coordinator ready/)

@@ -118,7 +118,9 @@ describe('central mail settings', () => {
       withinMs: patienceMs,
     })
     await use(inbox())
-    watched = await fleet.watchRoundTrip('scout', lab.customer, ['probe.test', 'post.test'])
+    watched = await fleet.watchRoundTrip('scout', lab.customer, {
+      return_domains: ['probe.test', 'post.test'],
+    })
     await fleet.api.patch(`/v1/monitors/${watched.id}`, {
       period_s: 5,
       open_period_s: 5,

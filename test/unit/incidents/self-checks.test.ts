@@ -266,6 +266,17 @@ describe('an impairment', () => {
   })
 
   test.each([
+    ['before', 900, 'void'],
+    ['after', 5, 'if_repeated'],
+  ])('that the probe reports with the result, its last mail having come %s it', (_, mail_ago_s, weight) => {
+    const health = { return_domain_missing_s: 60, traffic: { mail_ago_s, port_25_ago_s: 5 } }
+    const report = { impairments: [], seen: {}, past: [], health, health_ms: startMs + 600_000 }
+    expect(weigh(stepsOf(failed('timeout'), recordOf(noOtherTests, report)), { may_repeat: true })).toBe(
+      weight,
+    )
+  })
+
+  test.each([
     ['began after the test', startMs + 600_001, startMs + 900_000, 'if_repeated'],
     ['ended during the test', startMs - 900_000, startMs, 'void'],
     ['ended before the test', startMs - 900_000, startMs - 1, 'if_repeated'],

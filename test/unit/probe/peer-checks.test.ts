@@ -149,3 +149,19 @@ test('a rejection is followed by a message to a peer, even through an account', 
   runtime.advance(1000)
   expect(needs).toEqual(['routine', 'failure'])
 })
+
+test('when the usual peer falls silent, an account is asked before a test depends on it', () => {
+  const runtime = new FakeRuntime()
+  let usWorks = true
+  const ask: AskPeer = ({ uses_account }, need, done) =>
+    done(uses_account ? (need === 'precaution' ? 'not_tried' : 'answered') : usWorks ? 'answered' : 'silent')
+  const rounds = new CheckRounds({ runtime, ask, headStartMs: 2000, pauseMs: () => 3_600_000 })
+  rounds.setPeers([peer('us'), peer('ap', true)])
+  runtime.advance(60_000)
+  usWorks = false
+  for (let tests = 0; tests < 2; tests++) {
+    rounds.request(runtime.monotonicMs(), 'precaution')
+    runtime.advance(60_000)
+  }
+  expect(rounds.latest()).toBe('passed')
+})

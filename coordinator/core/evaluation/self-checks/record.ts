@@ -86,19 +86,26 @@ export type ProbeRecord = OtherTests & {
 
 /** What a probe last said about itself at `health_ms`, and what has been found wrong with it. */
 export type ProbeReport = ImpairmentHistory & {
-  health: Partial<Pick<Health, 'inbox_ok' | 'traffic'>> & { peer_checks?: Partial<PeerChecks> }
+  health: Partial<Pick<Health, 'inbox_ok' | 'traffic' | 'return_domain_missing_s'>> & {
+    peer_checks?: Partial<PeerChecks>
+  }
   health_ms: number
 }
 
 export function recordOf(others: OtherTests, report: ProbeReport): ProbeRecord {
-  const { health, health_ms, seen } = report
-  const mailAgoS = health.peer_checks?.inbox === 'passed' ? (health.traffic?.mail_ago_s ?? null) : null
-  // The report comes with the result, and so before the next review of impairments.
-  const reported = health.inbox_ok === false ? { inbox_failing: health_ms - reportGapMs, ...seen } : seen
+  const { health, health_ms } = report
+  const timeOf = (agoS: number | null = null) => (agoS === null ? 0 : health_ms - (agoS + 1) * 1000)
+  const mailMs = timeOf(health.traffic?.mail_ago_s)
+  const missingMs = timeOf(health.return_domain_missing_s)
+  // These come with the result, and so before the next review of impairments.
+  const reported = {
+    ...(health.inbox_ok === false && { inbox_failing: health_ms - reportGapMs }),
+    ...(missingMs > mailMs && { return_domain_missing: missingMs }),
+  }
   return {
     ...others,
-    impaired: impairedSpans({ impairments: report.impairments, past: report.past, seen: reported }),
-    peer_message_ms: mailAgoS === null ? 0 : health_ms - (mailAgoS + 1) * 1000,
+    impaired: [...impairedSpans(report), ...impairedSpans({ impairments: [], past: [], seen: reported })],
+    peer_message_ms: health.peer_checks?.inbox === 'passed' ? mailMs : 0,
   }
 }
 

@@ -151,7 +151,9 @@ function suspectStepOf(failure: Failure): Step | undefined {
   if (test.peer_check === 'passed' || wasRelayed(test) || isForwardLost) return undefined
   const port = portStepOf(test, monitor)
   const isMessage = (test.port ?? monitor.port) === null
-  const hasReturned = record.returns.some((back) => isSinceElsewhere(back, failure))
+  const hasReturned =
+    record.peer_message_ms >= test.started_ms ||
+    record.returns.some((back) => isSinceElsewhere(back, failure))
   const wasGreeted = (step: Step) => tookStepSince(step, greetingsOnPort(failure), failure)
   if (test.outcome === 'dns')
     return test.network_ok || hasReturned || wasGreeted('resolving') ? undefined : 'resolving'
@@ -161,7 +163,7 @@ function suspectStepOf(failure: Failure): Step | undefined {
   // Nothing intercepts a service's port and then speaks its protocol.
   if (port === 'port' && !isMessage) return wasSilent(test) ? port : undefined
   // A host that intercepts port 25 can answer EHLO, but it cannot make a message come back.
-  return hasReturned || record.peer_message_ms >= test.started_ms ? undefined : port
+  return hasReturned ? undefined : port
 }
 
 export const needsSteps = ({ outcome }: Pick<OwnTest, 'outcome'>): boolean =>

@@ -1,0 +1,3 @@
+import { testSharedServer } from '../lab/shared-server.ts'
+
+testSharedServer(['ams', 'nyc', 'syd'])
