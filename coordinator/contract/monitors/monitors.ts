@@ -227,7 +227,7 @@ export const Monitor = Type.Object({
         '`contact`: no step of the policy has a usable phone number. `gateway`: no real SMS gateway is ' +
         'configured. `gateway_answer`: no gateway accepts messages, or they do not arrive. `return`: no ' +
         'test has passed yet. `vantages`: too few locations are healthy for the quorum. `proof`: too few ' +
-        'probes pass their self-check against another probe or a reference server. `running`: the ' +
+        'probes are free of faults and pass their self-checks. `running`: the ' +
         'monitor is paused',
       examples: [[]],
     },

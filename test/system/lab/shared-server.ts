@@ -14,8 +14,9 @@ const recoveryMs = 240_000
 export function testSharedServer(names: readonly string[]): void {
   let server: MailHost
   const monitors: Watched[] = []
-  const downs = (watched: Watched) => watched.sms().filter(({ text }) => /^(MAYBE |WAS )?DOWN/.test(text))
-  const allUp = () => Promise.all(monitors.map((watched) => watched.awaitUp(recoveryMs)))
+  const downs = (watched: Watched) =>
+    watched.sms().filter(({ text }) => /^((MAYBE |WAS )?DOWN|UNSTABLE)/.test(text))
+  const allUp = () => Promise.all(monitors.map((watched) => watched.awaitUp(recoveryMs, names.length)))
 
   describe(`one server with all domains, and ${names.length} locations`, () => {
     before(async () => {
@@ -66,7 +67,8 @@ export function testSharedServer(names: readonly string[]): void {
               detection_bound_s * 1000,
               () => downs(watched)[earlier],
             )
-            assert.match(text, /^DOWN /)
+            // The third outage in a row is reported as flapping.
+            assert.match(text, earlier < 2 ? /^DOWN / : /^UNSTABLE /)
           }),
         ).finally(end)
         t.diagnostic(`the last after ${Math.round((performance.now() - startMs) / 1000)} s`)

@@ -103,10 +103,10 @@ export class Watched {
   }
 
   /** Waits until every location has received a reply, so that any later failure is a change. */
-  async awaitUp(withinMs = upWithinMs): Promise<void> {
+  async awaitUp(withinMs = upWithinMs, count = locations): Promise<void> {
     await this.until('mail to return from every region', withinMs, async () => {
       const { decision, verdicts } = await this.monitor()
-      return decision === 'up' && verdicts.filter(({ verdict }) => verdict === 'pass').length === locations
+      return decision === 'up' && verdicts.filter(({ verdict }) => verdict === 'pass').length === count
     })
   }
 

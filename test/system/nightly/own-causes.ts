@@ -59,7 +59,7 @@ describe('two probes with their own inboxes, one with an account, and a dead ref
     let watched: Watched
     for (let number = 0; ; number++) {
       watched = await fleet.watchRoundTrip(`moved${number}`, server, { vantages: 2 })
-      await watched.awaitUp(withinMs)
+      await watched.awaitUp(withinMs, 2)
       if ((await regionsOf(watched)).includes('nyc')) break
       await fleet.api.delete(`/v1/monitors/${watched.id}`)
     }
@@ -73,7 +73,7 @@ describe('two probes with their own inboxes, one with an account, and a dead ref
   test('a vanished zone of return domains is no DOWN, although the server rejects the senders', async () => {
     // With the default delay after a rejection, because a probe looks its domain up only once a minute.
     const watched = await fleet.watchRoundTrip('verified', server, { vantages: 2, hard_confirm_s: 180 })
-    await watched.awaitUp(withinMs)
+    await watched.awaitUp(withinMs, 2)
     server.refuse('reject_unknown_sender_domain', 'verified')
     await lab.dns.remove('ams.probe.test', 'syd.probe.test')
     await watched.until('void failures', withinMs, async () => {
