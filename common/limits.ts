@@ -58,3 +58,6 @@ export const selfCheckIntervalMsMin = 7000
 
 /** How long one DNS query waits. A resolver needs seconds if the first name server that it tries is down. */
 export const dnsQueryMsMax = 3500
+
+/** How long a mail server is taken to remember a name that has left DNS. */
+export const dnsCacheMs = hourMs

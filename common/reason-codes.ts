@@ -11,6 +11,8 @@ export type ReasonCode =
   | 'search_unfinished'
   /** DNS has answered that the name has no server. */
   | 'no_such_server'
+  /** The probe's own return domain was missing from DNS when the test ended. */
+  | 'own_domain_missing'
   | 'connection_refused'
   | 'connection_reset'
   | 'no_route'

@@ -113,6 +113,7 @@ async function startParts(options: ProbeOptions): Promise<RunningProbe> {
     reportProgress,
     sign: (message) => mail.sign(message),
     heloName: () => mail.heloName(),
+    lacksReturnDomain: () => mail.isReturnDomainGone(traffic.lastMailAgoMs()),
     searchInbox: () => mail.search(),
     onReply: (order, reply) => deliverability.noteReply(order, reply),
     logger,

@@ -37,6 +37,10 @@ export class Traffic {
     return { mail_ago_s: agoS(this.#mailMs), port_25_ago_s: agoS(port25AnsweredMs) }
   }
 
+  lastMailAgoMs(): number {
+    return this.#runtime.wallMs() - this.#mailMs
+  }
+
   #noteMail(): void {
     this.#mailMs = this.#runtime.wallMs()
     if (Math.abs(this.#mailMs - this.#savedMs) < minuteMs) return

@@ -94,6 +94,10 @@ export class ProbeMail {
     return { ...this.#active.health(), mail: this.#mailState() }
   }
 
+  isReturnDomainGone(lastMailAgoMs: number): boolean {
+    return this.#active.isReturnDomainGone(lastMailAgoMs)
+  }
+
   #mailState(): MailState {
     const { config, identity } = this.#options
     const newest = this.#next ?? this.#active

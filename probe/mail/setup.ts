@@ -89,6 +89,10 @@ export class MailSetup {
     return { sending: this.sending.report(), ...this.#returnDomain?.report() }
   }
 
+  isReturnDomainGone(lastMailAgoMs: number): boolean {
+    return this.#returnDomain?.isGone(lastMailAgoMs) === true
+  }
+
   async #openHostInbox(): Promise<void> {
     try {
       await this.inbox.start()

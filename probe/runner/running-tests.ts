@@ -42,7 +42,7 @@ import {
   type TestOrder,
   targetOf,
 } from './test-order.ts'
-import { overdueOf, recordOf } from './test-result.ts'
+import { overdueOf, recordOf, withOwnDomainMissing } from './test-result.ts'
 
 export type RunningTestsOptions = {
   runtime: Pick<Runtime, 'bootId' | 'wallMs' | 'monotonicMs' | 'setTimer'>
@@ -58,6 +58,7 @@ export type RunningTestsOptions = {
   afterEnd?: (test: RunningTest) => void
   onControlWanted: (sinceMs: number, testTimeoutMs: number, test: RunningTest) => void
   ownChecks?: OwnChecks
+  lacksReturnDomain?: (() => boolean) | undefined
   /** `workedFor` never rejects. */
   forwardMailbox?: { isInTrouble(): boolean; workedFor(test: RoundTrip, sinceMs: number): Promise<boolean> }
   mailboxSearch?: MailboxSearch
@@ -264,7 +265,7 @@ export class RunningTests {
 
   /** The in-memory state changes only once the new state is durable. */
   #write(test: RunningTest, next: Transition, note?: SpoolRecord): void {
-    const { store, journal, spool, clock, onEnd, runtime } = this.#options
+    const { store, journal, spool, clock, onEnd, runtime, lacksReturnDomain } = this.#options
     const { order } = test
     // After a power failure, a test without a reply counts as not run anyway, so its progress needs no fsync.
     const through = next.state.phase === 'over' || next.state.back !== null ? 'power' : 'process'
@@ -278,7 +279,8 @@ export class RunningTests {
       if (note !== undefined) spool.put(note)
       if (next.state.phase !== 'over') return journal.save(order.id, next.state)
       const ended = { order, state: next.state }
-      if (!isMailboxControl(order)) spool.put(recordOf(ended, clock(), runtime.bootId))
+      const reported = lacksReturnDomain?.() ? withOwnDomainMissing(ended) : ended
+      if (!isMailboxControl(order)) spool.put(recordOf(reported, clock(), runtime.bootId))
       journal.end(order.id, next.state.back !== null, this.#now().wallMs)
       onEnd(ended, afterCommit)
     }, through)

@@ -1,5 +1,8 @@
 /** Builds the records sent to the coordinator: a test's result, and its overdue and late reports. */
+
 import { durationMsMax } from '../../common/limits.ts'
+import { usesInbox } from '../../common/monitor-types/peer-steps.ts'
+import { isFailure } from '../../common/outcomes.ts'
 import type { LateReturn, Overdue, RouteTest, SelfCheck, TestResult } from '../../common/wire/results.ts'
 import type { ClockReading } from '../clock.ts'
 import type { SpoolRecord } from '../link/spool.ts'
@@ -21,6 +24,16 @@ export function recordOf(
     case 'control':
       return { kind: 'control', id, body: selfCheckOf(order, state, bootId) }
   }
+}
+
+/** The result itself has to say this, because the domain may be back before a coordinator hears of it. */
+export function withOwnDomainMissing(test: RunningTest): RunningTest {
+  const { order, state } = test
+  const { ending } = state
+  if (order.kind !== 'test' || !usesInbox(order.plan)) return test
+  if (ending === null || !(isFailure(ending.outcome) || ending.outcome === 'blocked')) return test
+  const detail = { reason_code: 'own_domain_missing' as const, ...ending.detail }
+  return { order, state: { ...state, ending: { ...ending, detail } } }
 }
 
 export function resultOf(

@@ -60,6 +60,7 @@ export type TesterOptions = MailAccessOptions & {
   onReply?: MatcherOptions['onReply']
   /** Used while the probe's inbox is an IMAP mailbox. */
   searchInbox?: () => Promise<boolean>
+  lacksReturnDomain?: () => boolean
   /** Sends the messages. Defaults to SMTP to the target's mail servers. */
   runner?: Runner
   /** Finds the routes of a target; by default from DNS and this machine's network. */
@@ -154,6 +155,7 @@ export class Tester {
       store,
       journal,
       spool,
+      lacksReturnDomain: options.lacksReturnDomain,
       runner,
       askMx: this.#access.askMx,
       clock: () => this.#clock.reading(),

@@ -51,7 +51,8 @@ export type TestFact = {
 }
 
 /** Context for a failure from the monitor's other locations. counting.ts explains each flag. */
-export type Circumstances = Leeway & Partial<Record<'rejects_all' | 'maybe_ignored' | 'unsupported', boolean>>
+export type Circumstances = Omit<Leeway, 'passed_ms'> &
+  Partial<Record<'rejects_all' | 'maybe_ignored' | 'unsupported', boolean>>
 
 /** `needs_retest`: the failure counts only together with a second one. */
 type TestVerdict = {
@@ -98,10 +99,17 @@ export function verdictOf(
   nowMs: number,
   circumstances: Circumstances = {},
 ): TestVerdict {
-  const { rejects_all, maybe_ignored, unsupported } = circumstances
+  const {
+    rejects_all,
+    maybe_ignored,
+    unsupported,
+    locations_agree = false,
+    may_repeat = false,
+  } = circumstances
   if (isPass(test.outcome)) return passVerdict(test.outcome)
   if (test.outcome === 'not_run') return { verdict: 'abstain', reason: 'not_run' }
-  const weight = weigh(test.steps, circumstances)
+  const passed_ms = (context.passed_ms ?? 0) < test.started_ms ? context.passed_ms : null
+  const weight = weigh(test.steps, { locations_agree, may_repeat, passed_ms })
   if (weight === 'void') return { verdict: 'abstain', reason: 'probe_broken' }
   if (test.outcome === 'blocked' && (!rejects_all || isRejectedWidely(context)))
     return { verdict: 'abstain', reason: 'sender_blocked' }

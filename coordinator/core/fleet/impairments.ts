@@ -2,7 +2,7 @@
  * What can be wrong with a probe. find-impairments.ts decides, can-run.ts derives the tests that it can still
  * run, and impairment-text.ts has the words.
  */
-import { dayMs, minuteMs, secondMs } from '../../../common/durations.ts'
+import { dayMs, secondMs } from '../../../common/durations.ts'
 import type { Health } from '../../../common/wire/results.ts'
 
 /** These stop every test. */
@@ -71,7 +71,7 @@ export function settle(
 }
 
 /** `until_ms` is null while it lasts. */
-export type ImpairedSpan = { code: Impairment; from_ms: number; until_ms: number | null }
+export type ImpairedSpan = { code: Impairment; noticed_ms: number; until_ms: number | null }
 
 export type ImpairmentHistory = {
   impairments: readonly Impairment[]
@@ -79,12 +79,9 @@ export type ImpairmentHistory = {
   past: readonly ImpairedSpan[]
 }
 
-/** How long these can have spoiled results before anything shows them. */
-const unnoticedMs: ImpairmentsSeen = { return_domain_missing: 6 * minuteMs, clock_wrong: minuteMs }
-
 const spanOf = (code: Impairment, seen: ImpairmentsSeen, until_ms: number | null): ImpairedSpan => ({
   code,
-  from_ms: (seen[code] ?? 0) - (unnoticedMs[code] ?? 0),
+  noticed_ms: seen[code] ?? 0,
   until_ms,
 })
 

@@ -94,3 +94,15 @@ test("the only customer's provider, which has one probe's account, stops taking 
   const probes = await story.admin`select impairments from probes where id = ${direct.probe.id}`
   expect(probes).toMatchObject([{ impairments: [] }])
 })
+
+test('the zone vanishes while no coordinator runs, and the results arrive 20 minutes late', async () => {
+  const { story, watch, sides, alerts } = await beginFleet(host, three)
+  await watch('acme', 3)
+  await story.pass(5, 5)
+  story.isRunning = false
+  for (const side of sides.values()) side.ending = () => answer('refused', '550 Sender verify failed')
+  await story.pass(20, 2)
+  for (const side of sides.values()) side.health = { return_domain_missing_s: 1200 }
+  story.isRunning = true
+  expect(toCustomers(await alerts(5))).toEqual([])
+})

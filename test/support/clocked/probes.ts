@@ -121,7 +121,14 @@ export class ClockedProbe {
       }),
     })
     const controls = !this.own && results.some(({ outcome }) => outcome !== 'ok') ? [selfCheck()] : []
-    return { boot_id: 'boot', health, results, overdues: [], lates: [], controls }
+    return {
+      boot_id: 'boot',
+      health: { ...health, ...this.own?.health() },
+      results,
+      overdues: [],
+      lates: [],
+      controls,
+    }
   }
 
   #begin(plan: TestPlan, order: Order): void {

@@ -157,7 +157,9 @@ export class Story {
       }
       this.#unreported.set(probe, results)
       if (!this.isRunning || !probe.isOnline || results.length === 0) continue
-      const rejected = await ingestBatch(this.#host.api.context, probe, probe.batchOf(results.splice(0)))
+      const batch = probe.batchOf(results.splice(0))
+      const rejected = await ingestBatch(this.#host.api.context, probe, batch)
+      if (probe.own) await takeHealth(this.admin, probe.id, batch.health)
       // By this clock, a test may start in the same millisecond as the edit that ends its assignment.
       if (rejected.some(({ code }) => code !== 'RESULT_FOREIGN'))
         throw new Error(`a result was rejected: ${JSON.stringify(rejected)}`)

@@ -248,7 +248,7 @@ describe('failures at other servers', () => {
 })
 
 describe('an impairment', () => {
-  const during = (code: Impairment) => ({ impaired: [{ code, from_ms: startMs + 1, until_ms: null }] })
+  const during = (code: Impairment) => ({ impaired: [{ code, noticed_ms: startMs + 1, until_ms: null }] })
   test.each<[Impairment, OwnTest, string]>([
     ['return_domain_missing', failed('refused', { stage: 'rcpt' }), 'void'],
     ['return_domain_missing', failed('blocked', { stage: 'mail' }), 'void'],
@@ -263,6 +263,23 @@ describe('an impairment', () => {
     ['clock_wrong', failed('tls'), 'void'],
   ])('%s, case %#', (code, ran, weight) => {
     expect(weigh(stepsOf(ran, during(code)), { may_repeat: true, locations_agree: true })).toBe(weight)
+  })
+
+  test('of the sender does not concern a server that still took mail an hour later', () => {
+    const impaired = [{ code: 'return_domain_missing', noticed_ms: 0, until_ms: null } as const]
+    const steps = stepsOf(failed('deferred', { stage: 'rcpt' }), { impaired })
+    expect([3_500_000, 3_700_000].map((passed_ms) => weigh(steps, { passed_ms }))).toEqual(['void', 'counts'])
+  })
+
+  test('of the sender does not concern a session that named none', () => {
+    const smtp = { ...imap, kind: 'smtp' } as Failure['monitor']
+    const record = during('return_domain_missing')
+    expect(weightOf(failed('deferred', { stage: 'ehlo' }), record, smtp)).toBe('counts')
+    expect(weightOf(failed('deferred', { stage: 'starttls' }), record)).toBe('counts')
+  })
+
+  test('that only the result names, because it ended before a coordinator ran', () => {
+    expect(weightOf(failed('refused', { stage: 'rcpt', reason_code: 'own_domain_missing' }))).toBe('void')
   })
 
   test.each([

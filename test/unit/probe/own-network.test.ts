@@ -41,7 +41,10 @@ const failures = {
 }
 
 /** `answer`: the error code of control look-ups. Without a `failure`, messages are accepted and lost. */
-function probe(world: { answer: string; failure?: Failure }, references: Reference[] = []) {
+function probe(
+  world: { answer: string; failure?: Failure; hasNoDomain?: boolean },
+  references: Reference[] = [],
+) {
   const runtime = new FakeRuntime()
   const directory = temporaryDirectory()
   const store = openStore(':memory:')
@@ -75,6 +78,7 @@ function probe(world: { answer: string; failure?: Failure }, references: Referen
     config: { dnsServers: ['127.0.0.1:1'], ntpServers: [], allowTargets: [] },
     identity: enrolledIdentity(installation, directory.path, runtime.wallMs()),
     passwordOf: noPassword,
+    lacksReturnDomain: () => world.hasNoDomain === true,
     logger: silentLogger,
   }
   const start = () => {
@@ -182,4 +186,16 @@ test('a failure whose look-up a restart interrupts does not count', async () => 
   await wait(11)
   await restart()
   expect(outcomes()).toEqual(['not_run'])
+})
+
+test.each([
+  ['a round trip', quick, true, 'own_domain_missing'],
+  ['a round trip', quick, false, undefined],
+  ['a service check', service, true, undefined],
+])('the result of %s says whether the return domain was missing: %#', async (_, plan, hasNoDomain, code) => {
+  const failure: Failure = { outcome: 'refused', permanent: true, stages: [], detail: { stage: 'rcpt' } }
+  const { begin, wait, results } = probe({ answer: 'ENOTFOUND', failure, hasNoDomain })
+  begin(plan)
+  await wait(700)
+  expect([results[0]?.outcome, results[0]?.detail.reason_code]).toEqual(['refused', code])
 })

@@ -1,4 +1,5 @@
 /** Whether a failure is the customer's or ours, from the states of the steps that it depends on. */
+import { dnsCacheMs } from '../../../../common/limits.ts'
 import type { StepState } from './steps.ts'
 
 /**
@@ -12,9 +13,17 @@ export type Leeway = {
   locations_agree?: boolean
   /** No other location has to agree, and no reference server could supply the evidence. */
   may_repeat?: boolean
+  /** The start of the location's last pass before this test. */
+  passed_ms?: number | null
 }
 
-export function weigh(steps: readonly StepState[], { locations_agree, may_repeat }: Leeway = {}): Weight {
+export function weigh(found: readonly StepState[], leeway: Leeway = {}): Weight {
+  const { locations_agree, may_repeat, passed_ms } = leeway
+  // A server that still takes mail long after the sender's domain went missing does not check it.
+  const steps = found.filter(
+    ({ step, since_ms }) =>
+      !(step === 'sender' && since_ms !== undefined && (passed_ms ?? 0) > since_ms + dnsCacheMs),
+  )
   if (steps.some(({ state, source }) => state === 'broken' && source === 'impairment')) return 'void'
   const has = (wanted: StepState['state']) =>
     steps.some(({ state, if_alone }) => state === wanted || (if_alone === wanted && !isCleared))

@@ -42,6 +42,8 @@ export type Finding = {
   source: Source
   /** The evidence is from after the test, so it may only show that the probe has been repaired. */
   is_later?: true
+  /** For an impairment: when it was noticed. */
+  since_ms?: number
 }
 
 export type StepState = Finding & {
@@ -75,7 +77,7 @@ const arrivalSteps: Record<Arrival, Step> = {
 
 /** Servers check the sender's domain at any stage from EHLO on, and filters do so after accepting. */
 const aboutSender: readonly Outcome[] = ['refused', 'deferred', 'blocked', 'bounced', 'timeout']
-const beforeSender: readonly (string | null)[] = ['connect', 'banner', 'auth']
+const beforeSender: readonly (string | null)[] = ['connect', 'banner', 'starttls', 'auth']
 
 /** A result has a `port` if the customer's mailbox or submission server failed, which no relay contacts. */
 export const wasRelayed = ({ relay, port }: OwnTest): boolean => Boolean(relay) && !port
@@ -87,18 +89,18 @@ export const portStepOf = (test: OwnTest, plan: Plan): Step =>
 export function stepsOfFailure(test: OwnTest, plan: Plan): Step[] {
   const { outcome, stage, port, direction } = test
   const isAtMailbox = plan.kind === 'mailbox' && Boolean(port) && direction !== 'outgoing'
-  const speaksSmtp = plan.kind === 'smtp' || (sendsMail(plan.kind) && !isAtMailbox)
+  const namesSender = plan.kind === 'smtp' ? 'address' in plan.target : sendsMail(plan.kind) && !isAtMailbox
   const taken: Step[] = ['disk', 'clock', wasRelayed(test) ? 'relay' : 'resolving']
   if (outcome === 'dns') return taken
   if (!wasRelayed(test)) taken.push(portStepOf(test, plan))
   if (outcome === 'tls') taken.push('tls')
-  if (speaksSmtp && aboutSender.includes(outcome) && !beforeSender.includes(stage)) taken.push('sender')
+  if (namesSender && aboutSender.includes(outcome) && !beforeSender.includes(stage)) taken.push('sender')
   if (outcome === 'timeout')
     taken.push(direction === 'outgoing' ? 'inbox' : arrivalSteps[arrivalOf(plan.kind)])
   return taken
 }
 
-/** The steps that any failure of this test may depend on. */
+/** The steps that a failure of this test may depend on. The sender is left out, because a pass clears it. */
 export function stepsOfPlan(plan: Plan, hasRelay: boolean): Step[] {
   const isRelayed = usesRelay(plan, hasRelay)
   const port = usesPort25(plan, hasRelay) ? 'port_25' : 'port'
@@ -107,7 +109,7 @@ export function stepsOfPlan(plan: Plan, hasRelay: boolean): Step[] {
     'clock',
     ...(isRelayed ? (['relay'] as const) : (['resolving', port] as const)),
   ]
-  if (sendsMail(plan.kind)) taken.push('sender', arrivalSteps[arrivalOf(plan.kind)])
+  if (sendsMail(plan.kind)) taken.push(arrivalSteps[arrivalOf(plan.kind)])
   if (usesInbox(plan)) taken.push('inbox')
   return [...new Set(taken)]
 }

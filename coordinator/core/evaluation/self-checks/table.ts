@@ -2,8 +2,14 @@
  * The state of each step during a failed test. The first source with something to say decides, so their order
  * is the table of docs/internals/self-checks.md. rule.ts draws the conclusion.
  */
+import { minuteMs } from '../../../../common/durations.ts'
 import { isFailure } from '../../../../common/outcomes.ts'
-import { certainImpairments, type Impairment, impairmentCodes } from '../../fleet/impairments.ts'
+import {
+  certainImpairments,
+  type Impairment,
+  type ImpairmentsSeen,
+  impairmentCodes,
+} from '../../fleet/impairments.ts'
 import {
   expiredCertificate,
   type Failure,
@@ -34,14 +40,25 @@ const networkSteps: readonly Step[] = ['resolving', 'port_25', 'port', 'tls', 'i
 
 const impairedBy =
   (codes: readonly Impairment[]): Look =>
-  (step, { test, record }) =>
-    record.impaired.some(
-      ({ code, from_ms, until_ms }) =>
+  (step, { test, record }) => {
+    const spans = record.impaired.filter(
+      ({ code, noticed_ms, until_ms }) =>
         codes.includes(code) &&
         stepsBrokenBy[code].includes(step) &&
-        from_ms <= test.finished_ms &&
+        noticed_ms - (unnoticedMs[code] ?? 0) <= test.finished_ms &&
         (until_ms ?? Number.POSITIVE_INFINITY) >= test.started_ms,
-    ) && { state: 'broken', source: 'impairment' }
+    )
+    const since_ms = Math.min(...spans.map(({ noticed_ms }) => noticed_ms))
+    return spans.length > 0 && { state: 'broken', source: 'impairment', since_ms }
+  }
+
+/** How long these can have spoiled results before anything shows them. */
+const unnoticedMs: ImpairmentsSeen = { return_domain_missing: 6 * minuteMs, clock_wrong: minuteMs }
+
+/** The probe says so in the result, because no coordinator may be running to notice it. */
+const ownDomainMissing: Look = (step, { test }) =>
+  test.reason_code === 'own_domain_missing' &&
+  stepsBrokenBy.return_domain_missing.includes(step) && { state: 'broken', source: 'impairment' }
 
 const peerSteps: readonly Step[] = ['resolving', 'port_25', 'inbox']
 
@@ -130,6 +147,7 @@ const looks: readonly Look[] = [
   serverAnswered,
   serviceAnsweredElsewhere,
   impairedBy(impairmentCodes),
+  ownDomainMissing,
   references,
   peersStopped,
   connectionRefused,
