@@ -146,20 +146,27 @@ export function chooseHolders(
 ): Handover & { standIns: Holder[] } {
   const recordOf = (probeId: string) => records?.get(probeId) ?? noRecord
   const current = withoutStandIns(assigned, recordOf)
+  const isPending = records === undefined
   const isStalled = ({ probe_id }: { probe_id: string }) => stalled?.includes(probe_id) === true
   const compatible = probes.filter(({ version }) => knowsPlan(version, plan))
   // An impaired probe is better than one that is offline.
   const online = compatible.filter(({ healthy }) => healthy)
   const able = new Set([...ableToRun(compatible, plan), ...ableToRun(online, plan)])
   // A spare with a fault that hinders this test would fare no better.
-  const hasSpare = online.some((probe) => !isAmong(current, probe) && canRun(probe, plan) === 'yes')
+  const hasSpare = online.some(
+    (probe) => !isAmong(current, probe) && !(isPending && isStalled(probe)) && canRun(probe, plan) === 'yes',
+  )
   const contenders = compatible.flatMap((probe): Contender[] => {
     const { probe_id, healthy, drained = false, region, asn, return_domain, relay = null } = probe
     const domain = { region, asn, return_domain, relay }
     const record = recordOf(probe_id)
     if (canRun(probe, plan) === 'no') return []
     // One that runs nothing counts as offline. Any other that has passed stays until a replacement has too.
-    const isReplaced = hasSpare && isStalled(probe) && isAmong(current, probe) && record.passed_ms > 0
+    const isReplaced =
+      isStalled(probe) &&
+      (isPending
+        ? hasSpare || !isAmong(current, probe)
+        : hasSpare && isAmong(current, probe) && record.passed_ms > 0)
     const is_unsuited = (!able.has(probe) || isReplaced) && !runsNothing(probe)
     if (is_unsuited && record.passed_ms === 0) return []
     return [{ probe_id, healthy, drained, domain, is_unsuited, ...record }]
@@ -178,7 +185,7 @@ export function chooseHolders(
     distinct,
     contenders,
   )
-  if (records === undefined) return { ...handover, standIns: [], trials: [], asked: [], review_ms: null }
+  if (isPending) return { ...handover, standIns: [], trials: [], asked: [], review_ms: null }
   const usable = assigned.filter((probe) => !isStalled(probe))
   // A budget pays for only one timetable in each position.
   const standIns = daily_budget ? [] : chooseStandIns(handover.holders, contenders, usable)

@@ -34,7 +34,7 @@ async function begin(vantages: number) {
   const placed = async () => (await monitor()).verdicts.map(({ region }: { region: string }) => region).join()
   const testsAt = async ({ probe }: Side) =>
     (await fleet.story.admin`select from results where probe_id = ${probe.id}`).length
-  return { ...fleet, eu, spare, placed, testsAt }
+  return { ...fleet, eu, spare, monitor, placed, testsAt }
 }
 
 test.each([
@@ -93,4 +93,31 @@ test('a relay that has lost its monitors is still tried, which shows its repair'
   const before = await testsAt(eu)
   await story.pass(30)
   expect((await testsAt(eu)) - before).toBe(2)
+})
+
+test('that relay borrows a monitor if its own are paused', async () => {
+  const { story, eu, monitor, watch, testsAt } = await begin(1)
+  troubles['an expired password'](eu)
+  await story.pass(15, 3)
+  await story.ask('POST', `monitors/${(await monitor()).id}/pause`, {})
+  await watch('bolt', 1)
+  const before = await testsAt(eu)
+  await story.pass(16)
+  expect((await testsAt(eu)) - before).toBe(1)
+})
+
+test('a monitor that has never passed leaves a probe without a resolver', async () => {
+  const { story, join, watch } = await beginFleet(host, [])
+  troubles['a dead resolver'](await join('eu'))
+  const monitor = await watch('acme', 1)
+  await join('ap')
+  await story.pass(15, 3)
+  expect(await monitor()).toMatchObject({ decision: 'up', verdicts: [{ region: 'ap' }] })
+})
+
+test('a forward mailbox that only one location cannot read moves the monitor', async () => {
+  const { story, eu, placed } = await begin(1)
+  eu.ending = () => ({ outcome: 'not_run', detail: { stage: 'forward_mailbox' } })
+  await story.pass(16, 2)
+  expect(await placed()).toBe('ap')
 })
