@@ -140,7 +140,7 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
   }
   const { runtime, database } = options
   const backing = createInstallation(options, options.setup)
-  const live = await startLive(options, liveReaders(backing))
+  const live = await startLive(options, liveReaders(backing, options.settings))
   const context: ApiContext = {
     ...options,
     live,

@@ -108,7 +108,9 @@ export function registerMonitorLists(app: ApiServer, context: ApiContext): void 
       const installation = await context.backing()
       const page = await read(context, whose, (sql) => readPage(sql, whose, { ...request.query, limit }))
       const [rows, summaries] = await Promise.all([
-        readByKeyAs(context.database, whose, (sql) => withLatestTests(sql, page.data)),
+        readByKeyAs(context.database, whose, (sql) =>
+          withLatestTests(sql, page.data, context.settings.returnDomains),
+        ),
         loadSummaries(context, whose, hasSummary ? page.data : []),
       ])
       const show = (row: MonitorRow) => {

@@ -39,7 +39,9 @@ export const monitorRoutes = (app: ApiServer, context: ApiContext) =>
 export function registerMonitors(app: ApiServer, context: ApiContext): void {
   const routes = monitorRoutes(app, context)
   registerMonitorLists(app, context)
-  routes.show({ summary: 'Show a monitor' }, findMonitor)
+  routes.show({ summary: 'Show a monitor' }, (sql, whose, id) =>
+    findMonitor(sql, whose, id, context.settings.returnDomains),
+  )
   const created =
     'Only `name`, `kind` and `target` are required; the other settings default to those of the service ' +
     'level. The monitor is `pending` until its first test passes.'

@@ -62,10 +62,15 @@ export async function removeMailSystem(tx: Tx, actor: Actor, { id }: ById): Prom
   await audit(tx, actor, 'mail_system.delete', system)
 }
 
-export async function readMailSystem(sql: Sql, whose: Whose, id: string): Promise<SystemWithMonitors> {
+export async function readMailSystem(
+  sql: Sql,
+  whose: Whose,
+  id: string,
+  returnDomains: readonly string[] = [],
+): Promise<SystemWithMonitors> {
   const system = await known(sql, whose, id)
   const ids = (await monitorsOfSystems(sql, [system])).map((monitor) => monitor.id)
-  return { ...system, monitors: await findMonitors(sql, whose, ids) }
+  return { ...system, monitors: await findMonitors(sql, whose, ids, returnDomains) }
 }
 
 const known = async (sql: Sql, whose: Whose, id: string): Promise<MailSystemRow> =>

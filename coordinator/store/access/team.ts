@@ -33,10 +33,10 @@ export const monitorsWithTeam = (sql: Sql): Part => sql`(
   where level.team_policy_id is not null)`
 
 /** Reads the team's rows within a customer's transaction. Nothing else may run in it meanwhile. */
-export const asTeam = <T>(sql: Sql, read: () => Promise<T>): Promise<T> => readAs(sql, teamId, read)
+export const asTeam = <T>(sql: Sql, read: () => Promise<T>): Promise<T> => asCustomer(sql, teamId, read)
 
 /** The same for any customer. `*` is all of them. */
-export async function readAs<T>(sql: Sql, customerId: string, read: () => Promise<T>): Promise<T> {
+export async function asCustomer<T>(sql: Sql, customerId: string, read: () => Promise<T>): Promise<T> {
   const { before } = only(
     await sql<{ before: string }[]>`select coalesce(current_setting('app.customer', true), '') as before`,
   )

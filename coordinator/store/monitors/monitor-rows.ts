@@ -10,7 +10,7 @@ import type { CheckedRoute } from '../../core/monitors/mail-routes.ts'
 import type { Maintenance } from '../../core/monitors/maintenance.ts'
 import type { RelayLoad } from '../../core/quotas/relay-cap.ts'
 import type { Warning } from '../../core/warnings/warning.ts'
-import { readAs, teamPolicyOf } from '../access/team.ts'
+import { asCustomer, teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
@@ -113,9 +113,17 @@ export async function listMonitorsWorstFirst(
   return { rows, next }
 }
 
+/** The setting `return_domains`, on which the verdict of a new location depends. */
+type Named = readonly string[]
+
 /** In the order of `ids`. Monitors that do not exist are omitted. */
-export async function findMonitors(sql: Sql, whose: Whose, ids: string[]): Promise<MonitorRow[]> {
-  return withLatestTests(sql, await findBareMonitors(sql, whose, ids))
+export async function findMonitors(
+  sql: Sql,
+  whose: Whose,
+  ids: string[],
+  named: Named = [],
+): Promise<MonitorRow[]> {
+  return withLatestTests(sql, await findBareMonitors(sql, whose, ids), named)
 }
 
 async function findBareMonitors(sql: Sql, whose: Whose, ids: string[]): Promise<BareMonitor[]> {
@@ -126,8 +134,13 @@ async function findBareMonitors(sql: Sql, whose: Whose, ids: string[]): Promise<
   return rows.toSorted((a, b) => (places.get(a.id) ?? 0) - (places.get(b.id) ?? 0))
 }
 
-export async function findMonitor(sql: Sql, whose: Whose, id: string): Promise<MonitorRow | undefined> {
-  return (await findMonitors(sql, whose, [id]))[0]
+export async function findMonitor(
+  sql: Sql,
+  whose: Whose,
+  id: string,
+  named: Named = [],
+): Promise<MonitorRow | undefined> {
+  return (await findMonitors(sql, whose, [id], named))[0]
 }
 
 export type BareMonitor = Omit<
@@ -158,7 +171,11 @@ export async function findBareMonitor(sql: Sql, whose: Whose, id: string): Promi
   return row
 }
 
-export async function withLatestTests(sql: Sql, monitors: readonly BareMonitor[]): Promise<MonitorRow[]> {
+export async function withLatestTests(
+  sql: Sql,
+  monitors: readonly BareMonitor[],
+  named: Named = [],
+): Promise<MonitorRow[]> {
   if (monitors.length === 0) return []
   const rows = await readLatestTests(sql, monitors)
   const byMonitor = Map.groupBy(rows, (row) => row.monitor_id)
@@ -167,6 +184,7 @@ export async function withLatestTests(sql: Sql, monitors: readonly BareMonitor[]
     monitors.filter(({ id }) =>
       byMonitor.get(id)?.some(({ outcome }) => outcome !== null && !isPass(outcome)),
     ),
+    named,
   )
   const maintenanceOf = await readMaintenanceOf(sql, monitors)
   const warnings = await observedWarnings(
@@ -203,9 +221,12 @@ export async function withLatestTests(sql: Sql, monitors: readonly BareMonitor[]
 async function readEvidenceOf(
   sql: Sql,
   monitors: readonly BareMonitor[],
+  returnDomains: Named,
 ): Promise<Map<string, WithEvidence>> {
   if (monitors.length === 0) return new Map()
   const keys = monitors.map(({ customer_id, id }) => ({ customer_id, monitor_id: id }))
-  const loaded = await readAs(sql, '*', async () => loadEvidence(sql, await readMonitors(sql, keys)))
+  const loaded = await asCustomer(sql, '*', async () =>
+    loadEvidence(sql, await readMonitors(sql, keys), { returnDomains }),
+  )
   return new Map(loaded.map((one) => [one.monitor.monitor_id, one]))
 }
