@@ -61,6 +61,14 @@ describe('a connected probe that cannot test', () => {
   })
 
   test('without outgoing port 25 it alone is blamed, until the port is open', async () => {
+    // It has just restarted, and peers that have never answered it do not blame it.
+    const sinceMs = Date.now()
+    const hasPassedTwice = async () =>
+      (await watched.results()).filter(
+        ({ region, outcome, started_at }) =>
+          region === 'eu' && outcome === 'ok' && Date.parse(started_at) > sinceMs,
+      ).length >= 2
+    await until('its first session with a peer', hasPassedTwice, deadline)
     const undo = lab.network.faults.dropOutbound(lab.host('eu'), 25)
     await awaitOnly('eu port_25_blocked').finally(undo)
     await awaitOnly('')

@@ -247,6 +247,19 @@ describe('failures at other servers', () => {
   })
 })
 
+test.each(['stopped', 'unanswered'] as const)(
+  'with peers %s, a relay shows nothing about port 25',
+  (peer_check) => {
+    const smtp = { ...imap, kind: 'smtp', target: { host: `mx.${domain}`, port: 25 }, port: 25 } as const
+    const silent = failed('unreachable', { network_ok: true, peer_check })
+    const passes = { selfChecks: [selfCheck('ok', { reached: ['lookup', 'ehlo'] })], returns: [returned(9)] }
+    const weights = [false, true].map((has_relay) =>
+      weightOf(silent, { ...passes, has_relay }, smtp as Failure['monitor']),
+    )
+    expect(weights).toEqual(['counts', 'unproven'])
+  },
+)
+
 describe('an impairment', () => {
   const during = (code: Impairment) => ({ impaired: [{ code, noticed_ms: startMs + 1, until_ms: null }] })
   test.each<[Impairment, OwnTest, string]>([

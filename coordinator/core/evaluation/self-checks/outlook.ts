@@ -27,7 +27,8 @@ export function currentStateOf(step: Step, probe: ProbeOutlook): StepState {
   if (step === 'forward_mailbox' || (step === 'inbox' && has_relay)) return works('control_message')
   if (step === 'mailbox' || step === 'tls') return works('answer')
   if (makes_own_checks && (step === 'resolving' || step === 'port')) return works('control_lookup')
-  if (other_source === 'reference' || (other_source !== null && peers !== 'stopped'))
+  const isOnlyRelayed = has_relay && step === 'port_25' && Boolean(peers)
+  if (other_source !== null && !isOnlyRelayed && (other_source === 'reference' || peers !== 'stopped'))
     return works(other_source)
   return { step, state: 'unknown', source: peers ? 'peer' : 'none' }
 }

@@ -82,6 +82,7 @@ export type ProbeRecord = OtherTests & {
   impaired: readonly ImpairedSpan[]
   /** When mail last arrived while its peers were answering its messages, or 0. */
   peer_message_ms: number
+  has_relay?: boolean
 }
 
 /** What a probe last said about itself at `health_ms`, and what has been found wrong with it. */
@@ -90,6 +91,7 @@ export type ProbeReport = ImpairmentHistory & {
     peer_checks?: Partial<PeerChecks>
   }
   health_ms: number
+  relay?: string | null
 }
 
 export function recordOf(others: OtherTests, report: ProbeReport): ProbeRecord {
@@ -105,6 +107,7 @@ export function recordOf(others: OtherTests, report: ProbeReport): ProbeRecord {
   return {
     ...others,
     impaired: [...impairedSpans(report), ...impairedSpans({ impairments: [], past: [], seen: reported })],
+    has_relay: Boolean(report.relay),
     peer_message_ms: health.peer_checks?.inbox === 'passed' ? mailMs : 0,
   }
 }

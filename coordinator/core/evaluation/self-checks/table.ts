@@ -117,7 +117,12 @@ const serviceAnsweredElsewhere: Look = (step, failure) =>
   tookStepSince(step, greetingsOnPort(failure), failure) &&
   works('pass_elsewhere')
 
-const references: Look = (step, failure) => networkSteps.includes(step) && byReferences(step, failure)
+/** Relayed messages do not use port 25. They stand in for it only at a probe that has asked no peer. */
+const ignoresMessages = (step: Step, { test, record }: Failure): boolean =>
+  step === 'port_25' && record.has_relay === true && Boolean(test.peer_check)
+
+const references: Look = (step, failure) =>
+  networkSteps.includes(step) && !ignoresMessages(step, failure) && byReferences(step, failure)
 
 /** Peers may have stopped themselves, but a later pass may only show that the probe has been repaired. */
 const peersStopped: Look = (step, { test }) =>
@@ -132,7 +137,8 @@ const connectionRefused: Look = (step, { test: { network_ok, peer_check, reason_
   works('answer')
 
 const passedElsewhere: Look = (step, failure) => {
-  const others = [...failure.record.returns, ...(step === 'inbox' ? [] : greetingsOnPort(failure))]
+  const returns = ignoresMessages(step, failure) ? [] : failure.record.returns
+  const others = [...returns, ...(step === 'inbox' ? [] : greetingsOnPort(failure))]
   return (
     networkSteps.includes(step) &&
     tookStepSince(step, others, failure) && { ...works('pass_elsewhere'), is_later: true }
