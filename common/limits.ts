@@ -61,3 +61,6 @@ export const dnsQueryMsMax = 3500
 
 /** How long a mail server is taken to remember a name that has left DNS. */
 export const dnsCacheMs = hourMs
+
+/** The longest time between two health reports of a connected probe. */
+export const healthReportMsMax = 30_000

@@ -7,7 +7,7 @@
  * An unacknowledged batch ends the session. The next session resends all unacknowledged records, and the
  * coordinator deduplicates them by id.
  */
-import { resultsPerBatchMax } from '../../common/limits.ts'
+import { healthReportMsMax, resultsPerBatchMax } from '../../common/limits.ts'
 import type { Logger } from '../../common/log.ts'
 import { type Runtime, uuidv7 } from '../../common/runtime.ts'
 import type { Capabilities } from '../../common/wire/capabilities.ts'
@@ -23,7 +23,6 @@ import type { Spool } from './spool.ts'
 const gatherMs = 20
 /** Routine results wait longer, because signing, sending and committing cost the same for any batch size. */
 const gatherRoutineMs = 1000
-const healthMs = 30_000
 /** An IMAP inbox is still connecting when the first session opens, which readiness shows as a failure. */
 const healthWithoutInboxMs = 3000
 const acknowledgementMsMax = 30_000
@@ -178,7 +177,7 @@ export class Reporter {
     this.#inFlight.set(id, { seqs, cancelTimeout })
     this.#counts.batches += 1
     send({ v: wireVersion, type: 'batch', id, batch })
-    this.#scheduleHealth(reported.inbox_ok ? healthMs : healthWithoutInboxMs)
+    this.#scheduleHealth(reported.inbox_ok ? healthReportMsMax : healthWithoutInboxMs)
     return true
   }
 

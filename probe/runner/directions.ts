@@ -3,7 +3,7 @@
  * timeout. The incoming one is `found` in the mailbox, and the outgoing one reaches the probe as an `echo`.
  * Pure.
  */
-import { isFailure } from '../../common/outcomes.ts'
+import { isFailure, isPossibleFailure } from '../../common/outcomes.ts'
 import type { Ending, ReceivedReply, RoundTrip } from './round-trip-state.ts'
 
 /** The later of the two arrivals; null while one is missing. */
@@ -26,7 +26,7 @@ export function withDirection(state: RoundTrip, ending: Ending): Ending {
   if (course.outgoing) return isFailure(outcome) ? blaming('outgoing') : ending
   if (outcome === 'slow') return blaming(back?.at === echo?.at ? 'outgoing' : 'incoming')
   // A `port` means that the mailbox could not be read, which says nothing about either direction.
-  if (!(isFailure(outcome) || outcome === 'blocked') || detail.port !== undefined) return ending
+  if (!isPossibleFailure(outcome) || detail.port !== undefined) return ending
   if (outcome !== 'timeout') return blaming('incoming')
   if (found === undefined) return blaming(echo === null ? 'both' : 'incoming')
   const reason = 'The submission server accepted the message, but it did not reach the probe in time.'

@@ -4,7 +4,7 @@
  * Pure.
  */
 import { selfCheckIntervalMsMin } from '../../common/limits.ts'
-import { isFailure } from '../../common/outcomes.ts'
+import { isPossibleFailure } from '../../common/outcomes.ts'
 import { isQuotaBounce } from '../relay/quota-bounces.ts'
 import { selfCheckMsMax } from '../schedule/self-checks.ts'
 import { selfCheckMarkOf } from './round-trip-marks.ts'
@@ -43,7 +43,7 @@ export function confirmedEnding(state: RoundTrip, ending: Ending): Ending | unde
     return notRun(ending, relay, 'has reached a sending limit')
   // A `port` means that the customer's mailbox or submission server failed, which the probe contacts
   // directly.
-  const needsSelfCheck = (isFailure(outcome) || outcome === 'blocked') && detail.port === undefined
+  const needsSelfCheck = isPossibleFailure(outcome) && detail.port === undefined
   const { lost = false, newestReturnedMs = null } = state.controls ?? {}
   if (needsSelfCheck && lost) return unconfirmed(state, ending)
   if (needsSelfCheck && (newestReturnedMs === null || newestReturnedMs < selfCheckSinceMs(state, ending)))

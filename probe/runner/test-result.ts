@@ -2,7 +2,7 @@
 
 import { durationMsMax } from '../../common/limits.ts'
 import { usesInbox } from '../../common/monitor-types/peer-steps.ts'
-import { isFailure } from '../../common/outcomes.ts'
+import { isPossibleFailure } from '../../common/outcomes.ts'
 import type { LateReturn, Overdue, RouteTest, SelfCheck, TestResult } from '../../common/wire/results.ts'
 import type { ClockReading } from '../clock.ts'
 import type { SpoolRecord } from '../link/spool.ts'
@@ -31,7 +31,7 @@ export function withOwnDomainMissing(test: RunningTest): RunningTest {
   const { order, state } = test
   const { ending } = state
   if (order.kind !== 'test' || !usesInbox(order.plan)) return test
-  if (ending === null || !(isFailure(ending.outcome) || ending.outcome === 'blocked')) return test
+  if (ending === null || !isPossibleFailure(ending.outcome)) return test
   const detail = { reason_code: 'own_domain_missing' as const, ...ending.detail }
   return { order, state: { ...state, ending: { ...ending, detail } } }
 }

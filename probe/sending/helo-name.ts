@@ -25,9 +25,11 @@ export async function findHeloName(
   runtime: Runtime,
   signal: AbortSignal,
 ): Promise<string | undefined> {
+  const ownDomain = ownDomainOf(config)
+  if (ownDomain !== undefined) return ownDomain
   const dns = createDnsClient({ runtime, servers: config.dnsServers, signal, lookupsMax: 30 })
   const addresses = sendingAddresses(interfaceAddresses(), [], createAddressPolicy(config.allowTargets))
-  return ownDomainOf(config) ?? (await lookUpHostName({ addresses, name: machineName() }, dns))
+  return await lookUpHostName({ addresses, name: machineName() }, dns)
 }
 
 /** Behind NAT no interface has the public address, so the host's own name is tried too. */

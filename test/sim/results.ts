@@ -4,6 +4,7 @@
  */
 
 import { domainOf } from '../../common/mail/headers.ts'
+import { isPossibleFailure } from '../../common/outcomes.ts'
 import type { LateReturn, Outcome, TestResult } from '../../common/wire/results.ts'
 import { domainOfTarget } from '../../coordinator/core/evaluation/contradiction.ts'
 import type { Evidence, LocationEvidence, MonitorState } from '../../coordinator/core/evaluation/evidence.ts'
@@ -17,7 +18,7 @@ import {
 } from '../../coordinator/core/evaluation/self-checks/record.ts'
 import { sameMomentMs } from '../../coordinator/core/evaluation/self-checks/references.ts'
 import { needsSteps, readSteps } from '../../coordinator/core/evaluation/self-checks/table.ts'
-import { isPass, isPossibleFailure, type TestFact } from '../../coordinator/core/evaluation/verdict.ts'
+import { isPass, type TestFact } from '../../coordinator/core/evaluation/verdict.ts'
 import { estimateOffsetMs } from '../../coordinator/core/fleet/probe-clock.ts'
 import type { TimedTest } from '../../coordinator/core/history/outage-end.ts'
 import type { TestEvidence } from '../../coordinator/core/incidents/failure-table.ts'

@@ -5,6 +5,7 @@
  */
 
 import { dayMs, hourMs } from '../../../common/durations.ts'
+import { isPossibleFailure } from '../../../common/outcomes.ts'
 import { evaluateRound, isSettled } from './confirmation.ts'
 import { probeRecheckMs, resultWaitMs } from './confirmation-jobs.ts'
 import { pastConfirmation } from './confirmation-round.ts'
@@ -23,7 +24,7 @@ import { lastGoodMs } from './incident-opening.ts'
 import { recordQuorum } from './quorum-record.ts'
 import { lookbackMs, replay } from './replay.ts'
 import { lastPassMs, settledMs, settleKnown, settleUpTo } from './settled.ts'
-import { isPass, isPossibleFailure, type TestFact } from './verdict.ts'
+import { isPass, type TestFact } from './verdict.ts'
 import { type CastVote, isStale, plannedOf, tallyVotes, viewOf, votesSince } from './votes.ts'
 
 /** A result counts as delayed if it is reported this long after its test ended. */

@@ -1,5 +1,5 @@
 /** The connected locations without usable results, for which placement tries a spare (fleet/stand-ins.ts). */
-import { forwardMailboxStage, ownNetworkStage } from '../../../common/outcomes.ts'
+import { forwardMailboxStage, isRelayStage, ownNetworkStage } from '../../../common/outcomes.ts'
 import type { Location, Moment, MonitorState } from './evidence.ts'
 import { freshUntilMs, isWorking } from './presence.ts'
 
@@ -21,8 +21,7 @@ export function withStalled({ stalled: before = [], ...state }: MonitorState, mo
 
 /** Before the first pass, any other result may be due to a wrong target. */
 const cannotTest = ({ tests: [newest] }: Location): boolean =>
-  newest?.outcome === 'not_run' &&
-  (newest.stage === ownNetworkStage || newest.stage?.startsWith('relay_') === true)
+  newest?.outcome === 'not_run' && (newest.stage === ownNetworkStage || isRelayStage(newest.stage))
 
 /** A single test that does not count is tolerated. Only a usable result ends a stall. */
 function isStalled(location: Location, wasStalled: boolean, moment: Moment): boolean {

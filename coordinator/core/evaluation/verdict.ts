@@ -1,7 +1,6 @@
 /** The verdict on one test, by the rules in counting.ts. Probes only report facts. */
 
 import { dayMs } from '../../../common/durations.ts'
-import { isFailure } from '../../../common/outcomes.ts'
 import type { Outcome, TestCause } from '../../../common/wire/results.ts'
 import { type Leeway, weigh } from './self-checks/rule.ts'
 import type { StepState } from './self-checks/steps.ts'
@@ -83,9 +82,6 @@ const hardFailures: ReadonlySet<Outcome> = new Set(['bounced', 'refused', 'block
 export const isExtra = ({ cause }: TestFact): boolean => cause === 'job' || cause === 'follow_up'
 
 export const isPass = (outcome: Outcome): boolean => outcome === 'ok' || outcome === 'slow'
-
-/** A failure, or a policy rejection of the probe, which counts as a failure while no location passes. */
-export const isPossibleFailure = (outcome: Outcome): boolean => isFailure(outcome) || outcome === 'blocked'
 
 /** A failure that is known at once: 5xx, a bounce, an unknown domain, a TLS error or a failed login. */
 export const isHardFailure = (outcome: Outcome): boolean => hardFailures.has(outcome)

@@ -1,6 +1,6 @@
 /** Chooses the evidence that explains an incident, and reduces it to the facts of a cause. */
 
-import { forwardMailboxStage, ownNetworkStage } from '../../../common/outcomes.ts'
+import { forwardMailboxStage, isRelayStage, ownNetworkStage } from '../../../common/outcomes.ts'
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { VoteView } from '../evaluation/evidence.ts'
 import { isPass } from '../evaluation/verdict.ts'
@@ -189,5 +189,5 @@ function whyNotRun({ stage, reason_code }: ResultDetail): CauseCode {
   if (stage === ownNetworkStage) return 'own_network'
   if (reason_code === 'search_unfinished') return reason_code
   if (reason_code === 'relay_cap' || reason_code === 'no_own_route') return reason_code
-  return stage?.startsWith('relay_') ? 'relay_failed' : 'not_run'
+  return isRelayStage(stage) ? 'relay_failed' : 'not_run'
 }

@@ -1,9 +1,11 @@
 /** What is failing while a monitor has no incident yet. It is only shown, and changes no status. */
+
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
+import { isPossibleFailure } from '../../../common/outcomes.ts'
 import type { MonitorTarget } from '../../../common/wire/assignment.ts'
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import { deferralOf, greylistingHoldMs } from '../evaluation/greylisting.ts'
-import { isHardFailure, isPass, isPossibleFailure, type TestFact } from '../evaluation/verdict.ts'
+import { isHardFailure, isPass, type TestFact } from '../evaluation/verdict.ts'
 import { causeOfTest } from '../incidents/cause.ts'
 import { serviceOf } from '../incidents/failure-table.ts'
 import type { Timing } from '../time-to-alert/detection-bound.ts'

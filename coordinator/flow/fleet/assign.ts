@@ -23,6 +23,7 @@ import { findBusyProbes } from '../../store/fleet/probe-link.ts'
 import { readTrackRecords } from '../../store/fleet/track-records.ts'
 import { insertJobs, type NewJob } from '../../store/incidents/evaluation.ts'
 import type { DatabaseContext, Transaction } from '../context.ts'
+import { requestTests } from '../monitors/request-tests.ts'
 import type { Queue } from '../queues/queue.ts'
 import { reviewImpairments } from './health.ts'
 
@@ -132,14 +133,6 @@ export async function reviewAssignments({ database: { system }, runtime }: Datab
   const waiting = (await reassignShort(system)) + (await reassignFromOfflineProbes(system))
   if (waiting > 0) await announce(system, 'assign')
   await system.begin(async (sql) => announceAssignments(sql, await withdrawEnded(sql)))
-  const tries = (await findIdleRelays(system)).map((job) => ({ ...job, id: uuidv7(runtime) }))
-  if (tries.length === 0) return
-  await system.begin(async (sql) => {
-    const asked = await insertJobs(sql, tries, 'test_now', jobStartMsMax)
-    await announceAll(
-      sql,
-      'probe',
-      asked.map(({ probe_id }) => ({ probe_id })),
-    )
-  })
+  const tries = await findIdleRelays(system)
+  if (tries.length > 0) await system.begin((sql) => requestTests({ sql, runtime }, 'test_now', tries))
 }

@@ -6,13 +6,14 @@
  */
 
 import { domainOf } from '../../../common/mail/headers.ts'
+import { isPossibleFailure } from '../../../common/outcomes.ts'
 import type { ResultBatch } from '../../../common/wire/documents.ts'
 import type { SelfCheck, TestResult } from '../../../common/wire/results.ts'
 import { isRequestedFailure } from '../../core/evaluation/expected-failures.ts'
 import { repeatsFailure } from '../../core/evaluation/long-outage.ts'
 import { isDelayedResult } from '../../core/evaluation/past-outage.ts'
 import { systemOf } from '../../core/evaluation/self-checks/witnesses.ts'
-import { isPass, isPossibleFailure } from '../../core/evaluation/verdict.ts'
+import { isPass } from '../../core/evaluation/verdict.ts'
 import { estimateOffsetMs } from '../../core/fleet/probe-clock.ts'
 import { locationFailureKey } from '../../core/incidents/failure-change.ts'
 import { admit, type BatchSender, type Rejection, type ServicePort } from '../../core/ingest/admission.ts'

@@ -114,16 +114,16 @@ export async function listMonitorsWorstFirst(
 }
 
 /** The setting `return_domains`, on which the verdict of a new location depends. */
-type Named = readonly string[]
+type ReturnDomains = readonly string[]
 
 /** In the order of `ids`. Monitors that do not exist are omitted. */
 export async function findMonitors(
   sql: Sql,
   whose: Whose,
   ids: string[],
-  named: Named = [],
+  returnDomains: ReturnDomains = [],
 ): Promise<MonitorRow[]> {
-  return withLatestTests(sql, await findBareMonitors(sql, whose, ids), named)
+  return withLatestTests(sql, await findBareMonitors(sql, whose, ids), returnDomains)
 }
 
 async function findBareMonitors(sql: Sql, whose: Whose, ids: string[]): Promise<BareMonitor[]> {
@@ -138,9 +138,9 @@ export async function findMonitor(
   sql: Sql,
   whose: Whose,
   id: string,
-  named: Named = [],
+  returnDomains: ReturnDomains = [],
 ): Promise<MonitorRow | undefined> {
-  return (await findMonitors(sql, whose, [id], named))[0]
+  return (await findMonitors(sql, whose, [id], returnDomains))[0]
 }
 
 export type BareMonitor = Omit<
@@ -174,7 +174,7 @@ export async function findBareMonitor(sql: Sql, whose: Whose, id: string): Promi
 export async function withLatestTests(
   sql: Sql,
   monitors: readonly BareMonitor[],
-  named: Named = [],
+  returnDomains: ReturnDomains = [],
 ): Promise<MonitorRow[]> {
   if (monitors.length === 0) return []
   const rows = await readLatestTests(sql, monitors)
@@ -184,7 +184,7 @@ export async function withLatestTests(
     monitors.filter(({ id }) =>
       byMonitor.get(id)?.some(({ outcome }) => outcome !== null && !isPass(outcome)),
     ),
-    named,
+    returnDomains,
   )
   const maintenanceOf = await readMaintenanceOf(sql, monitors)
   const warnings = await observedWarnings(
@@ -221,7 +221,7 @@ export async function withLatestTests(
 async function readEvidenceOf(
   sql: Sql,
   monitors: readonly BareMonitor[],
-  returnDomains: Named,
+  returnDomains: ReturnDomains,
 ): Promise<Map<string, WithEvidence>> {
   if (monitors.length === 0) return new Map()
   const keys = monitors.map(({ customer_id, id }) => ({ customer_id, monitor_id: id }))

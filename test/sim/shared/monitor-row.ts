@@ -1,4 +1,5 @@
 /** One monitor at the coordinator: its results and assignments in memory, and the production decisions. */
+import { isPossibleFailure } from '../../../common/outcomes.ts'
 import type { Assignment, JobCause } from '../../../common/wire/assignment.ts'
 import type { Overdue, TestResult } from '../../../common/wire/results.ts'
 import { evaluate, initialMonitorState, isSteadilyUp } from '../../../coordinator/core/evaluation/evaluate.ts'
@@ -15,7 +16,7 @@ import {
 } from '../../../coordinator/core/evaluation/needed-tests.ts'
 import { isDelayedResult } from '../../../coordinator/core/evaluation/past-outage.ts'
 import { readSteps } from '../../../coordinator/core/evaluation/self-checks/table.ts'
-import { isPass, isPossibleFailure, type TestFact } from '../../../coordinator/core/evaluation/verdict.ts'
+import { isPass, type TestFact } from '../../../coordinator/core/evaluation/verdict.ts'
 import { canRun } from '../../../coordinator/core/fleet/can-run.ts'
 import type { TrackRecord } from '../../../coordinator/core/fleet/handover.ts'
 import { succession } from '../../../coordinator/core/fleet/succession.ts'

@@ -1,5 +1,7 @@
 /** What the coordinator stores about each probe: an in-memory version of its rows, and of their reviews. */
+
 import { domainOf } from '../../../common/mail/headers.ts'
+import { isPossibleFailure } from '../../../common/outcomes.ts'
 import type { Health, SelfCheck as ReportedSelfCheck, TestResult } from '../../../common/wire/results.ts'
 import {
   type NewestReturn,
@@ -9,7 +11,7 @@ import {
   type SelfCheck,
 } from '../../../coordinator/core/evaluation/self-checks/record.ts'
 import { systemOf } from '../../../coordinator/core/evaluation/self-checks/witnesses.ts'
-import { isPass, isPossibleFailure } from '../../../coordinator/core/evaluation/verdict.ts'
+import { isPass } from '../../../coordinator/core/evaluation/verdict.ts'
 import { findImpairments } from '../../../coordinator/core/fleet/find-impairments.ts'
 import { type ProbeCondition, pastAfter, settle } from '../../../coordinator/core/fleet/impairments.ts'
 import type { ProbeCandidate } from '../../../coordinator/core/fleet/succession.ts'

@@ -9,6 +9,7 @@
  *   40:31 PAGE customer, since 20:00: eu fail, us fail, ap fail
  */
 
+import { isPossibleFailure } from '../../../common/outcomes.ts'
 import { applyVerdicts } from '../../../coordinator/core/evaluation/counting.ts'
 import {
   evaluate,
@@ -27,7 +28,7 @@ import type {
   VoteView,
 } from '../../../coordinator/core/evaluation/evidence.ts'
 import { isDelayedResult } from '../../../coordinator/core/evaluation/past-outage.ts'
-import { isPossibleFailure, type TestFact } from '../../../coordinator/core/evaluation/verdict.ts'
+import type { TestFact } from '../../../coordinator/core/evaluation/verdict.ts'
 import { type Ended, evidenceOf, goOn, makeProbe, noteLogin, type Probe } from './probe.ts'
 import { ReportedTest } from './reported-test.ts'
 import { defaultRules, type Fate, factsOf, fateMs, lateMs, outcomeOf, type Setting } from './setting.ts'

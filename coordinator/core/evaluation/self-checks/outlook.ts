@@ -16,7 +16,7 @@ export type ProbeOutlook = {
   other_source: 'reference' | 'pass_elsewhere' | null
 }
 
-export function currentStateOf(step: Step, probe: ProbeOutlook): StepState {
+function currentStateOf(step: Step, probe: ProbeOutlook): StepState {
   const { impairments, has_relay, makes_own_checks, peer_checks, other_source } = probe
   const faults = impairments.filter((code) => stepsBrokenBy[code].includes(step))
   const peers = makes_own_checks && (step === 'port_25' || step === 'inbox') ? peer_checks?.[step] : null

@@ -2,6 +2,7 @@
  * What the sources of the table have seen. Tests of one probe are compared by the uptime of its machine,
  * which cannot be adjusted, so tests from different boots are not comparable. Other times are UTC ms.
  */
+import { healthReportMsMax } from '../../../../common/limits.ts'
 import type { TestPlan } from '../../../../common/wire/assignment.ts'
 import type { PeerChecks } from '../../../../common/wire/peers.ts'
 import type { Health, Outcome, Reach, ResultDetail } from '../../../../common/wire/results.ts'
@@ -101,7 +102,7 @@ export function recordOf(others: OtherTests, report: ProbeReport): ProbeRecord {
   const missingMs = timeOf(health.return_domain_missing_s)
   // These come with the result, and so before the next review of impairments.
   const reported = {
-    ...(health.inbox_ok === false && { inbox_failing: health_ms - reportGapMs }),
+    ...(health.inbox_ok === false && { inbox_failing: health_ms - healthReportMsMax }),
     ...(missingMs > mailMs && { return_domain_missing: missingMs }),
   }
   return {
@@ -111,9 +112,6 @@ export function recordOf(others: OtherTests, report: ProbeReport): ProbeRecord {
     peer_message_ms: health.peer_checks?.inbox === 'passed' ? mailMs : 0,
   }
 }
-
-/** The longest time between two health reports. */
-const reportGapMs = 30_000
 
 /** A test with the context in which its steps are looked up. */
 export type Failure = { test: OwnTest; record: ProbeRecord; monitor: TestedMonitor }

@@ -10,32 +10,28 @@ import type { OwnTest } from './record.ts'
 type Plan = Pick<TestPlan, 'kind' | 'target'>
 
 /** In the order in which a test takes them. `port` is the test's own port, unless that is 25. */
-export const steps = [
-  'disk',
-  'clock',
-  'relay',
-  'resolving',
-  'port_25',
-  'port',
-  'tls',
-  'sender',
-  'mailbox',
-  'forward_mailbox',
-  'inbox',
-] as const
-export type Step = (typeof steps)[number]
+export type Step =
+  | 'disk'
+  | 'clock'
+  | 'relay'
+  | 'resolving'
+  | 'port_25'
+  | 'port'
+  | 'tls'
+  | 'sender'
+  | 'mailbox'
+  | 'forward_mailbox'
+  | 'inbox'
 
-export const sources = [
-  'impairment',
-  'peer',
-  'control_message',
-  'control_lookup',
-  'answer',
-  'reference',
-  'pass_elsewhere',
-  'none',
-] as const
-export type Source = (typeof sources)[number]
+export type Source =
+  | 'impairment'
+  | 'peer'
+  | 'control_message'
+  | 'control_lookup'
+  | 'answer'
+  | 'reference'
+  | 'pass_elsewhere'
+  | 'none'
 
 export type Finding = {
   state: 'works' | 'broken' | 'unknown'

@@ -3,7 +3,7 @@
  * is the table of docs/internals/self-checks.md. rule.ts draws the conclusion.
  */
 import { minuteMs } from '../../../../common/durations.ts'
-import { isFailure } from '../../../../common/outcomes.ts'
+import { isPossibleFailure } from '../../../../common/outcomes.ts'
 import {
   certainImpairments,
   type Impairment,
@@ -190,8 +190,7 @@ function suspectStepOf(failure: Failure): Step | undefined {
   return hasReturned ? undefined : port
 }
 
-export const needsSteps = ({ outcome }: Pick<OwnTest, 'outcome'>): boolean =>
-  isFailure(outcome) || outcome === 'blocked'
+export const needsSteps = ({ outcome }: Pick<OwnTest, 'outcome'>): boolean => isPossibleFailure(outcome)
 
 /** Empty unless the test failed. */
 export function readSteps(failure: Failure): StepState[] {
