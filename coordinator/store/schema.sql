@@ -1054,10 +1054,12 @@ create table pages (
   merged_into uuid,
   about_id uuid,
   listed uuid[],
+  answered_at timestamptz,
   unique (customer_id, id)
 );
 create index pages_about_destinations on pages (created_at)
   where kind in ('destination_disabled', 'destination_failing');
+create index pages_answered on pages (address, answered_at) where answered_at is not null;
 create index pages_by_acceptance on pages (accepted_at) where accepted_at is not null;
 create index pages_by_creation on pages (created_at);
 create index pages_by_customer on pages (customer_id, incident_id);

@@ -657,6 +657,7 @@ export type Tables = {
     merged_into: string | null
     about_id: string | null
     listed: string[] | null
+    answered_at: number | null
   }
   pauses: {
     customer_id: string
