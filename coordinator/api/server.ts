@@ -36,6 +36,7 @@ import { refuseIfSuspended } from './access/suspension.ts'
 import { registerReportMailbox } from './aggregate-reports/mailbox.ts'
 import { registerReportRecords } from './aggregate-reports/records.ts'
 import { registerContacts } from './alerting/contacts.ts'
+import { registerDrills } from './alerting/drills.ts'
 import { registerLadder } from './alerting/ladder.ts'
 import { registerCallbacks } from './callbacks/routes.ts'
 import { identifyClients } from './client-address.ts'
@@ -218,6 +219,7 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerIncidentGroups(app, context)
   registerQuorum(app, context)
   registerLadder(app, context)
+  registerDrills(app, context)
   registerWarnings(app, context)
   registerDomains(app, context)
   registerDomainSummaries(app, context)

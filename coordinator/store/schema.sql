@@ -414,6 +414,27 @@ alter table domains enable row level security, force row level security;
 create policy customer on domains using (customer_matches(customer_id));
 grant select, insert, update, delete on domains to mailscout_app;
 
+create table drills (
+  customer_id uuid not null references customers(id),
+  id uuid primary key,
+  escalation_policy_id uuid not null,
+  monitor_id uuid,
+  name text not null,
+  code text not null,
+  max_wait_s int,
+  sms int not null,
+  calls int not null,
+  started_at timestamptz not null,
+  started_by text not null,
+  ends_at timestamptz not null,
+  ending text check (ending in ('acknowledged', 'stopped')),
+  ended_by text
+);
+create index drills_by_customer on drills (customer_id, id desc);
+alter table drills enable row level security, force row level security;
+create policy customer on drills using (customer_matches(customer_id));
+grant select, insert, update on drills to mailscout_app;
+
 create table escalation_policies (
   customer_id uuid not null references customers(id),
   id uuid not null,
@@ -442,7 +463,7 @@ create table escalations (
   customer_id uuid not null,
   subject_id uuid not null,
   owner_id uuid not null,
-  monitor_id uuid not null,
+  monitor_id uuid,
   progress jsonb not null default '{}',
   acknowledged_at timestamptz,
   acknowledged_by text,
@@ -1055,6 +1076,7 @@ create table pages (
   about_id uuid,
   listed uuid[],
   answered_at timestamptz,
+  drill_id uuid,
   unique (customer_id, id)
 );
 create index pages_about_destinations on pages (created_at)
@@ -1063,6 +1085,7 @@ create index pages_answered on pages (address, answered_at) where answered_at is
 create index pages_by_acceptance on pages (accepted_at) where accepted_at is not null;
 create index pages_by_creation on pages (created_at);
 create index pages_by_customer on pages (customer_id, incident_id);
+create index pages_by_drill on pages (drill_id) where drill_id is not null;
 create index pages_by_finding on pages (finding_id) where finding_id is not null;
 create index pages_by_incident on pages (incident_id);
 create index pages_by_receipt_due on pages (receipt_due_at) where receipt_due_at is not null;

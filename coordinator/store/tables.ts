@@ -263,6 +263,22 @@ export type Tables = {
     advised: unknown
     has_registrations: boolean
   }
+  drills: {
+    customer_id: string
+    id: string
+    escalation_policy_id: string
+    monitor_id: string | null
+    name: string
+    code: string
+    max_wait_s: number | null
+    sms: number
+    calls: number
+    started_at: number
+    started_by: string
+    ends_at: number
+    ending: 'acknowledged' | 'stopped' | null
+    ended_by: string | null
+  }
   escalation_policies: {
     customer_id: string
     id: string
@@ -281,7 +297,7 @@ export type Tables = {
     customer_id: string
     subject_id: string
     owner_id: string
-    monitor_id: string
+    monitor_id: string | null
     progress: unknown
     acknowledged_at: number | null
     acknowledged_by: string | null
@@ -658,6 +674,7 @@ export type Tables = {
     about_id: string | null
     listed: string[] | null
     answered_at: number | null
+    drill_id: string | null
   }
   pauses: {
     customer_id: string

@@ -70,9 +70,8 @@ function readingOf({ alert, message }: Spoken): string {
   // Speech engines spell out uppercase words.
   const headline = title.replace(/^[A-Z ]+/, (text) => text.toLowerCase())
   const facts = details.filter(([label]) => spokenLabels.includes(label)).map(sentenceOf)
-  const sentences = ['This is Mailscout', headline, ...facts].map((text) =>
-    escapeXml(cutTo(text, sentenceLengthMax)),
-  )
+  const opening = alert.type === 'drill' ? 'Test. This is Mailscout' : 'This is Mailscout'
+  const sentences = [opening, headline, ...facts].map((text) => escapeXml(cutTo(text, sentenceLengthMax)))
   const code = details.find(([label]) => label === detailLabels.code)?.[1]
   const ending = code === undefined ? [] : [`The code is: ${[...code].map(spell).join(', ')}`]
   return fitting([...sentences, ...ending])

@@ -40,6 +40,7 @@ export const eventTypes = {
   // Never sent to a webhook.
   summary: 'incident.summary',
   text: 'incident.summary',
+  drill: 'test',
   test: 'test',
 } satisfies Record<Alert['type'], string>
 

@@ -6,7 +6,7 @@ import { at, field, IncidentId, Int, oneOf, orNull, Text, Time, Truth } from '..
 
 const { step, round, channel, address } = Notification.properties
 
-const LadderRecipient = Type.Object({
+export const LadderRecipient = Type.Object({
   name: field(orNull(Text), 'Whose destination it is; null if the contact method was removed', 'Ann Lee'),
   channel,
   address,

@@ -218,7 +218,7 @@ export const CustomerUsage = Type.Object({
   monitors: field(Int, 'The monitors that existed at some time in the period', 3),
   monitors_at_end: field(Int, 'The monitors that existed at its end', 3),
   sms: field(Int, "The SMS that a gateway accepted for the customer's contacts", 2),
-  test_sms: field(Int, 'The test SMS, which `sms` does not include', 0),
+  test_sms: field(Int, 'The test SMS and those of drills, which `sms` does not include', 0),
   team_sms: field(Int, "The SMS to the operator's team about this customer's incidents", 2),
   calls: field(Int, "The phone calls to the customer's contacts", 0),
   mail_state: field(

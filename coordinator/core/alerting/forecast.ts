@@ -19,13 +19,13 @@ export type Forecast = { state: LadderState; alerts: LadderAlert[]; continues: b
 const horizonMs = 8 * dayMs
 
 /** It ends with the first alert of the next round, because the rest repeats. */
-export function forecast(start: RunInput, subject: Subject): Forecast {
+export function forecast(start: RunInput, subject: Subject, runs = runsMax(start)): Forecast {
   const state = stateOf(start, subject)
   const round = subject.progress.last?.round ?? 0
   const untilMs = start.now_ms + horizonMs
   const alerts: LadderAlert[] = []
   let input = { ...start, subjects: start.subjects.map((one) => withQueueSent(one, start.now_ms)) }
-  for (let left = runsMax(start); left > 0; left--) {
+  for (let left = runs; left > 0; left--) {
     const plan = planAlerts(input, untilMs)
     alerts.push(...alertsIn(plan, input, subject.id))
     const nextMs = nextRunMs(plan, input.now_ms)
@@ -64,7 +64,8 @@ function alertsIn({ messages }: Plan, { contacts, now_ms }: RunInput, id: string
   const methods = [...contacts.values()].flatMap((contact) => contact.methods)
   const names = new Map(methods.map(({ recipient, contact_name }) => [recipient, contact_name]))
   return messages.flatMap(({ to: { recipient, channel, address }, lines }) =>
-    lines.flatMap(({ subject, kind, step = 0, round = 0 }): LadderAlert[] => {
+    lines.flatMap(({ subject, kind: sent, step = 0, round = 0 }): LadderAlert[] => {
+      const kind = sent === 'drill' ? 'down' : sent
       if (subject.id !== id || !isLadderKind(kind)) return []
       const name = names.get(recipient) ?? null
       return [{ kind, step, round, name, channel, address, status: 'planned', at_ms: now_ms, error: null }]

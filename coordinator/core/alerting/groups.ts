@@ -3,11 +3,13 @@ import { createHash } from 'node:crypto'
 
 export type Groupable = {
   id: string
+  /** A drill has its own id here, so it shares nothing with another subject. */
   monitor_id: string
   mail_system_id: string | null
   server: string | null
   server_name: string | null
   is_warning: boolean
+  is_drill?: boolean
   was_unconfirmed: boolean
 }
 

@@ -4,7 +4,7 @@ import type { Outage } from '../history/outage.ts'
 import type { Cause } from '../incidents/cause.ts'
 import type { Delay } from '../incidents/delay.ts'
 import type { Maintenance, MaintenanceWindow } from '../monitors/maintenance.ts'
-import type { Ending, NotificationKind, WarningAlert } from '../notifications/alert.ts'
+import type { DrillAlert, Ending, NotificationKind, WarningAlert } from '../notifications/alert.ts'
 import type { Brief } from '../notifications/brief.ts'
 import type { ChannelKind } from '../notifications/channels.ts'
 import type { OnCallSchedule } from '../on-call/shifts.ts'
@@ -110,7 +110,7 @@ export type Incident = {
   monitor_status: MonitorStatus | null
 }
 
-/** An incident or escalating warning, with the escalation state of one owner (the customer or the team). */
+/** An incident, escalating warning or drill, with one owner's escalation (the customer's or the team's). */
 export type Subject = Groupable & {
   customer: { id: string; name: string }
   monitor_name: string
@@ -138,7 +138,14 @@ export type Subject = Groupable & {
   is_edited: boolean
   progress: Progress
   log: Entry[]
-} & ({ incident: Incident; warning: null } | { incident: null; warning: WarningAlert })
+  drill?: DrillFacts
+} & (
+    | { incident: Incident; warning: null }
+    | { incident: null; warning: WarningAlert }
+    | { incident: null; warning: null; drill: DrillFacts }
+  )
+
+type DrillFacts = { alert: DrillAlert; ends_ms: number }
 
 export type IncidentSubject = Subject & { incident: Incident }
 

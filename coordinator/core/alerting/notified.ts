@@ -8,7 +8,8 @@ const retryMsMax = hourMs
 /** Notifications about an outage that has ended are abandoned after this long. */
 export const followUpMsMax = dayMs
 
-export const alertKindOf = ({ warning }: Subject): NotificationKind => (warning === null ? 'down' : 'warning')
+export const alertKindOf = ({ warning, drill }: Subject): NotificationKind =>
+  drill ? 'drill' : warning === null ? 'down' : 'warning'
 
 export const isQueued = ({ state }: Entry): boolean => state === 'pending' || state === 'sending'
 
@@ -39,6 +40,8 @@ export function retryMs(subject: Subject, entries: readonly Entry[], kind: Notif
     ...entries.flatMap((entry) => (entry.kind === kind && entry.state === 'failed' ? entry.written_ms : [])),
   )
   if (failedMs < (subject.progress.edited_ms ?? 0)) return 0
+  // A drill sends no more than it has announced.
+  if (subject.drill) return Number.POSITIVE_INFINITY
   const ageMs = failedMs - (subject.end?.at_ms ?? subject.opened_ms)
   if (subject.end !== null && ageMs > followUpMsMax) return Number.POSITIVE_INFINITY
   return failedMs + Math.min(Math.max(ageMs, retryMsMin), retryMsMax)

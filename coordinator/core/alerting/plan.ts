@@ -155,7 +155,8 @@ function updateProgress(
   const isOpen =
     end === null && (subject.incident !== null || (subject.acknowledged === null && subject.policy !== null))
   if (isOpen || log.some(isQueued)) out.keep(subject)
-  if (end === null) return
+  if (subject.drill) out.scheduleRun(subject, subject.drill.ends_ms)
+  if (end === null || subject.drill) return
   // An ended subject still affects the time of the group's next update, and the next outage of a series.
   const lastMs = log.reduce((ms, entry) => Math.max(ms, entry.sent_ms ?? entry.written_ms), end.at_ms)
   out.scheduleRun(subject, lastMs + steadyAfterMs)

@@ -52,7 +52,7 @@ function isOutdated(to: Addressee, members: readonly Member[]): boolean {
     members.filter(({ entries }) =>
       entries.some(({ kind, state }) => state === 'pending' && kinds.includes(kind)),
     )
-  const aboutOpen = withPending('down', 'diagnosis', 'reminder', 'acknowledged')
+  const aboutOpen = withPending('down', 'diagnosis', 'reminder', 'acknowledged', 'drill')
   if (aboutOpen.some(({ subject }) => subject.end !== null)) return true
   if (withPending('resolved', 'past').length > 0)
     return members.some((one) => isDown(one) && !believesDown(one.entries))

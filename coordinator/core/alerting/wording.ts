@@ -100,6 +100,8 @@ function incidentAlert(subject: IncidentSubject, kind: Line['kind'], nowMs: numb
 
 /** Flapping delays nothing for a program, so its events are ordinary ones. */
 export function eventAbout(input: RunInput, line: Line): Alert {
+  // A program could open a ticket or wake somebody for any other event.
+  if (line.subject.drill) return { type: 'test' }
   const alert = alertAbout(input, line)
   return alert.type === 'down' ? { ...alert, flapping: false } : alert
 }
@@ -142,6 +144,7 @@ export function alertAbout(input: RunInput, line: Line, contents?: Contents): Al
   const { subject, kind } = line
   const wait = waitOf(line, input.now_ms)
   const ofCustomer = input.is_team ? { customer: subject.customer } : {}
+  if (subject.incident === null && subject.warning === null) return { ...subject.drill.alert, ...wait }
   if (subject.incident === null) return { ...subject.warning, domain: subject.domain, ...ofCustomer, ...wait }
   const alone = { ...incidentAlert(subject, kind, input.now_ms), ...ofCustomer, ...wait }
   const { named = [], stillDown = [], ended = [] } = contents ?? {}

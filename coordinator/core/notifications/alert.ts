@@ -204,6 +204,9 @@ export type SelfAlert =
   | { type: 'self_down'; host: string; problem: Problem; since_ms: number }
   | { type: 'self_up'; host: string; since_ms: number; until_ms: number }
 
+/** A step of a drill. `name` is that of its monitor or policy. */
+export type DrillAlert = { type: 'drill'; name: string; code: string } & Unacknowledged
+
 /** Stored rows survive upgrades, so types and fields may be added here but never renamed or removed. */
 export type Alert = Zoned &
   (
@@ -212,6 +215,7 @@ export type Alert = Zoned &
     | StandaloneAlert
     | InstallationAlert
     | SelfAlert
+    | DrillAlert
     | { type: 'test'; is_monthly?: true }
     /** An SMS that was queued before version 0.3, without its facts. */
     | { type: 'text'; text: string }
@@ -232,4 +236,10 @@ export type NotificationKind =
   | 'blind'
   | 'blind_resolved'
   | 'test'
+  | 'drill'
   | StandaloneAlert['type']
+
+/** No problem is behind these, so they take nothing from other notifications, and are soon given up. */
+export const minorKinds: readonly NotificationKind[] = ['drill']
+export const isMinor = ({ kind }: { kind?: NotificationKind }): boolean =>
+  kind !== undefined && minorKinds.includes(kind)

@@ -1,7 +1,14 @@
 /** How many notifications one coordinator sends at a time, so a slow destination delays no other. */
+import { isMinor, type NotificationKind } from './alert.ts'
 import { type ChannelKind, isSystem } from './channels.ts'
 
-type InFlight = { channel: ChannelKind; customer_id: string | null; recipient: string; address: string }
+type InFlight = {
+  channel: ChannelKind
+  customer_id: string | null
+  recipient: string
+  address: string
+  kind?: NotificationKind
+}
 
 /**
  * These channels use the operator's accounts, which limit connections. Their capacity is reserved, so
@@ -11,6 +18,8 @@ const perChannelMax: Partial<Record<ChannelKind, number>> = { sms: 8, email: 4, 
 export const accountChannels = Object.keys(perChannelMax)
 /** One at a time keeps a chat in order and within its rate limit. */
 const perDestinationMax = (channel: ChannelKind): number => (isSystem(channel) ? 8 : 1)
+/** Minor notifications have places of their own, so that none that hangs is in an alert's way. */
+const minorPerChannelMax = 2
 const perCustomerMax = 200
 const allCustomersMax = 2000
 /** Claims are batched, because each needs a commit, which is expensive on a slow disk. */
@@ -25,11 +34,15 @@ export type Saturated = {
   allCustomers: boolean
   /** The size of the next claim that stays within the per-customer and overall limits. */
   room: number
+  /** The further limits that minor notifications have reached. */
+  minor?: { channels: string[]; addresses: string[] }
 }
 
 const ownerOf = ({ recipient, customer_id }: InFlight) => (recipient === 'operator' ? null : customer_id)
 
-export function saturatedBy(inFlight: readonly InFlight[]): Saturated {
+export function saturatedBy(all: readonly InFlight[]): Saturated {
+  const inFlight = all.filter((notification) => !isMinor(notification))
+  const minor = all.filter(isMinor)
   const ofCustomers = inFlight.filter((notification) => ownerOf(notification) !== null)
   const direct = ofCustomers.filter(({ channel }) => !accountChannels.includes(channel))
   const left = [...Map.groupBy(direct, ownerOf).values()].map(({ length }) => perCustomerMax - length)
@@ -49,6 +62,12 @@ export function saturatedBy(inFlight: readonly InFlight[]): Saturated {
       (notification) => ownerOf(notification) ?? [],
     ),
     allCustomers: direct.length >= allCustomersMax,
+    minor: {
+      channels: accountChannels.filter(
+        (name) => minor.filter(({ channel }) => channel === name).length >= minorPerChannelMax,
+      ),
+      addresses: minor.map(({ address }) => address),
+    },
   }
 }
 

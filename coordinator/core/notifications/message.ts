@@ -153,6 +153,16 @@ function draftOf(alert: Alert): Draft {
         `MAILSCOUT UP: ${alert.host}`,
         { status: 'It can send alerts again.', duration: formatDuration(alert.until_ms - alert.since_ms) },
       ]
+    case 'drill':
+      return [
+        'alert',
+        `TEST: alert for ${alert.name}`,
+        {
+          status: 'This is a drill. Nothing is down.',
+          code: alert.code,
+          escalation: 'To stop it, acknowledge this code.',
+        },
+      ]
     case 'text':
       return ['alert', alert.text, {}]
     case 'test':

@@ -1,6 +1,6 @@
 /** The retry schedule for notifications that were not accepted. */
 import { dayMs, hourMs, minuteMs } from '../../../common/durations.ts'
-import type { NotificationKind } from './alert.ts'
+import { isMinor, type NotificationKind } from './alert.ts'
 import { type ChannelKind, isSystem } from './channels.ts'
 
 /** `doubts`: how many earlier attempts may have arrived. */
@@ -32,6 +32,14 @@ const systemRetryMsMax = 10 * minuteMs
 /** A longer Retry-After would silence a destination for whole outages. */
 const retryAfterMsMax = hourMs
 
+/** As long as an alert has before it counts as not delivered. */
+const minorRetriesMs = 2 * minuteMs
+const minorAgeMsMax = 10 * minuteMs
+
+/** After downtime, nobody should be woken by a drill that is long over. */
+export const isTooLate = (notification: Pick<Tried, 'kind' | 'age_ms'>): boolean =>
+  isMinor(notification) && notification.age_ms > minorAgeMsMax
+
 export const hasTooManyDoubts = ({ doubts }: Pick<Tried, 'doubts'>): boolean => doubts + 1 >= doubtsMax
 
 /**
@@ -49,6 +57,7 @@ export function retryInMs(notification: Tried, inDoubt: boolean): number | null 
   const { attempts, doubts, age_ms } = notification
   const awaited = awaitedKinds.includes(notification.kind)
   const growingMs = firstRetryMs * 2 ** (attempts - 1)
+  if (isMinor(notification) && (inDoubt || age_ms > minorRetriesMs)) return null
   // A program recognizes duplicates by their id, so a retry is always safe.
   if (isSystem(notification.channel)) {
     if (age_ms > systemAgeMsMax) return null

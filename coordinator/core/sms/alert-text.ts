@@ -1,6 +1,6 @@
 /** An alert as an SMS, and as a short title in the same words. */
-import type { Alert, FaultAlert, UnreachedAlert, WarningAlert } from '../notifications/alert.ts'
-import { type Brief, shortestOf } from '../notifications/brief.ts'
+import type { Alert, DrillAlert, FaultAlert, UnreachedAlert, WarningAlert } from '../notifications/alert.ts'
+import { type Brief, briefly, shortestOf } from '../notifications/brief.ts'
 import { releasedSms } from '../text/released-wording.ts'
 import { tidy } from '../text/tidy.ts'
 import { hasKeyword, wordingOf } from '../warnings/alerts.ts'
@@ -32,7 +32,9 @@ export const smsText = (alert: Alert, linkRoom = 0): string => composeSms(alert,
  */
 export function composeSms(alert: Alert, linkRoom = 0, isRepeat = false): SmsText {
   const { keyword, before = '', named, more = '', parts } = outlineOf(alert)
-  const start = `${isRepeat ? '(repeat) ' : ''}${keyword}`
+  // The first word must tell a drill from an outage.
+  const repeated = keyword.startsWith('TEST') ? `${keyword} (repeat)` : `(repeat) ${keyword}`
+  const start = isRepeat ? repeated : keyword
   if (named === undefined) return compose([part('fixed', start), ...parts], linkRoom)
   const head = [
     part('fixed', `${start} ${before}`),
@@ -91,6 +93,8 @@ function outlineOf(alert: Alert): Outline {
     case 'self_down':
     case 'self_up':
       return selfOutline(alert)
+    case 'drill':
+      return drillOutline(alert)
     case 'text': {
       // It has the recipient's names, and was written to fit.
       const { body, ending } = releasedSms(alert.text)
@@ -129,6 +133,12 @@ function warningOutline(alert: WarningAlert): Outline {
   const toStop = part('escalation', '. Acknowledge it in the dashboard', '. Ack in dashboard')
   const escalation = alert.type === 'warning' && alert.escalates ? [escalationOf(alert), toStop] : []
   return { ...outline, more: andMore(alert), parts: [...outline.parts, ...escalation] }
+}
+
+function drillOutline(alert: DrillAlert): Outline {
+  const why = briefly('this is a drill, nothing is down', 'only a drill')
+  const parts = [...causeParts(why), escalationOf(alert), codeToAcknowledge(alert)]
+  return { keyword: 'TEST', before: 'alert for ', named: { name: alert.name }, why, parts }
 }
 
 function unreachedOutline({ count, incidents: [first] }: UnreachedAlert): Outline {

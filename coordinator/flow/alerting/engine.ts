@@ -103,6 +103,7 @@ async function save(tx: Transaction, ownerId: string, review: LoadedReview, plan
       round,
       about_id: subject.customer.id,
       incident_id: subject.incident && subject.id,
+      drill_id: subject.drill ? subject.id : null,
       ...(index > 0 && { id: uuidv7(runtime), merged_into: first.id, facts: null, listed: null }),
     }))
   })
@@ -139,7 +140,7 @@ async function save(tx: Transaction, ownerId: string, review: LoadedReview, plan
       ({ id, progress }) =>
         progress.alerted_ms !== before.get(id)?.alerted_ms || progress.joined !== before.get(id)?.joined,
     ),
-  ]
+  ].filter(({ drill }) => !drill)
   await Promise.all([
     insertNotifications(sql, notifications.flat(), review.now_ms),
     carryNotifications(

@@ -1,5 +1,7 @@
 /** Reads what the alerting engine needs to know about some of an owner's subjects. It changes nothing. */
+
 import { teamId } from '../../core/access/team.ts'
+import { drillSubject } from '../../core/alerting/drill.ts'
 import { targetIdsOf } from '../../core/alerting/escalation.ts'
 import type { Groupable } from '../../core/alerting/groups.ts'
 import { maintenanceLookbackMs, maintenanceStatus } from '../../core/alerting/holds.ts'
@@ -8,7 +10,14 @@ import { acknowledgementOf, incidentFactsOf } from '../../core/alerting/stored-s
 import { byCoverage } from '../../core/monitors/maintenance-coverage.ts'
 import { warningAlertOf } from '../../core/warnings/alerts.ts'
 import { isMailArriving } from '../../core/warnings/evidence.ts'
-import { readLog, readPolicies, readSubjects, type SubjectRow } from '../../store/alerting/subjects.ts'
+import { readDrillSubjects } from '../../store/alerting/drills.ts'
+import {
+  findPolicies,
+  readLog,
+  readPolicies,
+  readSubjects,
+  type SubjectRow,
+} from '../../store/alerting/subjects.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { windowsBetween } from '../../store/monitors/maintenance.ts'
 import { findMonitorWarnings, type MonitorWarningRow } from '../../store/warnings/rows.ts'
@@ -33,18 +42,24 @@ type Options = { now_ms: number; edited?: ReadonlySet<string>; sizeMax?: number 
 export async function readInputs(
   sql: Sql,
   ownerId: string,
-  chosen: readonly Groupable[],
+  chosen: readonly Pick<Groupable, 'id' | 'is_warning' | 'is_drill'>[],
   { now_ms, edited = new Set(), sizeMax = null }: Options,
 ) {
   const is_team = ownerId === teamId
   const ids = chosen.map(({ id }) => id)
   const warningIds = chosen.flatMap(({ id, is_warning }) => (is_warning ? id : []))
-  const [rows, { log, size }, policies, warnings] = await Promise.all([
-    readSubjects(sql, ownerId, ids),
+  const drillIds = chosen.flatMap(({ id, is_drill }) => (is_drill ? id : []))
+  const realIds = chosen.flatMap(({ id, is_drill }) => (is_drill ? [] : id))
+  const [rows, { log, size }, ofMonitors, warnings, drills] = await Promise.all([
+    readSubjects(sql, ownerId, realIds),
     readLog(sql, ownerId, ids, sizeMax),
-    readPolicies(sql, ownerId, ids),
+    readPolicies(sql, ownerId, realIds),
     warningIds.length === 0 ? [] : findMonitorWarnings(sql, warningIds),
+    drillIds.length === 0 ? [] : readDrillSubjects(sql, drillIds),
   ])
+  const drilledIds = drills.map(({ escalation_policy_id }) => escalation_policy_id)
+  const policies =
+    drills.length === 0 ? ofMonitors : [...ofMonitors, ...(await findPolicies(sql, drilledIds))]
   const fromMs = rows.reduce(
     (ms, row) => (row.is_warning || row.resolved_ms === null ? ms : Math.min(ms, row.since_ms)),
     now_ms - maintenanceLookbackMs,
@@ -60,7 +75,7 @@ export async function readInputs(
     readPeople(sql, ownerId, policies, methodIds),
   ])
   const methods = [...people.contacts.values()].flatMap((contact) => contact.methods)
-  refuseAt(rows.length * (subjectSize + methods.length + versions.length), sizeMax)
+  refuseAt(chosen.length * (subjectSize + methods.length + versions.length), sizeMax)
   const maintenanceOf = byCoverage(versions, (windows) => ({
     windows,
     maintenance: maintenanceStatus(windows, now_ms),
@@ -97,7 +112,12 @@ export async function readInputs(
     const policy = warning.escalates && !(is_team && row.has_own_policy) ? common.policy : null
     return [{ ...common, ...asWarning(warning), policy }]
   })
-  return { rows, subjects, people }
+  const rehearsed = drills.map((drill) => ({
+    ...drillSubject(drill, policyOf.get(drill.escalation_policy_id) ?? null, now_ms),
+    log: log.get(drill.id) ?? [],
+    progress: drill.progress,
+  }))
+  return { rows, subjects: [...subjects, ...rehearsed], people }
 }
 
 const monitorOf = ({ customer_id, monitor_id }: SubjectRow) => ({ customer_id, id: monitor_id })

@@ -9,7 +9,7 @@ import { insertPhoneLink } from '../../store/notifications/phone-links.ts'
 import type { DatabaseContext } from '../context.ts'
 
 export const phonePath = '/a'
-export const linkedKinds: readonly NotificationKind[] = ['down', 'unconfirmed', 'fleet', 'blind']
+export const linkedKinds: readonly NotificationKind[] = ['down', 'unconfirmed', 'fleet', 'blind', 'drill']
 
 export const isFaultToAcknowledge = (alert: Alert | null): boolean =>
   alert?.type === 'fault' && alert.code !== undefined
@@ -17,6 +17,7 @@ export const isFaultToAcknowledge = (alert: Alert | null): boolean =>
 /** Whether the notification asks for an acknowledgement. If unconfirmed, only the operator's does. */
 function needsAcknowledgement({ kind, recipient, listed, customer_id, facts, channel }: ClaimedNotification) {
   if (customer_id === null) return isFaultToAcknowledge(facts) && !isSystem(channel)
+  if (kind === 'drill') return !isSystem(channel)
   const isLinked = linkedKinds.includes(kind) && (kind !== 'unconfirmed' || recipient === 'operator')
   return isLinked || (listed ?? []).length > 0
 }

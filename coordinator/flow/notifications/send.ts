@@ -6,10 +6,11 @@ import type { Destination, OutgoingMessage, Sent } from '../../channels/channel.
 import { channels, sendTo } from '../../channels/kinds.ts'
 import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
 import { teamId } from '../../core/access/team.ts'
+import { isMinor } from '../../core/notifications/alert.ts'
 import { perDayMax } from '../../core/notifications/channels.ts'
 import { describeAlert, wholeText } from '../../core/notifications/message.ts'
 import { customerToName, inTimeZone } from '../../core/notifications/reader.ts'
-import { heldForMs, retryInMs } from '../../core/notifications/retries.ts'
+import { heldForMs, isTooLate, retryInMs } from '../../core/notifications/retries.ts'
 import type { ReadSecretKeys } from '../../keys/secret-keys.ts'
 import { byIndex } from '../../store/db/batch.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
@@ -107,9 +108,11 @@ function outgoingOf(
 }
 
 function refusalOf(
-  { channel }: ClaimedNotification,
+  notification: ClaimedNotification,
   { disabled_reason, accepted_today }: SendingFacts,
 ): Sent | null {
+  const { channel } = notification
+  if (isTooLate(notification)) return { outcome: 'refused', said: 'it could not be sent in time' }
   if (disabled_reason !== null) return { outcome: 'refused', said: `it is disabled: ${disabled_reason}` }
   const max = perDayMax[channel]
   if (max === undefined || accepted_today < max) return null
@@ -192,8 +195,8 @@ function recordSent(
     })
     const { channel, kind } = notification
     if (!sent.isWithheld) await recordFailure(tx, key, { ...sent, channel, isMonthlyTest: kind === 'test' })
-    if (delayMs !== null) return await holdDestination(sql, key, heldMs)
-    await logOutcome(tx, notification, 'page_failed', { error, ...tried })
+    if (delayMs === null) await logOutcome(tx, notification, 'page_failed', { error, ...tried })
+    else if (!isMinor(notification)) await holdDestination(sql, key, heldMs)
   })
 }
 

@@ -5,7 +5,7 @@ import { Recipients } from '../../core/alerting/recipients.ts'
 import { kindOf } from '../../core/warnings/kinds.ts'
 import { escalatesBy, fallbackPhones, isSentBy } from '../../core/warnings/notify.ts'
 import type { Warning } from '../../core/warnings/warning.ts'
-import { openWarningEscalation } from '../../store/alerting/reviews.ts'
+import { openEscalation } from '../../store/alerting/reviews.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { smsLeftForWarnings } from '../../store/notifications/sms-allowance.ts'
 import type { ReviewedMonitor, ReviewedPolicy } from '../../store/warnings/evidence.ts'
@@ -61,7 +61,7 @@ export async function escalate(
   if (await isSentElsewhere(sql, monitor, policy, warning)) return {}
   const shared = asServerWarning(monitor, warning)
   if (shared && !warning.notified && (await isServerSentByPolicy(sql, shared, policy.id))) return {}
-  await openWarningEscalation(sql, { ...monitor, id: warning.id }, policy.customer_id)
+  await openEscalation(sql, { ...monitor, id: warning.id }, policy.customer_id)
   if (warning.notified || warning.muted_ms !== null) return {}
   await setNotified(sql, warning.id, true)
   return { is_changed: true }

@@ -24,6 +24,7 @@ const names = {
   incidents: 'code',
   contacts: 'name',
   escalation_policies: 'name',
+  drills: 'name',
   mail_systems: 'name',
   maintenance_windows: 'name',
   status_pages: 'title',

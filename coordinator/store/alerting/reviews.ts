@@ -86,11 +86,13 @@ export const involveTeam = (sql: Sql): Promise<void> =>
         and not exists (select from escalations where subject_id = i.id and owner_id = ${teamId})`,
   )
 
-export const openWarningEscalation = (
+/** For a warning or a drill. */
+export const openEscalation = (
   sql: Sql,
-  { customer_id, id, monitor_id }: { customer_id: string; id: string; monitor_id: string },
+  { customer_id, id, monitor_id }: { customer_id: string; id: string; monitor_id: string | null },
   ownerId: string,
-): Promise<void> => open(sql, sql`values (${customer_id}, ${id}, ${ownerId}, ${monitor_id})`)
+): Promise<void> =>
+  open(sql, sql`values (${customer_id}::uuid, ${id}::uuid, ${ownerId}::uuid, ${monitor_id}::uuid)`)
 
 const lockOf = (sql: Sql, ownerId: Part) => sql`hashtext('escalations'), hashtext(${ownerId}::text)`
 

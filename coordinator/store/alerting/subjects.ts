@@ -16,13 +16,14 @@ import { isCoveredAlert } from '../notifications/outbox.ts'
 import { alertReviews } from './reviews.ts'
 
 const groupable = (sql: Sql) => sql`
-  e.subject_id as id, e.monitor_id, m.mail_system_id, i.server, i.server_name, i.id is null as is_warning,
+  e.subject_id as id, coalesce(e.monitor_id, e.subject_id) as monitor_id, m.mail_system_id, i.server,
+  i.server_name, i.id is null and m.id is not null as is_warning, e.monitor_id is null as is_drill,
   i.id is not null and i.down_at is distinct from i.opened_at as was_unconfirmed`
 
 /** By id alone: with the customer too, a plan from before an outage may read all of that customer's rows. */
 const joined = (sql: Sql) => sql`
   escalations e
-  cross join lateral (select * from monitors where id = e.monitor_id offset 0) m
+  left join lateral (select * from monitors where id = e.monitor_id offset 0) m on true
   left join lateral (select * from incidents where id = e.subject_id offset 0) i on true`
 
 /** Those in `ids`, plus the subjects that the query `others` names. */
@@ -144,7 +145,7 @@ export async function readLog(
     select distinct on (subject_id, recipient = 'operator', address, kind, state, in_doubt,
       case when state = 'pending' then message_id end) *, count(*) over ()::int as size
     from (
-      select coalesce(p.incident_id, p.finding_id) as subject_id, m.id as message_id, p.recipient,
+      select coalesce(p.incident_id, p.finding_id, p.drill_id) as subject_id, m.id as message_id, p.recipient,
         p.contact_method_id, p.channel, p.address, p.kind, m.is_update, m.doubts > 0 as in_doubt,
         case when m.state <> 'accepted' then m.state when m.delivery = 'failed' then 'failed' else 'sent' end
           as state,
@@ -153,6 +154,7 @@ export async function readLog(
       from (
         select * from pages where incident_id = any(${ids}::uuid[])
         union all select * from pages where finding_id = any(${ids}::uuid[]) and (incident_id is null) is true
+        union all select * from pages where drill_id = any(${ids}::uuid[])
         offset 0) p
       cross join lateral (select * from pages where id = coalesce(p.merged_into, p.id) offset 0) m
       where p.customer_id = ${ownerId}
@@ -164,6 +166,12 @@ export async function readLog(
   return { log: Map.groupBy(entries, ({ subject_id }) => subject_id), size: entries[0]?.size ?? 0 }
 }
 
+export const findPolicies = (sql: Sql, ids: readonly string[]) =>
+  sql<Policy[]>`
+    select id, steps, repeat, repeat_until_acknowledged, remind_after_s from escalation_policies
+    where id = any(${ids}::uuid[])`
+
+/** The policies of these incidents or warnings. */
 export const readPolicies = (sql: Sql, ownerId: string, ids: readonly string[]) =>
   sql<Policy[]>`
     select id, steps, repeat, repeat_until_acknowledged, remind_after_s from escalation_policies

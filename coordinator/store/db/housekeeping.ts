@@ -40,6 +40,9 @@ const expiryConditions = (sql: Sql): Record<string, Part> => ({
   phone_links: sql`exists (
     select from pages p join incidents i on i.id = p.incident_id
     where p.customer_id = t.customer_id and p.id = t.page_id and i.resolved_at < now() - interval '7 days')
+    or exists (
+      select from pages p join drills d on d.id = p.drill_id
+      where p.id = t.page_id and d.ends_at < now() - interval '7 days')
     or t.customer_id is null and not exists (
       select from pages p join findings f on f.id = p.finding_id
       where p.id = t.page_id and coalesce(f.closed_at, now()) > now() - interval '7 days')`,
@@ -48,7 +51,8 @@ const expiryConditions = (sql: Sql): Record<string, Part> => ({
     or status = 'lost' and sent_at < now() - ${keptMs.day} * interval '1 millisecond'`,
   findings: sql`closed_at < now() - interval '90 days'`,
   escalations: sql`not exists (select from incidents where id = t.subject_id)
-    and not exists (select from findings where customer_id = t.customer_id and id = t.subject_id)`,
+    and not exists (select from findings where customer_id = t.customer_id and id = t.subject_id)
+    and not (monitor_id is null and is_live)`,
   reported_tests: sql`reported_at < now() - interval '3 hours'`,
   queue_samples: sql`at < now() - ${queueHoursMax} * interval '1 hour'`,
   reporters: sql`revoked_at is not null and not exists (select from findings where reporter_id = t.id)`,

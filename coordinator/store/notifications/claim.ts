@@ -1,4 +1,4 @@
-import type { NotificationKind } from '../../core/notifications/alert.ts'
+import { minorKinds, type NotificationKind } from '../../core/notifications/alert.ts'
 import { accountChannels, type Saturated } from '../../core/notifications/capacity.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { type Due, type DueRows, readNextDue, type Selection } from '../queues/due-rows.ts'
@@ -61,14 +61,17 @@ export async function claimDueNotifications(
       contact_method_id, channel, address, facts, text, attempts, doubts, queued_by, receipts, listed[1:1],
       created_at as created_ms,
       (extract(epoch from now() - created_at) * 1000)::float8 as age_ms`
+  const canWait = sql`(${isHeld(sql)} or ${isMinor(sql)})`
   // Always search from the head of the queue, so that a notification committed late keeps its position.
   const claimed = await selection.inTurn(
-    (isDue) => find(sql`${isDue} and not ${isHeld(sql)}`),
+    (isDue) => find(sql`${isDue} and not ${canWait}`),
     () => 0,
   )
   // Thousands of held warnings may be due for another look just when their outages are confirmed.
-  return claimed.length > 0 ? claimed : await find(sql`${selection.isDue} and ${isHeld(sql)}`)
+  return claimed.length > 0 ? claimed : await find(sql`${selection.isDue} and ${canWait}`)
 }
+
+const isMinor = (sql: Sql): Part => sql`kind = any(${minorKinds as string[]}::text[])`
 
 /** Sent in this order, after all other kinds. Timestamps and ids need not follow the commit order. */
 const laterKinds: NotificationKind[] = [
@@ -89,7 +92,7 @@ const sendOrderOf = (sql: Sql, table: string) =>
 const operatorId = '00000000-0000-0000-0000-000000000000'
 
 /** True if there is capacity, the destination is not on hold, and no earlier notification must go first. */
-function isFree(sql: Sql, { channels, customers, destinations, allCustomers }: Saturated): Part {
+function isFree(sql: Sql, { channels, customers, destinations, allCustomers, minor }: Saturated): Part {
   const owner = sql`case recipient when 'operator' then ${operatorId}::uuid else customer_id end`
   const waitsFor = (subject: Part) => sql`exists (
     select from pages earlier
@@ -107,6 +110,8 @@ function isFree(sql: Sql, { channels, customers, destinations, allCustomers }: S
     and (recipient = 'operator' or channel <> all(${channels}::text[]) and (
       channel = any(${accountChannels}::text[])
       or not ${allCustomers}::boolean and customer_id <> all(${customers}::uuid[])))
+    and not (${isMinor(sql)}
+      and (channel = any(${minor?.channels ?? []}::text[]) or address = any(${minor?.addresses ?? []}::text[])))
     and not ${waitsFor(
       sql`coalesce(earlier.incident_id, earlier.finding_id) = coalesce(pages.incident_id, pages.finding_id)`,
     )}

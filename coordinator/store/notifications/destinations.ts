@@ -113,7 +113,7 @@ export async function readSendingFacts(
           select count(*)::int from pages
           where about_id = affected.about_id and channel in ('email', 'voice') and channel = ${channel}
             and accepted_at > now() - interval '24 hours' and merged_into is null
-            and customer_id = ${key.customer_id} and recipient <> 'operator'))
+            and customer_id = ${key.customer_id} and recipient <> 'operator' and drill_id is null))
         from (
           select about_id from pages where id = ${id}
           union select about_id from pages where merged_into = ${id}) affected)`

@@ -25,6 +25,7 @@ export type NewNotification = Destination &
   > & {
     /** The owner. Null: for the operator, and about no customer. */
     customer_id: Tables['pages']['customer_id']
+    drill_id?: Tables['pages']['drill_id']
     merged_into?: Tables['pages']['merged_into']
     listed?: Tables['pages']['listed']
     is_update?: Tables['pages']['is_update']
@@ -56,7 +57,7 @@ export async function insertNotifications(
 
 async function insertSome(sql: Sql, notifications: NewNotification[], nowMs: number): Promise<void> {
   const columns = sql`id, customer_id, about_id, incident_id, finding_id, kind, step, round, recipient,
-    contact_method_id, channel, address, facts, text, merged_into, listed`
+    contact_method_id, channel, address, facts, text, merged_into, listed, drill_id`
   await Promise.all([
     sql`
       insert into pages (${columns}, is_update, created_at, due_at)
@@ -127,7 +128,7 @@ export async function changeNotifications(sql: Sql, set: Part, where: Part): Pro
     reviews as (
       insert into alert_reviews (customer_id, owner_id, subject_id)
       select e.customer_id, e.owner_id, e.subject_id from every p
-      join escalations e on e.subject_id = coalesce(p.incident_id, p.finding_id)
+      join escalations e on e.subject_id = coalesce(p.incident_id, p.finding_id, p.drill_id)
         and e.owner_id = p.customer_id)
     select id, customer_id, incident_id from every`
   await announceNotifications(sql, changed)

@@ -6,6 +6,7 @@ import {
   type Receipt,
   receiptMsMax,
 } from '../../core/notifications/receipts.ts'
+import { isRunning } from '../alerting/drills.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
 import type { DueRows, Selection } from '../queues/due-rows.ts'
@@ -50,7 +51,8 @@ const lockReceipts = (sql: Sql, where: Part): Promise<DueNotification[]> => sql<
         join incidents i on i.id = line.incident_id
         left join escalations e on e.subject_id = i.id and e.owner_id = p.customer_id
         where (line.id = p.id or line.merged_into = p.id)
-          and e.acknowledged_at is null and i.resolved_at is null) as is_handled
+          and e.acknowledged_at is null and i.resolved_at is null)
+      or exists (select from drills d where d.id = p.drill_id and not ${isRunning(sql)}) as is_handled
     from pages p
     where ${where}
     order by receipt_due_at limit 1 for no key update of p skip locked`

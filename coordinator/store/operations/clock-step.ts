@@ -62,6 +62,7 @@ function timesInUse(sql: Sql): TimeColumns[] {
       where: sql`id in ${live}`,
     },
     { table: 'findings', columns: ['opened_at'], where: sql`id in ${live}` },
+    { table: 'drills', columns: ['started_at'] },
     { table: 'escalations', columns: ['acknowledged_at'], where: sql`is_live` },
     { table: 'reporters', columns: ['reported_at'] },
     { table: 'domains', columns: ['asked_at'] },
@@ -69,7 +70,7 @@ function timesInUse(sql: Sql): TimeColumns[] {
     {
       table: 'pages',
       columns: ['created_at', 'accepted_at'],
-      where: sql`coalesce(incident_id, finding_id) in ${live}`,
+      where: sql`coalesce(incident_id, finding_id, drill_id) in ${live}`,
     },
     { table: 'destination_states', columns: ['held_until'] },
   ]

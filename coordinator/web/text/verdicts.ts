@@ -166,6 +166,7 @@ const notificationKinds: Record<NotificationKind, string> = {
   destination_disabled: 'Destination disabled',
   destination_failing: 'Destination failing',
   test: 'Monthly test',
+  drill: 'Drill',
   unreached: 'Alert not delivered',
   unreached_over: 'No undelivered alerts',
   fault: 'Fault in Mailscout',

@@ -173,6 +173,7 @@ const byType: Record<Exclude<Alert['type'], Elsewhere>, Record<string, Alert>> =
     '': { type: 'self_down', host: 'scout-1', since_ms, problem: { kind: 'unavailable', since_ms } },
   },
   self_up: { '': { type: 'self_up', host: 'scout-1', since_ms, until_ms: now_ms } },
+  drill: { 'first step': { type: 'drill', name: 'Mail on call', code: '5M2P' } },
   test: { '': { type: 'test' }, monthly: { type: 'test', is_monthly: true } },
   text: {
     'queued before 0.3': { type: 'text', text: 'DOWN Mail since 03:12 UTC 24 Nov: no connection. Code K7QX' },

@@ -13,7 +13,7 @@ export const now_ms = since_ms + 4 * minuteMs
 
 export type Sample = [label: string, alert: Alert]
 
-const linkedTypes = ['down', 'maybe_down', 'unconfirmed', 'fleet', 'blind']
+const linkedTypes = ['drill', 'down', 'maybe_down', 'unconfirmed', 'fleet', 'blind']
 
 export const asksToAcknowledge = (alert: Alert): boolean =>
   linkedTypes.includes(alert.type === 'summary' ? alert.of : alert.type)

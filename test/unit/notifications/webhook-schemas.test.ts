@@ -49,7 +49,7 @@ const destination = { owner: 'Ann', channel: 'ntfy', address: 'ntfy.example', re
 const unreached = { count: 1, newest_ms: later, is_urgent: true, incidents: [{ name, reason: 'refused' }] }
 
 /** The compiler demands an entry for a new type of alert. Summaries and old SMS never go to a webhook. */
-const facts: Record<Exclude<Alert['type'], 'summary' | 'text'>, object> = {
+const facts: Record<Exclude<Alert['type'], 'summary' | 'text' | 'drill'>, object> = {
   down: incident,
   maybe_down: incident,
   unconfirmed: incident,

@@ -1,0 +1,84 @@
+/** Drills. Their escalation and their messages are where those of any other subject are. */
+import type { CountedDrill } from '../../core/alerting/drill-limits.ts'
+import type { Progress } from '../../core/alerting/inputs.ts'
+import type { LoggedAlert } from '../../core/alerting/ladder.ts'
+import { ofListedOwner, teamPolicyOf } from '../access/team.ts'
+import type { Part, Sql } from '../db/connection.ts'
+import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
+import type { Tables } from '../tables.ts'
+
+export type NewDrill = CountedDrill & Pick<Tables['drills'], 'monitor_id' | 'started_by'>
+export type DrillRow = NewDrill & Pick<Tables['drills'], 'ended_by'> & { now_ms: number }
+
+const columns = (sql: Sql) => sql`
+  d.id, d.customer_id, d.escalation_policy_id, d.monitor_id, d.name, d.code, d.max_wait_s, d.sms, d.calls,
+  d.started_at as started_ms, d.started_by, d.ends_at as ends_ms, d.ending, d.ended_by,
+  clock_timestamp() as now_ms`
+
+/** For `drills d`. */
+export const isRunning = (sql: Sql): Part => sql`(d.ending is null and d.ends_at > clock_timestamp())`
+
+export async function insertDrill(sql: Sql, { started_ms, ends_ms, ...drill }: NewDrill): Promise<void> {
+  await sql`insert into drills ${sql({ ...drill, started_at: started_ms, ends_at: ends_ms })}`
+}
+
+export async function findDrill(sql: Sql, whose: Whose, id: string): Promise<DrillRow | undefined> {
+  const [row] = await sql<DrillRow[]>`
+    select ${columns(sql)} from drills d where id = ${id} and ${ofCustomer(sql, whose)}`
+  return row
+}
+
+/** The team's are listed only if they are asked for, by their owner or their policy. */
+export const listDrills = (sql: Sql, whose: Whose, policyId: string | undefined, paging: Paging) =>
+  sql<DrillRow[]>`
+    select ${columns(sql)} from drills d
+    where ${olderThan(sql, paging)} and ${
+      policyId === undefined
+        ? ofListedOwner(sql, whose)
+        : sql`escalation_policy_id = ${policyId} and ${ofCustomer(sql, whose)}`
+    }
+    order by id desc limit ${paging.limit + 1}`
+
+/** Held until the commit, so that drills which start together are counted one at a time. */
+export async function lockDrills(sql: Sql, ownerId: string): Promise<void> {
+  await sql`select pg_advisory_xact_lock(hashtext('drills'), hashtext(${ownerId}::text))`
+}
+
+/** Those that run or began within a day, newest first. */
+export const listRecentDrills = (sql: Sql, ownerId: string) =>
+  sql<DrillRow[]>`
+    select ${columns(sql)} from drills d
+    where customer_id = ${ownerId} and (started_at > now() - interval '24 hours' or ${isRunning(sql)})
+    order by started_at desc`
+
+export const readDrillSubjects = (sql: Sql, ids: readonly string[]) =>
+  sql<(DrillRow & { progress: Progress })[]>`
+    select ${columns(sql)}, e.progress
+    from drills d join escalations e on e.subject_id = d.id and e.owner_id = d.customer_id
+    where d.id = any(${ids}::uuid[])`
+
+/** False if it has ended already. */
+export async function markEnded(sql: Sql, id: string, ending: NonNullable<DrillRow['ending']>, by: string) {
+  const { count } = await sql`
+    update drills d set ending = ${ending}, ended_by = ${by}, ends_at = clock_timestamp()
+    where id = ${id} and ${isRunning(sql)}`
+  return count > 0
+}
+
+export type DrillMessageRow = LoggedAlert & { answered_ms: number | null }
+
+export const listDrillMessages = (sql: Sql, id: string) =>
+  sql<DrillMessageRow[]>`
+    select 'down' as kind, p.step, p.round, p.channel, p.address, c.name, p.state, p.delivery,
+      p.last_error as error, coalesce(p.accepted_at, p.created_at) as at_ms, p.answered_at as answered_ms
+    from pages p
+    left join contact_methods m on m.customer_id = p.customer_id and m.id = p.contact_method_id
+    left join contacts c on c.customer_id = m.customer_id and c.id = m.contact_id
+    where p.drill_id = ${id} order by p.step, p.id`
+
+export async function findPoliciesOfMonitor(sql: Sql, whose: Whose, id: string) {
+  const [row] = await sql<{ name: string; customer: string | null; team: string | null }[]>`
+    select name, escalation_policy_id as customer, ${teamPolicyOf(sql)} as team from monitors m
+    where id = ${id} and deleted_at is null and ${ofCustomer(sql, whose)}`
+  return row
+}
