@@ -19,6 +19,8 @@ export type Heartbeat = { url: string; isGuarded: boolean }
 export type LiveSettings = Outlets & {
   /** Recipients of alerts about Mailscout itself. If there are none, these alerts are only logged. */
   readonly operator: readonly OperatorDestination[]
+  /** Whether an SMS reply gets an answer. */
+  readonly answersReplies: boolean
   readonly references: readonly Reference[]
   /** Responders are given these domains even before a probe uses them. */
   readonly returnDomains: readonly string[]

@@ -92,6 +92,10 @@ export class InstallationSettings implements LiveSettings {
     return this.#gateways
   }
 
+  get answersReplies(): boolean {
+    return this.#stored.sms_answers
+  }
+
   get network(): Network {
     return this.#network
   }

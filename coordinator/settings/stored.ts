@@ -21,6 +21,7 @@ export type RotatedToken = { entered: string; latest: string }
 
 export type StoredSettings = {
   sms_gateways: GatewaySettings[]
+  sms_answers: boolean
   smtp: SmtpAccount | null
   /** Alert e-mails go through `mail_account`, and `smtp` is null. */
   smtp_uses_mail_account: boolean
@@ -51,6 +52,7 @@ export type StoredSettings = {
 
 export const noSettings: StoredSettings = {
   sms_gateways: [],
+  sms_answers: true,
   smtp: null,
   smtp_uses_mail_account: false,
   voice: null,

@@ -1098,6 +1098,8 @@ create index pages_not_watched on pages (customer_id) where kind = 'unconfirmed'
 create index pages_queued on pages (address, coalesce(incident_id, finding_id))
   where (state in ('pending', 'sending')) and merged_into is null;
 create index pages_to_operator on pages (created_at desc) where recipient = 'operator';
+create index pages_to_phones on pages (address, created_at)
+  where (channel in ('sms', 'voice')) and merged_into is null;
 create index pages_undelivered on pages (address, created_at)
   where receipts @? '$.*?(@."delivery" == "failed")'::jsonpath;
 create index pages_unreached on pages (address, created_at) where kind in ('unreached', 'unreached_over');

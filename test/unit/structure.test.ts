@@ -268,6 +268,8 @@ test('only the engine, the warning sender and the exceptions of ARCHITECTURE.md 
   expect([...new Set(writers)].toSorted()).toEqual([
     'coordinator/flow/alerting/engine.ts',
     'coordinator/flow/alerting/mass-outage-hold.ts',
+    // The answer to a reply is about no problem.
+    'coordinator/flow/alerting/replies.ts',
     'coordinator/flow/alerting/unreached.ts',
     'coordinator/flow/incidents/fault-hold.ts',
     'coordinator/flow/incidents/monitoring-outage.ts',

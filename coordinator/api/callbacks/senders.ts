@@ -3,18 +3,14 @@
 import { voiceSource } from '../../channels/callback-urls.ts'
 import { type Callback, type CallbackAnswer, isSameSecret } from '../../channels/http/callback.ts'
 import { isSignedByTwilio } from '../../channels/http/twilio-signature.ts'
-import type { Reply } from '../../channels/sms/gateways/gateway.ts'
 import { readCallStatus, readKey } from '../../channels/voice/callbacks.ts'
 import { acknowledgeKey, afterKey } from '../../channels/voice/render.ts'
-import { acknowledgedCode } from '../../core/sms/reply.ts'
-import { linkedKinds } from '../../flow/notifications/phone-link.ts'
+import { takeReply } from '../../flow/alerting/replies.ts'
+import { inTransaction } from '../../flow/context.ts'
 import { takeReceipt } from '../../flow/notifications/receipts.ts'
-import { findFaultByCode } from '../../store/notifications/fault-links.ts'
-import { findAlerted, findAlertedByCode } from '../../store/notifications/phone-links.ts'
-import { noteReply } from '../../store/notifications/sms-replies.ts'
+import { findMessage } from '../../store/notifications/sent-messages.ts'
 import type { ApiContext } from '../context.ts'
 import { applyAnswer } from '../phone/answer.ts'
-import { answerFault } from '../phone/fault.ts'
 
 /** `name` is the name of a gateway, or `voice`. */
 export type Sender = {
@@ -67,28 +63,13 @@ export const senderOfReply: FindSender = (context, { token }) => {
     async handle(callback) {
       const reply = gateway.readReply(callback)
       const outcome =
-        reply === null ? 'not in the format of this provider' : await takeReply(context, gateway.name, reply)
+        reply === null
+          ? 'not a message in the format of this provider, or a later part of one'
+          : await inTransaction(context, (tx) => takeReply(tx, gateway.name, reply))
       context.logger.info({ gateway: gateway.name, outcome }, 'an SMS reply')
       return gateway.answer
     },
   }
-}
-
-/** Returns the outcome, for the log. */
-async function takeReply(context: ApiContext, gateway: string, { id, from, text }: Reply): Promise<string> {
-  const code = acknowledgedCode(text)
-  if (code === null) return 'not ACK with a code'
-  if (!/^\+\d{7,15}$/.test(from)) return 'the sender is not an international number'
-  return await context.database.system.begin(async (sql) => {
-    if (!(await noteReply(sql, gateway, id))) return 'a repeat'
-    const alerted = await findAlertedByCode(sql, code, [from, `tel:${from}`], linkedKinds)
-    const fault = alerted === null ? await findFaultByCode(sql, code, [from]) : undefined
-    if (fault)
-      return (await answerFault(context, sql, fault, 'SMS reply')) ? 'acknowledged' : 'already acknowledged'
-    if (alerted === null) return 'this number was not alerted for an open incident with this code'
-    const isNew = await applyAnswer(context, sql, alerted, { kind: 'have' }, 'SMS reply')
-    return isNew ? 'acknowledged' : 'already acknowledged'
-  })
 }
 
 export const senderOfKey: FindSender = (context, address) => {
@@ -98,9 +79,9 @@ export const senderOfKey: FindSender = (context, address) => {
     ...voice,
     async handle(callback) {
       if (readKey(callback) !== acknowledgeKey) return { status: 200, xml: afterKey.otherKey(callback.url) }
-      const isNew = await context.database.system.begin(async (sql) => {
-        const alerted = await findAlerted(sql, address.id, linkedKinds)
-        return alerted !== null && (await applyAnswer(context, sql, alerted, { kind: 'have' }, 'phone call'))
+      const isNew = await inTransaction(context, async (tx) => {
+        const message = await findMessage(tx.sql, address.id)
+        return message !== undefined && (await applyAnswer(tx, message, { kind: 'have', codes: [] }))
       })
       return { status: 200, xml: isNew ? afterKey.acknowledged() : afterKey.needless() }
     },

@@ -1,11 +1,14 @@
 /** Adapts the alert page if its recipient was alerted to several incidents of one group. */
+
 import { fullNameOf } from '../../core/notifications/summary.ts'
+import { groupMax } from '../../store/alerting/shown.ts'
 import type { Story } from './story.ts'
 import { adviceTerm, type Screen } from './text.ts'
 
 export function withGroup(screen: Screen, { group, incident, link }: Story): Screen {
   if (group.every(({ id }) => id === incident.id)) return screen
-  const names = group.map(({ monitor_name, customer_id, customer_name, code }) => {
+  const listed = group.slice(0, groupMax)
+  const names = listed.map(({ monitor_name, customer_id, customer_name, code }) => {
     const customer = link.is_team ? { customer: { id: customer_id, name: customer_name } } : {}
     return `${fullNameOf({ monitor_name, ...customer })} (${code})`
   })
@@ -19,12 +22,15 @@ export function withGroup(screen: Screen, { group, incident, link }: Story): Scr
     settled: null,
     facts: isAmong ? screen.facts : [],
     have: 'Stops the escalation of the incidents that are listed below.',
-    codes: group.map(({ code }) => code),
+    codes: listed.map(({ code }) => code),
     next: isAmong ? screen.next : null,
     nobody: isAmong ? screen.nobody : null,
     details: [
       ...(isAmong ? screen.details.filter(([term]) => term === adviceTerm) : []),
-      ['Not acknowledged', names],
+      [
+        'Not acknowledged',
+        group.length > groupMax ? [...names, `and ${group.length - groupMax} more`] : names,
+      ],
     ],
     incident_id: isAmong ? screen.incident_id : undefined,
   }

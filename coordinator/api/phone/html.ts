@@ -52,16 +52,19 @@ const detail = ([term, lines]: Screen['details'][number]) =>
 const incidentLink = (id: string) =>
   html`<p class="more"><a href="../#/incidents/${id}">Open the incident in the dashboard</a></p>`
 
-export function renderScreen(
-  { tone, mark, name, settled, facts, have, codes, next, nobody, details, incident_id }: Screen,
-  ladders: readonly Html[],
-): string {
+const confirmForm = (answer: string) => html`<form method="post">
+<button class="first" name="answer" value="${answer}">Confirm that it arrived</button>
+</form>`
+
+export function renderScreen(screen: Screen, ladders: readonly Html[] = []): string {
+  const { tone, mark, name, settled, facts, have, codes, next, nobody, details, incident_id } = screen
   const body = html`
 <p class="mark">${mark}</p>
 <h1 dir="auto">${name}</h1>
 ${settled && html`<p class="settled">${settled}</p>`}
 ${facts.map((fact) => html`<p dir="auto">${fact}</p>`)}
 ${have && haveForm(have, codes)}
+${screen.asksForArrival ? confirmForm('have') : null}
 ${next && nextForm(next)}
 ${nobody && html`<p class="note">${nobody}</p>`}
 <dl>${details.map(detail)}</dl>
@@ -74,14 +77,10 @@ ${incident_id ? incidentLink(incident_id) : null}`
 export const renderNotice = (title: string, text: string): string =>
   page(title, 'idle', html`<h1>${title}</h1><p>${text}</p>`)
 
-const confirmForm = html`<form method="post">
-<button class="first" name="answer" value="arrived">Confirm that it arrived</button>
-</form>`
-
 export function renderTest(isConfirmed: boolean): string {
   const body = html`
 <h1>This was a test</h1>
 <p>Nothing is wrong. If e-mail stops working, this phone gets an alert with a link like this one.</p>
-${isConfirmed ? html`<p class="settled">The arrival of the SMS is confirmed.</p>` : confirmForm}`
+${isConfirmed ? html`<p class="settled">The arrival of the SMS is confirmed.</p>` : confirmForm('arrived')}`
   return page('Test SMS', 'idle', body)
 }

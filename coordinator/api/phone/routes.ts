@@ -5,21 +5,22 @@
  */
 
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { channelNames } from '../../core/notifications/channels.ts'
+import { teamId } from '../../core/access/team.ts'
 import { hashToken, phonePath } from '../../flow/notifications/phone-link.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { withRetry } from '../../store/db/retry.ts'
-import { findFaultByLink } from '../../store/notifications/fault-links.ts'
-import { findPhoneLink, type PhoneLink } from '../../store/notifications/phone-links.ts'
+import { findMessageByLink, type SentMessage } from '../../store/notifications/sent-messages.ts'
+import { findFault } from '../../store/warnings/reported-fault.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { problemOf, RateLimited } from '../problem.ts'
 import { TokenBuckets } from '../rate-limit.ts'
 import { applyAnswer, readAnswer } from './answer.ts'
-import { answerFault, screenOfFault } from './fault.ts'
+import { screenOfDrill } from './drill.ts'
+import { screenOfFault } from './fault.ts'
 import { withGroup } from './group.ts'
 import { phoneHeaders, renderNotice, renderScreen } from './html.ts'
 import { showLadders } from './ladder.ts'
-import { readStory, type Story } from './story.ts'
+import { readStory } from './story.ts'
 import { confirmTest, showTest } from './test-link.ts'
 import { screenOf } from './text.ts'
 
@@ -45,9 +46,8 @@ export function registerPhonePages(root: ApiServer, context: ApiContext): void {
   const findLink = async ({ params, socket }: FastifyRequest<Addressed>) => {
     const tokenHash = hashToken(params.token)
     limit(links, tokenHash)
-    const link = await findPhoneLink(database.system, tokenHash)
-    const fault = link === null ? await findFaultByLink(database.system, tokenHash) : undefined
-    return { link, fault, noteMiss: () => limit(misses, socket.remoteAddress ?? '') }
+    const message = await findMessageByLink(database.system, tokenHash)
+    return { message, noteMiss: () => limit(misses, socket.remoteAddress ?? '') }
   }
   root.register(
     async (app) => {
@@ -63,42 +63,28 @@ export function registerPhonePages(root: ApiServer, context: ApiContext): void {
       })
 
       app.get<Addressed>('/:token', { schema: { hide: true } }, async (request, reply) => {
-        const { link, fault, noteMiss } = await findLink(request)
-        if (fault) return reply.send(renderScreen(screenOfFault(fault), []))
-        if (link === null) {
-          const page = await showTest(context, request.params.token)
-          if (!page) noteMiss()
-          return sendOr404(reply, page)
-        }
-        const story = await asRecipient(context, link, (sql) => readStory(sql, link))
-        return sendOr404(reply, story && (await renderStory(context, story)))
+        const { message, noteMiss } = await findLink(request)
+        const page = await (message ? showMessage(context, message) : showTest(context, request.params.token))
+        if (page === null) noteMiss()
+        return sendOr404(reply, page)
       })
 
       // Catches links that were truncated or had text appended in transit.
       app.get('/*', { schema: { hide: true } }, async (_, reply) => reply.code(404).send(unknownLink))
 
       app.post<Addressed>('/:token', { schema: { hide: true } }, async (request, reply) => {
-        const { link, fault, noteMiss } = await findLink(request)
-        if (link === null) {
-          if (!isSameOrigin(request)) return reply.code(400).send(invalidAnswer)
-          if (fault) {
-            if (!(request.body instanceof URLSearchParams) || readAnswer(request.body)?.kind !== 'have')
-              return reply.code(400).send(invalidAnswer)
-            const by = channelNames[fault.channel]
-            await withRetry(runtime, () =>
-              database.system.begin((sql) => answerFault(context, sql, fault, by)),
-            )
-          } else if (!(await confirmTest(context, request.params.token))) {
-            noteMiss()
-            return reply.code(404).send(unknownLink)
-          }
-          return reply.code(303).header('location', request.params.token).send()
+        const { message, noteMiss } = await findLink(request)
+        if (!isSameOrigin(request)) return reply.code(400).send(invalidAnswer)
+        if (message !== undefined) {
+          const answer = request.body instanceof URLSearchParams ? readAnswer(request.body) : null
+          if (answer === null) return reply.code(400).send(invalidAnswer)
+          await withRetry(runtime, () =>
+            asRecipient(context, message, (sql) => applyAnswer({ ...context, sql }, message, answer)),
+          )
+        } else if (!(await confirmTest(context, request.params.token))) {
+          noteMiss()
+          return reply.code(404).send(unknownLink)
         }
-        const answer = request.body instanceof URLSearchParams ? readAnswer(request.body) : null
-        if (answer === null || !isSameOrigin(request)) return reply.code(400).send(invalidAnswer)
-        await withRetry(runtime, () =>
-          asRecipient(context, link, (sql) => applyAnswer(context, sql, link, answer)),
-        )
         // Relative, because a proxy may add a path prefix.
         return reply.code(303).header('location', request.params.token).send()
       })
@@ -107,7 +93,17 @@ export function registerPhonePages(root: ApiServer, context: ApiContext): void {
   )
 }
 
-async function renderStory(context: ApiContext, story: Story): Promise<string> {
+async function showMessage(context: ApiContext, message: SentMessage): Promise<string | null> {
+  if (message.kind === 'fault') {
+    const fault = await findFault(context.database.system, message.finding_id)
+    return fault ? renderScreen(screenOfFault(fault, message.code ?? '')) : null
+  }
+  if (message.kind === 'drill') {
+    const screen = await asRecipient(context, message, (sql) => screenOfDrill(sql, message))
+    return screen && renderScreen(screen)
+  }
+  const story = await asRecipient(context, message, (sql) => readStory(sql, message))
+  if (story === null) return null
   const screen = withGroup(screenOf(story), story)
   return renderScreen(screen, screen.incident_id === undefined ? [] : await showLadders(context, story))
 }
@@ -118,12 +114,12 @@ const sendOr404 = (reply: FastifyReply, page: string | null): FastifyReply =>
 /** Runs `work` with the permissions of the link's recipient. Contacts see only their own customer's rows. */
 async function asRecipient<T>(
   { database }: ApiContext,
-  link: PhoneLink,
+  { is_operator, owner_id }: SentMessage,
   work: (sql: Sql) => Promise<T>,
 ): Promise<T> {
-  return link.is_operator || link.is_team
+  return is_operator || owner_id === null || owner_id === teamId
     ? ((await database.system.begin(work)) as T)
-    : database.asCustomer(link.customer_id, work)
+    : database.asCustomer(owner_id, work)
 }
 
 /** Whether the form came from this page. Old browsers do not send the header, and are accepted. */

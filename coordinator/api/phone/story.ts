@@ -2,19 +2,21 @@
 
 import { fullNameOf } from '../../core/notifications/summary.ts'
 import { findNextCall, type NextCall, ownerOf } from '../../flow/alerting/next-call.ts'
+import { readShown } from '../../flow/alerting/standing.ts'
 import { timeZoneOf } from '../../store/access/customers.ts'
 import { findEscalation } from '../../store/alerting/escalations.ts'
+import type { ShownIncident } from '../../store/alerting/shown.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { readIncident } from '../../store/incidents/incident-log.ts'
 import { findIncident, type ReadIncident } from '../../store/incidents/incidents.ts'
 import {
-  type GroupMember,
+  findPhoneLink,
   listShownEvents,
   type PhoneLink,
-  readListed,
   type ShownEvent,
 } from '../../store/notifications/phone-links.ts'
+import type { SentMessage } from '../../store/notifications/sent-messages.ts'
 
 export type Story = {
   link: PhoneLink
@@ -24,8 +26,8 @@ export type Story = {
   /** Who is alerted next, or null if nobody is left. */
   next: NextCall | null
   events: ShownEvent[]
-  /** The unacknowledged incidents that were reported to the recipient together with this one. */
-  group: GroupMember[]
+  /** What the recipient can acknowledge: this incident, and those that were reported together with it. */
+  group: ShownIncident[]
   /** When the operator acknowledged an unconfirmed incident, which delays the customer's alert. */
   put_off_ms: number | null
   acknowledged_by_unnamed_key: boolean
@@ -43,7 +45,9 @@ const asTeamSeesIt = (incident: ReadIncident): ReadIncident => ({
   acknowledged_by: incident.team_acknowledged_by,
 })
 
-export async function readStory(sql: Sql, link: PhoneLink): Promise<Story | null> {
+export async function readStory(sql: Sql, message: SentMessage): Promise<Story | null> {
+  const link = await findPhoneLink(sql, message)
+  if (link === null) return null
   const { customer_id, incident_id } = link
   const incident = await findIncident(sql, link.is_team ? null : customer_id, incident_id)
   const row = await readIncident(sql, customer_id, incident_id)
@@ -54,7 +58,7 @@ export async function readStory(sql: Sql, link: PhoneLink): Promise<Story | null
     link,
     incident: link.is_team ? asTeamSeesIt(incident) : incident,
     stored: incident,
-    group: link.is_operator ? [] : await readListed(sql, link.page_id, true),
+    group: (await readShown(sql, message, true)).theirs,
     next: await findNextCall(sql, link),
     events: await listShownEvents(sql, link),
     put_off_ms: row.put_off_at,

@@ -28,6 +28,8 @@ export type Screen = {
   have: string | null
   /** The incidents to acknowledge, if there are others besides the link's own. */
   codes?: string[]
+  /** Nothing is left to acknowledge, but the recipient can still confirm that the message has arrived. */
+  asksForArrival?: boolean
   /** Who can be alerted next, or null if nobody can. */
   next: { call: NextCall; note: string } | null
   /** Why nobody can be alerted next. Shown instead of `next`. */
@@ -54,7 +56,8 @@ export function screenOf(story: Story): Screen {
     settled,
     facts: factsOf(story),
   }
-  if (settled !== null || !(link.is_operator || link.is_due)) return open
+  const isTheirs = link.is_operator || story.group.some(({ id }) => id === incident.id)
+  if (settled !== null || !isTheirs) return open
   return { ...open, have: effectOf(story), ...nextAlertOf(story) }
 }
 

@@ -48,6 +48,7 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
       voice: voice && (withMasks(voice) as Static<typeof Settings>['voice']),
       references: environment.references ?? stored.references,
       blocklists: stored.blocklists.map(withMasks),
+      sms_answers: stored.sms_answers,
       rdap_enabled: environment.rdap_enabled ?? stored.rdap_enabled,
       rdap_bootstrap_url: environment.rdap_bootstrap_url ?? stored.rdap_bootstrap_url,
       operator_destinations: stored.operator_destinations.map((one) =>

@@ -26,7 +26,11 @@ export const sms: Channel = {
   async send({ address }, outgoing, way): Promise<Sent> {
     const { earlier } = outgoing
     const { doubts = 0, queued_by = [], receipts = {}, undelivered_by } = earlier ?? {}
-    const gateways = usableGateways(way.outlets.gateways, receipts, undelivered_by)
+    // An answer comes from the number that the reply was sent to.
+    const isAsked = ({ name }: Gateway) =>
+      outgoing.alert.type === 'reply_answer' && outgoing.alert.gateway === name
+    const inOrder = way.outlets.gateways.toSorted((a, b) => Number(isAsked(b)) - Number(isAsked(a)))
+    const gateways = usableGateways(inOrder, receipts, undelivered_by)
     const attempts: Attempt[] = []
     const isRepeat = () =>
       doubts > 0 || attempts.some(({ outcome }) => outcome === 'queued' || outcome === 'unknown')

@@ -41,6 +41,7 @@ export const eventTypes = {
   summary: 'incident.summary',
   text: 'incident.summary',
   drill: 'test',
+  reply_answer: 'test',
   test: 'test',
 } satisfies Record<Alert['type'], string>
 

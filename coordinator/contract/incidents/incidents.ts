@@ -180,6 +180,7 @@ export type IncidentEventType =
   | 'team_alerted'
   | 'team_unreached'
   | 'team_acknowledged'
+  | 'reply_received'
   | 'joined'
   | 'page_suppressed_by_maintenance'
   | 'page_suppressed_by_flapping'

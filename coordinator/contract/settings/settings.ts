@@ -121,6 +121,11 @@ const settings = {
       description: 'The SMS gateways in failover order, as in `MAILSCOUT_SMS_GATEWAYS`. Secrets are masked',
     },
   ),
+  sms_answers: field(
+    Truth,
+    'Whether a number that was alerted gets a short SMS in answer to its reply. Default: true',
+    true,
+  ),
   smtp: Type.Union([Smtp, Type.Null()], {
     description: 'The account for alert e-mails; null for none, or with `smtp_uses_mail_account`',
   }),

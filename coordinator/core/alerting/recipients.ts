@@ -32,6 +32,12 @@ export class Recipients {
   methodsOf = (step: StepTargets | undefined): Method[] =>
     this.contactsOf(step).flatMap(({ methods }) => methods.filter(({ is_disabled }) => !is_disabled))
 
+  /** Whether some step of the policy would alert this contact, or whoever else has the address. */
+  includes = ({ steps }: Pick<EscalationPolicy, 'steps'>, contactId: string, address: string): boolean =>
+    steps
+      .flatMap((step) => this.contactsOf(step))
+      .some(({ id, methods }) => id === contactId || methods.some((method) => method.address === address))
+
   /** The methods of the first step that has any, for notifications that are sent only once. */
   first = (policy: Pick<EscalationPolicy, 'steps'> | null): Method[] =>
     policy?.steps.map(this.methodsOf).find((methods) => methods.length > 0) ?? []

@@ -7,6 +7,7 @@ import type { ShownDiagnosis } from '../incidents/shown-diagnosis.ts'
 import type { Urgency } from '../monitors/certificates.ts'
 import type { SystemFacts } from '../monitors/mail-system.ts'
 import type { Problem } from '../operations/self-monitoring.ts'
+import type { ReplyOutcome } from '../sms/reply-outcome.ts'
 import type { SmsOverage } from '../warnings/evidence.ts'
 import type { DestinationFacts } from '../warnings/kinds/destination/failing.ts'
 import type { ListedFacts } from '../warnings/kinds/probe/listed.ts'
@@ -207,6 +208,23 @@ export type SelfAlert =
 /** A step of a drill. `name` is that of its monitor or policy. */
 export type DrillAlert = { type: 'drill'; name: string; code: string } & Unacknowledged
 
+/** Our answer to an SMS reply. */
+export type ReplyAnswerAlert = {
+  type: 'reply_answer'
+  outcome: ReplyOutcome
+  /** The one that got the reply. */
+  gateway: string
+  /** That of the message which the reply was about, or else the unknown one in the reply. */
+  code: string | null
+  /** `others`: how many more incidents were acknowledged. */
+  about: ({ name: string; others: number } & OfDomain) | null
+  /** The first few alerts that the number has still to acknowledge, and how many there are. */
+  waiting: { code: string; name: string; is_drill: boolean }[]
+  waiting_count: number
+  /** It is about nothing but drills. */
+  is_drill: boolean
+}
+
 /** Stored rows survive upgrades, so types and fields may be added here but never renamed or removed. */
 export type Alert = Zoned &
   (
@@ -216,6 +234,7 @@ export type Alert = Zoned &
     | InstallationAlert
     | SelfAlert
     | DrillAlert
+    | ReplyAnswerAlert
     | { type: 'test'; is_monthly?: true }
     /** An SMS that was queued before version 0.3, without its facts. */
     | { type: 'text'; text: string }
@@ -237,9 +256,10 @@ export type NotificationKind =
   | 'blind_resolved'
   | 'test'
   | 'drill'
+  | 'reply_answer'
   | StandaloneAlert['type']
 
 /** No problem is behind these, so they take nothing from other notifications, and are soon given up. */
-export const minorKinds: readonly NotificationKind[] = ['drill']
+export const minorKinds: readonly NotificationKind[] = ['drill', 'reply_answer']
 export const isMinor = ({ kind }: { kind?: NotificationKind }): boolean =>
   kind !== undefined && minorKinds.includes(kind)

@@ -163,6 +163,9 @@ function draftOf(alert: Alert): Draft {
           escalation: 'To stop it, acknowledge this code.',
         },
       ]
+    // It is only ever an SMS.
+    case 'reply_answer':
+      return ['info', 'Answer to a reply', {}]
     case 'text':
       return ['alert', alert.text, {}]
     case 'test':

@@ -1,10 +1,12 @@
 /** An alert as an SMS, and as a short title in the same words. */
+
 import type { Alert, DrillAlert, FaultAlert, UnreachedAlert, WarningAlert } from '../notifications/alert.ts'
 import { type Brief, briefly, shortestOf } from '../notifications/brief.ts'
 import { releasedSms } from '../text/released-wording.ts'
 import { tidy } from '../text/tidy.ts'
 import { hasKeyword, wordingOf } from '../warnings/alerts.ts'
 import { andMore } from '../warnings/summary.ts'
+import { answerOutline } from './answer-text.ts'
 import { compose, part, type SmsText } from './compose.ts'
 import { incidentOutline } from './incident-text.ts'
 import { installationOutline } from './installation-text.ts'
@@ -95,6 +97,8 @@ function outlineOf(alert: Alert): Outline {
       return selfOutline(alert)
     case 'drill':
       return drillOutline(alert)
+    case 'reply_answer':
+      return answerOutline(alert)
     case 'text': {
       // It has the recipient's names, and was written to fit.
       const { body, ending } = releasedSms(alert.text)

@@ -1,22 +1,27 @@
 /** Acknowledging an incident stops one owner's escalation. The alerting engine does the rest. */
 import { teamId } from '../../core/access/team.ts'
 import type { Acknowledger } from '../../core/alerting/inputs.ts'
-import { acknowledgeEscalation, findEscalation, readOwners } from '../../store/alerting/escalations.ts'
+import {
+  acknowledgeEscalations,
+  findEscalation,
+  hasTeamPolicy,
+  withoutOwnPolicy,
+} from '../../store/alerting/escalations.ts'
 import { lockOwner, reviewSubjects } from '../../store/alerting/reviews.ts'
-import { announce } from '../../store/db/announce.ts'
+import { announceAll } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import { lockMonitoringOutage } from '../../store/incidents/monitoring-outage.ts'
 import { acknowledgeAsOperator, listUnevaluated } from '../../store/incidents/unconfirmed.ts'
 import { countQueued } from '../../store/notifications/outbox.ts'
 import type { Transaction } from '../context.ts'
-import { logIncidentEvent } from '../incidents/incident-log.ts'
+import { logIncidentEvents } from '../incidents/incident-log.ts'
 
 type Key = { customer_id: string; id: string; monitor_id: string }
 type Named = Key & { kind: 'down' | 'unconfirmed' }
 
 /**
- * `team` means a contact of the team or an operator's key, and acts as `operator` if the team is not involved
- * in the incident. For both roles, the transaction must see all customers. Returns false if nothing changed.
+ * `team` means an operator's key, and acts as `operator` if the team is not involved in the incident.
+ * For both roles, the transaction must see all customers. Returns false if nothing changed.
  */
 export async function acknowledge(
   tx: Transaction,
@@ -25,40 +30,69 @@ export async function acknowledge(
   as: 'customer' | 'operator' | 'team',
 ): Promise<boolean> {
   const { customer_id, id, monitor_id, kind } = incident
-  const owners = as === 'team' ? await readOwners(tx.sql, monitor_id) : undefined
-  if (owners?.team && (kind === 'down' || (await findEscalation(tx.sql, teamId, id))?.progress.last)) {
-    const isNew = await stop(tx, incident, teamId, who)
-    // The customer is not alerted and so cannot acknowledge. Record `operator`, to hide the team's names from
-    // customers.
-    if (isNew && !owners.own) await stop(tx, incident, customer_id, { by: 'operator', contact_id: null })
-    return isNew
-  }
-  return as !== 'customer' && kind === 'unconfirmed'
-    ? await postponeCustomerAlert(tx, incident, who.by)
-    : await stop(tx, incident, customer_id, who)
+  const isTeam =
+    as === 'team' &&
+    (await hasTeamPolicy(tx.sql, monitor_id)) &&
+    (kind === 'down' || (await findEscalation(tx.sql, teamId, id))?.progress.last !== undefined)
+  if (!isTeam && as !== 'customer' && kind === 'unconfirmed')
+    return await postponeCustomerAlert(tx, incident, who.by)
+  return (await stopEscalations(tx, isTeam ? teamId : customer_id, [incident], who)).length > 0
 }
 
-async function stop(tx: Transaction, incident: Key, ownerId: string, who: Acknowledger): Promise<boolean> {
+/** Returns the incidents whose escalation by this owner was still running. */
+export async function stopEscalations<T extends Key>(
+  tx: Transaction,
+  ownerId: string,
+  incidents: readonly T[],
+  who: Acknowledger,
+): Promise<T[]> {
   await lockOwner(tx.sql, ownerId)
-  if (!(await acknowledgeEscalation(tx.sql, ownerId, incident.id, who))) return false
-  await note(tx, incident, ownerId === teamId ? null : who.by)
-  return true
+  const stopped = await stop(tx, ownerId === teamId, incidents, who)
+  if (ownerId !== teamId || stopped.length === 0) return stopped
+  // Such a customer is not alerted and so cannot acknowledge. Its engine has nothing to send, so its lock is
+  // not needed. Record `operator`, to hide the team's names from customers.
+  const left = await withoutOwnPolicy(
+    tx.sql,
+    stopped.map(({ monitor_id }) => monitor_id),
+  )
+  const ofTeamAlone = stopped.filter(({ monitor_id }) => left.has(monitor_id))
+  await stop(tx, false, ofTeamAlone, { by: 'operator', contact_id: null })
+  return stopped
 }
+
+async function stop<T extends Key>(
+  tx: Transaction,
+  isTeam: boolean,
+  incidents: readonly T[],
+  who: Acknowledger,
+) {
+  if (incidents.length === 0) return []
+  const changed = await acknowledgeEscalations(tx.sql, isTeam, idsOf(incidents), who)
+  const stopped = incidents.filter(({ id }) => changed.has(id))
+  if (stopped.length > 0) await note(tx, stopped, isTeam ? null : who.by)
+  return stopped
+}
+
+const idsOf = (incidents: readonly Key[]): string[] => incidents.map(({ id }) => id)
 
 /** `by` is null if the team acknowledged. */
-async function note(tx: Transaction, incident: Key, by: string | null): Promise<void> {
-  const { customer_id, id, monitor_id } = incident
-  const detail =
-    by === null ? {} : { by, pages_cancelled: (await countQueued(tx.sql, [incident]))(incident.id) }
-  await logIncidentEvent(
+async function note(tx: Transaction, incidents: readonly Key[], by: string | null): Promise<void> {
+  const queuedOf = by === null ? null : await countQueued(tx.sql, incidents)
+  const at_ms = await databaseNowMs(tx.sql)
+  await logIncidentEvents(
     tx,
-    incident,
-    await databaseNowMs(tx.sql),
-    by === null ? 'team_acknowledged' : 'acknowledged',
-    detail,
+    incidents.map((incident) =>
+      queuedOf === null
+        ? { incident, at_ms, type: 'team_acknowledged', detail: {} }
+        : { incident, at_ms, type: 'acknowledged', detail: { by, pages_cancelled: queuedOf(incident.id) } },
+    ),
   )
-  await reviewSubjects(tx.sql, [id])
-  await announce(tx.sql, 'live', { kind: 'incident', customer_id, id, monitor_id })
+  await reviewSubjects(tx.sql, idsOf(incidents))
+  await announceAll(
+    tx.sql,
+    'live',
+    incidents.map(({ customer_id, id, monitor_id }) => ({ kind: 'incident', customer_id, id, monitor_id })),
+  )
 }
 
 /**
@@ -68,8 +102,9 @@ async function note(tx: Transaction, incident: Key, by: string | null): Promise<
 async function postponeCustomerAlert(tx: Transaction, incident: Key, by: string): Promise<boolean> {
   const { outage } = await lockMonitoringOutage(tx.sql)
   const others = outage?.incident_id === incident.id ? await listUnevaluated(tx.sql) : []
-  const isNew = await postponeAsOperator(tx, incident, by)
-  for (const other of others) if (other.id !== incident.id) await postponeAsOperator(tx, other, by)
+  let isNew = await postponeAsOperator(tx, incident, by)
+  for (const other of others)
+    if (other.id !== incident.id && (await postponeAsOperator(tx, other, by))) isNew = true
   return isNew
 }
 
@@ -81,6 +116,6 @@ export async function postponeAsOperator(
   atMs: number | null = null,
 ) {
   const isNew = await acknowledgeAsOperator(tx.sql, incident, by, atMs)
-  if (isNew) await note(tx, incident, by)
+  if (isNew) await note(tx, [incident], by)
   return isNew
 }

@@ -134,6 +134,7 @@ async function save(tx: Transaction, ownerId: string, review: LoadedReview, plan
       (incident?.status === 'down' || progress.last),
   )
   const before = new Map(review.subjects.map(({ id, progress }) => [id, progress]))
+  const wasAcknowledged = new Set(review.subjects.flatMap(({ id, acknowledged }) => (acknowledged ? id : [])))
   const changed = [
     ...[...events.map(({ subject }) => subject), ...unacknowledged],
     ...subjects.filter(
@@ -163,7 +164,7 @@ async function save(tx: Transaction, ownerId: string, review: LoadedReview, plan
       subjects.map(({ id, progress, acknowledged }) => ({
         id,
         progress,
-        is_acknowledged: acknowledged !== null,
+        is_withdrawn: acknowledged === null && wasAcknowledged.has(id),
         wake_ms: nextRuns.get(id) ?? null,
       })),
     ),

@@ -142,9 +142,11 @@ async function attempt(
 /** Reads the destination for each attempt, so that a token corrected during an outage takes effect. */
 async function destinationOf(
   { database, settings, secretKeys }: ChannelContext,
-  { channel, address, contact_method_id }: ClaimedNotification,
+  { kind, channel, address, contact_method_id }: ClaimedNotification,
   key: DestinationKey,
 ): Promise<Destination | Sent> {
+  // The number may be a destination only for calls.
+  if (kind === 'reply_answer') return { kind: channel, address }
   const removed: Sent = { outcome: 'refused', said: 'the destination has been removed' }
   if (key.customer_id === null)
     return settings.operator.find((one) => one.address === address)?.destination ?? removed

@@ -153,7 +153,7 @@ function withoutLocked(change: Change, environment: FromEnvironment): Change {
 function readChange(tx: Tx, change: Change, before: StoredSettings): Partial<SavedSettings> {
   const { sms_gateways, smtp, voice, references, operator_destinations: destinations } = change
   const { public_url: url, monitored_networks: monitored, destination_networks: allowed } = change
-  const { return_domains: domains, rdap_enabled } = change
+  const { return_domains: domains, rdap_enabled, sms_answers } = change
   const reading = { list: 'operator_destinations', country: null, isCustomers: false }
   return {
     ...(url !== undefined && { public_url: url && readField('public_url', () => readPublicUrl(url)) }),
@@ -161,6 +161,7 @@ function readChange(tx: Tx, change: Change, before: StoredSettings): Partial<Sav
     ...(allowed && { destination_networks: readNetworks('destination_networks', allowed) }),
     ...(change.heartbeat_url !== undefined && { heartbeat_url: readHeartbeatUrl(tx, change, before) }),
     ...(sms_gateways && { sms_gateways: readSmsGateways(sms_gateways, before.sms_gateways) }),
+    ...(sms_answers !== undefined && { sms_answers }),
     ...(smtp !== undefined && { smtp: smtp && readSmtp(smtp, before.smtp) }),
     ...readSharing(change, before),
     ...(voice !== undefined && { voice: voice && readVoice(unmasked('voice', voice, before.voice)) }),

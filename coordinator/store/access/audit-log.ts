@@ -17,6 +17,14 @@ export async function insertAudit(sql: Sql, row: Omit<AuditRow, 'at'>): Promise<
       ${sql.json(row.detail as never)})`
 }
 
+export async function insertAudits(sql: Sql, rows: readonly Omit<AuditRow, 'at'>[]): Promise<void> {
+  if (rows.length === 0) return
+  const columns = sql`id, customer_id, actor, api_key_id, action, object, detail`
+  await sql`
+    insert into audit_log (${columns})
+    select ${columns} from jsonb_populate_recordset(null::audit_log, ${sql.json(rows as never)})`
+}
+
 /** The column that holds the display name, for each table that entries refer to. */
 const names = {
   monitors: 'name',

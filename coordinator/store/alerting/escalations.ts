@@ -1,4 +1,4 @@
-/** Escalation state for each subject and owner. Changing it requires the owner's lock (reviews.ts). */
+/** Each subject's and owner's escalation. Changing its progress requires the owner's lock (reviews.ts). */
 
 import { storable } from '../../../common/storable.ts'
 import { teamId } from '../../core/access/team.ts'
@@ -23,12 +23,17 @@ export async function findEscalation(sql: Sql, ownerId: string, id: string): Pro
   return row
 }
 
-/** Whether the monitor currently has a customer policy and a team policy. */
-export async function readOwners(sql: Sql, monitorId: string): Promise<{ own: boolean; team: boolean }> {
-  const [row] = await sql<{ own: boolean; team: boolean }[]>`
-    select escalation_policy_id is not null as own, ${teamPolicyOf(sql)} is not null as team
-    from monitors m where id = ${monitorId}`
-  return row ?? { own: false, team: false }
+export async function hasTeamPolicy(sql: Sql, monitorId: string): Promise<boolean> {
+  return (
+    (await sql`select from monitors m where id = ${monitorId} and ${teamPolicyOf(sql)} is not null`).length >
+    0
+  )
+}
+
+export async function withoutOwnPolicy(sql: Sql, monitorIds: readonly string[]): Promise<Set<string>> {
+  const rows = await sql<{ id: string }[]>`
+    select id from monitors where id = any(${monitorIds as string[]}::uuid[]) and escalation_policy_id is null`
+  return new Set(rows.map(({ id }) => id))
 }
 
 /** Names the ids beside a join on them, which a plan from before an outage would do by reading all rows. */
@@ -47,11 +52,11 @@ export async function saveHeld(
     where e.subject_id = r.id and ${isOneOf(sql, ownerId, rows)}`
 }
 
-/** `wake_ms` is null if the escalation is finished. */
+/** `wake_ms` is null if the escalation is finished. `is_withdrawn`: its acknowledgement no longer counts. */
 export type EscalationUpdate = {
   id: string
   progress: Progress
-  is_acknowledged: boolean
+  is_withdrawn: boolean
   wake_ms: number | null
 }
 
@@ -60,17 +65,17 @@ export async function saveEscalations(sql: Sql, ownerId: string, rows: Escalatio
     with looked as (
       select e.customer_id, r.* from escalations e
       join jsonb_to_recordset(${sql.json(storable(rows) as never)})
-        as r (id uuid, progress jsonb, is_acknowledged boolean, wake_ms float8) on e.subject_id = r.id
+        as r (id uuid, progress jsonb, is_withdrawn boolean, wake_ms float8) on e.subject_id = r.id
       where ${isOneOf(sql, ownerId, rows)}),
     saved as (
       update escalations e set progress = r.progress, is_live = r.wake_ms is not null,
-        acknowledged_at = case when r.is_acknowledged then acknowledged_at end,
-        acknowledged_by = case when r.is_acknowledged then acknowledged_by end,
-        acknowledged_contact_id = case when r.is_acknowledged then acknowledged_contact_id end,
-        acknowledged_by_unnamed_key = r.is_acknowledged and acknowledged_by_unnamed_key
+        acknowledged_at = case when not r.is_withdrawn then acknowledged_at end,
+        acknowledged_by = case when not r.is_withdrawn then acknowledged_by end,
+        acknowledged_contact_id = case when not r.is_withdrawn then acknowledged_contact_id end,
+        acknowledged_by_unnamed_key = not r.is_withdrawn and acknowledged_by_unnamed_key
       from looked r
       where e.subject_id = r.id and ${isOneOf(sql, ownerId, rows)} and (e.progress <> r.progress
-        or e.is_live <> (r.wake_ms is not null) or acknowledged_at is not null and not r.is_acknowledged))
+        or e.is_live <> (r.wake_ms is not null) or r.is_withdrawn))
     insert into alert_reviews (customer_id, owner_id, subject_id, due_at)
     select customer_id, ${ownerId}, id, to_timestamp(wake_ms / 1000) from looked where wake_ms is not null`
 }
@@ -81,25 +86,32 @@ export async function saveProgress(sql: Sql, ownerId: string, id: string, progre
     where subject_id = ${id} and owner_id = ${ownerId}`
 }
 
-/** Only the customer's acknowledgement is copied to the incident. False if resolved or acknowledged. */
-export async function acknowledgeEscalation(
+/**
+ * For the team, or else for each incident's customer, whose acknowledgement is copied to the incident.
+ * Returns the ids of those that were open and not yet acknowledged.
+ */
+export async function acknowledgeEscalations(
   sql: Sql,
-  ownerId: string,
-  id: string,
+  isTeam: boolean,
+  ids: readonly string[],
   { by, contact_id, is_unnamed_key = false }: Acknowledger,
-): Promise<boolean> {
-  const { count } = await sql`
+): Promise<Set<string>> {
+  const rows = await sql<{ id: string }[]>`
     insert into escalations as e (customer_id, subject_id, owner_id, monitor_id, acknowledged_at,
       acknowledged_by, acknowledged_contact_id, acknowledged_by_unnamed_key)
-    select customer_id, id, ${ownerId}, monitor_id, clock_timestamp(), ${by}, ${contact_id}, ${is_unnamed_key}
-    from incidents where id = ${id} and resolved_at is null
+    select customer_id, id, ${isTeam ? sql`${teamId}::uuid` : sql`customer_id`}, monitor_id, clock_timestamp(),
+      ${by}, ${contact_id}, ${is_unnamed_key}
+    from incidents where id = any(${ids as string[]}::uuid[]) and resolved_at is null order by id
     on conflict (subject_id, owner_id) do update
     set acknowledged_at = excluded.acknowledged_at, acknowledged_by = ${by},
       acknowledged_contact_id = ${contact_id}, acknowledged_by_unnamed_key = ${is_unnamed_key}
-    where e.acknowledged_at is null`
-  if (count > 0 && ownerId !== teamId)
-    await sql`update incidents set acknowledged_at = now(), acknowledged_by = ${by} where id = ${id}`
-  return count > 0
+    where e.acknowledged_at is null
+    returning subject_id as id`
+  const changed = rows.map(({ id }) => id)
+  if (changed.length > 0 && !isTeam)
+    await sql`
+      update incidents set acknowledged_at = now(), acknowledged_by = ${by} where id = any(${changed}::uuid[])`
+  return new Set(changed)
 }
 
 export async function clearAcknowledgements(sql: Sql, ids: readonly string[]): Promise<void> {

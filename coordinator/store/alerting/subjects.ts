@@ -79,8 +79,8 @@ export function listLinked(sql: Sql, ownerId: string, ids: readonly string[], li
   return listSubjects(sql, ownerId, ids, sql`${liveOf(sql, ownerId)} and (${isLinked}) limit ${limit}`, limit)
 }
 
-/** The owner's policy for `monitors m`. */
-const policyIdOf = (sql: Sql) =>
+/** The policy of `escalations e` for `monitors m`. */
+export const policyIdOf = (sql: Sql) =>
   sql`case when e.owner_id = e.customer_id then m.escalation_policy_id else ${teamPolicyOf(sql)} end`
 
 type EscalationRow = Groupable &

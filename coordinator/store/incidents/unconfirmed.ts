@@ -54,7 +54,8 @@ export async function readOperatorNotification(
   const [notification] = await sql<{ state: string; created_ms: number }[]>`
     select * from (
       select case when delivery = 'failed' then 'failed' else state end as state, created_at as created_ms
-      from pages where recipient = 'operator' and kind <> 'test' and not ${isHeld(sql)}) sent
+      from pages
+      where recipient = 'operator' and kind not in ('test', 'reply_answer') and not ${isHeld(sql)}) sent
     -- It may have gone to several destinations, and one is enough.
     order by created_ms desc, state = 'accepted' desc limit 1`
   return notification ?? null

@@ -4,6 +4,7 @@ import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
 import type { VoteView } from '../../core/evaluation/evidence.ts'
 import { receiptMsMax } from '../../core/notifications/receipts.ts'
+import type { ReplyOutcome } from '../../core/sms/reply-outcome.ts'
 import { asSentence } from '../api/problem.ts'
 import type { IncidentEvent, IncidentLocation, Interval } from '../api/resources.ts'
 import { channelName } from './destinations.ts'
@@ -62,6 +63,7 @@ const titles: Record<IncidentEventType, (detail: Detail) => KindText> = {
   all_clear_waits: () => 'Tests are passing again; the recovery notification is delayed',
   fails_again: () => 'Tests are failing again',
   acknowledged: (detail) => `Acknowledged${byWhom(detail.by)}`,
+  reply_received: ({ by }) => `SMS reply${nonEmptyText(by) === null ? '' : ` from ${names([by])}`}`,
   reminded: () => 'Reminder sent: the incident is acknowledged and still open',
   next_called: (detail) => `Escalated to the next step${byWhom(detail.by)}`,
   fleet_acknowledged: () => 'The operator acknowledged the mass outage',
@@ -105,6 +107,7 @@ const texts: Partial<Record<IncidentEventType, (detail: Detail) => string | null
   all_clear_waits: () => 'The monitor is flapping, so people get it once tests have kept passing.',
   page_accepted: (detail) => toWhom(detail),
   page_failed: (detail) => [toWhom(detail), nonEmptyText(detail.error)].filter(Boolean).join(': ') || null,
+  reply_received: ({ outcome }) => replyOutcomes[outcome as ReplyOutcome] ?? null,
   diagnosed: causeText,
   cause_changed: causeText,
   page_cancelled: (detail) => toWhom(detail),
@@ -112,6 +115,21 @@ const texts: Partial<Record<IncidentEventType, (detail: Detail) => string | null
   page_undelivered: receiptText,
   page_unanswered: receiptText,
   page_receipt_missing: receiptText,
+}
+
+const replyOutcomes: Record<ReplyOutcome, string> = {
+  acknowledged: 'It acknowledged the incident.',
+  already_acknowledged: 'The incident had been acknowledged before.',
+  over: 'The incident was over by then.',
+  not_included: 'It acknowledged nothing, because the escalation does not include its sender.',
+  no_contact: 'It acknowledged nothing, because its number no longer belongs to a contact.',
+  in_dashboard: 'It acknowledged nothing, because it followed a warning.',
+  nothing_open: 'It acknowledged nothing, because the last message needed no answer.',
+  not_understood: 'It was not understood, and acknowledged nothing.',
+  unknown_code: 'It acknowledged nothing, because its code was in no alert to that number.',
+  which_alert: 'It acknowledged nothing, because it had no code and could have meant another message.',
+  opt_out: 'It asked the SMS provider to stop all messages, so further alerts may not reach that number.',
+  not_alerted: 'It had this incident’s code, but came from a number that was not alerted.',
 }
 
 export function eventText(

@@ -167,6 +167,7 @@ const notificationKinds: Record<NotificationKind, string> = {
   destination_failing: 'Destination failing',
   test: 'Monthly test',
   drill: 'Drill',
+  reply_answer: 'Answer to a reply',
   unreached: 'Alert not delivered',
   unreached_over: 'No undelivered alerts',
   fault: 'Fault in Mailscout',

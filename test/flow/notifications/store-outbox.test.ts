@@ -12,6 +12,7 @@ import {
   noteQueued,
 } from '../../../coordinator/store/notifications/outbox.ts'
 import { findPhoneLink, insertPhoneLink } from '../../../coordinator/store/notifications/phone-links.ts'
+import { findMessageByLink } from '../../../coordinator/store/notifications/sent-messages.ts'
 import { dueNotifications } from '../../support/notifications/sending.ts'
 import { alive, other, storedMonitor } from '../../support/samples/stored-monitor.ts'
 import { newId } from '../../support/samples/watched-monitor.ts'
@@ -165,27 +166,25 @@ describe('links', () => {
     const page_id = newId()
     await addNotification(incident_id, { id: page_id, ...changes })
     await insertPhoneLink(stage.sql, { token_hash, customer_id: customerId(), page_id })
-    return { incident_id, page_id, found: await findPhoneLink(stage.sql, token_hash) }
+    const message = await findMessageByLink(stage.sql, token_hash)
+    return { incident_id, found: message ? await findPhoneLink(stage.sql, message) : null }
   }
 
   test('a link is found by its hash, with its notification, incident and contact', async () => {
-    const { incident_id, page_id, found } = await linkTo({})
+    const { incident_id, found } = await linkTo({})
     const { customer_id, monitor_id } = stage.key
     expect(found).toEqual({
       customer_id,
       monitor_id,
       incident_id,
-      page_id,
       kind: 'down',
       address: '+61400000001',
       channel: 'sms',
       who: 'Alice',
-      contact_id: expect.any(String),
       is_operator: false,
       is_team: false,
-      is_due: false,
     })
-    expect(await findPhoneLink(stage.sql, 'another')).toBeNull()
+    expect(await findMessageByLink(stage.sql, 'another')).toBeUndefined()
   })
 
   test('a link sent to the operator belongs to the operator, and one sent to a contact’s former number is invalid', async () => {

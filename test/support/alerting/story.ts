@@ -9,12 +9,11 @@
 import { MailscoutError } from '../../../common/errors.ts'
 import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
-import type { ApiContext } from '../../../coordinator/api/context.ts'
-import { applyAnswer } from '../../../coordinator/api/phone/answer.ts'
 import type { Gateway, Sms } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import { newIncident } from '../../../coordinator/core/evaluation/confirmation.ts'
 import type { Effect, VoteView } from '../../../coordinator/core/evaluation/evidence.ts'
 import { acknowledge } from '../../../coordinator/flow/alerting/acknowledge.ts'
+import { takeReply } from '../../../coordinator/flow/alerting/replies.ts'
 import { reportUnreached } from '../../../coordinator/flow/alerting/unreached.ts'
 import { inTransaction, type Transaction } from '../../../coordinator/flow/context.ts'
 import { applyEffects } from '../../../coordinator/flow/incidents/effects.ts'
@@ -25,7 +24,6 @@ import {
   saveEvaluations,
 } from '../../../coordinator/store/incidents/evaluation.ts'
 import { readIncident } from '../../../coordinator/store/incidents/incident-log.ts'
-import { findAlertedByCode } from '../../../coordinator/store/notifications/phone-links.ts'
 import { testKeys, testSettings } from '../coordinator/settings.ts'
 import type { ClockedDatabase } from '../database/clock.ts'
 import { clock, startMs } from '../evaluation/words.ts'
@@ -168,13 +166,14 @@ export class AlertStory {
     await reviewAlerts(this.#context)
   }
 
-  /** Replies `ACK` with the code of the last message that had one. */
+  /** Replies `ACK` with the code of the last message that had one. Our answer is left out. */
   reply = (who: string): Promise<void> =>
     inTransaction(this.#context, async (tx) => {
       const phones = [...this.scene.phones].flatMap(([phone, name]) => (name === who ? phone : []))
-      const link = await findAlertedByCode(tx.sql, this.#codes.get(who) ?? '', phones, ['down'])
-      if (link === null) throw new Error(`${who} has nothing to acknowledge`)
-      await applyAnswer(tx as unknown as ApiContext, tx.sql, link, { kind: 'have' })
+      const reply = { id: newId(), from: phones[0] ?? '', text: `ACK ${this.#codes.get(who)}` }
+      const outcome = await takeReply(tx, 'first', reply)
+      if (outcome !== 'acknowledged') throw new Error(`${who} has nothing to acknowledge: ${outcome}`)
+      await tx.sql`update pages set state = 'cancelled' where kind = 'reply_answer'`
     })
 
   /** Advances to this second, running the alerting engine and sending messages as they become due. */

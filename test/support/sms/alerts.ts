@@ -1,10 +1,12 @@
 /** A sample of every keyword, worded by the alerting engine where it is the one that sends it. */
+
 import { dayMs, minuteMs } from '../../../common/durations.ts'
 import type { IncidentSubject, RunInput } from '../../../coordinator/core/alerting/inputs.ts'
 import type { Line } from '../../../coordinator/core/alerting/run-output.ts'
 import { alertAbout, factsOf } from '../../../coordinator/core/alerting/wording.ts'
 import type { CauseFacts } from '../../../coordinator/core/incidents/cause-facts.ts'
 import { causeText } from '../../../coordinator/core/incidents/cause-text.ts'
+import type { ReplyAnswerAlert } from '../../../coordinator/core/notifications/alert.ts'
 import {
   type Alert,
   closings,
@@ -94,6 +96,17 @@ const gathered = { ...(warningAlert('mail_rejected') as WarningAlert), summary: 
 /** These are in warnings.ts, or are never an SMS. */
 type Elsewhere = KeywordAlert['type'] | 'fault' | 'diagnosis' | 'acknowledged'
 
+const drill = { type: 'drill', name: 'Mail on call', code: '5M2P' } as const
+const ofDrill = { is_drill: true, code: drill.code, about: { name: drill.name, others: 0 } }
+const other = { code: 'M3PA', name: 'Office IMAP', is_drill: false }
+
+function answer(outcome: ReplyAnswerAlert['outcome'], given: Partial<ReplyAnswerAlert> = {}): Alert {
+  const { waiting = [other] } = given
+  const about = { name: 'Mail', domain, others: 0 }
+  const facts = { outcome, gateway: 'twilio', code, about, is_drill: false, ...given }
+  return { type: 'reply_answer', ...facts, waiting, waiting_count: waiting.length }
+}
+
 const byType: Record<Exclude<Alert['type'], Elsewhere>, Record<string, Alert>> = {
   down: {
     'first step': alertOn(subject),
@@ -173,7 +186,26 @@ const byType: Record<Exclude<Alert['type'], Elsewhere>, Record<string, Alert>> =
     '': { type: 'self_down', host: 'scout-1', since_ms, problem: { kind: 'unavailable', since_ms } },
   },
   self_up: { '': { type: 'self_up', host: 'scout-1', since_ms, until_ms: now_ms } },
-  drill: { 'first step': { type: 'drill', name: 'Mail on call', code: '5M2P' } },
+  drill: {
+    'first step': drill,
+    'second step': { ...drill, unacknowledged_ms: minuteMs },
+  },
+  reply_answer: {
+    acknowledged: answer('acknowledged', { waiting: [] }),
+    'several acknowledged, another open': answer('acknowledged', {
+      about: { name: 'Mail', domain, others: 2 },
+    }),
+    'a drill acknowledged': answer('acknowledged', { ...ofDrill, waiting: [] }),
+    'not understood': answer('not_understood', { waiting: [{ code, name: 'Mail', is_drill: false }] }),
+    'which alert': answer('which_alert', { waiting: [other, { ...drill, is_drill: true }] }),
+    'unknown code': answer('unknown_code'),
+    'acknowledged before': answer('already_acknowledged', { waiting: [] }),
+    over: answer('over'),
+    'not included': answer('not_included', { waiting: [] }),
+    'no contact': answer('no_contact', { waiting: [] }),
+    'to a warning': answer('in_dashboard', { waiting: [] }),
+    'nothing open': answer('nothing_open', { waiting: [] }),
+  },
   test: { '': { type: 'test' }, monthly: { type: 'test', is_monthly: true } },
   text: {
     'queued before 0.3': { type: 'text', text: 'DOWN Mail since 03:12 UTC 24 Nov: no connection. Code K7QX' },

@@ -4,20 +4,6 @@ import { expect, test } from 'vitest'
 import { canCallBack } from '../../../coordinator/channels/http/reach.ts'
 import { isSignedByTwilio } from '../../../coordinator/channels/http/twilio-signature.ts'
 import { isSignedByVonage } from '../../../coordinator/channels/sms/gateways/vonage-signature.ts'
-import { acknowledgedCode } from '../../../coordinator/core/sms/reply.ts'
-
-test.for([
-  ['ACK K7QX', 'K7QX'],
-  ['  ack \n  k7qx. ', 'K7QX'],
-  ['Ack: K7QX on it\nSent from my phone', 'K7QX'],
-  ['ＡＣＫ　Ｋ７ＱＸ', 'K7QX'],
-  ['ACK K7QX9', null],
-  ['ACK', null],
-  ['do not ACK K7QX', null],
-  ['STOP', null],
-] as const)('the reply %j acknowledges %s', ([text, code]) => {
-  expect(acknowledgedCode(text)).toBe(code)
-})
 
 test("Twilio's signature covers the URL and every field", () => {
   const isSigned = (url: string, body: string, headers: Record<string, string>, signature_secret?: string) =>

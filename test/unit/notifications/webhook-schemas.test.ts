@@ -48,8 +48,8 @@ const fault = { fault_id: id, fault_kind: 'probe', name, text: 'It is not connec
 const destination = { owner: 'Ann', channel: 'ntfy', address: 'ntfy.example', reason: '410' } as const
 const unreached = { count: 1, newest_ms: later, is_urgent: true, incidents: [{ name, reason: 'refused' }] }
 
-/** The compiler demands an entry for a new type of alert. Summaries and old SMS never go to a webhook. */
-const facts: Record<Exclude<Alert['type'], 'summary' | 'text' | 'drill'>, object> = {
+/** The compiler demands an entry for a new type of alert. Those that are left out never go to a webhook. */
+const facts: Record<Exclude<Alert['type'], 'summary' | 'text' | 'drill' | 'reply_answer'>, object> = {
   down: incident,
   maybe_down: incident,
   unconfirmed: incident,

@@ -3,6 +3,7 @@
  * being sent. With `3:` it is queued indefinitely, because every link to an SMS centre is down.
  */
 
+import { isUtf8 } from 'node:buffer'
 import type { Receipt } from '../../../core/notifications/receipts.ts'
 import { fieldsOf } from '../../http/callback.ts'
 import { canCallBack } from '../../http/reach.ts'
@@ -55,9 +56,7 @@ export const kannel = httpKind({
     readReceipt: (callback) => reports.get(fieldsOf(callback).status) ?? null,
     readReply(callback) {
       const { id, from, text = '' } = fieldsOf(callback)
-      // Without `mo-recode`, UCS-2 arrives as raw bytes. For a command, these are ASCII characters between
-      // NULs.
-      return id && from ? { id, from: plusNumber(from), text: text.replaceAll('\0', '') } : null
+      return id && from ? { id, from: plusNumber(from), text: ucs2TextIn(callback.url) ?? text } : null
     },
     replyQuery: '?from=%p&text=%b&id=%I',
     // After an empty 200, `omit-empty` is enough to stop Kannel from replying. A 204 would need `max-messages
@@ -65,6 +64,20 @@ export const kannel = httpKind({
     answer: { status: 200 },
   }),
 })
+
+/** Without `mo-recode`, a reply with an emoji or a curly quote arrives as the bytes of UCS-2. */
+function ucs2TextIn(url: string): string | null {
+  const [, encoded = ''] = /[?&]text=([^&]*)/.exec(url) ?? []
+  const bytes = Buffer.from(
+    encoded
+      .replaceAll('+', ' ')
+      .replace(/%([\da-f]{2})/gi, (_, hex) => String.fromCharCode(Number.parseInt(hex, 16))),
+    'latin1',
+  )
+  // UTF-8 has no NUL, and a text in UCS-2 has one in each ASCII character. Emoji alone begin with 0xD8.
+  const isUcs2 = bytes.length % 2 === 0 && (bytes.includes(0) || (bytes[0] === 0xd8 && !isUtf8(bytes)))
+  return isUcs2 ? new TextDecoder('utf-16be').decode(bytes) : null
+}
 
 export const queuedByKannel: Verdict = {
   outcome: 'queued',

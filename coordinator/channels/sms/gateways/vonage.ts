@@ -69,8 +69,9 @@ export const vonage = httpKind({
         : null
     },
     readReply(callback) {
-      const { messageId: id, msisdn: from, text = '' } = fieldsOf(callback)
-      return id && from ? { id, from: plusNumber(from), text } : null
+      const { messageId: id, msisdn: from, text = '', 'concat-part': part = '1' } = fieldsOf(callback)
+      // Each part of a long reply comes by itself, and only the first shows what is meant.
+      return id && from && part === '1' ? { id, from: plusNumber(from), text } : null
     },
     answer: { status: 204 },
   }),

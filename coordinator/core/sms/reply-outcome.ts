@@ -1,0 +1,149 @@
+/** Decides which of our messages a reply acknowledges, and whether it gets an answer. */
+import type { NotificationKind, ReplyAnswerAlert } from '../notifications/alert.ts'
+import { lettersOf, type Reading } from './reply.ts'
+
+/** Why answering a message changes nothing. `not_included`: its escalations are other people's. */
+export type Settled =
+  | 'already_acknowledged'
+  | 'over'
+  | 'not_included'
+  | 'no_contact'
+  | 'in_dashboard'
+  | 'nothing_open'
+
+export type ReplyOutcome =
+  | 'acknowledged'
+  | Settled
+  | 'not_understood'
+  | 'unknown_code'
+  | 'which_alert'
+  | 'opt_out'
+  | 'not_alerted'
+
+/** A message that the sender of a reply may have got. */
+export type Received = {
+  id: string
+  kind: NotificationKind
+  text: string
+  /** The one that it shows. */
+  code: string | null
+  /** The codes in the reply that belong to incidents in this message. */
+  listed_codes: string[]
+  /** To the number itself, rather than to another destination of the same person. */
+  is_to_number: boolean
+  is_operator: boolean
+  /** A receipt says that it did not arrive. */
+  is_lost: boolean
+  /** Set if it is our answer to an earlier reply. */
+  answer: ReplyAnswerAlert | null
+}
+
+/** `open`: the incidents, fault or drill that answering it would acknowledge. Without any, `settled` says why. */
+export type Standing = { open: { key: string }[]; settled: Settled }
+
+/** `messages` is newest first. `isTestNewer`: a test SMS has followed them. */
+export function addressedBy<M extends Received>(
+  reading: Reading,
+  messages: readonly M[],
+  isTestNewer = false,
+): M[] {
+  if (reading.kind === 'codes') {
+    const found = reading.codes.map((code) => withCode(code, messages))
+    if (found.every(({ length }) => length > 0)) return [...new Set(found.flat())]
+    return reading.certain === null ? [] : withCode(reading.certain, messages)
+  }
+  const own = messages.filter(({ is_to_number, is_lost }) => is_to_number && !is_lost)
+  if (reading.kind === 'reaction') return own.filter(({ text }) => lettersOf(text).startsWith(reading.quote))
+  if (isTestNewer || (reading.kind !== 'ack' && reading.kind !== 'ok')) return []
+  // Whoever is told that nothing was acknowledged may try again with "ack", but may also just say "ok".
+  const isSkipped = ({ answer }: M) => reading.kind === 'ack' && answer !== null && isRefusal(answer)
+  return own.filter((message) => !isSkipped(message)).slice(0, 1)
+}
+
+const isRefusal = ({ outcome }: ReplyAnswerAlert): boolean => outcome !== 'acknowledged'
+
+function withCode<M extends Received>(code: string, messages: readonly M[]): M[] {
+  const preferences: ((message: M) => boolean)[] = [
+    // An operator who is also a contact answers as the contact.
+    ({ is_operator }) => !is_operator,
+    ({ is_lost }) => !is_lost,
+    (message) => message.code === code,
+  ]
+  return preferences.reduce(
+    (left, isPreferred) => (left.some(isPreferred) ? left.filter(isPreferred) : left),
+    messages.filter(
+      ({ answer, code: shown, listed_codes }) =>
+        answer === null && (shown === code || listed_codes.includes(code)),
+    ),
+  )
+}
+
+type Known = Received & Standing
+
+/**
+ * The messages to acknowledge, or why there are none. `addressed` is from `addressedBy`, and `waiting` has
+ * the number's messages about which something is open.
+ */
+export function decideReply<M extends Known>(
+  reading: Reading,
+  addressed: readonly M[],
+  waiting: readonly M[],
+): readonly M[] | ReplyOutcome {
+  const [first] = addressed
+  switch (reading.kind) {
+    case 'opt_out':
+      return 'opt_out'
+    case 'other':
+      return 'not_understood'
+    case 'codes':
+      if (first !== undefined) return addressed
+      // Without a digit or an ACK, it is more likely a word than a mistyped code.
+      return reading.certain !== null || /\d/.test(reading.codes[0] ?? '') ? 'unknown_code' : 'not_understood'
+    case 'reaction': {
+      const codes = new Set(addressed.flatMap(({ open, code }) => (open.length > 0 ? [code] : [])))
+      return first === undefined ? 'not_understood' : codes.size > 1 ? 'which_alert' : addressed
+    }
+    default:
+      if (first?.settled === 'in_dashboard') return 'in_dashboard'
+      if (waiting.length === 0) return first === undefined ? 'nothing_open' : addressed
+      // The same incident may have been sent to the number twice: for its customer, and for the team.
+      return beyond(addressed, waiting).length === 0
+        ? [...new Set([...addressed, ...waiting])]
+        : 'which_alert'
+  }
+}
+
+/** The messages that have something open beyond `covered`, and beyond the newer ones among them. */
+export function beyond<M extends Standing>(covered: readonly Standing[], messages: readonly M[]): M[] {
+  const keys = new Set(covered.flatMap(({ open }) => open.map(({ key }) => key)))
+  return messages.filter(({ open }) => {
+    const isMore = open.some(({ key }) => !keys.has(key))
+    for (const { key } of open) keys.add(key)
+    return isMore
+  })
+}
+
+/** Why answering these has changed nothing. One that was open has just been acknowledged by somebody else. */
+export function settledOf(messages: readonly Standing[]): Settled {
+  const reasons = messages.map(({ open, settled }) => (open.length > 0 ? 'already_acknowledged' : settled))
+  return reasons.find((reason) => reason !== 'nothing_open') ?? 'nothing_open'
+}
+
+export const refusalsMax = 3
+
+/**
+ * An acknowledgement happens only once, and the other answers are limited until the number gets a message
+ * that is no answer. So an exchange with a machine ends. `messages` is newest first.
+ */
+export function isAnswerDue(answer: ReplyAnswerAlert, messages: readonly Received[]): boolean {
+  if (!isRefusal(answer)) return true
+  if (answer.outcome === 'opt_out' || answer.outcome === 'not_alerted') return false
+  const own = messages.filter(({ is_to_number }) => is_to_number)
+  const count = own.findIndex((message) => message.answer === null)
+  if (count < 0) return false
+  const refusals = own
+    .slice(0, count)
+    .flatMap((one) => (one.answer && isRefusal(one.answer) ? one.answer : []))
+  const isSame = ({ outcome, code }: ReplyAnswerAlert) => outcome === answer.outcome && code === answer.code
+  return refusals.length < refusalsMax && !refusals.some(isSame)
+}

@@ -1,0 +1,206 @@
+/** Handles an SMS reply: acknowledges what it is about, logs its outcome, and answers it. */
+import type { Reply } from '../../channels/sms/gateways/gateway.ts'
+import { teamId } from '../../core/access/team.ts'
+import type { ReplyAnswerAlert } from '../../core/notifications/alert.ts'
+import { codesIn, type Reading, readReply } from '../../core/sms/reply.ts'
+import {
+  addressedBy,
+  beyond,
+  decideReply,
+  isAnswerDue,
+  type ReplyOutcome,
+  settledOf,
+} from '../../core/sms/reply-outcome.ts'
+import { announceAll } from '../../store/db/announce.ts'
+import { databaseNowMs } from '../../store/db/clock.ts'
+import type { Sql } from '../../store/db/connection.ts'
+import { listMessagesTo, markAnswered, type PhoneMessage } from '../../store/notifications/sent-messages.ts'
+import {
+  findOpenIncidents,
+  hasTestSince,
+  lockNumber,
+  noteReply,
+  withRoomForReply,
+} from '../../store/notifications/sms-replies.ts'
+import type { Transaction } from '../context.ts'
+import { logIncidentEvents } from '../incidents/incident-log.ts'
+import { writeNotifications } from '../notifications/write-notifications.ts'
+import { acknowledgeMessage } from './answer.ts'
+import { nameOf, type OpenItem, readStanding, type Standing } from './standing.ts'
+
+type Known = PhoneMessage & Standing
+
+/** What became of a reply. `about`: the messages that it answers, and `waiting`: those that it leaves open. */
+type Handled = { outcome: ReplyOutcome; acknowledged: OpenItem[]; about: readonly Known[]; waiting: Known[] }
+
+/** `repeat`: the provider has delivered this reply before. */
+export async function takeReply(
+  tx: Transaction,
+  gateway: string,
+  reply: Reply,
+): Promise<ReplyOutcome | 'repeat'> {
+  const { sql } = tx
+  if (!(await noteReply(sql, gateway, reply.id))) return 'repeat'
+  const reading = readReply(reply.text)
+  const isNumber = /^\+\d{7,15}$/.test(reply.from)
+  if (isNumber) await lockNumber(sql, reply.from)
+  const messages = isNumber ? await listMessagesTo(sql, reply.from, codesIn(reading)) : []
+  const [newest] = messages
+  if (newest === undefined) {
+    await logStranger(tx, reading)
+    return 'not_alerted'
+  }
+  const addressed = addressedBy(reading, messages, await hasTestSince(sql, reply.from, newest.sent_ms))
+  const handled = await apply(tx, reading, await withStandings(sql, addressed, messages))
+  const basis =
+    handled.about[0] ?? handled.waiting[0] ?? messages.find(({ answer }) => answer === null) ?? newest
+  await noteArrival(sql, handled.about, gateway)
+  await logOutcome(tx, handled, basis)
+  if (handled.outcome === 'unknown_code') await logStranger(tx, reading)
+  const alert = answerOf(handled, reading, gateway, basis)
+  if (tx.settings.answersReplies && isAnswerDue(alert, messages)) {
+    const { recipient, is_operator, owner_id } = basis
+    const to = { recipient, contact_method_id: null, channel: 'sms', address: reply.from } as const
+    const scope = { customer_id: is_operator ? null : owner_id, id: null }
+    await writeNotifications(tx, scope, { kind: 'reply_answer', alert }, [to])
+  }
+  return handled.outcome
+}
+
+async function withStandings(
+  sql: Sql,
+  addressed: readonly PhoneMessage[],
+  messages: readonly PhoneMessage[],
+) {
+  const ids = new Set(addressed.map(({ id }) => id))
+  const known: Known[] = []
+  for (const message of messages.filter(({ id, is_waiting }) => is_waiting || ids.has(id)))
+    known.push({ ...message, ...(await readStanding(sql, message)) })
+  return {
+    addressed: known.filter(({ id }) => ids.has(id)),
+    waiting: known.filter(({ is_waiting, is_lost, open }) => is_waiting && !is_lost && open.length > 0),
+  }
+}
+
+async function apply(
+  tx: Transaction,
+  reading: Reading,
+  { addressed, waiting }: Record<'addressed' | 'waiting', Known[]>,
+): Promise<Handled> {
+  const chosen = decideReply(reading, addressed, waiting)
+  if (typeof chosen === 'string')
+    return { outcome: chosen, acknowledged: [], about: [], waiting: beyond([], waiting) }
+  const changed: OpenItem[] = []
+  // Owners are locked in one order, so that two replies cannot wait for each other.
+  for (const message of chosen.toSorted((a, b) => (a.owner_id ?? '').localeCompare(b.owner_id ?? '')))
+    for (const item of await acknowledgeMessage(tx, message, 'SMS reply')) changed.push(item)
+  const acknowledged = [...new Map(changed.map((item) => [item.key, item])).values()]
+  return {
+    outcome: acknowledged.length > 0 ? 'acknowledged' : settledOf(chosen),
+    acknowledged,
+    about: chosen.toSorted((a, b) => Number(b.open.length > 0) - Number(a.open.length > 0)),
+    waiting: beyond(chosen, waiting),
+  }
+}
+
+/** Of several SMS with the same code, the one that came from the number which got the reply has arrived. */
+async function noteArrival(sql: Sql, about: readonly Known[], gateway: string): Promise<void> {
+  const sms = about.filter(
+    ({ is_to_number, channel, is_lost }) => is_to_number && channel === 'sms' && !is_lost,
+  )
+  const arrived = sms.find((message) => message.gateway === gateway) ?? sms[0]
+  if (arrived !== undefined) await markAnswered(sql, arrived.id)
+}
+
+/** For each outcome but an acknowledgement: the incidents that log a reply, and the entries of each. */
+const loggedMax = 20
+
+async function logOutcome(tx: Transaction, handled: Handled, basis: PhoneMessage): Promise<void> {
+  const { outcome, acknowledged, about, waiting } = handled
+  const idsOf = (items: readonly { incident_id: string | null }[]) =>
+    items.flatMap((one) => one.incident_id ?? [])
+  const concerned =
+    about.length > 0 ? about : waiting.length > 0 ? waiting.flatMap(({ open }) => open) : [basis]
+  const ids =
+    outcome === 'acknowledged' ? idsOf(acknowledged) : [...new Set(idsOf(concerned))].slice(0, loggedMax)
+  // A number may be a contact of several owners, and none may learn what another one calls it.
+  const sides = [basis, ...about, ...waiting].filter(({ answer }) => answer === null)
+  await log(tx, ids, outcome, (customerId) => {
+    const own = sides.find(({ owner_id, contact }) => owner_id === customerId && contact !== null)
+    if (own?.contact) return { by: own.contact.name }
+    return sides.some(({ owner_id, is_operator }) => is_operator || owner_id === teamId)
+      ? { by: 'operator' }
+      : {}
+  })
+}
+
+/** Somebody who was not alerted has sent an open incident's code, perhaps from a second phone. */
+async function logStranger(tx: Transaction, reading: Reading): Promise<void> {
+  const codes = reading.kind !== 'codes' ? [] : reading.certain === null ? reading.codes : [reading.certain]
+  const incidents = codes.length === 1 ? await findOpenIncidents(tx.sql, codes) : []
+  await log(
+    tx,
+    incidents.map(({ id }) => id),
+    'not_alerted',
+    () => ({}),
+  )
+}
+
+async function log(
+  tx: Transaction,
+  ids: string[],
+  outcome: ReplyOutcome,
+  senderOf: (customerId: string) => object,
+) {
+  if (ids.length === 0) return
+  const [incidents, at_ms] = await Promise.all([
+    withRoomForReply(tx.sql, ids, outcome, loggedMax),
+    databaseNowMs(tx.sql),
+  ])
+  await logIncidentEvents(
+    tx,
+    incidents.map((incident) => ({
+      incident,
+      at_ms,
+      type: 'reply_received',
+      detail: { outcome, ...senderOf(incident.customer_id) },
+    })),
+  )
+  // An acknowledgement has announced its incidents itself.
+  if (outcome !== 'acknowledged')
+    await announceAll(
+      tx.sql,
+      'live',
+      incidents.map((incident) => ({ kind: 'incident', ...incident })),
+    )
+}
+
+const waitingMax = 4
+
+function answerOf(
+  handled: Handled,
+  reading: Reading,
+  gateway: string,
+  basis: PhoneMessage,
+): ReplyAnswerAlert {
+  const { outcome, acknowledged, about } = handled
+  const isDrill = ({ kind }: PhoneMessage) => kind === 'drill'
+  const waiting = handled.waiting
+    .flatMap((one) =>
+      one.code === null ? [] : { code: one.code, name: one.open[0]?.name ?? '', is_drill: isDrill(one) },
+    )
+    .toSorted((a, b) => Number(a.is_drill) - Number(b.is_drill))
+  const [message] = about
+  const { name, domain } = acknowledged[0] ?? { name: message && nameOf(message), domain: message?.domain }
+  const typed = reading.kind === 'codes' ? (reading.certain ?? reading.codes[0] ?? null) : null
+  return {
+    type: 'reply_answer',
+    outcome,
+    gateway,
+    code: outcome === 'unknown_code' ? typed : message?.answer === null ? message.code : null,
+    about: name === undefined ? null : { name, domain, others: Math.max(0, acknowledged.length - 1) },
+    waiting: waiting.slice(0, waitingMax),
+    waiting_count: waiting.length,
+    is_drill: [basis, ...about, ...handled.waiting].filter(({ answer }) => answer === null).every(isDrill),
+  }
+}
