@@ -98,7 +98,9 @@ export function decideReply<M extends Known>(
     case 'codes':
       if (first !== undefined) return addressed
       // Without a digit or an ACK, it is more likely a word than a mistyped code.
-      return reading.certain !== null || /\d/.test(reading.codes[0] ?? '') ? 'unknown_code' : 'not_understood'
+      return reading.certain !== null || (reading.codes.length === 1 && /\d/.test(reading.codes.join()))
+        ? 'unknown_code'
+        : 'not_understood'
     case 'reaction': {
       const codes = new Set(addressed.flatMap(({ open, code }) => (open.length > 0 ? [code] : [])))
       return first === undefined ? 'not_understood' : codes.size > 1 ? 'which_alert' : addressed

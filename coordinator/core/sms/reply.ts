@@ -87,7 +87,7 @@ function readReaction(quoted: string): Reading {
 
 /** Without the courtesies. Null for a question, or if it has a picture that may disapprove. */
 function knownWordsOf(text: string): string[] | null {
-  const spelled = text.replace(new RegExp(approval, 'gu'), ' OK ')
+  const spelled = text.replace(new RegExp(`${approval}|\\bO\\.K\\b`, 'gu'), ' OK ')
   if (/[?¿؟\ufffd\p{Extended_Pictographic}]/u.test(spelled)) return null
   return ` ${spelled.replace(/[^\p{L}\d]+/gu, ' ')} `.replace(courtesies, '').split(' ').filter(Boolean)
 }
