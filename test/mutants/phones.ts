@@ -7,8 +7,8 @@ export const phoneMutants: Mutant[] = [
   {
     name: 'link-is-stored',
     file: 'coordinator/channels/sms/channel.ts',
-    find: 'text: textOf(outgoing, links, isRepeat()).stored',
-    replace: 'text: textOf(outgoing, links, isRepeat()).sent',
+    find: 'text: smsOf(outgoing, isRepeat(), links).stored',
+    replace: 'text: smsOf(outgoing, isRepeat(), links).sent',
     why: 'Whoever may read the pages may not answer them.',
     caughtBy: { file: phones, test: 'the link > appears only in the SMS' },
   },

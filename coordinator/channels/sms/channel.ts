@@ -64,7 +64,7 @@ export const sms: Channel = {
     const last = repeats ? await tryAll(unknownLast(gateways, first.gateway)) : first
     if (last.outcome === 'accepted') {
       const { links = true } = gateways.find(({ name }) => name === last.gateway) ?? {}
-      return { ...last, said: last.said ?? '', attempts, text: textOf(outgoing, links, isRepeat()).stored }
+      return { ...last, said: last.said ?? '', attempts, text: smsOf(outgoing, isRepeat(), links).stored }
     }
     const before = queued_by.map((name) => `${name}: queued there by an earlier attempt, but not sent`)
     const said = [
@@ -79,21 +79,26 @@ export const sms: Channel = {
   },
 }
 
-/** `stored` lacks the link, because whoever may read a notification may not answer it. */
+/**
+ * The text of every SMS. `stored` lacks the link, because whoever may read a notification may not answer it.
+ * `links` is the gateway's setting.
+ */
 export function smsOf(
   { alert, link }: Pick<OutgoingMessage, 'alert' | 'link'>,
   isRepeat: boolean,
+  links = true,
 ): { sent: string; stored: string } {
-  const base = link?.slice(0, link.lastIndexOf('/'))
-  // Reserve room for the longest token, so that every attempt has the same text.
-  const room = base === undefined ? 0 : (septets(base) ?? base.length) + 15
+  const room = links ? roomFor(link) : 'no_links'
   const { text: stored, hasRoomForLink } = composeSms(alert, room, isRepeat)
-  if (alert.type === 'test' && link !== null) return { sent: linkedTestSmsText(link), stored }
+  if (alert.type === 'test' && links && link !== null) return { sent: linkedTestSmsText(link), stored }
   return { sent: hasRoomForLink ? `${stored} ${link}` : stored, stored }
 }
 
-const textOf = ({ alert, link }: OutgoingMessage, withLink: boolean, isRepeat: boolean) =>
-  smsOf({ alert, link: withLink ? link : null }, isRepeat)
+/** Reserves room for the longest token, so that every attempt has the same text. */
+function roomFor(link: string | null): number {
+  const base = link?.slice(0, link.lastIndexOf('/'))
+  return base === undefined ? 0 : (septets(base) ?? base.length) + 15
+}
 
 function requestOf(
   to: string,
@@ -104,7 +109,7 @@ function requestOf(
 ): Sms {
   const { name, links = true, callbacks } = gateway
   const { id: reference } = outgoing
-  const text = textOf(outgoing, links, isRepeat).sent
+  const text = smsOf(outgoing, isRepeat, links).sent
   return urls && callbacks?.givesReceipts(urls.publicUrl)
     ? { to, text, reference, receiptUrl: urls.receipt(name, reference) }
     : { to, text, reference }

@@ -7,7 +7,7 @@ import { tidy } from '../text/tidy.ts'
 import { hasKeyword, wordingOf } from '../warnings/alerts.ts'
 import { andMore } from '../warnings/summary.ts'
 import { answerOutline } from './answer-text.ts'
-import { compose, part, type SmsText } from './compose.ts'
+import { compose, type LinkRoom, part, type SmsText } from './compose.ts'
 import { incidentOutline } from './incident-text.ts'
 import { installationOutline } from './installation-text.ts'
 import { impliedDomainOf, type Named, namesOf, wholeNameOf } from './names.ts'
@@ -32,10 +32,11 @@ export const smsText = (alert: Alert, linkRoom = 0): string => composeSms(alert,
  * `linkRoom`: how much to leave free for a link. `isRepeat`: it may have been delivered before. A duplicate
  * is better than a lost alert.
  */
-export function composeSms(alert: Alert, linkRoom = 0, isRepeat = false): SmsText {
+export function composeSms(alert: Alert, linkRoom: LinkRoom = 0, isRepeat = false): SmsText {
   const { keyword, before = '', named, more = '', parts } = outlineOf(alert)
   // The first word must tell a drill from an outage.
-  const repeated = keyword.startsWith('TEST') ? `${keyword} (repeat)` : `(repeat) ${keyword}`
+  const isDrill = alert.type === 'drill' || (alert.type === 'reply_answer' && alert.is_drill)
+  const repeated = isDrill ? `${keyword} (repeat)` : `(repeat) ${keyword}`
   const start = isRepeat ? repeated : keyword
   if (named === undefined) return compose([part('fixed', start), ...parts], linkRoom)
   const head = [

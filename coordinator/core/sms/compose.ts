@@ -5,6 +5,7 @@
 
 import { onOneLine, tidy } from '../text/tidy.ts'
 import { septets, toGsm7 } from './gsm7.ts'
+import { withoutLinks } from './without-links.ts'
 
 /** These are always sent, at least in their last form. A name keeps its first form for as long as it can. */
 const required = ['fixed', 'name', 'cause', 'monitors', 'escalation'] as const
@@ -45,15 +46,31 @@ export type SmsText = { text: string; hasRoomForLink: boolean }
 
 type Fits = (texts: readonly string[]) => boolean
 
-/**
- * `linkRoom`: how much to leave free for a link. A name is shortened to keep the link, but `lastNames` are
- * too mangled for that.
- */
+/** How much to leave free for a link. With `no_links`, nothing in the text may even look like one. */
+export type LinkRoom = number | 'no_links'
+
+/** A name is shortened to keep the link, but `lastNames` are too mangled for that. */
 export function compose(
   parts: readonly Part[],
-  linkRoom = 0,
+  linkRoom: LinkRoom = 0,
   lastNames: () => readonly string[] = () => [],
 ): SmsText {
+  if (linkRoom !== 'no_links') return choose(parts, linkRoom, lastNames)
+  const writtenWith = (dot: string) => {
+    const plain = (forms: readonly string[] = []) => forms.map((form) => withoutLinks(form, dot))
+    const rewritten = parts.map(({ role, forms, spare }) => ({
+      role,
+      forms: plain(forms),
+      spare: plain(spare),
+    }))
+    return choose(rewritten, 0, () => plain(lastNames()))
+  }
+  const clearest = writtenWith('(.)')
+  // An underscore needs no more room than a dot.
+  return leavingRoom(0, true)([clearest.text]) ? clearest : writtenWith('_')
+}
+
+function choose(parts: readonly Part[], linkRoom: number, lastNames: () => readonly string[]): SmsText {
   const names = parts.find(({ role }) => role === 'name')?.forms ?? ['']
   // Only the recipient's own names are worth three segments, not a server's emoji.
   const allowsUnicode = parts.some(

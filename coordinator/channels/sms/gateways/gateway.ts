@@ -41,7 +41,7 @@ export type Callbacks = {
 export type Gateway = {
   readonly name: string
   readonly kind: string
-  /** False: the texts for this gateway have no link. */
+  /** False: the texts for this gateway have no link, and nothing that looks like one. */
   readonly links?: boolean
   readonly callbacks?: Callbacks
   send(sms: Sms & { signal?: AbortSignal }): Promise<Acceptance>
