@@ -24,6 +24,7 @@ import type { Problem } from './core/operations/self-monitoring.ts'
 import type { DatabaseContext } from './flow/context.ts'
 import { StepLimits } from './flow/ingest/step-limits.ts'
 import { logUnreadableSecrets } from './flow/monitors/secrets.ts'
+import { knownGateways } from './flow/notifications/gateway-health.ts'
 import { Precedence } from './flow/queues/precedence.ts'
 import { KeyFollower } from './keys/key-follower.ts'
 import { openCoordinatorKeys } from './keys/root-key-check.ts'
@@ -45,6 +46,7 @@ import { hasOperatorSignedIn } from './store/access/sign-in-links.ts'
 import type { Database } from './store/db/database.ts'
 import { problemOf } from './store/db/errors.ts'
 import { openReplica } from './store/db/replica.ts'
+import { adoptEarlierTests } from './store/notifications/gateway-states.ts'
 import { startWorkerPools } from './worker-pool/start.ts'
 
 export type RunningCoordinator = {
@@ -140,8 +142,8 @@ function createSettings(
     runtime,
     secretKeys,
     cacheFile: join(config.dataDir, 'settings-cache.json'),
-    createGateways: (gateways) =>
-      createGateways(gateways, { runtime, write, network }).map((one) => reach.watch(one)),
+    createGateways: (gateways, fingerprint) =>
+      createGateways(gateways, { runtime, write, network }, fingerprint).map((one) => reach.watch(one)),
   })
 }
 
@@ -212,6 +214,7 @@ async function startOnce(
     const stepLimits = new StepLimits(runtime)
     const context = { ...createContext(options, database, settings), callbackUrls, precedence, stepLimits }
     stops.push(await followSettings(settings, context))
+    await adoptEarlierTests(database.system, knownGateways(settings.gateways))
     stops.push(await startHeartbeat(context))
     const managing = { ...context, keys, secretKeys, settings }
     const signInToken = await setUpOneHost(managing, options)

@@ -90,6 +90,8 @@ export type Sent = {
   gateway?: string
   attempts?: Attempt[]
   text?: string
+  /** The gateways that `attempts` name. The settings may have changed since. */
+  gateways?: readonly Gateway[]
   /** Part of this attempt may have arrived, although the `outcome` is not `unknown`. */
   inDoubt?: boolean
 }

@@ -19,6 +19,7 @@ export function detachedSettings({ proxyVariables, write, ...options }: Options)
     ...options,
     network,
     cacheFile: null,
-    createGateways: (gateways) => createGateways(gateways, { runtime: options.runtime, network, write }),
+    createGateways: (gateways, fingerprint) =>
+      createGateways(gateways, { runtime: options.runtime, network, write }, fingerprint),
   })
 }

@@ -9,7 +9,7 @@ import type { ForwardMailbox, Reference } from '../../common/wire/assignment.ts'
 import type { AccountSecret, SmtpAccount } from '../channels/email/account.ts'
 import type { Network } from '../channels/http/network.ts'
 import type { Heartbeat, LiveSettings, OperatorDestination } from '../channels/live-settings.ts'
-import { defaultGateways, type GatewaySettings } from '../channels/sms/gateways/config.ts'
+import { defaultGateways, type Fingerprint, type GatewaySettings } from '../channels/sms/gateways/config.ts'
 import type { Gateway } from '../channels/sms/gateways/gateway.ts'
 import type { ReadSecretKeys } from '../keys/secret-keys.ts'
 import type { Sql } from '../store/db/connection.ts'
@@ -53,7 +53,7 @@ export type SettingsOptions = {
   cacheFile: string | null
   /** What is stored, for a thread that can read neither the database nor the file. */
   stored?: StoredSettings
-  createGateways: (settings: readonly GatewaySettings[]) => readonly Gateway[]
+  createGateways: (settings: readonly GatewaySettings[], fingerprint: Fingerprint) => readonly Gateway[]
 }
 
 export class InstallationSettings implements LiveSettings {
@@ -275,6 +275,16 @@ export class InstallationSettings implements LiveSettings {
 
   #createGateways(): readonly Gateway[] {
     const settings = this.environment.sms_gateways ?? this.#stored.sms_gateways
-    return this.#options.createGateways(settings.length > 0 ? settings : defaultGateways)
+    const used = settings.length > 0 ? settings : defaultGateways
+    return this.#options.createGateways(used, (text) => this.#fingerprint(text))
+  }
+
+  /** Keyed, because a plain hash would allow guessing a password. SMS must also work without the key. */
+  #fingerprint(text: string): string | undefined {
+    try {
+      return this.#options.secretKeys().fingerprint(text)
+    } catch {
+      return undefined
+    }
   }
 }

@@ -641,6 +641,21 @@ alter table full_results enable row level security, force row level security;
 create policy customer on full_results using (customer_matches(customer_id));
 grant select, insert on full_results to mailscout_app;
 
+create table gateway_states (
+  fingerprint text primary key,
+  accepted_at timestamptz,
+  failed_at timestamptz,
+  said text,
+  is_certain boolean not null default false,
+  unavailable_since timestamptz,
+  rejected_numbers int[] not null default '{}'::int[],
+  affects_alerts boolean not null default false,
+  delivered_at timestamptz,
+  blocked_at timestamptz,
+  blocked_said text
+);
+grant select, insert, update on gateway_states to mailscout_app;
+
 create table gathered_warnings (
   customer_id uuid not null,
   id uuid not null,
@@ -1077,11 +1092,14 @@ create table pages (
   listed uuid[],
   answered_at timestamptz,
   drill_id uuid,
+  gateway_fingerprint text,
   unique (customer_id, id)
 );
 create index pages_about_destinations on pages (created_at)
   where kind in ('destination_disabled', 'destination_failing');
 create index pages_answered on pages (address, answered_at) where answered_at is not null;
+create index pages_answered_by_gateway on pages (gateway_fingerprint, accepted_at)
+  where answered_at is not null and doubts = 0;
 create index pages_by_acceptance on pages (accepted_at) where accepted_at is not null;
 create index pages_by_creation on pages (created_at);
 create index pages_by_customer on pages (customer_id, incident_id);
@@ -1713,11 +1731,16 @@ create table sms_tests (
   token_hash text unique,
   channel text not null default 'sms',
   outcome text not null default 'unknown',
-  response text
+  response text,
+  gateway_fingerprint text,
+  receipt jsonb
 );
+create index sms_tests_arrived on sms_tests (gateway_fingerprint, id) where arrived;
 create index sms_tests_by_address on sms_tests (address, id desc);
 create index sms_tests_by_creation on sms_tests (created_at);
 create index sms_tests_by_customer on sms_tests (customer_id, id desc);
+create index sms_tests_of_gateway on sms_tests (gateway_fingerprint, id)
+  where customer_id is null or (receipt ->> 'cause') = 'sender';
 alter table sms_tests enable row level security, force row level security;
 create policy customer on sms_tests using (customer_matches(customer_id))
   with check (customer_matches(customer_id));

@@ -409,6 +409,19 @@ export type Tables = {
     started_uptime_ms: number | null
     finished_uptime_ms: number | null
   }
+  gateway_states: {
+    fingerprint: string
+    accepted_at: number | null
+    failed_at: number | null
+    said: string | null
+    is_certain: boolean
+    unavailable_since: number | null
+    rejected_numbers: number[]
+    affects_alerts: boolean
+    delivered_at: number | null
+    blocked_at: number | null
+    blocked_said: string | null
+  }
   gathered_warnings: {
     customer_id: string
     id: string
@@ -675,6 +688,7 @@ export type Tables = {
     listed: string[] | null
     answered_at: number | null
     drill_id: string | null
+    gateway_fingerprint: string | null
   }
   pauses: {
     customer_id: string
@@ -1100,6 +1114,8 @@ export type Tables = {
     channel: string
     outcome: string
     response: string | null
+    gateway_fingerprint: string | null
+    receipt: unknown
   }
   stale_rollups: {
     customer_id: string

@@ -15,6 +15,7 @@ import { dryRun } from '../../store/db/dry-run.ts'
 import { change } from '../change.ts'
 import { type ApiServer, type RouteContext, read } from '../context.ts'
 import { forwardNotes } from '../monitors/no-forward-mailbox.ts'
+import { readGatewayNotes, usesSms } from '../notifications/gateway-notes.ts'
 import { validatorCompiler } from '../validation.ts'
 import { fileRoute } from './file-route.ts'
 import { readConfig } from './read-config.ts'
@@ -62,13 +63,16 @@ export function registerConfig(app: ApiServer, context: RouteContext): void {
         response: { 200: Applied },
       },
     },
-    (request, reply) => {
+    async (request, reply) => {
       const { identity: actor, query } = request
       const { dry_run = false, ...pruning } = query
       if (pruning.delete_customers && !pruning.prune) throw fieldError('delete_customers', 'needs prune')
       if (pruning.delete_customers && actor.scope !== 'operator')
         throw new MailscoutError('FORBIDDEN', "Only an operator may delete customers: use an operator's key")
       const { desired, errors } = readConfig(request.body, actor.customer_id === null)
+      const ofGateways = await readGatewayNotes(context, actor)
+      const owners = [desired.team, ...(desired.customers ?? []).map(({ lists }) => lists)]
+      const methods = owners.flatMap((lists) => lists?.contacts ?? []).map(({ fields }) => fields?.methods)
       const applyEntries = async (tx: Tx): Promise<Applied> => {
         const snapshot = await loadSnapshot(tx, actor, desired)
         const { steps, unchanged, kept, monitorIds, finish } = await applyConfig(
@@ -87,6 +91,7 @@ export function registerConfig(app: ApiServer, context: RouteContext): void {
           ...newLinkNotes(steps),
           ...coverageNotes(monitors),
           ...forwardNotes(context, actor, monitors),
+          ...(steps.length > 0 && usesSms(monitors, methods) ? ofGateways : []),
         ]
         await finish()
         return { dry_run, changes, unchanged, kept: kept.length, monitors, notes }

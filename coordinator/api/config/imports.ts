@@ -12,12 +12,14 @@ import { importBytesMax, importState } from '../../core/imports/rows.ts'
 import type { Sheet } from '../../core/imports/sheet.ts'
 import { readTable } from '../../core/imports/table.ts'
 import { releasedCreation } from '../../core/text/released-wording.ts'
+import { operatorReader } from '../../core/text/remedies.ts'
 import { coverageNotes } from '../../core/time-to-alert/coverage-notes.ts'
 import { fieldError } from '../../manage/errors.ts'
 import { createImport, readImport, removeImport, startImport } from '../../manage/imports/imports.ts'
 import { readFleetAbilities } from '../../store/monitors/discoveries.ts'
 import { change } from '../change.ts'
 import type { ApiServer, RouteContext } from '../context.ts'
+import { readGatewayNotes } from '../notifications/gateway-notes.ts'
 import { resourceRoutes } from '../resource.ts'
 import { fileRoute } from './file-route.ts'
 import { decodeTable, readCsv } from './read-csv.ts'
@@ -141,7 +143,9 @@ async function sheetsOf({ csv, csv_base64, file_base64 }: Static<typeof NewImpor
 
 type Stored = Awaited<ReturnType<typeof readImport>>
 
-async function importView({ database, settings }: RouteContext): Promise<(stored: Stored) => Import> {
+async function importView(context: RouteContext): Promise<(stored: Stored) => Import> {
+  const { database, settings } = context
+  const [gatewayNote] = await readGatewayNotes(context, operatorReader)
   const fleet = await readFleetAbilities(database.system)
   return (stored) => {
     const { id, service_level, preset, ignored_columns, ignored_sheets, is_started, created_at } = stored
@@ -155,7 +159,7 @@ async function importView({ database, settings }: RouteContext): Promise<(stored
       ignored_sheets,
       obstacles: obstaclesOf(
         rows.map(({ outcome }) => outcome),
-        { fleet, hasForwardMailbox: settings.forwardMailbox !== null },
+        { fleet, hasForwardMailbox: settings.forwardMailbox !== null, gatewayNote },
       ),
       rows: rows.map(showRow),
       created_at: isoTime(created_at),

@@ -9,6 +9,7 @@ import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { forwardNotes } from '../monitors/no-forward-mailbox.ts'
 import { noReturnDomains, prepareGuides } from '../monitors/responder.ts'
+import { readGatewayNotes, usesSms } from '../notifications/gateway-notes.ts'
 import { showChange } from './config.ts'
 
 const schema = {
@@ -33,6 +34,7 @@ export function registerOnboarding(app: ApiServer, context: ApiContext): void {
   app.post('/customers/onboard', { config: { needs: 'operator' }, schema }, async (request, reply) => {
     const { responder_system: system = 'postfix', ...input } = request.body
     const guideOf = await prepareGuides(context)
+    const ofGateways = await readGatewayNotes(context, request.identity)
     return change(context, { request, reply }, async (tx): Promise<Onboarded> => {
       const { customer, monitors, changes, notes: found, ...ids } = await onboard(tx, request.identity, input)
       const notes = new Set(customer.suspended_at === null ? found : [suspended, ...found])
@@ -46,6 +48,8 @@ export function registerOnboarding(app: ApiServer, context: ApiContext): void {
       }
       const mailbox = context.settings.forwardMailbox?.address
       for (const note of forwardNotes(context, request.identity, monitors)) notes.add(note)
+      const methods = (input.contacts ?? []).map((contact) => contact.methods)
+      if (usesSms(monitors, methods)) for (const note of ofGateways) notes.add(note)
       const shown = monitors.map((monitor) => ({
         ...monitor,
         responder_command: commandOf(monitor),

@@ -1,4 +1,5 @@
 import type { Static } from 'typebox'
+import { isoTime } from '../../../common/durations.ts'
 import type { Outlets } from '../../channels/channel.ts'
 import { callError, numberOf } from '../../channels/voice/account.ts'
 import type { ShownDestination } from '../../contract/notifications/destinations.ts'
@@ -17,6 +18,7 @@ export function showDestination(
     disabled_reason = null,
     failing_reason = null,
     new_secret = null,
+    answered_ms = null,
   } = method
   return {
     id,
@@ -30,6 +32,7 @@ export function showDestination(
           (failing_reason && `keeps failing: ${failing_reason.replace(/\.$/, '')}`))
         : `is disabled after the response: ${disabled_reason}`,
     ...(kind === 'sms' ? {} : { disabled: disabled_reason !== null }),
+    ...(answered_ms !== null && { answered_at: isoTime(answered_ms) }),
   }
 }
 

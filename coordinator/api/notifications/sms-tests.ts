@@ -3,15 +3,18 @@
 import type { FastifyRequest } from 'fastify'
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
-import { MailscoutError } from '../../../common/errors.ts'
+import { errorMessage, MailscoutError } from '../../../common/errors.ts'
 import { operatorPhoneOf } from '../../channels/live-settings.ts'
+import { phoneNumber } from '../../channels/sms/channel.ts'
 import type { Gateway } from '../../channels/sms/gateways/gateway.ts'
 import { Answer, NewTest, SmsTest } from '../../contract/notifications/sms-tests.ts'
 import { ById, listOf, OwnedListQuery } from '../../contract/schemas.ts'
 import { testsPerAddressMax } from '../../core/notifications/test-limits.ts'
+import { countryOfPhone } from '../../core/sms/phone-numbers.ts'
 import type { Tested } from '../../flow/notifications/test-message.ts'
 import { audit, type Tx } from '../../manage/actor.ts'
 import { fieldError, found } from '../../manage/errors.ts'
+import { onlyCountry } from '../../store/access/customers.ts'
 import { findContact } from '../../store/alerting/contacts.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Whose } from '../../store/db/listing.ts'
@@ -24,6 +27,7 @@ import { runTest } from './run-test.ts'
 const show = (request: FastifyRequest, row: TestRow): Static<typeof SmsTest> => ({
   ...row,
   attempts: request.identity.customer_id === null ? row.attempts : [],
+  receipt: request.identity.customer_id === null ? (row.receipt?.said ?? null) : null,
   created_at: isoTime(row.created_at),
   answered_at: isoOrNull(row.answered_at),
 })
@@ -152,10 +156,12 @@ async function recipientOf(
     if (identity.scope !== 'operator')
       throw fieldError('contact_id', 'is required: name the contact whose phone to test')
     const operatorPhone = operatorPhoneOf(settings)
+    if (body.gateway !== undefined && body.address !== undefined)
+      return { customer_id: null, address: await readAnyPhone(sql, body.address, operatorPhone) }
     if (operatorPhone === null)
       throw new MailscoutError(
         'CONFLICT',
-        'The operator has no phone: add one in the settings, or name a contact_id',
+        'The operator has no phone: give a gateway and an address, or name a contact_id',
       )
     const own = settings.operator.flatMap(({ address, destination }) =>
       destination.kind === 'sms' ? [address] : [],
@@ -169,6 +175,16 @@ async function recipientOf(
   if (body.address === undefined && phones.length === 1)
     return { customer_id: contact.customer_id, address: only }
   return { customer_id: contact.customer_id, address: phoneAmong(phones, body.address, "this contact's") }
+}
+
+/** The operator has no country setting, so a national number is that of its customers or its own phone. */
+async function readAnyPhone(sql: Sql, typed: string, operatorPhone: string | null): Promise<string> {
+  const country = (await onlyCountry(sql)) ?? countryOfPhone(operatorPhone ?? '')
+  try {
+    return phoneNumber.read(typed, country)
+  } catch (error) {
+    throw fieldError('address', errorMessage(error))
+  }
 }
 
 function phoneAmong(phones: readonly string[], typed: string | undefined, whose: string): string {

@@ -1,6 +1,7 @@
 /** The settings that the operator can change without a restart. */
 
 import type { Static } from 'typebox'
+import { isoTime } from '../../../common/durations.ts'
 import { Settings, SettingsChange } from '../../contract/settings/settings.ts'
 import { builtInProbeId } from '../../core/operations/built-in.ts'
 import { showAccount, showMailAccount } from '../../manage/access/account-login.ts'
@@ -11,6 +12,7 @@ import { changeSettings, readStored, type SavedSettings, variables } from '../..
 import { maskedUrl, withMasks } from '../../settings/masks.ts'
 import { alertAccountOf } from '../../settings/stored.ts'
 import { problemsOfOperator } from '../../store/notifications/destinations.ts'
+import { readOperatorAnswers } from '../../store/notifications/sms-way.ts'
 import { lockSettings } from '../../store/settings/settings.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
@@ -28,6 +30,11 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
     const smtp = environment.smtp ?? stored.smtp
     const { builtIn } = context.setup
     const problems = await problemsOfOperator(sql)
+    const answers = await readOperatorAnswers(
+      sql,
+      settings.operator.map(({ address }) => address),
+    )
+    const phoneAnsweredMs = answers.get(environment.operator_phone ?? '')
     const outlets = {
       gateways: settings.gateways,
       network: settings.network,
@@ -52,7 +59,10 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
       rdap_enabled: environment.rdap_enabled ?? stored.rdap_enabled,
       rdap_bootstrap_url: environment.rdap_bootstrap_url ?? stored.rdap_bootstrap_url,
       operator_destinations: stored.operator_destinations.map((one) =>
-        showDestination({ ...one, ...problems.get(one.address) }, outlets),
+        showDestination(
+          { ...one, ...problems.get(one.address), answered_ms: answers.get(one.address) ?? null },
+          outlets,
+        ),
       ),
       operator_phone: environment.operator_phone,
       locked: {
@@ -70,7 +80,8 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
     }
     const { built_in_probe: _, locked: __, ...editable } = shown
     const operator_destinations = shownMethods(stored.operator_destinations)
-    return { ...shown, etag: etagOf({ ...editable, operator_destinations }) }
+    const answered = phoneAnsweredMs !== undefined && { operator_phone_answered_at: isoTime(phoneAnsweredMs) }
+    return { ...shown, ...answered, etag: etagOf({ ...editable, operator_destinations }) }
   }
 
   app.get(

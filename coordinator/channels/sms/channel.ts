@@ -64,7 +64,13 @@ export const sms: Channel = {
     const last = repeats ? await tryAll(unknownLast(gateways, first.gateway)) : first
     if (last.outcome === 'accepted') {
       const { links = true } = gateways.find(({ name }) => name === last.gateway) ?? {}
-      return { ...last, said: last.said ?? '', attempts, text: smsOf(outgoing, isRepeat(), links).stored }
+      return {
+        ...last,
+        said: last.said ?? '',
+        attempts,
+        gateways,
+        text: smsOf(outgoing, isRepeat(), links).stored,
+      }
     }
     const before = queued_by.map((name) => `${name}: queued there by an earlier attempt, but not sent`)
     const said = [
@@ -72,10 +78,16 @@ export const sms: Channel = {
       ...attempts.map(({ gateway, error, outcome }) => `${gateway}: ${error ?? outcome}`),
     ]
     // Retry even after a rejection. The cause may be lack of credit or a wrong password, which can be fixed
-    // during the outage, and gateways do not distinguish these from a nonexistent number.
+    // during the outage, and not all gateways distinguish these from a nonexistent number.
     const isUnknown = last.outcome !== 'failed'
     const inDoubt = isUnknown || first.outcome === 'unknown'
-    return { outcome: isUnknown ? 'unknown' : 'unavailable', inDoubt, said: said.join('; '), attempts }
+    return {
+      outcome: isUnknown ? 'unknown' : 'unavailable',
+      inDoubt,
+      said: said.join('; '),
+      attempts,
+      gateways,
+    }
   },
 }
 

@@ -2,7 +2,7 @@
 import { Type } from 'typebox'
 import { channelKinds } from '../../core/notifications/channels.ts'
 import { nameSchemas } from '../names.ts'
-import { field, MethodId, oneOf, orNull, query, Truth } from '../schemas.ts'
+import { field, MethodId, oneOf, orNull, query, Time, Truth } from '../schemas.ts'
 
 const kind = field(oneOf(...channelKinds), 'The channel', 'sms')
 const address = Type.String({
@@ -33,6 +33,11 @@ const secret = field(
 )
 const notice = field(orNull(Extra), 'Why alerts may not reach it; null if no problem is known', null)
 const disabled = field(Truth, 'It is gone for good. A successful test message enables it again', false)
+const answered_at = field(
+  Time,
+  'When a notification to it was last answered by its link, a reply or a key press. Absent if none was',
+  '2026-10-05T08:40:41.002Z',
+)
 const monthly_test = Type.Optional(
   field(Truth, 'Send it a test alert every 30 days, on a working day. Default: false', false),
 )
@@ -49,6 +54,7 @@ export const NewDestination = query({
   id: Type.Optional(field(MethodId, 'The method that this one replaces, and whose secrets it may keep')),
   notice: Type.Optional(field(notice, `As in a response${ignored}`)),
   disabled: Type.Optional(field(disabled, `As in a response${ignored}`)),
+  answered_at: Type.Optional(field(answered_at, `As in a response${ignored}`)),
 })
 
 export const ShownDestination = Type.Object({
@@ -61,6 +67,7 @@ export const ShownDestination = Type.Object({
   monthly_test,
   notice,
   disabled: Type.Optional(disabled),
+  answered_at: Type.Optional(answered_at),
 })
 
 nameSchemas({ ContactMethod: ShownDestination, NewContactMethod: NewDestination, Channel: kind })

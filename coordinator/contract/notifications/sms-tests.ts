@@ -10,8 +10,10 @@ export const NewTest = Type.With(
     address: Type.Optional(
       Type.String({
         maxLength: 40,
-        expects: 'one of the phone numbers of the contact',
-        description: 'The phone number to test, if the contact or the operator has several',
+        expects: 'a phone number',
+        description:
+          'The phone number to test, if the contact or the operator has several. With `gateway` and ' +
+          'without `contact_id`, it may be any number',
         examples: ['+61412345678'],
       }),
     ),
@@ -57,6 +59,11 @@ export const SmsTest = Type.Object({
     Type.Union([Type.Boolean(), Type.Null()]),
     'Whether the SMS was received, as a person or a delivery receipt has reported; null if neither has',
     true,
+  ),
+  receipt: field(
+    orNull(Text),
+    'What its delivery receipt says; null without one. Visible to operators only',
+    'delivered',
   ),
   answered_at: field(orNull(Time), 'When that was reported; null if not yet', '2026-10-05T08:40:41.002Z'),
 })

@@ -5,7 +5,7 @@ import { countries } from '../../core/sms/phone-numbers.ts'
 import { oauthLogins } from '../monitors/login.ts'
 import { nameSchemas } from '../names.ts'
 import { NewDestination, ShownDestination } from '../notifications/destinations.ts'
-import { Detail, Etag, field, oneOf, orNull, query, Truth } from '../schemas.ts'
+import { Detail, Etag, field, oneOf, orNull, query, Time, Truth } from '../schemas.ts'
 import { MailAccount } from './mail-account.ts'
 import { host, line, mailbox, port, secret } from './setting-fields.ts'
 
@@ -188,6 +188,13 @@ const readOnly = {
     orNull(Variable),
     '`MAILSCOUT_OPERATOR_PHONE`; null if it is not set. Read-only',
     null,
+  ),
+  operator_phone_answered_at: Type.Optional(
+    field(
+      Time,
+      'When a notification to `operator_phone` was last answered. Read-only',
+      '2026-10-05T08:40:41.002Z',
+    ),
   ),
   locked: Type.Object(
     {

@@ -13,9 +13,15 @@ export const obstacleCodes = [
   'no_forward_mailbox',
   'port_25_blocked',
   'no_alerts',
+  'sms_gateway',
 ] as const
 export type Obstacle = { code: (typeof obstacleCodes)[number]; monitors: number; text: string }
-export type Abilities = { fleet: readonly FleetProbe[]; hasForwardMailbox: boolean }
+/** `gatewayNote`: set while an SMS gateway is untested or failing. */
+export type Abilities = {
+  fleet: readonly FleetProbe[]
+  hasForwardMailbox: boolean
+  gatewayNote?: string | undefined
+}
 
 function causeOf(monitor: Planned, { fleet, hasForwardMailbox }: Abilities): Obstacle['code'] | undefined {
   const { port, dns_only } = monitor.target
@@ -28,7 +34,7 @@ function causeOf(monitor: Planned, { fleet, hasForwardMailbox }: Abilities): Obs
   return isBlocked ? 'port_25_blocked' : undefined
 }
 
-const texts: Record<Obstacle['code'], (monitors: string) => string> = {
+const texts: Record<Obstacle['code'], (monitors: string, abilities: Abilities) => string> = {
   no_probe: (monitors) => `There is no probe, so ${monitors} cannot be tested. Add a probe.`,
   old_probes: (monitors) => `The probes are too old for ${monitors}. Upgrade them.`,
   no_mail_account: (monitors) =>
@@ -41,16 +47,25 @@ const texts: Record<Obstacle['code'], (monitors: string) => string> = {
   no_alerts: (monitors) =>
     `Nobody is alerted about ${monitors}. Add a contact to those rows, or give the service level a ` +
     'team policy.',
+  sms_gateway: (_, { gatewayNote = '' }) => gatewayNote,
 }
 
 export function obstaclesOf(outcomes: readonly RowOutcome[], abilities: Abilities): Obstacle[] {
   const causes = outcomes.flatMap(({ details = [], alerts_nobody }) =>
-    details.flatMap(({ monitor }) =>
-      monitor === undefined ? [] : [causeOf(monitor, abilities), alerts_nobody && 'no_alerts'],
+    details.flatMap(({ monitor, coverage }) =>
+      monitor === undefined
+        ? []
+        : [
+            causeOf(monitor, abilities),
+            alerts_nobody && 'no_alerts',
+            abilities.gatewayNote && coverage?.uses_sms && 'sms_gateway',
+          ],
     ),
   )
   return obstacleCodes.flatMap((code) => {
     const monitors = causes.filter((cause) => cause === code).length
-    return monitors === 0 ? [] : { code, monitors, text: texts[code](several(monitors, 'monitor')) }
+    return monitors === 0
+      ? []
+      : { code, monitors, text: texts[code](several(monitors, 'monitor'), abilities) }
   })
 }

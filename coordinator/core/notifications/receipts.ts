@@ -2,8 +2,8 @@ import { minuteMs } from '../../../common/durations.ts'
 import { type GatewayName, isConsole } from '../sms/delivery.ts'
 import type { ChannelKind } from './channels.ts'
 
-/** `unanswered` is for calls only. */
-export type Receipt = { delivery: 'delivered' | 'failed' | 'unanswered'; said: string }
+/** `unanswered` is for calls only. `cause`: a carrier blocked the sender, and not the number. */
+export type Receipt = { delivery: 'delivered' | 'failed' | 'unanswered'; said: string; cause?: 'sender' }
 /** Keyed by gateway name. */
 export type Receipts = Partial<Record<string, Receipt>>
 
@@ -25,7 +25,7 @@ export type AcceptedNotification = {
   is_handled: boolean
 }
 
-export type DeliveryChange = {
+export type DeliveryChange = Pick<Receipt, 'cause'> & {
   delivery: Exclude<DeliveryState, 'awaited'>
   gateway: string
   said: string | null

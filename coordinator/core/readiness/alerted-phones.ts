@@ -1,4 +1,4 @@
-/** Finds steps of the policies in use that alert nobody, and phones that no test SMS has reached. */
+/** Finds steps of the policies in use that alert nobody, and phones that no SMS has reached. */
 import { alertsOneOf, contactsIn, type Rotations, type UsedPolicy } from './targets.ts'
 
 export type ContactPhone = { contact_id: string; address: string }
@@ -6,8 +6,8 @@ export type ContactPhone = { contact_id: string; address: string }
 export type SilentStep = { policy_id: string; step: number }
 
 /**
- * `reached`: phones for which a test SMS is confirmed to have arrived. `reachable`: the contacts that have a
- * working method on another channel.
+ * `reached`: phones at which an SMS is known to have arrived. `reachable`: the contacts that have a working
+ * method on another channel.
  */
 export function reviewPhones(
   policies: readonly UsedPolicy[],

@@ -5,7 +5,7 @@ import type { ForwardLoad } from '../quotas/forward-quota.ts'
 import type { MailboxUse } from '../quotas/monitor-quota.ts'
 import type { LoadedProbe } from '../quotas/probe-quota.ts'
 import type { RelayLoad } from '../quotas/relay-cap.ts'
-import type { GatewayName, OperatorSmsTest, StuckNotifications } from '../sms/delivery.ts'
+import type { GatewayName } from '../sms/delivery.ts'
 import type { InstallationEvidence } from '../warnings/evidence.ts'
 import type { Named, Some } from './item.ts'
 import type { OnCallGap } from './on-call.ts'
@@ -39,8 +39,10 @@ export type ReadinessFacts = InstallationEvidence & {
   email_only: Some<Named & { customer: string }>
   /** Those by which a severe warning reaches nobody. `is_chosen`: all are set to send no warnings. */
   unwarned: Some<Named & { customer: string }> & { is_chosen: boolean }
-  operator_tests: readonly (OperatorSmsTest & { id: string; state: string })[]
-  stuck: StuckNotifications | null
+  /** To the operator's phone, newest first. */
+  operator_tests: readonly OperatorSmsTest[]
+  /** When a notification to that phone was last answered. */
+  operator_answered_ms: number | null
   unusable_blocklists: readonly string[]
   /** The monitors with a quorum above 1. Empty if there are reference servers. */
   quorum_groups: readonly MonitorGroup[]
@@ -68,9 +70,12 @@ export type ReadinessFacts = InstallationEvidence & {
   on_call_gaps: readonly OnCallGap[]
   /** Steps that reach no phone, in policies that monitors use. */
   silent_steps: Some<Named & { customer: string; step: number }>
-  /** Phones that a monitor's policy alerts, but for which no test SMS is confirmed to have arrived. */
+  /** Phones that a monitor's policy alerts, but at which no SMS is known to have arrived. */
   untested: Some<UntestedPhone>
 }
+
+/** `arrived` is null until somebody confirms or denies it. */
+export type OperatorSmsTest = { id: string; state: string; created_ms: number; arrived: boolean | null }
 
 export type UntestedPhone = Named & {
   customer: string

@@ -1,6 +1,6 @@
 /** Readiness items about settings, the public URL, and whether there are monitors that alert somebody. */
 
-import { smsDelivery } from '../sms/delivery.ts'
+import { isConsole } from '../sms/delivery.ts'
 import { call, isLocal, withKey } from './commands.ts'
 import type { ReadinessFacts } from './facts.ts'
 import { item, plural, type ReadinessItem, type ReadinessStep, some, step } from './item.ts'
@@ -36,7 +36,7 @@ export function publicAddress(facts: ReadinessFacts): ReadinessItem {
   const { public_url: url } = facts
   const title = 'Public URL'
   if (!isLocal(url)) return item('public_url', title, 'ok', `The public URL is ${url}.`)
-  if (smsDelivery(facts, [], null) === 'terminal')
+  if (facts.isDemo && facts.gateways.every(isConsole))
     return item('public_url', title, 'ok', `${url}: everything runs on this machine (demo).`)
   const port = new URL(url).port || '80'
   return item('public_url', title, 'warning', `The public URL is ${url}, which only works on this machine.`, {

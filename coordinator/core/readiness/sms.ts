@@ -1,5 +1,5 @@
-import { formatDuration } from '../../../common/durations.ts'
-import { type GatewayName, gatewayStatus, isConsole, smsDelivery } from '../sms/delivery.ts'
+import { type GatewayEvidence, gatewayStatus, isConsole, isFailing, smsDelivery } from '../sms/delivery.ts'
+import { gatewayText, lostSmsAdvice } from '../sms/gateway-text.ts'
 import { smsExceeded } from '../warnings/kinds/installation/sms-exceeded.ts'
 import { call, setting, withKey } from './commands.ts'
 import type { ReadinessFacts, UntestedPhone } from './facts.ts'
@@ -17,13 +17,20 @@ import {
 import { isLone } from './lone.ts'
 
 const terminalText = 'SMS are printed on the terminal (demo).'
-const isDemo = (facts: ReadinessFacts): boolean => smsDelivery(facts, [], null) === 'terminal'
+const isDemo = (facts: ReadinessFacts): boolean => facts.isDemo && facts.gateways.every(isConsole)
+/** Then a missing test SMS says nothing about a number. */
+const hasNoWorkingGateway = (facts: ReadinessFacts): boolean =>
+  smsDelivery(facts.sms_gateways, facts.isDemo) === 'failing'
+const gatewayFirst = {
+  consequence: 'No number can be checked while no SMS gateway works.',
+  steps: [step('Repair an SMS gateway first (see above).')],
+}
 
 const gatewayExample = `MAILSCOUT_SMS_GATEWAYS='[{"kind":"kannel","account":"USER","secret":"PASSWORD"}]'`
 
 export function smsGateways(facts: ReadinessFacts): ReadinessItem {
   const title = 'SMS gateways'
-  const real = facts.gateways.filter((gateway) => !isConsole(gateway))
+  const real = facts.sms_gateways
   if (real.length === 0) {
     if (isDemo(facts)) return item('sms_gateways', title, 'ok', terminalText)
     const { sms, others } = facts.in_use
@@ -42,74 +49,48 @@ export function smsGateways(facts: ReadinessFacts): ReadinessItem {
       ],
     })
   }
-  const way = smsDelivery(facts, facts.operator_tests, facts.stuck)
-  const states = real.map((gateway) => ({ gateway, ...textOf(facts, gateway) }))
-  const isHealthy = states.every(({ well }) => well)
-  const status: Status = way === 'failing' ? 'failing' : isHealthy ? 'ok' : 'warning'
-  const warning = [stuckText(facts), ...states.map(({ text }) => text)].filter((text) => text !== null)
-  return item('sms_gateways', title, status, warning.join(' '), {
+  const isHealthy = real.every((gateway) => gatewayStatus(gateway).status === 'proven')
+  const status: Status = hasNoWorkingGateway(facts) ? 'failing' : isHealthy ? 'ok' : 'warning'
+  const finding = real.map((gateway) => gatewayText(gateway, facts.now_ms)).join(' ')
+  return item('sms_gateways', title, status, finding, {
     consequence:
       status === 'failing'
         ? 'No alert can reach a phone.'
         : status === 'ok'
           ? null
           : 'SMS delivery is not verified, so an alert may not arrive.',
-    steps: isHealthy && status === 'ok' ? [] : gatewaySteps(facts),
-    testable: facts.operator_phone === null ? [] : real.map((gateway) => testable(facts, gateway)),
+    steps: isHealthy ? [] : gatewaySteps(facts),
+    testable: facts.operator_phone === null ? [] : real.map(testable),
   })
 }
 
-function stuckText({ stuck, now_ms }: ReadinessFacts): string | null {
-  if (stuck === null) return null
-  const waited = formatDuration(now_ms - stuck.since_ms)
-  return `No gateway is accepting SMS: a message has been waiting for ${waited} (${stuck.error}).`
-}
-
-function textOf(
-  { operator_tests, now_ms }: ReadinessFacts,
-  { name }: GatewayName,
-): { well: boolean; text: string } {
-  const state = gatewayStatus(name, operator_tests)
-  const when = 'at_ms' in state ? ago(state.at_ms, now_ms) : ''
-  switch (state.status) {
-    case 'untested':
-      return { well: false, text: `${name} has never been tested.` }
-    case 'refusing':
-      return { well: false, text: `${name} did not accept the test SMS ${when}: ${state.said}` }
-    case 'lost':
-      return { well: false, text: `${name} accepted the test SMS ${when}, but it did not arrive.` }
-    case 'unanswered':
-      return { well: false, text: `${name} accepted a test SMS ${when}: has it arrived?` }
-    case 'proven':
-      return { well: true, text: `A test SMS through ${name} arrived ${when}.` }
-  }
-}
-
 function gatewaySteps(facts: ReadinessFacts): ReadinessStep[] {
-  const { public_url, gateways, operator_phone, operator_tests } = facts
-  if (operator_phone === null)
-    return [step('Add your phone number under Settings > Alerts about Mailscout. Gateway tests go to it.')]
-  const real = gateways.filter((gateway) => !isConsole(gateway)).map(({ name }) => name)
-  const refusing = real.filter((name) => gatewayStatus(name, operator_tests).status === 'refusing')
+  const { public_url, sms_gateways: gateways, operator_phone: phone } = facts
+  const namesOf = (wanted: string) =>
+    gateways.filter((one) => gatewayStatus(one).status === wanted).map(({ name }) => name)
+  const refusing = namesOf('refusing')
   const remedy =
     `Check the gateway's error, and correct the settings of ${listed(refusing)} under Settings. If ` +
     'they are in MAILSCOUT_SMS_GATEWAYS, correct them there and restart Mailscout.'
+  const next = gateways.find(isFailing) ?? gateways.find((one) => gatewayStatus(one).status !== 'proven')
+  const send =
+    phone === null
+      ? 'Send a test SMS to your phone under Settings > SMS gateways'
+      : `Send a test SMS to ${phone.address} with the button`
+  const request = { gateway: next?.name, ...(phone === null && { address: 'YOUR_NUMBER' }) }
   return [
     ...(refusing.length > 0 ? [step(remedy)] : []),
-    isLone(facts)
-      ? step(`Send a test SMS to ${operator_phone.address} with the button.`)
-      : withKey(
-          `Send a test SMS to ${operator_phone.address} with the button or the API`,
-          call(public_url, 'sms-tests', { gateway: refusing[0] ?? real[0] }),
-        ),
+    ...(namesOf('lost').length > 0 ? [step(lostSmsAdvice)] : []),
+    isLone(facts) ? step(`${send}.`) : withKey(`${send} or the API`, call(public_url, 'sms-tests', request)),
     step('Then confirm whether it arrived.'),
   ]
 }
 
-const testable = ({ operator_tests }: ReadinessFacts, { name }: GatewayName): Testable => {
-  const newest = operator_tests.find(({ attempts }) => attempts.some(({ gateway }) => gateway === name))
-  return { name, request: { gateway: name }, unanswered_id: awaitsAnswer(newest) ? newest.id : null }
-}
+const testable = ({ name, test }: GatewayEvidence): Testable => ({
+  name,
+  request: { gateway: name },
+  unanswered_id: test?.arrived === null ? test.id : null,
+})
 
 const awaitsAnswer = <T extends { state: string; arrived: boolean | null }>(
   test: T | null | undefined,
@@ -117,7 +98,7 @@ const awaitsAnswer = <T extends { state: string; arrived: boolean | null }>(
   test !== null && test !== undefined && test.arrived === null && ['accepted', 'unknown'].includes(test.state)
 
 export function operatorPhone(facts: ReadinessFacts): ReadinessItem {
-  const { operator_phone: phone, operator_tests: tests, now_ms } = facts
+  const { operator_phone: phone, operator_tests: tests, operator_answered_ms: answeredMs, now_ms } = facts
   const title = 'Alerts about Mailscout'
   const working = facts.operator_others.flatMap(({ channel, works }) => (works ? [channel] : []))
   if (working.length > 0 && phone?.error == null)
@@ -144,6 +125,13 @@ export function operatorPhone(facts: ReadinessFacts): ReadinessItem {
       steps: [set],
     })
   const answered = tests.find(({ arrived }) => arrived !== null)
+  if (answeredMs !== null && answeredMs > (answered?.created_ms ?? 0))
+    return item(
+      'operator_phone',
+      title,
+      'ok',
+      `An alert or drill to ${phone.address} was answered ${ago(answeredMs, now_ms)}.`,
+    )
   if (answered?.arrived === true) {
     return item(
       'operator_phone',
@@ -162,6 +150,7 @@ export function operatorPhone(facts: ReadinessFacts): ReadinessItem {
   return item('operator_phone', title, answered === undefined ? 'warning' : 'failing', warning, {
     consequence: 'If the number is wrong, you will miss alerts about unhealthy probes and Mailscout itself.',
     steps: [step('Once a gateway is configured, send a test SMS and confirm whether it arrived.')],
+    ...(hasNoWorkingGateway(facts) && gatewayFirst),
     testable: facts.gateways.every(isConsole)
       ? []
       : [{ name: phone.address, request: {}, unanswered_id: waits ? newest.id : null }],
@@ -200,7 +189,12 @@ export function contacts(facts: ReadinessFacts): ReadinessItem {
   if (!facts.in_use.sms) return item('contacts', title, 'ok', 'No contact is alerted by SMS.')
   if (isDemo(facts)) return item('contacts', title, 'ok', terminalText)
   if (count === 0)
-    return item('contacts', title, 'ok', 'A test SMS has arrived on every phone that gets alerts.')
+    return item(
+      'contacts',
+      title,
+      'ok',
+      'A test SMS, an alert or a drill has arrived on every phone that gets alerts.',
+    )
   const wrong = first.filter(({ error }) => error !== null)
   const warning =
     wrong.length > 0
@@ -215,6 +209,7 @@ export function contacts(facts: ReadinessFacts): ReadinessItem {
           : 'Send a test SMS and ask the contact whether it arrived.',
       ),
     ],
+    ...(wrong.length === 0 && hasNoWorkingGateway(facts) && gatewayFirst),
     concerns: { count, first: first.map(({ id, name }) => ({ kind: 'contact', id, name })) },
     testable: facts.gateways.every(isConsole)
       ? []

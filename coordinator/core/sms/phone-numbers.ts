@@ -86,6 +86,8 @@ const parse = (text: string, country: Country | null): PhoneNumber | undefined =
     ...(country === null ? {} : { defaultCountry: country }),
   })
 
+export const countryOfPhone = (stored: string): Country | null => parse(stored, null)?.country ?? null
+
 const isMobile = (number: PhoneNumber): boolean => /MOBILE/.test(number.getType() ?? '')
 
 export function mobileNumber(text: string, country: Country | null = null): string | undefined {

@@ -1,4 +1,4 @@
-/** Rewrites a text for carriers that drop any SMS with a link. Their filters also take a bare domain for one. */
+/** Rewrites a text for carriers that drop SMS with links. Their filters also take a bare domain for one. */
 import { onOneLine } from '../text/tidy.ts'
 import { toGsm7 } from './gsm7.ts'
 

@@ -43,6 +43,8 @@ export type Coverage = Pick<
   alerts: 'no_policy' | 'nobody' | 'once' | 'again'
   /** The channels of its contacts for which the installation has no gateway or account. */
   missing_channels: ChannelKind[]
+  /** Absent in the previews of imports that versions up to 0.7 have stored. */
+  uses_sms?: boolean
   /** It sends test messages, and no probe can send them and receive the replies. */
   lacks_mail_account: boolean
   /** Null unless Quick is faster. It has `period_s` if that is shorter, which a sending limit may forbid. */
@@ -75,6 +77,7 @@ export function coverageOf(
     independent_locations: independentCount(working.map((domain) => ({ domain }))),
     alerts: alertsOf(policies, notSetUp),
     missing_channels: notSetUp.filter((channel) => used.has(channel)),
+    uses_sms: used.has('sms'),
     lacks_mail_account: probes.length > 0 && probes.every((probe) => needsMailAccount(probe, monitor)),
     quick: quick !== null && quick.detection_bound_s < detection_bound_s ? quick : null,
   }

@@ -22,6 +22,7 @@ import type { FailingWork } from '../operations/failing-work.ts'
 import type { Trace } from '../probe-problems/shared.ts'
 import type { Dependency, Registration } from '../registrations/registration.ts'
 import type { ServerEvidence } from '../reporters/evidence.ts'
+import type { GatewayEvidence } from '../sms/delivery.ts'
 
 export type EvidenceBySubject = {
   monitor: MonitorEvidence
@@ -192,6 +193,8 @@ export type InstallationEvidence = {
   silent_monitors: readonly SilentMonitors[]
   shared_refusals?: readonly AlikeRefusals[]
   sms_overages: readonly SmsOverage[]
+  /** All but the console. */
+  sms_gateways: readonly GatewayEvidence[]
   /** Known only once the probes have been reviewed. `fleet_ids`: the probes that should be testing. */
   probe_faults?: { faults: readonly TracedFault[]; fleet_ids: readonly string[] }
 }

@@ -16,6 +16,7 @@ import { reportMailboxFailing } from './kinds/installation/report-mailbox.ts'
 import { sharedCause } from './kinds/installation/shared-cause.ts'
 import { silentMonitors } from './kinds/installation/silence.ts'
 import { smsExceeded } from './kinds/installation/sms-exceeded.ts'
+import { smsGatewayFailing } from './kinds/installation/sms-gateway.ts'
 import { certificateExpires } from './kinds/monitor/certificate-expires.ts'
 import { deliverabilityKinds } from './kinds/monitor/deliverability.ts'
 import { domainRegistration } from './kinds/monitor/domain-registration.ts'
@@ -116,6 +117,7 @@ const bySubject = {
     report_mailbox: reportMailboxFailing,
     forward_mailbox: forwardMailboxFailing,
     forwards_refused: forwardsRefused,
+    sms_gateway: smsGatewayFailing,
     background_work: workFailing,
     silence: silentMonitors,
     sms_exceeded: smsExceeded,

@@ -5,7 +5,7 @@
 
 import type { Runtime } from '../../../common/runtime.ts'
 import type { UnreadSetting } from '../../../common/setting-names.ts'
-import { channelsWithoutAccount, type LiveSettings, operatorPhoneOf } from '../../channels/live-settings.ts'
+import { channelsWithoutAccount, type LiveSettings } from '../../channels/live-settings.ts'
 import type { BuiltInStatus } from '../../core/operations/built-in.ts'
 import type { DailyBackups } from '../../core/operations/daily-backups.ts'
 import { smsDelivery } from '../../core/sms/delivery.ts'
@@ -13,12 +13,8 @@ import type { Installation } from '../../core/time-to-alert/time-to-alert.ts'
 import { hasCustomerKeys } from '../../store/access/api-keys.ts'
 import type { Database } from '../../store/db/database.ts'
 import { readEvaluationLagS } from '../../store/incidents/evaluation-queue.ts'
-import {
-  countedDomains,
-  hasOtherChannels,
-  listOperatorTests,
-  readStuckNotifications,
-} from '../../store/notifications/sms-way.ts'
+import { countedDomains, hasOtherChannels } from '../../store/notifications/sms-way.ts'
+import { readGateways } from '../notifications/gateway-health.ts'
 
 /** The settings from the environment that determine whether an outage is reported to anyone. */
 export type SetupFacts = {
@@ -57,18 +53,15 @@ export function createInstallation(
   })
   const load = async (): Promise<Facts> => {
     const { system } = database
-    const [tests, stuck, watched_domains, hasOthers, has_customer_keys, evaluation_lag_s] = await Promise.all(
-      [
-        listOperatorTests(system, operatorPhoneOf(settings)),
-        readStuckNotifications(system),
-        countedDomains(system),
-        hasOtherChannels(system, channelsWithoutAccount(settings)),
-        hasCustomerKeys(system),
-        readEvaluationLagS(system),
-      ],
-    )
+    const [gateways, watched_domains, hasOthers, has_customer_keys, evaluation_lag_s] = await Promise.all([
+      readGateways(system, settings),
+      countedDomains(system),
+      hasOtherChannels(system, channelsWithoutAccount(settings)),
+      hasCustomerKeys(system),
+      readEvaluationLagS(system),
+    ])
     return {
-      sms: smsDelivery({ gateways: settings.gateways, isDemo: setup.isDemo }, tests, stuck),
+      sms: smsDelivery(gateways, setup.isDemo),
       without_account: channelsWithoutAccount(settings),
       has_other_channels: hasOthers,
       references: settings.references.map(({ address }) => address),

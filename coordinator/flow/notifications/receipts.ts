@@ -8,6 +8,7 @@ import { type DeliveryChange, evaluateReceipts, type Receipt } from '../../core/
 import { announce } from '../../store/db/announce.ts'
 import { clearFailures } from '../../store/notifications/destination-failures.ts'
 import { destinationKeyOf } from '../../store/notifications/destinations.ts'
+import { noteBlock, noteDelivery } from '../../store/notifications/gateway-states.ts'
 import {
   addReceipt,
   changeDelivery,
@@ -39,11 +40,11 @@ export function takeReceipt(
   gateway: string,
   receipt: Receipt,
 ): Promise<void> {
-  const { delivery, said } = receipt
+  const kept = { ...receipt, said: receipt.said.slice(0, saidLengthMax) }
   return context.database.system.begin(async (sql) => {
-    if (await addReceipt(sql, id, gateway, { delivery, said: said.slice(0, saidLengthMax) }))
+    if (await addReceipt(sql, id, gateway, kept))
       for (const due of await lockReceiptsOf(sql, id)) await evaluateDue({ ...context, sql }, due)
-    else await noteTestReceipt(sql, id, delivery === 'delivered')
+    else await noteTestReceipt(sql, id, kept)
   })
 }
 
@@ -60,7 +61,7 @@ async function evaluateDue(tx: Transaction, notification: DueNotification): Prom
   const { sql, settings, logger } = tx
   const change = evaluateReceipts(notification, settings.gateways)
   if (change === null) return await keepWaiting(sql, notification.id)
-  const { delivery, gateway, said, failsOver } = change
+  const { delivery, gateway, said, cause, failsOver } = change
   await changeDelivery(sql, notification.id, change)
   await logOutcome(tx, notification, events[delivery], {
     gateway,
@@ -72,7 +73,7 @@ async function evaluateDue(tx: Transaction, notification: DueNotification): Prom
   if (failsOver) await announce(tx.sql, 'pages')
   // Without a receipt we know that the gateway works, but not that the number does.
   else if (delivery !== 'failed') await clearFailures(sql, key, { unlessUndelivered: delivery === 'missing' })
-  else
+  else if (cause !== 'sender')
     await recordFailure(tx, key, {
       outcome: 'refused',
       said: `not delivered (${said})`,
@@ -80,6 +81,10 @@ async function evaluateDue(tx: Transaction, notification: DueNotification): Prom
       isMonthlyTest: kind === 'test',
       isUndelivered: true,
     })
+  if (channel === 'sms' && gateway === notification.gateway) {
+    if (delivery === 'delivered') await noteDelivery(sql, notification.id)
+    else if (cause === 'sender') await noteBlock(sql, notification.id, said ?? delivery)
+  }
   if (delivery === 'failed')
     logger.warn({ page: notification.id, gateway, reason: said }, 'a notification was not delivered')
 }

@@ -23,6 +23,7 @@ import {
   readSendingFacts,
   type SendingFacts,
 } from '../../store/notifications/destinations.ts'
+import { noteCarrier } from '../../store/notifications/gateway-states.ts'
 import {
   acceptNotification,
   type ClaimedNotification,
@@ -33,6 +34,7 @@ import type { DatabaseContext, Transaction } from '../context.ts'
 import { unlessCovered } from '../incidents/fault-hold.ts'
 import { logIncidentEvent } from '../incidents/incident-log.ts'
 import { recordFailure } from './destination-health.ts'
+import { recordAttempts } from './gateway-health.ts'
 import { holdOf, recordHold } from './outage-hold.ts'
 import { issueLink } from './phone-link.ts'
 
@@ -160,7 +162,7 @@ async function destinationOf(
   }
 }
 
-function recordSent(
+async function recordSent(
   context: ChannelContext,
   notification: ClaimedNotification,
   key: DestinationKey,
@@ -176,10 +178,15 @@ function recordSent(
   } = sent
   const tried = sent.attempts && { attempts: sent.attempts }
   const { database, coordinatorId } = context
-  return byIndex(database.system, async (sql) => {
+  const { carrier, blamesDestination } = await recordAttempts(database.system, sent, {
+    address: notification.address,
+    is: notification.attempts > 1 ? 'retry' : 'first_attempt',
+  })
+  return await byIndex(database.system, async (sql) => {
     const tx = { ...context, sql }
     if (outcome === 'accepted') {
       await acceptNotification(sql, notification, coordinatorId, { gateway, providerId, text, givesReceipt })
+      if (carrier !== null) await noteCarrier(sql, notification.id, gateway, carrier)
       // A gateway also accepts messages to a dead number, so wait for the receipt if there is one.
       if (!givesReceipt) await clearFailures(sql, key)
       return await logOutcome(tx, notification, 'page_accepted', { gateway, ...tried })
@@ -196,7 +203,8 @@ function recordSent(
       inDoubt: sent.inDoubt ?? outcome === 'unknown',
     })
     const { channel, kind } = notification
-    if (!sent.isWithheld) await recordFailure(tx, key, { ...sent, channel, isMonthlyTest: kind === 'test' })
+    if (!sent.isWithheld && blamesDestination)
+      await recordFailure(tx, key, { ...sent, channel, isMonthlyTest: kind === 'test' })
     if (delayMs === null) await logOutcome(tx, notification, 'page_failed', { error, ...tried })
     else if (!isMinor(notification)) await holdDestination(sql, key, heldMs)
   })

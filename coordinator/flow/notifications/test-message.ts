@@ -2,6 +2,7 @@
  * Sends a stored test message once, on any channel. If the coordinator crashes while sending, the test is
  * shown as `unknown` and is not repeated.
  */
+
 import type { Destination, OutgoingMessage, Sent } from '../../channels/channel.ts'
 import { sendTo, standaloneMessage } from '../../channels/kinds.ts'
 import type { Gateway } from '../../channels/sms/gateways/gateway.ts'
@@ -12,6 +13,7 @@ import { enableDestination } from '../../store/notifications/destinations.ts'
 import { endTest, saveTestLink, type TestRow } from '../../store/notifications/tests.ts'
 import { type DatabaseContext, inTransaction } from '../context.ts'
 import { recordFailure } from './destination-health.ts'
+import { recordAttempts } from './gateway-health.ts'
 import { makeLink, urlForPhones } from './phone-link.ts'
 
 export type Tested = { customer: OutgoingMessage['customer']; address: string; destination: Destination }
@@ -36,12 +38,16 @@ export async function sendTest(
   const outlets = { gateways, smtp: settings.smtp, voice: settings.voice, network: settings.network }
   const isCustomers = customer !== null && customer.id !== teamId
   const sent = await sendTo(destination, outgoing, { outlets, runtime, callbackUrls, isCustomers })
+  const { carrier, blamesDestination } = await recordAttempts(database.system, sent, {
+    address: test.address,
+    is: customer === null ? 'operators_test' : 'test',
+  })
   if (sent.outcome !== 'accepted') {
     logger.warn({ test: test.id, reason: sent.said }, 'a test message was not accepted')
     // A test of one gateway says nothing about the number, and customers do not see the gateways' responses.
     const said = test.channel === 'sms' ? 'no gateway accepted the test' : sent.said
     const failure = { outcome: sent.outcome, said, channel: test.channel, isMonthlyTest: false }
-    if (gateways.length === settings.gateways.length)
+    if (blamesDestination && gateways.length === settings.gateways.length)
       await inTransaction(context, (tx) => recordFailure(tx, test, failure))
   } else if ((await enableDestination(database.system, test))?.was_disabled)
     await reviewAfterEdit(database.system, test.customer_id ?? teamId)
@@ -49,6 +55,7 @@ export async function sendTest(
     outcome: sent.outcome,
     response: sent.said,
     attempts: attemptsOf(sent),
+    gateway_fingerprint: carrier,
   })
 }
 

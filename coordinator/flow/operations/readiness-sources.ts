@@ -25,11 +25,7 @@ import { countForwards, readForwardLoad } from '../../store/monitors/forwards.ts
 import { listBusyMailboxes } from '../../store/monitors/volumes.ts'
 import { listFailingMethods } from '../../store/notifications/destination-failures.ts'
 import { problemsOfOperator } from '../../store/notifications/destinations.ts'
-import {
-  countedDomains,
-  listOperatorTests,
-  readStuckNotifications,
-} from '../../store/notifications/sms-way.ts'
+import { countedDomains, listOperatorTests, readOperatorAnswers } from '../../store/notifications/sms-way.ts'
 import {
   listOtherMethods,
   listPhones,
@@ -93,7 +89,13 @@ export const readinessSources: Sources<Context, Read> = {
     what: 'the test SMS',
     read: ({ sql, settings }) => listOperatorTests(sql, operatorPhoneOf(settings)),
   },
-  stuck: { what: 'the waiting notifications', read: ({ sql }) => readStuckNotifications(sql) },
+  operator_answered_ms: {
+    what: 'the answered notifications',
+    async read({ sql, settings }) {
+      const phone = operatorPhoneOf(settings)
+      return phone === null ? null : ((await readOperatorAnswers(sql, [phone])).get(phone) ?? null)
+    },
+  },
   watched_domains: { what: 'the monitored domains', read: ({ sql }) => countedDomains(sql) },
   quorums: {
     what: 'the quorums',

@@ -17,6 +17,7 @@ import { listSilentMonitors } from '../../store/safety-net/silent-monitors.ts'
 import type { DatabaseContext } from '../context.ts'
 import { readQuorumLosses } from '../fleet/quorum-loss.ts'
 import type { SetupFacts } from '../monitors/installation.ts'
+import { readGateways } from '../notifications/gateway-health.ts'
 import type { Sources } from '../operations/sources.ts'
 
 export type SourceContext = Pick<DatabaseContext, 'database' | 'runtime' | 'settings'> & {
@@ -51,6 +52,10 @@ export const installationSources: Sources<SourceContext, InstallationFacts> = {
     read: ({ sql, setup }) => (setup.embedded === undefined ? null : readDiskUse(sql, setup.embedded)),
   },
   shared_refusals: { what: 'the refused forwards', read: ({ sql }) => listSharedRefusals(sql) },
+  sms_gateways: {
+    what: 'the state of the SMS gateways',
+    read: ({ sql, settings }) => readGateways(sql, settings),
+  },
   sms_overages: { what: 'the SMS counts', read: ({ sql }) => listSmsOverages(sql) },
 }
 

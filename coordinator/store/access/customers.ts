@@ -152,3 +152,10 @@ export async function timeZoneOf(sql: Sql, id: string): Promise<string> {
     select time_zone from customers where id = ${id}`
   return row?.time_zone ?? 'UTC'
 }
+
+/** Null unless all customers that have a country have the same. */
+export async function onlyCountry(sql: Sql): Promise<Country | null> {
+  const [first, second] = await sql<{ country: Country }[]>`
+    select distinct country from customers where deleted_at is null and country is not null limit 2`
+  return second === undefined ? (first?.country ?? null) : null
+}

@@ -4,9 +4,13 @@ import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import type { EncryptedSecret } from '../monitors/secrets.ts'
 import { type DestinationProblem, disabledReason, failingReason } from '../notifications/destinations.ts'
+import { methodAnsweredAt } from '../notifications/sms-way.ts'
 import type { Tables } from '../tables.ts'
 
-export type ContactMethod = ShownDestination & { id: string } & Partial<DestinationProblem>
+export type ContactMethod = ShownDestination & {
+  id: string
+  answered_ms?: number | null
+} & Partial<DestinationProblem>
 export type ContactRow = Pick<Tables['contacts'], 'id' | 'customer_id' | 'name' | 'external_id'> & {
   methods: ContactMethod[]
 }
@@ -19,7 +23,8 @@ const selection = (sql: Sql) => sql`
       select jsonb_agg(
         jsonb_build_object('id', method.id, 'kind', method.kind, 'address', method.address,
           'options', method.options, 'disabled_reason', ${disabledReason(sql, 'method')},
-          'failing_reason', ${failingReason(sql, 'method')})
+          'failing_reason', ${failingReason(sql, 'method')},
+          'answered_ms', floor(extract(epoch from ${methodAnsweredAt(sql, 'method')}) * 1000))
         order by method.id)
       from contact_methods as method
       where method.customer_id = contacts.customer_id and method.contact_id = contacts.id), '[]') as methods

@@ -1,41 +1,41 @@
 /** Evidence of whether this installation can send SMS. */
 
-import type { OperatorSmsTest, StuckNotifications } from '../../core/sms/delivery.ts'
-import type { Sql } from '../db/connection.ts'
+import type { OperatorSmsTest } from '../../core/readiness/facts.ts'
+import type { Part, Sql } from '../db/connection.ts'
 import type { Tables } from '../tables.ts'
 import { disabledReason } from './destinations.ts'
 
-/** Enough for any realistic number of gateways and consecutive tests. */
+/** Enough for any realistic number of consecutive tests. */
 const testsRead = 50
 
 /** The test SMS sent to this operator phone, newest first. */
-export async function listOperatorTests(
-  sql: Sql,
-  phone: string | null,
-): Promise<(OperatorSmsTest & { id: string; state: string })[]> {
+export async function listOperatorTests(sql: Sql, phone: string | null): Promise<OperatorSmsTest[]> {
   if (phone === null) return []
-  return await sql<(OperatorSmsTest & { id: string; state: string })[]>`
-    select id, state, created_at as created_ms, attempts, arrived from sms_tests
+  return await sql<OperatorSmsTest[]>`
+    select id, state, created_at as created_ms, arrived from sms_tests
     where customer_id is null and address = ${phone}
     order by id desc limit ${testsRead}`
 }
 
-/** By then every gateway has been tried more than once. */
-const stuckAfter = (sql: Sql) => sql`now() - interval '2 minutes'`
+const lastAnswer = (sql: Sql, address: Part, isOwn: Part) => sql`(
+  select p.answered_at from pages p
+  where p.address = ${address} and p.answered_at is not null and (${isOwn}) is true
+  order by p.answered_at desc limit 1)`
 
-/**
- * SMS that were attempted but not accepted, and are newer than the last accepted one. A single wrong phone
- * number does not mean that the gateways are failing.
- */
-export async function readStuckNotifications(sql: Sql): Promise<StuckNotifications | null> {
-  const [row] = await sql<{ count: number; since_ms: number | null; error: string | null }[]>`
-    select count(*)::int as count, min(created_at) as since_ms, min(last_error) as error from pages
-    where state in ('pending', 'sending') and attempts > 1 and last_error is not null and channel = 'sms'
-      and created_at < ${stuckAfter(sql)}
-      and created_at > coalesce(
-        (select max(accepted_at) from pages where accepted_at is not null and channel = 'sms'), '-infinity')`
-  const { count = 0, since_ms = null, error = null } = row ?? {}
-  return count === 0 || since_ms === null ? null : { count, since_ms, error: error ?? '' }
+/** When a notification to a contact's method was last answered. Takes the alias of `contact_methods`. */
+export const methodAnsweredAt = (sql: Sql, method: string) =>
+  lastAnswer(
+    sql,
+    sql`${sql(method)}.address`,
+    sql`p.customer_id = ${sql(method)}.customer_id and p.recipient <> 'operator'`,
+  )
+
+/** When a notification to each of these addresses of the operator was last answered, if one was. */
+export async function readOperatorAnswers(sql: Sql, addresses: string[]): Promise<Map<string, number>> {
+  const rows = await sql<{ address: string; at_ms: number | null }[]>`
+    select own.address, ${lastAnswer(sql, sql`own.address`, sql`p.recipient = 'operator'`)} as at_ms
+    from unnest(${addresses}::text[]) as own (address)`
+  return new Map(rows.flatMap(({ address, at_ms }) => (at_ms === null ? [] : [[address, at_ms] as const])))
 }
 
 export async function countedDomains(sql: Sql): Promise<number> {

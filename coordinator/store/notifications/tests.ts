@@ -1,5 +1,7 @@
 /** Test messages on all channels. Each is stored before it is sent. */
+import { storable } from '../../../common/storable.ts'
 import type { ChannelKind } from '../../core/notifications/channels.ts'
+import type { Receipt } from '../../core/notifications/receipts.ts'
 import type { EarlierTest } from '../../core/notifications/test-limits.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, only, type Paging, type Whose } from '../db/listing.ts'
@@ -12,7 +14,11 @@ export type TestRow = Pick<
 > &
   Narrowed<
     Tables['sms_tests'],
-    { channel: ChannelKind; attempts: { gateway: string; outcome: string; said: string | null }[] }
+    {
+      channel: ChannelKind
+      attempts: { gateway: string; outcome: string; said: string | null }[]
+      receipt: Receipt | null
+    }
   > & {
     /** Null for a test to the operator. */
     customer_id: Tables['sms_tests']['customer_id']
@@ -23,7 +29,7 @@ const isAbandoned = (sql: Sql) => sql`state = 'sending' and created_at < now() -
 
 const columns = (sql: Sql) => sql`
   id, customer_id, address, case when ${isAbandoned(sql)} then 'unknown' else state end as state, attempts,
-  channel, outcome, response, created_at, arrived, answered_at`
+  channel, outcome, response, created_at, arrived, answered_at, receipt`
 
 export type NewTest = Pick<TestRow, 'id' | 'customer_id' | 'channel' | 'address'>
 
@@ -42,13 +48,16 @@ export async function lockEarlierTests(sql: Sql, { customer_id, address }: NewTe
 export const insertTest = async (sql: Sql, test: NewTest): Promise<TestRow> =>
   only(await sql<TestRow[]>`insert into sms_tests ${sql({ ...test })} returning ${columns(sql)}`)
 
-export async function endTest(sql: Sql, id: string, end: Pick<TestRow, 'outcome' | 'response' | 'attempts'>) {
-  const { outcome, response, attempts } = end
+type TestEnd = Pick<TestRow, 'outcome' | 'response' | 'attempts'> &
+  Pick<Tables['sms_tests'], 'gateway_fingerprint'>
+
+export async function endTest(sql: Sql, id: string, end: TestEnd) {
+  const { outcome, response, attempts, gateway_fingerprint } = end
   const state = outcome === 'accepted' || outcome === 'unknown' ? outcome : 'not_accepted'
   return only(
     await sql<TestRow[]>`
       update sms_tests set state = ${state}, outcome = ${outcome}, response = ${response},
-        attempts = ${sql.json(attempts)}
+        attempts = ${sql.json(attempts)}, gateway_fingerprint = ${gateway_fingerprint}
       where id = ${id} returning ${columns(sql)}`,
   )
 }
@@ -63,10 +72,12 @@ export async function answerSmsTest(sql: Sql, id: string, arrived: boolean): Pro
 }
 
 /** Does not overwrite what a person has reported. */
-export async function noteTestReceipt(sql: Sql, id: string, arrived: boolean): Promise<void> {
+export async function noteTestReceipt(sql: Sql, id: string, receipt: Receipt): Promise<void> {
   await sql`
-    update sms_tests set arrived = ${arrived}, answered_at = now()
-    where id = ${id} and arrived is null`
+    update sms_tests set receipt = ${sql.json(storable(receipt))},
+      arrived = coalesce(arrived, ${receipt.delivery === 'delivered'}),
+      answered_at = coalesce(answered_at, now())
+    where id = ${id} and receipt is null`
 }
 
 export async function saveTestLink(sql: Sql, id: string, tokenHash: string): Promise<void> {

@@ -16,6 +16,7 @@ import { isUnanswered } from '../incidents/unanswered.ts'
 import { kindsWith, mailKindList } from '../monitors/mail-kinds.ts'
 import { monitorsOf } from '../monitors/monitor-counts.ts'
 import { disabledReason } from '../notifications/destinations.ts'
+import { methodAnsweredAt } from '../notifications/sms-way.ts'
 
 const namedMax = 5
 
@@ -105,16 +106,17 @@ export async function listOtherMethods(sql: Sql): Promise<OtherMethod[]> {
     order by m.id desc`
 }
 
-/** The contacts' phones whose latest answered test SMS was confirmed as received. */
+/** The contacts' phones whose latest news is a test SMS that arrived, or a notification that was answered. */
 export async function listReachedPhones(sql: Sql): Promise<ContactPhone[]> {
   return await sql<ContactPhone[]>`
     select m.contact_id, m.address
-    from (
-      select distinct on (customer_id, address) customer_id, address, arrived from sms_tests
+    from contact_methods m
+    left join (
+      select distinct on (customer_id, address) customer_id, address, arrived, created_at from sms_tests
       where customer_id is not null and arrived is not null
-      order by customer_id, address, id desc) t
-    join contact_methods m on m.customer_id = t.customer_id and m.address = t.address
-    where t.arrived`
+      order by customer_id, address, id desc) t on t.customer_id = m.customer_id and t.address = m.address
+    where m.kind = 'sms'
+      and (t.arrived or ${methodAnsweredAt(sql, 'm')} > coalesce(t.created_at, '-infinity'))`
 }
 
 /** The round trips whose responder is not known to reply to one of these probes that tests them. */

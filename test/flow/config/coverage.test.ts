@@ -1,9 +1,11 @@
 /** Onboarding and `apply` say how soon their monitors alert, from where, and whether more than once. */
+
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { type Json, startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
 import { assignNext } from '../../support/coordinator/queues.ts'
 import { testSettings } from '../../support/coordinator/settings.ts'
+import { proveGateway } from '../../support/notifications/proven-gateway.ts'
 import { addWorkingProbes } from '../../support/samples/working-probes.ts'
 
 let api: TestApi
@@ -11,6 +13,7 @@ let count = 0
 beforeAll(async () => {
   api = await startTestApi({ setup: testSetup({ returnDomains: ['probe.example'] }) })
   await addWorkingProbes(api.admin)
+  await proveGateway(api)
 })
 afterAll(() => api.stop())
 

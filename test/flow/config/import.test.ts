@@ -381,9 +381,12 @@ test.each([
   ['quick', /time to alert .* if sending limits allow$/, false],
 ])('a preview with the preset %s has the time to alert, and notes', async (preset, time, advisesQuick) => {
   const csv = 'customer,address,types,contact phone\nTimed,scout@timed.example,round trip,+61412345678'
-  const [{ details, notes }] = (
-    await settled((await upload(csv, `?service_level=single&preset=${preset}`)).id)
-  ).rows
+  const { rows, obstacles } = await settled((await upload(csv, `?service_level=single&preset=${preset}`)).id)
+  const [{ details, notes }] = rows
+  expect(obstacles.at(-1)).toMatchObject({
+    code: 'sms_gateway',
+    text: expect.stringContaining('not been tested'),
+  })
   expect(details.find(({ type }: Json) => type === 'monitor').settings).toMatch(time)
   expect(notes.join()).toContain('second time')
   expect(notes.join().includes('With Quick')).toBe(advisesQuick)

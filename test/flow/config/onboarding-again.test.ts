@@ -1,6 +1,8 @@
 /** Repeating an onboarding request keeps what the customer has added or moved, and says what it restores. */
+
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type Json, startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
+import { proveGateway } from '../../support/notifications/proven-gateway.ts'
 import { addWorkingProbes } from '../../support/samples/working-probes.ts'
 
 let api: TestApi
@@ -8,6 +10,7 @@ let count = 0
 beforeAll(async () => {
   api = await startTestApi({ setup: testSetup({ returnDomains: ['probe.example'] }) })
   await addWorkingProbes(api.admin)
+  await proveGateway(api)
 })
 afterAll(() => api.stop())
 

@@ -280,7 +280,7 @@ test('a wrong token or signature changes nothing, and no token is logged', async
 test("only an operator's key shows the URL for replies", async () => {
   use('twilio')
   const { key } = (await api.operator('POST', '/v1/api-keys', { scope: 'read', customer_id: null })).body
-  expect((await api.as(key)('GET', '/v1/sms-gateways')).body.data).toEqual([
+  expect((await api.as(key)('GET', '/v1/sms-gateways')).body.data).toMatchObject([
     { name: 'twilio', kind: 'twilio', links: true, receipts: true, reply_url: null },
   ])
 })

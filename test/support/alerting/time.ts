@@ -22,6 +22,7 @@ export async function passAlertTime(admin: Sql, seconds: number, customerId?: st
   await admin`update pages set ${earlier('due_at', 'claimed_until')}`
   await admin`update failed_items set ${earlier('retry_at')}`
   await admin`update destination_states set ${earlier('held_until', 'failing_since', 'failed_at')}`
+  await admin`update gateway_states set ${earlier('unavailable_since')}`
   const escalations = await admin<{ subject_id: string; owner_id: string; progress: Progress }[]>`
     select subject_id, owner_id, progress from escalations where ${whose()}`
   for (const { subject_id, owner_id, progress } of escalations)

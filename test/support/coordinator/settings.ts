@@ -8,6 +8,7 @@ import { systemRuntime } from '../../../common/runtime.ts'
 import type { Reference } from '../../../common/wire/assignment.ts'
 import type { SmtpAccount } from '../../../coordinator/channels/email/account.ts'
 import { directNetwork, type Network } from '../../../coordinator/channels/http/network.ts'
+import { createGateways } from '../../../coordinator/channels/sms/gateways/config.ts'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import type { DatabaseContext } from '../../../coordinator/flow/context.ts'
 import { type ReadSecretKeys, secretKeysFrom } from '../../../coordinator/keys/secret-keys.ts'
@@ -15,7 +16,8 @@ import { InstallationSettings } from '../../../coordinator/settings/installation
 import type { ClaimedNotification } from '../../../coordinator/store/notifications/outbox.ts'
 
 type Given = {
-  gateways?: readonly Gateway[]
+  /** Null means the stored gateways. */
+  gateways?: readonly Gateway[] | null
   operatorPhone?: string | null
   /** Null means the stored references. */
   references?: Reference[] | null
@@ -53,7 +55,8 @@ export function testSettings({
     logger: silentLogger,
     runtime: systemRuntime,
     cacheFile: join(tmpdir(), `mailscout-test-settings-${randomUUID()}.json`),
-    createGateways: () => gateways,
+    createGateways: (stored, fingerprint) =>
+      gateways ?? createGateways(stored, { runtime: systemRuntime, network, write: () => {} }, fingerprint),
   })
 }
 

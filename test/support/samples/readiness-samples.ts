@@ -2,6 +2,7 @@
 
 import type { ProbeFact } from '../../../coordinator/core/fleet/probe-fact.ts'
 import type { ReadinessFacts } from '../../../coordinator/core/readiness/facts.ts'
+import type { GatewayEvidence, GatewayFailures } from '../../../coordinator/core/sms/delivery.ts'
 
 export const sampleNowMs = Date.UTC(2026, 10, 23, 3, 26, 14)
 const hourMs = 3_600_000
@@ -38,7 +39,8 @@ export const bareFacts: ReadinessFacts = {
   long_pending: { count: 0, first: [] },
   operator_phone: null,
   operator_tests: [],
-  stuck: null,
+  operator_answered_ms: null,
+  sms_gateways: [],
   probes: [],
   quorum_groups: [],
   watched_domains: 0,
@@ -102,12 +104,34 @@ export const probeFact = (region: string, changes: Partial<ProbeFact> = {}): Pro
   ...changes,
 })
 
-export const kannelTest = (outcome: string, arrived: boolean | null, said: string | null = null) => ({
+const anHourAgo = sampleNowMs - hourMs
+
+export const kannelTest = (arrived: boolean | null) => ({
   id: id(90),
-  created_ms: sampleNowMs - hourMs,
-  state: outcome === 'accepted' ? 'accepted' : 'not_accepted',
-  attempts: [{ gateway: 'kannel', outcome, said }],
+  created_ms: anHourAgo,
+  state: 'accepted',
   arrived,
+})
+
+export const gatewayEvidence = (changes: Partial<GatewayEvidence> = {}): GatewayEvidence => ({
+  name: 'kannel',
+  kind: 'http',
+  failures: null,
+  accepted_ms: null,
+  test: null,
+  blocked: null,
+  arrivals: { test: null, answer: null, receipt: null },
+  ...changes,
+})
+
+export const gatewayFailures = (changes: Partial<GatewayFailures> = {}): GatewayFailures => ({
+  at_ms: anHourAgo,
+  said: 'kannel answered 403: no credit',
+  is_certain: true,
+  unavailable_since_ms: null,
+  rejected_numbers: 0,
+  affects_alerts: false,
+  ...changes,
 })
 
 export const readyFacts: ReadinessFacts = {
@@ -117,7 +141,8 @@ export const readyFacts: ReadinessFacts = {
   gateways: [{ name: 'kannel', kind: 'http' }],
   references: [reference],
   operator_phone: { address: '+61412345678', error: null },
-  operator_tests: [kannelTest('accepted', true)],
+  operator_tests: [kannelTest(true)],
+  sms_gateways: [gatewayEvidence({ arrivals: { test: anHourAgo, answer: null, receipt: null } })],
   probes: [probeFact('eu'), probeFact('us')],
   watched_domains: 1,
   monitors: { count: 1, quorum_max: 2, sending: 1, withoutAlerts: { count: 0, first: [] } },

@@ -13,7 +13,7 @@ import {
   warningKinds,
 } from '../../../coordinator/core/warnings/kinds.ts'
 import type { CloseReason, Warning } from '../../../coordinator/core/warnings/warning.ts'
-import { probeFact } from '../samples/readiness-samples.ts'
+import { gatewayEvidence, gatewayFailures, probeFact } from '../samples/readiness-samples.ts'
 import { customer, domain, host, now_ms, type Sample, since_ms } from './scene.ts'
 
 const listed = '554 5.7.1 Service unavailable; Client host [192.0.2.7] blocked using bl.example'
@@ -212,6 +212,15 @@ const samples: Record<WarningKind, object[]> = {
   forwards_refused: found('forwards_refused', {
     shared_refusals: [{ customers: 9, response: '550 5.7.23 SPF validation failed' }],
   }),
+  sms_gateway: found(
+    'sms_gateway',
+    { sms_gateways: [gatewayEvidence({ failures: gatewayFailures({ affects_alerts: true }) })] },
+    {
+      sms_gateways: [
+        gatewayEvidence({ name: 'twilio', blocked: { at_ms: now_ms, said: 'undelivered, error 30034' } }),
+      ],
+    },
+  ),
   background_work: found('background_work', {
     failing_work: [
       {

@@ -1,7 +1,7 @@
 /** A maximum time to alert is stated only while somebody would be notified within it. */
 
 import { describe, expect, it } from 'vitest'
-import { gatewayStatus, type OperatorSmsTest, smsDelivery } from '../../../coordinator/core/sms/delivery.ts'
+
 import {
   canSelfCheck,
   type Installation,
@@ -161,45 +161,5 @@ describe('a probe can check itself', () => {
     ['not by that of a few', [], { ...backing, references: [], watched_domains: 9 }, false],
   ])('%s', (_what, trips, behind, can) => {
     expect(canSelfCheck(trips, 'customer.example', behind)).toBe(can)
-  })
-})
-
-describe('the delivery path of an SMS', () => {
-  const kannel = { name: 'kannel', kind: 'http' }
-  const print = { name: 'console', kind: 'console' }
-  const tested = (outcome: string, arrived: boolean | null = null, gateway = 'kannel'): OperatorSmsTest => ({
-    created_ms: 1,
-    attempts: [{ gateway, outcome, said: `${gateway} said ${outcome}` }],
-    arrived,
-  })
-  it.each([
-    ['an untested gateway', [kannel], [], null, 'gateway'],
-    [
-      'one that refused the newest test',
-      [kannel],
-      [tested('refused'), tested('accepted', true)],
-      null,
-      'failing',
-    ],
-    ['one whose test did not arrive', [kannel], [tested('accepted', false)], null, 'failing'],
-    ['one of two that refuses', [kannel, { name: 'b', kind: 'http' }], [tested('refused')], null, 'gateway'],
-    ['an alert that no gateway accepts', [kannel], [], { count: 1, since_ms: 0, error: 'x' }, 'failing'],
-    ['the console alone', [print], [], null, 'console'],
-  ])('%s', (_what, gateways, tests, stuck, way) => {
-    expect(smsDelivery({ gateways, isDemo: false }, tests, stuck)).toBe(way)
-  })
-
-  it('ends at the terminal in the demo', () => {
-    expect(smsDelivery({ gateways: [print], isDemo: true }, [], null)).toBe('terminal')
-  })
-
-  it('is known for each gateway from the newest test that used it', () => {
-    const tests = [tested('accepted', true, 'b'), tested('unavailable')]
-    expect(gatewayStatus('b', tests)).toEqual({ status: 'proven', at_ms: 1 })
-    expect(gatewayStatus('kannel', tests)).toMatchObject({
-      status: 'refusing',
-      said: 'kannel said unavailable',
-    })
-    expect(gatewayStatus('c', tests)).toEqual({ status: 'untested' })
   })
 })

@@ -9,10 +9,11 @@ import { returnDomains } from '../../../coordinator/core/readiness/return-domain
 import { providerWords } from '../../support/browser/provider-words.ts'
 import {
   bareFacts,
+  gatewayEvidence,
+  gatewayFailures,
   kannelTest,
   probeFact,
   readyFacts,
-  sampleNowMs,
   tripTo,
 } from '../../support/samples/readiness-samples.ts'
 
@@ -52,8 +53,8 @@ describe('the readiness list', () => {
   })
 
   it('with console-only alerts is green in the demo, where the terminal is watched, but not otherwise', () => {
-    const { gateways, operator_tests, public_url } = bareFacts
-    const printing = { ...readyFacts, gateways, operator_tests, public_url }
+    const { gateways, sms_gateways, operator_tests, public_url } = bareFacts
+    const printing = { ...readyFacts, gateways, sms_gateways, operator_tests, public_url }
     expect(statuses({ ...printing, isDemo: true })).toEqual({})
     expect(statuses(printing)).toEqual({
       public_url: 'warning',
@@ -133,28 +134,28 @@ describe('the readiness list', () => {
     ],
     [
       'a gateway that refuses',
-      { operator_tests: [kannelTest('refused', null, 'kannel answered 403: no credit')] },
+      { sms_gateways: [gatewayEvidence({ failures: gatewayFailures() })] },
       'sms_gateways',
       'failing',
-      'kannel did not accept the test SMS 1 h ago: kannel answered 403: no credit',
+      'kannel did not accept a test SMS 1 h ago: kannel answered 403: no credit.',
     ],
     [
       'an alert that no gateway accepts',
-      { stuck: { count: 1, since_ms: sampleNowMs - 300_000, error: 'kannel: no connection' } },
+      { sms_gateways: [gatewayEvidence({ failures: gatewayFailures({ affects_alerts: true }) })] },
       'sms_gateways',
       'failing',
-      'No gateway is accepting SMS: a message has been waiting for 5 min (kannel: no connection). A test SMS through kannel arrived 1 h ago.',
+      'kannel did not accept an alert 1 h ago: kannel answered 403: no credit.',
     ],
     [
       'a test SMS of which nobody has said anything',
-      { operator_tests: [kannelTest('accepted', null)] },
+      { operator_tests: [kannelTest(null)] },
       'operator_phone',
       'warning',
       'A test SMS was sent to +61412345678: has it arrived?',
     ],
     [
       'a test SMS that did not arrive',
-      { operator_tests: [kannelTest('accepted', false)] },
+      { operator_tests: [kannelTest(false)] },
       'operator_phone',
       'failing',
       'A test SMS to +61412345678 has not arrived.',

@@ -18,6 +18,7 @@ const sms = (changes: Partial<SmsTest> = {}): SmsTest => ({
   attempts: [{ gateway: 'kannel', outcome: 'accepted', said: null }],
   created_at: new Date(sampleNowMs - 3_600_000).toISOString(),
   arrived: null,
+  receipt: null,
   answered_at: null,
   customer_id: null,
   ...changes,
@@ -78,4 +79,12 @@ it('the steps of an escalation say when they are due', () => {
     'At the same time',
     '5 min later, if not acknowledged',
   ])
+})
+
+it('counts an answered alert as proof of a phone, unless a later test was lost', () => {
+  const lost = sms({ arrived: false, created_at: '2030-01-02T00:00:00.000Z' })
+  const nowMs = Date.UTC(2030, 0, 4)
+  expect(phoneMark([lost], nowMs, '2030-01-03T00:00:00.000Z').word).toMatch(/^alert or drill answered/)
+  expect(phoneMark([lost], nowMs, '2030-01-01T00:00:00.000Z').tone).toBe('bad')
+  expect(phoneMark([sms({ state: 'not_accepted' })], nowMs).word).toBe('no test SMS could be sent')
 })

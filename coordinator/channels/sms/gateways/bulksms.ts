@@ -21,6 +21,7 @@ export const bulksms = httpKind({
     const message = { to, ...from, body: text, encoding: needsUnicode(text) ? 'UNICODE' : 'TEXT' }
     return jsonRequest(`${url}/v1/messages`, message, basicLogin(account, secret))
   },
+  causes: [[/^FAILED BLOCKED/, 'number']],
   read(answer) {
     const outcome = outcomeOf(answer.status)
     if (outcome !== 'accepted') {

@@ -27,6 +27,10 @@ export const clickatell = httpKind({
     const message = { channel: 'sms', to: bareNumber(to), ...from, content: text, clientMessageId: reference }
     return jsonRequest(`${url}/v1/message`, { messages: [message] }, { authorization: secret })
   },
+  causes: [
+    [/^(25|26)\b/, 'number'],
+    [/^(20|28)\b/, 'account'],
+  ],
   read(answer) {
     const outcome = outcomeOf(answer.status)
     const said = parsed(Messages, answer)

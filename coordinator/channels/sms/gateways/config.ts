@@ -143,13 +143,20 @@ function describeError(
   return { path, message }
 }
 
+export type Fingerprint = (text: string) => string | undefined
+
+const canonical = (settings: GatewaySettings): string =>
+  JSON.stringify(Object.entries(settings).toSorted(([a], [b]) => (a < b ? -1 : 1)))
+
 export function createGateways(
   settings: readonly GatewaySettings[],
   surroundings: Omit<GatewayContext, 'isDemo'>,
+  fingerprint?: Fingerprint,
 ): Gateway[] {
   const around = { ...surroundings, isDemo: settings.every(({ kind }) => kind === 'console') }
   return settings.map((gateway) => ({
     ...kindNamed(gateway.kind).create(gateway as never, around),
     links: gateway.links ?? true,
+    fingerprint: () => fingerprint?.(canonical(gateway)),
   }))
 }

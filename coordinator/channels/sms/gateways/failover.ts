@@ -1,15 +1,19 @@
 /** Tries the gateways in their order until one accepts. */
+
 import { errorMessage, isMailscoutError } from '../../../../common/errors.ts'
 import type { Runtime } from '../../../../common/runtime.ts'
 import { storable, storableText } from '../../../../common/storable.ts'
+import type { AttemptOutcome, RejectionCause } from '../../../core/sms/blame.ts'
 import type { Acceptance } from '../../http/verdict.ts'
 import type { Gateway, Sms } from './gateway.ts'
+import { Rejection } from './rejection.ts'
 
 export type Attempt = {
   readonly gateway: string
-  readonly outcome: 'accepted' | 'refused' | 'unavailable' | 'queued' | 'unknown'
+  readonly outcome: AttemptOutcome
   readonly durationMs: number
   readonly error?: string
+  readonly cause?: RejectionCause
 }
 
 export type Delivery =
@@ -36,10 +40,10 @@ export async function sendThrough(
   const attempts: Attempt[] = []
   for (const gateway of gateways) {
     const startedMs = runtime.monotonicMs()
-    const note = (outcome: Attempt['outcome'], error?: string) => {
+    const note = (outcome: Attempt['outcome'], error?: string, cause?: RejectionCause) => {
       const durationMs = runtime.monotonicMs() - startedMs
       const why = error === undefined ? {} : { error: storableText(error) }
-      attempts.push({ gateway: gateway.name, outcome, durationMs, ...why })
+      attempts.push({ gateway: gateway.name, outcome, durationMs, ...why, ...(cause && { cause }) })
     }
     try {
       const sms = typeof message === 'function' ? message(gateway) : message
@@ -48,7 +52,7 @@ export async function sendThrough(
       return { outcome: 'accepted', gateway: gateway.name, ...storable(acceptance), attempts }
     } catch (error) {
       const outcome = outcomeOf(error)
-      note(outcome, errorMessage(error))
+      note(outcome, errorMessage(error), error instanceof Rejection ? error.about : undefined)
       if (outcome === 'unknown' || outcome === 'queued') return { outcome, gateway: gateway.name, attempts }
     }
   }

@@ -33,7 +33,8 @@ export type Callbacks = {
  * `send` resolves when the gateway has accepted the message, which does not mean that it was delivered.
  * Otherwise it throws a MailscoutError:
  *
- * - GATEWAY_REFUSED: rejected, and a retry would be too (bad number, wrong password).
+ * - GATEWAY_REFUSED: rejected, and a retry would be too (bad number, wrong password). It is a `Rejection`
+ *   if the cause is known.
  * - GATEWAY_UNAVAILABLE: not accepted, but a retry may succeed (unreachable, busy).
  * - GATEWAY_QUEUED: the gateway has the message but cannot send it. It may go out at any time, or never.
  * - GATEWAY_OUTCOME_UNKNOWN: the request was sent, but no response says what became of the message.
@@ -44,5 +45,7 @@ export type Gateway = {
   /** False: the texts for this gateway have no link, and nothing that looks like one. */
   readonly links?: boolean
   readonly callbacks?: Callbacks
+  /** Differs for any other settings, and reveals none of them. */
+  readonly fingerprint?: () => string | undefined
   send(sms: Sms & { signal?: AbortSignal }): Promise<Acceptance>
 }

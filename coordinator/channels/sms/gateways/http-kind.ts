@@ -1,7 +1,7 @@
 /** Base for gateways that send with one HTTP request. Each builds the request and parses the response. */
 
 import type { TProperties } from 'typebox'
-import { isMailscoutError } from '../../../../common/errors.ts'
+import { errorMessage, isMailscoutError } from '../../../../common/errors.ts'
 import { brokenLoginError, hasBrokenLogin } from '../../../../common/url-login.ts'
 import { type Answer, exchange } from '../../http/exchange.ts'
 import { directNetwork } from '../../http/network.ts'
@@ -10,10 +10,13 @@ import { withoutSecrets } from '../../http/secrets.ts'
 import { conclude, type Verdict } from '../../http/verdict.ts'
 import type { Callbacks, Gateway, Sms } from './gateway.ts'
 import type { KindOf, SettingError, SettingsOf } from './kind.ts'
+import { type Causes, causeOf, Rejection } from './rejection.ts'
 
 type Parts<P extends TProperties> = Pick<KindOf<P>, 'fields' | 'errorsOf'> & {
   request: (settings: SettingsOf<P>, sms: Sms) => HttpRequest
   read: (answer: Answer, settings: SettingsOf<P>) => Verdict
+  /** The provider's codes for rejections, matched against the `response` of `read`. */
+  causes?: Causes
   callbacks?: (settings: SettingsOf<P>) => Callbacks
 }
 
@@ -23,6 +26,7 @@ const aboutReceiptUrl = /\b21609\b|callback|whendelivered|\bdlr/i
 export const httpKind = <P extends TProperties>({
   request,
   read,
+  causes,
   callbacks,
   ...parts
 }: Parts<P>): KindOf<P> => ({
@@ -35,7 +39,14 @@ export const httpKind = <P extends TProperties>({
       const answer = await exchange(name, request(settings, sms), { runtime, network, signal })
       const token = sms.receiptUrl?.split('/').at(-1)
       const hideAll = (text: string) => hide(token === undefined ? text : text.replaceAll(token, '…'))
-      return conclude(name, answer, read(answer, settings), hideAll)
+      const verdict = read(answer, settings)
+      try {
+        return conclude(name, answer, verdict, hideAll)
+      } catch (error) {
+        const { outcome, response = answer.body } = verdict
+        const cause = outcome === 'refused' ? causeOf(answer.status, response, causes) : undefined
+        throw cause === undefined ? error : new Rejection(cause, errorMessage(error))
+      }
     }
     return {
       name,

@@ -50,6 +50,11 @@ export const kannel = httpKind({
     if (!body.startsWith('Sent.')) return unreadable
     return { outcome: 'queued', note: 'this does not confirm sending: set immediate-sendsms-reply = false' }
   },
+  causes: [
+    [/denied by white/i, 'number'],
+    // No SMSC takes this prefix, or none is connected.
+    [/^Not routable/, null],
+  ],
   callbacks: ({ url = urlDefault, receipts }) => ({
     givesReceipts: (publicUrl) => receipts ?? canCallBack(url, publicUrl, true),
     isAuthentic: () => true,

@@ -21,6 +21,7 @@ export const messagebird = httpKind({
     const message = { ...ends, body: text, datacoding: needsUnicode(text) ? 'unicode' : 'plain', reference }
     return jsonRequest(`${url}/messages`, message, { authorization: `AccessKey ${secret}` })
   },
+  causes: [[/recipients found/, 'number']],
   read(answer) {
     const outcome = outcomeOf(answer.status)
     const [error] = parsed(Errors, answer)?.errors ?? []

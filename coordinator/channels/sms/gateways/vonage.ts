@@ -56,6 +56,12 @@ export const vonage = httpKind({
     const providerId = parts[0]?.['message-id']
     return { outcome: outcomes[failed?.status ?? '0'] ?? 'refused', response, providerId }
   },
+  causes: [
+    [/^status 4\b/, 'login'],
+    [/^status [67]\b|^status 3\b.*\bto\b/, 'number'],
+    [/^status (9|29)\b/, 'account'],
+    [/^status 15\b/, 'sender'],
+  ],
   callbacks: ({ url = urlDefault, receipts, signature_secret: key }) => ({
     givesReceipts: (publicUrl) =>
       receipts ?? (canCallBack(url, publicUrl) && publicUrl.length <= publicUrlLengthMax),
