@@ -1,16 +1,20 @@
 /** Labels for SMS providers and their settings. Anything missing here keeps its API name. */
-import { humanise } from './verdicts.ts'
+import type { GatewayStatus } from '../../core/sms/delivery.ts'
+import { senderRegistration } from '../../core/sms/gateway-text.ts'
+import { humanise, type Mark } from './verdicts.ts'
 
 type FieldText = { label: string; hint?: string; example?: string; none?: string }
 type Fields = Record<string, Partial<FieldText>>
 
 const common: Fields = {
   name: { hint: 'Needed for two gateways of the same provider. Lowercase letters, digits, - and _' },
-  sender: { hint: 'One of your numbers, or a name of up to 11 characters where the country allows it' },
+  sender: {
+    hint: `One of your numbers, or a name of up to 11 characters where allowed. ${senderRegistration}`,
+  },
   url: { label: 'API server', hint: 'Replaces the provider’s own URL' },
   links: {
     label: 'Links in messages',
-    hint: 'Choose No if a carrier blocks SMS that contain a link',
+    hint: 'Choose No if a carrier blocks SMS with a link. Domains are then written as acme(.)example',
     none: 'Default (yes)',
   },
   receipts: {
@@ -72,3 +76,24 @@ export const gatewayFieldText = (kind: string, member: string): FieldText => ({
   ...common[member],
   ...kinds[kind]?.fields?.[member],
 })
+
+export const gatewayTones: Record<GatewayStatus['status'], Mark['tone']> = {
+  untested: 'warn',
+  accepting: 'warn',
+  unanswered: 'warn',
+  proven: 'good',
+  doubtful: 'warn',
+  lost: 'bad',
+  refusing: 'bad',
+}
+
+type Entry = Record<string, unknown>
+
+/** The names of the typed gateways that are new or changed, and can reach a phone. */
+export function changedGateways(stored: readonly Entry[], typed: readonly Entry[]): string[] {
+  const nameOf = ({ name, kind }: Entry) => String(name ?? kind).trim()
+  const textOf = (entry: Entry) =>
+    JSON.stringify(Object.entries({ ...entry, name: nameOf(entry) }).toSorted())
+  const known = stored.map(textOf)
+  return typed.filter((one) => one.kind !== 'console' && !known.includes(textOf(one))).map(nameOf)
+}

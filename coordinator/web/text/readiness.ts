@@ -31,7 +31,14 @@ export function readinessHeadline({ status, items }: Readiness): string {
 }
 
 /** The outcome of a test SMS. Gateways are not visible to a customer's key. */
-export function testText({ state, address, attempts }: SmsTest): { tone: Mark['tone']; text: string } {
+export function testText(test: SmsTest): { tone: Mark['tone']; text: string } {
+  const { state, address, attempts, arrived, receipt } = test
+  if (arrived === true) return { tone: 'good', text: `The SMS to ${address} has arrived.` }
+  if (arrived === false)
+    return {
+      tone: 'bad',
+      text: `The SMS to ${address} has not arrived.${receipt ? ` Receipt: ${receipt}` : ''}`,
+    }
   const said = attempts
     .map(({ gateway, outcome, said }) => said ?? `${gateway}: ${outcome.replaceAll('_', ' ')}`)
     .join('; ')
@@ -62,11 +69,24 @@ export function testText({ state, address, attempts }: SmsTest): { tone: Mark['t
 export const awaitsAnswer = ({ state, arrived }: SmsTest): boolean =>
   arrived === null && state !== 'not_accepted'
 
-/** Whether SMS reach a phone, according to the latest answered test. `tests` must be sorted newest first. */
-export function phoneMark(tests: readonly SmsTest[], nowMs: number): Mark {
+/**
+ * Whether SMS reach a phone, according to the latest answered test or notification. `tests` must be sorted
+ * newest first.
+ */
+export function phoneMark(tests: readonly SmsTest[], nowMs: number, answeredAt?: string): Mark {
   const answered = tests.find(({ arrived }) => arrived !== null)
+  if (answeredAt !== undefined && (answered === undefined || answeredAt > answered.created_at))
+    return {
+      tone: 'good',
+      shape: 'check',
+      word: `alert or drill answered ${ago(answeredAt, nowMs)}`,
+      meaning: '',
+    }
   if (answered === undefined) {
-    const word = tests.length === 0 ? 'never tested' : 'test SMS sent, receipt not confirmed'
+    const unconfirmed = tests.some(awaitsAnswer)
+      ? 'test SMS sent, receipt not confirmed'
+      : 'no test SMS could be sent'
+    const word = tests.length === 0 ? 'never tested' : unconfirmed
     return { tone: 'warn', shape: 'alert', word, meaning: 'No test SMS to this number has been confirmed.' }
   }
   const when = ago(answered.created_at, nowMs)
@@ -76,7 +96,7 @@ export function phoneMark(tests: readonly SmsTest[], nowMs: number): Mark {
         tone: 'bad',
         shape: 'cross',
         word: `test SMS sent ${when} was not received`,
-        meaning: 'Check the phone number.',
+        meaning: 'Check the phone number. A carrier may also block the sender.',
       }
 }
 

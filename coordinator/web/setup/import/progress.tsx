@@ -116,6 +116,7 @@ function Summary({ shown, path, reload }: { shown: Import; path: Url<'/imports/:
 const obstacleLinks: Partial<Record<Import['obstacles'][number]['code'], { href: string; text: string }>> = {
   no_probe: { href: '#/probes/new', text: 'Add probe' },
   no_mail_account: { href: settingsHref(), text: 'Open the settings' },
+  sms_gateway: { href: settingsHref('sms-gateways'), text: 'Open the settings' },
   no_forward_mailbox: { href: settingsHref(forwardMailboxPath), text: 'Open the settings' },
 }
 

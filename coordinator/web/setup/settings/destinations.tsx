@@ -30,7 +30,8 @@ export const destinations: Section = {
   Fields: () => <DestinationList name="operator_destinations" one="destination" />,
 }
 
-function Details({ settings: { operator_phone: phone, operator_destinations }, reload }: DetailsProps) {
+function Details({ settings, reload }: DetailsProps) {
+  const { operator_phone: phone, operator_phone_answered_at: answered_at, operator_destinations } = settings
   const { api } = useSession()
   const [tests, reloadTests] = useLoad(() => api.list('/sms-tests', testsRead), '')
   const onChange = () => {
@@ -44,7 +45,16 @@ function Details({ settings: { operator_phone: phone, operator_destinations }, r
         return (
           <>
             {phone !== null && (
-              <DestinationRow destination={{ id: '', kind: 'sms', address: phone, notice: null }} {...owner}>
+              <DestinationRow
+                destination={{
+                  id: '',
+                  kind: 'sms',
+                  address: phone,
+                  notice: null,
+                  ...(answered_at && { answered_at }),
+                }}
+                {...owner}
+              >
                 <Locked variable="MAILSCOUT_OPERATOR_PHONE" />
               </DestinationRow>
             )}

@@ -35,6 +35,12 @@ export function SectionPage({ section, settings, reload }: DetailsProps & { sect
       <p>{removal.warning}</p>
     </Confirm>
   )
+  if ('Body' in section)
+    return (
+      <Page title={title} about={about}>
+        <section.Body settings={settings} reload={reload} />
+      </Page>
+    )
   const form = { settings, onDone, beside: <Cancel /> }
   return (
     <Page title={title} about={about} tools={tools}>

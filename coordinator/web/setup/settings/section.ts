@@ -20,7 +20,12 @@ export type MemberFields = {
   check?: (values: Values, forms: Forms) => FieldError[]
 }
 
-export type Section = (MemberFields | { Form: ComponentType<FormProps> }) & {
+/** `Body` is all that is below the page's title. */
+export type Section = (
+  | MemberFields
+  | { Form: ComponentType<FormProps> }
+  | { Body: ComponentType<DetailsProps> }
+) & {
   /** Its page is at `#/settings/PATH`. */
   path: string
   member: keyof Settings
