@@ -221,7 +221,7 @@ export type ReplyAnswerAlert = {
   /** The first few alerts that the number has still to acknowledge, and how many there are. */
   waiting: { code: string; name: string; is_drill: boolean }[]
   waiting_count: number
-  /** It is about nothing but drills. */
+  /** The reply was about nothing but drills. */
   is_drill: boolean
 }
 

@@ -39,9 +39,10 @@ export function answerOutline(alert: ReplyAnswerAlert): Outline {
 }
 
 /** `. Open: Mail. Send ACK K7QX`, or `. Open: K7QX, 5M2P (test). Send ACK and a code`. */
-function waitingParts({ waiting, waiting_count }: ReplyAnswerAlert, label: string): Part[] {
+function waitingParts({ waiting, waiting_count, is_drill }: ReplyAnswerAlert, usual: string): Part[] {
   const [first] = waiting
   if (first === undefined) return []
+  const label = is_drill && !first.is_drill ? 'Open, and not a test' : usual
   if (waiting_count === 1) {
     const send = `Send ACK ${first.code}`
     const kind = first.is_drill ? 'a test' : 'an alert'

@@ -53,7 +53,7 @@ export async function takeReply(
   const addressed = addressedBy(reading, messages, await hasTestSince(sql, reply.from, newest.sent_ms))
   const handled = await apply(tx, reading, await withStandings(sql, addressed, messages))
   const basis =
-    handled.about[0] ?? handled.waiting[0] ?? messages.find(({ answer }) => answer === null) ?? newest
+    [...handled.about, ...handled.waiting, ...messages].find(({ answer }) => answer === null) ?? newest
   await noteArrival(sql, handled.about, gateway)
   await logOutcome(tx, handled, basis)
   if (handled.outcome === 'unknown_code') await logStranger(tx, reading)
@@ -112,6 +112,12 @@ async function noteArrival(sql: Sql, about: readonly Known[], gateway: string): 
   if (arrived !== undefined) await markAnswered(sql, arrived.id)
 }
 
+/** A reply that is about no alert concerns those that are waiting, or else the last message. */
+function concernedBy({ about, waiting }: Handled, basis: PhoneMessage): readonly PhoneMessage[] {
+  const alerts = about.filter(({ answer }) => answer === null)
+  return alerts.length > 0 ? alerts : waiting.length > 0 ? waiting : [basis]
+}
+
 /** For each outcome but an acknowledgement: the incidents that log a reply, and the entries of each. */
 const loggedMax = 20
 
@@ -120,7 +126,9 @@ async function logOutcome(tx: Transaction, handled: Handled, basis: PhoneMessage
   const idsOf = (items: readonly { incident_id: string | null }[]) =>
     items.flatMap((one) => one.incident_id ?? [])
   const concerned =
-    about.length > 0 ? about : waiting.length > 0 ? waiting.flatMap(({ open }) => open) : [basis]
+    about.length === 0 && waiting.length > 0
+      ? waiting.flatMap(({ open }) => open)
+      : concernedBy(handled, basis)
   const ids =
     outcome === 'acknowledged' ? idsOf(acknowledged) : [...new Set(idsOf(concerned))].slice(0, loggedMax)
   // A number may be a contact of several owners, and none may learn what another one calls it.
@@ -201,6 +209,6 @@ function answerOf(
     about: name === undefined ? null : { name, domain, others: Math.max(0, acknowledged.length - 1) },
     waiting: waiting.slice(0, waitingMax),
     waiting_count: waiting.length,
-    is_drill: [basis, ...about, ...handled.waiting].filter(({ answer }) => answer === null).every(isDrill),
+    is_drill: concernedBy(handled, basis).every(isDrill),
   }
 }

@@ -137,13 +137,16 @@ test('nobody is woken by a drill that is over when the coordinator returns', asy
 
 test('a gateway that refuses shows in the result, and is not asked for ever', async () => {
   const { read } = await (await policy()).start()
-  phones.way.send = () => Promise.reject(new MailscoutError('GATEWAY_REFUSED', '401 Authenticate'))
+  phones.way.send = async ({ to }) => {
+    if (to === alicesPhone) throw new MailscoutError('GATEWAY_REFUSED', '401 Authenticate')
+    return {}
+  }
   await phones.sentAfter()
   const error = expect.stringContaining('401')
   expect((await read()).messages[0]).toMatchObject({ status: 'retrying', error })
-  await phones.sentAfter(130)
+  expect(await phones.sentAfter(130)).toMatchObject([{ to: bobsPhone }])
   phones.way.send = async () => ({})
-  expect(await phones.sentAfter(600)).toMatchObject([{ to: bobsPhone }])
+  expect(await phones.sentAfter(600)).toEqual([])
   expect((await read()).messages).toMatchObject([{ status: 'failed', error }, { status: 'sent' }])
 })
 

@@ -254,7 +254,7 @@ test("onboarding's notes say that the gateway is untested or failing, a customer
 
 test('a test from before the upgrade counts for the settings of that time only', async () => {
   await confirm(await tryOut())
-  const file = new URL('../../../coordinator/store/migrations/0122-gateway-states.sql', import.meta.url)
+  const file = new URL('../../../coordinator/store/migrations/0124-gateway-states.sql', import.meta.url)
   await api.admin`update sms_tests set gateway_fingerprint = null`
   await api.admin.unsafe(/^update sms_tests.*/ms.exec(readFileSync(file, 'utf8'))?.[0] ?? '')
   const restart = () => adoptEarlierTests(api.database.system, knownGateways(settings.gateways))

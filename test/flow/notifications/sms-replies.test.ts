@@ -36,13 +36,15 @@ async function woken() {
 
 /** One SMS to Alice lists all three. `lead` is the monitor whose code it has. */
 async function wokenForThree() {
-  const { monitors, bobsId } = await watch('a', 'b', 'c')
+  const { first, monitors } = await watch('a', 'b', 'c')
+  await phones.api.admin`
+    update escalation_policies set steps = jsonb_set(steps, '{0,after_s}', '60') where id = ${first.policyId}`
   for (const monitor of monitors) await monitor.goDown(regions, atOneServer)
-  const [sms, ...more] = await phones.sentAfter()
+  const [sms, ...more] = await phones.sentAfter(60)
   expect([sms?.text, more]).toEqual([expect.stringMatching(/^DOWN 3 monitors/), []])
   const codes = await Promise.all(monitors.map(async (monitor) => (await monitor.incidents())[0]?.code))
   const lead = monitors[codes.indexOf(codeIn(sms))] as WatchedMonitor
-  return { sms, lead, bobsId, others: monitors.filter((monitor) => monitor !== lead) }
+  return { sms, lead, others: monitors.filter((monitor) => monitor !== lead) }
 }
 
 const acknowledgers = (...monitors: WatchedMonitor[]) =>
@@ -245,7 +247,7 @@ test('an escalation that does not include Alice goes on, although her SMS lists 
   })
   await phones.api.admin`update monitors set escalation_policy_id = ${id} where id = ${bobs.id}`
   for (const monitor of monitors) await monitor.goDown(regions, atOneServer)
-  await phones.sentAfter()
+  for (const seconds of [0, 120]) await phones.sentAfter(seconds)
   await phones.must('POST', `monitors/${first.id}/pause`, {})
   await phones.sentAfter()
   const update = (await phones.sentAfter(300)).find(({ to }) => to === alicesPhone)

@@ -1,5 +1,6 @@
 /** A coordinator with one SMS gateway, and phones that get its messages and reply to them. */
 
+import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import { createGateways, parseGateways } from '../../../coordinator/channels/sms/gateways/config.ts'
 import type { Gateway, Sms } from '../../../coordinator/channels/sms/gateways/gateway.ts'
@@ -36,7 +37,7 @@ export async function startPhones() {
   const context: SendContext = {
     database: api.database,
     runtime,
-    logger: api.app.log,
+    logger: silentLogger,
     coordinatorId: newId(),
     operatorWaitMs: 600_000,
     publicUrl,

@@ -196,6 +196,7 @@ const byType: Record<Exclude<Alert['type'], Elsewhere>, Record<string, Alert>> =
       about: { name: 'Mail', domain, others: 2 },
     }),
     'a drill acknowledged': answer('acknowledged', { ...ofDrill, waiting: [] }),
+    'a drill acknowledged, an outage open': answer('acknowledged', ofDrill),
     'not understood': answer('not_understood', { waiting: [{ code, name: 'Mail', is_drill: false }] }),
     'which alert': answer('which_alert', { waiting: [other, { ...drill, is_drill: true }] }),
     'unknown code': answer('unknown_code'),
