@@ -67,6 +67,8 @@ declare module 'fastify' {
     fileField?: string
     /** The body may have this many values, instead of the usual limit. */
     valuesMax?: number
+    /** A text in the request may be this long, instead of the usual limit. */
+    textMax?: number
     /** The route honors If-Match (etag.ts). */
     conditional?: true
     /** The route authenticates a reporter itself, and takes no API key. */

@@ -18,9 +18,10 @@ const longTexts: readonly (string | undefined)[] = ['ca', 'private_key', 'refres
 
 export function limitRequestSize(app: ApiServer): void {
   app.addHook('preValidation', async ({ query, body, routeOptions }) => {
-    const { takesFile, fileField, valuesMax } = routeOptions.config
+    const { takesFile, fileField, valuesMax, textMax } = routeOptions.config
     const error =
-      sizeError(query, 'query') ?? sizeError(takesFile ? {} : withoutFile(body, fileField), 'body', valuesMax)
+      sizeError(query, 'query', usualValuesMax, textMax) ??
+      sizeError(takesFile ? {} : withoutFile(body, fileField), 'body', valuesMax, textMax)
     if (error !== undefined) throw new RequestError([error])
   })
 }
@@ -31,7 +32,12 @@ function withoutFile(body: unknown, field: string | undefined): unknown {
 }
 
 /** Returns the first limit that `whole` exceeds. `name` is the field name for an error at the top level. */
-export function sizeError(whole: unknown, name: string, valuesMax = usualValuesMax): FieldError | undefined {
+export function sizeError(
+  whole: unknown,
+  name: string,
+  valuesMax = usualValuesMax,
+  textMax = textLengthMax,
+): FieldError | undefined {
   let values = 0
   const visit = (value: unknown, path: readonly string[]): FieldError | undefined => {
     const error = (message: string) => ({ field: path.join('.') || name, message })
@@ -39,8 +45,8 @@ export function sizeError(whole: unknown, name: string, valuesMax = usualValuesM
       return value.length > pemCharsMax
         ? error(`is too long: the limit is ${pemCharsMax} characters`)
         : undefined
-    if (typeof value === 'string' && value.length > textLengthMax)
-      return error(`is too long: no text in a request may have more than ${textLengthMax} characters`)
+    if (typeof value === 'string' && value.length > textMax)
+      return error(`is too long: no text in a request may have more than ${textMax} characters`)
     if (typeof value !== 'object' || value === null) return undefined
     if (path.length >= depthMax) return error(`is nested too deeply: a request may have ${depthMax} levels`)
     values += Array.isArray(value) ? value.length : Object.keys(value).length

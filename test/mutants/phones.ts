@@ -25,9 +25,9 @@ export const phoneMutants: Mutant[] = [
   },
   {
     name: 'fleet-silences-customer',
-    file: 'coordinator/api/phone/answer.ts',
-    find: "if (link.kind !== 'fleet')",
-    replace: "if (link.kind !== 'past')",
+    file: 'coordinator/flow/alerting/answer.ts',
+    find: "if (message.kind !== 'fleet')",
+    replace: "if (message.kind !== 'past')",
     why: 'That the operator looks for a fault of ours keeps no outage from the customer.',
     caughtBy: {
       file: phones,

@@ -39,6 +39,8 @@ export function registerCallbacks(root: ApiServer, context: ApiContext): void {
     app.route<Addressed>({
       url,
       bodyLimit,
+      // A reply in UCS-2 stays percent-encoded, with six characters for each.
+      config: { textMax: bodyLimit },
       schema: { hide: true },
       method: ['GET', 'POST'],
       // Runs before the body is read.

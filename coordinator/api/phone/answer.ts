@@ -1,11 +1,11 @@
 /** Handles the two buttons of the alert page. Only the first press by anyone has an effect. */
 
 import { channelNames } from '../../core/notifications/channels.ts'
-import { acknowledgeMessage, auditAnswer } from '../../flow/alerting/answer.ts'
+import { acknowledgeMessage, auditAnswer, noteAnswered } from '../../flow/alerting/answer.ts'
 import { callNext } from '../../flow/alerting/next-call.ts'
 import type { Transaction } from '../../flow/context.ts'
 import { findPhoneLink } from '../../store/notifications/phone-links.ts'
-import { markAnswered, type SentMessage } from '../../store/notifications/sent-messages.ts'
+import type { SentMessage } from '../../store/notifications/sent-messages.ts'
 
 /** `have` acknowledges, and `next` alerts the next person. `codes`: the incidents that the page listed. */
 export type Answer = { kind: 'have'; codes: string[] } | { kind: 'next'; step: number; round: number }
@@ -27,7 +27,7 @@ export async function applyAnswer(tx: Transaction, message: SentMessage, answer:
     answer.kind === 'have'
       ? (await acknowledgeMessage(tx, message, by, answer.codes)).length > 0
       : await alertNext(tx, message, by, answer)
-  await markAnswered(tx.sql, message.id)
+  await noteAnswered(tx.sql, message)
   return isNew
 }
 

@@ -49,5 +49,6 @@ export async function screenOfDrill(sql: Sql, message: SentMessage): Promise<Scr
 function endOf({ ending, ended_by }: DrillRow, { contact }: SentMessage, time: string): string {
   if (ending === null) return `Nobody acknowledged it before it ended at ${time}.`
   if (ending === 'stopped') return `It was stopped at ${time}.`
-  return `${ended_by === contact?.name ? 'You' : ended_by} acknowledged this at ${time}. Nobody else will be alerted.`
+  const who = ended_by === contact?.name ? 'You' : ended_by
+  return `${who} acknowledged this at ${time}. Nobody else will be alerted.`
 }

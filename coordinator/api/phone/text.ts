@@ -56,14 +56,16 @@ export function screenOf(story: Story): Screen {
     settled,
     facts: factsOf(story),
   }
-  const isTheirs = link.is_operator || story.group.some(({ id }) => id === incident.id)
+  const isTheirs = link.is_operator
+    ? isOfMany || incident.kind === 'unconfirmed'
+    : story.group.some(({ id }) => id === incident.id)
   if (settled !== null || !isTheirs) return open
   return { ...open, have: effectOf(story), ...nextAlertOf(story) }
 }
 
-function effectOf({ link, incident }: Story): string {
+function effectOf({ link }: Story): string {
   if (link.kind === 'fleet') return 'Records in the incident log that you are investigating.'
-  if (link.is_operator && incident.kind === 'unconfirmed') return 'Delays customer alerts by an hour.'
+  if (link.is_operator) return 'Delays customer alerts by an hour.'
   if (link.is_team) return "Stops the team's escalation. The customer's own goes on."
   return 'Stops the escalation: nobody else is alerted.'
 }

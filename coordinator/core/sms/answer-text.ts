@@ -2,7 +2,7 @@
 import type { ReplyAnswerAlert } from '../notifications/alert.ts'
 import { type Part, part } from './compose.ts'
 import type { Outline } from './outline.ts'
-import type { ReplyOutcome } from './reply-outcome.ts'
+import type { ReplyOutcome } from './reply.ts'
 
 /** These follow the name of what the reply was about. */
 const aboutName: Partial<Record<ReplyOutcome, string>> = {

@@ -1,24 +1,6 @@
 /** Decides which of our messages a reply acknowledges, and whether it gets an answer. */
 import type { NotificationKind, ReplyAnswerAlert } from '../notifications/alert.ts'
-import { lettersOf, type Reading } from './reply.ts'
-
-/** Why answering a message changes nothing. `not_included`: its escalations are other people's. */
-export type Settled =
-  | 'already_acknowledged'
-  | 'over'
-  | 'not_included'
-  | 'no_contact'
-  | 'in_dashboard'
-  | 'nothing_open'
-
-export type ReplyOutcome =
-  | 'acknowledged'
-  | Settled
-  | 'not_understood'
-  | 'unknown_code'
-  | 'which_alert'
-  | 'opt_out'
-  | 'not_alerted'
+import { lettersOf, meantCodeOf, type Reading, type ReplyOutcome, type Settled } from './reply.ts'
 
 /** A message that the sender of a reply may have got. */
 export type Received = {
@@ -38,7 +20,7 @@ export type Received = {
   answer: ReplyAnswerAlert | null
 }
 
-/** `open`: the incidents, fault or drill that answering it would acknowledge. Without any, `settled` says why. */
+/** `open`: the incidents, fault or drill that an answer would acknowledge. If none, `settled` says why. */
 export type Standing = { open: { key: string }[]; settled: Settled }
 
 /** `messages` is newest first. `isTestNewer`: a test SMS has followed them. */
@@ -97,10 +79,7 @@ export function decideReply<M extends Known>(
       return 'not_understood'
     case 'codes':
       if (first !== undefined) return addressed
-      // Without a digit or an ACK, it is more likely a word than a mistyped code.
-      return reading.certain !== null || (reading.codes.length === 1 && /\d/.test(reading.codes.join()))
-        ? 'unknown_code'
-        : 'not_understood'
+      return meantCodeOf(reading) === null ? 'not_understood' : 'unknown_code'
     case 'reaction': {
       const codes = new Set(addressed.flatMap(({ open, code }) => (open.length > 0 ? [code] : [])))
       return first === undefined ? 'not_understood' : codes.size > 1 ? 'which_alert' : addressed

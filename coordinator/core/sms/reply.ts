@@ -18,6 +18,24 @@ export type Reading =
   | { kind: 'opt_out' }
   | { kind: 'other' }
 
+/** Why answering a message changes nothing. `not_included`: its escalations are other people's. */
+export type Settled =
+  | 'already_acknowledged'
+  | 'over'
+  | 'not_included'
+  | 'no_contact'
+  | 'in_dashboard'
+  | 'nothing_open'
+
+export type ReplyOutcome =
+  | 'acknowledged'
+  | Settled
+  | 'not_understood'
+  | 'unknown_code'
+  | 'which_alert'
+  | 'opt_out'
+  | 'not_alerted'
+
 const ack = 'ACK(?:ED|NOWLEDGED?)?'
 const code = `[A-Z\\d]{${codeLength}}`
 const approval = '[👍👌✅✔☑❤♥🫡]'
@@ -63,9 +81,11 @@ export const lettersOf = (text: string): string =>
 /** A shorter quotation could be of any message. */
 const quoteLengthMin = 12
 const codesMax = 10
+/** The longest SMS that providers pass on. */
+const lengthMax = 1600
 
 export function readReply(typed: string): Reading {
-  const text = normalized(typed)
+  const text = normalized(typed.slice(0, lengthMax))
   const [, quoted] = reaction.exec(text) ?? []
   if (quoted !== undefined) return readReaction(quoted)
   const certain = ackAndCode.exec(text)?.[1] ?? null
@@ -102,3 +122,10 @@ function codesAmong(words: readonly string[]): string[] | null {
 /** The codes to look up. */
 export const codesIn = (reading: Reading): string[] =>
   reading.kind === 'codes' ? [...new Set([...reading.codes, reading.certain ?? []].flat())] : []
+
+/** The code that a reply was meant to give. Without a digit or an ACK, it is more likely a word. */
+export function meantCodeOf(reading: Reading): string | null {
+  if (reading.kind !== 'codes') return null
+  const [only = '', ...others] = reading.codes
+  return reading.certain ?? (others.length === 0 && /\d/.test(only) ? only : null)
+}

@@ -99,10 +99,10 @@ async function note(tx: Transaction, incidents: readonly Key[], by: string | nul
  * When the operator acknowledges an unconfirmed incident, the customer's alert is only postponed.
  * Acknowledging a monitoring outage applies to all its incidents.
  */
-async function postponeCustomerAlert(tx: Transaction, incident: Key, by: string): Promise<boolean> {
+export async function postponeCustomerAlert(tx: Transaction, incident: Named, by: string): Promise<boolean> {
   const { outage } = await lockMonitoringOutage(tx.sql)
   const others = outage?.incident_id === incident.id ? await listUnevaluated(tx.sql) : []
-  let isNew = await postponeAsOperator(tx, incident, by)
+  let isNew = incident.kind === 'unconfirmed' && (await postponeAsOperator(tx, incident, by))
   for (const other of others)
     if (other.id !== incident.id && (await postponeAsOperator(tx, other, by))) isNew = true
   return isNew

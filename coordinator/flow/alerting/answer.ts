@@ -1,15 +1,19 @@
 /** Acknowledges a message for its recipient, who has used its link, replied or pressed a key. */
+
 import { uuidv7 } from '../../../common/runtime.ts'
 import { insertAudits } from '../../store/access/audit-log.ts'
 import { announce } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
+import type { Sql } from '../../store/db/connection.ts'
 import { findIncident } from '../../store/incidents/incidents.ts'
-import type { SentMessage } from '../../store/notifications/sent-messages.ts'
+import { clearFailures } from '../../store/notifications/destination-failures.ts'
+import { destinationKeyOf } from '../../store/notifications/destinations.ts'
+import { markAnswered, type SentMessage } from '../../store/notifications/sent-messages.ts'
 import { findFault } from '../../store/warnings/reported-fault.ts'
 import type { Transaction } from '../context.ts'
 import { logIncidentEvent } from '../incidents/incident-log.ts'
 import { acknowledgeFault } from '../warnings/cover.ts'
-import { acknowledge, stopEscalations } from './acknowledge.ts'
+import { postponeCustomerAlert, stopEscalations } from './acknowledge.ts'
 import { endDrill } from './drills.ts'
 import { itemOf, type OpenItem, onlyItemOf, readShown, readStanding, subjectOf } from './standing.ts'
 
@@ -47,6 +51,13 @@ export async function acknowledgeMessage(
   return [onlyItemOf(message)]
 }
 
+/** The message has arrived, which disproves its destination's failures until then. */
+export async function noteAnswered(sql: Sql, message: SentMessage): Promise<void> {
+  await markAnswered(sql, message.id)
+  const key = destinationKeyOf({ ...message, customer_id: message.owner_id })
+  await clearFailures(sql, key, { untilMs: message.sent_ms })
+}
+
 /** The entries are the message's owner's, so customers do not see the names of the team's members. */
 export const auditAnswer = (
   { sql, runtime }: Transaction,
@@ -77,8 +88,8 @@ async function acknowledgeAsOperator(
   const { sql } = tx
   if (message.kind !== 'fleet') {
     const incident = await findIncident(sql, null, key.id)
-    const who = { by: 'operator', contact_id: null }
-    return incident !== undefined && (await acknowledge(tx, incident, who, 'operator'))
+    // If the outage has been confirmed since, its escalation is the customer's, and goes on.
+    return incident !== undefined && (await postponeCustomerAlert(tx, incident, 'operator'))
   }
   // The operator is investigating a fault in the monitoring itself. The incident stays unacknowledged,
   // because its customer must still be alerted.

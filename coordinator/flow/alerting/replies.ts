@@ -1,36 +1,21 @@
 /** Handles an SMS reply: acknowledges what it is about, logs its outcome, and answers it. */
+
 import type { Reply } from '../../channels/sms/gateways/gateway.ts'
-import { teamId } from '../../core/access/team.ts'
 import type { ReplyAnswerAlert } from '../../core/notifications/alert.ts'
-import { codesIn, type Reading, readReply } from '../../core/sms/reply.ts'
-import {
-  addressedBy,
-  beyond,
-  decideReply,
-  isAnswerDue,
-  type ReplyOutcome,
-  settledOf,
-} from '../../core/sms/reply-outcome.ts'
-import { announceAll } from '../../store/db/announce.ts'
-import { databaseNowMs } from '../../store/db/clock.ts'
+import { codesIn, meantCodeOf, type Reading, type ReplyOutcome, readReply } from '../../core/sms/reply.ts'
+import { addressedBy, beyond, decideReply, isAnswerDue, settledOf } from '../../core/sms/reply-outcome.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import { listMessagesTo, markAnswered, type PhoneMessage } from '../../store/notifications/sent-messages.ts'
-import {
-  findOpenIncidents,
-  hasTestSince,
-  lockNumber,
-  noteReply,
-  withRoomForReply,
-} from '../../store/notifications/sms-replies.ts'
+import { listMessagesTo, type PhoneMessage } from '../../store/notifications/sent-messages.ts'
+import { hasTestSince, lockNumber, noteReply } from '../../store/notifications/sms-replies.ts'
 import type { Transaction } from '../context.ts'
-import { logIncidentEvents } from '../incidents/incident-log.ts'
 import { writeNotifications } from '../notifications/write-notifications.ts'
-import { acknowledgeMessage } from './answer.ts'
+import { acknowledgeMessage, noteAnswered } from './answer.ts'
+import { logReply, logStranger } from './reply-log.ts'
 import { nameOf, type OpenItem, readStanding, type Standing } from './standing.ts'
 
 type Known = PhoneMessage & Standing
 
-/** What became of a reply. `about`: the messages that it answers, and `waiting`: those that it leaves open. */
+/** What became of a reply. `about`: the messages that it answers. `waiting`: those that it leaves open. */
 type Handled = { outcome: ReplyOutcome; acknowledged: OpenItem[]; about: readonly Known[]; waiting: Known[] }
 
 /** `repeat`: the provider has delivered this reply before. */
@@ -47,7 +32,7 @@ export async function takeReply(
   const messages = isNumber ? await listMessagesTo(sql, reply.from, codesIn(reading)) : []
   const [newest] = messages
   if (newest === undefined) {
-    await logStranger(tx, reading)
+    await logStranger(tx, meantCodeOf(reading))
     return 'not_alerted'
   }
   const addressed = addressedBy(reading, messages, await hasTestSince(sql, reply.from, newest.sent_ms))
@@ -56,7 +41,7 @@ export async function takeReply(
     [...handled.about, ...handled.waiting, ...messages].find(({ answer }) => answer === null) ?? newest
   await noteArrival(sql, handled.about, gateway)
   await logOutcome(tx, handled, basis)
-  if (handled.outcome === 'unknown_code') await logStranger(tx, reading)
+  if (handled.outcome === 'unknown_code') await logStranger(tx, meantCodeOf(reading))
   const alert = answerOf(handled, reading, gateway, basis)
   if (tx.settings.answersReplies && isAnswerDue(alert, messages)) {
     const { recipient, is_operator, owner_id } = basis
@@ -109,7 +94,7 @@ async function noteArrival(sql: Sql, about: readonly Known[], gateway: string): 
     ({ is_to_number, channel, is_lost }) => is_to_number && channel === 'sms' && !is_lost,
   )
   const arrived = sms.find((message) => message.gateway === gateway) ?? sms[0]
-  if (arrived !== undefined) await markAnswered(sql, arrived.id)
+  if (arrived !== undefined) await noteAnswered(sql, arrived)
 }
 
 /** A reply that is about no alert concerns those that are waiting, or else the last message. */
@@ -118,69 +103,16 @@ function concernedBy({ about, waiting }: Handled, basis: PhoneMessage): readonly
   return alerts.length > 0 ? alerts : waiting.length > 0 ? waiting : [basis]
 }
 
-/** For each outcome but an acknowledgement: the incidents that log a reply, and the entries of each. */
+/** For a reply that acknowledges nothing, the log of a few of the incidents is enough. */
 const loggedMax = 20
 
 async function logOutcome(tx: Transaction, handled: Handled, basis: PhoneMessage): Promise<void> {
   const { outcome, acknowledged, about, waiting } = handled
-  const idsOf = (items: readonly { incident_id: string | null }[]) =>
-    items.flatMap((one) => one.incident_id ?? [])
-  const concerned =
-    about.length === 0 && waiting.length > 0
-      ? waiting.flatMap(({ open }) => open)
-      : concernedBy(handled, basis)
-  const ids =
-    outcome === 'acknowledged' ? idsOf(acknowledged) : [...new Set(idsOf(concerned))].slice(0, loggedMax)
-  // A number may be a contact of several owners, and none may learn what another one calls it.
-  const sides = [basis, ...about, ...waiting].filter(({ answer }) => answer === null)
-  await log(tx, ids, outcome, (customerId) => {
-    const own = sides.find(({ owner_id, contact }) => owner_id === customerId && contact !== null)
-    if (own?.contact) return { by: own.contact.name }
-    return sides.some(({ owner_id, is_operator }) => is_operator || owner_id === teamId)
-      ? { by: 'operator' }
-      : {}
-  })
-}
-
-/** Somebody who was not alerted has sent an open incident's code, perhaps from a second phone. */
-async function logStranger(tx: Transaction, reading: Reading): Promise<void> {
-  const codes = reading.kind !== 'codes' ? [] : reading.certain === null ? reading.codes : [reading.certain]
-  const incidents = codes.length === 1 ? await findOpenIncidents(tx.sql, codes) : []
-  await log(
-    tx,
-    incidents.map(({ id }) => id),
-    'not_alerted',
-    () => ({}),
-  )
-}
-
-async function log(
-  tx: Transaction,
-  ids: string[],
-  outcome: ReplyOutcome,
-  senderOf: (customerId: string) => object,
-) {
-  if (ids.length === 0) return
-  const [incidents, at_ms] = await Promise.all([
-    withRoomForReply(tx.sql, ids, outcome, loggedMax),
-    databaseNowMs(tx.sql),
-  ])
-  await logIncidentEvents(
-    tx,
-    incidents.map((incident) => ({
-      incident,
-      at_ms,
-      type: 'reply_received',
-      detail: { outcome, ...senderOf(incident.customer_id) },
-    })),
-  )
-  // An acknowledgement has announced its incidents itself.
-  if (outcome !== 'acknowledged')
-    await announceAll(
-      tx.sql,
-      'live',
-      incidents.map((incident) => ({ kind: 'incident', ...incident })),
-    )
+  const open = about.length === 0 ? waiting.flatMap((message) => message.open) : []
+  const concerned = open.length > 0 ? open : concernedBy(handled, basis)
+  const items = outcome === 'acknowledged' ? acknowledged : concerned.slice(0, loggedMax)
+  const ids = items.flatMap(({ incident_id }) => incident_id ?? [])
+  await logReply(tx, ids, outcome, [basis, ...about, ...waiting])
 }
 
 const waitingMax = 4
@@ -200,12 +132,11 @@ function answerOf(
     .toSorted((a, b) => Number(a.is_drill) - Number(b.is_drill))
   const [message] = about
   const { name, domain } = acknowledged[0] ?? { name: message && nameOf(message), domain: message?.domain }
-  const typed = reading.kind === 'codes' ? (reading.certain ?? reading.codes[0] ?? null) : null
   return {
     type: 'reply_answer',
     outcome,
     gateway,
-    code: outcome === 'unknown_code' ? typed : message?.answer === null ? message.code : null,
+    code: outcome === 'unknown_code' ? meantCodeOf(reading) : message?.answer === null ? message.code : null,
     about: name === undefined ? null : { name, domain, others: Math.max(0, acknowledged.length - 1) },
     waiting: waiting.slice(0, waitingMax),
     waiting_count: waiting.length,

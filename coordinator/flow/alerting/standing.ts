@@ -3,9 +3,8 @@
 import { statusOfDrill } from '../../core/alerting/drill.ts'
 import { Recipients } from '../../core/alerting/recipients.ts'
 import type { NotificationKind } from '../../core/notifications/alert.ts'
-import type { Settled } from '../../core/sms/reply-outcome.ts'
+import type { Settled } from '../../core/sms/reply.ts'
 import { findDrill } from '../../store/alerting/drills.ts'
-import { findEscalation } from '../../store/alerting/escalations.ts'
 import { listShown, type ShownIncident } from '../../store/alerting/shown.ts'
 import { findPolicies } from '../../store/alerting/subjects.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
@@ -119,13 +118,10 @@ async function operatorSettled(sql: Sql, message: SentMessage): Promise<Settled 
   if (customer_id === null || incident_id === null) return 'over'
   const incident = await readIncident(sql, customer_id, incident_id)
   if (incident === null || incident.resolved_at !== null) return 'over'
-  const isAcknowledged =
-    kind === 'fleet'
-      ? (await listShownEvents(sql, { customer_id, incident_id })).some(
-          ({ type }) => type === 'fleet_acknowledged',
-        )
-      : incident.kind === 'unconfirmed'
-        ? incident.put_off_at !== null
-        : (await findEscalation(sql, customer_id, incident_id))?.is_acknowledged
-  return isAcknowledged ? 'already_acknowledged' : null
+  if (kind === 'fleet') {
+    const events = await listShownEvents(sql, { customer_id, incident_id })
+    return events.some(({ type }) => type === 'fleet_acknowledged') ? 'already_acknowledged' : null
+  }
+  if (incident.kind === 'down') return 'not_included'
+  return incident.put_off_at === null ? null : 'already_acknowledged'
 }

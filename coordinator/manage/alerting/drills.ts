@@ -68,7 +68,7 @@ function refuseAbove(destinations: number): void {
   if (destinations <= drillLimits.destinations) return
   throw new MailscoutError(
     'CONFLICT',
-    `A drill goes to at most ${drillLimits.destinations} destinations, and the steps of this policy have more`,
+    `A drill goes to at most ${drillLimits.destinations} destinations, and this policy's steps have more`,
   )
 }
 

@@ -32,7 +32,8 @@ export async function hasTeamPolicy(sql: Sql, monitorId: string): Promise<boolea
 
 export async function withoutOwnPolicy(sql: Sql, monitorIds: readonly string[]): Promise<Set<string>> {
   const rows = await sql<{ id: string }[]>`
-    select id from monitors where id = any(${monitorIds as string[]}::uuid[]) and escalation_policy_id is null`
+    select id from monitors
+    where id = any(${monitorIds as string[]}::uuid[]) and escalation_policy_id is null`
   return new Set(rows.map(({ id }) => id))
 }
 
@@ -99,8 +100,8 @@ export async function acknowledgeEscalations(
   const rows = await sql<{ id: string }[]>`
     insert into escalations as e (customer_id, subject_id, owner_id, monitor_id, acknowledged_at,
       acknowledged_by, acknowledged_contact_id, acknowledged_by_unnamed_key)
-    select customer_id, id, ${isTeam ? sql`${teamId}::uuid` : sql`customer_id`}, monitor_id, clock_timestamp(),
-      ${by}, ${contact_id}, ${is_unnamed_key}
+    select customer_id, id, ${isTeam ? sql`${teamId}::uuid` : sql`customer_id`}, monitor_id,
+      clock_timestamp(), ${by}, ${contact_id}, ${is_unnamed_key}
     from incidents where id = any(${ids as string[]}::uuid[]) and resolved_at is null order by id
     on conflict (subject_id, owner_id) do update
     set acknowledged_at = excluded.acknowledged_at, acknowledged_by = ${by},
@@ -110,7 +111,8 @@ export async function acknowledgeEscalations(
   const changed = rows.map(({ id }) => id)
   if (changed.length > 0 && !isTeam)
     await sql`
-      update incidents set acknowledged_at = now(), acknowledged_by = ${by} where id = any(${changed}::uuid[])`
+      update incidents set acknowledged_at = now(), acknowledged_by = ${by}
+      where id = any(${changed}::uuid[])`
   return new Set(changed)
 }
 

@@ -111,7 +111,8 @@ function isFree(sql: Sql, { channels, customers, destinations, allCustomers, min
       channel = any(${accountChannels}::text[])
       or not ${allCustomers}::boolean and customer_id <> all(${customers}::uuid[])))
     and not (${isMinor(sql)}
-      and (channel = any(${minor?.channels ?? []}::text[]) or address = any(${minor?.addresses ?? []}::text[])))
+      and (channel = any(${minor?.channels ?? []}::text[])
+        or address = any(${minor?.addresses ?? []}::text[])))
     and not ${waitsFor(
       sql`coalesce(earlier.incident_id, earlier.finding_id) = coalesce(pages.incident_id, pages.finding_id)`,
     )}

@@ -34,11 +34,12 @@ export async function markFailing(sql: Sql, key: DestinationKey, reason: string)
 export async function clearFailures(
   sql: Sql,
   which: DestinationKey | ChannelKind,
-  { unlessUndelivered = false } = {},
+  { unlessUndelivered = false, untilMs }: { unlessUndelivered?: boolean; untilMs?: number } = {},
 ): Promise<string[]> {
   const cleared = await sql<{ id: string; disabled_reason: string | null }[]>`
     update destination_states set ${withoutFailures(sql)}
     where failures > 0 and not (is_undelivered and ${unlessUndelivered})
+      and ${untilMs === undefined ? sql`true` : sql`failed_at <= ${untilMs}`}
       and ${typeof which === 'string' ? sql`channel = ${which}` : isState(sql, which)}
     returning id, disabled_reason`
   return cleared.flatMap(({ id, disabled_reason }) => (disabled_reason === null ? id : []))

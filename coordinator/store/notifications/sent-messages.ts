@@ -75,7 +75,8 @@ export function listMessagesTo(sql: Sql, number: string, codes: readonly string[
     where ${isToNumber} and channel in ('sms', 'voice') and merged_into is null
       and created_at > ${longAgo(sql)} and ${where}
     order by created_at desc limit ${messagesMax})`
-  const isAlert = sql`(p.kind = 'down' or recipient = 'operator' and p.kind in ('unconfirmed', 'fleet', 'blind'))`
+  const isAlert = sql`(
+    p.kind = 'down' or recipient = 'operator' and p.kind in ('unconfirmed', 'fleet', 'blind'))`
   const isToSamePerson = sql`${isToPerson(sql)} and exists (
     select from contact_methods theirs join contact_methods own using (customer_id, contact_id)
     where theirs.customer_id = p.customer_id and p.recipient <> 'operator' and theirs.address = p.address

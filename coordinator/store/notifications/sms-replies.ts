@@ -27,9 +27,12 @@ export async function hasTestSince(sql: Sql, number: string, sinceMs: number): P
 
 type IncidentKey = { customer_id: string; id: string }
 
-export const findOpenIncidents = (sql: Sql, codes: readonly string[]) =>
-  sql<IncidentKey[]>`
-    select customer_id, id from incidents where code = any(${codes as string[]}::text[]) and resolved_at is null`
+export async function findOpenIncident(sql: Sql, code: string): Promise<string | undefined> {
+  const [row] = await sql<
+    IncidentKey[]
+  >`select id from incidents where code = ${code} and resolved_at is null`
+  return row?.id
+}
 
 /** Those among `ids` whose log has fewer than `max` replies with this outcome. */
 export const withRoomForReply = (sql: Sql, ids: readonly string[], outcome: string, max: number) =>

@@ -82,6 +82,7 @@ async function populate(name: string, code: string, probe: { id: string; region:
     incidents: incident.id,
     pages: incident.pageId,
     'sms-tests': smsTest.id,
+    drills: (await ask('POST', '/v1/drills', { escalation_policy_id: policy.id })).body.id,
   }
   return {
     id,
@@ -194,6 +195,7 @@ test('list filters cannot select the other customer', async () => {
     'people',
     'audit-log',
     'sms-tests',
+    'drills',
     'mail-systems',
     'reporters',
   ])
@@ -299,6 +301,7 @@ async function snapshot(): Promise<unknown> {
     'people',
     'audit-log',
     'sms-tests',
+    'drills',
     'mail-systems',
     'reporters',
   ]

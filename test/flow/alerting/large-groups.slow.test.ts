@@ -5,11 +5,14 @@ import { MailscoutError } from '../../../common/errors.ts'
 import { alertingQueue } from '../../../coordinator/flow/alerting/alerting-queue.ts'
 import { reviewOwner } from '../../../coordinator/flow/alerting/engine.ts'
 import { readLadders } from '../../../coordinator/flow/alerting/ladder.ts'
+import { takeReply } from '../../../coordinator/flow/alerting/replies.ts'
+import { inTransaction } from '../../../coordinator/flow/context.ts'
 import type { HeavyWork } from '../../../coordinator/flow/heavy-work.ts'
 import { Precedence } from '../../../coordinator/flow/queues/precedence.ts'
 import { startRunner } from '../../../coordinator/flow/queues/runner.ts'
 import { openEscalations, reviewAfterEdit } from '../../../coordinator/store/alerting/reviews.ts'
 import { findIncident } from '../../../coordinator/store/incidents/incidents.ts'
+import { alicesPhone } from '../../support/alerting/phone-links.ts'
 import { dropEarlierAlerts } from '../../support/alerting/time.ts'
 import { heavyWorkHere } from '../../support/coordinator/heavy-work.ts'
 import { reviewAlertsNext } from '../../support/coordinator/queues.ts'
@@ -163,4 +166,17 @@ test('only a first alert that has waited long makes evaluation give way', async 
   await reviewAfterEdit(own.admin, outage.customerId)
   expect(await areLateAfter(outage, 60)).toBe(false)
   expect(await areLateAfter(await outageOf(2), 0)).toBe(false)
+})
+
+test('one reply acknowledges more incidents than a page can list', async () => {
+  const monitor = await outageOf(600)
+  await settle(monitor)
+  const { customerId, context } = monitor
+  await own.admin`update pages set state = 'accepted', accepted_at = now() where customer_id = ${customerId}`
+  const reply = { id: 'large', from: alicesPhone, text: 'ok' }
+  await own.admin`delete from pages where customer_id <> ${customerId}`
+  expect(await inTransaction(context, (tx) => takeReply(tx, 'kannel', reply))).toBe('acknowledged')
+  expect(
+    await own.admin`select from incidents where customer_id = ${customerId} and acknowledged_by = 'Alice'`,
+  ).toHaveLength(600)
 })

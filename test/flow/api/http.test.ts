@@ -330,6 +330,8 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       'PATCH /v1/settings',
       'GET /v1/sms-gateways',
       'POST /v1/test-messages',
+      ...['', '/{id}'].map((tail) => `GET /v1/drills${tail}`),
+      ...['', '/preview', '/{id}/acknowledge', '/{id}/stop'].map((tail) => `POST /v1/drills${tail}`),
       'GET /v1/sms-tests',
       'GET /v1/sms-tests/{id}',
       'GET /v1/stream',

@@ -43,7 +43,7 @@ const leftOut = {
     'aggregate-reports',
     'report-domains',
   ],
-  actions: ['config', 'imports', 'rollout', 'domains', 'discoveries', 'test-messages', 'sms-tests'],
+  actions: ['config', 'imports', 'rollout', 'domains', 'discoveries', 'test-messages', 'sms-tests', 'drills'],
 }
 
 test('every resource that the API can write is either exported or listed as left out', async () => {

@@ -105,6 +105,23 @@ test.for(kinds)('%s reports the delivery, and forwards a reply that acknowledges
   expect(await audit()).toEqual(['contact Alice by SMS reply'])
 })
 
+test('a reaction that Kannel passes on as UCS-2 is read, and answered through the gateway that got it', async () => {
+  use('twilio', 'kannel')
+  const { send, incident } = await outage()
+  await send()
+  const url = (await api.operator('GET', '/v1/sms-gateways')).body.data[1].reply_url
+  const react = async (emoji: string) => {
+    const bytes = Buffer.from(`${emoji} to “${server.rings[0]?.text}”`, 'utf16le').swap16()
+    const text = bytes.toString('hex').replace(/../g, '%$&')
+    const request = callingProviders.kannel.reply(url, { id: emoji, from: alicesPhone, text: 'TEXT' })
+    await callBack(api, { ...request, url: request.url.replace('TEXT', text) })
+    return (await incident()).acknowledged_by
+  }
+  expect([await react('👎'), await react('👍')]).toEqual([null, 'Alice'])
+  await send()
+  expect(asked.map(({ kind }) => kind)).toEqual(['twilio', 'kannel', 'kannel'])
+})
+
 describe('a failed receipt', () => {
   test('resends through each gateway once, and then stops', async () => {
     use(...kinds)

@@ -294,4 +294,28 @@ describe('the team and the operator', () => {
     expect(await phones.reply(operatorsPhone, 'ok')).toEqual([expect.stringMatching(/^ACKNOWLEDGED shop/)])
     expect(await monitor.incidents()).toMatchObject([{ put_off_at: expect.any(Number) }])
   })
+
+  test("a late reply to UNCONFIRMED does not stop the customer's escalation of the confirmed outage", async () => {
+    const { first: monitor } = await watch('shop')
+    await monitor.becomeUnconfirmed()
+    const [sms] = await phones.sentAfter()
+    await phones.api
+      .admin`update incidents set kind = 'down', down_at = now() where monitor_id = ${monitor.id}`
+    expect(await phones.reply(operatorsPhone, `ACK ${codeIn(sms)}`)).toEqual([
+      expect.stringContaining('is escalated to other people'),
+    ])
+    await expect(phones.press(linkIn(sms))).rejects.toThrow('no button')
+    expect(await acknowledgers(monitor)).toEqual([null])
+  })
+})
+
+test("an answer clears the number's earlier failures", async () => {
+  const { monitor, code } = await woken()
+  await phones.api.admin`
+    insert into destination_states (customer_id, address, channel, failures, failed_at, failing_reason)
+    values (${monitor.customerId}, ${alicesPhone}, 'sms', 5, now() - interval '1 hour', 'not delivered')`
+  await phones.reply(alicesPhone, code)
+  expect(await phones.api.admin`select failing_reason from destination_states`).toEqual([
+    { failing_reason: null },
+  ])
 })

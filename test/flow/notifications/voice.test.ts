@@ -170,3 +170,18 @@ test('names never become markup, and the longest alert fits with its code spelle
     expect(say(text)).toContain('Kilo, 7, Quebec, X-ray.')
   }
 })
+
+test('a drill calls with the word test first, and a key press acknowledges only the drill', async () => {
+  const { monitor, id, send, incident } = await outage()
+  await send()
+  calls.length = 0
+  const drill = (await api.operator('POST', '/v1/drills', { monitor_id: monitor.id })).body
+  await send()
+  expect(calls[0]?.Twiml).toMatch(/<prosody[^>]*>Test\. This is Mailscout\..*This is a drill/)
+  expect((await press('1')).body).toContain('Acknowledged.')
+  expect((await api.operator('GET', `/v1/drills/${drill.id}`)).body).toMatchObject({
+    acknowledged_by: 'Alice',
+    messages: [{ channel: 'voice', answered_at: expect.any(String) }],
+  })
+  expect(await incident()).toMatchObject({ id, acknowledged_at: null })
+})

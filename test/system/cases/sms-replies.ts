@@ -1,4 +1,4 @@
-/** An alert through a real Kannel: its delivery receipt comes back, and a reply acknowledges the incident. */
+/** An alert through a real Kannel: its delivery receipt comes back, and a reply acknowledges and is answered. */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { test } from 'node:test'
@@ -53,19 +53,18 @@ test('Kannel reports the delivery of an alert, and forwards the reply', async (c
     soon,
   )
 
-  kannel.sendFromPhone(phone, `ack  ${/Code (\w{4})/.exec(alert)?.[1]?.toLowerCase()}`)
+  kannel.sendFromPhone(phone, `${/Ack Code \w{4}/.exec(alert)?.[0]}`)
   const read = () => api.get<{ acknowledged_by: string | null }>(`/v1/incidents/${notification.incident_id}`)
   assert.equal(
     await until('the acknowledgement', async () => (await read()).acknowledged_by ?? false, soon),
     'answered 1',
   )
 
-  // Kannel sends in order, so an answer to the reply would come before this.
+  const toPhone = () => kannel.received().filter((sms) => sms.includes(phone))
+  await until('the answer', () => toPhone().some((sms) => sms.includes('text ACKNOWLEDGED')), soon)
+  // Kannel sends in order, so an answer of its own would come before this.
   await api.post('/v1/sms-tests', {})
   await until('the test SMS', () => kannel.received().some((sms) => sms.includes('text TEST')), soon)
-  assert.deepEqual(
-    kannel.received().filter((sms) => sms.includes(phone)),
-    [alert],
-  )
+  assert.equal(toPhone().length, 2)
   await lab.customer.accept('answered')
 })

@@ -69,9 +69,10 @@ test('no extra segment, and the keyword, the cause and the code are always there
     if (needsUnicode && septets(text) === null) expect(text.length).toBeLessThanOrEqual(3 * 67)
     else expect(septets(text)).toBeLessThanOrEqual(160)
     expect(text.isWellFormed()).toBe(true)
-    expect(text).toMatch(
-      new RegExp(`^${isRepeat ? '\\(repeat\\) ' : ''}${/^[A-Z]+( [A-Z]+\b)*/.exec(usual)?.[0]}`),
-    )
+    const keyword = /^[A-Z]+( [A-Z]+\b)*/.exec(usual)?.[0] ?? ''
+    const isDrill = alert.type === 'drill' || (alert.type === 'reply_answer' && alert.is_drill)
+    const start = isRepeat && !isDrill ? `(repeat) ${keyword}` : keyword
+    expect(text.slice(0, start.length)).toBe(start)
     expect(text.replace(` ${url}`, '').endsWith(/\. (Ack )?Code K7QX$|$/.exec(usual)?.[0] ?? '')).toBe(true)
     const forms = ('brief' in alert && alert.brief?.forms) || []
     expect(forms.some((form) => text.includes(form))).toBe(forms.some((form) => usual.includes(form)))
