@@ -46,7 +46,7 @@ test('with a 25-character domain and a link, every outage names both, and how ma
 
 test("the manual's examples are from the transcript", () => {
   const example =
-    /^(?:DOWN|UP|STILL DOWN|MAYBE DOWN|UNCONFIRMED|WARNING|CLEARED|MAILSCOUT [A-Z]+) [^-\s].*$/gm
+    /^(?:DOWN|UP|STILL DOWN|MAYBE DOWN|UNCONFIRMED|WARNING|CLEARED|TEST|(?:NOTHING )?ACKNOWLEDGED:?|MAILSCOUT [A-Z]+) [^-\s].*$/gm
   const examples = globSync(['README.md', 'docs/**/*.md'], { cwd: checkout })
     .flatMap((page) => readFileSync(join(checkout, page), 'utf8').match(/^```.*?^```/gms) ?? [])
     .flatMap((block) => block.match(example) ?? [])
