@@ -34,4 +34,26 @@ export const phoneMutants: Mutant[] = [
       test: 'the operator > can acknowledge a mass outage without stopping the escalation of the customer incident that started it',
     },
   },
+  {
+    name: 'reply-stops-other-people',
+    file: 'coordinator/flow/alerting/standing.ts',
+    find: 'if (recipients.includes(policy, contact.id, address))',
+    replace: 'if (recipients)',
+    why: 'An escalation that does not include the person goes on, although their message lists its incident.',
+    caughtBy: {
+      file: 'test/flow/notifications/sms-replies.test.ts',
+      test: 'an escalation that does not include Alice goes on, although her SMS lists its incident',
+    },
+  },
+  {
+    name: 'ok-acknowledges-everything',
+    file: 'coordinator/core/sms/reply-outcome.ts',
+    find: 'beyond(addressed, waiting).length === 0',
+    replace: 'waiting.length > 0',
+    why: 'An "ok" to a drill must not acknowledge an outage.',
+    caughtBy: {
+      file: 'test/flow/alerting/drills.test.ts',
+      test: 'a real outage during a drill > alerts as always, and neither answer counts for the other',
+    },
+  },
 ]
