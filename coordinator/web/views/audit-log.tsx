@@ -35,6 +35,7 @@ const withShortIds = (actor: string) => actor.replace(/\b[\da-f-]{30}([\da-f]{6}
 
 const irregular: Record<string, string> = {
   send: 'sent',
+  stop: 'stopped',
   refuse: 'refused the single sign-on of',
   sign_in: 'signed in as',
   sign_out: 'ended a session of',
