@@ -33,6 +33,7 @@ import { returnDomains } from './return-domains.tsx'
 import { type Row, Rows } from './row.tsx'
 import { lockOf, SectionPage } from './section-page.tsx'
 import { smsGateways } from './sms-gateways.tsx'
+import { smsReplies } from './sms-replies.tsx'
 import { smtp } from './smtp.tsx'
 import { loadOnlyCustomer, TimeZonePage, timeZonePath, timeZoneRow } from './time-zone.tsx'
 import { voice } from './voice.tsx'
@@ -40,6 +41,7 @@ import { voice } from './voice.tsx'
 const sections = [
   smtp,
   smsGateways,
+  smsReplies,
   voice,
   destinations,
   heartbeat,

@@ -25,7 +25,7 @@ function Urls() {
       {(gateways) => (
         <div class="stack">
           <p>
-            A reply such as ACK K7QX acknowledges an incident. Enter the gateway’s URL at its provider for
+            Replies reach Mailscout only through these URLs. Enter the gateway’s URL at its provider for
             incoming SMS, and keep it secret.
           </p>
           {gateways.map(({ name, reply_url }) =>
