@@ -21,6 +21,10 @@ const given = (params: [string, string | undefined][]) =>
 export const monitorHref = (id: string): string => `#/monitors/${encodeURIComponent(id)}`
 export const incidentHref = (id: string): string => `#/incidents/${encodeURIComponent(id)}`
 export const probeHref = (id: string): string => `#/probes/${encodeURIComponent(id)}`
+export const drillHref = (id: string): string => `#/drills/${encodeURIComponent(id)}`
+/** What a drill is started from. `owner` chooses between a monitor's two policies. */
+export type Drilled = { policy: string } | { monitor: string; owner?: 'team' | undefined }
+export const newDrillHref = (drilled: Drilled): string => withQuery('#/drills/new', drilled)
 export type DomainTab = '' | 'dns' | 'senders' | 'history'
 /** The page of a customer's domain or mail system. */
 export const domainHref = (customerId: string, name: string, tab: DomainTab = ''): string =>

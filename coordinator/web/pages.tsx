@@ -58,6 +58,7 @@ const MonthlyReportsPage = lazy(
 )
 const ProbePages = lazy('the page', async () => (await import('./views/locations/pages.tsx')).ProbePages)
 const PeoplePage = lazy('the page', async () => (await import('./account/people-page.tsx')).PeoplePage)
+const Drills = lazy('the page', async () => (await import('./drills/pages.tsx')).DrillPages)
 
 const ofCollection = <T extends { id: string }>(of: Collection<T>) =>
   [of.path, () => <CollectionPages of={of} />] as const
@@ -74,6 +75,7 @@ const views = new Map<string, ComponentType>([
   ['notifications', NotificationsPage],
   ['reports', MonthlyReportsPage],
   ['team', TeamPage],
+  ['drills', Drills],
   ['import', ImportPage],
   ['settings', SettingsPages],
   ['people', PeoplePage],

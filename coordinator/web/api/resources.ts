@@ -9,6 +9,7 @@ import type * as customerSummaries from '../../contract/access/customer-summarie
 import type * as customers from '../../contract/access/customers.ts'
 import type * as levels from '../../contract/access/service-levels.ts'
 import type * as contacts from '../../contract/alerting/contacts.ts'
+import type * as drills from '../../contract/alerting/drills.ts'
 import type * as policies from '../../contract/alerting/escalation-policies.ts'
 import type * as schedules from '../../contract/alerting/schedules.ts'
 import type * as domainSummaries from '../../contract/domains/domain-summaries.ts'
@@ -124,6 +125,9 @@ export type AccountTest = Static<typeof mailAccount.AccountTest>
 export type MailProvider = Static<typeof mailAccount.Provider>
 export type Settings = Static<typeof settings.Settings>
 export type EscalationPolicy = Static<typeof policies.Policy>
+export type Drill = Static<typeof drills.Drill>
+export type DrillPreview = Static<typeof drills.DrillPreview>
+export type { DrillMessage, DrillSummary, NewDrill } from '../../contract/alerting/drills.ts'
 export type Schedule = Static<typeof schedules.Schedule>
 export type Shift = Static<typeof schedules.Shift>
 export type SmsTest = Static<typeof smsTests.SmsTest>

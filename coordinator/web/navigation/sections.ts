@@ -50,6 +50,7 @@ const sections: Section[] = [
       { path: 'contacts', title: 'Contacts' },
       { path: 'schedules', title: 'Schedules' },
       { path: 'escalation-policies', title: 'Escalation policies' },
+      { path: 'drills', title: 'Drills', under: 'escalation-policies' },
       { path: 'team', title: 'Team', isFor: operators, isListed: ({ team }) => team },
     ],
   },

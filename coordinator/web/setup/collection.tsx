@@ -42,10 +42,14 @@ export type Collection<T extends Item> = {
   Summary: ComponentType<{ item: T }>
   /** Asks for what creating an item depends on, and then shows the form. */
   BeforeNew?: ComponentType<{ children: ComponentChildren }>
+  /** Shown beside the button that deletes the item. */
+  Actions?: ComponentType<{ item: T }>
   /** Shown above the edit form. */
   Lead?: ComponentType<{ item: T }>
   /** Shown below the edit form. If set, saving leads to the item's page instead of the list. */
   Extra?: ComponentType<{ item: T; reload: () => void }>
+  /** Shown last. Unlike with `Extra`, saving still leads to the list. */
+  Related?: ComponentType<{ item: T }>
   AboveList?: ComponentType
   /** The item has a page of its own, to which its edit form returns. */
   hasHome?: true
@@ -250,9 +254,12 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
       about={about}
       tools={
         !isDone?.(item) && (
-          <Confirm button={verb} title={`${verb} ${nameOf(item)}?`} act={remove}>
-            <of.DeleteWarning item={item} />
-          </Confirm>
+          <>
+            {of.Actions && <of.Actions item={item} />}
+            <Confirm button={verb} title={`${verb} ${nameOf(item)}?`} act={remove}>
+              <of.DeleteWarning item={item} />
+            </Confirm>
+          </>
         )
       }
     >
@@ -278,6 +285,7 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
         </p>
       </div>
       {of.Extra && <of.Extra item={item} reload={reload} />}
+      {of.Related && <of.Related item={item} />}
     </Page>
   )
 }

@@ -1,13 +1,17 @@
 import { several } from '../../core/text/numbers.ts'
 import { asSentence } from '../api/problem.ts'
 import type { EscalationPolicy } from '../api/resources.ts'
+import { RunDrill } from '../drills/run-drill.tsx'
 import { Choices, Entries, Field } from '../forms/fields.tsx'
 import { withQuery } from '../links.ts'
+import { lazy } from '../parts/lazy.tsx'
 import { Empty, Loaded } from '../parts/panel.tsx'
 import { optionsFrom } from '../parts/select.tsx'
 import { useAll } from '../state/lists.ts'
 import { warningChannelNames } from '../text/warnings.ts'
 import type { Collection, FieldsProps } from './collection.tsx'
+
+const PolicyDrills = lazy('the drills', async () => (await import('../drills/list.tsx')).PolicyDrills)
 
 export const policies: Collection<EscalationPolicy> = {
   path: 'escalation-policies',
@@ -36,6 +40,8 @@ export const policies: Collection<EscalationPolicy> = {
       </>
     )
   },
+  Actions: ({ item }) => <RunDrill of={{ policy: item.id }} />,
+  Related: ({ item }) => <PolicyDrills policyId={item.id} />,
   DeleteWarning: () => <p>Its contacts are kept. Assign another policy to any monitors that use it first.</p>,
 }
 

@@ -3,6 +3,7 @@ import { labelsOf } from '../../../core/access/identifiers.ts'
 import { inUnicode } from '../../../core/text/international-domains.ts'
 import type { Monitor } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
+import { DrillPanel } from '../../drills/run-drill.tsx'
 import { groupHref, monitorHref } from '../../links.ts'
 import { LabelLinks } from '../../parts/labels.tsx'
 import { BackLink } from '../../parts/loading-page.tsx'
@@ -110,6 +111,7 @@ function AlertsTab({ monitor }: { monitor: Monitor }) {
           {caution !== null && <span class="fact-note">{caution}</span>}
         </p>
       </Panel>
+      <DrillPanel monitor={monitor} />
       <div class="halves">
         <EscalationPanel monitor={monitor} />
         <MaintenancePanel monitor={monitor} />
