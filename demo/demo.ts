@@ -129,7 +129,7 @@ export class Demo {
     const dkim = await loadDemoKey(dataDir)
     const dns = await startDemoDns(readDnsServers(new SettingsReader(process.env)), dkim)
     tell(`${saved === undefined ? 'creating' : 'starting'} the database, and starting the coordinator …`)
-    await this.#run('coordinator', 'coordinator', [], {
+    const environment = {
       ...settings,
       PORT: String(coordinatorPort),
       HOST: '127.0.0.1',
@@ -141,6 +141,10 @@ export class Demo {
       MAILSCOUT_TRIAL: 'on',
       MAILSCOUT_LOSS_WAIT_S: String(lossWaitS),
       MAILSCOUT_ALLOW_TARGETS: `127.0.0.0/8,::1,${process.env.MAILSCOUT_ALLOW_TARGETS ?? ''}`,
+    }
+    await this.#run('coordinator', 'coordinator', [], environment, (line) => {
+      console.log(line)
+      controls.printed.read(line, systemRuntime.wallMs())
     })
     if (saved === undefined) {
       // If the file was lost, the monitor still tests the old port.
@@ -183,6 +187,7 @@ export class Demo {
       statusUrl,
       addSamples: async () => {
         await add().catch(warn)
+        controls.monitorId = monitorId
         controls.switches = { ...this.#switches, ...mail.switches }
       },
     }
@@ -256,6 +261,7 @@ export class Demo {
     program: Part['program'],
     args: string[],
     environment: Record<string, string>,
+    show: (line: string) => void = console.log,
   ): Promise<Child> {
     const { dataDir, onExit, onLog } = this.#options
     const child: Child = startChild({
@@ -263,6 +269,7 @@ export class Demo {
       args: [programs[program].main, ...args],
       environment,
       root,
+      show,
       logFile: join(dataDir, 'logs', `${name}.log`),
       onLog: (line) => onLog?.(name, line),
       onExit: (how) => {

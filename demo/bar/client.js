@@ -26,10 +26,24 @@ async function poll() {
   setTimeout(poll, pollMs)
 }
 
+/**
+ * `opens`: the page of what the request creates, without its id. Returns why it was refused, if the API says.
+ * @param {DOMStringMap} button
+ */
+async function send({ post = '', body, opens }) {
+  const content = body === undefined ? {} : { body, headers: { 'content-type': 'application/json' } }
+  const response = await fetch(post, { method: 'POST', ...content })
+  const answer = await response.json().catch(() => ({}))
+  if (!response.ok) return answer.detail ?? ''
+  if (opens !== undefined) location.hash = opens + answer.id
+  return ''
+}
+
 document.getElementById('demo')?.addEventListener('click', async ({ target }) => {
-  const path = target instanceof Element && target.closest('[data-post]')?.getAttribute('data-post')
-  if (!path) return
-  await fetch(path, { method: 'POST' })
+  const button = target instanceof Element && target.closest('[data-post]')
+  if (!(button instanceof HTMLElement)) return
+  const refusal = await send(button.dataset)
+  document.getElementById('demo-error')?.replaceChildren(refusal)
   await refresh()
 })
 

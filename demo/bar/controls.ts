@@ -4,8 +4,10 @@ import type { IncomingMessage } from 'node:http'
 import { join } from 'node:path'
 import { requireOwnOrigin } from '../../coordinator/api/access/session-cookie.ts'
 import type { Api } from '../api.ts'
+import { messagesOfDrill, readLatestDrill } from './drill.ts'
 import { type FaultName, isFaultName, type Switches } from './faults.ts'
 import { readMessages } from './phone.ts'
+import { PrintedSms } from './printed.ts'
 import { barParts, preparing, signedOut } from './view.ts'
 
 export type Answer = { status: number; type?: string; body?: string }
@@ -20,6 +22,9 @@ const files: Record<string, { name: string; type: string }> = {
 export class Controls {
   /** Null until the sample data is there. */
   switches: Switches | null = null
+  /** The monitor whose policy the drill takes. */
+  monitorId = ''
+  readonly printed = new PrintedSms()
   readonly #options: Options
   readonly #startedMs = Date.now()
   #lastPressed: FaultName | undefined
@@ -53,7 +58,18 @@ export class Controls {
     const { switches } = this
     if (switches === null) return preparing
     if (!(await this.#isOperator(request))) return signedOut
-    return barParts(switches, this.#lastPressed, await readMessages(this.#options.api, this.#startedMs))
+    const { api } = this.#options
+    const [alerts, drill] = await Promise.all([readMessages(api, this.#startedMs), readLatestDrill(api)])
+    const tests = drill === undefined ? [] : messagesOfDrill(drill, this.printed.latest)
+    const messages = [...alerts, ...tests].sort((a, b) => b.sentMs - a.sentMs)
+    const running = drill?.status === 'running' ? drill : undefined
+    return barParts({
+      switches,
+      lastPressed: this.#lastPressed,
+      messages,
+      monitorId: this.monitorId,
+      running,
+    })
   }
 
   /** The coordinator decides, by the request's own session or key. */

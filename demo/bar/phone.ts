@@ -5,8 +5,16 @@ import type { Api } from '../api.ts'
 
 type Sent = Static<typeof Notification>
 export type Incident = { id: string; acknowledged_at: string | null }
-/** `incident`: the one that it is about, while that is open. */
-export type Message = { id: string; to: string; text: string; incident: Incident | undefined }
+export type Message = {
+  id: string
+  to: string
+  text: string
+  sentMs: number
+  /** The one that it is about, while that is open. */
+  incident?: Incident | undefined
+  /** To the phone page. */
+  link?: string | undefined
+}
 
 /** Each person's latest about each incident or warning, newest first. */
 export async function readMessages(api: Api, sinceMs: number): Promise<Message[]> {
@@ -21,10 +29,11 @@ export async function readMessages(api: Api, sinceMs: number): Promise<Message[]
   const open = await list<Incident>('/v1/incidents?open=true')
   return [...Map.groupBy(sent, (one) => `${one.address} ${one.incident_id ?? one.finding_id}`).values()]
     .flatMap((its) => its.slice(0, 1))
-    .map(({ id, contact_name, contact_method_id, address, text, incident_id }) => ({
+    .map(({ id, contact_name, contact_method_id, address, text, sentMs, incident_id }) => ({
       id,
       to: contact_name ?? (contact_method_id === null ? 'the operator' : address),
       text,
+      sentMs,
       incident: open.find((one) => one.id === incident_id),
     }))
 }

@@ -105,7 +105,50 @@ describe.skipIf(chromiumPath === undefined)('the demo', () => {
     socket.terminate()
   })
 
-  test('each outage has its alert, or none, and its recovery', { timeout: 12 * minuteMs }, async () => {
+  /** Returns the new tab, which then shows the drill's result. */
+  async function acknowledgeDrill(drillUrl: string): Promise<Page> {
+    const link = message(/Team lead.*TEST alert for Demo customer mail/s).getByRole('link')
+    const [tab] = await Promise.all([page.waitForEvent('popup'), link.click()])
+    await tab.getByRole('button', { name: 'Acknowledge' }).click()
+    await tab.getByText('You acknowledged this').waitFor()
+    await tab.goto(drillUrl)
+    await tab.getByRole('heading', { name: /^Team lead acknowledged after [^,]+$/ }).waitFor()
+    expect(await tab.locator('.ladder-recipient').allTextContents()).toEqual([
+      expect.stringMatching(/^Night shift by SMS Sent.*No answer$/),
+      expect.stringMatching(/^Team lead by SMS Delivered.*Answered/),
+    ])
+    expect(await checkPage(tab)).toEqual([])
+    return tab
+  }
+
+  async function drillFromPolicy(tab: Page): Promise<void> {
+    const main = tab.locator('main')
+    await main.getByText('View policy').click()
+    await main.getByRole('row', { name: /Team lead acknowledged/ }).waitFor()
+    await main.getByRole('link', { name: 'Run a drill' }).click()
+    await main.getByText('Up to 2 SMS.').waitFor()
+    expect(await main.locator('.ladder li').allTextContents()).toEqual([
+      expect.stringMatching(/Step 1, at once.*Night shift by SMS/),
+      expect.stringMatching(/Step 2, after 45\ss.*Team lead by SMS/),
+    ])
+    expect(await checkPage(tab)).toEqual([])
+    const previewUrl = tab.url()
+    await main.getByRole('button', { name: 'Start the drill' }).click()
+    await main.getByText('Nobody has acknowledged yet.').waitFor()
+    await tab.goto(previewUrl)
+    await main.getByText('Open the running drill').click()
+    await main.getByRole('button', { name: 'Stop' }).click()
+    await main.getByRole('heading', { name: /^Stopped after/ }).waitFor()
+    await tab.close()
+  }
+
+  test('during a drill, each outage has its alert, or none, and its recovery', {
+    timeout: 12 * minuteMs,
+  }, async () => {
+    await press('Run a drill')
+    await page.getByText('Nobody has acknowledged yet.').waitFor()
+    const drillUrl = page.url()
+    await page.goBack()
     for (const name of ['Kill the spam filter', 'Stop the server', 'Cut off one region']) await press(name)
     await message(/Night shift.*DOWN Demo customer mail.*connection refused/s).waitFor()
     // Who is woken next is one click from the overview, and follows the escalation live.
@@ -115,6 +158,8 @@ describe.skipIf(chromiumPath === undefined)('the demo', () => {
     await expect.poll(async () => (await rung(/Step 2/).boundingBox())?.y).toBeLessThan(660)
     await rung(/Step 1.*Night shift by SMS Sent/).waitFor()
     expect(await checkPage(page)).toEqual([])
+    // The drills use the wait for the second step, which ending them must not stop.
+    await drillFromPolicy(await acknowledgeDrill(drillUrl))
     await rung(/Step 2.*Team lead by SMS Sent/).waitFor()
     await page.goBack()
     await message(/Team lead.*DOWN Demo customer mail/s).waitFor()
