@@ -3,7 +3,7 @@ import { statusOfDrill } from '../../core/alerting/drill.ts'
 import { channelNames } from '../../core/notifications/channels.ts'
 import { clockTime } from '../../core/notifications/short-time.ts'
 import { statusWords } from '../../core/text/ladder.ts'
-import { readDrillMessages } from '../../flow/alerting/drills.ts'
+import { type DrillMessage, readDrillMessages } from '../../flow/alerting/drills.ts'
 import { timeZoneOf } from '../../store/access/customers.ts'
 import { type DrillRow, findDrill } from '../../store/alerting/drills.ts'
 import type { Sql } from '../../store/db/connection.ts'
@@ -36,8 +36,8 @@ export async function screenOfDrill(sql: Sql, message: SentMessage): Promise<Scr
     tone: isRunning ? 'unsure' : 'good',
     mark: isRunning ? 'TEST' : 'TEST OVER',
     name: drill.name,
-    settled: isRunning ? null : endOf(drill, message, time(drill.ends_ms)),
-    facts: ['This is a drill. Nothing is down. A real alert leads to a page like this one.'],
+    settled: isRunning ? null : endOf(drill, messages, message, time(drill.ends_ms)),
+    facts: ['This is only a drill. A real alert leads to a page like this one.'],
     have: isRunning ? 'Ends the drill: nobody else is alerted.' : null,
     asksForArrival: !isRunning && !message.is_answered,
     next: null,
@@ -46,9 +46,16 @@ export async function screenOfDrill(sql: Sql, message: SentMessage): Promise<Scr
   }
 }
 
-function endOf({ ending, ended_by }: DrillRow, { contact }: SentMessage, time: string): string {
+function endOf(
+  drill: DrillRow,
+  messages: readonly DrillMessage[],
+  { contact }: SentMessage,
+  time: string,
+): string {
+  const { ending, ended_by } = drill
   if (ending === null) return `Nobody acknowledged it before it ended at ${time}.`
   if (ending === 'stopped') return `It was stopped at ${time}.`
-  const who = ended_by === contact?.name ? 'You' : ended_by
-  return `${who} acknowledged this at ${time}. Nobody else will be alerted.`
+  // In the dashboard, it may have been an API key, whose id is not for a page without a password.
+  const other = messages.some(({ name }) => name === ended_by) ? ended_by : 'Someone'
+  return `${ended_by === contact?.name ? 'You' : other} acknowledged this at ${time}. Nobody else is alerted.`
 }

@@ -158,7 +158,7 @@ function draftOf(alert: Alert): Draft {
         'alert',
         `TEST: alert for ${alert.name}`,
         {
-          status: 'This is a drill. Nothing is down.',
+          status: 'This is only a drill.',
           code: alert.code,
           escalation: 'To stop it, acknowledge this code.',
         },

@@ -140,8 +140,9 @@ function warningOutline(alert: WarningAlert): Outline {
   return { ...outline, more: andMore(alert), parts: [...outline.parts, ...escalation] }
 }
 
+/** It does not say that all is well, because a real outage may have begun. */
 function drillOutline(alert: DrillAlert): Outline {
-  const why = briefly('this is a drill, nothing is down', 'only a drill')
+  const why = briefly('this is only a drill', 'only a drill')
   const parts = [...causeParts(why), escalationOf(alert), codeToAcknowledge(alert)]
   return { keyword: 'TEST', before: 'alert for ', named: { name: alert.name }, why, parts }
 }

@@ -74,7 +74,7 @@ test('the second person gets it, acknowledges on the page, and the result shows 
   expect(await phones.sentAfter(55)).toEqual([])
   const [second] = await phones.sentAfter(5)
   expect(second).toMatchObject({ to: bobsPhone, text: expect.stringMatching(/^TEST .* after 1 min/) })
-  expect(await phones.readPage(linkIn(second))).toMatch(/TEST .* This is a drill.* Alice by SMS: sent/)
+  expect(await phones.readPage(linkIn(second))).toMatch(/TEST .* This is only a drill.* Alice by SMS: sent/)
   await phones.press(linkIn(second))
   expect(await phones.readPage(linkIn(second))).toContain('You acknowledged this')
   const result = await read()

@@ -177,7 +177,7 @@ test('a drill calls with the word test first, and a key press acknowledges only 
   calls.length = 0
   const drill = (await api.operator('POST', '/v1/drills', { monitor_id: monitor.id })).body
   await send()
-  expect(calls[0]?.Twiml).toMatch(/<prosody[^>]*>Test\. This is Mailscout\..*This is a drill/)
+  expect(calls[0]?.Twiml).toMatch(/<prosody[^>]*>Test\. This is Mailscout\..*This is only a drill/)
   expect((await press('1')).body).toContain('Acknowledged.')
   expect((await api.operator('GET', `/v1/drills/${drill.id}`)).body).toMatchObject({
     acknowledged_by: 'Alice',
