@@ -424,6 +424,7 @@ create table drills (
   max_wait_s int,
   sms int not null,
   calls int not null,
+  names jsonb not null,
   started_at timestamptz not null,
   started_by text not null,
   ends_at timestamptz not null,

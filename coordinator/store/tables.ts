@@ -273,6 +273,7 @@ export type Tables = {
     max_wait_s: number | null
     sms: number
     calls: number
+    names: unknown
     started_at: number
     started_by: string
     ends_at: number

@@ -46,12 +46,11 @@ function addStart(app: ApiServer, context: ApiContext): void {
     ({ identity, body }) =>
       read(context, identity.customer_id, async (sql) => {
         const plan = await planDrill({ ...context, sql }, identity, body)
-        const { drill, messages, step_count } = plan
-        const steps = Array.from({ length: step_count }, (_, step) => step)
+        const { drill, messages, silent_steps } = plan
         return {
           ...drill,
           messages: messages.map((message) => showMessage({ ...message, answered_ms: null }, drill)),
-          silent_steps: steps.filter((step) => !messages.some((message) => message.step === step)),
+          silent_steps,
           duration_s: Math.round((drill.ends_ms - drill.started_ms) / secondMs),
           refusal: (await refusalOf(sql, plan))?.message ?? null,
         }

@@ -70,7 +70,7 @@ export const DrillPreview = Type.Object({
   ...common,
   messages: Type.Array(DrillMessage, { description: 'Who is alerted and when, if nobody acknowledges' }),
   silent_steps: Type.Array(field(Int, 'A step, counted from 0', 2), {
-    description: 'The steps that would send nothing, for example because nobody is on call',
+    description: 'The steps that would reach nobody, for example because nobody is on call',
   }),
   duration_s: field(Int, 'After how many seconds it ends if nobody acknowledges', 360),
   refusal: field(orNull(Text), 'Why it cannot start now; null if it can', null),

@@ -1,6 +1,8 @@
 /** Why a drill may not start. It wakes people, costs money and goes to addresses that anybody can enter. */
+
 import { dayMs, isoTime } from '../../../common/durations.ts'
 import type { ErrorCode } from '../../../common/errors.ts'
+import type { ChannelKind } from '../notifications/channels.ts'
 import { type Drill, statusOfDrill } from './drill.ts'
 
 /** The daily limits are per owner. `destinations` counts each step's anew. */
@@ -14,6 +16,7 @@ type Facts = {
   /** The owner's drills that run or began within a day, newest first. */
   earlier: readonly CountedDrill[]
   message_count: number
+  is_suspended: boolean
   /** Null for the team, which has no service level. */
   sms_left: number | null
 }
@@ -21,6 +24,8 @@ type Facts = {
 export function drillRefusal(drill: CountedDrill, facts: Facts): DrillRefusal | null {
   const { earlier, message_count, sms_left } = facts
   const nowMs = drill.started_ms
+  if (facts.is_suspended)
+    return { code: 'CONFLICT', message: 'The customer is suspended, so nobody is alerted' }
   const running = earlier.filter((one) => statusOfDrill(one, nowMs) === 'running')
   if (running.some((one) => one.escalation_policy_id === drill.escalation_policy_id))
     return { code: 'CONFLICT', message: 'A drill of this policy is running: stop it, or wait for its end' }
@@ -49,6 +54,15 @@ export function drillRefusal(drill: CountedDrill, facts: Facts): DrillRefusal | 
       `It would take ${drill.sms} SMS, and the service level has ${smsLeft} left for today. ` +
       'Alerts are still sent',
   }
+}
+
+/** Edits and handovers change who is due while a drill runs, but not what it may cost. */
+export function isBeyondPlan(
+  channel: ChannelKind,
+  use: { sms: number; calls: number; used: number },
+): boolean {
+  const planned: Partial<Record<ChannelKind, number>> = { sms: use.sms, voice: use.calls }
+  return use.used >= (planned[channel] ?? drillLimits.destinations)
 }
 
 const sum = (drills: readonly CountedDrill[], key: 'sms' | 'calls'): number =>

@@ -46,7 +46,7 @@ export function drillLengthMs(policy: Policy, maxWaitS: number | null): number {
   return stepsS * secondMs + (maxWaitS === null ? roundGapS * secondMs : fastAnswerMs)
 }
 
-/** `policy` is null if it has been deleted. */
+/** `policy` is null if it has been deleted, or its customer is suspended. */
 export function drillSubject(drill: Drill, policy: Policy | null, nowMs: number): Subject {
   const { id, name, code, started_ms, ends_ms } = drill
   const isOver = statusOfDrill(drill, nowMs) !== 'running'

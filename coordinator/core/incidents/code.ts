@@ -4,6 +4,8 @@
 const alphabet = 'ABCDEFGHJKLMNPQRTUVWXYZ2346789'
 export const codeLength = 4
 
+export const isInAlphabet = (text: string): boolean => [...text].every((letter) => alphabet.includes(letter))
+
 export const codeFrom = (bytes: ArrayLike<number>): string =>
   Array.from(bytes, (byte) => alphabet[byte % alphabet.length]).join('')
 

@@ -6,7 +6,6 @@ import type { ReplyOutcome } from './reply.ts'
 
 /** These follow the name of what the reply was about. */
 const aboutName: Partial<Record<ReplyOutcome, string>> = {
-  already_acknowledged: 'was acknowledged before',
   over: 'is over',
   not_included: 'is escalated to other people',
 }
@@ -29,13 +28,18 @@ export function answerOutline(alert: ReplyAnswerAlert): Outline {
     const parts = [...(code ? [part('fixed', `. Code ${code}`)] : []), ...waitingParts(alert, 'Still open')]
     return { keyword: `${test}ACKNOWLEDGED`, named, more, parts }
   }
+  const stillOpen = waitingParts(alert, 'Still open')
+  if (outcome === 'already_acknowledged')
+    return { keyword: `${test}ALREADY ACKNOWLEDGED`, named, parts: stillOpen }
   const keyword = `${test}NOTHING ACKNOWLEDGED:`
-  const isIdle = alert.waiting.length === 0 && outcome !== 'in_dashboard'
-  const next = isIdle ? [part('fixed', '. No outage is waiting for you')] : []
   const state = aboutName[outcome]
-  if (state !== undefined)
-    return { keyword, named, more: ` ${state}`, parts: [...next, ...waitingParts(alert, 'Still open')] }
-  return { keyword, parts: [part('fixed', ` ${reasonOf(alert)}`), ...next, ...waitingParts(alert, 'Open')] }
+  if (state !== undefined) return { keyword, named, more: ` ${state}`, parts: stillOpen }
+  // It never says that nothing is open, because an alert may be queued or have come by another channel.
+  const needsHint = alert.waiting.length === 0 && outcome !== 'in_dashboard' && outcome !== 'no_contact'
+  const next = needsHint
+    ? [part('fixed', '. To acknowledge an alert, send its code')]
+    : waitingParts(alert, 'Open')
+  return { keyword, parts: [part('fixed', ` ${reasonOf(alert)}`), ...next] }
 }
 
 /** `. Open: Mail. Send ACK K7QX`, or `. Open: K7QX, 5M2P (test). Send ACK and a code`. */

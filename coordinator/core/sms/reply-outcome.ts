@@ -14,6 +14,8 @@ export type Received = {
   /** To the number itself, rather than to another destination of the same person. */
   is_to_number: boolean
   is_operator: boolean
+  /** Otherwise it is being sent, or an attempt had no clear outcome. */
+  is_accepted: boolean
   /** A receipt says that it did not arrive. */
   is_lost: boolean
   /** Set if it is our answer to an earlier reply. */
@@ -29,38 +31,56 @@ export function addressedBy<M extends Received>(
   messages: readonly M[],
   isTestNewer = false,
 ): M[] {
-  if (reading.kind === 'codes') {
-    const found = reading.codes.map((code) => withCode(code, messages))
-    if (found.every(({ length }) => length > 0)) return [...new Set(found.flat())]
-    return reading.certain === null ? [] : withCode(reading.certain, messages)
-  }
+  if (reading.kind === 'codes')
+    return [...new Set(acceptedCodes(reading, messages).flatMap((code) => withCode(code, messages)))]
   const own = messages.filter(({ is_to_number, is_lost }) => is_to_number && !is_lost)
-  if (reading.kind === 'reaction') return own.filter(({ text }) => lettersOf(text).startsWith(reading.quote))
+  if (reading.kind === 'reaction')
+    return own.filter(({ text, is_accepted }) => is_accepted && lettersOf(text).startsWith(reading.quote))
   if (isTestNewer || (reading.kind !== 'ack' && reading.kind !== 'ok')) return []
-  // Whoever is told that nothing was acknowledged may try again with "ack", but may also just say "ok".
-  const isSkipped = ({ answer }: M) => reading.kind === 'ack' && answer !== null && isRefusal(answer)
-  return own.filter((message) => !isSkipped(message)).slice(0, 1)
+  // "OK" may be said to any answer. "ACK" is another try, unless the answer has named further alerts.
+  const isSkipped = ({ answer }: M) =>
+    reading.kind === 'ack' && answer !== null && (isRefusal(answer) || answer.waiting_count === 0)
+  const last = own.find((message) => !isSkipped(message))
+  // Only a code shows that a doubtful message has arrived.
+  return last?.is_accepted ? [last] : []
 }
 
 const isRefusal = ({ outcome }: ReplyAnswerAlert): boolean => outcome !== 'acknowledged'
 
-function withCode<M extends Received>(code: string, messages: readonly M[]): M[] {
-  const preferences: ((message: M) => boolean)[] = [
-    // An operator who is also a contact answers as the contact.
-    ({ is_operator }) => !is_operator,
-    ({ is_lost }) => !is_lost,
-    (message) => message.code === code,
-  ]
-  return preferences.reduce(
-    (left, isPreferred) => (left.some(isPreferred) ? left.filter(isPreferred) : left),
-    messages.filter(
-      ({ answer, code: shown, listed_codes }) =>
-        answer === null && (shown === code || listed_codes.includes(code)),
-    ),
-  )
+function acceptedCodes(
+  { codes, certain }: Reading & { kind: 'codes' },
+  messages: readonly Received[],
+): string[] {
+  if (codes.every((code) => withCode(code, messages).length > 0)) return codes
+  return certain === null ? [] : [certain]
 }
 
+const withCode = <M extends Received>(code: string, messages: readonly M[]): M[] =>
+  messages.filter((one) => one.answer === null && (one.code === code || one.listed_codes.includes(code)))
+
 type Known = Received & Standing
+
+const isOpen = ({ open }: Standing): boolean => open.length > 0
+
+/** Of the messages with a code, those that its sender has most likely read. */
+function likeliestWith<M extends Known>(code: string, messages: readonly M[]): M[] {
+  const preferences: ((message: M) => boolean)[] = [
+    (message) => isOpen(message) || message.settled !== 'nothing_open',
+    ({ is_lost }) => !is_lost,
+    ({ is_accepted }) => is_accepted,
+    (message) => message.code === code,
+  ]
+  const [asContact = [], asOperator = []] = [false, true].map((side) =>
+    preferences.reduce(
+      (left, isPreferred) => (left.some(isPreferred) ? left.filter(isPreferred) : left),
+      withCode(code, messages).filter(({ is_operator }) => is_operator === side),
+    ),
+  )
+  // An operator who is also a contact answers as the contact first.
+  return asContact.length === 0 || (!asContact.some(isOpen) && asOperator.some(isOpen))
+    ? asOperator
+    : asContact
+}
 
 /**
  * The messages to acknowledge, or why there are none. `addressed` is from `addressedBy`, and `waiting` has
@@ -78,8 +98,8 @@ export function decideReply<M extends Known>(
     case 'other':
       return 'not_understood'
     case 'codes':
-      if (first !== undefined) return addressed
-      return meantCodeOf(reading) === null ? 'not_understood' : 'unknown_code'
+      if (first === undefined) return meantCodeOf(reading) === null ? 'not_understood' : 'unknown_code'
+      return [...new Set(acceptedCodes(reading, addressed).flatMap((code) => likeliestWith(code, addressed)))]
     case 'reaction': {
       const codes = new Set(addressed.flatMap(({ open, code }) => (open.length > 0 ? [code] : [])))
       return first === undefined ? 'not_understood' : codes.size > 1 ? 'which_alert' : addressed
@@ -122,6 +142,9 @@ export function isAnswerDue(answer: ReplyAnswerAlert, messages: readonly Receive
   const own = messages.filter(({ is_to_number }) => is_to_number)
   const count = own.findIndex((message) => message.answer === null)
   if (count < 0) return false
+  // After "thanks", a refusal would read as if the acknowledgement had failed.
+  const isSettled = own[0]?.answer?.outcome === 'acknowledged' && answer.waiting_count === 0
+  if (isSettled && ['not_understood', 'nothing_open'].includes(answer.outcome)) return false
   const refusals = own
     .slice(0, count)
     .flatMap((one) => (one.answer && isRefusal(one.answer) ? one.answer : []))

@@ -2,7 +2,7 @@
  * Reads a reply to an SMS. A wrong acknowledgement leaves an outage unattended, and a missed one only wakes
  * the next person. So a reply counts if it has nothing but words that we know.
  */
-import { codeLength } from '../incidents/code.ts'
+import { codeLength, isInAlphabet } from '../incidents/code.ts'
 
 export type Reading =
   /**
@@ -108,7 +108,7 @@ function readReaction(quoted: string): Reading {
 /** Without the courtesies. Null for a question, or if it has a picture that may disapprove. */
 function knownWordsOf(text: string): string[] | null {
   const spelled = text.replace(new RegExp(`${approval}|\\bO\\.K\\b`, 'gu'), ' OK ')
-  if (/[?¿؟\ufffd\p{Extended_Pictographic}]/u.test(spelled)) return null
+  if (/[?¿؟\p{So}\p{Extended_Pictographic}]/u.test(spelled)) return null
   return ` ${spelled.replace(/[^\p{L}\d]+/gu, ' ')} `.replace(courtesies, '').split(' ').filter(Boolean)
 }
 
@@ -123,9 +123,10 @@ function codesAmong(words: readonly string[]): string[] | null {
 export const codesIn = (reading: Reading): string[] =>
   reading.kind === 'codes' ? [...new Set([...reading.codes, reading.certain ?? []].flat())] : []
 
-/** The code that a reply was meant to give. Without a digit or an ACK, it is more likely a word. */
+/** The code that a reply was meant to give. Without a digit, it is more likely a word, as in `ack done`. */
 export function meantCodeOf(reading: Reading): string | null {
   if (reading.kind !== 'codes') return null
-  const [only = '', ...others] = reading.codes
-  return reading.certain ?? (others.length === 0 && /\d/.test(only) ? only : null)
+  const { certain, codes } = reading
+  const meant = certain ?? (codes.length === 1 ? codes.join() : '')
+  return /\d/.test(meant) || (certain !== null && isInAlphabet(certain)) ? meant : null
 }

@@ -113,7 +113,11 @@ export async function readInputs(
     return [{ ...common, ...asWarning(warning), policy }]
   })
   const rehearsed = drills.map((drill) => ({
-    ...drillSubject(drill, policyOf.get(drill.escalation_policy_id) ?? null, now_ms),
+    ...drillSubject(
+      drill,
+      drill.is_suspended ? null : (policyOf.get(drill.escalation_policy_id) ?? null),
+      now_ms,
+    ),
     log: log.get(drill.id) ?? [],
     progress: drill.progress,
   }))

@@ -93,7 +93,7 @@ async function noteArrival(sql: Sql, about: readonly Known[], gateway: string): 
   const sms = about.filter(
     ({ is_to_number, channel, is_lost }) => is_to_number && channel === 'sms' && !is_lost,
   )
-  const arrived = sms.find((message) => message.gateway === gateway) ?? sms[0]
+  const arrived = sms.find((one) => one.gateway === gateway) ?? sms.find((one) => one.is_accepted) ?? sms[0]
   if (arrived !== undefined) await noteAnswered(sql, arrived)
 }
 
@@ -125,10 +125,14 @@ function answerOf(
 ): ReplyAnswerAlert {
   const { outcome, acknowledged, about } = handled
   const isDrill = ({ kind }: PhoneMessage) => kind === 'drill'
+  const done = new Set(acknowledged.map(({ key }) => key))
   const waiting = handled.waiting
-    .flatMap((one) =>
-      one.code === null ? [] : { code: one.code, name: one.open[0]?.name ?? '', is_drill: isDrill(one) },
-    )
+    .flatMap((one) => {
+      const item = one.open.find(({ key }) => !done.has(key))
+      // A code that has just been sent would lead to the same message again.
+      const code = one.code === null || codesIn(reading).includes(one.code) ? item?.code : one.code
+      return item && code ? { code, name: item.name, is_drill: isDrill(one) } : []
+    })
     .toSorted((a, b) => Number(a.is_drill) - Number(b.is_drill))
   const [message] = about
   const { name, domain } = acknowledged[0] ?? { name: message && nameOf(message), domain: message?.domain }

@@ -16,7 +16,7 @@ import { findFault } from '../../store/warnings/reported-fault.ts'
 import { readPeople } from './people.ts'
 
 /** `incident_id` is null for a fault or a drill. */
-export type OpenItem = { key: string; incident_id: string | null; name: string; domain: string | null }
+export type OpenItem = { key: string; name: string } & Pick<SentMessage, 'incident_id' | 'domain' | 'code'>
 export type Standing = { open: OpenItem[]; settled: Settled }
 
 /** The messages to contacts that can say that a monitor is down. A recovery lists what still is. */
@@ -64,19 +64,20 @@ export async function readShown(sql: Sql, message: SentMessage, withUpdates: boo
   }
 }
 
-export const itemOf = ({ id, monitor_name, domain }: ShownIncident): OpenItem => ({
+export const itemOf = ({ id, monitor_name, domain, code }: ShownIncident): OpenItem => ({
   key: id,
   incident_id: id,
   name: monitor_name,
   domain,
+  code,
 })
 
 /** For a message that is about one thing. */
 export function onlyItemOf(message: SentMessage): OpenItem {
-  const { kind, incident_id, finding_id, drill_id, domain } = message
+  const { kind, incident_id, finding_id, drill_id, domain, code } = message
   // FLEET is only filed under an incident, and acknowledging that is another matter.
   const key = `${kind === 'fleet' ? 'fleet ' : ''}${drill_id ?? incident_id ?? finding_id}`
-  return { key, incident_id, name: nameOf(message), domain }
+  return { key, incident_id, name: nameOf(message), domain, code }
 }
 
 export async function readStanding(sql: Sql, message: SentMessage): Promise<Standing> {

@@ -6,12 +6,14 @@ import type { Destination, OutgoingMessage, Sent } from '../../channels/channel.
 import { channels, sendTo } from '../../channels/kinds.ts'
 import type { IncidentEventType } from '../../contract/incidents/incidents.ts'
 import { teamId } from '../../core/access/team.ts'
+import { isBeyondPlan } from '../../core/alerting/drill-limits.ts'
 import { isMinor } from '../../core/notifications/alert.ts'
 import { perDayMax } from '../../core/notifications/channels.ts'
 import { describeAlert, wholeText } from '../../core/notifications/message.ts'
 import { customerToName, inTimeZone } from '../../core/notifications/reader.ts'
 import { heldForMs, isTooLate, retryInMs } from '../../core/notifications/retries.ts'
 import type { ReadSecretKeys } from '../../keys/secret-keys.ts'
+import { readDrillUse } from '../../store/alerting/drills.ts'
 import { byIndex } from '../../store/db/batch.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import { clearFailures } from '../../store/notifications/destination-failures.ts'
@@ -64,7 +66,7 @@ export async function attemptNotification(
       noteQueued(context.database.system, notification, context.coordinatorId, gateway),
   }
   const outgoing = { ...outgoingOf(notification, facts, link), receiptUrl, earlier }
-  const withheld = refusalOf(notification, facts)
+  const withheld = refusalOf(notification, facts) ?? (await drillRefusalOf(context, notification))
   const sent = withheld ?? (await attempt(context, notification, key, outgoing))
   if (sent.outcome !== 'accepted') {
     const { id, channel, address } = notification
@@ -122,6 +124,13 @@ function refusalOf(
     outcome: 'refused',
     said: `there were ${max} notifications by ${channel} about this customer in 24 hours`,
   }
+}
+
+async function drillRefusalOf({ database }: ChannelContext, notification: ClaimedNotification) {
+  const { drill_id, channel } = notification
+  if (!drill_id || !isBeyondPlan(channel, await readDrillUse(database.sender, drill_id, notification)))
+    return null
+  return { outcome: 'refused', said: 'the drill has sent all the messages of its preview' } satisfies Sent
 }
 
 async function attempt(

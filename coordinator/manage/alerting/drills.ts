@@ -1,4 +1,5 @@
 /** Plans, starts and ends drills. */
+
 import { formatDuration } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
@@ -12,6 +13,7 @@ import { Recipients } from '../../core/alerting/recipients.ts'
 import { drillCodeOf } from '../../core/incidents/code.ts'
 import { endDrill } from '../../flow/alerting/drills.ts'
 import { readPeople } from '../../flow/alerting/people.ts'
+import { readSuspension } from '../../store/access/suspension.ts'
 import {
   type DrillRow,
   findDrill,
@@ -29,7 +31,7 @@ import { smsLeftForTests } from '../../store/notifications/sms-allowance.ts'
 import { type Actor, audit, type Tx } from '../actor.ts'
 import { fieldError, found } from '../errors.ts'
 
-export type DrillPlan = { drill: NewDrill; step_count: number; messages: LadderAlert[] }
+export type DrillPlan = { drill: NewDrill; silent_steps: number[]; messages: LadderAlert[] }
 
 /** Changes nothing. */
 export async function planDrill({ sql, runtime }: Tx, actor: Actor, wanted: Wanted): Promise<DrillPlan> {
@@ -44,7 +46,8 @@ export async function planDrill({ sql, runtime }: Tx, actor: Actor, wanted: Want
     )
   refuseAbove(policy.steps.flatMap(targetIdsOf).length)
   const [people, now_ms] = await Promise.all([readPeople(sql, customer_id, [policy]), databaseNowMs(sql)])
-  refuseAbove(policy.steps.flatMap(new Recipients({ ...people, now_ms }).methodsOf).length)
+  const methods = policy.steps.map(new Recipients({ ...people, now_ms }).methodsOf)
+  refuseAbove(methods.flat().length)
   const id = uuidv7(runtime)
   const drill = {
     id,
@@ -61,7 +64,11 @@ export async function planDrill({ sql, runtime }: Tx, actor: Actor, wanted: Want
   }
   const facts = { ...people, now_ms, is_team: customer_id === teamId }
   const messages = plannedMessages(drillSubject(drill, policy, now_ms), facts)
-  return { drill: { ...drill, ...paidMessagesIn(messages) }, step_count: policy.steps.length, messages }
+  // Steps that are due together share a person's message, and somebody may come on call before a later one.
+  const silent_steps = methods.flatMap(({ length }, step) =>
+    length > 0 || messages.some((message) => message.step === step) ? [] : step,
+  )
+  return { drill: { ...drill, ...paidMessagesIn(messages) }, silent_steps, messages }
 }
 
 function refuseAbove(destinations: number): void {
@@ -97,11 +104,17 @@ async function findDrilled(sql: Sql, actor: Actor, wanted: Wanted) {
 
 export async function refusalOf(sql: Sql, { drill, messages }: DrillPlan): Promise<DrillRefusal | null> {
   const { customer_id } = drill
-  const [earlier, sms_left] = await Promise.all([
+  const [suspension, earlier, sms_left] = await Promise.all([
+    readSuspension(sql, customer_id),
     listRecentDrills(sql, customer_id),
     customer_id === teamId ? null : smsLeftForTests(sql, customer_id),
   ])
-  return drillRefusal(drill, { earlier, sms_left, message_count: messages.length })
+  return drillRefusal(drill, {
+    earlier,
+    sms_left,
+    is_suspended: suspension !== undefined,
+    message_count: messages.length,
+  })
 }
 
 export async function startDrill(tx: Tx, actor: Actor, wanted: Wanted): Promise<DrillRow | DrillRefusal> {
@@ -111,7 +124,7 @@ export async function startDrill(tx: Tx, actor: Actor, wanted: Wanted): Promise<
   await lockDrills(sql, customer_id)
   const refusal = await refusalOf(sql, plan)
   if (refusal !== null) return refusal
-  await insertDrill(sql, plan.drill)
+  await insertDrill(sql, plan.drill, plan.messages)
   await openEscalation(sql, { customer_id, id, monitor_id: null }, customer_id)
   await audit(tx, actor, 'drill.start', plan.drill, { name, escalation_policy_id, max_wait_s, sms, calls })
   return found(await findDrill(sql, null, id), 'drill')

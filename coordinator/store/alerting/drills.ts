@@ -4,7 +4,7 @@ import type { Progress } from '../../core/alerting/inputs.ts'
 import type { LoggedAlert } from '../../core/alerting/ladder.ts'
 import { ofListedOwner, teamPolicyOf } from '../access/team.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
+import { ofCustomer, olderThan, only, type Paging, type Whose } from '../db/listing.ts'
 import type { Tables } from '../tables.ts'
 
 export type NewDrill = CountedDrill & Pick<Tables['drills'], 'monitor_id' | 'started_by'>
@@ -18,8 +18,13 @@ const columns = (sql: Sql) => sql`
 /** For `drills d`. */
 export const isRunning = (sql: Sql): Part => sql`(d.ending is null and d.ends_at > clock_timestamp())`
 
-export async function insertDrill(sql: Sql, { started_ms, ends_ms, ...drill }: NewDrill): Promise<void> {
-  await sql`insert into drills ${sql({ ...drill, started_at: started_ms, ends_at: ends_ms })}`
+export async function insertDrill(
+  sql: Sql,
+  { started_ms, ends_ms, ...drill }: NewDrill,
+  planned: readonly Pick<LoggedAlert, 'address' | 'name'>[],
+): Promise<void> {
+  const names = sql.json(Object.fromEntries(planned.map(({ address, name }) => [address, name])))
+  await sql`insert into drills ${sql({ ...drill, names, started_at: started_ms, ends_at: ends_ms })}`
 }
 
 export async function findDrill(sql: Sql, whose: Whose, id: string): Promise<DrillRow | undefined> {
@@ -52,8 +57,9 @@ export const listRecentDrills = (sql: Sql, ownerId: string) =>
     order by started_at desc`
 
 export const readDrillSubjects = (sql: Sql, ids: readonly string[]) =>
-  sql<(DrillRow & { progress: Progress })[]>`
-    select ${columns(sql)}, e.progress
+  sql<(DrillRow & { progress: Progress; is_suspended: boolean })[]>`
+    select ${columns(sql)}, e.progress,
+      (select suspended_at is not null from customers where id = d.customer_id) as is_suspended
     from drills d join escalations e on e.subject_id = d.id and e.owner_id = d.customer_id
     where d.id = any(${ids}::uuid[])`
 
@@ -69,7 +75,8 @@ export type DrillMessageRow = LoggedAlert & { answered_ms: number | null }
 
 export const listDrillMessages = (sql: Sql, id: string) =>
   sql<DrillMessageRow[]>`
-    select 'down' as kind, p.step, p.round, p.channel, p.address, c.name, p.state, p.delivery,
+    select 'down' as kind, p.step, p.round, p.channel, p.address, p.state, p.delivery,
+      coalesce(c.name, (select names->>p.address from drills where id = p.drill_id)) as name,
       p.last_error as error, coalesce(p.accepted_at, p.created_at) as at_ms, p.answered_at as answered_ms
     from pages p
     left join contact_methods m on m.customer_id = p.customer_id and m.id = p.contact_method_id
@@ -81,4 +88,16 @@ export async function findPoliciesOfMonitor(sql: Sql, whose: Whose, id: string) 
     select name, escalation_policy_id as customer, ${teamPolicyOf(sql)} as team from monitors m
     where id = ${id} and deleted_at is null and ${ofCustomer(sql, whose)}`
   return row
+}
+
+/** The drill's plan, and how many of its earlier messages on this channel have not failed. */
+export async function readDrillUse(sql: Sql, drillId: string, message: { id: string; channel: string }) {
+  return only(
+    await sql<(Pick<DrillRow, 'sms' | 'calls'> & { used: number })[]>`
+      select sms, calls, (
+        select count(*)::int from pages
+        where drill_id = d.id and channel = ${message.channel} and id < ${message.id}
+          and (state not in ('failed', 'cancelled') or doubts > 0)) as used
+      from drills d where id = ${drillId}`,
+  )
 }

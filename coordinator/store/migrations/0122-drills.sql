@@ -12,6 +12,8 @@ create table drills (
   -- The paid messages that were planned, for the limits.
   sms int not null,
   calls int not null,
+  -- The contacts' names by address, because a drill is often followed by a corrected number.
+  names jsonb not null,
   started_at timestamptz not null,
   started_by text not null,
   ends_at timestamptz not null,

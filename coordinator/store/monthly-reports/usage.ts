@@ -3,6 +3,7 @@
 import { teamId } from '../../core/access/team.ts'
 import type { Span } from '../../core/time/spans.ts'
 import type { Sql } from '../db/connection.ts'
+import { isOfDrill } from '../notifications/outbox.ts'
 import { existedIn } from './customers.ts'
 
 export type Usage = {
@@ -20,7 +21,7 @@ export function readUsage(sql: Sql, customerIds: string[], period: Span): Promis
   // Rows that were merged into a summary were not sent themselves.
   const wasSent = (channel: string, isDrill = false) => sql`
     p.channel = ${channel} and p.accepted_at >= ${start_ms} and p.accepted_at < ${end_ms}
-      and p.recipient <> 'operator' and p.merged_into is null and (p.drill_id is not null) = ${isDrill}`
+      and p.recipient <> 'operator' and p.merged_into is null and ${isOfDrill(sql, 'p')} = ${isDrill}`
   return sql<Usage[]>`
     select c.id as customer_id,
       (select count(*) from monitors m where m.customer_id = c.id and ${existedIn(sql, period)}) as monitors,

@@ -1,9 +1,9 @@
-import { minorKinds, type NotificationKind } from '../../core/notifications/alert.ts'
+import type { NotificationKind } from '../../core/notifications/alert.ts'
 import { accountChannels, type Saturated } from '../../core/notifications/capacity.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { type Due, type DueRows, readNextDue, type Selection } from '../queues/due-rows.ts'
 import { addressIn } from '../queues/names.ts'
-import { type ClaimedNotification, isCoveredAlert, isHeld } from './outbox.ts'
+import { type ClaimedNotification, isCoveredAlert, isHeld, isMinor } from './outbox.ts'
 
 export const notificationsToSend: DueRows = {
   queue: 'notifications',
@@ -57,7 +57,7 @@ export async function claimDueNotifications(
       attempts = case when ${isCoveredAlert(sql)} then 1 else attempts + 1 end, state = 'sending',
       claimed_by = ${coordinatorId}, claimed_until = now() + ${leaseMs} * interval '1 millisecond'
     where id = any(array(select due_id from chosen))
-    returning customer_id, id, about_id, incident_id, finding_id, kind, step, round, recipient,
+    returning customer_id, id, about_id, incident_id, finding_id, drill_id, kind, step, round, recipient,
       contact_method_id, channel, address, facts, text, attempts, doubts, queued_by, receipts, listed[1:1],
       created_at as created_ms,
       (extract(epoch from now() - created_at) * 1000)::float8 as age_ms`
@@ -70,8 +70,6 @@ export async function claimDueNotifications(
   // Thousands of held warnings may be due for another look just when their outages are confirmed.
   return claimed.length > 0 ? claimed : await find(sql`${selection.isDue} and ${canWait}`)
 }
-
-const isMinor = (sql: Sql): Part => sql`kind = any(${minorKinds as string[]}::text[])`
 
 /** Sent in this order, after all other kinds. Timestamps and ids need not follow the commit order. */
 const laterKinds: NotificationKind[] = [

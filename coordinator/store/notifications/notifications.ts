@@ -61,6 +61,6 @@ export async function listNotifications(
 export async function findNotifications(sql: Sql, whose: Whose, ids: string[]): Promise<NotificationRow[]> {
   return sql<NotificationRow[]>`
     select ${columns(sql)} from pages
-    where id = any(${ids}::uuid[]) and customer_id is not null
+    where id = any(${ids}::uuid[]) and customer_id is not null and kind <> 'reply_answer'
       and ${whose === null ? sql`true` : sql`customer_id = ${whose} and recipient <> 'operator'`}`
 }

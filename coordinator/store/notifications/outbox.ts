@@ -4,7 +4,7 @@
  */
 import { storable } from '../../../common/storable.ts'
 import type { Destination } from '../../core/alerting/inputs.ts'
-import type { Alert, NotificationKind } from '../../core/notifications/alert.ts'
+import { type Alert, minorKinds, type NotificationKind } from '../../core/notifications/alert.ts'
 import { systemChannels } from '../../core/notifications/channels.ts'
 import { type Receipts, receiptMsMax } from '../../core/notifications/receipts.ts'
 import { announce, announceAll } from '../db/announce.ts'
@@ -239,6 +239,16 @@ export async function cancelNotifications(sql: Sql, ids: readonly string[]): Pro
 
 /** Channels for other software get every event, so their notifications are never withdrawn. */
 export const isToPerson = (sql: Sql) => sql`channel <> all(${systemChannels as string[]}::text[])`
+
+/** A drill's message, or the answer to a reply about a drill. */
+export function isOfDrill(sql: Sql, table = 'pages'): Part {
+  const row = sql(table)
+  return sql`(${row}.drill_id is not null
+    or ${row}.kind = 'reply_answer' and ${row}.facts @> '{"is_drill": true}')`
+}
+
+/** No problem is behind it. */
+export const isMinor = (sql: Sql) => sql`kind = any(${minorKinds as string[]}::text[])`
 
 /** The row's recipient has been notified, may have been, or is being notified right now. */
 export const mayBeDelivered = (sql: Sql) => sql`(state in ('accepted', 'sending') or doubts > 0)`

@@ -42,6 +42,7 @@ const columns = (sql: Sql, preferred: readonly string[] = []): Part => sql`
   coalesce(p.facts->>'monitor_name', p.facts->>'place', p.facts->>'name') as name,
   case when p.kind = 'reply_answer' then p.facts end as answer,
   p.delivery is not distinct from 'failed' as is_lost, p.answered_at is not null as is_answered,
+  p.accepted_at is not null as is_accepted,
   coalesce(p.accepted_at, p.created_at) as sent_ms`
 
 /** Undefined also if its contact has been deleted, or has changed the address. */

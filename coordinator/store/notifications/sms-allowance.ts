@@ -4,13 +4,15 @@ import { teamId } from '../../core/access/team.ts'
 import type { SmsOverage } from '../../core/warnings/evidence.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
+import { isOfDrill } from './outbox.ts'
 
 const aDayAgo = (sql: Sql) => sql`now() - interval '24 hours'`
 
-/** SMS to the customer's contacts. Notifications to the operator do not count. */
+/** SMS to the customer's contacts. Notifications to the operator do not count, and neither do drills. */
 const acceptedNotifications = (sql: Sql) => sql`
   select customer_id, count(*)::int as sms from pages
   where accepted_at > ${aDayAgo(sql)} and recipient <> 'operator' and channel = 'sms' and merged_into is null
+    and not ${isOfDrill(sql)}
   group by customer_id`
 
 /** The customers that exceeded their allowance, the largest excess first. */
@@ -32,12 +34,15 @@ export function listSmsOverages(sql: Sql): Promise<SmsOverage[]> {
 }
 
 /** How many test SMS the customer may still send today. Notifications and tests share the allowance. */
-export async function smsLeftForTests(sql: Sql, customerId: string): Promise<number> {
+export const smsLeftForTests = (sql: Sql, customerId: string): Promise<number> =>
+  smsLeft(sql, customerId, true)
+
+async function smsLeft(sql: Sql, customerId: string, withDrills: boolean): Promise<number> {
   const [row] = await sql<{ left: number }[]>`
     select l.sms_per_day - (
       select count(*)::int from pages p
       where p.customer_id = c.id and p.accepted_at > ${aDayAgo(sql)} and p.recipient <> 'operator'
-        and p.channel = 'sms' and p.merged_into is null) - (
+        and p.channel = 'sms' and p.merged_into is null and (${withDrills} or not ${isOfDrill(sql, 'p')})) - (
       select count(*)::int from sms_tests t
       where t.customer_id = c.id and t.created_at > ${aDayAgo(sql)} and t.state <> 'not_accepted'
         and t.channel = 'sms') as left
@@ -50,15 +55,16 @@ export async function smsLeftForTests(sql: Sql, customerId: string): Promise<num
 /** The team has no service level. Its alerts do not count, because one outage could use this up. */
 const teamWarningsPerDay = 50
 
-/** Also counts what is queued, or a burst of warnings would exceed the allowance. */
+/** Also counts what is queued, or a burst of warnings would exceed the allowance. Drills take none of it. */
 export async function smsLeftForWarnings(sql: Sql, ownerId: string): Promise<number> {
   const isTeam = ownerId === teamId
   const { count } = only(
     await sql<{ count: number }[]>`
       select count(*)::int from pages
       where customer_id = ${ownerId} and recipient <> 'operator' and channel = 'sms' and merged_into is null
+        and not ${isOfDrill(sql)}
         and (state in ('pending', 'sending') and ${isTeam ? sql`kind = 'warning'` : sql`true`}
           or ${isTeam} and kind = 'warning' and accepted_at > ${aDayAgo(sql)})`,
   )
-  return Math.max(0, (isTeam ? teamWarningsPerDay : await smsLeftForTests(sql, ownerId)) - count)
+  return Math.max(0, (isTeam ? teamWarningsPerDay : await smsLeft(sql, ownerId, false)) - count)
 }

@@ -30,10 +30,10 @@ export const methodAnsweredAt = (sql: Sql, method: string) =>
     sql`p.customer_id = ${sql(method)}.customer_id and p.recipient <> 'operator'`,
   )
 
-/** When a notification to each of these addresses of the operator was last answered, if one was. */
+/** The last answer from each of the operator's addresses, also as a contact: it is the same phone. */
 export async function readOperatorAnswers(sql: Sql, addresses: string[]): Promise<Map<string, number>> {
   const rows = await sql<{ address: string; at_ms: number | null }[]>`
-    select own.address, ${lastAnswer(sql, sql`own.address`, sql`p.recipient = 'operator'`)} as at_ms
+    select own.address, ${lastAnswer(sql, sql`own.address`, sql`true`)} as at_ms
     from unnest(${addresses}::text[]) as own (address)`
   return new Map(rows.flatMap(({ address, at_ms }) => (at_ms === null ? [] : [[address, at_ms] as const])))
 }

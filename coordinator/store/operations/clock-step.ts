@@ -62,7 +62,6 @@ function timesInUse(sql: Sql): TimeColumns[] {
       where: sql`id in ${live}`,
     },
     { table: 'findings', columns: ['opened_at'], where: sql`id in ${live}` },
-    { table: 'drills', columns: ['started_at'] },
     { table: 'escalations', columns: ['acknowledged_at'], where: sql`is_live` },
     { table: 'reporters', columns: ['reported_at'] },
     { table: 'domains', columns: ['asked_at'] },
@@ -81,6 +80,9 @@ export async function capFutureTimes(sql: Sql, nowMs: number): Promise<void> {
     for (const column of columns)
       await sql`
         update ${sql(table)} set ${sql(column)} = ${nowMs} where ${sql(column)} > ${nowMs} and ${where}`
+  await sql`
+    update drills set started_at = ${nowMs}, ends_at = ${nowMs}::timestamptz + (ends_at - started_at)
+    where started_at > ${nowMs}`
   const escalations = await sql<
     (Pick<Tables['escalations'], 'subject_id' | 'owner_id'> &
       Narrowed<Tables['escalations'], { progress: Progress }>)[]

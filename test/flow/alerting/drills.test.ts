@@ -1,11 +1,17 @@
 /** Drills, through the API, the engine and the outbox. */
+
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { MailscoutError } from '../../../common/errors.ts'
 import { takeNotifications } from '../../../coordinator/flow/notifications/dispatcher.ts'
+import { databaseNowMs } from '../../../coordinator/store/db/clock.ts'
 import { tidyUp } from '../../../coordinator/store/db/housekeeping.ts'
 import { readUsage } from '../../../coordinator/store/monthly-reports/usage.ts'
+import { smsLeftForWarnings } from '../../../coordinator/store/notifications/sms-allowance.ts'
+import { readBacklog } from '../../../coordinator/store/operations/backlog.ts'
+import { capFutureTimes } from '../../../coordinator/store/operations/clock-step.ts'
 import { alicesPhone, bobsPhone, linkIn, putBobOnCall } from '../../support/alerting/phone-links.ts'
 import { annsPhone, startTeam } from '../../support/alerting/team.ts'
+import { passAlertTime } from '../../support/alerting/time.ts'
 import { codeIn, type Phones, startPhones } from '../../support/notifications/phones.ts'
 import { dueNotifications, reviewAlerts } from '../../support/notifications/sending.ts'
 import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
@@ -56,6 +62,12 @@ test('the preview says who is woken when and what it costs, and sends nothing', 
       { ...toBob, channel: 'voice', after_ms: 300_000 },
     ],
   })
+  const twice = [0, 0].map((after_s) => ({ after_s, contact_ids: [monitor.contactId] }))
+  const { steps } = await phones.must('GET', `escalation-policies/${monitor.policyId}`)
+  await phones.must('PATCH', `escalation-policies/${monitor.policyId}`, { steps: twice })
+  expect(await preview()).toMatchObject({ sms: 1, silent_steps: [] })
+  await phones.api
+    .admin`update escalation_policies set steps = ${phones.api.admin.json(steps)} where id = ${monitor.policyId}`
   await phones.api.admin`delete from contact_methods where contact_id = ${monitor.contactId}`
   expect(await preview({ max_wait_s: 20 })).toMatchObject({ silent_steps: [0], duration_s: 20 + 300 })
   expect([await phones.sentAfter(600), (await phones.must('GET', 'drills')).data]).toEqual([[], []])
@@ -234,6 +246,51 @@ describe('who may', () => {
 })
 
 describe('limits', () => {
+  test('edits during a drill send no more SMS than its preview had, and the result keeps its names', async () => {
+    const { monitor, start } = await policy()
+    const { read } = await start()
+    const sent = await phones.sentAfter()
+    for (const last of '6789') {
+      const methods = [{ kind: 'sms', address: `+6149157015${last}` }]
+      await phones.must('PATCH', `contacts/${monitor.contactId}`, { methods })
+      sent.push(...(await phones.sentAfter()))
+    }
+    expect(sent).toHaveLength(2)
+    expect((await read()).messages[0]).toMatchObject({ name: 'Alice', address: alicesPhone })
+  })
+
+  test("it counts for neither the metrics nor the allowance of a customer's warnings", async () => {
+    const { monitor, start } = await policy()
+    const { system } = phones.api.database
+    const before = await smsLeftForWarnings(system, monitor.customerId)
+    await start()
+    await phones.reply(alicesPhone, codeIn((await phones.sentAfter())[0]))
+    expect([await smsLeftForWarnings(system, monitor.customerId), (await readBacklog(system)).pages]).toEqual(
+      [before, []],
+    )
+    const period = { start_ms: 0, end_ms: Date.now() + 60_000 }
+    expect(await readUsage(system, [monitor.customerId], period)).toMatchObject([{ sms: 0, test_sms: 2 }])
+  })
+
+  test('nobody of a suspended customer is woken', async () => {
+    const { monitor, start, tryToStart } = await policy()
+    const { id } = await start()
+    await phones.sentAfter()
+    await phones.must('POST', `customers/${monitor.customerId}/suspend`, {})
+    expect(await phones.sentAfter(300)).toEqual([])
+    await phones.must('POST', `drills/${id}/stop`, {})
+    expect((await tryToStart()).body.detail).toMatch(/suspended/)
+  })
+
+  test('it still ends after the clock was set back', async () => {
+    const { read } = await (await policy()).start()
+    await phones.sentAfter()
+    await passAlertTime(phones.api.admin, -86_400)
+    await capFutureTimes(phones.api.admin, await databaseNowMs(phones.api.admin))
+    await phones.sentAfter(1200)
+    expect((await read()).status).toBe('unanswered')
+  })
+
   test('one drill of a policy runs at a time, and ten start in a day', async () => {
     const { tryToStart, preview } = await policy()
     for (let count = 0; count < 10; count++) {

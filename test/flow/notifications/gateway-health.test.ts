@@ -219,10 +219,9 @@ test('an answer proves no gateway if another may have sent it, and no phone of a
   await sendAll()
   await answer()
   await api.admin`update pages set doubts = 1 where ${isSent}`
-  expect([await statuses(), (await item('operator_phone')).status]).toEqual([['accepting'], 'warning'])
+  expect([await statuses(), (await item('operator_phone')).status]).toEqual([['accepting'], 'ok'])
   expect((await other.method()).answered_at).toBeUndefined()
   await api.admin`update pages set recipient = 'operator' where ${isSent}`
-  expect((await item('operator_phone')).status).toBe('ok')
   expect((await method()).answered_at).toBeUndefined()
 })
 

@@ -1,5 +1,7 @@
 /** What a reply or a link acknowledges, what the incident's log says of a reply, and the answer to it. */
+
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
+import { MailscoutError } from '../../../common/errors.ts'
 import { alicesPhone, bobsPhone, linkIn, putBobOnCall } from '../../support/alerting/phone-links.ts'
 import { annsPhone, startTeam } from '../../support/alerting/team.ts'
 import { codeIn, operatorsPhone, type Phones, startPhones } from '../../support/notifications/phones.ts'
@@ -85,7 +87,7 @@ describe('a reply that acknowledges nothing', () => {
     const { monitor, id, code } = await woken()
     await monitor.acknowledge(id, 'Bob')
     expect(await phones.reply(alicesPhone, code)).toEqual([
-      expect.stringContaining('was acknowledged before'),
+      expect.stringMatching(/^ALREADY ACKNOWLEDGED shop/),
     ])
     await monitor.recover()
     await phones.sentAfter()
@@ -114,6 +116,19 @@ describe('a reply that acknowledges nothing', () => {
     expect(answers).toHaveLength(3)
     expect(await repliesIn(id)).toHaveLength(2 + 20)
   })
+})
+
+test('"ok" does not acknowledge an alert that may never have arrived, but its code does', async () => {
+  const { first: monitor } = await watch('shop')
+  await monitor.goDown()
+  const { send } = phones.way
+  phones.way.send = () => Promise.reject(new MailscoutError('GATEWAY_OUTCOME_UNKNOWN', 'no answer'))
+  await phones.sentAfter()
+  phones.way.send = send
+  await phones.reply(alicesPhone, 'ok thanks')
+  expect([await acknowledgers(monitor), (await monitor.pages())[0]?.answered_at]).toEqual([[null], null])
+  await phones.reply(alicesPhone, String((await monitor.incidents())[0]?.code))
+  expect(await acknowledgers(monitor)).toEqual(['Alice'])
 })
 
 test('the operator can switch the answers off', async () => {

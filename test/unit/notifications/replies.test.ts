@@ -23,6 +23,7 @@ const message = (id: string, code: string | null, open: string[], more: Partial<
   is_to_number: true,
   is_operator: false,
   is_lost: false,
+  is_accepted: true,
   answer: null,
   open: open.map((key) => ({ key })),
   settled: 'over',
@@ -116,6 +117,8 @@ test.for([
   ['what is K7QX', 'not_understood'],
   ['K7QX?', 'not_understood'],
   ['K7QX 👎', 'not_understood'],
+  ['K7QX ✗', 'not_understood'],
+  ['ack will check', 'not_understood'],
   ['ok?', 'not_understood'],
   ['not ok', 'not_understood'],
   ['ok but call Bob', 'not_understood'],
@@ -158,6 +161,7 @@ describe('with several messages', () => {
   const up = message('UP', 'T4RW', [], { kind: 'resolved', text: 'UP Webmail since 03:12 UTC. Code T4RW' })
   const drill = message('drill', '5M2P', ['drill'], { kind: 'drill' })
   const warning = message('warning', null, [], { kind: 'warning', settled: 'in_dashboard' })
+  const notWatched = message('NOT WATCHED', 'K7QX', [], { kind: 'unconfirmed', settled: 'nothing_open' })
   const fleet = message('FLEET', 'K7QX', ['fleet mail'], { is_operator: true })
 
   test.for([
@@ -171,13 +175,27 @@ describe('with several messages', () => {
     ['ok', [{ ...imap, is_lost: true }, mail], 'Mail'],
     ['ok', [answered('not_understood'), mail], 'which_alert'],
     ['ack', [answered('not_understood'), mail], 'Mail'],
-    ['ack', [answered('acknowledged'), mail], 'which_alert'],
+    ['ack', [answered('acknowledged'), { ...mail, open: [] }], 'Mail'],
     ['K7QX', [update, mail], 'Mail'],
     ['K7QX and M3PA', [imap, mail], 'Mail,IMAP'],
     ['ack k7qx, m3pa', [imap, mail], 'Mail,IMAP'],
     ['ACK K7QX not M3PA', [imap, mail], 'Mail'],
     ['K7QX', [mail, fleet], 'Mail'],
     ['K7QX', [fleet], 'FLEET'],
+    ['K7QX', [{ ...mail, open: [] }, fleet], 'FLEET'],
+    ['K7QX', [notWatched, fleet], 'FLEET'],
+    [
+      'T4RW',
+      [
+        { ...update, listed_codes: ['T4RW'] },
+        { ...notWatched, code: 'T4RW' },
+      ],
+      'update',
+    ],
+    ['ok', [{ ...mail, is_accepted: false }, up], 'which_alert'],
+    ['Liked “DOWN Mail (acme.example)…”', [{ ...mail, is_accepted: false }], 'not_understood'],
+    ['K7QX', [{ ...mail, is_accepted: false }], 'Mail'],
+    ['K7QX', [{ ...update, code: 'K7QX', is_accepted: false }, mail], 'Mail'],
     ['T4RW', [{ ...update, listed_codes: ['T4RW'] }], 'update'],
     ['5M2P', [mail, drill], 'drill'],
     [`Liked “${up.text}”`, [up, { ...mail, code: 'T4RW' }], 'UP'],
@@ -190,7 +208,7 @@ describe('with several messages', () => {
 test('no message of ours acknowledges anything if a machine sends it back', () => {
   const open = ['K7QX', 'M3PA', '5M2P'].map((code) => message(code, code, [code]))
   const outcomes = keywordSamples.map(([, alert]) => outcomeOf(sentText(alert), open))
-  expect(new Set(outcomes)).toEqual(new Set(['not_understood', 'unknown_code']))
+  expect(new Set(outcomes)).toEqual(new Set(['not_understood']))
 })
 
 test.for([
@@ -210,6 +228,7 @@ test.for([
     false,
   ],
   ['an acknowledgement', answerWith('acknowledged'), [answered('acknowledged'), mail], true],
+  ['thanks for an answer', answerWith('not_understood'), [answered('acknowledged'), mail], false],
   ['STOP', answerWith('opt_out'), [mail], false],
   ['only answers for a month', answerWith('over'), [answered('not_understood')], false],
 ] as const)('whether an answer is sent: %s', ([, answer, messages, isDue]) => {
