@@ -98,7 +98,7 @@ function Body({ settings: loaded, reload }: DetailsProps) {
             onDone={onSaved}
             beside={
               <a class="button" href={settingsHref()}>
-                Back to settings
+                {saves === 0 ? 'Cancel' : 'Back to settings'}
               </a>
             }
           >
