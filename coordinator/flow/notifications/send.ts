@@ -25,7 +25,6 @@ import {
   readSendingFacts,
   type SendingFacts,
 } from '../../store/notifications/destinations.ts'
-import { noteCarrier } from '../../store/notifications/gateway-states.ts'
 import {
   acceptNotification,
   type ClaimedNotification,
@@ -194,8 +193,8 @@ async function recordSent(
   return await byIndex(database.system, async (sql) => {
     const tx = { ...context, sql }
     if (outcome === 'accepted') {
-      await acceptNotification(sql, notification, coordinatorId, { gateway, providerId, text, givesReceipt })
-      if (carrier !== null) await noteCarrier(sql, notification.id, gateway, carrier)
+      const accepted = { gateway, carrier, providerId, text, givesReceipt }
+      await acceptNotification(sql, notification, coordinatorId, accepted)
       // A gateway also accepts messages to a dead number, so wait for the receipt if there is one.
       if (!givesReceipt) await clearFailures(sql, key)
       return await logOutcome(tx, notification, 'page_accepted', { gateway, ...tried })

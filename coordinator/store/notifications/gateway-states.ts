@@ -38,16 +38,6 @@ export async function noteFailure(sql: Sql, fingerprint: string, failure: Failur
         select distinct unnest(g.rejected_numbers || excluded.rejected_numbers) limit ${rejectedNumbersMin})`
 }
 
-/** Ties an accepted notification to the settings that sent it, for a later answer or receipt. */
-export async function noteCarrier(
-  sql: Sql,
-  pageId: string,
-  name: string,
-  fingerprint: string,
-): Promise<void> {
-  await sql`update pages set gateway_fingerprint = ${fingerprint} where id = ${pageId} and gateway = ${name}`
-}
-
 const isCarrierOf = (sql: Sql, pageId: string) =>
   sql`p.id = ${pageId} and g.fingerprint = p.gateway_fingerprint`
 

@@ -143,7 +143,14 @@ const endAttempt = (sql: Sql, { id }: ClaimedNotification, coordinatorId: string
     sql`id = ${id} and state = 'sending' and claimed_by = ${coordinatorId}`,
   )
 
-type Accepted = { gateway: string; providerId: string | null; text: string; givesReceipt: boolean }
+type Accepted = {
+  gateway: string
+  /** The fingerprint of an SMS gateway's settings, which a later answer or receipt counts for. */
+  carrier: string | null
+  providerId: string | null
+  text: string
+  givesReceipt: boolean
+}
 
 export const acceptNotification = (
   sql: Sql,
@@ -156,6 +163,7 @@ export const acceptNotification = (
     notification,
     coordinatorId,
     sql`state = 'accepted', accepted_at = clock_timestamp(), gateway = ${accepted.gateway},
+      gateway_fingerprint = coalesce(${accepted.carrier}, gateway_fingerprint),
       provider_id = ${accepted.providerId}, text = ${accepted.text}, last_error = null,
       delivery = ${accepted.givesReceipt ? 'awaited' : null},
       receipt_due_at = case when receipts <> '{}' then now() when ${accepted.givesReceipt}::boolean

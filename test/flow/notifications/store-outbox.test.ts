@@ -29,7 +29,13 @@ const claimOf = (coordinatorId: string, inHand: string[] = []) => ({
 })
 const claim = async (coordinatorId = alive, inHand: string[] = []) =>
   (await claimDueNotifications(stage.sql, dueNotifications(stage.sql), claimOf(coordinatorId, inHand)))[0]
-const accepted = { gateway: 'first', providerId: null, text: '(repeat) DOWN', givesReceipt: false }
+const accepted = {
+  gateway: 'first',
+  carrier: null,
+  providerId: null,
+  text: '(repeat) DOWN',
+  givesReceipt: false,
+}
 
 async function claimed(): Promise<ClaimedNotification> {
   const notification = await claim()
