@@ -10,12 +10,7 @@ export type AuditRow = Pick<
 > &
   Narrowed<Tables['audit_log'], { detail: Record<string, unknown> }>
 
-export async function insertAudit(sql: Sql, row: Omit<AuditRow, 'at'>): Promise<void> {
-  await sql`
-    insert into audit_log (id, customer_id, actor, api_key_id, action, object, detail)
-    values (${row.id}, ${row.customer_id}, ${row.actor}, ${row.api_key_id}, ${row.action}, ${row.object},
-      ${sql.json(row.detail as never)})`
-}
+export const insertAudit = (sql: Sql, row: Omit<AuditRow, 'at'>): Promise<void> => insertAudits(sql, [row])
 
 export async function insertAudits(sql: Sql, rows: readonly Omit<AuditRow, 'at'>[]): Promise<void> {
   if (rows.length === 0) return
