@@ -27,5 +27,8 @@ export function formatDuration(durationMs: number): string {
 export const calendarDay = (wallMs: number): string =>
   new Date(wallMs).toUTCString().slice(5, 16).replace(/^0/, '')
 
+/** `2027-01-12 15:33 UTC`. */
+export const utcMinute = (wallMs: number): string => `${isoTime(wallMs).slice(0, 16).replace('T', ' ')} UTC`
+
 /** UTC with milliseconds, as in `2026-11-23T15:33:48.123Z`. */
 export const isoTime = (wallMs: number): string => new Date(wallMs).toISOString()

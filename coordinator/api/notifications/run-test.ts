@@ -1,6 +1,6 @@
 /** Shared by both routes for test messages: checks the limits, stores the test and sends it. */
 import type { FastifyReply, FastifyRequest } from 'fastify'
-import { isoTime } from '../../../common/durations.ts'
+import { utcMinute } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import { sleep, uuidv7 } from '../../../common/runtime.ts'
 import type { Gateway } from '../../channels/sms/gateways/gateway.ts'
@@ -46,13 +46,11 @@ async function writeTest(
   const { kind: channel } = destination
   const test = { id: uuidv7(runtime), customer_id: customer?.id ?? null, channel, address }
   const error = testLimitError(channel, await lockEarlierTests(sql, test))
-  if (error !== null) {
-    const again = isoTime(error.again_ms).slice(0, 16).replace('T', ' ')
+  if (error !== null)
     throw new RateLimited(
-      `There were ${error.what} within 24 hours: try again at ${again} UTC`,
+      `There were ${error.what} within 24 hours: try again at ${utcMinute(error.again_ms)}`,
       Math.ceil((error.again_ms - runtime.wallMs()) / 1000),
     )
-  }
   if (
     channel === 'sms' &&
     identity.customer_id !== null &&

@@ -1,6 +1,6 @@
 /** Why a drill may not start. It wakes people, costs money and goes to addresses that anybody can enter. */
 
-import { dayMs, isoTime } from '../../../common/durations.ts'
+import { dayMs, utcMinute } from '../../../common/durations.ts'
 import type { ErrorCode } from '../../../common/errors.ts'
 import type { ChannelKind } from '../notifications/channels.ts'
 import { type Drill, statusOfDrill } from './drill.ts'
@@ -70,10 +70,9 @@ const sum = (drills: readonly CountedDrill[], key: 'sms' | 'calls'): number =>
 
 function tooOften(what: string, { started_ms }: Drill): DrillRefusal {
   const again_ms = started_ms + dayMs
-  const again = isoTime(again_ms).slice(0, 16).replace('T', ' ')
   return {
     code: 'RATE_LIMITED',
-    message: `The limit is ${what} in 24 hours: try again at ${again} UTC`,
+    message: `The limit is ${what} in 24 hours: try again at ${utcMinute(again_ms)}`,
     again_ms,
   }
 }
