@@ -20,21 +20,22 @@ type Key = { customer_id: string; id: string; monitor_id: string }
 type Named = Key & { kind: 'down' | 'unconfirmed' }
 
 /**
- * `team` means an operator's key, and acts as `operator` if the team is not involved in the incident.
- * For both roles, the transaction must see all customers. Returns false if nothing changed.
+ * `team` means an operator's key. If the team is not involved in the incident, it postpones the customer's
+ * alert of an unconfirmed incident, and stops the customer's escalation of an outage. Its transaction must
+ * see all customers. Returns false if nothing changed.
  */
 export async function acknowledge(
   tx: Transaction,
   incident: Named,
   who: Acknowledger,
-  as: 'customer' | 'operator' | 'team',
+  as: 'customer' | 'team',
 ): Promise<boolean> {
   const { customer_id, id, monitor_id, kind } = incident
   const isTeam =
     as === 'team' &&
     (await hasTeamPolicy(tx.sql, monitor_id)) &&
     (kind === 'down' || (await findEscalation(tx.sql, teamId, id))?.progress.last !== undefined)
-  if (!isTeam && as !== 'customer' && kind === 'unconfirmed')
+  if (as === 'team' && !isTeam && kind === 'unconfirmed')
     return await postponeCustomerAlert(tx, incident, who.by)
   return (await stopEscalations(tx, isTeam ? teamId : customer_id, [incident], who)).length > 0
 }

@@ -180,7 +180,7 @@ describe('too few healthy locations', () => {
   test('the customer is alerted when the confirming result arrives, even though the operator has acknowledged', async () => {
     const monitor = await unconfirmed()
     const [{ id } = {}] = await monitor.incidents()
-    await monitor.acknowledge(String(id), 'operator', 'operator')
+    await monitor.acknowledge(String(id), 'operator', 'team')
     await monitor.report('us', [{ outcome: 'timeout', agoS: 600, ...(await monitor.job('us')) }])
     await monitor.evaluate()
     expect(await monitor.incidents()).toMatchObject([{ id, kind: 'down', acknowledged_at: null }])

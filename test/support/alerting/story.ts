@@ -12,7 +12,7 @@ import { systemRuntime } from '../../../common/runtime.ts'
 import type { Gateway, Sms } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import { newIncident } from '../../../coordinator/core/evaluation/confirmation.ts'
 import type { Effect, VoteView } from '../../../coordinator/core/evaluation/evidence.ts'
-import { acknowledge } from '../../../coordinator/flow/alerting/acknowledge.ts'
+import { acknowledge, postponeCustomerAlert } from '../../../coordinator/flow/alerting/acknowledge.ts'
 import { takeReply } from '../../../coordinator/flow/alerting/replies.ts'
 import { reportUnreached } from '../../../coordinator/flow/alerting/unreached.ts'
 import { inTransaction, type Transaction } from '../../../coordinator/flow/context.ts'
@@ -229,8 +229,10 @@ export class AlertStory {
       return await apply({ kind: 'corroborate_incident', witnessed: what === 'seen', votes: failing })
     if (what === 'confirmed') return await apply({ kind: 'confirm_incident', ...known })
     const kind = (await readIncident(tx.sql, monitor.customer_id, incident_id))?.kind ?? 'down'
-    const rights = what === 'put_off' ? 'operator' : this.#setting.is_team ? 'team' : 'customer'
-    await acknowledge(tx, { ...monitor, id: incident_id, kind }, { by: 'a person', contact_id: null }, rights)
+    const incident = { ...monitor, id: incident_id, kind }
+    const rights = what !== 'put_off' && this.#setting.is_team ? 'team' : 'customer'
+    if (what === 'put_off' && kind === 'unconfirmed') await postponeCustomerAlert(tx, incident, 'a person')
+    else await acknowledge(tx, incident, { by: 'a person', contact_id: null }, rights)
     return incident_id
   }
 

@@ -369,7 +369,7 @@ export class WatchedMonitor {
   }
 
   /** Acknowledges, by default as the customer, and runs the alerting engine. False if nothing changed. */
-  async acknowledge(id: string, by: string, as: 'customer' | 'operator' = 'customer'): Promise<boolean> {
+  async acknowledge(id: string, by: string, as: 'customer' | 'team' = 'customer'): Promise<boolean> {
     const { kind } = (await this.incidents()).find((incident) => incident.id === id) ?? {}
     const incident = {
       customer_id: this.customerId,
