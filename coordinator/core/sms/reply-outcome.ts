@@ -101,7 +101,7 @@ export function decideReply<M extends Known>(
       if (first === undefined) return meantCodeOf(reading) === null ? 'not_understood' : 'unknown_code'
       return [...new Set(acceptedCodes(reading, addressed).flatMap((code) => likeliestWith(code, addressed)))]
     case 'reaction': {
-      const codes = new Set(addressed.flatMap(({ open, code }) => (open.length > 0 ? [code] : [])))
+      const codes = new Set(addressed.filter(isOpen).map(({ code }) => code))
       return first === undefined ? 'not_understood' : codes.size > 1 ? 'which_alert' : addressed
     }
     default:
@@ -130,7 +130,7 @@ export function settledOf(messages: readonly Standing[]): Settled {
   return reasons.find((reason) => reason !== 'nothing_open') ?? 'nothing_open'
 }
 
-export const refusalsMax = 3
+const refusalsMax = 3
 
 /**
  * An acknowledgement happens only once, and the other answers are limited until the number gets a message

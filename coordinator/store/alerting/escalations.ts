@@ -24,10 +24,8 @@ export async function findEscalation(sql: Sql, ownerId: string, id: string): Pro
 }
 
 export async function hasTeamPolicy(sql: Sql, monitorId: string): Promise<boolean> {
-  return (
-    (await sql`select from monitors m where id = ${monitorId} and ${teamPolicyOf(sql)} is not null`).length >
-    0
-  )
+  const rows = await sql`select from monitors m where id = ${monitorId} and ${teamPolicyOf(sql)} is not null`
+  return rows.length > 0
 }
 
 export async function withoutOwnPolicy(sql: Sql, monitorIds: readonly string[]): Promise<Set<string>> {

@@ -28,9 +28,8 @@ export async function hasTestSince(sql: Sql, number: string, sinceMs: number): P
 type IncidentKey = { customer_id: string; id: string }
 
 export async function findOpenIncident(sql: Sql, code: string): Promise<string | undefined> {
-  const [row] = await sql<
-    IncidentKey[]
-  >`select id from incidents where code = ${code} and resolved_at is null`
+  const [row] = await sql<{ id: string }[]>`
+    select id from incidents where code = ${code} and resolved_at is null`
   return row?.id
 }
 
