@@ -41,7 +41,7 @@ export const phoneMutants: Mutant[] = [
     replace: 'if (recipients)',
     why: 'An escalation that does not include the person goes on, although their message lists its incident.',
     caughtBy: {
-      file: 'test/flow/notifications/sms-replies.test.ts',
+      file: 'test/flow/alerting/acknowledgement-scope.test.ts',
       test: 'an escalation that does not include Alice goes on, although her SMS lists its incident',
     },
   },

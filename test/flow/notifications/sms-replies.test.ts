@@ -1,11 +1,11 @@
-/** What a reply or a link acknowledges, what the incident's log says of a reply, and the answer to it. */
+/** Whether a reply acknowledges, what the incident's log says of a reply, and the answer to it. */
 
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { MailscoutError } from '../../../common/errors.ts'
-import { alicesPhone, bobsPhone, linkIn, putBobOnCall } from '../../support/alerting/phone-links.ts'
+import { alicesPhone, bobsPhone, linkIn } from '../../support/alerting/phone-links.ts'
 import { annsPhone, startTeam } from '../../support/alerting/team.ts'
 import { codeIn, operatorsPhone, type Phones, startPhones } from '../../support/notifications/phones.ts'
-import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
+import { acknowledgers, watch, woken } from '../../support/notifications/woken.ts'
 
 let phones: Phones
 beforeAll(async () => {
@@ -13,44 +13,6 @@ beforeAll(async () => {
 })
 afterAll(() => phones?.api.stop())
 beforeEach(() => phones.forgetAll())
-
-const regions = ['eu', 'us']
-const atOneServer = { mx: 'mx.host.example', address: '192.0.2.25' }
-
-/** Alice is alerted at once, and Bob after five minutes. */
-async function watch(...names: string[]) {
-  const monitors: WatchedMonitor[] = []
-  for (const name of names) {
-    const settings = { name, target: { address: `scout@${name}.example` } }
-    const [beside] = monitors
-    monitors.push(await WatchedMonitor.create(phones.api, { regions, settings, ...(beside && { beside }) }))
-  }
-  const [first] = monitors as [WatchedMonitor]
-  return { first, monitors, bobsId: await putBobOnCall(first) }
-}
-
-async function woken() {
-  const { first: monitor, bobsId } = await watch('shop')
-  const id = await monitor.goDown()
-  const [sms] = await phones.sentAfter()
-  return { monitor, bobsId, id, sms, code: codeIn(sms) }
-}
-
-/** One SMS to Alice lists all three. `lead` is the monitor whose code it has. */
-async function wokenForThree() {
-  const { first, monitors } = await watch('a', 'b', 'c')
-  await phones.api.admin`
-    update escalation_policies set steps = jsonb_set(steps, '{0,after_s}', '60') where id = ${first.policyId}`
-  for (const monitor of monitors) await monitor.goDown(regions, atOneServer)
-  const [sms, ...more] = await phones.sentAfter(60)
-  expect([sms?.text, more]).toEqual([expect.stringMatching(/^DOWN 3 monitors/), []])
-  const codes = await Promise.all(monitors.map(async (monitor) => (await monitor.incidents())[0]?.code))
-  const lead = monitors[codes.indexOf(codeIn(sms))] as WatchedMonitor
-  return { sms, lead, others: monitors.filter((monitor) => monitor !== lead) }
-}
-
-const acknowledgers = (...monitors: WatchedMonitor[]) =>
-  Promise.all(monitors.map(async (monitor) => (await monitor.incidents()).at(-1)?.acknowledged_by))
 
 async function repliesIn(id: string) {
   const { data } = await phones.must('GET', `incidents/${id}/events`)
@@ -62,7 +24,7 @@ async function repliesIn(id: string) {
 test.for(['Ack Code CODE', 'CODE', 'ACK', 'Liked “SMS”'])(
   '%j acknowledges, and Bob sleeps on',
   async (typed) => {
-    const { monitor, id, sms, code } = await woken()
+    const { monitor, id, sms, code } = await woken(phones)
     const text = typed.replace('CODE', code).replace('SMS', sms?.text ?? '')
     expect(await phones.reply(alicesPhone, text)).toEqual([`ACKNOWLEDGED shop (shop.example). Code ${code}`])
     expect(await acknowledgers(monitor)).toEqual(['Alice'])
@@ -74,7 +36,7 @@ test.for(['Ack Code CODE', 'CODE', 'ACK', 'Liked “SMS”'])(
 
 describe('a reply that acknowledges nothing', () => {
   test('is logged without number or text, is told what to send, and Bob is woken', async () => {
-    const { monitor, id, code } = await woken()
+    const { monitor, id, code } = await woken(phones)
     expect(await phones.reply(alicesPhone, `can't take ${code}`)).toEqual([
       `NOTHING ACKNOWLEDGED: your reply was not understood. Open: shop. Send ACK ${code}`,
     ])
@@ -84,7 +46,7 @@ describe('a reply that acknowledges nothing', () => {
   })
 
   test('says whether the incident was acknowledged before, or is over', async () => {
-    const { monitor, id, code } = await woken()
+    const { monitor, id, code } = await woken(phones)
     await monitor.acknowledge(id, 'Bob')
     expect(await phones.reply(alicesPhone, code)).toEqual([
       expect.stringMatching(/^ALREADY ACKNOWLEDGED shop/),
@@ -96,7 +58,7 @@ describe('a reply that acknowledges nothing', () => {
   })
 
   test('gets no answer if it is from a stranger, or from a contact who was not alerted', async () => {
-    const { monitor, id, code } = await woken()
+    const { monitor, id, code } = await woken(phones)
     for (const from of ['+61400000099', bobsPhone, 'Telco'])
       expect(await phones.reply(from, `ACK ${code}`)).toEqual([])
     expect(await acknowledgers(monitor)).toEqual([null])
@@ -104,7 +66,7 @@ describe('a reply that acknowledges nothing', () => {
   })
 
   test('from a machine ends the exchange soon, and fills no log', async () => {
-    const { id, sms } = await woken()
+    const { id, sms } = await woken(phones)
     const answers: string[] = []
     for (let text = sms?.text; text !== undefined; text = answers.at(-1)) {
       const next = await phones.reply(alicesPhone, text)
@@ -119,7 +81,7 @@ describe('a reply that acknowledges nothing', () => {
 })
 
 test('"ok" does not acknowledge an alert that may never have arrived, but its code does', async () => {
-  const { first: monitor } = await watch('shop')
+  const { first: monitor } = await watch(phones, 'shop')
   await monitor.goDown()
   const { send } = phones.way
   phones.way.send = () => Promise.reject(new MailscoutError('GATEWAY_OUTCOME_UNKNOWN', 'no answer'))
@@ -132,7 +94,7 @@ test('"ok" does not acknowledge an alert that may never have arrived, but its co
 })
 
 test('the operator can switch the answers off', async () => {
-  const { monitor, id } = await woken()
+  const { monitor, id } = await woken(phones)
   expect(await phones.must('PATCH', 'settings', { sms_answers: false })).toMatchObject({ sms_answers: false })
   expect([await phones.reply(alicesPhone, 'who?'), await phones.reply(alicesPhone, 'ok')]).toEqual([[], []])
   await phones.must('PATCH', 'settings', { sms_answers: true })
@@ -141,7 +103,7 @@ test('the operator can switch the answers off', async () => {
 })
 
 test('"ok" needs a code while two alerts are open, and after a test SMS', async () => {
-  const { monitors } = await watch('a', 'b')
+  const { monitors } = await watch(phones, 'a', 'b')
   for (const monitor of monitors) await monitor.goDown()
   const [first, second] = (await phones.sentAfter()).map(codeIn)
   expect(await phones.reply(alicesPhone, 'ok')).toEqual([
@@ -153,122 +115,10 @@ test('"ok" needs a code while two alerts are open, and after a test SMS', async 
   expect(await acknowledgers(...monitors)).toEqual(['Alice', null])
 
   await phones.forgetAll()
-  const { monitor } = await woken()
+  const { monitor } = await woken(phones)
   await phones.must('POST', 'sms-tests', { contact_id: monitor.contactId })
   await phones.reply(alicesPhone, 'ok')
   expect(await acknowledgers(monitor)).toEqual([null])
-})
-
-describe('one SMS lists three monitors', () => {
-  const changes: Record<string, (lead: WatchedMonitor) => Promise<unknown>> = {
-    recovers: (lead) => lead.recover(),
-    'is acknowledged by Bob': async (lead) =>
-      lead.acknowledge(String((await lead.incidents())[0]?.id), 'Bob'),
-    'is paused': (lead) => phones.must('POST', `monitors/${lead.id}/pause`, {}),
-    'is deleted': (lead) => phones.must('DELETE', `monitors/${lead.id}`),
-  }
-
-  test.for(Object.keys(changes))(
-    'the one with the code %s, and the code covers the others',
-    async (change) => {
-      const { sms, lead, others } = await wokenForThree()
-      await changes[change]?.(lead)
-      expect(await phones.reply(alicesPhone, `ACK ${codeIn(sms)}`)).toContainEqual(
-        expect.stringMatching(/^ACKNOWLEDGED \w \(\w\.example\) and 1 more/),
-      )
-      expect(await acknowledgers(...others)).toEqual(['Alice', 'Alice'])
-    },
-  )
-
-  test('the one with the code is deleted, and the link covers the others', async () => {
-    const { sms, lead, others } = await wokenForThree()
-    await changes['is deleted']?.(lead)
-    await phones.press(linkIn(sms))
-    expect(await acknowledgers(...others)).toEqual(['Alice', 'Alice'])
-    expect((await lead.pages())[0]?.answered_at).toEqual(expect.any(Number))
-  })
-
-  test("another one's code, from the page, covers all", async () => {
-    const { lead, others } = await wokenForThree()
-    await phones.reply(alicesPhone, `ACK ${(await others[0]?.incidents())?.[0]?.code}`)
-    expect(await acknowledgers(lead, ...others)).toEqual(['Alice', 'Alice', 'Alice'])
-  })
-})
-
-test('the code in STILL DOWN covers all that it lists', async () => {
-  const { monitors, first } = await watch('a', 'b', 'c')
-  await phones.must('PATCH', `escalation-policies/${first.policyId}`, {
-    steps: [{ after_s: 0, contact_ids: [first.contactId] }],
-  })
-  const [b, c] = monitors.slice(1) as [WatchedMonitor, WatchedMonitor]
-  for (const monitor of [b, first, c]) {
-    await monitor.goDown(regions, atOneServer)
-    await phones.sentAfter(300)
-  }
-  await phones.must('POST', `monitors/${first.id}/pause`, {})
-  await phones.sentAfter()
-  const [update] = await phones.sentAfter(300)
-  expect(update?.text).toMatch(/^STILL DOWN 2 monitors/)
-  await phones.reply(alicesPhone, `Code ${codeIn(update)}`)
-  expect(await acknowledgers(b, c)).toEqual(['Alice', 'Alice'])
-})
-
-describe('whatever counts as her alert, Alice can acknowledge', () => {
-  test('after her contact was made anew with the same number, which gets no second alert', async () => {
-    const { monitor, sms, code } = await woken()
-    const methods = [{ kind: 'sms', address: '+61491570158' }]
-    await phones.api.admin`update contact_methods set address = '+61491570158' where id = ${monitor.methodId}`
-    await phones.api.admin`update pages set address = '+61491570158'`
-    const anew = await phones.must('POST', 'contacts', {
-      customer_id: monitor.customerId,
-      name: 'A. Lee',
-      methods,
-    })
-    const steps = [{ after_s: 0, contact_ids: [anew.id] }]
-    await phones.must('PATCH', `escalation-policies/${monitor.policyId}`, { steps })
-    await phones.must('DELETE', `contacts/${monitor.contactId}`)
-    expect(await phones.sentAfter()).toEqual([])
-    expect(await phones.readPage(linkIn(sms))).toContain('Acknowledge Stops the escalation')
-    await phones.reply('+61491570158', `ACK ${code}`)
-    expect(await acknowledgers(monitor)).toEqual(['A. Lee'])
-  })
-
-  test('by SMS, if only her push message arrived', async () => {
-    const { monitor, code } = await woken()
-    const { admin } = phones.api
-    await admin`
-      insert into contact_methods (customer_id, id, contact_id, kind, address)
-      values (${monitor.customerId}, gen_random_uuid(), ${monitor.contactId}, 'ntfy', 'ntfy.example/alice')`
-    await admin`update pages set channel = 'ntfy', address = 'ntfy.example/alice'`
-    await phones.reply(alicesPhone, `ACK ${code}`)
-    expect(await acknowledgers(monitor)).toEqual(['Alice'])
-  })
-
-  test('but not once the number is no longer hers', async () => {
-    const { monitor, code } = await woken()
-    await phones.api.admin`update contact_methods set address = '+61400000009' where id = ${monitor.methodId}`
-    expect(await phones.reply(alicesPhone, code)).toEqual([expect.stringContaining('no longer belongs')])
-    expect(await acknowledgers(monitor)).toEqual([null])
-  })
-})
-
-test('an escalation that does not include Alice goes on, although her SMS lists its incident', async () => {
-  const { first, monitors, bobsId } = await watch('a', 'b', 'c')
-  const [, bobs, hers] = monitors as [WatchedMonitor, WatchedMonitor, WatchedMonitor]
-  const { id } = await phones.must('POST', 'escalation-policies', {
-    customer_id: first.customerId,
-    name: 'Only Bob',
-    steps: [{ after_s: 900, contact_ids: [bobsId] }],
-  })
-  await phones.api.admin`update monitors set escalation_policy_id = ${id} where id = ${bobs.id}`
-  for (const monitor of monitors) await monitor.goDown(regions, atOneServer)
-  for (const seconds of [0, 120]) await phones.sentAfter(seconds)
-  await phones.must('POST', `monitors/${first.id}/pause`, {})
-  await phones.sentAfter()
-  const update = (await phones.sentAfter(300)).find(({ to }) => to === alicesPhone)
-  expect(update?.text).toMatch(/^STILL DOWN 2 monitors/)
-  await phones.reply(alicesPhone, 'ack')
-  expect(await acknowledgers(bobs, hers)).toEqual([null, 'Alice'])
 })
 
 describe('the team and the operator', () => {
@@ -303,7 +153,7 @@ describe('the team and the operator', () => {
   })
 
   test('"ok" to UNCONFIRMED delays the alert to the customer', async () => {
-    const { first: monitor } = await watch('shop')
+    const { first: monitor } = await watch(phones, 'shop')
     await monitor.becomeUnconfirmed()
     expect(await phones.sentAfter()).toMatchObject([{ to: operatorsPhone }])
     expect(await phones.reply(operatorsPhone, 'ok')).toEqual([expect.stringMatching(/^ACKNOWLEDGED shop/)])
@@ -311,7 +161,7 @@ describe('the team and the operator', () => {
   })
 
   test("a late reply to UNCONFIRMED does not stop the customer's escalation of the confirmed outage", async () => {
-    const { first: monitor } = await watch('shop')
+    const { first: monitor } = await watch(phones, 'shop')
     await monitor.becomeUnconfirmed()
     const [sms] = await phones.sentAfter()
     await phones.api
@@ -325,7 +175,7 @@ describe('the team and the operator', () => {
 })
 
 test("an answer clears the number's earlier failures", async () => {
-  const { monitor, code } = await woken()
+  const { monitor, code } = await woken(phones)
   await phones.api.admin`
     insert into destination_states (customer_id, address, channel, failures, failed_at, failing_reason)
     values (${monitor.customerId}, ${alicesPhone}, 'sms', 5, now() - interval '1 hour', 'not delivered')`
