@@ -54,6 +54,8 @@ export const capabilities = [
   'network',
   // `mail` in a manifest and in a health report, and the request `mail_trial`.
   'central_mail',
+  // `last_failed_attempt` and `other_failed_attempt` in a result's detail.
+  'attempt_times',
 ] as const
 export type Capability = (typeof capabilities)[number]
 export type Capabilities = readonly Capability[]

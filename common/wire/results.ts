@@ -68,6 +68,10 @@ export const MxAnswer = strict({
 })
 export type MxAnswer = Static<typeof MxAnswer>
 
+/** An attempt to send a test message that failed. */
+export const FailedAttempt = strict({ outcome: Outcome, started_at: TimeMs })
+export type FailedAttempt = Static<typeof FailedAttempt>
+
 export const ResultDetail = strict({
   /** The mail server's response, verbatim. */
   server_words: Type.Optional(Text),
@@ -131,6 +135,10 @@ export const ResultDetail = strict({
   dsn_host: Type.Optional(Type.String({ maxLength: 255 })),
   /** Set if the bounce was for another address than the tested one, such as a member of an alias. */
   dsn_recipient: Type.Optional(Type.String({ maxLength: 320 })),
+  /** If the test made several attempts, even if it then passed. From here on: capability `attempt_times`. */
+  last_failed_attempt: Type.Optional(FailedAttempt),
+  /** For a pass: a later failed attempt of another of the monitor's tests, which has no result yet. */
+  other_failed_attempt: Type.Optional(FailedAttempt),
 })
 export type ResultDetail = Static<typeof ResultDetail>
 

@@ -1,6 +1,7 @@
 import type { Static } from 'typebox'
 import { isoTime } from '../../common/durations.ts'
 import { isReturnAddress } from '../../common/wire/abilities.ts'
+import type { FailedAttempt } from '../../common/wire/results.ts'
 import { numberOf } from '../channels/voice/account.ts'
 import type { Probe } from '../contract/fleet/probes.ts'
 import type { Place, Result } from '../contract/history/results.ts'
@@ -35,6 +36,7 @@ export const showResult = (row: ResultRow, legs: Legs | null): Static<typeof Res
   sent_at: isoOrNull(row.sent_at),
   returned_at: isoOrNull(row.returned_at),
   outcome: row.outcome,
+  last_failed_attempt: showAttempt(row.detail.last_failed_attempt),
   rtt_ms: row.rtt_ms,
   stages: row.stages,
   hops: showHops(row.detail.hops ?? []),
@@ -42,10 +44,14 @@ export const showResult = (row: ResultRow, legs: Legs | null): Static<typeof Res
   clock_offset_ms: row.clock_offset_ms,
   late_returned_at: isoOrNull(row.late_returned_at),
   place: placeOf(row, legs),
-  detail: withoutHops(row.detail),
+  detail: plainDetail(row.detail),
 })
 
-const withoutHops = ({ hops: _, ...detail }: ResultRow['detail']) => detail
+const plainDetail = ({ hops, last_failed_attempt, other_failed_attempt, ...detail }: ResultRow['detail']) =>
+  detail
+
+const showAttempt = (attempt: FailedAttempt | undefined) =>
+  attempt === undefined ? null : { outcome: attempt.outcome, started_at: isoTime(attempt.started_at) }
 
 function placeOf({ outcome, detail, late_rtt_ms }: ResultRow, legs: Legs | null): Static<typeof Place> {
   const late = late_rtt_ms === null ? null : { rtt_ms: late_rtt_ms, legs }

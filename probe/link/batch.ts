@@ -84,6 +84,7 @@ const detailOfCapability: Partial<Record<Capability, readonly (keyof ResultDetai
   mx_answer: ['mx_answer'],
   more_evidence: ['preferred_mx', 'mx_accepts', 'dsn_host', 'dsn_recipient'],
   reason_codes: ['reason_code', 'relay_per_hour'],
+  attempt_times: ['last_failed_attempt', 'other_failed_attempt'],
 }
 
 const healthOfCapability: Partial<Record<Capability, readonly (keyof Health)[]>> = {

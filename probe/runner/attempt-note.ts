@@ -13,9 +13,7 @@ export function attemptNoteOf(
   before: RoundTrip,
   after: RoundTrip,
 ): SpoolRecord | undefined {
-  // Other tests follow a failure that is already known.
-  if (order.kind !== 'test' || (order.cause !== 'slot' && order.cause !== 'job')) return undefined
-  if (after.course.kind !== 'test') return undefined
+  if (order.kind !== 'test' || after.course.kind !== 'test') return undefined
   const was = failureOf(before)
   const is = failureOf(after)
   if (was?.outcome === is?.outcome && was?.detail.stage === is?.detail.stage) return undefined

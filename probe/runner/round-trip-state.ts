@@ -91,6 +91,9 @@ export type RoundTrip = {
   readonly retryAtMs: number | null
   readonly sent: Sent | null
   readonly failure: Failure | null
+  /** When the latest attempt started, and the latest one that failed. Both are monotonic. */
+  readonly attemptMs?: number
+  readonly lastFailed?: { readonly outcome: Failure['outcome']; readonly startedMs: number }
   readonly back: ReceivedReply | null
   /** A copy returned without a responder timestamp. It is the outcome only if no reply follows in time. */
   readonly echo: ReceivedReply | null

@@ -161,9 +161,11 @@ function accepted(state: RoundTrip, sent: Sent, now: Instant): Transition {
 }
 
 function failed(state: RoundTrip, { failure, isLast }: FailedAttempt, now: Instant): Transition {
-  const next: RoundTrip = { ...state, failure: failureToReport(state, failure) }
+  const noted: RoundTrip = { ...state, failure: failureToReport(state, failure) }
   // A verified reply outweighs a failed SMTP session.
-  if (next.back !== null) return endReturned(next, next.back, now)
+  if (noted.back !== null) return endReturned(noted, noted.back, now)
+  const startedMs = state.attemptMs ?? state.startedAt.monotonicMs
+  const next: RoundTrip = { ...noted, lastFailed: { outcome: failure.outcome, startedMs } }
   if (failure.permanent || isLast) return endFailed(next, failure, now)
   const elapsedMs = now.monotonicMs - state.startedAt.monotonicMs
   const offsetMs = retryOffsetsMs(state.course.timeoutMs).find((offset) => offset > elapsedMs)
@@ -260,7 +262,7 @@ function dueEffects(state: RoundTrip, effects: TestEffect[], now: Instant): Omit
   const nowMs = now.monotonicMs
   if (next.phase === 'waiting' && next.retryAtMs !== null && nowMs >= next.retryAtMs) {
     const attempt = next.attempts + 1
-    next = { ...next, phase: 'sending', attempts: attempt, retryAtMs: null }
+    next = { ...next, phase: 'sending', attempts: attempt, attemptMs: nowMs, retryAtMs: null }
     effects.push({ kind: 'send', attempt, budgetMs: budgetMs(state.course, deadlineOf(state) - nowMs) })
   }
   if (nowMs >= earlySearchMarkOf(next)) {

@@ -16,6 +16,7 @@ import { Heap } from '../schedule/heap.ts'
 import { type AfterCommit, type Store, storeRetryMs } from '../store.ts'
 import type { AskMx } from './ask-mx.ts'
 import { attemptNoteOf } from './attempt-note.ts'
+import { withAttemptTimes } from './attempt-times.ts'
 import type { Journal } from './journal.ts'
 import type { MailboxSearch } from './mailbox-search.ts'
 import type { OwnChecks } from './own-checks.ts'
@@ -89,7 +90,7 @@ export class RunningTests {
   readonly followUps: FollowUps
   readonly #options: RunningTestsOptions
   readonly #tests = new Map<string, RunningTest>()
-  readonly #countsByMonitor = new Map<string, number>()
+  readonly #byMonitor = new Map<string, RunningTest[]>()
   readonly #queue = new Heap<string>()
   readonly #dialogues = new Map<string, Dialogue>()
   readonly #retries = new Set<() => void>()
@@ -127,7 +128,7 @@ export class RunningTests {
   }
 
   testsOf(monitorId: string): number {
-    return this.#countsByMonitor.get(monitorId) ?? 0
+    return this.#byMonitor.get(monitorId)?.length ?? 0
   }
 
   stateOf(id: string): RunningTest['state'] | undefined {
@@ -279,7 +280,8 @@ export class RunningTests {
       if (note !== undefined) spool.put(note)
       if (next.state.phase !== 'over') return journal.save(order.id, next.state)
       const ended = { order, state: next.state }
-      const reported = lacksReturnDomain?.() ? withOwnDomainMissing(ended) : ended
+      const timed = order.kind === 'test' ? withAttemptTimes(ended, this.#ofMonitor(order)) : ended
+      const reported = lacksReturnDomain?.() ? withOwnDomainMissing(timed) : timed
       if (!isMailboxControl(order)) spool.put(recordOf(reported, clock(), runtime.bootId))
       journal.end(order.id, next.state.back !== null, this.#now().wallMs)
       onEnd(ended, afterCommit)
@@ -355,7 +357,7 @@ export class RunningTests {
     const { order } = test
     this.#tests.set(order.id, test)
     if (order.kind !== 'control') this.#places[order.kind].add(shareKeyOf(order), order.id)
-    if (order.kind === 'test') this.#countFor(order, 1)
+    if (order.kind === 'test') this.#setOfMonitor(order, [...this.#ofMonitor(order), test])
     this.#schedule(test)
     return test
   }
@@ -364,15 +366,22 @@ export class RunningTests {
     this.#tests.delete(order.id)
     if (order.kind !== 'control') this.#places[order.kind].delete(shareKeyOf(order), order.id)
     this.#dialogues.get(order.id)?.abort.abort()
-    if (order.kind === 'test') this.#countFor(order, -1)
+    if (order.kind === 'test')
+      this.#setOfMonitor(
+        order,
+        this.#ofMonitor(order).filter((other) => other.order.id !== order.id),
+      )
     this.followUps.ended({ order, state })
     this.#options.ownChecks?.testEnded({ order, state })
   }
 
-  #countFor({ plan: { monitor_id } }: MonitorOrder, change: number): void {
-    const count = this.testsOf(monitor_id) + change
-    if (count > 0) this.#countsByMonitor.set(monitor_id, count)
-    else this.#countsByMonitor.delete(monitor_id)
+  #ofMonitor({ plan }: MonitorOrder): RunningTest[] {
+    return this.#byMonitor.get(plan.monitor_id) ?? []
+  }
+
+  #setOfMonitor({ plan }: MonitorOrder, tests: RunningTest[]): void {
+    if (tests.length > 0) this.#byMonitor.set(plan.monitor_id, tests)
+    else this.#byMonitor.delete(plan.monitor_id)
   }
 
   /** Stale queue entries may remain. `wake` ignores them. */

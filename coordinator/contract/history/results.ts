@@ -31,6 +31,11 @@ export const Stage = Type.Object({
   ms: field(Num, 'How long it took, in milliseconds', 212.4),
 })
 
+const FailedAttempt = Type.Object({
+  outcome: field(Outcome, 'How it failed', 'unreachable'),
+  started_at: field(Time, "When it started, by the probe's clock", at('15:15:18.020')),
+})
+
 export const Result = Type.Object({
   id: field(Id, 'The id of the test', '01a208f8-6daf-7db6-8f4d-3e27dda1494c'),
   monitor_id: MonitorId,
@@ -64,6 +69,11 @@ export const Result = Type.Object({
       'the test or skipped the login, which does not count as a failure',
     'ok',
   ),
+  last_failed_attempt: Type.Union([FailedAttempt, Type.Null()], {
+    description:
+      'Set if the test made several attempts to send its message: all failed from its start until this ' +
+      'one, even if it then passed. Null with a relay, and with probes before version 0.8',
+  }),
   rtt_ms: field(orNull(Num), 'The round-trip or response time in ms; null if it did not complete', 4210.7),
   stages: Type.Array(Stage, { description: 'How long each stage of the delivery or service check took' }),
   hops: Type.Array(Hop, {
@@ -102,6 +112,7 @@ export const TestUnderWay = Type.Object({
 })
 
 nameSchemas({
+  FailedAttempt,
   FailureStage: Place.anyOf[0],
   TestOutcome: Outcome,
   TestStage: Stage,

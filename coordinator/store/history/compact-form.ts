@@ -51,6 +51,7 @@ export const idErrorMsMax = 2 * dayMs
 /** Null if the result must be stored in full, as it is not a plain pass or would not read back exactly. */
 export function pack(result: AdmittedResult, region: string): Packed | null {
   if (result.outcome !== 'ok' || result.job_id !== null || result.first_test_id !== null) return null
+  if (result.detail.last_failed_attempt !== undefined) return null
   const idMs = Number.parseInt(result.id.slice(0, 8) + result.id.slice(9, 13), 16)
   if (Math.abs(idMs - result.started_at) > idErrorMsMax) return null
   // The database would accept unstorable text here, and fail only when it is read as JSON.
