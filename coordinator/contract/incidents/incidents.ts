@@ -1,4 +1,5 @@
 import { Type } from 'typebox'
+import { endings } from '../../core/notifications/alert.ts'
 import { Place } from '../history/results.ts'
 import { nameSchemas } from '../names.ts'
 import {
@@ -92,7 +93,13 @@ export const Incident = Type.Object({
   ),
   acknowledged_at: field(orNull(Time), 'When it was acknowledged; null if not yet', at('15:57:02.460')),
   acknowledged_by: field(orNull(Text), 'Who acknowledged it: a contact or an API key', 'Ann Lee'),
-  resolved_at: field(orNull(Time), 'When it was resolved; null while it is open', at('16:10:05.870')),
+  resolved_at: field(orNull(Time), 'When it ended; null while it is open', at('16:10:05.870')),
+  ending: field(
+    Type.Union([oneOf(...endings), Type.Null()]),
+    'How it ended; null while it is open. Only `resolved` means that tests have ended it. After any other, ' +
+      'it was closed without knowing whether mail works',
+    'resolved',
+  ),
   joined_incident_id: field(
     orNull(Id),
     'The incident in the same mail system whose escalation this one follows; null if it has its own',

@@ -80,6 +80,7 @@ export const closings = {
 }
 
 export type Ending = 'resolved' | keyof typeof closings
+export const endings = ['resolved', ...Object.keys(closings)] as Ending[]
 
 export type IncidentAlert = NotificationFacts &
   (

@@ -5,7 +5,7 @@ import type { LiveSubject } from '../../core/alerting/failed-runs.ts'
 import type { Groupable, Links } from '../../core/alerting/groups.ts'
 import type { Contact, Entry, Policy, Progress } from '../../core/alerting/inputs.ts'
 import type { StoredAcknowledgement, StoredIncident } from '../../core/alerting/stored-subject.ts'
-import { closings } from '../../core/notifications/alert.ts'
+import { endings } from '../../core/notifications/alert.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
@@ -103,7 +103,6 @@ type EscalationRow = Groupable &
 export type SubjectRow = EscalationRow & ({ is_warning: true } | ({ is_warning: false } & StoredIncident))
 
 export function readSubjects(sql: Sql, ownerId: string, ids: readonly string[]): Promise<SubjectRow[]> {
-  const endings = ['resolved', ...Object.keys(closings)]
   return sql<SubjectRow[]>`
     select ${groupable(sql)}, e.customer_id, c.name as customer_name, m.name as monitor_name,
       ${namedDomain(sql)} as domain,

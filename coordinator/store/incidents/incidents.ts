@@ -5,6 +5,7 @@ import type { QuorumRecord, VoteView } from '../../core/evaluation/evidence.ts'
 import type { OutageTimes } from '../../core/history/outage.ts'
 import type { Cause } from '../../core/incidents/cause.ts'
 import { searchWords } from '../../core/monitors/search-words.ts'
+import { closings, type Ending } from '../../core/notifications/alert.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
@@ -32,6 +33,7 @@ export type ReadIncident = Pick<
   | 'server_name'
 > &
   Narrowed<Tables['incidents'], { cause: Cause; vantages: VoteView[]; quorum: QuorumRecord | null }> & {
+    ending: Ending | null
     monitor_name: string
     monitor_kind: string
     joined_incident_id: string | null
@@ -59,11 +61,19 @@ export const outageTimesOf = (incident: ReadIncident): OutageTimes => ({
 export const causeOf = (sql: Sql, isOperator: boolean): Part =>
   isOperator ? sql`coalesce(i.cause->'for_operator', i.cause)` : sql`i.cause - 'for_operator'`
 
+/** How `incidents i` ended. Only the log says why one was closed. */
+export const endingOf = (sql: Sql): Part => sql`
+  case when i.closed then coalesce((
+    select type from incident_events
+    where customer_id = i.customer_id and incident_id = i.id and type = any(${Object.keys(closings)}::text[])
+    limit 1), 'resolved_by_hand')
+  when i.resolved_at is not null then 'resolved' end`
+
 const columns = (sql: Sql, isOperator: boolean) => sql`
   i.id, i.customer_id, i.monitor_id, m.name as monitor_name, i.code, i.kind, i.since_at, i.last_good_at,
   i.last_fail_at, i.first_pass_at, i.opened_at, i.flapping, i.acknowledged_at, i.acknowledged_by,
   i.resolved_at, ${causeOf(sql, isOperator)} as cause, i.vantages, m.kind as monitor_kind, i.server,
-  i.server_name, i.shown_from_failure, i.quorum,
+  i.server_name, i.shown_from_failure, i.quorum, ${endingOf(sql)} as ending,
   (select name from customers where id = i.customer_id) as customer_name, (
     select progress->>'joined' from escalations
     where subject_id = i.id and owner_id = i.customer_id) as joined_incident_id,
