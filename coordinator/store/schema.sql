@@ -771,6 +771,7 @@ create table incidents (
   shown_from_failure boolean not null default false,
   quorum jsonb,
   covered_by uuid[],
+  first_fail_at timestamptz,
   primary key (customer_id, id),
   foreign key (customer_id, monitor_id) references monitors(customer_id, id)
 );

@@ -509,6 +509,7 @@ export type Tables = {
     shown_from_failure: boolean
     quorum: unknown
     covered_by: string[] | null
+    first_fail_at: number | null
   }
   jobs: {
     customer_id: string

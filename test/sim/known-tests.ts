@@ -28,6 +28,8 @@ export type KnownTest = {
   beganMs: number
   /** The true start plus the duration that the probe measured. */
   endedMs: number
+  /** Like `startedMs`, of the failed attempt that its result names. */
+  attemptMs?: number | undefined
 }
 
 export class KnownTests {

@@ -6,9 +6,16 @@
 import type { OwnTest } from '../../coordinator/core/evaluation/self-checks/record.ts'
 import { needsSteps } from '../../coordinator/core/evaluation/self-checks/table.ts'
 import type { TestFact } from '../../coordinator/core/evaluation/verdict.ts'
+import type { TimedTest } from '../../coordinator/core/history/outage-end.ts'
 
 /** `toldMs`: the start by the probe's own clock. `own`: the test as only its probe knows it. */
-export type ToldTest = { fact: TestFact; toldMs: number; own: OwnTest; acceptedMs?: number | null }
+export type ToldTest = {
+  fact: TestFact
+  toldMs: number
+  own: OwnTest
+  acceptedMs?: number | null
+  failedAttempt?: TimedTest['failed_attempt']
+}
 
 const clockMarginMs = 10_000
 const testsKept = 120

@@ -40,9 +40,7 @@ export function evaluateEnds(history: StartHistory): { counts: EndCounts; violat
 
 function endFaults(history: StartHistory, stated: Notification, end: StatedEnd, counts: EndCounts): string[] {
   const known = history.tests.filter(({ toldMs }) => toldMs <= (stated.resolvedMs ?? 0))
-  const failing = known.find(
-    ({ startedMs, outcome }) => startedMs === end.last_fail_ms && !isReturned(outcome),
-  )
+  const failing = failureAt(end.last_fail_ms, known)
   if (failing === undefined) return ['no failing test that is known began at its earliest end']
   const outage = lastOutageMet(history, known, stated, failing)
   if (outage === undefined) return []
@@ -69,6 +67,16 @@ function endFaults(history: StartHistory, stated: Notification, end: StatedEnd, 
     return [`it ended ${Math.round(earlyMs)} ms after its latest end`]
   if (earlyMs > 0) counts.in_transit += 1
   return widthFaults(history, { failing, passes, known, outage, clockMs, sinceMs: stated.sinceMs }, end)
+}
+
+/** The failed test that began at this time, or a failed attempt as if it were a test. */
+function failureAt(atMs: number, known: readonly KnownTest[]): KnownTest | undefined {
+  const failed = known.find(({ startedMs, outcome }) => startedMs === atMs && !isReturned(outcome))
+  const retried = known.find(({ attemptMs }) => attemptMs === atMs)
+  return (
+    failed ??
+    (retried && { ...retried, startedMs: atMs, beganMs: retried.beganMs + atMs - retried.startedMs })
+  )
 }
 
 /** How far a probe's clock may drift while it waits for a late reply. */

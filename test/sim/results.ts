@@ -221,7 +221,7 @@ export class Results {
   /** As coordinator/store/incidents/outage-ends.ts reads them. */
   timedTests = (probeIds: readonly string[]): TimedTest[] =>
     probeIds.flatMap((probe_id) =>
-      this.#knownOf(probe_id).tests.all.map(({ fact, acceptedMs = null }) => ({
+      this.#knownOf(probe_id).tests.all.map(({ fact, acceptedMs = null, failedAttempt = null }) => ({
         probe_id,
         outcome: fact.outcome,
         started_ms: fact.started_ms,
@@ -230,6 +230,7 @@ export class Results {
           ? fact.finished_ms
           : (this.#lateReturns.get(fact.id)?.returned_at ?? null),
         is_access_failure: false,
+        failed_attempt: failedAttempt,
       })),
     )
 
@@ -335,7 +336,9 @@ export class Results {
       ...(result.detail.short_timeout_s && { followed_up: true as const }),
     }
     const acceptedMs = result.sent_at === null ? null : result.sent_at + rightMs
-    known.tests.add({ fact, toldMs: result.started_at, own, acceptedMs })
+    const failed = result.detail.other_failed_attempt ?? result.detail.last_failed_attempt
+    const failedAttempt = failed ? { outcome: failed.outcome, started_ms: failed.started_at + rightMs } : null
+    known.tests.add({ fact, toldMs: result.started_at, own, acceptedMs, failedAttempt })
     known.healthChanged ||= needsSteps(own)
     if (isPossibleFailure(outcome) && isDelayedResult(finished_ms, this.#around.events.nowMs))
       this.#lateSinceMs = Math.min(this.#lateSinceMs ?? Number.POSITIVE_INFINITY, started_ms)

@@ -284,10 +284,18 @@ export class World {
     // All tests before a known one are known too.
     const known = this.coordinator.testsOf(probeId)
     const news = known.slice(known.findLastIndex(({ fact }) => tests.isTold(fact.id)) + 1)
-    for (const { fact } of news) {
+    for (const { fact, failedAttempt } of news) {
       const { id, outcome, started_ms: startedMs, finished_ms } = fact
       const tookMs = finished_ms - startedMs
-      tests.told({ id, probeId, outcome, startedMs, tookMs, toldMs: this.events.nowMs })
+      tests.told({
+        id,
+        probeId,
+        outcome,
+        startedMs,
+        tookMs,
+        toldMs: this.events.nowMs,
+        attemptMs: failedAttempt?.started_ms,
+      })
     }
   }
 

@@ -34,6 +34,7 @@ const showTeam = ({ has_team, team_alerted_at, team_acknowledged_at, team_acknow
 /** Omits the columns from which `outage` and `team` are derived. */
 function plainMembers({
   last_good_at,
+  first_fail_at,
   last_fail_at,
   first_pass_at,
   shown_from_failure,

@@ -1,10 +1,12 @@
 /** The votes on an unconfirmed failure. They are worked out when asked for, so evaluation stores none. */
+
 import { KeyedLimiter } from '../../../common/keyed-limiter.ts'
 import { type Confirmation, MonitorQuorum } from '../../contract/incidents/quorum.ts'
 import { ById } from '../../contract/schemas.ts'
 import { quorumProgress } from '../../core/evaluation/quorum-progress.ts'
 import { isInDoubt } from '../../core/monitors/display-status.ts'
 import { readEvidence } from '../../flow/incidents/evaluate.ts'
+import { findOutageStarts } from '../../flow/incidents/outage-starts.ts'
 import { statedTimeToAlert } from '../../flow/monitors/time-to-alert.ts'
 import { found } from '../../manage/errors.ts'
 import { only } from '../../store/db/listing.ts'
@@ -55,13 +57,17 @@ async function readConfirmation(context: ApiContext, row: MonitorRow): Promise<C
   const progress = quorumProgress(monitor.state, monitor.rules, evidence, monitor.now_ms)
   if (progress === null) return null
   const { record, awaited, round } = progress
+  const effect = round && { since_ms: round.since_ms, last_good_ms: round.last_good_ms, quorum: record }
+  const start =
+    effect &&
+    (await readByKeyAs(database, null, (sql) => findOutageStarts(sql, [{ monitor, effect }])))(effect)
   const canConfirm = !awaited.some(({ kind }) => kind === 'more_failures' || kind === 'more_locations')
   const installation = await context.backing()
   const { locations } = statedTimeToAlert(row, installation)
   const failure =
     round && showCurrentFailure({ ...row, suspected_ms: round.since_ms }, locations, installation)
   return {
-    ...showQuorum(record),
+    ...showQuorum(start?.quorum ?? record),
     awaited: awaited.map(({ due_ms, ...what }) => ({ ...what, due_at: isoOrNull(due_ms) })),
     votes_due_at: isoOrNull(round && round.deadline_ms > monitor.now_ms ? round.deadline_ms : null),
     alerts_at: canConfirm ? (failure?.alerts_at ?? null) : null,

@@ -40,10 +40,10 @@ export const Outage = Type.Object(
       'When the last passed test before it started; null if there was none, or a gap in tests followed',
       at('15:13:48.655'),
     ),
-    latest_start_at: field(Time, 'When the first failed test started', at('15:33:48.123')),
+    latest_start_at: field(Time, 'When the first failed test or attempt to send started', at('15:33:48.123')),
     earliest_end_at: field(
       orNull(Time),
-      'When the last failed test started; null while the outage lasts',
+      'When the last failed test or attempt to send started; null while the outage lasts',
       at('16:04:22.102'),
     ),
     latest_end_at: field(

@@ -32,6 +32,12 @@ const QuorumVote = Type.Object({
   offline: field(Truth, 'Whether the probe was offline, or could run no test', false),
   first: field(Truth, 'Whether its failure started the confirmation', true),
   failed_before: field(Truth, 'Whether it was already failing before that', false),
+  failing_since_at: field(
+    orNull(Time),
+    'When its first failed test or attempt to send started, even if that test has not failed. Null if there ' +
+      'was none, or before version 0.8',
+    at('15:33:48.123'),
+  ),
   failed_at: field(orNull(Time), 'When its first failed test of the confirmation ended', at('15:43:48.123')),
   retest_failed_at: field(orNull(Time), 'When its re-test or follow-up failed too', at('15:54:20.702')),
   tested_at: field(orNull(Time), 'When the test behind `verdict` ended', at('15:54:20.702')),

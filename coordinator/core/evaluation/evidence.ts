@@ -186,6 +186,8 @@ export type RecordedVote = Pick<VoteView, 'probe_id' | 'region' | 'vote' | 'reas
   first: boolean
   /** It was failing before the confirmation began. */
   failed_before: boolean
+  /** When its first failed test or attempt of the outage started. Absent before version 0.8. */
+  failing_since_ms?: number | null
   /** When its first failed test of the confirmation ended, its failed re-test, and the test that votes. */
   failed_ms: number | null
   retest_failed_ms: number | null

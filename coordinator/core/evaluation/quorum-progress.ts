@@ -1,10 +1,12 @@
 /** What keeps a failure from being confirmed right now, read from the rounds that evaluation decides by. */
+
 import { evaluateRounds, holdEndsOf, isSettled, type RoundResult } from './confirmation.ts'
 import { loginRetryMs } from './confirmation-jobs.ts'
 import { openConfirmation } from './confirmation-round.ts'
 import { isPaused, readMoment } from './evaluate.ts'
 import type { Confirmation, Evidence, Moment, MonitorRules, MonitorState, QuorumRecord } from './evidence.ts'
 import { regionsOf } from './failure-domain.ts'
+import { lastGoodMs } from './incident-opening.ts'
 import { quorumFails } from './quorum.ts'
 import { recordQuorum } from './quorum-record.ts'
 import { rewound } from './rewind.ts'
@@ -35,7 +37,7 @@ export type QuorumProgress = {
   /** Empty if the votes suffice, and only their evaluation is still to come. */
   awaited: Awaited[]
   /** Null between confirmations, as while one location keeps failing. */
-  round: { since_ms: number; deadline_ms: number } | null
+  round: { since_ms: number; last_good_ms: number | null; deadline_ms: number } | null
 }
 
 /** Null if nothing fails, or the outage is confirmed. */
@@ -58,7 +60,11 @@ export function quorumProgress(
       return {
         record: recordQuorum(shown.round, shown.votes, rules),
         awaited: awaitedIn(shown, rounds, substituted.moment),
-        round: { since_ms: shown.round.since_ms, deadline_ms: shown.deadlineMs },
+        round: {
+          since_ms: shown.round.since_ms,
+          last_good_ms: lastGoodMs(moment, shown.round.since_ms),
+          deadline_ms: shown.deadlineMs,
+        },
       }
   }
   const votes = votesSince(0, moment)

@@ -29,6 +29,7 @@ export function recordQuorum(
         failed_before: testsSince(location, failingRun(location).passBefore?.started_ms ?? 0).some(
           (one) => sawFailure(one) && (round === null || one.finished_ms < round.since_ms),
         ),
+        failing_since_ms: failed?.started_ms ?? null,
         failed_ms: failed?.finished_ms ?? null,
         retest_failed_ms: retest?.finished_ms ?? null,
         tested_ms: test?.finished_ms ?? null,

@@ -1,4 +1,4 @@
-/** When an outage ended: after its last failed test began, and by the time that mail moved again. */
+/** When an outage ended: after its last failed attempt began, and by the time that mail moved again. */
 import { secondMs } from '../../../common/durations.ts'
 import { overdueSMin } from '../../../common/follow-up.ts'
 import { isFailure } from '../../../common/outcomes.ts'
@@ -15,6 +15,8 @@ export type TimedTest = {
   arrived_ms: number | null
   /** It failed while reading a mailbox or submitting mail. */
   is_access_failure: boolean
+  /** The latest attempt to send that it reports as failed: its own, or that of another running test. */
+  failed_attempt: { outcome: Outcome; started_ms: number } | null
 }
 
 export type OutageEnd = { last_fail_ms: number; first_pass_ms: number | null }
@@ -33,18 +35,25 @@ export function outageEndOf(
   { since_ms, slow_s, cause_outcome }: OutageFacts,
   tests: readonly TimedTest[],
 ): OutageEnd {
-  const failures = failuresSince(since_ms, tests)
+  const witnessed = ofRecoveredLocations(since_ms, tests)
+  const failures = failuresAmong(witnessed.filter(({ started_ms }) => started_ms >= since_ms))
   const [last] = failures
-  const last_fail_ms = last?.started_ms ?? since_ms
+  const lastTestMs = last?.started_ms ?? since_ms
   const passes = tests.filter((test): test is Pass => isPass(test.outcome) && test.arrived_ms !== null)
   // A location that passed while the others failed cannot show when they stopped failing.
   const wasSpared = ({ probe_id }: Pass): boolean => {
     const failedMs = failures.find((test) => test.probe_id === probe_id)?.started_ms ?? since_ms
     return passes.some(
-      (pass) => pass.probe_id === probe_id && pass.started_ms > failedMs && pass.arrived_ms < last_fail_ms,
+      (pass) => pass.probe_id === probe_id && pass.started_ms > failedMs && pass.arrived_ms < lastTestMs,
     )
   }
-  const later = passes.filter((pass) => pass.started_ms > last_fail_ms && !wasSpared(pass))
+  // An attempt that failed in another way, as by greylisting after a restart, is no part of the outage.
+  const outcomes = [cause_outcome, ...failures.map(({ outcome }) => outcome)]
+  const attemptMs = ({ failed_attempt: attempt }: TimedTest): number =>
+    attempt !== null && outcomes.includes(attempt.outcome) ? attempt.started_ms : Number.NEGATIVE_INFINITY
+  const later = passes.filter(
+    (pass) => Math.max(pass.started_ms, attemptMs(pass)) > lastTestMs && !wasSpared(pass),
+  )
   // If the server took no mail, the outage is over once it takes some.
   const wasTurnedAway =
     !afterAcceptance.includes(cause_outcome) && (last === undefined || failedInSession(last))
@@ -63,22 +72,25 @@ export function outageEndOf(
   const timesMs = [
     ...later.map(movedMs),
     ...(wasHeld ? failures.flatMap(({ arrived_ms }) => arrived_ms ?? []) : []),
-  ].filter((atMs) => atMs > last_fail_ms)
-  return { last_fail_ms, first_pass_ms: timesMs.length === 0 ? null : Math.min(...timesMs) }
+  ].filter((atMs) => atMs > lastTestMs)
+  const lastMovedMs = timesMs.length === 0 ? Number.POSITIVE_INFINITY : Math.max(...timesMs)
+  const last_fail_ms = Math.max(lastTestMs, ...witnessed.map(attemptMs).filter((atMs) => atMs < lastMovedMs))
+  const afterMs = timesMs.filter((atMs) => atMs > last_fail_ms)
+  return { last_fail_ms, first_pass_ms: afterMs.length === 0 ? null : Math.min(...afterMs) }
 }
 
-/**
- * Newest first. A location that goes on failing has a problem of its own. Rejections of the probes count only
- * if they are all that the outage consisted of.
- */
-function failuresSince(sinceMs: number, tests: readonly TimedTest[]): TimedTest[] {
-  const all = tests
-    .filter(({ started_ms }) => started_ms >= sinceMs)
-    .toSorted((a, b) => b.started_ms - a.started_ms)
-  const recovered = new Set(all.flatMap(({ probe_id, outcome }) => (isPass(outcome) ? probe_id : [])))
-  const during = recovered.size === 0 ? all : all.filter(({ probe_id }) => recovered.has(probe_id))
-  const failed = during.filter(({ outcome }) => isFailure(outcome))
-  return failed.length > 0 ? failed : during.filter(({ outcome }) => outcome === 'blocked')
+/** A location that goes on failing has a problem of its own, unless none has recovered. */
+function ofRecoveredLocations(sinceMs: number, tests: readonly TimedTest[]): readonly TimedTest[] {
+  const passes = tests.filter(({ started_ms, outcome }) => started_ms >= sinceMs && isPass(outcome))
+  const recovered = new Set(passes.map(({ probe_id }) => probe_id))
+  return recovered.size === 0 ? tests : tests.filter(({ probe_id }) => recovered.has(probe_id))
+}
+
+/** Newest first. Rejections of the probes count only if they are all that the outage consisted of. */
+function failuresAmong(tests: readonly TimedTest[]): TimedTest[] {
+  const all = tests.toSorted((a, b) => b.started_ms - a.started_ms)
+  const failed = all.filter(({ outcome }) => isFailure(outcome))
+  return failed.length > 0 ? failed : all.filter(({ outcome }) => outcome === 'blocked')
 }
 
 const afterAcceptance: readonly string[] = ['timeout', 'bounced', 'echo']

@@ -7,9 +7,11 @@ import type { Span } from '../time/spans.ts'
 
 /** In UTC ms, by the database's clock. */
 export type OutageTimes = {
-  /** The starts of the last passed test before it, and of its first and last failed tests. */
+  /** The starts of the last passed test before it, and of its first failed test. */
   last_good_ms: number | null
   since_ms: number
+  /** The starts of an attempt that failed even earlier (outage-start.ts), and of the last failed one. */
+  first_fail_ms?: number | null
   last_fail_ms: number | null
   /** When mail moved again (outage-end.ts). */
   first_pass_ms: number | null
@@ -29,10 +31,12 @@ export type OutageBounds = {
 export function outageBounds(times: OutageTimes): OutageBounds {
   const { last_good_ms, since_ms, last_fail_ms, first_pass_ms, resolved_ms } = times
   const ended = resolved_ms !== null
+  // A pass that started after the first failing test does not bound the start.
+  const earliest_start_ms = last_good_ms !== null && last_good_ms < since_ms ? last_good_ms : null
+  const firstMs = times.first_fail_ms ?? since_ms
   return {
-    // A pass that started after the first failing test does not bound the start.
-    earliest_start_ms: last_good_ms !== null && last_good_ms < since_ms ? last_good_ms : null,
-    latest_start_ms: since_ms,
+    earliest_start_ms,
+    latest_start_ms: firstMs > (earliest_start_ms ?? 0) ? firstMs : since_ms,
     earliest_end_ms: ended ? Math.max(last_fail_ms ?? since_ms, since_ms) : null,
     // If the incident was resolved manually before a test passed, that time counts.
     latest_end_ms: ended ? Math.max(first_pass_ms ?? resolved_ms, last_fail_ms ?? since_ms, since_ms) : null,

@@ -47,7 +47,8 @@ const touching = (past: Past, { start_ms, end_ms }: Span): Past => ({
   ...past,
   incidents: past.incidents.filter(
     (one) =>
-      Math.min(one.last_good_ms ?? one.since_ms, one.since_ms, one.opened_ms) <= end_ms &&
+      Math.min(one.last_good_ms ?? one.first_fail_ms ?? one.since_ms, one.since_ms, one.opened_ms) <=
+        end_ms &&
       Math.max(one.resolved_ms ?? end_ms, one.first_pass_ms ?? 0, one.last_fail_ms ?? 0, one.since_ms) >=
         start_ms,
   ),

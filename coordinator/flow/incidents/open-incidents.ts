@@ -26,6 +26,7 @@ import { announceIncidents, noteChanges } from './incident.ts'
 import { type IncidentEvent, logIncidentEvents } from './incident-log.ts'
 import { endMonitoringOutage } from './monitoring-outage.ts'
 import { recordOutageEnds } from './outage-ends.ts'
+import { findOutageStarts } from './outage-starts.ts'
 
 type Todo<Kind> = { monitor: ClaimedMonitor; effect: Extract<Effect, { kind: Kind }> }
 type Opening = Todo<'open_incident' | 'past_incident'>
@@ -38,18 +39,20 @@ export async function openIncidents(
 ): Promise<(Opening & { id: string })[]> {
   if (openings.length === 0) return []
   const { sql, runtime } = tx
-  const [explained, codes, flaps] = await Promise.all([
+  const [explained, codes, flaps, startOf] = await Promise.all([
     findCauses(
       tx,
       openings.map((opening) => ({ ...opening, votes: opening.effect.votes, id: uuidv7(runtime) })),
     ),
     freeCodes(tx, openings.length),
     readFlapping(tx, openings),
+    findOutageStarts(sql, openings),
   ])
   const incidents = explained.map(({ monitor, effect, id, cause }, index): NewIncident => {
     const isPast = effect.kind === 'past_incident'
     const kind = isPast ? 'down' : effect.incident_kind
     const witnessed = !isPast && effect.witnessed
+    const start = kind === 'down' ? startOf(effect) : undefined
     return {
       id,
       customer_id: monitor.customer_id,
@@ -63,7 +66,8 @@ export async function openIncidents(
       witnessed_at: witnessed ? monitor.now_ms : null,
       cause,
       vantages: effect.votes,
-      quorum: kind === 'down' ? effect.quorum : undefined,
+      quorum: start?.quorum,
+      first_fail_at: start?.first_fail_ms ?? null,
       ...(isPast && {
         end: {
           resolved_at: monitor.now_ms,
@@ -119,7 +123,10 @@ export async function confirmIncidents(
 ): Promise<void> {
   const [first] = changes
   if (first === undefined) return
-  const confirmed = await withEvidence(tx, changes)
+  const [confirmed, startOf] = await Promise.all([
+    withEvidence(tx, changes),
+    findOutageStarts(tx.sql, changes),
+  ])
   await Promise.all(
     confirmed.map(({ incident, monitor, effect, flapping, cause }) =>
       confirmIncident(tx.sql, {
@@ -130,7 +137,8 @@ export async function confirmIncidents(
         flapping,
         cause,
         vantages: effect.votes,
-        quorum: effect.quorum,
+        quorum: startOf(effect)?.quorum,
+        first_fail_at: startOf(effect)?.first_fail_ms ?? null,
       }),
     ),
   )

@@ -116,7 +116,8 @@ export function readSubjects(sql: Sql, ownerId: string, ids: readonly string[]):
       i.since_at as since_ms, i.opened_at as opened_ms, i.down_at as down_ms,
       i.witnessed_at as corroborated_ms, i.put_off_at as put_off_ms, i.first_pass_at as first_pass_ms,
       i.last_good_at as last_good_ms, i.last_fail_at as last_fail_ms, i.shown_from_failure,
-      i.resolved_at as resolved_ms, ending.type as ending, ending.detail as ending_detail,
+      i.first_fail_at as first_fail_ms, i.resolved_at as resolved_ms,
+      ending.type as ending, ending.detail as ending_detail,
       i.acknowledged_at is not null as shows_acknowledged, i.acknowledged_by as shown_by,
       m.kind as monitor_kind, m.pause is not null as is_paused, m.open_period_s, m.slow_s, m.timeout_s,
       s.decision as monitor_status, s.state #>> '{incident,well_since_ms}' is not null as is_recovering

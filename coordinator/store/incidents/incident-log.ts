@@ -25,6 +25,7 @@ export type NewIncident = {
   kind: 'down' | 'unconfirmed'
   since_at: number
   last_good_at: number | null
+  first_fail_at?: number | null
   opened_at: number
   flapping: boolean
   witnessed_at?: number | null
@@ -42,15 +43,16 @@ export async function insertIncidents(sql: Sql, incidents: readonly NewIncident[
   await sql`
     insert into incidents (customer_id, id, monitor_id, code, kind, since_at, last_good_at, opened_at,
       down_at, flapping, witnessed_at, cause, vantages, resolved_at, last_fail_at, first_pass_at, server,
-      server_name, quorum, diagnose_at)
+      server_name, quorum, first_fail_at, diagnose_at)
     select customer_id, id, monitor_id, code, kind, ${time('since_at')}, ${time('last_good_at')},
       ${time('opened_at')}, case when kind = 'down' then ${time('opened_at')} end, flapping,
       ${time('witnessed_at')}, cause, vantages, ${time('resolved_at')}, ${time('last_fail_at')},
-      ${time('first_pass_at')}, server, server_name, quorum, coalesce(${firstDiagnosisAt(sql)}, now())
+      ${time('first_pass_at')}, server, server_name, quorum, ${time('first_fail_at')},
+      coalesce(${firstDiagnosisAt(sql)}, now())
     from jsonb_to_recordset(${sql.json(rows)}) as i (customer_id uuid, id uuid, monitor_id uuid, code text,
       kind text, since_at float8, last_good_at float8, opened_at float8, flapping boolean,
       witnessed_at float8, cause jsonb, vantages jsonb, resolved_at float8, last_fail_at float8,
-      first_pass_at float8, server text, server_name text, quorum jsonb)`
+      first_pass_at float8, server text, server_name text, quorum jsonb, first_fail_at float8)`
 }
 
 /** Those that an open incident has. A code must be unambiguous on the phone. */
@@ -73,6 +75,7 @@ export async function confirmIncident(
     id: string
     since_at: number
     last_good_at: number | null
+    first_fail_at?: number | null
     good_from_ms: number
     flapping: boolean
     cause: Cause
@@ -84,7 +87,7 @@ export async function confirmIncident(
   await sql`
     update incidents set kind = 'down', down_at = clock_timestamp(), server = ${server},
       server_name = ${server_name}, quorum = ${incident.quorum ? sql.json(incident.quorum) : null},
-      since_at = ${incident.since_at},
+      since_at = ${incident.since_at}, first_fail_at = ${incident.first_fail_at ?? null},
       last_good_at = coalesce(${incident.last_good_at},
         case when last_good_at >= ${incident.good_from_ms} and last_good_at < ${incident.since_at}
           then last_good_at end),

@@ -21,6 +21,7 @@ export type ReadIncident = Pick<
   | 'kind'
   | 'since_at'
   | 'last_good_at'
+  | 'first_fail_at'
   | 'last_fail_at'
   | 'first_pass_at'
   | 'shown_from_failure'
@@ -51,6 +52,7 @@ export type IncidentEventRow = Pick<Tables['incident_events'], 'id' | 'at' | 'ty
 export const outageTimesOf = (incident: ReadIncident): OutageTimes => ({
   last_good_ms: incident.last_good_at,
   since_ms: incident.since_at,
+  first_fail_ms: incident.first_fail_at,
   last_fail_ms: incident.last_fail_at,
   first_pass_ms: incident.first_pass_at,
   resolved_ms: incident.resolved_at,
@@ -73,7 +75,7 @@ const columns = (sql: Sql, isOperator: boolean) => sql`
   i.id, i.customer_id, i.monitor_id, m.name as monitor_name, i.code, i.kind, i.since_at, i.last_good_at,
   i.last_fail_at, i.first_pass_at, i.opened_at, i.flapping, i.acknowledged_at, i.acknowledged_by,
   i.resolved_at, ${causeOf(sql, isOperator)} as cause, i.vantages, m.kind as monitor_kind, i.server,
-  i.server_name, i.shown_from_failure, i.quorum, ${endingOf(sql)} as ending,
+  i.server_name, i.shown_from_failure, i.first_fail_at, i.quorum, ${endingOf(sql)} as ending,
   (select name from customers where id = i.customer_id) as customer_name, (
     select progress->>'joined' from escalations
     where subject_id = i.id and owner_id = i.customer_id) as joined_incident_id,

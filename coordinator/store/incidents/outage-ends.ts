@@ -1,9 +1,11 @@
 /** The tests that show when an outage ended. */
+
 import type { OutageEnd, OutageFacts, TimedTest } from '../../core/history/outage-end.ts'
 import { type Key, rowsFor, tableOf } from '../db/batch.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { inWeeksSince, newestResults, resultsOf } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
+import { attemptStart } from './failed-sends.ts'
 import { testCorrection } from './tests.ts'
 
 export type EndedOutage = Key & {
@@ -41,11 +43,16 @@ export function readEndTests(sql: Sql, ended: readonly EndedOutage[]) {
   const before = sql`${passed} and ${start} <= ${lastFail}
     and r.started_at between o.since_at - ${testsRead + 1} * o.period and ${lastFail} + ${margin}`
   const after = sql`${passed} and r.started_at >= ${lastFail} - ${margin} and ${start} > ${lastFail}`
+  const attempt = sql`coalesce(r.detail->'other_failed_attempt', r.detail->'last_failed_attempt')`
   const timed = (results: Part, arrival: Part = sql`r.returned_at`) => sql`
     select v.probe_id, r.outcome, ${start} as started_ms, ${arrival} + ${correction} as arrived_ms,
       case when not r.detail ? 'relay' then r.sent_at + ${correction} end as accepted_ms,
-      r.detail ? 'port' as is_access_failure
-    from unnest(o.probe_ids) as v (probe_id) cross join lateral ${results} r`
+      r.detail ? 'port' as is_access_failure,
+      case when attempt.at <= coalesce(to_timestamp(w.back_ms / 1000), 'infinity') then jsonb_build_object(
+        'outcome', ${attempt}->>'outcome', 'started_ms', round(extract(epoch from attempt.at) * 1000))
+        end as failed_attempt
+    from unnest(o.probe_ids) as v (probe_id) cross join lateral ${results} r
+    cross join lateral (select ${attemptStart(sql, attempt)} + ${correction} as at) attempt`
   const lateArrival = sql`(select r.started_at + rtt_ms * interval '1 ms' from late_returns
     where customer_id = w.customer_id and test_id = r.id)`
   type Row = { place: number } & OutageFacts & (TimedTest | { started_ms: null })

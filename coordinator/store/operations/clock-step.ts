@@ -55,7 +55,11 @@ function timesInUse(sql: Sql): TimeColumns[] {
     },
     { table: 'gathered_warnings', columns: ['gathered_at'] },
     { table: 'fleet', columns: ['since_at', 'seen_at'] },
-    { table: 'incidents', columns: ['last_good_at', 'since_at'], where: sql`resolved_at is null` },
+    {
+      table: 'incidents',
+      columns: ['last_good_at', 'first_fail_at', 'since_at'],
+      where: sql`resolved_at is null`,
+    },
     {
       table: 'incidents',
       columns: ['opened_at', 'down_at', 'witnessed_at', 'put_off_at', 'acknowledged_at', 'resolved_at'],

@@ -57,11 +57,17 @@ export function voteText(vote: Vote, { votes }: Quorum, kind: Kind, isFinal: boo
     .join(' ')
 }
 
-function failureText({ first, failed_before, failed_at, tested_at, verdict }: Vote, all: readonly Vote[]) {
-  if (failed_at === null) return verdict === 'fail' && tested_at && `Last failed at ${at(tested_at)}`
-  if (failed_before) return `Was already failing, and failed again at ${at(failed_at)}`
-  if (first && !all.some((other) => other.failed_before)) return `Saw it first, at ${at(failed_at)}`
-  return `${verdict === 'fail' ? 'Agreed' : 'Failed'} at ${at(failed_at)}`
+/** `all` is in the order in which they began to fail. */
+function failureText(vote: Vote, all: readonly Vote[]) {
+  const { failed_before, failing_since_at, failed_at, tested_at, verdict } = vote
+  if (failed_before && failed_at) return `Was already failing, and failed again at ${at(failed_at)}`
+  const failed = failed_at && `Its test failed at ${at(failed_at)}`
+  if (failing_since_at === null)
+    return failed ?? (verdict === 'fail' && tested_at && `Last failed at ${at(tested_at)}`)
+  const since = `${vote === all[0] ? 'Saw it first, at' : 'Failing since'} ${at(failing_since_at)}`
+  return failed === null || failed_at === null || at(failed_at) === at(failing_since_at)
+    ? since
+    : `${since}. ${failed}`
 }
 
 function stateText(vote: Vote, kind: Kind, isFinal: boolean): string | null {

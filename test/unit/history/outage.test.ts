@@ -17,6 +17,7 @@ const timed = (
   accepted_ms: ['ok', 'slow', 'timeout'].includes(outcome) ? startS * 1000 + 1000 : null,
   arrived_ms: arrivalS === undefined ? null : arrivalS * 1000,
   is_access_failure: false,
+  failed_attempt: null,
   ...more,
 })
 const us = { probe_id: 'us' }
@@ -88,6 +89,71 @@ describe('an outage ends', () => {
     expect(outageEndOf({ since_ms: 0, slow_s: 120, cause_outcome }, tests).first_pass_ms).toBe(
       endS && endS * 1000,
     ),
+  )
+})
+
+describe('failed attempts bound the end of an outage', () => {
+  const attempt = (outcome: Outcome, atS: number) => ({ failed_attempt: { outcome, started_ms: atS * 1000 } })
+  /** It was turned away until `failedS`, and accepted at `acceptedS`. */
+  const retried = (startS: number, failedS: number, acceptedS: number, outcome: Outcome = 'unreachable') =>
+    timed('slow', startS, acceptedS + 2, { accepted_ms: acceptedS * 1000, ...attempt(outcome, failedS) })
+  const stopped = timed('unreachable', 180)
+
+  test.each<[string, TimedTest[], number, number | null]>([
+    ['those of a test that passed after the repair', [stopped, retried(270, 720, 840)], 720, 840],
+    [
+      'those of a failed test',
+      [{ ...stopped, ...attempt('unreachable', 750) }, timed('ok', 800, 802)],
+      750,
+      801,
+    ],
+    [
+      'those that a pass reports of a running test',
+      [stopped, timed('ok', 800, 802, attempt('unreachable', 790))],
+      790,
+      801,
+    ],
+    [
+      'those of a test that began before the last failed one',
+      [stopped, retried(90, 300, 420), timed('ok', 500, 502)],
+      300,
+      420,
+    ],
+    ['those after a brief return', [stopped, retried(90, 300, 420), retried(430, 520, 640)], 520, 640],
+    ['those of an incident that was closed', [{ ...stopped, ...attempt('unreachable', 750) }], 750, null],
+    [
+      'not those that failed otherwise, as by greylisting',
+      [stopped, timed('ok', 400, 402), retried(410, 620, 740, 'deferred')],
+      180,
+      401,
+    ],
+    [
+      'not those after the last pass',
+      [stopped, timed('ok', 400, 460, attempt('unreachable', 450))],
+      180,
+      401,
+    ],
+    [
+      'not those of a location that goes on failing',
+      [
+        stopped,
+        timed('unreachable', 100, undefined, { ...us, ...attempt('unreachable', 390) }),
+        timed('ok', 400, 402),
+      ],
+      180,
+      401,
+    ],
+    [
+      'none if a released probe reports none',
+      [stopped, timed('slow', 270, 842, { accepted_ms: 840_000 })],
+      180,
+      840,
+    ],
+  ])('%s', (_, tests, lastFailS, endS) =>
+    expect(outageEndOf({ since_ms: 0, slow_s: 120, cause_outcome: 'unreachable' }, tests)).toEqual({
+      last_fail_ms: lastFailS * 1000,
+      first_pass_ms: endS && endS * 1000,
+    }),
   )
 })
 
