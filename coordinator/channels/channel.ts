@@ -43,6 +43,8 @@ export type OutgoingMessage = {
   incident: { id: string; monitor_id: string } | null
   /** Where the recipient can acknowledge; null if there is nothing to acknowledge. */
   link: string | null
+  /** For an e-mail about the end of an incident: the paragraphs of its account. */
+  account?: readonly string[] | undefined
   /** The destination was alerted in an earlier step or round of this incident. */
   escalated: boolean
   /** For a call: the URL for the provider's status callbacks. */

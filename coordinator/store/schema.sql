@@ -772,6 +772,7 @@ create table incidents (
   quorum jsonb,
   covered_by uuid[],
   first_fail_at timestamptz,
+  domain text,
   primary key (customer_id, id),
   foreign key (customer_id, monitor_id) references monitors(customer_id, id)
 );
@@ -1095,6 +1096,7 @@ create table pages (
   answered_at timestamptz,
   drill_id uuid,
   gateway_fingerprint text,
+  delivered_at timestamptz,
   unique (customer_id, id)
 );
 create index pages_about_destinations on pages (created_at)

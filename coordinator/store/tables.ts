@@ -510,6 +510,7 @@ export type Tables = {
     quorum: unknown
     covered_by: string[] | null
     first_fail_at: number | null
+    domain: string | null
   }
   jobs: {
     customer_id: string
@@ -691,6 +692,7 @@ export type Tables = {
     answered_at: number | null
     drill_id: string | null
     gateway_fingerprint: string | null
+    delivered_at: number | null
   }
   pauses: {
     customer_id: string

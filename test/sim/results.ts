@@ -18,7 +18,7 @@ import {
 } from '../../coordinator/core/evaluation/self-checks/record.ts'
 import { sameMomentMs } from '../../coordinator/core/evaluation/self-checks/references.ts'
 import { needsSteps, readSteps } from '../../coordinator/core/evaluation/self-checks/table.ts'
-import { isPass, type TestFact } from '../../coordinator/core/evaluation/verdict.ts'
+import { isPass } from '../../coordinator/core/evaluation/verdict.ts'
 import { estimateOffsetMs } from '../../coordinator/core/fleet/probe-clock.ts'
 import type { TimedTest } from '../../coordinator/core/history/outage-end.ts'
 import type { TestEvidence } from '../../coordinator/core/incidents/failure-table.ts'
@@ -27,7 +27,7 @@ import { referenceStateAfter } from '../../coordinator/core/ingest/reference-sta
 import type { LateReturnRow } from '../../coordinator/store/incidents/late-returns.ts'
 import type { SimBatch, SimJob, Surroundings } from './coordination.ts'
 import type { SpoolRecord } from './journal.ts'
-import { ToldTests } from './loaded-tests.ts'
+import { type ToldTest, ToldTests } from './loaded-tests.ts'
 import type { SimProbe } from './probe.ts'
 import { lostMs, type Seats, slotBefore, slotStartedMs } from './seats.ts'
 import { wholeSecond } from './signatures.ts'
@@ -161,7 +161,7 @@ export class Results {
   /** Whether the probe has passed a test since `sinceMs`. */
   hasPassed = (probeId: string, sinceMs: number): boolean => this.#knownOf(probeId).passedMs >= sinceMs
 
-  testsOf = (probeId: string): readonly { fact: TestFact }[] => this.#knownOf(probeId).tests.all
+  testsOf = (probeId: string): readonly ToldTest[] => this.#knownOf(probeId).tests.all
 
   evidence(state: MonitorState, seats: Seats, observing_since_ms: number, testsSinceMs?: number): Evidence {
     const { events, probes, lastSeenMs } = this.#around

@@ -35,6 +35,7 @@ import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, read, showList } from '../context.ts'
 import { limitOf, pageOf, readIdCursor } from '../cursor.ts'
 import { domainFilter } from '../monitors/monitor-lists.ts'
+import { registerAccount } from './account.ts'
 import { acknowledgeAs } from './acknowledge.ts'
 import { showIncident } from './incident-view.ts'
 
@@ -57,6 +58,7 @@ const schema = { tags: ['incidents'] }
 export function registerIncidents(app: ApiServer, context: ApiContext): void {
   addReads(app, context)
   addChanges(app, context)
+  registerAccount(app, context)
 }
 
 function addReads(app: ApiServer, context: ApiContext): void {

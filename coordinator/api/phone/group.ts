@@ -21,6 +21,7 @@ export function withGroup(screen: Screen, { group, incident, link }: Story): Scr
     name: servers.size === 1 && !servers.has(null) ? `${count} at ${[...servers].join()}` : count,
     settled: null,
     facts: isAmong ? screen.facts : [],
+    more: isAmong ? screen.more : [],
     have: 'Stops the escalation of the incidents that are listed below.',
     codes: listed.map(({ code }) => code),
     next: isAmong ? screen.next : null,
@@ -32,6 +33,7 @@ export function withGroup(screen: Screen, { group, incident, link }: Story): Scr
         group.length > groupMax ? [...names, `and ${group.length - groupMax} more`] : names,
       ],
     ],
+    has_ladder: isAmong && screen.has_ladder,
     incident_id: isAmong ? screen.incident_id : undefined,
   }
 }

@@ -50,7 +50,7 @@ const detail = ([term, lines]: Screen['details'][number]) =>
 
 /** Relative, because a reverse proxy may serve the dashboard below a path. */
 const incidentLink = (id: string) =>
-  html`<p class="more"><a href="../#/incidents/${id}">Open the incident in the dashboard</a></p>`
+  html`<p class="more"><a href="../#/incidents/${id}">Sign in to see the details</a></p>`
 
 const confirmForm = (answer: string) => html`<form method="post">
 <button class="first" name="answer" value="${answer}">Confirm that it arrived</button>
@@ -67,6 +67,7 @@ ${have && haveForm(have, codes)}
 ${screen.asksForArrival ? confirmForm('have') : null}
 ${next && nextForm(next)}
 ${nobody && html`<p class="note">${nobody}</p>`}
+${(screen.more ?? []).map((text) => html`<p class="account" dir="auto">${text}</p>`)}
 <dl>${details.map(detail)}</dl>
 ${ladders}
 ${incident_id ? incidentLink(incident_id) : null}`

@@ -105,7 +105,7 @@ async function showMessage(context: ApiContext, message: SentMessage): Promise<s
   const story = await asRecipient(context, message, (sql) => readStory(sql, message))
   if (story === null) return null
   const screen = withGroup(screenOf(story), story)
-  return renderScreen(screen, screen.incident_id === undefined ? [] : await showLadders(context, story))
+  return renderScreen(screen, screen.has_ladder ? await showLadders(context, story) : [])
 }
 
 const sendOr404 = (reply: FastifyReply, page: string | null): FastifyReply =>

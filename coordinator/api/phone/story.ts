@@ -1,8 +1,12 @@
 /** A snapshot of all the data that the alert page shows. */
 
+import type { Account } from '../../core/incidents/account/account.ts'
 import { fullNameOf } from '../../core/notifications/summary.ts'
+import { ownCustomerId } from '../../core/operations/built-in.ts'
 import { findNextCall, type NextCall, ownerOf } from '../../flow/alerting/next-call.ts'
 import { readShown } from '../../flow/alerting/standing.ts'
+import { readAccount } from '../../flow/incidents/account.ts'
+import { hasApiKey } from '../../store/access/api-keys.ts'
 import { timeZoneOf } from '../../store/access/customers.ts'
 import { findEscalation } from '../../store/alerting/escalations.ts'
 import type { ShownIncident } from '../../store/alerting/shown.ts'
@@ -23,6 +27,9 @@ export type Story = {
   /** With the name and the acknowledgement that the link's side sees. `stored` is as it was read. */
   incident: ReadIncident
   stored: ReadIncident
+  account: Account
+  /** Somebody on the recipient's side can sign in to the dashboard. */
+  has_sign_in: boolean
   /** Who is alerted next, or null if nobody is left. */
   next: NextCall | null
   events: ShownEvent[]
@@ -54,16 +61,22 @@ export async function readStory(sql: Sql, message: SentMessage): Promise<Story |
   if (incident === undefined || row === null) return null
   const escalation = await findEscalation(sql, ownerOf(link), incident_id)
   const isOfMany = link.kind === 'fleet' || link.kind === 'blind'
+  const time_zone = isOfMany ? 'UTC' : await timeZoneOf(sql, customer_id)
+  const isStaff = link.is_team || link.is_operator
+  const account = await readAccount(sql, incident, isStaff ? 'operator' : 'customer', time_zone)
+  if (account === undefined) return null
   return {
     link,
     incident: link.is_team ? asTeamSeesIt(incident) : incident,
     stored: incident,
+    account,
+    has_sign_in: isStaff || customer_id === ownCustomerId || (await hasApiKey(sql, customer_id)),
     group: (await readShown(sql, message, true)).theirs,
     next: await findNextCall(sql, link),
     events: await listShownEvents(sql, link),
     put_off_ms: row.put_off_at,
     acknowledged_by_unnamed_key: escalation?.acknowledged_by_unnamed_key ?? false,
-    time_zone: isOfMany ? 'UTC' : await timeZoneOf(sql, customer_id),
+    time_zone,
     now_ms: await databaseNowMs(sql),
   }
 }

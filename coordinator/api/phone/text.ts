@@ -5,14 +5,12 @@
 
 import { formatDuration, hourMs, minuteMs } from '../../../common/durations.ts'
 import { flapMsMax } from '../../core/alerting/flapping.ts'
-import { type Outage, outageOf } from '../../core/history/outage.ts'
+import { paragraphsOf } from '../../core/incidents/account/account.ts'
 import { showDiagnosis } from '../../core/incidents/shown-diagnosis.ts'
 import { whereText } from '../../core/incidents/where-text.ts'
 import { clockTime, shortTime } from '../../core/notifications/short-time.ts'
 import { cutTo } from '../../core/text/tidy.ts'
-import { outageDuration } from '../../core/text/uptime.ts'
 import type { NextCall } from '../../flow/alerting/next-call.ts'
-import { outageTimesOf } from '../../store/incidents/incidents.ts'
 import type { Story } from './story.ts'
 
 export type Screen = {
@@ -24,6 +22,8 @@ export type Screen = {
   settled: string | null
   /** What is or was wrong, and since when. */
   facts: string[]
+  /** The rest of the incident's account, which must not push the buttons off the screen. */
+  more?: string[] | undefined
   /** Describes the effect of acknowledging. Null if the incident cannot be acknowledged. */
   have: string | null
   /** The incidents to acknowledge, if there are others besides the link's own. */
@@ -35,7 +35,9 @@ export type Screen = {
   /** Why nobody can be alerted next. Shown instead of `next`. */
   nobody: string | null
   details: [string, string[]][]
-  /** The incident to link to, unless the page is about many. */
+  /** The page is about one open incident, so it shows that incident's escalation. */
+  has_ladder?: boolean | undefined
+  /** The incident to link to in the dashboard. */
   incident_id?: string | undefined
 }
 
@@ -44,7 +46,7 @@ export function screenOf(story: Story): Screen {
   const { monitor_name, resolved_at } = incident
   const isOfMany = link.kind === 'fleet' || link.kind === 'blind'
   const details = detailsOf(story, isOfMany)
-  const incident_id = isOfMany ? undefined : incident.id
+  const incident_id = isOfMany || !story.has_sign_in ? undefined : incident.id
   const nothingToDo = { have: null, next: null, nobody: null, details, incident_id }
   if (resolved_at !== null) return { ...nothingToDo, name: monitor_name, ...ending(story, resolved_at) }
   const settled = acknowledgementOf(story)
@@ -54,7 +56,8 @@ export function screenOf(story: Story): Screen {
     mark: markOf(story),
     name: isOfMany ? 'Multiple monitors' : monitor_name,
     settled,
-    facts: factsOf(story),
+    ...factsOf(story),
+    has_ladder: !isOfMany,
   }
   const isTheirs = link.is_operator
     ? isOfMany || incident.kind === 'unconfirmed'
@@ -87,32 +90,30 @@ function markOf({ link, incident, now_ms }: Story): string {
   return isFlap(incident, now_ms) ? 'UNSTABLE' : 'DOWN'
 }
 
-/** An unconfirmed incident has no outage, and lasts from its first failed test until it ends. */
-const outageIn = ({ incident }: Story): Outage =>
-  incident.kind === 'down'
-    ? outageOf(outageTimesOf(incident))
-    : { start_ms: incident.since_at, end_ms: incident.resolved_at, is_upper_bound: false }
+/** A longer cause is cut, to keep the buttons visible. It appears in full below them. */
+const causeMax = 140
 
-function factsOf(story: Story): string[] {
-  const { link, now_ms } = story
-  if (link.kind === 'fleet') return fleetFacts(story)
-  const { start_ms, is_upper_bound } = outageIn(story)
-  const start = time(start_ms, story) + (is_upper_bound ? ' at the earliest' : '')
-  const since = `Since ${start}, for ${howLong(now_ms - start_ms)}.`
+function factsOf(story: Story): Pick<Screen, 'facts' | 'more'> {
+  const { link, incident, account, now_ms } = story
+  if (link.kind === 'fleet') return { facts: fleetFacts(story) }
   if (link.kind === 'blind')
-    return [
-      since,
-      'Too few probes are healthy to tell whether mail works. Check the probes and reference servers.',
-    ]
-  return [since, causeOf(story, causeMax)]
-}
-
-/** The cause is truncated to keep the buttons visible. The full server response appears below them. */
-const causeMax = 130
-
-function causeOf({ incident }: Story, most = Number.POSITIVE_INFINITY): string {
-  const text = cutTo(incident.cause.text, most)
-  return `${text.charAt(0).toUpperCase()}${text.slice(1)}.`
+    return {
+      facts: [
+        `Since ${time(incident.since_at, story)}, for ${howLong(now_ms - incident.since_at)}.`,
+        'Too few probes are healthy to tell whether mail works. Check the probes and reference servers.',
+      ],
+    }
+  const { outage, cause } = account
+  return {
+    facts: [outage, cutTo(cause, causeMax)].filter(Boolean),
+    // An acknowledgement is at the top of the page.
+    more: paragraphsOf({
+      ...account,
+      outage: '',
+      cause: cause.length > causeMax ? cause : '',
+      acknowledgement: '',
+    }),
+  }
 }
 
 function fleetFacts(story: Story): string[] {
@@ -163,54 +164,34 @@ export const adviceTerm = 'What to do'
 function detailsOf(story: Story, isOfMany: boolean): Screen['details'] {
   const { incident } = story
   const code: Screen['details'][number] = [codeTerm, [incident.code]]
-  if (isOfMany) return [code]
-  const hasSeveral = new Set(incident.vantages.map(({ region }) => region)).size > 1
-  const regionsWith = (verdict: string) =>
-    [...new Set(incident.vantages.filter(({ vote }) => vote === verdict).map(({ region }) => region))].join(
-      ', ',
-    )
-  if (incident.resolved_at !== null) return [code]
+  if (isOfMany || incident.resolved_at !== null) return [code]
   const diagnosis = showDiagnosis(incident.cause)
   const all: Screen['details'] = [
-    ['Full cause', incident.cause.text.length > causeMax ? [causeOf(story)] : []],
     ['Where', [(diagnosis && whereText(diagnosis)) ?? '']],
     [adviceTerm, [diagnosis?.advice ?? '']],
     code,
-    ['Failing from', hasSeveral ? [regionsWith('fail')] : []],
-    ['Working from', hasSeveral ? [regionsWith('pass')] : []],
   ]
   return all.filter(([, lines]) => lines.join('') !== '')
 }
 
-function ending(story: Story, endedMs: number): Pick<Screen, 'tone' | 'mark' | 'facts' | 'settled'> {
-  const { kind } = story.incident
-  const outage = outageIn(story)
-  const end_ms = outage.end_ms ?? endedMs
-  const how = story.events.findLast(({ type }) => type in endings)?.type ?? 'resolved'
-  const isBack = how === 'resolved'
-  const whenMs = isBack ? end_ms : endedMs
-  const prefix =
-    isBack && kind === 'unconfirmed' ? 'Enough probes are reporting again. No outage as of' : endings[how]
-  const back = kind === 'unconfirmed' ? 'CONFIRMED OK' : 'UP'
+function ending(
+  { incident, account }: Story,
+  endedMs: number,
+): Pick<Screen, 'tone' | 'mark' | 'facts' | 'settled'> {
+  const told = { facts: paragraphsOf(account) }
+  if (incident.ending !== 'resolved')
+    return {
+      ...told,
+      tone: 'idle',
+      mark: 'CLOSED',
+      settled: 'This incident was closed. The problem may still exist.',
+    }
   return {
-    tone: isBack ? 'good' : 'idle',
-    mark: isBack ? back : 'CLOSED',
-    settled:
-      isBack && isFlap(story.incident, endedMs)
-        ? 'This incident is over, but the monitor is flapping. It may fail again until you get UP.'
-        : 'This incident is over. No action is needed.',
-    facts: [
-      `${prefix} ${time(whenMs, story)}.`,
-      `It lasted ${outageDuration({ ...outage, end_ms })}, from ${time(outage.start_ms, story)}.`,
-    ],
+    ...told,
+    tone: 'good',
+    mark: incident.kind === 'unconfirmed' ? 'CONFIRMED OK' : 'UP',
+    settled: isFlap(incident, endedMs)
+      ? 'This incident is over, but the monitor is flapping. It may fail again until you get UP.'
+      : 'This incident is over. No action is needed.',
   }
-}
-
-const endings: Record<string, string> = {
-  resolved: 'Working again since',
-  resolved_by_hand: 'Resolved manually at',
-  monitor_deleted: 'No longer monitored since',
-  monitor_paused: 'Monitoring was paused at',
-  target_changed: 'The target was changed at',
-  root_key_replaced: 'The root key was replaced at',
 }

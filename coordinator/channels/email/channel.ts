@@ -12,7 +12,7 @@ import { machineName, submitMail } from '../../../common/smtp/submit.ts'
 import { mailboxError, readMailbox } from '../../../common/typed.ts'
 import type { Channel, Sent } from '../channel.ts'
 import type { SmtpAccount } from './account.ts'
-import { mailOf } from './render.ts'
+import { bodyOf, mailOf } from './render.ts'
 
 /** For the connection, the greeting and TLS. */
 const openingMs = 20_000
@@ -38,8 +38,11 @@ export const email: Channel = {
       read: readAddress,
     },
   },
-  send: async ({ address }, outgoing, { outlets: { smtp }, runtime }) =>
-    smtp === null ? noAccount : await sendMail(smtp, mailOf(smtp.from, address, outgoing), runtime),
+  async send({ address }, outgoing, { outlets: { smtp }, runtime }) {
+    if (smtp === null) return noAccount
+    const sent = await sendMail(smtp, mailOf(smtp.from, address, outgoing), runtime)
+    return outgoing.account === undefined ? sent : { ...sent, text: bodyOf(outgoing) }
+  },
 }
 
 export const noAccount: Sent = { outcome: 'unavailable', said: 'no account for alert e-mails is set up' }

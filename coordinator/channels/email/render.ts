@@ -8,14 +8,19 @@ export const automaticHeaders = { 'Auto-Submitted': 'auto-generated', 'X-Auto-Re
 /** Escapes header text, because a mail client would decode `=?utf-8?…?=` in a name. */
 export const literal = (text: string): string => text.replaceAll('=?', '=\u200b?')
 
-export function mailOf(from: string, to: string, { id, alert, message, incident, link }: OutgoingMessage) {
+/** The text without its link. */
+export const bodyOf = ({ message, account = [] }: OutgoingMessage): string =>
+  [message.title, ...account, detailLines(message)].join('\n\n')
+
+export function mailOf(from: string, to: string, outgoing: OutgoingMessage) {
+  const { id, alert, message, incident, link } = outgoing
   const thread = 'finding_id' in alert ? alert.finding_id : incident?.id
   const messageId = (name: string) => `<${name}@${domainOf(from)}>`
   return {
     from: { name: 'Mailscout', address: from },
     to: { name: '', address: to },
     subject: literal(message.title),
-    text: `${message.title}\n\n${detailLines(message)}\n${link === null ? '' : `\nAcknowledge: ${link}\n`}`,
+    text: `${bodyOf(outgoing)}\n${link === null ? '' : `\nAcknowledge: ${link}\n`}`,
     messageId: messageId(id),
     ...(thread === undefined ? {} : { references: messageId(thread) }),
     headers: automaticHeaders,

@@ -27,7 +27,7 @@ const Country = Type.Unsafe<CountryCode>({
 })
 const countryMeaning =
   "Allows phone numbers in this country's national format. If null, numbers need + and a country code"
-const TimeZone = Type.Refine(
+export const TimeZone = Type.Refine(
   Type.String({
     maxLength: 64,
     expects: 'an IANA time zone',

@@ -34,8 +34,8 @@ const QuorumVote = Type.Object({
   failed_before: field(Truth, 'Whether it was already failing before that', false),
   failing_since_at: field(
     orNull(Time),
-    'When its first failed test or attempt to send started, even if that test has not failed. Null if there ' +
-      'was none, or before version 0.8',
+    'When its first failed test or attempt to send started, even if that test has not failed. Null if ' +
+      'there was none, or before version 0.8',
     at('15:33:48.123'),
   ),
   failed_at: field(orNull(Time), 'When its first failed test of the confirmation ended', at('15:43:48.123')),

@@ -16,16 +16,23 @@ export function clockTime(wallMs: number, timeZone: string): string {
   return `${time} ${zone}`
 }
 
+/** `04:12:05`, `CET` and `24 Nov 2026` */
+export function exactTime(wallMs: number, timeZone: string): { time: string; zone: string; day: string } {
+  const { local, zone, date } = partsOf(wallMs, timeZone)
+  return { time: local.slice(11, 19), zone, day: `${date} ${local.slice(0, 4)}` }
+}
+
 export const isSameDay = (aMs: number, bMs: number, timeZone: string): boolean =>
   Math.abs(aMs - bMs) < 2 * dayMs && partsOf(aMs, timeZone).date === partsOf(bMs, timeZone).date
 
-function partsOf(wallMs: number, timeZone: string): { time: string; zone: string; date: string } {
+function partsOf(wallMs: number, timeZone: string): Record<'local' | 'time' | 'zone' | 'date', string> {
   // A zone that this version of Node does not know must not hold up an alert.
   const isLocal = timeZone !== 'UTC' && isTimeZone(timeZone)
   const aheadMs = isLocal ? offsetMs(timeZone, wallMs) : 0
   const local = isoTime(wallMs + aheadMs)
   const [, month, day] = local.slice(0, 10).split('-')
   return {
+    local,
     time: local.slice(11, 16),
     zone: isLocal ? labelOf(timeZone, wallMs, aheadMs) : 'UTC',
     date: `${Number(day)} ${months[Number(month) - 1]}`,

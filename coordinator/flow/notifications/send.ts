@@ -38,6 +38,7 @@ import { recordFailure } from './destination-health.ts'
 import { recordAttempts } from './gateway-health.ts'
 import { holdOf, recordHold } from './outage-hold.ts'
 import { issueLink } from './phone-link.ts'
+import { accountFor } from './recovery-account.ts'
 
 export type ChannelContext = DatabaseContext & { secretKeys: ReadSecretKeys }
 
@@ -52,9 +53,10 @@ export async function attemptNotification(
   const hold = await holdOf(context.database.system, notification)
   if (hold.action !== 'send') return () => recordHold(context, notification, hold)
   const key = destinationKeyOf(notification)
-  const [facts, link] = await Promise.all([
+  const [facts, link, account] = await Promise.all([
     readSendingFacts(context.database.sender, notification, key),
     issueLink(context, notification),
+    accountFor(context, notification),
   ])
   const receiptUrl =
     notification.channel === 'voice' ? context.callbackUrls?.receipt(voiceSource, notification.id) : undefined
@@ -64,7 +66,7 @@ export async function attemptNotification(
     noteQueued: (gateway: string) =>
       noteQueued(context.database.system, notification, context.coordinatorId, gateway),
   }
-  const outgoing = { ...outgoingOf(notification, facts, link), receiptUrl, earlier }
+  const outgoing = { ...outgoingOf(notification, facts, link), receiptUrl, earlier, account }
   const withheld = refusalOf(notification, facts) ?? (await drillRefusalOf(context, notification))
   const sent = withheld ?? (await attempt(context, notification, key, outgoing))
   if (sent.outcome !== 'accepted') {

@@ -89,3 +89,10 @@ export async function hasCustomerKeys(sql: Sql): Promise<boolean> {
     (await sql`select from api_keys where customer_id is not null and revoked_at is null limit 1`).length > 0
   )
 }
+
+/** People's accounts are keys too. */
+export async function hasApiKey(sql: Sql, customerId: string): Promise<boolean> {
+  const rows =
+    await sql`select from api_keys where customer_id = ${customerId} and revoked_at is null limit 1`
+  return rows.length > 0
+}

@@ -7,6 +7,7 @@ import type { Cause } from '../../core/incidents/cause.ts'
 import { type Key, keyTable, tableOf } from '../db/batch.ts'
 import type { Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
+import { namedDomain } from '../monitors/monitor-columns.ts'
 import type { Tables } from '../tables.ts'
 import { firstDiagnosisAt } from './diagnoses.ts'
 import { readServers } from './servers.ts'
@@ -43,11 +44,13 @@ export async function insertIncidents(sql: Sql, incidents: readonly NewIncident[
   await sql`
     insert into incidents (customer_id, id, monitor_id, code, kind, since_at, last_good_at, opened_at,
       down_at, flapping, witnessed_at, cause, vantages, resolved_at, last_fail_at, first_pass_at, server,
-      server_name, quorum, first_fail_at, diagnose_at)
+      server_name, quorum, first_fail_at, domain, diagnose_at)
     select customer_id, id, monitor_id, code, kind, ${time('since_at')}, ${time('last_good_at')},
       ${time('opened_at')}, case when kind = 'down' then ${time('opened_at')} end, flapping,
       ${time('witnessed_at')}, cause, vantages, ${time('resolved_at')}, ${time('last_fail_at')},
       ${time('first_pass_at')}, server, server_name, quorum, ${time('first_fail_at')},
+      (select ${namedDomain(sql)} from monitors m
+        where m.customer_id = i.customer_id and m.id = i.monitor_id),
       coalesce(${firstDiagnosisAt(sql)}, now())
     from jsonb_to_recordset(${sql.json(rows)}) as i (customer_id uuid, id uuid, monitor_id uuid, code text,
       kind text, since_at float8, last_good_at float8, opened_at float8, flapping boolean,

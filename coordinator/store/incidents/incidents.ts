@@ -1,5 +1,6 @@
 /** Reads incidents for display. Opening and ending them is in incident-log.ts. */
 
+import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import { teamId } from '../../core/access/team.ts'
 import type { QuorumRecord, VoteView } from '../../core/evaluation/evidence.ts'
 import type { OutageTimes } from '../../core/history/outage.ts'
@@ -36,7 +37,7 @@ export type ReadIncident = Pick<
   Narrowed<Tables['incidents'], { cause: Cause; vantages: VoteView[]; quorum: QuorumRecord | null }> & {
     ending: Ending | null
     monitor_name: string
-    monitor_kind: string
+    monitor_kind: Kind
     joined_incident_id: string | null
     customer_name: string
     has_team: boolean

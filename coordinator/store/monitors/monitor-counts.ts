@@ -35,7 +35,8 @@ export async function countMonitors(sql: Sql, whose: Whose): Promise<MonitorCoun
           coalesce((m.pause->>'since_ms')::float8,
             extract(epoch from coalesce(i.since_at, s.decision_since)) * 1000) as since_ms,
           case when i.kind = 'down'
-            then extract(epoch from least(i.last_good_at, i.first_fail_at, i.since_at)) * 1000 end as outage_ms
+            then extract(epoch from least(i.last_good_at, i.first_fail_at, i.since_at)) * 1000
+            end as outage_ms
         from monitor_states s
         join monitors m on m.customer_id = s.customer_id and m.id = s.monitor_id
         left join incidents i on i.customer_id = s.customer_id and i.id = s.incident_id

@@ -48,23 +48,15 @@ export async function findPhoneLink(sql: Sql, message: SentMessage): Promise<Pho
 export type ShownEvent = Pick<Tables['incident_events'], 'at'> &
   Narrowed<Tables['incident_events'], { type: IncidentEventType; detail: Record<string, unknown> }>
 
-/** The log entries that the link's page shows: whether alerts are held, and how it ended. */
+/** The log entries that the link's page shows: whether alerts are held. */
 export function listShownEvents(
   sql: Sql,
   { customer_id, incident_id }: Pick<PhoneLink, 'customer_id' | 'incident_id'>,
 ): Promise<ShownEvent[]> {
   const alertEvents: IncidentEventType[] = ['page_held_by_fleet_guard', 'fleet_acknowledged']
-  const ends: IncidentEventType[] = [
-    'resolved',
-    'resolved_by_hand',
-    'monitor_deleted',
-    'monitor_paused',
-    'target_changed',
-    'root_key_replaced',
-  ]
   return sql<ShownEvent[]>`
     select type, at, detail from incident_events
     where customer_id = ${customer_id} and incident_id = ${incident_id}
-      and type = any(${[...alertEvents, ...ends]})
+      and type = any(${alertEvents})
     order by id`
 }

@@ -68,10 +68,11 @@ export async function keepWaiting(sql: Sql, id: string): Promise<void> {
 export async function changeDelivery(sql: Sql, id: string, change: DeliveryChange): Promise<void> {
   const { delivery, gateway, said, failsOver } = change
   const error = delivery === 'failed' ? sql`, last_error = ${`${gateway}: ${said}`}` : sql``
+  const arrival = delivery === 'delivered' ? sql`, delivered_at = clock_timestamp()` : sql``
   const again = failsOver ? sql`, state = 'pending', due_at = now()` : sql``
   await changeNotifications(
     sql,
-    sql`delivery = ${delivery}, receipt_due_at = null ${error} ${again}`,
+    sql`delivery = ${delivery}, receipt_due_at = null ${error} ${arrival} ${again}`,
     sql`id = ${id}`,
   )
 }

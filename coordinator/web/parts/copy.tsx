@@ -1,3 +1,4 @@
+import type { RefObject } from 'preact'
 import { useRef, useState } from 'preact/hooks'
 import { browser } from '../browser.ts'
 
@@ -8,23 +9,43 @@ type Props = {
   onCopy?: () => void
 }
 
-export function CopyBlock({ text, label, onCopy }: Props) {
-  const block = useRef<HTMLPreElement>(null)
+type ButtonProps = Omit<Props, 'text'> & {
+  /** Undefined while it is being loaded. */
+  text: string | undefined
+  /** The element that shows the text. */
+  source: RefObject<HTMLElement | null>
+}
+
+export function CopyButton({ text, label, source, onCopy }: ButtonProps) {
   const [buttonText, setButtonText] = useState('Copy')
   const copy = async () => {
     onCopy?.()
-    const done = await writeClipboard(text, block.current)
+    const done = await writeClipboard(text ?? '', source.current)
     setButtonText(done ? 'Copied' : 'Selected: press Ctrl+C')
     browser.setTimer(2500, () => setButtonText('Copy'))
   }
   return (
+    <button
+      type="button"
+      class="button button-small"
+      disabled={text === undefined}
+      onClick={copy}
+      aria-live="polite"
+    >
+      {buttonText}
+      <span class="hidden"> {label}</span>
+    </button>
+  )
+}
+
+export function CopyBlock(props: Props) {
+  const { text, label, onCopy } = props
+  const block = useRef<HTMLPreElement>(null)
+  return (
     <div class="copy">
       <div class="copy-bar">
         <code>{label}</code>
-        <button type="button" class="button button-small" onClick={copy} aria-live="polite">
-          {buttonText}
-          <span class="hidden"> {label}</span>
-        </button>
+        <CopyButton {...props} source={block} />
       </div>
       <section class="copy-text" aria-label={label}>
         <pre ref={block} onCopy={() => onCopy?.()}>

@@ -1,8 +1,8 @@
 /** Uptime as one figure, and in detail as a range, because an outage begins and ends between two tests. */
-import { formatDuration, hourMs, minuteMs, secondMs } from '../../../common/durations.ts'
+import { formatDuration, hourMs, minuteMs } from '../../../common/durations.ts'
 import { isTelling, percent } from '../../core/text/uptime.ts'
-import type { Availability, Outage } from '../api/resources.ts'
-import { howLong, moment, timeOf } from './time.ts'
+import type { Availability } from '../api/resources.ts'
+import { howLong, timeOf } from './time.ts'
 
 type Known = Availability | null | undefined
 
@@ -75,21 +75,4 @@ function leftOutText({
     .filter(([s]) => s * 1000 >= minuteMs)
     .map(([s, what]) => `${formatDuration(s * 1000)} ${what}`)
   return excluded.length === 0 ? null : `excluding ${excluded.join(' and ')}`
-}
-
-/** The ranges behind an outage's figures. */
-export function outageText(outage: Outage, nowMs: number): string {
-  const between = (earliest: string | null, latest: string) =>
-    earliest === null
-      ? `by ${moment(latest, nowMs, true)}`
-      : `between ${moment(earliest, nowMs, true)} and ${moment(latest, nowMs, true)}`
-  const began = `Started ${between(outage.earliest_start_at, outage.latest_start_at)}`
-  const { latest_start_at, earliest_end_at, latest_end_at } = outage
-  if (earliest_end_at === null || latest_end_at === null) return began
-  // Its start is bounded, so it is the end that no passed test shows.
-  if (!outage.is_upper_bound && outage.started_at === outage.earliest_start_at)
-    return `${began}, and was closed before a test passed again`
-  const ended = `${began}, ended ${between(earliest_end_at, latest_end_at)}`
-  const shortestMs = timeOf(earliest_end_at) - timeOf(latest_start_at)
-  return shortestMs < secondMs ? ended : `${ended}, and lasted at least ${formatDuration(shortestMs)}`
 }

@@ -297,6 +297,7 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       'POST /v1/incidents/acknowledge',
       'GET /v1/incidents',
       'GET /v1/incidents/{id}',
+      'GET /v1/incidents/{id}/account',
       'GET /v1/incidents/{id}/escalation',
       'GET /v1/incidents/{id}/events',
       'GET /v1/mail-systems',

@@ -159,14 +159,17 @@ describe('the page', () => {
     const { code } = await shown()
     for (const method of ['GET', 'HEAD'] as const) expect((await open(link, method)).statusCode).toBe(200)
     const time = String.raw`\d\d:\d\d UTC`
+    const exact = String.raw`\d\d:\d\d:\d\d UTC[^.]*`
     expect(await read(link)).toMatch(
       new RegExp(
-        `^ DOWN Mail of Example Since ${time}, for 20 min\\. Mail accepted, not back in 10 min\\. ` +
+        `^ DOWN Mail of Example E-mail for customer.example has been down for 20 min\\. ` +
+          `The outage began on .*, at ${exact} or earlier\\. Cause: mail accepted, not back in 10 min\\. ` +
           `Acknowledge Stops the escalation: nobody else is alerted\\. Alert the next person Alerts Bob now, without waiting\\. ` +
+          `All 3 independent test locations confirmed it \\(“ap”, “eu” and “us”\\)\\. ` +
+          `The alert was sent to Alice by SMS at ${exact}\\. ` +
           `Where Queue, Mailbox, Responder or Reply What to do Search the server's mail log .* ` +
-          `Code ${code} Failing from ap, eu, us ` +
-          `Escalation Step 1 Alice by SMS: sent, ${time} Next: Step 2 Bob by SMS in \\d min, at ${time} ` +
-          `Open the incident in the dashboard $`,
+          `Code ${code} ` +
+          `Escalation Step 1 Alice by SMS: sent, ${time} Next: Step 2 Bob by SMS in \\d min, at ${time} $`,
       ),
     )
     expect([await monitor.incidents(), await monitor.events()]).toEqual(before)
@@ -335,7 +338,7 @@ describe('after the incident', () => {
     const { monitor, link } = await woken()
     await monitor.recover()
     expect(await read(link)).toMatch(
-      /UP Mail of Example This incident is over\. No action is needed\. Working again since .* It lasted /,
+      /UP Mail of Example This incident is over\. No action is needed\. E-mail for customer\.example was down .* Cause: mail accepted.* test locations/,
     )
     const before = await monitor.events()
     expect((await press(link, 'answer=have')).statusCode).toBe(303)
@@ -343,10 +346,18 @@ describe('after the incident', () => {
     expect(await monitor.events()).toEqual(before)
   })
 
-  test('the link shows that it was resolved manually', async () => {
+  test('the link does not present a closed incident as over', async () => {
     const { monitor, incident, link } = await woken()
     await inTransaction(monitor.context, (tx) => endIncidentByHand(tx, incident, 'resolved_by_hand'))
-    expect(await read(link)).toContain('Resolved manually at')
+    expect(await read(link)).toMatch(/^ CLOSED .* may still exist.* closed by hand at .*\. No test had shown/)
+  })
+
+  test('the link leads to the dashboard only if the customer can sign in', async () => {
+    const { monitor, link } = await woken()
+    await monitor.recover()
+    expect((await open(link)).body).not.toContain('#/incidents')
+    await api.operator('POST', '/v1/api-keys', { scope: 'read', customer_id: monitor.customerId })
+    expect((await open(link)).body).toContain('#/incidents')
   })
 })
 
@@ -368,7 +379,7 @@ describe('the operator', () => {
     await monitor.becomeUnconfirmed()
     const link = linkIn((await sendDue(monitor))[0])
     expect(await read(link)).toMatch(
-      /UNCONFIRMED Mail of Example .* Acknowledge Delays customer alerts by an hour\. Where/,
+      /UNCONFIRMED Mail of Example .* Acknowledge Delays customer alerts by an hour\. .*Where/,
     )
     await press(link, 'answer=have')
     expect(await monitor.incidents()).toMatchObject([{ acknowledged_by: 'operator' }])

@@ -7,7 +7,7 @@ import type {
   Monitor,
 } from '../../../coordinator/web/api/resources.ts'
 import { monitorsInOrder } from '../../../coordinator/web/state/select.ts'
-import { availabilityText, outageText } from '../../../coordinator/web/text/availability.ts'
+import { availabilityText } from '../../../coordinator/web/text/availability.ts'
 import { eventText } from '../../../coordinator/web/text/events.ts'
 import { statusSentence, tabTitle } from '../../../coordinator/web/text/headline.ts'
 import { maintenanceMark, nextText, scheduleText } from '../../../coordinator/web/text/maintenance.ts'
@@ -235,26 +235,5 @@ describe('availability', () => {
   ])('%# says: %s', (given, words) => {
     const { doubt, text, leftOut } = availabilityText(found(given))
     expect(plain([doubt, text, leftOut].filter((part) => part !== null).join('; '))).toBe(words)
-  })
-
-  it('says between which tests an outage began and ended', () => {
-    const outage = {
-      earliest_start_at: at(120),
-      latest_start_at: at(60),
-      earliest_end_at: at(20),
-      latest_end_at: at(10),
-      started_at: at(120),
-      ended_at: at(10),
-      duration_s: 110,
-      is_upper_bound: true,
-    }
-    expect(plain(outageText(outage, nightMs))).toBe(
-      'Started between 03:24:14 UTC and 03:25:14 UTC, ended between 03:25:54 UTC and 03:26:04 UTC, and lasted at least 40 s',
-    )
-    expect(outageText({ ...outage, is_upper_bound: false }, nightMs)).toMatch(
-      /closed before a test passed again$/,
-    )
-    const open = { ...outage, earliest_start_at: null, earliest_end_at: null, latest_end_at: null }
-    expect(plain(outageText(open, nightMs))).toBe('Started by 03:25:14 UTC')
   })
 })

@@ -1,7 +1,6 @@
-/** The top of the incident page: what is broken, what still works, and what to do. */
+/** Below an incident's account: where mail is stuck, what still works, and what to do. */
 import { misleadsAbout } from '../../../core/incidents/steps.ts'
 import { hasPassedDuring, partName } from '../../../core/monitors/mail-system.ts'
-import { asSentence } from '../../api/problem.ts'
 import type { Incident, Monitor } from '../../api/resources.ts'
 import { CopyBlock } from '../../parts/copy.tsx'
 import { isPassing } from '../../path/mail-path.ts'
@@ -19,7 +18,6 @@ export function DiagnosisPanel({ incident }: { incident: Incident }) {
   const response = diagnosis?.source === 'reporter' ? diagnosis.response : null
   return (
     <section class="panel stack diagnosis" aria-label="Diagnosis">
-      <h2 class="incident-cause">{asSentence(cause.text)}</h2>
       {response !== null && !cause.text.includes(response) && <samp>{response}</samp>}
       {diagnosis === null && cause.place !== null && (
         <p class="quiet">{placeMeaning(cause.place, monitor_kind)}</p>

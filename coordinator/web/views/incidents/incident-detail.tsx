@@ -1,10 +1,10 @@
-/** The incident page: diagnosis, timeline, results by location, and notifications. */
+/** The incident page: its account, and below that the diagnosis, escalation, votes, timeline and messages. */
 
 import type { Kind } from '../../../../common/monitor-types/kinds.ts'
-import { asSentence } from '../../api/problem.ts'
 import type { Incident, IncidentEvent } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
 import { monitorHref } from '../../links.ts'
+import { Fold } from '../../parts/fold.tsx'
 import { IncidentActions } from '../../parts/incident-actions.tsx'
 import { BackLink, LoadingPage } from '../../parts/loading-page.tsx'
 import { Badge } from '../../parts/mark.tsx'
@@ -15,13 +15,12 @@ import { IncidentUpdates } from '../../setup/status/updates.tsx'
 import { useLoad, useNow } from '../../state/hooks.ts'
 import { notificationsOf, showsCustomers } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
-import { outageText } from '../../text/availability.ts'
 import { eventText } from '../../text/events.ts'
-import { failingSentence, incidentSpan } from '../../text/incidents.ts'
 import { clockTime, dayOf, timeOf } from '../../text/time.ts'
 import { evaluatedStatusMark } from '../../text/verdicts.ts'
+import { AccountPanel } from './account.tsx'
 import { DiagnosisPanel } from './diagnosis.tsx'
-import { Acknowledgement, useIncidentMarks } from './incident-card.tsx'
+import { useIncidentMarks } from './incident-card.tsx'
 import { LadderPanel } from './ladder.tsx'
 import { QuorumPanel } from './quorum.tsx'
 
@@ -44,12 +43,10 @@ export function IncidentDetail({ id }: { id: string }) {
 function LoadedIncident({ incident }: { incident: Incident }) {
   const session = useSession()
   const { api, state, dispatch } = session
-  const now = useNow()
-  const failing = failingSentence(incident)
   const { mark, maintenance } = useIncidentMarks(incident)
   const kind = incident.monitor_kind
   const notifications = notificationsOf(state, incident.id)
-  const [notificationsLoading] = useLoad(async () => {
+  useLoad(async () => {
     const { items } = await api.list(apiUrl('/pages', { incident_id: incident.id }), 100)
     dispatch({ type: 'notifications_loaded', notifications: items })
   }, incident.id)
@@ -74,41 +71,28 @@ function LoadedIncident({ incident }: { incident: Incident }) {
           ) : (
             <Badge mark={{ ...evaluatedStatusMark('up', kind), word: 'Resolved' }} />
           )}
-          <p class="quiet num">{incidentSpan(incident, now)}</p>
-          {failing !== null && <p>{failing}</p>}
         </div>
         <div class="head-action">
           <IncidentActions incident={incident} />
         </div>
       </header>
+      <AccountPanel incident={incident} />
       <DiagnosisPanel incident={incident} />
       <div class="columns">
         <div class="column">
-          <LadderPanel incident={incident} />
-          <QuorumPanel incident={incident} />
+          {incident.resolved_at === null && <LadderPanel incident={incident} />}
           <Panel title="Timeline">
             <Timeline incident={incident} />
           </Panel>
           <IncidentUpdates incident={incident} />
         </div>
         <div class="column column-side">
-          <Panel title="Outage">
-            {incident.quorum === null && incident.vantages.length > 1 && (
-              <VoteChips locations={incident.vantages} kind={kind} />
-            )}
-            {incident.outage !== null && (
-              <p class="quiet num">{asSentence(outageText(incident.outage, now))}</p>
-            )}
-            <Acknowledgement incident={incident} />
-          </Panel>
-          <Panel title="Notifications">
-            {notifications.length === 0 && notificationsLoading.state !== 'loading' && (
-              <Empty title="No notifications for this incident.">
-                <p>Either no alert is due yet, or the timeline shows why none was sent.</p>
-              </Empty>
-            )}
-            <NotificationList notifications={notifications} />
-          </Panel>
+          <QuorumPanel incident={incident} />
+          {notifications.length > 0 && (
+            <Fold title={`Notifications (${notifications.length})`}>
+              <NotificationList notifications={notifications} />
+            </Fold>
+          )}
         </div>
       </div>
     </main>
@@ -139,6 +123,8 @@ function Timeline({ incident }: { incident: Incident }) {
   if (loading.state === 'failed') return <Failure sentence={loading.sentence} onRetry={reload} />
   const events = [...loading.value].sort((a, b) => timeOf(a.at) - timeOf(b.at))
   if (events.length === 0) return <Empty title="No events yet." />
+  // The account has the cause, so the events repeat it only if it has changed.
+  const isCauseTold = events.every(({ type }) => type !== 'cause_changed' && type !== 'diagnosed')
   const days = new Set(events.map((event) => dayOf(event.at, now)))
   return (
     <ol class="timeline">
@@ -147,6 +133,7 @@ function Timeline({ incident }: { incident: Incident }) {
           key={event.id}
           event={event}
           showsVotes={incident.quorum === null || !confirms(event)}
+          showsText={!(isCauseTold && confirms(event))}
           kind={incident.monitor_kind}
           day={days.size > 1 ? dayOf(event.at, now) : null}
         />
@@ -159,9 +146,15 @@ function Timeline({ incident }: { incident: Incident }) {
 const confirms = ({ type, detail }: IncidentEvent): boolean =>
   type === 'confirmed' || (type === 'opened' && detail.kind === 'down')
 
-type EventProps = { event: IncidentEvent; showsVotes: boolean; kind: Kind; day: string | null }
+type EventProps = {
+  event: IncidentEvent
+  showsVotes: boolean
+  showsText: boolean
+  kind: Kind
+  day: string | null
+}
 
-function TimelineEvent({ event, showsVotes, kind, day }: EventProps) {
+function TimelineEvent({ event, showsVotes, showsText, kind, day }: EventProps) {
   const { title, text, votes } = eventText(event, kind)
   return (
     <li>
@@ -171,7 +164,7 @@ function TimelineEvent({ event, showsVotes, kind, day }: EventProps) {
       </time>
       <div>
         <p class="timeline-type">{title}</p>
-        {text !== null && <p class="quiet">{text}</p>}
+        {showsText && text !== null && <p class="quiet">{text}</p>}
         {showsVotes && votes.length > 1 && <VoteChips locations={votes} kind={kind} />}
       </div>
     </li>

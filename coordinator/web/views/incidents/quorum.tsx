@@ -1,7 +1,6 @@
 /** The votes of the locations: while a failure is being confirmed, and those that confirmed an outage. */
 import type { Kind } from '../../../../common/monitor-types/kinds.ts'
 import { isInDoubt } from '../../../core/monitors/display-status.ts'
-import { quorumText } from '../../../core/text/quorum.ts'
 import { asSentence } from '../../api/problem.ts'
 import type { Incident, Monitor, Quorum } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
@@ -64,10 +63,7 @@ export function QuorumPanel({
     return isOpen && monitor && showsConfirmation(monitor) ? <ConfirmationPanel monitor={monitor} /> : null
   if (quorum.votes.length < 2) return null
   return (
-    <Panel title="How it was confirmed" class="quorum">
-      <p>
-        <strong>{quorumText(quorum)}.</strong>
-      </p>
+    <Panel title="How it was confirmed" note={`${quorum.needed} needed`} class="quorum">
       <Votes quorum={quorum} kind={monitor_kind} isFinal />
     </Panel>
   )

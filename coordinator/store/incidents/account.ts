@@ -1,0 +1,104 @@
+/** What an incident's account needs besides the incident itself. */
+import { dayMs } from '../../../common/durations.ts'
+import { teamId } from '../../core/access/team.ts'
+import { type Hold, holds, type Reader, type SentAlert } from '../../core/incidents/account/facts.ts'
+import type { Delay } from '../../core/incidents/delay.ts'
+import type { Sql } from '../db/connection.ts'
+import { only } from '../db/listing.ts'
+import { namedDomain } from '../monitors/monitor-columns.ts'
+import { isCoveredAlert } from '../notifications/outbox.ts'
+import type { ReadIncident } from './incidents.ts'
+
+type Background = {
+  domain: string | null
+  is_witnessed: boolean
+  /** The owners whose escalation was acknowledged with a key that has no name. */
+  unnamed: string[]
+  now_ms: number
+}
+
+export async function readBackground(sql: Sql, { customer_id, id }: ReadIncident): Promise<Background> {
+  return only(
+    await sql<Background[]>`
+      select coalesce(i.domain,
+          case when m.target_generation = 1 or i.resolved_at is null then ${namedDomain(sql)} end) as domain,
+        i.witnessed_at is not null as is_witnessed, clock_timestamp() as now_ms,
+        array(select owner_id::text from escalations where subject_id = i.id and acknowledged_by_unnamed_key)
+          as unnamed
+      from incidents i join monitors m on m.customer_id = i.customer_id and m.id = i.monitor_id
+      where i.customer_id = ${customer_id} and i.id = ${id}`,
+  )
+}
+
+export type AccountEvent = {
+  type: Hold | 'opened' | 'confirmed' | 'witnessed' | 'cause_changed' | 'resolved'
+  detail: { cause?: { text: string }; over_before_heard?: boolean; delay?: Delay }
+}
+
+/** The first of each type. */
+export function listAccountEvents(sql: Sql, { customer_id, id }: ReadIncident): Promise<AccountEvent[]> {
+  const types: AccountEvent['type'][] = [
+    ...holds,
+    'opened',
+    'confirmed',
+    'witnessed',
+    'cause_changed',
+    'resolved',
+  ]
+  return sql<AccountEvent[]>`
+    select distinct on (type) type, detail from incident_events
+    where customer_id = ${customer_id} and incident_id = ${id} and type = any(${types}::text[])
+    order by type, id`
+}
+
+/**
+ * For each destination the first alert that went out, or else the latest. An alert that took the place of an
+ * unsent one was due when that was.
+ */
+export function listSentAlerts(sql: Sql, { customer_id, id }: ReadIncident, reader: Reader) {
+  const isVisible =
+    reader === 'operator' ? sql`true` : sql`p.customer_id = ${customer_id} and p.recipient <> 'operator'`
+  return sql<SentAlert[]>`
+    select distinct on (side, p.address, p.channel)
+      case when p.recipient = 'operator' then 'operator' when p.customer_id = ${teamId} then 'team'
+        else 'customer' end as side,
+      coalesce(c.id::text, p.recipient) as person_id, c.name, p.channel, m.state, m.delivery,
+      m.accepted_at as accepted_ms, m.delivered_at as delivered_ms,
+      min(m.created_at) over (partition by p.recipient, p.address, p.kind, p.round, p.step) as due_ms
+    from pages p
+    cross join lateral (select * from pages where id = coalesce(p.merged_into, p.id) offset 0) m
+    left join contact_methods cm on cm.customer_id = p.customer_id and cm.id = p.contact_method_id
+    left join contacts c on c.customer_id = cm.customer_id and c.id = cm.contact_id
+    where p.incident_id = ${id} and p.kind in ('down', 'unconfirmed', 'past') and ${isVisible}
+      and not ${isCoveredAlert(sql, 'p')}
+    order by side, p.address, p.channel, p.kind = 'unconfirmed',
+      case when m.state = 'accepted' and coalesce(m.delivery, '') not in ('failed', 'unanswered')
+        then m.accepted_at end,
+      m.state = 'cancelled', m.created_at desc`
+}
+
+const namesMax = 3
+
+type Neighbor = { monitor_name: string; customer_id: string; customer_name: string; count: number }
+
+/** The first few other monitors that were down at the same server at the same time, and their number. */
+export async function listNeighbors(sql: Sql, incident: ReadIncident, reader: Reader): Promise<Neighbor[]> {
+  const { customer_id, id, monitor_id, server, since_at, resolved_at } = incident
+  if (incident.kind !== 'down' || server === null) return []
+  // Only the ids have an index that begins with the customer, and they tell when an incident was opened.
+  const idMs = Number.parseInt(id.slice(0, 8) + id.slice(9, 13), 16)
+  return await sql<Neighbor[]>`
+    select m.name as monitor_name, c.id as customer_id, c.name as customer_name, first.count
+    from (
+      select *, count(*) over ()::int as count from (
+        select distinct customer_id, monitor_id from incidents
+        where ${reader === 'operator' ? sql`true` : sql`customer_id = ${customer_id}`}
+          and id between first_id_at(${idMs - dayMs}) and first_id_at(${idMs + dayMs})
+          and server = ${server} and kind = 'down' and monitor_id <> ${monitor_id}
+          and since_at <= coalesce(${incident.first_pass_at ?? resolved_at}::timestamptz, 'infinity')
+          and coalesce(first_pass_at, resolved_at, 'infinity') >= ${since_at}) others
+      order by customer_id <> ${customer_id}, monitor_id limit ${namesMax}) first
+    join monitors m on m.customer_id = first.customer_id and m.id = first.monitor_id
+    join customers c on c.id = first.customer_id
+    order by c.id <> ${customer_id}, c.name, m.name`
+}
