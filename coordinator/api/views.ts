@@ -61,6 +61,7 @@ function placeOf({ outcome, detail, late_rtt_ms }: ResultRow, legs: Legs | null)
 export const showNotification = ({ recipient: _, ...row }: NotificationRow): Static<typeof Notification> => ({
   ...row,
   address: numberOf(row.address),
+  first_due_at: isoTime(row.first_due_at),
   due_at: isoTime(row.due_at),
   accepted_at: isoOrNull(row.accepted_at),
 })

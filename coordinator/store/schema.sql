@@ -1097,6 +1097,9 @@ create table pages (
   drill_id uuid,
   gateway_fingerprint text,
   delivered_at timestamptz,
+  first_due_at timestamptz,
+  last_failure text,
+  contact_id uuid,
   unique (customer_id, id)
 );
 create index pages_about_destinations on pages (created_at)
@@ -1105,6 +1108,7 @@ create index pages_answered on pages (address, answered_at) where answered_at is
 create index pages_answered_by_gateway on pages (gateway_fingerprint, accepted_at)
   where answered_at is not null and doubts = 0;
 create index pages_by_acceptance on pages (accepted_at) where accepted_at is not null;
+create index pages_by_contact on pages (contact_id, id) where contact_id is not null;
 create index pages_by_creation on pages (created_at);
 create index pages_by_customer on pages (customer_id, incident_id);
 create index pages_by_drill on pages (drill_id) where drill_id is not null;

@@ -693,6 +693,9 @@ export type Tables = {
     drill_id: string | null
     gateway_fingerprint: string | null
     delivered_at: number | null
+    first_due_at: number | null
+    last_failure: string | null
+    contact_id: string | null
   }
   pauses: {
     customer_id: string

@@ -13,6 +13,9 @@ const NotificationsQuery = query({
   finding_id: Type.Optional(
     field(Id, 'List the notifications about this warning. Without it, those about incidents are listed'),
   ),
+  contact_id: Type.Optional(
+    field(Id, "List what was sent to this contact's destinations, including warnings and drills"),
+  ),
 })
 
 export function registerNotifications(app: ApiServer, context: ApiContext): void {

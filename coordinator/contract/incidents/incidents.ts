@@ -199,6 +199,7 @@ export type IncidentEventType =
   | 'policy_exhausted'
   | 'policy_changed'
   | 'page_accepted'
+  | 'page_attempt_failed'
   | 'page_failed'
   | 'page_cancelled'
   | 'page_delivered'

@@ -19,7 +19,7 @@ import {
 export const Notification = Type.Object({
   id: field(Id, 'The id of the notification', '01a2091d-8c3a-730a-965e-da32dae44550'),
   customer_id: CustomerId,
-  incident_id: field(orNull(IncidentId), 'The incident; null for a notification about a warning'),
+  incident_id: field(orNull(IncidentId), 'The incident; null for a notification about a warning or drill'),
   finding_id: field(orNull(Id), 'The warning that it is about; null if none', null),
   kind: field(
     Text,
@@ -31,6 +31,12 @@ export const Notification = Type.Object({
       '(mass outage, and its end during the hold), `blind` and `blind_resolved` ' +
       '(monitoring outage and its end), `sms_exceeded` (a customer exceeded their SMS allowance)',
     'down',
+  ),
+  ending: field(
+    Type.Union([oneOf('resolved', 'closed', 'mixed'), Type.Null()]),
+    'What `resolved` and `unconfirmed_resolved` report; otherwise null. `closed`: no recovery was seen. ' +
+      '`mixed`: the message is about several incidents, of which only some have recovered',
+    null,
   ),
   step: field(Int, 'The step of the escalation policy, counted from 0', 0),
   round: field(Int, 'How many times the policy had been repeated, counted from 0', 0),
@@ -59,7 +65,12 @@ export const Notification = Type.Object({
       'came within 5 minutes. Null if none was requested',
     'delivered',
   ),
-  due_at: field(Time, 'When it is due to be sent', at('15:54:21.114')),
+  first_due_at: field(
+    Time,
+    'When it, or an undelivered message that it replaces, was first due. Its delay counts from here',
+    at('15:54:21.114'),
+  ),
+  due_at: field(Time, 'When it is due to be sent. Each retry moves it', at('15:54:21.114')),
   accepted_at: field(orNull(Time), 'When a gateway accepted it; null if none has', at('15:54:22.020')),
   gateway: field(
     orNull(Text),
@@ -75,6 +86,11 @@ export const Notification = Type.Object({
   last_error: field(
     orNull(Text),
     'The error of the last failed attempt, or why a warning is held back; otherwise null',
+    null,
+  ),
+  last_failure: field(
+    orNull(Text),
+    'The error of the last failed attempt, also if a later attempt or another gateway succeeded',
     null,
   ),
 })

@@ -33,6 +33,8 @@ export type Entry = Destination & {
   in_doubt: boolean
   is_update: boolean
   written_ms: number
+  /** If that was before `written_ms` (first-due.ts). */
+  first_due_ms?: number | null
   sent_ms: number | null
   error: string | null
 }

@@ -29,7 +29,10 @@ import { eventAbout } from './wording.ts'
 export const recheckMs = 5 * minuteMs
 
 /** `subjects`: copies, with their new progress. */
-export type Plan = Pick<RunOutput, 'messages' | 'cancelled' | 'carried' | 'events' | 'nextRuns'> & {
+export type Plan = Pick<
+  RunOutput,
+  'messages' | 'cancelled' | 'carried' | 'events' | 'nextRuns' | 'stepsDue'
+> & {
   subjects: Subject[]
 }
 

@@ -48,6 +48,8 @@ export class RunOutput {
   readonly events: { subject: Subject; type: LogEventType; detail: Record<string, unknown> }[] = []
   /** The time of the next run, by subject id. A subject without an entry is finished. */
   readonly nextRuns = new Map<string, number>()
+  /** By subject id and address, for the steps of this run. `is_held`: by the mass-outage hold. */
+  readonly stepsDue = new Map<string, Map<string, { due_ms: number; is_held: boolean }>>()
   readonly #isTeam: boolean
   readonly #latestMs: number
 

@@ -44,11 +44,18 @@ function advance(context: Context, subject: Subject, policy: Policy, leaders: Ma
   const { progress } = subject
   const isFirstRun = progress.last === undefined
   const wasExhausted = !isFirstRun && progress.next === undefined
-  if (isFirstRun) start(context, subject, policy, leaders.get(policy.id))
+  if (isFirstRun) {
+    const due_ms = nextStep(context, subject, policy)?.due_ms ?? out.nowMs
+    start(context, subject, policy, leaders.get(policy.id))
+    const is_held = progress.logged_hold?.kind === 'mass_outage'
+    noteDue(context, subject, [...dueMethods(context, subject, policy).values()], { due_ms, is_held })
+  }
   catchUp(context, subject, policy, subject.is_edited && !isFirstRun)
   let next = nextStep(context, subject, policy)
   while (next !== null && next.due_ms <= out.nowMs) {
     takeStep(context, subject, policy, next)
+    const methods = context.recipients.methodsOf(policy.steps[next.step])
+    noteDue(context, subject, methods, { due_ms: next.due_ms, is_held: false })
     next = nextStep(context, subject, policy)
   }
   progress.next = next ?? undefined
@@ -56,6 +63,17 @@ function advance(context: Context, subject: Subject, policy: Policy, leaders: Ma
   if (next !== null) out.scheduleRun(subject, next.due_ms)
   else if (!wasExhausted) out.log(subject, 'policy_exhausted')
   if (!leaders.has(policy.id) && isJoinable(subject, out.nowMs)) leaders.set(policy.id, subject)
+}
+
+/** Of several steps with one destination, the first counts. */
+function noteDue(
+  { out }: Context,
+  { id }: Subject,
+  methods: readonly Method[],
+  due: { due_ms: number; is_held: boolean },
+): void {
+  const added = methods.map(({ address }) => [address, due] as const)
+  out.stepsDue.set(id, new Map([...added, ...(out.stepsDue.get(id) ?? [])]))
 }
 
 const isJoinable = ({ incident, progress: { next, last } }: Subject, nowMs: number): boolean =>

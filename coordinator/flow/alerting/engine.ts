@@ -10,6 +10,7 @@
 import { mapInTurns } from '../../../common/in-turns.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { teamId } from '../../core/access/team.ts'
+import { firstDueMs } from '../../core/alerting/first-due.ts'
 import { type Plan, planAlerts } from '../../core/alerting/plan.ts'
 import type { Message } from '../../core/alerting/run-output.ts'
 import { type SystemFacts, systemFacts } from '../../core/monitors/mail-system.ts'
@@ -48,7 +49,7 @@ export async function runEngine(tx: Transaction, due: DueReviews, limits: Review
   const loaded = await loadReview(tx, due, limits)
   const review = { ...loaded, ...(await applySafeguards(tx, due.owner_id, loaded)) }
   const plan = planAlerts(review)
-  await save(tx, due.owner_id, review, plan)
+  await save(tx, due, review, plan)
   return plan.messages.some(({ lines: [{ kind }], is_update }) => kind === 'down' && !is_update)
 }
 
@@ -74,8 +75,10 @@ export const reviewOwner = (
 
 export const reviewTask = { module: import.meta.url, run: reviewOwner }
 
-async function save(tx: Transaction, ownerId: string, review: LoadedReview, plan: Plan): Promise<void> {
+async function save(tx: Transaction, due: DueReviews, review: LoadedReview, plan: Plan): Promise<void> {
   const { sql, runtime } = tx
+  const { owner_id: ownerId, now_ms } = due
+  const run = { ...plan, now_ms, due_ms: due.reviews[0]?.due_ms ?? now_ms }
   const { messages, events, subjects, nextRuns } = plan
   const cancelled = await cancelNotifications(sql, [...plan.cancelled])
   const withdrawn = subjects.flatMap((subject) =>
@@ -101,6 +104,7 @@ async function save(tx: Transaction, ownerId: string, review: LoadedReview, plan
       kind,
       step,
       round,
+      first_due_ms: firstDueMs({ subject, kind }, to.address, run),
       about_id: subject.customer.id,
       incident_id: subject.incident && subject.id,
       drill_id: subject.drill ? subject.id : null,

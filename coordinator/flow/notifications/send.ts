@@ -9,6 +9,7 @@ import { teamId } from '../../core/access/team.ts'
 import { isBeyondPlan } from '../../core/alerting/drill-limits.ts'
 import { isMinor } from '../../core/notifications/alert.ts'
 import { perDayMax } from '../../core/notifications/channels.ts'
+import { coveredFailure, nextFailure } from '../../core/notifications/failed-attempts.ts'
 import { describeAlert, wholeText } from '../../core/notifications/message.ts'
 import { customerToName, inTimeZone } from '../../core/notifications/reader.ts'
 import { heldForMs, isTooLate, retryInMs } from '../../core/notifications/retries.ts'
@@ -25,6 +26,7 @@ import {
   readSendingFacts,
   type SendingFacts,
 } from '../../store/notifications/destinations.ts'
+import { listLoggedFailures } from '../../store/notifications/failed-attempts.ts'
 import {
   acceptNotification,
   type ClaimedNotification,
@@ -195,10 +197,12 @@ async function recordSent(
   return await byIndex(database.system, async (sql) => {
     const tx = { ...context, sql }
     if (outcome === 'accepted') {
-      const accepted = { gateway, carrier, providerId, text, givesReceipt }
+      const failure = coveredFailure(sent.attempts ?? [])
+      const accepted = { gateway, carrier, providerId, text, givesReceipt, failure }
       await acceptNotification(sql, notification, coordinatorId, accepted)
       // A gateway also accepts messages to a dead number, so wait for the receipt if there is one.
       if (!givesReceipt) await clearFailures(sql, key)
+      if (failure !== null) await logFailedAttempt(tx, notification, { error: failure, moves_on: true })
       return await logOutcome(tx, notification, 'page_accepted', { gateway, ...tried })
     }
     const pauseMs =
@@ -207,17 +211,28 @@ async function recordSent(
         : null
     const heldMs = heldForMs(sent.retryAfterMs ?? 0)
     const delayMs = pauseMs === null ? null : Math.max(pauseMs, heldMs)
-    await failAttempt(sql, notification, coordinatorId, {
-      delayMs,
-      error,
-      inDoubt: sent.inDoubt ?? outcome === 'unknown',
-    })
+    const inDoubt = sent.inDoubt ?? outcome === 'unknown'
+    await failAttempt(sql, notification, coordinatorId, { delayMs, error, inDoubt })
     const { channel, kind } = notification
     if (!sent.isWithheld && blamesDestination)
       await recordFailure(tx, key, { ...sent, channel, isMonthlyTest: kind === 'test' })
-    if (delayMs === null) await logOutcome(tx, notification, 'page_failed', { error, ...tried })
-    else if (!isMinor(notification)) await holdDestination(sql, key, heldMs)
+    if (delayMs === null) return await logOutcome(tx, notification, 'page_failed', { error, ...tried })
+    if (!isMinor(notification)) await holdDestination(sql, key, heldMs)
+    await logFailedAttempt(tx, notification, { error, ...(inDoubt && { in_doubt: true }) })
   })
+}
+
+/** For an attempt that another one follows. The operator's destinations are not the customer's to see. */
+async function logFailedAttempt(
+  tx: Transaction,
+  notification: ClaimedNotification,
+  detail: { error: string; moves_on?: true; in_doubt?: true },
+): Promise<void> {
+  const { customer_id, incident_id, recipient, address } = notification
+  if (customer_id === null || customer_id === teamId || incident_id === null || recipient === 'operator')
+    return
+  const failure = nextFailure(await listLoggedFailures(tx.sql, customer_id, incident_id), address)
+  if (failure !== null) await logOutcome(tx, notification, 'page_attempt_failed', { ...detail, ...failure })
 }
 
 /** The team's notifications are left out, because the customer can read the incident's log. */

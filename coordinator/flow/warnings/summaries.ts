@@ -47,6 +47,6 @@ async function sendSummary(tx: Transaction, to: DueSummary): Promise<void> {
     { kind: 'warning', alert },
     to,
   )
-  await insertNotifications(sql, [{ ...message, id }], now_ms)
+  await insertNotifications(sql, [{ ...message, id, first_due_ms: Math.max(dueMs, to.due_at) }], now_ms)
   await mergeGatheredWarnings(sql, id)
 }

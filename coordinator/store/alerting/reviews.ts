@@ -7,7 +7,9 @@ import { customerName, monitorName } from '../queues/names.ts'
 import type { Tables } from '../tables.ts'
 import { reviewsOfUnsent } from '../warnings/reviews.ts'
 
-export type Review = Pick<Tables['alert_reviews'], 'customer_id' | 'owner_id' | 'subject_id'>
+export type Review = Pick<Tables['alert_reviews'], 'customer_id' | 'owner_id' | 'subject_id'> & {
+  due_ms?: number
+}
 
 /** An item is one owner's requests about one subject, or about one customer's edits. */
 export const keyOfReview = ({ owner_id, subject_id, customer_id }: Review): string =>
@@ -129,7 +131,7 @@ export const takeDueReviews = (sql: Sql, { isDue }: Selection, ownerId: string):
       where ${isDue} order by due_at limit ${reviewsAtOnce}),
     edits as (
       delete from alert_reviews where ctid = any(array(select place from due where subject_id is null)))
-    select customer_id, owner_id, subject_id from due order by due_at`
+    select customer_id, owner_id, subject_id, due_at as due_ms from due order by due_at`
 
 /** Leaves an edit for later engine runs to apply to these subjects. */
 export async function deferEdit(sql: Sql, ownerId: string, ids: readonly string[]): Promise<void> {

@@ -149,7 +149,8 @@ export async function readLog(
         p.contact_method_id, p.channel, p.address, p.kind, m.is_update, m.doubts > 0 as in_doubt,
         case when m.state <> 'accepted' then m.state when m.delivery = 'failed' then 'failed' else 'sent' end
           as state,
-        p.created_at as written_ms, m.accepted_at as sent_ms, m.last_error as error
+        p.created_at as written_ms, p.first_due_at as first_due_ms, m.accepted_at as sent_ms,
+        m.last_error as error
       -- One index for each kind of subject. With "or", it would read all of the owner's notifications.
       from (
         select * from pages where incident_id = any(${ids}::uuid[])

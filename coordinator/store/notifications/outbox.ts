@@ -2,6 +2,7 @@
  * The outbox, which is also the notification log. A message about several subjects has a row for each: the
  * first is sent, and the others are `merged_into` it and share its outcome.
  */
+import { isoTime } from '../../../common/durations.ts'
 import { storable } from '../../../common/storable.ts'
 import type { Destination } from '../../core/alerting/inputs.ts'
 import { type Alert, minorKinds, type NotificationKind } from '../../core/notifications/alert.ts'
@@ -29,6 +30,8 @@ export type NewNotification = Destination &
     merged_into?: Tables['pages']['merged_into']
     listed?: Tables['pages']['listed']
     is_update?: Tables['pages']['is_update']
+    /** If it was due before it is written. */
+    first_due_ms?: number
   }
 
 type Changed = Pick<Tables['pages'], 'id' | 'customer_id' | 'incident_id'>
@@ -58,15 +61,27 @@ export async function insertNotifications(
 async function insertSome(sql: Sql, notifications: NewNotification[], nowMs: number): Promise<void> {
   const columns = sql`id, customer_id, about_id, incident_id, finding_id, kind, step, round, recipient,
     contact_method_id, channel, address, facts, text, merged_into, listed, drill_id`
+  const rows = notifications.map(({ first_due_ms = nowMs, ...row }) => ({
+    ...row,
+    first_due_at: first_due_ms < nowMs ? isoTime(first_due_ms) : null,
+  }))
   await Promise.all([
     sql`
-      insert into pages (${columns}, is_update, created_at, due_at)
-      select ${columns}, is_update is true, ${nowMs}, now()
-      from jsonb_populate_recordset(null::pages, ${sql.json(storable(notifications) as never)})`,
+      insert into pages (${columns}, first_due_at, contact_id, is_update, created_at, due_at)
+      select ${columns}, first_due_at, ${contactOfNew(sql)}, is_update is true, ${nowMs}, now()
+      from jsonb_populate_recordset(null::pages, ${sql.json(storable(rows) as never)}) n`,
     announceNotifications(sql, notifications),
     announce(sql, 'pages'),
   ])
 }
+
+/** Of a message `n`. The end of an incident also goes to a method that has been removed since the alert. */
+const contactOfNew = (sql: Sql) => sql`
+  case when n.merged_into is null and n.contact_method_id is not null then coalesce(
+    (select contact_id from contact_methods where customer_id = n.customer_id and id = n.contact_method_id),
+    (select contact_id from pages
+      where incident_id = n.incident_id and contact_method_id = n.contact_method_id and contact_id is not null
+      limit 1)) end`
 
 /** Logs messages that were sent earlier as the alerts of further incidents. Nothing is sent. */
 export async function carryNotifications(
@@ -75,7 +90,7 @@ export async function carryNotifications(
 ): Promise<void> {
   if (rows.length === 0) return
   const copied = sql`customer_id, step, round, recipient, contact_method_id, channel, address, text, state,
-    created_at, due_at, accepted_at, gateway, delivery, doubts`
+    created_at, first_due_at, due_at, accepted_at, gateway, delivery, doubts`
   const added = await sql<Changed[]>`
     insert into pages (id, about_id, incident_id, merged_into, kind, ${copied})
     select r.*, 'down', ${copied}
@@ -90,9 +105,9 @@ export async function carryNotifications(
 export async function mergeGatheredWarnings(sql: Sql, messageId: string): Promise<void> {
   await sql`
     insert into pages (id, about_id, finding_id, merged_into, customer_id, kind, step, round, recipient,
-      contact_method_id, channel, address, text, created_at, due_at)
+      contact_method_id, channel, address, text, created_at, first_due_at, due_at)
     select g.id, g.about_id, g.finding_id, p.id, p.customer_id, p.kind, p.step, p.round, p.recipient,
-      p.contact_method_id, p.channel, p.address, p.text, p.created_at, p.due_at
+      p.contact_method_id, p.channel, p.address, p.text, p.created_at, p.first_due_at, p.due_at
     from pages p join gathered_warnings g on g.message_id = p.id and g.finding_id <> p.finding_id
     where p.id = ${messageId}`
 }
@@ -150,6 +165,8 @@ type Accepted = {
   providerId: string | null
   text: string
   givesReceipt: boolean
+  /** Of the gateways that were tried first. */
+  failure: string | null
 }
 
 export const acceptNotification = (
@@ -165,6 +182,7 @@ export const acceptNotification = (
     sql`state = 'accepted', accepted_at = clock_timestamp(), gateway = ${accepted.gateway},
       gateway_fingerprint = coalesce(${accepted.carrier}, gateway_fingerprint),
       provider_id = ${accepted.providerId}, text = ${accepted.text}, last_error = null,
+      last_failure = coalesce(${accepted.failure}, last_failure),
       delivery = ${accepted.givesReceipt ? 'awaited' : null},
       receipt_due_at = case when receipts <> '{}' then now() when ${accepted.givesReceipt}::boolean
         then clock_timestamp() + ${receiptMsMax} * interval '1 millisecond' end`,
@@ -181,7 +199,7 @@ export const failAttempt = (
     sql,
     notification,
     coordinatorId,
-    sql`state = ${delayMs === null ? 'failed' : 'pending'}, last_error = ${error},
+    sql`state = ${delayMs === null ? 'failed' : 'pending'}, last_error = ${error}, last_failure = ${error},
       due_at = now() + ${delayMs ?? 0} * interval '1 millisecond', doubts = doubts + ${inDoubt ? 1 : 0}`,
   )
 

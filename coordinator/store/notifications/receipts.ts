@@ -67,8 +67,9 @@ export async function keepWaiting(sql: Sql, id: string): Promise<void> {
 
 export async function changeDelivery(sql: Sql, id: string, change: DeliveryChange): Promise<void> {
   const { delivery, gateway, said, failsOver } = change
-  const error = delivery === 'failed' ? sql`, last_error = ${`${gateway}: ${said}`}` : sql``
   const arrival = delivery === 'delivered' ? sql`, delivered_at = clock_timestamp()` : sql``
+  const failure = `${gateway}: ${said}`
+  const error = delivery === 'failed' ? sql`, last_error = ${failure}, last_failure = ${failure}` : sql``
   const again = failsOver ? sql`, state = 'pending', due_at = now()` : sql``
   await changeNotifications(
     sql,

@@ -27,7 +27,7 @@ export async function readBacklog(sql: Sql): Promise<Backlog> {
   const stateOf = await queueStatesOf(sql, [monitorsToEvaluate, alertReviews, monitorsToAssign])()
   const lagS = (rows: DueRows) => Math.max(0, stateOf(rows).lag_ms ?? 0) / 1000
   const [unsent] = await sql<{ age_s: number | null }[]>`
-    select extract(epoch from now() - min(created_at))::float8 as age_s from pages
+    select extract(epoch from now() - min(least(first_due_at, created_at)))::float8 as age_s from pages
     -- A customer's dead webhook is not this installation's problem.
     where state in ('pending', 'sending') and merged_into is null and channel in ('sms', 'email', 'voice')
       and not ${isHeld(sql)} and not ${isMinor(sql)}`

@@ -106,7 +106,8 @@ const failure = (sql: Sql, order: Part): Part => sql`
 const lastEvent = (sql: Sql): Part => sql`(
   select type from incident_events v
   where v.customer_id = m.customer_id and v.incident_id = m.incident_id
-    and type not in ('page_accepted', 'page_cancelled', 'policy_exhausted', 'diagnosed', 'returned_late')
+    and type not in ('page_accepted', 'page_attempt_failed', 'page_cancelled', 'policy_exhausted',
+      'diagnosed', 'returned_late')
   order by v.id desc limit 1)`
 
 const serversOf = (sql: Sql): Part => sql`

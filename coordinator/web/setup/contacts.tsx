@@ -8,6 +8,7 @@ import { useLoad } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
 import { channelTitle } from '../text/destinations.ts'
 import type { Collection } from './collection.tsx'
+import { ContactAlerts } from './contact-alerts.tsx'
 
 export const contacts: Collection<Contact> = {
   path: 'contacts',
@@ -53,6 +54,7 @@ export const contacts: Collection<Contact> = {
       </Panel>
     )
   },
+  Related: ContactAlerts,
   DeleteWarning: () => (
     <p>
       This deletes the contact and all of its methods. Notifications already sent are kept with their

@@ -169,7 +169,9 @@ export const notificationsInOrder = (notifications: Iterable<Notification>): Not
   [
     ...new Map([...notifications].map((notification) => [messageOf(notification), notification])).values(),
   ].sort(
-    (a, b) => compareText(b.accepted_at ?? b.due_at, a.accepted_at ?? a.due_at) || compareText(b.id, a.id),
+    (a, b) =>
+      compareText(b.accepted_at ?? b.first_due_at, a.accepted_at ?? a.first_due_at) ||
+      compareText(b.id, a.id),
   )
 
 /** A deduplication key, so that notifications sent as one summary are shown once. */

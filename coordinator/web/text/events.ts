@@ -8,6 +8,7 @@ import type { ReplyOutcome } from '../../core/sms/reply.ts'
 import { asSentence } from '../api/problem.ts'
 import type { IncidentEvent, IncidentLocation, Interval } from '../api/resources.ts'
 import { channelName } from './destinations.ts'
+import { failedAttemptText, failedAttemptTitle } from './failed-attempts.ts'
 import { type KindText, textForKind } from './kinds.ts'
 import { intervalText } from './legs.ts'
 import { plainFacts } from './plain-facts.ts'
@@ -52,6 +53,7 @@ const titles: Record<IncidentEventType, (detail: Detail) => KindText> = {
   },
   page_accepted: (detail) =>
     byChannel(detail, 'sent') ?? `SMS accepted by ${nonEmptyText(detail.gateway) ?? 'the gateway'}`,
+  page_attempt_failed: failedAttemptTitle,
   page_failed: (detail) => byChannel(detail, 'not sent') ?? 'No gateway accepted the SMS',
   page_cancelled: (detail) =>
     nonEmptyText(detail.channel) === null ? 'SMS cancelled' : 'Notification cancelled',
@@ -106,6 +108,7 @@ const texts: Partial<Record<IncidentEventType, (detail: Detail) => string | null
   no_policy: () => 'The monitor has no escalation policy. Edit the monitor to choose one.',
   all_clear_waits: () => 'The monitor is flapping, so people get it once tests have kept passing.',
   page_accepted: (detail) => toWhom(detail),
+  page_attempt_failed: failedAttemptText,
   page_failed: (detail) => [toWhom(detail), nonEmptyText(detail.error)].filter(Boolean).join(': ') || null,
   reply_received: ({ outcome }) => replyOutcomes[outcome as ReplyOutcome] ?? null,
   diagnosed: causeText,

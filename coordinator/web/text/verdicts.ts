@@ -149,7 +149,7 @@ const deliveryStates: Record<NonNullable<Notification['delivery']>, Mark> = {
   missing: mark('warn', 'dash', 'no receipt', 'No delivery receipt came. It may or may not have arrived.'),
 }
 
-/** Labels for the notification kinds. `resolved` includes incidents that were resolved manually. */
+/** Labels for the notification kinds. */
 const notificationKinds: Record<NotificationKind, string> = {
   down: 'Down',
   diagnosis: 'Diagnosis',
@@ -211,8 +211,11 @@ export const notificationMark = (state: Notification['state']): Mark =>
   notificationStates[state] ?? unknownMark(state)
 export const deliveryMark = (state: NonNullable<Notification['delivery']>): Mark =>
   deliveryStates[state] ?? unknownMark(state)
-export const notificationWord = ({ kind }: Pick<Notification, 'kind'>): string =>
-  notificationKinds[kind as NotificationKind] ?? humanise(kind)
+export function notificationWord({ kind, ending }: Pick<Notification, 'kind' | 'ending'>): string {
+  if (ending === 'closed') return 'Closed'
+  if (ending === 'mixed') return 'Resolved or closed'
+  return notificationKinds[kind as NotificationKind] ?? humanise(kind)
+}
 export const probeMark = (state: Probe['state']): Mark => probeStates[state] ?? unknownMark(state)
 
 /** `responder_silent` → `Responder silent`; a sentence stays as it is. */

@@ -35,6 +35,7 @@ const accepted = {
   providerId: null,
   text: '(repeat) DOWN',
   givesReceipt: false,
+  failure: null,
 }
 
 async function claimed(): Promise<ClaimedNotification> {

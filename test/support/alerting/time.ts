@@ -17,7 +17,7 @@ export async function passAlertTime(admin: Sql, seconds: number, customerId?: st
   await admin`update findings set ${earlier('opened_at')} where escalates and ${whose()}`
   await admin`update drills set ${earlier('started_at', 'ends_at')} where ${whose()}`
   await admin`update alert_reviews set ${earlier('due_at')} where ${whose()}`
-  await admin`update pages set ${earlier('created_at', 'accepted_at')}
+  await admin`update pages set ${earlier('created_at', 'first_due_at', 'accepted_at')}
   where ${whose()} or ${whose('about_id')}`
   await admin`update pages set ${earlier('due_at', 'claimed_until')}`
   await admin`update failed_items set ${earlier('retry_at')}`

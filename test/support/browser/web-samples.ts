@@ -166,11 +166,14 @@ export const sampleNotification = (given: Partial<Notification> = {}): Notificat
   address: '+61 491 570 156',
   text: 'DOWN Head office mail',
   state: 'accepted',
+  ending: null,
+  first_due_at: at(50),
   due_at: at(50),
   accepted_at: at(49),
   gateway: 'kannel',
   attempts: 1,
   last_error: null,
+  last_failure: null,
   ...given,
 })
 

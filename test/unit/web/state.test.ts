@@ -305,7 +305,7 @@ describe('sort orders', () => {
     expect(
       notificationsInOrder([
         sampleNotification(),
-        sampleNotification({ id: 's2', accepted_at: null, due_at: at(5) }),
+        sampleNotification({ id: 's2', accepted_at: null, first_due_at: at(5) }),
       ]).map(({ id }) => id),
     ).toEqual(['s2', 's1'])
   })

@@ -278,7 +278,7 @@ describe('notifications', () => {
     ['past', 'Past outage'],
     ['blind_resolved', 'Monitoring restored'],
     ['carrier_pigeon', 'Carrier pigeon'],
-  ])('of the kind %s are called %s', (kind, word) => expect(notificationWord({ kind })).toBe(word))
+  ])('of the kind %s are called %s', (kind, word) => expect(notificationWord({ kind, ending: null })).toBe(word))
 })
 
 describe('unknown values from a newer coordinator', () => {
