@@ -14,7 +14,7 @@ const columns = {
   ),
   incidents: names(
     'customer_name monitor_name started_at ended_at duration_s down_s acknowledged_after_s ' +
-      'confirmed cause id',
+      'confirmed cause id closed',
   ),
   customers: names(
     'customer_name first_day last_day time_zone service_level monitors monitors_at_end sms test_sms ' +

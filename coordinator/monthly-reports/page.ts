@@ -159,7 +159,7 @@ function incidents({ incidents, incidents_total, time_zone }: MonthlyReport): Ht
   const rows = incidents.map(({ monitor_name, cause, confirmed, started_at, ended_at, ...one }) => [
     withNote(monitor_name, confirmed ? cause : `Unconfirmed: ${cause}`),
     html`<time>${timeText(started_at, time_zone)}</time>`,
-    `${lengthText(one.duration_s)}${ended_at === null ? ', ongoing' : ''}`,
+    `${lengthText(one.duration_s)}${ended_at === null ? ', ongoing' : one.closed ? ', then closed' : ''}`,
     lengthOrDash(one.down_s),
     one.acknowledged_after_s === null ? '–' : lengthText(one.acknowledged_after_s),
   ])
@@ -169,6 +169,9 @@ function incidents({ incidents, incidents_total, time_zone }: MonthlyReport): Ht
     table(['Monitor and cause', 'Started', '>Duration', '>Downtime', '>Acknowledged after'], rows),
     isReduced
       ? remark('Downtime is the part of an incident in this period and outside excluded time.')
+      : null,
+    incidents.some(({ closed }) => closed)
+      ? remark('“Then closed”: no recovery was seen, so the outage may have lasted longer.')
       : null,
     incidents_total > incidents.length
       ? remark(`These are the longest ${amount(incidents.length)} of ${amount(incidents_total)} incidents.`)

@@ -150,15 +150,15 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     expect(page.url()).toContain('/manual/docs/guides/reporter.html')
   })
 
-  it('resolves manually only after confirmation', async () => {
+  it('closes an incident manually only after confirmation', async () => {
     await scene.fail(own.roundTrip, failures.lost)
     await open()
     await path().toContain('MX Passed, Queue May be here, Mailbox May be here, Responder May be here')
-    await press('Resolve')
+    await press('Close incident')
     await press('Leave it open')
     expect(await api.admin`select from incidents where resolved_at is null`).toHaveLength(1)
-    await press('Resolve')
-    await press('Resolve now')
+    await press('Close incident')
+    await press('Close incident now')
     await headline('All 3 monitors are up')
     await page.getByRole('article').waitFor({ state: 'detached' })
   })

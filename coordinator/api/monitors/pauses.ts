@@ -17,7 +17,7 @@ const verbs = [
     word: 'Pause',
     body: NewPause,
     description:
-      'Tests stop, and an open incident is closed as if resolved manually. Paused time counts neither as ' +
+      'Tests stop, and an open incident is closed without a recovery. Paused time counts neither as ' +
       'up nor as down. Repeat the request to change the end time.',
   },
   {

@@ -25,7 +25,8 @@ function entriesOf(incident: PublicIncident, timeZone: string): Entry[] {
   const text = `${incidentTimes(incident, timeZone)}, ${zoneText(timeZone)}. ${affects(incident.monitors)}`
   const start = { key: `start ${started_at}`, at: started_at, title, text }
   if (ended_at === null) return [...written, start]
-  return [...written, { key: `end ${started_at}`, at: ended_at, title: `${title} (Ended)`, text }, start]
+  const endTitle = `${title} (${incident.closed ? 'Closed' : 'Ended'})`
+  return [...written, { key: `end ${started_at}`, at: ended_at, title: endTitle, text }, start]
 }
 
 export function renderFeed(page: PublicStatus): string {

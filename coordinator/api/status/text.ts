@@ -23,9 +23,12 @@ export function headline({ status, monitors }: PublicStatus): string {
   }[status]
 }
 
-export function incidentTimes({ kind, started_at, ended_at }: PublicIncident, timeZone: string): string {
-  if (ended_at === null) return `Since ${timeText(started_at, timeZone)}`
-  if (ended_at === started_at) return timeText(started_at, timeZone)
+export function incidentTimes(incident: PublicIncident, timeZone: string): string {
+  const { kind, started_at, ended_at, closed } = incident
+  const start = timeText(started_at, timeZone)
+  if (ended_at === null) return `Since ${start}`
+  if (closed) return `From ${start}, closed with no recovery seen on ${timeText(ended_at, timeZone)}`
+  if (ended_at === started_at) return start
   const length = outageLength(Date.parse(ended_at) - Date.parse(started_at))
   return spanText(started_at, ended_at, timeZone) + (kind === 'outage' ? ` (${length})` : '')
 }

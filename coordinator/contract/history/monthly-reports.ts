@@ -142,9 +142,10 @@ const Incident = Type.Object({
   started_at: field(Time, 'The earliest time at which it can have started', at('14:40:00.000')),
   ended_at: field(
     orNull(Time),
-    'The latest time at which it can have ended; null if open',
+    'The latest time at which it can have ended, or when it was closed; null if open',
     at('15:35:32.000'),
   ),
+  closed: field(Truth, 'Whether it was closed with no recovery seen, so that it may have gone on', false),
   duration_s: field(Num, 'The time between the two, or until now', 3332),
   down_s: field(Num, 'The part of it that counts as downtime in this report', 3332),
   acknowledged_after_s: field(orNull(Num), 'From its confirmation to the acknowledgement; null for none', 95),

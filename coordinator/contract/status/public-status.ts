@@ -27,6 +27,8 @@ const Incident = Type.Object({
   monitors: Texts,
   started_at: Text,
   ended_at: orNull(Text),
+  /** It was closed at `ended_at`, and no recovery was seen. */
+  closed: Type.Boolean(),
   updates: Type.Array(Type.Object({ at: Text, state: oneOf(...updateStates), text: Text })),
 })
 

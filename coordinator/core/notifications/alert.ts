@@ -72,7 +72,7 @@ export type NotificationFacts = OfCustomer &
 
 /** Reasons for closing an incident without knowing whether mail works again. */
 export const closings = {
-  resolved_by_hand: 'resolved manually',
+  resolved_by_hand: 'closed manually',
   monitor_deleted: 'no longer monitored',
   monitor_paused: 'monitoring is paused',
   target_changed: 'the target was changed',

@@ -305,7 +305,11 @@ function incidentDraft(alert: IncidentAlert): Draft {
         ]
       return ['recovery', 'CONFIRMED OK', { status: 'Enough probes are reporting, and tests pass.' }]
     case 'closed':
-      return ['info', 'CLOSED', { reason: closings[alert.by], ...lasted(alert.resolved_ms) }]
+      return [
+        'info',
+        'CLOSED',
+        { reason: closings[alert.by], status: 'No recovery was seen.', ...lasted(alert.resolved_ms) },
+      ]
     case 'past':
       return [
         'warning',

@@ -6,7 +6,7 @@ import type { ReplyOutcome } from './reply.ts'
 
 /** These follow the name of what the reply was about. */
 const aboutName: Partial<Record<ReplyOutcome, string>> = {
-  over: 'is over',
+  over: 'is no longer open',
   not_included: 'is escalated to other people',
 }
 

@@ -1,4 +1,4 @@
-/** The Acknowledge and Resolve buttons. */
+/** The Acknowledge and Close buttons. */
 
 import type { Incident } from '../api/resources.ts'
 import { apiUrl } from '../api/routes.ts'
@@ -29,15 +29,16 @@ export function IncidentActions({ incident }: { incident: Incident }) {
         </button>
       )}
       <Confirm
-        button="Resolve"
-        title={`Resolve ${incident.code} manually?`}
+        button="Close incident"
+        title={`Close ${incident.code} manually?`}
         no="Leave it open"
         act={post('resolve')}
       >
         {' '}
         <p>
-          This incident resolves automatically as soon as tests pass again. If you resolve it now and tests
-          keep failing, a new incident opens and alerts are sent again.
+          This incident resolves automatically as soon as tests pass again. If you close it now, it is
+          recorded as closed with no recovery seen. If tests keep failing, a new incident opens and alerts are
+          sent again.
         </p>
       </Confirm>{' '}
       <ActionError of={[acknowledging]} />

@@ -73,7 +73,7 @@ const titles: Record<IncidentEventType, (detail: Detail) => KindText> = {
     detail.over_before_heard === true
       ? 'Resolved: the outage ended before its results arrived'
       : { mail: 'Resolved: mail is working again', service: 'Resolved: the service is working again' },
-  resolved_by_hand: (detail) => `Resolved manually${byWhom(detail.by)}`,
+  resolved_by_hand: (detail) => `Closed manually${byWhom(detail.by)}`,
   monitor_deleted: (detail) => `Closed because the monitor was deleted${byWhom(detail.by)}`,
   monitor_paused: (detail) => `Closed because the monitor was paused${byWhom(detail.by)}`,
   target_changed: () => 'Closed because the monitor’s target was changed',
@@ -123,7 +123,7 @@ const texts: Partial<Record<IncidentEventType, (detail: Detail) => string | null
 const replyOutcomes: Record<ReplyOutcome, string> = {
   acknowledged: 'It acknowledged the incident.',
   already_acknowledged: 'The incident had been acknowledged before.',
-  over: 'The incident was over by then.',
+  over: 'The incident was no longer open by then.',
   not_included: 'It acknowledged nothing, because the escalation does not include its sender.',
   no_contact: 'It acknowledged nothing, because its number no longer belongs to a contact.',
   in_dashboard: 'It acknowledged nothing, because it followed a warning.',

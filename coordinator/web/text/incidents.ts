@@ -1,10 +1,23 @@
-/** Text for incidents: their duration and screen reader announcements. */
+/** Text for incidents: their duration, how they ended, and screen reader announcements. */
 import type { Outage } from '../../core/history/outage.ts'
+import { closings } from '../../core/notifications/alert.ts'
 import { outageDuration } from '../../core/text/uptime.ts'
 import { asSentence } from '../api/problem.ts'
 import type { Incident } from '../api/resources.ts'
 import { howLong, moment, timeOf } from './time.ts'
-import { evaluatedStatusMark } from './verdicts.ts'
+import { evaluatedStatusMark, type Mark } from './verdicts.ts'
+
+/** Null if it is open, or tests have ended it. */
+const closingOf = ({ ending }: Incident): string | null =>
+  ending === null || ending === 'resolved' ? null : closings[ending]
+
+/** For an incident that has ended. Only tests can resolve one: after anything else, mail may still fail. */
+export function endedMark(incident: Incident): Mark {
+  const closing = closingOf(incident)
+  if (closing === null)
+    return { tone: 'good', shape: 'check', word: 'Resolved', meaning: 'Tests have ended the incident.' }
+  return { tone: 'idle', shape: 'dash', word: 'Closed', meaning: asSentence(closing) }
+}
 
 /** Its outage or, if it is unconfirmed, its own times. */
 export function timesOfIncident({ outage, since_at, resolved_at }: Incident): Outage {
@@ -28,9 +41,16 @@ function incidentTimes(incident: Incident, nowMs: number): string {
   const start = moment(start_ms, nowMs)
   if (end_ms === null)
     return `since ${start}${is_upper_bound ? ' at the earliest' : ''} (${howLong(nowMs - start_ms)})`
+  if (closingOf(incident) !== null) return closedTimes(start_ms, closedMs(incident), nowMs)
   const length = outageDuration({ start_ms, end_ms, is_upper_bound })
   return `from ${start} to ${moment(end_ms, nowMs)} (${length})`
 }
+
+const closedMs = ({ resolved_at, opened_at }: Incident): number => timeOf(resolved_at ?? opened_at)
+
+/** It has no duration, because the outage may have gone on. */
+const closedTimes = (startMs: number, endMs: number, nowMs: number): string =>
+  `from ${moment(startMs, nowMs)}, closed at ${moment(endMs, nowMs)} with no recovery seen`
 
 /** Like `incidentSpan`, from the first start to the last end. `isNamed`: its status is shown beside it. */
 export function groupSpan(incidents: readonly Incident[], nowMs: number, isNamed: boolean): string {
@@ -38,6 +58,8 @@ export function groupSpan(incidents: readonly Incident[], nowMs: number, isNamed
   if (first === undefined) return ''
   if (isNamed && !first.flapping) return incidentTimes(first, nowMs)
   if (incidents.length === 1 || first.resolved_at === null) return incidentSpan(first, nowMs)
+  if (closingOf(first) !== null)
+    return `Down ${closedTimes(timesOfIncident(first).start_ms, Math.max(...incidents.map(closedMs)), nowMs)}`
   const endMs = Math.max(...incidents.map((incident) => timesOfIncident(incident).end_ms ?? nowMs))
   return `Down between ${moment(timesOfIncident(first).start_ms, nowMs)} and ${moment(endMs, nowMs)}`
 }
@@ -55,7 +77,7 @@ export function failingSentence({ kind, every_test_failed, resolved_at }: Incide
 
 /**
  * Screen reader announcements for the changes between two versions of an incident. An incident that is
- * already resolved when first loaded is not announced.
+ * already over when first loaded is not announced.
  */
 export function incidentAnnouncements(before: Incident | undefined, after: Incident): string[] {
   const name = incidentName(after)
@@ -71,6 +93,12 @@ export function incidentAnnouncements(before: Incident | undefined, after: Incid
   return news
 }
 
-export const endedAnnouncement = (incident: Incident): string => `${incidentName(incident)} is resolved.`
+/** Without an `ending`, it has only left the list of open incidents, and the reason is unknown. */
+export function endedAnnouncement(incident: Incident): string {
+  const name = incidentName(incident)
+  const closing = closingOf(incident)
+  if (closing !== null) return `${name} was closed: ${closing}. No recovery was seen.`
+  return incident.ending === null ? `${name} is no longer open.` : `${name} is resolved.`
+}
 
 const incidentName = ({ code, monitor_name }: Incident): string => `Incident ${code}, ${monitor_name}`

@@ -27,7 +27,7 @@ const decisionReasons: Record<EvaluationReason | 'flapping' | 'evaluation_fails'
   recovered: { mail: 'Mail is working again', service: 'The service is working again' },
   paused: 'No tests run and no alerts are sent',
   resumed: 'Resumed after a pause',
-  resolved_by_hand: 'Resolved manually',
+  resolved_by_hand: 'The incident was closed manually',
 }
 
 const verdictReasons: Record<VerdictReason | 'retest_awaited', KindText> = {

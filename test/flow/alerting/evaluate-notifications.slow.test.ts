@@ -514,7 +514,7 @@ describe('the end of an incident', () => {
     await inTransaction(monitor.context, (tx) => endIncidentByHand(tx, incident, 'resolved_by_hand'))
     await monitor.evaluate()
     await send(sending(sound))
-    expect(sound.sent[1]).toMatch(/CLOSED Mail of Example \S+ at .* resolved manually\. Code \w{4}$/)
+    expect(sound.sent[1]).toMatch(/CLOSED Mail of Example \S+ at .* closed manually\. Code \w{4}$/)
     expect(await monitor.incidents()).toMatchObject([{ closed: true }])
     // Only tests that started after the manual resolution count.
     await monitor.report('us', [{ outcome: 'timeout', agoS: 500, cause: 'open' }])

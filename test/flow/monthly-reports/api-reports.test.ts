@@ -71,6 +71,9 @@ test('an open outage misses the target, and open warnings are listed', async () 
     findings: [{ monitor_name: 'Mail' }],
   })
   expect((await report(`${lately}&format=html`)).body).toMatch(/Target of 99\.9\s% missed.*ongoing/s)
+  await api.admin`update incidents set resolved_at = now(), closed = true where monitor_id = ${monitor.id}`
+  expect((await report()).body.incidents).toMatchObject([{ closed: true }])
+  expect((await report(`${lately}&format=html`)).body).toMatch(/then closed.*no recovery was seen/s)
 })
 
 test.each(['=1+1', '+1', '-1', '@A1', 'a;=1', '<b>"Müller", Söhne</b>'])(

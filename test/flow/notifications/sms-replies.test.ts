@@ -53,7 +53,9 @@ describe('a reply that acknowledges nothing', () => {
     ])
     await monitor.recover()
     await phones.sentAfter()
-    expect(await phones.reply(alicesPhone, 'ok')).toEqual([expect.stringContaining('(shop.example) is over')])
+    expect(await phones.reply(alicesPhone, 'ok')).toEqual([
+      expect.stringContaining('(shop.example) is no longer open'),
+    ])
     expect(await repliesIn(id)).toMatchObject([{ outcome: 'already_acknowledged' }, { outcome: 'over' }])
   })
 

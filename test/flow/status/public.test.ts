@@ -142,6 +142,10 @@ test('stale data reads unknown', async () => {
   expect(await readAfresh(pathOf(page))).toMatchObject({ status: 'outage', incidents: [{ ended_at: null }] })
   await post(`/v1/monitors/${monitor.id}/pause`, {})
   expect(await status()).toBe('unknown')
+  // The pause has closed the incident, which says nothing about the service.
+  expect((await readAfresh(pathOf(page))).incidents).toMatchObject([{ closed: true }])
+  expect((await visit(pathOf(page))).body).toContain('closed with no recovery seen')
+  expect((await visit(`${pathOf(page)}feed.atom`)).body).toContain('(Closed)')
 })
 
 test('without the database, an old copy keeps its history and reads unknown in every format', async () => {

@@ -181,7 +181,7 @@ describe('the dashboard state', () => {
   it('drops an incident that ended while the connection was lost, and announces that', () => {
     const state = play(loaded({ incidents: [sampleIncident()] }), loaded())
     expect(state.incidents.size).toBe(0)
-    expect(state.announcement.text).toBe('Incident K7QX, Head office mail is resolved.')
+    expect(state.announcement.text).toBe('Incident K7QX, Head office mail is no longer open.')
   })
 
   it('keeps open incidents that are older than those it was given', () => {

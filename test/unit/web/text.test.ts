@@ -227,7 +227,7 @@ describe('the text of an incident', () => {
     expect(incidentAnnouncements(open, { ...open, acknowledged_at: at(5) })).toEqual([
       'Incident K7QX, Head office mail was acknowledged.',
     ])
-    expect(incidentAnnouncements(open, { ...open, resolved_at: at(5) })).toEqual([
+    expect(incidentAnnouncements(open, { ...open, resolved_at: at(5), ending: 'resolved' })).toEqual([
       'Incident K7QX, Head office mail is resolved.',
     ])
     expect(incidentAnnouncements(undefined, { ...open, resolved_at: at(5) })).toEqual([])
@@ -278,7 +278,9 @@ describe('notifications', () => {
     ['past', 'Past outage'],
     ['blind_resolved', 'Monitoring restored'],
     ['carrier_pigeon', 'Carrier pigeon'],
-  ])('of the kind %s are called %s', (kind, word) => expect(notificationWord({ kind, ending: null })).toBe(word))
+  ])('of the kind %s are called %s', (kind, word) =>
+    expect(notificationWord({ kind, ending: null })).toBe(word),
+  )
 })
 
 describe('unknown values from a newer coordinator', () => {

@@ -9,7 +9,7 @@ import { fromShown } from '../../text/time.ts'
 import { Incidents } from './incident-table.tsx'
 
 const choices = [
-  { name: 'open', label: 'Status', options: optionsFrom({ true: 'Open', false: 'Resolved' }) },
+  { name: 'open', label: 'Status', options: optionsFrom({ true: 'Open', false: 'Resolved or closed' }) },
   { name: 'kind', label: 'Type', options: optionsFrom({ down: 'Down', unconfirmed: 'Unconfirmed' }) },
   { name: 'acknowledged', label: 'Acknowledged', options: optionsFrom({ true: 'Yes', false: 'No' }) },
 ]
@@ -36,7 +36,7 @@ export function IncidentList() {
       <div class="filters">
         <TextFilter name="search" label="Monitor or code" type="search" />
         <CustomerFilter customers={customers} />
-        {/* The page shows open and resolved ones apart, so only a link can ask for just one kind. */}
+        {/* The page shows open and ended ones apart, so only a link can ask for just one kind. */}
         {choices
           .filter(({ name }) => name !== 'open' || open !== undefined)
           .map(({ name, ...choice }) => (
@@ -55,7 +55,7 @@ export function IncidentList() {
         <Incidents title="Open" path={pathOf('true')} pageSize={500} empty="None found." />
       )}
       {open !== 'true' && (
-        <Incidents title="Resolved" path={pathOf('false')} pageSize={100} empty="None found." />
+        <Incidents title="Resolved or closed" path={pathOf('false')} pageSize={100} empty="None found." />
       )}
     </Page>
   )

@@ -3,7 +3,7 @@ import type { Incident } from '../../api/resources.ts'
 import { incidentHref, monitorHref } from '../../links.ts'
 import { StateShape } from '../../parts/mark.tsx'
 import { useNow } from '../../state/hooks.ts'
-import { incidentSpan } from '../../text/incidents.ts'
+import { endedMark, incidentSpan } from '../../text/incidents.ts'
 import { Acknowledgement, useIncidentMarks } from './incident-card.tsx'
 
 /** With `named`, the row includes the monitor's name. */
@@ -19,7 +19,7 @@ export function IncidentRow({
   const now = useNow()
   const { mark, maintenance } = useIncidentMarks(incident)
   const shown =
-    incident.resolved_at === null ? (maintenance ?? mark) : ({ tone: 'idle', shape: 'check' } as const)
+    incident.resolved_at === null ? (maintenance ?? mark) : { ...endedMark(incident), tone: 'idle' }
   return (
     <li class={`incident-row tone-${shown.tone}`}>
       <StateShape shape={shown.shape} />

@@ -12,7 +12,7 @@ import { useNow } from '../../state/hooks.ts'
 import { acknowledgementFor, byOutage } from '../../state/incident-groups.ts'
 import { isInMaintenance, servesSeveral } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
-import { groupSpan } from '../../text/incidents.ts'
+import { endedMark, groupSpan } from '../../text/incidents.ts'
 import { Acknowledgement, useIncidentMarks } from './incident-card.tsx'
 import { AcknowledgeAll, groupTitle, Members } from './incident-group.tsx'
 
@@ -87,15 +87,15 @@ function Name({ incidents, first, isCut, withCustomer }: Row) {
   )
 }
 
-const resolved = { tone: 'idle', shape: 'check', word: 'Resolved', meaning: '' } as const
-
 function Status({ incidents, first }: Row) {
   const { mark, maintenance } = useIncidentMarks(first)
   const open =
     maintenance === null ? mark : { ...maintenance, word: 'Maintenance', meaning: maintenance.word }
+  const ended = endedMark(first)
   return (
     <>
-      <Mark mark={first.resolved_at === null ? open : resolved} />
+      <Mark mark={first.resolved_at === null ? open : { ...ended, tone: 'idle' }} />
+      {first.ending !== null && first.ending !== 'resolved' && <span class="fact-note">{ended.meaning}</span>}
       <span class="fact-note num">
         {groupSpan(incidents, useNow(), first.resolved_at === null && maintenance === null)}
       </span>
