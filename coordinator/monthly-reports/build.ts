@@ -26,7 +26,6 @@ import {
   monitorsDuring,
   type ReportMonitor,
 } from '../store/monthly-reports/customers.ts'
-import { closedAmong } from '../store/status/closed-incidents.ts'
 import { listWarnings } from '../store/warnings/rows.ts'
 import { DailyDurations, timesOf } from './durations.ts'
 import { inBatches, type Measured, measurer, type Read } from './pasts.ts'
@@ -114,7 +113,7 @@ export async function buildMonthlyReport(
     response: response.series(),
     mail_systems: mailSystemsOf(all),
     monitors: monitors.flatMap(({ id }) => rows.get(id) ?? []),
-    ...(await read((sql) => readIncidents(sql, id, all, now_ms))),
+    ...incidentsOf(all, now_ms),
     maintenance: await read((sql) => readMaintenance(sql, id, period)),
     ...(await read((sql) => readReportedDomains(sql, id, days))),
     findings: await read((sql) => readWarnings(sql, id)),
@@ -130,12 +129,10 @@ function mailSystemsOf(all: readonly Measured[]): MonthlyReport['mail_systems'] 
   return systems.sort((a, b) => a.name.localeCompare(b.name))
 }
 
-async function readIncidents(
-  sql: Sql,
-  customerId: string,
+function incidentsOf(
   all: readonly Measured[],
   nowMs: number,
-): Promise<Pick<MonthlyReport, 'incidents' | 'incidents_total'>> {
+): Pick<MonthlyReport, 'incidents' | 'incidents_total'> {
   const found = all.flatMap((of) =>
     incidentsIn(of.lifetime, of.past).map((one) => ({
       ...one,
@@ -144,8 +141,6 @@ async function readIncidents(
     })),
   )
   const longest = found.sort((a, b) => b.durationMs - a.durationMs).slice(0, monthlyReportLimits.incidents)
-  const ids = longest.map(({ incident }) => incident.id)
-  const closed = await closedAmong(sql, customerId, ids)
   const incidents = longest
     .sort((a, b) => a.start_ms - b.start_ms || a.of.monitor.name.localeCompare(b.of.monitor.name))
     .map(({ incident, of: { monitor, lifetime, past }, start_ms, end_ms, durationMs }) => {
@@ -158,7 +153,6 @@ async function readIncidents(
         cause: incident.cause,
         started_at: isoTime(start_ms),
         ended_at: Number.isFinite(end_ms) ? isoTime(end_ms) : null,
-        closed: closed.has(incident.id),
         duration_s: durationMs / 1000,
         down_s: downtimeMsOf(incident, lifetime, past) / 1000,
         acknowledged_after_s: afterMs === null ? null : afterMs / 1000,

@@ -14,7 +14,6 @@ import type { Sql } from '../../store/db/connection.ts'
 import { isCutOff, readPasts } from '../../store/history/past.ts'
 import { currentWindows } from '../../store/monitors/maintenance.ts'
 import type { Branding } from '../../store/settings/branding.ts'
-import { closedAmong } from '../../store/status/closed-incidents.ts'
 import { findStatusPage, type PageAddress } from '../../store/status/pages.ts'
 import { readEvaluated, readTimeZone } from '../../store/status/present.ts'
 import { updatesOfPage } from '../../store/status/updates.ts'
@@ -62,8 +61,6 @@ export async function readStatus(
     ),
     ...uptimeByDay(days, past, isCutOff(past)),
   }))
-  const incidentIds = known.flatMap(({ past }) => past.incidents.map(({ id }) => id))
-  const closed = await closedAmong(sql, customer_id, incidentIds)
   const status: PublicStatus = {
     title: page.title,
     url,
@@ -72,7 +69,7 @@ export async function readStatus(
     updated_at: isoTime(nowMs),
     status: worstOf(monitors),
     monitors,
-    incidents: publicIncidents(known, await updatesOfPage(sql, page), periodOf(days), closed),
+    incidents: publicIncidents(known, await updatesOfPage(sql, page), periodOf(days)),
     maintenance: plannedMaintenance(known, nowMs),
   }
   // TypeScript allows extra fields, so remove any that are not in the public schema.

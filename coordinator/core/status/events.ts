@@ -16,22 +16,13 @@ type Event = Span & {
   kind: 'outage' | 'notice'
   title: string
   monitors: string[]
-  is_closed: boolean
   updates: readonly Update[]
 }
 
-/**
- * Ongoing incidents come first, then the newest. `updates` is sorted oldest first. `closed`: the ids of the
- * incidents that ended without a recovery.
- */
-export function publicIncidents(
-  monitors: readonly Named[],
-  updates: readonly Update[],
-  period: Span,
-  closed: ReadonlySet<string> = new Set(),
-) {
+/** Ongoing incidents come first, then the newest. `updates` is sorted oldest first. */
+export function publicIncidents(monitors: readonly Named[], updates: readonly Update[], period: Span) {
   const isOver = ({ end_ms }: Span) => Number.isFinite(end_ms)
-  return [...detected(monitors, updates, period.end_ms, closed), ...noticesOf(updates).map(asNotice)]
+  return [...detected(monitors, updates, period.end_ms), ...noticesOf(updates).map(asNotice)]
     .filter(({ end_ms }) => end_ms >= period.start_ms)
     .toSorted((a, b) => Number(isOver(a)) - Number(isOver(b)) || b.start_ms - a.start_ms)
     .slice(0, incidentsShownMax)
@@ -41,7 +32,6 @@ export function publicIncidents(
       monitors: event.monitors,
       started_at: isoTime(event.start_ms),
       ended_at: isOver(event) ? isoTime(event.end_ms) : null,
-      closed: isOver(event) && event.is_closed,
       updates: event.updates
         .toSorted((a, b) => b.created_at - a.created_at)
         .map(({ created_at, state, text }) => ({ at: isoTime(created_at), state, text })),
@@ -55,7 +45,6 @@ function asNotice(updates: readonly Update[]): Event {
     kind: 'notice',
     title: first?.title ?? '',
     monitors: [],
-    is_closed: false,
     start_ms: first?.created_at ?? 0,
     end_ms: last?.state === 'resolved' ? last.created_at : Number.POSITIVE_INFINITY,
     updates,
@@ -63,12 +52,7 @@ function asNotice(updates: readonly Update[]): Event {
 }
 
 /** A failing server takes several monitors down with it, so overlapping incidents are shown as one. */
-function detected(
-  monitors: readonly Named[],
-  updates: readonly Update[],
-  nowMs: number,
-  closed: ReadonlySet<string>,
-): Event[] {
+function detected(monitors: readonly Named[], updates: readonly Update[], nowMs: number): Event[] {
   const written = Map.groupBy(updates, ({ incident_id }) => incident_id)
   const byMonitor = monitors.map(({ name, past }) =>
     past.incidents.flatMap((incident) => {
@@ -81,8 +65,7 @@ function detected(
       const isOutage = kind === 'down' && without([soFar], past.maintenance).length > 0
       const own = written.get(incident.id) ?? []
       // An incident that was planned or never confirmed is shown only if it has an update.
-      const part = { start_ms, end_ms, name, isOutage, isClosed: closed.has(incident.id), updates: own }
-      return isOutage || own.length > 0 ? [part] : []
+      return isOutage || own.length > 0 ? [{ start_ms, end_ms, name, isOutage, updates: own }] : []
     }),
   )
   return groupOverlapping(byMonitor).map((own) => {
@@ -93,8 +76,6 @@ function detected(
       kind: isOutage ? 'outage' : 'notice',
       title: `${isOutage ? 'Outage' : 'Notice'}: ${subject}`,
       monitors: names,
-      // A monitor's later incident shows what became of its earlier one.
-      is_closed: names.some((name) => own.findLast((part) => part.name === name)?.isClosed),
       start_ms: Math.min(...own.map(({ start_ms }) => start_ms)),
       end_ms: Math.max(...own.map(({ end_ms }) => end_ms)),
       updates: own.flatMap((part) => part.updates),

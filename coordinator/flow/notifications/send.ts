@@ -235,18 +235,23 @@ async function logFailedAttempt(
   if (failure !== null) await logOutcome(tx, notification, 'page_attempt_failed', { ...detail, ...failure })
 }
 
-/** The team's notifications are left out, because the customer can read the incident's log. */
+/** The customer can read the incident's log, so it has neither the team nor the operator's address. */
 export async function logOutcome(
   tx: Transaction,
   notification: Pick<
     ClaimedNotification,
-    'id' | 'customer_id' | 'incident_id' | 'kind' | 'channel' | 'address'
+    'id' | 'customer_id' | 'incident_id' | 'kind' | 'channel' | 'address' | 'recipient'
   >,
   event: IncidentEventType,
   detail: Record<string, unknown>,
 ): Promise<void> {
   const { id, customer_id, incident_id, kind, channel, address } = notification
   if (customer_id === null || customer_id === teamId || incident_id === null) return
-  const named = { page_id: id, kind, to: address, ...(channel === 'sms' ? {} : { channel }), ...detail }
+  // A provider's answer may quote the address.
+  const told =
+    notification.recipient === 'operator'
+      ? { to: 'the operator', gateway: detail.gateway }
+      : { to: address, ...detail }
+  const named = { page_id: id, kind, ...(channel === 'sms' ? {} : { channel }), ...told }
   await logIncidentEvent(tx, { customer_id, id: incident_id }, await databaseNowMs(tx.sql), event, named)
 }

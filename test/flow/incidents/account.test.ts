@@ -69,6 +69,16 @@ test("its times are in the customer's zone, or in the one that is asked for", as
   expect((await api.operator('GET', `/v1/incidents/${id}/account?time_zone=Mars`)).status).toBe(400)
 })
 
+test("the incident's log does not give away the operator's number", async () => {
+  const monitor = await team.watch('motel', { isOwn: true })
+  await monitor.becomeUnconfirmed()
+  const [sms] = await team.sentAfter(0)
+  const [{ id } = {}] = await monitor.incidents()
+  const { data } = (await (await keyOf(monitor))('GET', `/v1/incidents/${id}/events`)).body
+  expect(data).toContainEqual(expect.objectContaining({ type: 'page_accepted' }))
+  expect(JSON.stringify(data)).not.toContain(sms?.to)
+})
+
 async function startMailServer() {
   const messages: string[] = []
   const server = new SMTPServer({
