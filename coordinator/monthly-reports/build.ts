@@ -153,6 +153,7 @@ function incidentsOf(
         cause: incident.cause,
         started_at: isoTime(start_ms),
         ended_at: Number.isFinite(end_ms) ? isoTime(end_ms) : null,
+        closed: incident.closed === true,
         duration_s: durationMs / 1000,
         down_s: downtimeMsOf(incident, lifetime, past) / 1000,
         acknowledged_after_s: afterMs === null ? null : afterMs / 1000,

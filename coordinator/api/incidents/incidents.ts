@@ -43,7 +43,7 @@ const IncidentQuery = query({
   ...OwnedListQuery.properties,
   monitor_id: Type.Optional(field(MonitorId, 'Filter by monitor')),
   domain: Type.Optional(DomainName('Only incidents of the monitors of this domain')),
-  open: Type.Optional(field(Truth, 'true: only open incidents; false: only resolved ones')),
+  open: Type.Optional(field(Truth, 'true: only open incidents; false: only those that have ended')),
   acknowledged: Type.Optional(field(Truth, 'true: only acknowledged incidents; false: only the others')),
   kind: Type.Optional(field(oneOf('down', 'unconfirmed'), 'Filter by kind')),
   server: Type.Optional(field(Name, 'Filter by `server`', '192.0.2.25')),
@@ -185,7 +185,7 @@ function addChanges(app: ApiServer, context: ApiContext): void {
   )
   add(
     'resolve',
-    'Resolve an incident manually',
+    'Close an incident without a recovery',
     'The next failed test may open a new one. Safe to repeat.',
     (tx, incident, { name }) => endIncidentByHand(tx, incident, 'resolved_by_hand', name),
   )

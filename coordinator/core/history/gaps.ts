@@ -28,6 +28,8 @@ export type PastIncident = Incident & {
   monitor_id: string
   /** It may quote hosts, addresses and server responses. */
   cause: string
+  /** It ended without a recovery. */
+  closed?: boolean
   confirmed_ms: number | null
   /** The first acknowledgement, by the customer or the operator's team. */
   acknowledged_ms: number | null

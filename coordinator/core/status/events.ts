@@ -16,6 +16,7 @@ type Event = Span & {
   kind: 'outage' | 'notice'
   title: string
   monitors: string[]
+  is_closed: boolean
   updates: readonly Update[]
 }
 
@@ -32,6 +33,7 @@ export function publicIncidents(monitors: readonly Named[], updates: readonly Up
       monitors: event.monitors,
       started_at: isoTime(event.start_ms),
       ended_at: isOver(event) ? isoTime(event.end_ms) : null,
+      closed: isOver(event) && event.is_closed,
       updates: event.updates
         .toSorted((a, b) => b.created_at - a.created_at)
         .map(({ created_at, state, text }) => ({ at: isoTime(created_at), state, text })),
@@ -45,6 +47,7 @@ function asNotice(updates: readonly Update[]): Event {
     kind: 'notice',
     title: first?.title ?? '',
     monitors: [],
+    is_closed: false,
     start_ms: first?.created_at ?? 0,
     end_ms: last?.state === 'resolved' ? last.created_at : Number.POSITIVE_INFINITY,
     updates,
@@ -65,7 +68,8 @@ function detected(monitors: readonly Named[], updates: readonly Update[], nowMs:
       const isOutage = kind === 'down' && without([soFar], past.maintenance).length > 0
       const own = written.get(incident.id) ?? []
       // An incident that was planned or never confirmed is shown only if it has an update.
-      return isOutage || own.length > 0 ? [{ start_ms, end_ms, name, isOutage, updates: own }] : []
+      const part = { start_ms, end_ms, name, isOutage, isClosed: incident.closed, updates: own }
+      return isOutage || own.length > 0 ? [part] : []
     }),
   )
   return groupOverlapping(byMonitor).map((own) => {
@@ -76,6 +80,8 @@ function detected(monitors: readonly Named[], updates: readonly Update[], nowMs:
       kind: isOutage ? 'outage' : 'notice',
       title: `${isOutage ? 'Outage' : 'Notice'}: ${subject}`,
       monitors: names,
+      // A monitor's later incident shows what became of its earlier one.
+      is_closed: names.some((name) => own.findLast((part) => part.name === name)?.isClosed),
       start_ms: Math.min(...own.map(({ start_ms }) => start_ms)),
       end_ms: Math.max(...own.map(({ end_ms }) => end_ms)),
       updates: own.flatMap((part) => part.updates),

@@ -51,10 +51,7 @@ export function listAccountEvents(sql: Sql, { customer_id, id }: ReadIncident): 
     order by type, id`
 }
 
-/**
- * For each destination the first alert that went out, or else the latest. An alert that took the place of an
- * unsent one was due when that was.
- */
+/** For each destination the first alert that went out, or else the latest. */
 export function listSentAlerts(sql: Sql, { customer_id, id }: ReadIncident, reader: Reader) {
   const isVisible =
     reader === 'operator' ? sql`true` : sql`p.customer_id = ${customer_id} and p.recipient <> 'operator'`
@@ -64,7 +61,7 @@ export function listSentAlerts(sql: Sql, { customer_id, id }: ReadIncident, read
         else 'customer' end as side,
       coalesce(c.id::text, p.recipient) as person_id, c.name, p.channel, m.state, m.delivery,
       m.accepted_at as accepted_ms, m.delivered_at as delivered_ms,
-      min(m.created_at) over (partition by p.recipient, p.address, p.kind, p.round, p.step) as due_ms
+      least(p.first_due_at, p.created_at) as due_ms
     from pages p
     cross join lateral (select * from pages where id = coalesce(p.merged_into, p.id) offset 0) m
     left join contact_methods cm on cm.customer_id = p.customer_id and cm.id = p.contact_method_id

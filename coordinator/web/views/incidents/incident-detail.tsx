@@ -16,8 +16,9 @@ import { useLoad, useNow } from '../../state/hooks.ts'
 import { notificationsOf, showsCustomers } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
 import { eventText } from '../../text/events.ts'
+import { foldFailedAttempts } from '../../text/failed-attempts.ts'
+import { endedMark } from '../../text/incidents.ts'
 import { clockTime, dayOf, timeOf } from '../../text/time.ts'
-import { evaluatedStatusMark } from '../../text/verdicts.ts'
 import { AccountPanel } from './account.tsx'
 import { DiagnosisPanel } from './diagnosis.tsx'
 import { useIncidentMarks } from './incident-card.tsx'
@@ -44,7 +45,6 @@ function LoadedIncident({ incident }: { incident: Incident }) {
   const session = useSession()
   const { api, state, dispatch } = session
   const { mark, maintenance } = useIncidentMarks(incident)
-  const kind = incident.monitor_kind
   const notifications = notificationsOf(state, incident.id)
   useLoad(async () => {
     const { items } = await api.list(apiUrl('/pages', { incident_id: incident.id }), 100)
@@ -69,7 +69,7 @@ function LoadedIncident({ incident }: { incident: Incident }) {
               {maintenance !== null && <Badge mark={maintenance} />} <Badge mark={mark} />
             </>
           ) : (
-            <Badge mark={{ ...evaluatedStatusMark('up', kind), word: 'Resolved' }} />
+            <Badge mark={endedMark(incident)} />
           )}
         </div>
         <div class="head-action">
@@ -112,7 +112,7 @@ function Timeline({ incident }: { incident: Incident }) {
     incident.acknowledged_at,
     incident.resolved_at,
     ...notificationsOf(state, incident.id).map(
-      (notification) => notification.id + notification.state + notification.delivery,
+      (notification) => notification.id + notification.state + notification.delivery + notification.attempts,
     ),
   ]
   const [loading, reload] = useLoad(
@@ -121,7 +121,7 @@ function Timeline({ incident }: { incident: Incident }) {
   )
   if (loading.state === 'loading') return <Waiting what="the events" />
   if (loading.state === 'failed') return <Failure sentence={loading.sentence} onRetry={reload} />
-  const events = [...loading.value].sort((a, b) => timeOf(a.at) - timeOf(b.at))
+  const events = foldFailedAttempts(loading.value.toSorted((a, b) => timeOf(a.at) - timeOf(b.at)))
   if (events.length === 0) return <Empty title="No events yet." />
   // The account has the cause, so the events repeat it only if it has changed.
   const isCauseTold = events.every(({ type }) => type !== 'cause_changed' && type !== 'diagnosed')
