@@ -47,6 +47,7 @@ export function showMonitor(monitor: MonitorRow, installation: Installation): Mo
     resume_at,
     effective_team_policy_id,
     forward_tag,
+    running_tests,
     evidence: ___,
     failed_attempts: _,
     suspected_ms: __,
@@ -86,6 +87,10 @@ export function showMonitor(monitor: MonitorRow, installation: Installation): Mo
     decision_since: isoTime(decision_since),
     verdicts: locations.map(showVerdict),
     current_failure: showCurrentFailure(monitor, locations, installation),
+    running_tests: (pause === null ? running_tests : []).map(({ started_ms, ...test }) => ({
+      ...test,
+      started_at: isoTime(started_ms),
+    })),
     working_vantages: pause === null ? locations.filter(isTesting).length : 0,
     open_warnings: warnings.filter(({ muted_ms }) => muted_ms === null).length,
     notices: warnings.flatMap((warning) => showMonitorWarnings(warning, situation)),

@@ -111,8 +111,19 @@ export const TestUnderWay = Type.Object({
   detail: field(Detail, 'The same details as in a test result', { server_words: '450 4.2.0 Greylisted' }),
 })
 
+export const RunningTest = Type.Object({
+  id: Result.properties.id,
+  probe_id: Result.properties.probe_id,
+  started_at: Result.properties.started_at,
+  failure: Type.Union([Outcome, Type.Null()], {
+    description: 'How its attempts to send the message have failed so far; null if it is only overdue',
+    examples: ['unreachable'],
+  }),
+})
+
 nameSchemas({
   FailedAttempt,
+  RunningTest,
   FailureStage: Place.anyOf[0],
   TestOutcome: Outcome,
   TestStage: Stage,

@@ -1,6 +1,7 @@
 import { type Static, Type } from 'typebox'
 import { statuses } from '../../core/monitors/display-status.ts'
 import { type Lack, lacks } from '../../core/time-to-alert/lacks.ts'
+import { RunningTest } from '../history/results.ts'
 import { externalIdField, Labels, shownIdentifiers } from '../labels.ts'
 import { nameSchemas } from '../names.ts'
 import {
@@ -172,6 +173,12 @@ export const Monitor = Type.Object({
       'Set while a test retries a message that is deferred or refused, and while a failure is being ' +
       'confirmed. Null otherwise, and once an incident is open',
     examples: [null],
+  }),
+  running_tests: Type.Array(RunningTest, {
+    description:
+      'The tests without a result that cannot send their message or have exceeded the latency threshold, ' +
+      'oldest first. Probes do not report other running tests',
+    examples: [[]],
   }),
   failing_regions: field(
     Type.Array(Text),

@@ -5,14 +5,14 @@ import { Result } from '../history/results.ts'
 import { nameSchemas } from '../names.ts'
 import { Monitor } from './monitors.ts'
 
-const { id, probe_id, started_at, outcome } = Result.properties
+const { id, probe_id, started_at, outcome, last_failed_attempt } = Result.properties
 
 export const Summary = Type.Object(
   {
     uptime: Type.Union([Availability, Type.Null()], {
       description: 'The uptime of the last 30 days; null if they have too many incidents to compute it',
     }),
-    recent_tests: Type.Array(Type.Object({ id, probe_id, started_at, outcome }), {
+    recent_tests: Type.Array(Type.Object({ id, probe_id, started_at, outcome, last_failed_attempt }), {
       description: `Up to ${recentTestsMax} recent tests from its current locations, oldest first`,
     }),
   },

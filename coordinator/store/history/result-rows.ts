@@ -83,15 +83,23 @@ export const compactResultsOf = (sql: Sql, { customer_id, monitor_id, probe_id }
 /**
  * Only the id, start, outcome and duration of the tests since `fromMs`. That is many times faster, because
  * compact results need no unpacking for it, and their earlier weeks are skipped.
+ * `withDetail` adds the detail of those that are stored in full, which is all but plain passes.
  */
-export function outcomesOf(sql: Sql, location: Location, fromMs: number, where: Part): Part {
+export function outcomesOf(
+  sql: Sql,
+  location: Location,
+  fromMs: number,
+  where: Part,
+  { withDetail = false } = {},
+): Part {
   const { customer_id, monitor_id, probe_id } = location
   return sql`(
-    select id, started_at, outcome, rtt_ms from full_results r
+    select id, started_at, outcome, rtt_ms ${withDetail ? sql`, detail` : sql``} from full_results r
     where r.customer_id = ${customer_id} and r.monitor_id = ${monitor_id} and r.probe_id = ${probe_id}
       and r.started_at >= ${fromMs} and ${where}
     union all
-    select id, started_at, 'ok', rtt_us / 1000::float8 from compact_results r
+    select id, started_at, 'ok', rtt_us / 1000::float8 ${withDetail ? sql`, null` : sql``}
+    from compact_results r
     where r.vantage = (select vantage_key(${customer_id}, ${monitor_id}, ${probe_id}))
       and r.id >= (select first_id_at(${fromMs - idErrorMsMax}))
       and r.started_at >= ${fromMs} and ${where}

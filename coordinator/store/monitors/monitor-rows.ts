@@ -40,6 +40,7 @@ import {
   type WorstFirstPaging,
 } from './monitor-search.ts'
 import type { Pause } from './pauses.ts'
+import { type RunningTest, readRunningIds, reportedTestsOf } from './running-tests.ts'
 import { newestSelfChecks, type StoredStep, stepsOfPolicies, stepsOfTeam } from './time-to-alert.ts'
 
 export type MonitorRow = MonitorSettings &
@@ -68,6 +69,7 @@ export type MonitorRow = MonitorSettings &
     /** What an evaluation would read. Null if every location's newest test has passed. */
     evidence: WithEvidence | null
     failed_attempts: FailedAttempt[]
+    running_tests: RunningTest[]
     /** The start of the first failed test, while a failure is being confirmed. */
     suspected_ms: number | null
     failing_regions: string[]
@@ -145,8 +147,8 @@ export async function findMonitor(
 
 export type BareMonitor = Omit<
   MonitorRow,
-  'latest' | 'evidence' | 'maintenance' | 'warnings' | 'routes' | 'steps' | 'relay_loads'
->
+  'latest' | 'evidence' | 'maintenance' | 'warnings' | 'routes' | 'steps' | 'relay_loads' | 'running_tests'
+> & { reported_tests: RunningTest[] }
 
 const bareMonitors = (sql: Sql) => sql`
   select m.id, m.customer_id, (select name from customers where id = m.customer_id) as customer_name,
@@ -160,6 +162,7 @@ const bareMonitors = (sql: Sql) => sql`
       then 'flapping' else s.decision_reason end as decision_reason,
     m.team_policy_id, ${teamPolicyOf(sql)} as effective_team_policy_id,
     ${failedAttemptsOf(sql)} as failed_attempts, ${failingRegions(sql)} as failing_regions,
+    ${reportedTestsOf(sql)} as reported_tests,
     case when s.decision = 'suspected' then (s.state#>>'{suspicion,since_ms}')::float8 end as suspected_ms,
     m.pause, m.resume_at, clock_timestamp() as now_ms
   from monitors m join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id`
@@ -199,8 +202,10 @@ export async function withLatestTests(
     rows.map(({ probe_id }) => probe_id),
   )
   const loads = await listRelayLoads(sql, [...new Set(monitors.map(({ customer_id }) => customer_id))])
-  return await mapInTurns(monitors, (monitor) => ({
+  const running = await readRunningIds(sql, monitors)
+  return await mapInTurns(monitors, ({ reported_tests, ...monitor }) => ({
     ...monitor,
+    running_tests: reported_tests.filter(({ id }) => running.has(id)),
     relay_loads: loads.filter(({ customer }) => customer.id === monitor.customer_id),
     maintenance: maintenanceOf(monitor),
     warnings: warnings.get(monitor.id) ?? [],

@@ -26,11 +26,13 @@ export function withSummaries({ summaries, loads }: Known, monitors: readonly Li
 
 export function withTest(
   summaries: Summaries,
-  { monitor_id, id, probe_id, started_at, outcome }: Result,
+  { monitor_id, id, probe_id, started_at, outcome, last_failed_attempt }: Result,
 ): Summaries {
   const known = summaries.get(monitor_id)
   if (known === undefined) return summaries
-  const recent_tests = merged(known.recent_tests, [{ id, probe_id, started_at, outcome }])
+  const recent_tests = merged(known.recent_tests, [
+    { id, probe_id, started_at, outcome, last_failed_attempt },
+  ])
   return new Map(summaries).set(monitor_id, { ...known, recent_tests })
 }
 

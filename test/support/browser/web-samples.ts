@@ -89,6 +89,7 @@ export const sampleMonitor = (given: Partial<Monitor> = {}): Monitor => ({
   detection_bound_now_s: 1660,
   working_vantages: 3,
   current_failure: null,
+  running_tests: [],
   failing_regions: [],
   evaluation_delay_s: 0,
   ...given,
