@@ -5,15 +5,34 @@ import { several } from '../../core/text/numbers.ts'
 import type { History, Incident, Monitor, Outcome, Probe, Result } from '../api/resources.ts'
 import { resultTimeMs } from '../state/reduce.ts'
 import { timesOfIncident } from '../text/incidents.ts'
+import { failuresText } from '../text/tests.ts'
 import { timeOf } from '../text/time.ts'
 import { outcomeMark } from '../text/verdicts.ts'
+import {
+  courseOf,
+  type FailedTime,
+  failedTime,
+  isRunning,
+  type RunningTest,
+  type ShownTest,
+  shownUntilMs,
+} from './shown-tests.ts'
 import type { YScale } from './ticks.ts'
 
 export type Series = { probeId: string; label: string; place: number }
 
-/** How a test is drawn: on its location's line, as a failure at the top, or as a test that does not count. */
-export type PointKind = 'time' | 'failed' | 'void'
-export type Point = { result: Result; kind: PointKind; place: number; atS: number; ms: number | null }
+/** `time` is drawn on its location's line, and the others at the top. `void`: the test does not count. */
+export type PointKind = 'time' | 'failed' | 'void' | 'retried' | 'running'
+export type Point = {
+  test: Result | RunningTest
+  kind: PointKind
+  place: number
+  atS: number
+  ms: number | null
+  failed: FailedTime | null
+  /** No line leads to it, so only its own mark can show it. */
+  isAlone: boolean
+}
 
 export type ChartData = {
   /** Seconds since the epoch, ascending. */
@@ -83,49 +102,78 @@ export function pointKind(outcome: Outcome, acceptEcho: boolean): PointKind {
   return outcomeMark(outcome).tone === 'idle' ? 'void' : 'failed'
 }
 
+/** After this many intervals without a test, a location has missed one, and its line breaks. */
+const missedAfter = 1.5
+
 export function chartData(
-  results: readonly Result[],
+  tests: readonly (Result | RunningTest)[],
   series: readonly Series[],
   fromMs: number,
-  acceptEcho: boolean,
+  { accept_echo, period_s }: Pick<Monitor, 'accept_echo' | 'period_s'>,
   untested: History['untested'] = [],
 ): ChartData {
   const places = new Map(series.map(({ probeId, place }) => [probeId, place]))
-  const points = results
-    .filter((result) => resultTimeMs(result) >= fromMs && places.has(result.probe_id))
-    .map((result): Point => {
-      const kind = pointKind(result.outcome, acceptEcho)
-      const ms = kind === 'time' && result.rtt_ms !== null ? result.rtt_ms : null
-      return {
-        result,
-        kind: kind === 'time' && ms === null ? 'void' : kind,
-        place: places.get(result.probe_id) ?? 0,
-        atS: resultTimeMs(result) / 1000,
-        ms,
-      }
-    })
+  const points = tests
+    .filter((test) => shownUntilMs(test) >= fromMs && places.has(test.probe_id))
+    .map((test) => pointOf(test, places.get(test.probe_id) ?? 0, fromMs, accept_echo))
+    .sort((a, b) => a.atS - b.atS)
+  const ofLocations = [...Map.groupBy(points, ({ place }) => place).values()]
+  const missed = ofLocations.flatMap((own) =>
+    own.flatMap(({ atS, place }, index) => {
+      const beforeS = own[index - 1]?.atS ?? atS
+      return atS - beforeS > missedAfter * period_s ? { atS: (beforeS + atS) / 2, place, ms: null } : []
+    }),
+  )
   const breaks = untested
     .map(({ from, to }) => ({ atS: (timeOf(from) + timeOf(to)) / 2000, place: null, ms: null }))
     .filter(({ atS }) => atS * 1000 >= fromMs)
-  const rows = [...points, ...breaks].sort((a, b) => a.atS - b.atS)
+  const rows = [...points, ...missed, ...breaks].sort((a, b) => a.atS - b.atS)
+  const columns = series.map(({ place }) =>
+    brokenAtFailures(rows.map((row) => ((row.place ?? place) === place ? row.ms : undefined))),
+  )
+  const alone = new Set<object | undefined>(columns.flatMap(withoutLine).map((index) => rows[index]))
   return {
     times: rows.map((row) => row.atS),
-    columns: series.map(({ place }) =>
-      brokenAtFailures(rows.map((row) => ((row.place ?? place) === place ? row.ms : undefined))),
-    ),
-    points,
+    columns,
+    points: points.map((point) => (alone.has(point) ? { ...point, isAlone: true } : point)),
   }
+}
+
+/** The round trip of a test that was turned away is mostly the wait for its retry, so it is on no line. */
+function pointOf(test: Point['test'], place: number, fromMs: number, acceptEcho: boolean): Point {
+  const failed = failedTime(test)
+  const startS = Math.max(fromMs, timeOf(test.started_at)) / 1000
+  const point = { test, place, failed, atS: startS, ms: null, isAlone: false }
+  if (isRunning(test)) return { ...point, kind: 'running' }
+  if (failed !== null) return { ...point, kind: courseOf(test) === 'retried' ? 'retried' : 'failed' }
+  const kind = pointKind(test.outcome, acceptEcho)
+  const ms = kind === 'time' ? test.rtt_ms : null
+  return {
+    ...point,
+    kind: kind === 'time' && ms === null ? 'void' : kind,
+    atS: resultTimeMs(test) / 1000,
+    ms,
+  }
+}
+
+/** The indexes of a column's values that have a break or the column's end on both sides. */
+function withoutLine(column: readonly (number | null | undefined)[]): number[] {
+  const own = [...column.entries()].filter(([, value]) => value !== undefined)
+  const hasValue = (at: number) => typeof own[at]?.[1] === 'number'
+  return own.filter((_, at) => hasValue(at) && !hasValue(at - 1) && !hasValue(at + 1)).map(([index]) => index)
 }
 
 /** Starts just before the window's first test, so that those of a new monitor do not huddle at the edge. */
 export function xRange(
-  results: readonly Result[],
+  tests: readonly ShownTest[],
   lengthS: number,
   nowMs: number,
 ): { fromMs: number; toMs: number } {
-  const first = results.find((result) => resultTimeMs(result) >= nowMs - lengthS * 1000)
-  const minutes = first
-    ? Math.ceil(((nowMs - resultTimeMs(first)) * 1.02 + 1000) / minuteMs)
+  const firstMs = tests
+    .filter((test) => shownUntilMs(test) >= nowMs - lengthS * 1000)
+    .reduce((least, { started_at }) => Math.min(least, timeOf(started_at)), Number.POSITIVE_INFINITY)
+  const minutes = Number.isFinite(firstMs)
+    ? Math.ceil(((nowMs - firstMs) * 1.02 + 1000) / minuteMs)
     : Number.POSITIVE_INFINITY
   const lengthMs = Math.min(lengthS * 1000, Math.max(1, minutes) * minuteMs)
   // The right edge moves about once per pixel, not every second.
@@ -169,10 +217,9 @@ export function incidentSpans(incidents: readonly Incident[], fromMs: number, no
 
 export function chartSummary(data: ChartData, series: readonly Series[], windowName: string): string {
   if (data.points.length === 0) return `No tests in ${windowName}.`
-  const failed = data.points.filter((point) => point.kind === 'failed').length
   const from = series.length > 1 ? ` from ${series.length} locations` : ''
   const counts = `${several(data.points.length, 'test')}${from} in ${windowName}`
-  return failed === 0 ? `${counts}, none failed.` : `${counts}, ${failed} failed.`
+  return `${counts}, ${failuresText(data.points.map(({ test }) => test))}.`
 }
 
 /**

@@ -1,6 +1,7 @@
 /** What the chart draws besides lines and axes: incident bands, limit lines, and a mark for each test. */
 import type uPlot from 'uplot'
 import type { Point, Span } from './chart-data.ts'
+import { shownUntilMs } from './shown-tests.ts'
 import { roundTripLabel } from './ticks.ts'
 
 export type Palette = {
@@ -136,12 +137,47 @@ export function drawPoints(
     const y = bbox.top + position.y * ratio
     if (x < bbox.left - 1 || x > bbox.left + bbox.width + 1) continue
     const colour = seriesColour(palette, point.place)
-    if (point.kind === 'failed') drawStrokes(ctx, x, y, cross, palette.bad, ratio)
+    if (point.failed !== null) drawFailedTime(chart, point, x, y, palette)
+    else if (point.kind === 'failed') drawStrokes(ctx, x, y, cross, palette.bad, ratio)
     else if (point.kind === 'void') drawStrokes(ctx, x, y, dash, palette.idle, ratio)
-    else if (roomy) drawShape(ctx, point.place, x, y, 3 * ratio, colour, palette.surface, ratio)
-    if (point.result.id === selected?.result.id) drawRing(ctx, x, y, 7.5 * ratio, palette.text, ratio)
+    else if (point.kind === 'running') drawRing(ctx, x, y, 3.5 * ratio, palette.warn, ratio)
+    else if (roomy || point.isAlone)
+      drawShape(ctx, point.place, x, y, 3 * ratio, colour, palette.surface, ratio)
+    if (point.test.id === selected?.test.id) drawRing(ctx, x, y, 7.5 * ratio, palette.text, ratio)
   }
   ctx.restore()
+}
+
+/** Where a test's failed attempts end, in CSS pixels. Without any, that is the test's own place. */
+const failedUntilX = (chart: uPlot, { atS, failed }: Point): number =>
+  chart.valToPos(Math.max(atS, Math.min((failed?.toMs ?? 0) / 1000, chart.scales.x?.max ?? 0)), 'x')
+
+/** A cross or, for a running test, a ring, and a line for as long as its attempts failed. Then its pass. */
+function drawFailedTime(chart: uPlot, point: Point, x: number, y: number, palette: Palette): void {
+  const { ctx, bbox } = chart
+  const ratio = devicePixelRatio
+  const endX = bbox.left + failedUntilX(chart, point) * ratio
+  const isRunning = point.kind === 'running'
+  const line = (fromX: number, toX: number, width: number, colour: string) => {
+    ctx.strokeStyle = colour
+    ctx.lineWidth = width * ratio
+    ctx.lineCap = 'butt'
+    ctx.beginPath()
+    ctx.moveTo(Math.min(fromX, toX), y)
+    ctx.lineTo(toX, y)
+    ctx.stroke()
+  }
+  ctx.setLineDash(isRunning ? [3 * ratio, 3 * ratio] : [])
+  line(isRunning ? x + 4 * ratio : x, endX, 3, palette.bad)
+  ctx.setLineDash([])
+  if (point.kind === 'retried') {
+    const colour = seriesColour(palette, point.place)
+    const passX = bbox.left + chart.valToPos(shownUntilMs(point.test) / 1000, 'x') * ratio
+    line(endX, passX, 1, colour)
+    drawShape(ctx, point.place, passX, y, 3 * ratio, colour, palette.surface, ratio)
+  }
+  if (isRunning) drawRing(ctx, x, y, 3.5 * ratio, palette.bad, ratio)
+  else drawStrokes(ctx, x, y, cross, palette.bad, ratio)
 }
 
 /** Line segments, in coordinates from -1 to 1 around the point. */
@@ -237,7 +273,10 @@ export function nearestPoint(chart: uPlot, points: readonly Point[], x: number, 
   for (const point of points) {
     const position = pointPosition(chart, point)
     // Vertical distance counts half, because users mainly aim at a point in time.
-    const distance = Math.hypot(position.x - x, (position.y - y) / 2)
+    const distance = Math.hypot(
+      Math.max(0, position.x - x, x - failedUntilX(chart, point)),
+      (position.y - y) / 2,
+    )
     if (distance < bestDistance) {
       best = point
       bestDistance = distance

@@ -4,9 +4,10 @@ import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import { measured } from '../../core/text/numbers.ts'
 import { Mark } from '../parts/mark.tsx'
 import { causeWord, explanation, stageWord } from '../text/results.ts'
+import { attemptsText, testMark } from '../text/tests.ts'
 import { zonedTime } from '../text/time.ts'
-import { outcomeMark } from '../text/verdicts.ts'
 import type { Point } from './chart-data.ts'
+import { isRunning } from './shown-tests.ts'
 
 type Props = {
   point: Point
@@ -16,11 +17,12 @@ type Props = {
 }
 
 export function PointTip({ point, label, kind, at }: Props) {
-  const { result } = point
-  const outcome = outcomeMark(result.outcome, kind)
+  const { test } = point
+  const result = isRunning(test) ? null : test
+  const attempts = attemptsText(test, kind)
   const toLeft = at.x > at.width / 2
-  const cause = causeWord(result)
-  const explanationText = explanation(result)
+  const cause = result === null ? undefined : causeWord(result)
+  const explanationText = result && explanation(result)
   return (
     <div
       class={`tip ${toLeft ? 'tip-left' : 'tip-right'} ${at.y > at.height / 2 ? 'tip-above' : 'tip-below'}`}
@@ -29,15 +31,16 @@ export function PointTip({ point, label, kind, at }: Props) {
     >
       <p class="tip-head">
         <strong>{label}</strong>
-        <Mark mark={outcome} />
-        {result.rtt_ms !== null && <span class="num">{measured(result.rtt_ms)}</span>}
+        <Mark mark={testMark(test, kind)} />
+        {result !== null && result.rtt_ms !== null && <span class="num">{measured(result.rtt_ms)}</span>}
       </p>
       <p class="tip-time num">
-        {zonedTime(result.sent_at ?? result.started_at, true)}
-        {result.attempt > 1 && ` · attempt ${result.attempt}`}
+        {zonedTime(result?.sent_at ?? test.started_at, true)}
+        {result !== null && result.attempt > 1 && ` · attempt ${result.attempt}`}
         {cause !== undefined && ` · ${cause}`}
       </p>
-      {result.stages.length > 0 && (
+      {attempts !== null && <p class="tip-words">{attempts}.</p>}
+      {result !== null && result.stages.length > 0 && (
         <dl class="tip-stages">
           {result.stages.map((stage) => (
             <div key={stage.name}>

@@ -128,7 +128,7 @@ function pointForKey(
   key: string,
 ): Point | null | undefined {
   const index =
-    selected === null ? points.length : points.findIndex((point) => point.result.id === selected.result.id)
+    selected === null ? points.length : points.findIndex((point) => point.test.id === selected.test.id)
   if (key === 'ArrowLeft') return points[Math.max(0, index - 1)] ?? null
   if (key === 'ArrowRight') return points[Math.min(points.length - 1, index + 1)] ?? null
   if (key === 'Home') return points[0] ?? null

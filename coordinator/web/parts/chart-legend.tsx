@@ -47,6 +47,12 @@ export function Legend({ series }: { series: readonly Series[] }) {
         </svg>
         failed
       </li>
+      <li class="tone-warn">
+        <svg class="series-mark series-mark-small" viewBox="0 0 12 12" aria-hidden="true">
+          <circle cx="6" cy="6" r="3.5" class="line" />
+        </svg>
+        running
+      </li>
       <li class="tone-idle">
         <svg class="series-mark series-mark-small" viewBox="0 0 12 12" aria-hidden="true">
           <path d="M2 6h8" class="line" />

@@ -1,93 +1,57 @@
-/** Tests as a strip of bars. Failures are larger, so that colour is not the only cue. */
-import { useState } from 'preact/hooks'
+/** Tests as a strip of marks, above a line for each lane. */
+import { useMemo, useState } from 'preact/hooks'
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
-import { recentTestsMax } from '../../core/history/history.ts'
-import { several } from '../../core/text/numbers.ts'
 import type { Monitor, Summary } from '../api/resources.ts'
-import { seriesOf } from '../charts/chart-data.ts'
-import type { Slots, SlotTest } from '../charts/test-slots.ts'
-import { isBeforeSetup } from '../text/results.ts'
-import { timeOf, zonedTime } from '../text/time.ts'
-import { outcomeMark } from '../text/verdicts.ts'
+import { recentStrip, type Strip } from '../charts/recent-strip.ts'
+import { runningTests } from '../charts/shown-tests.ts'
+import { markAt, pathsOf, stripHeight } from '../charts/test-marks.ts'
+import { useNow } from '../state/hooks.ts'
+import { testText } from '../text/tests.ts'
 
-const pitch = 6
-const height = 24
+type Props = { monitor: Monitor; summary: Summary | undefined }
 
-export const countFailed = (tests: readonly SlotTest[]): number =>
-  tests.filter(({ outcome }) => outcomeMark(outcome).tone === 'bad').length
-
-/** After a failure each location has a lane, or one that fails would look like flapping. */
-export function TestBar({ monitor, summary }: { monitor: Monitor; summary: Summary | undefined }) {
-  const tests = (summary?.recent_tests ?? []).filter((test) => !isBeforeSetup(monitor, test))
-  const slots = Array.from({ length: recentTestsMax }, (_, index) => tests.at(index - recentTestsMax))
-  const failed = countFailed(tests)
-  const label =
-    tests.length === 0
-      ? 'No recent tests'
-      : `Last ${several(tests.length, 'test')}, ${failed || 'none'} failed`
-  const locations = failed === 0 ? [] : seriesOf(monitor, [], [])
-  // A substitute or a replaced probe has no lane, so lanes would be all green if only it failed.
-  const inLanes = tests.filter(({ probe_id }) => locations.some(({ probeId }) => probeId === probe_id))
-  const lanes = (countFailed(inLanes) === 0 ? [] : locations).map(({ probeId, label: name }) => ({
-    name,
-    slots: slots.map((slot, index) => {
-      const own = slots.findLast((test, at) => at <= index && test?.probe_id === probeId)
-      // A location that has stopped testing leaves a gap.
-      return timeOf(slot?.started_at) - timeOf(own?.started_at) <= monitor.period_s * 1000 ? own : undefined
-    }),
-  }))
-  return <Bars lanes={lanes.length > 1 ? lanes : [{ slots }]} kind={monitor.kind} label={label} />
+export function TestBar({ monitor, summary }: Props) {
+  if (monitor.running_tests.length > 0) return <WithRunning monitor={monitor} summary={summary} />
+  return <Bars strip={recentStrip(monitor, summary?.recent_tests ?? [], [])} kind={monitor.kind} />
 }
 
-type Props = { lanes: readonly { name?: string; slots: Slots }[]; kind: Kind; label: string }
-
-/** Bars of one colour share a path, because the overview would otherwise have thousands of elements. */
-export function Bars({ lanes, kind, label }: Props) {
-  const [pointed, point] = useState({ lane: 0, index: 0 })
-  const count = lanes[0]?.slots.length ?? 0
-  const bars = lanes.flatMap(({ slots }, lane) =>
-    slots.map((test, index) => {
-      const tone = test && outcomeMark(test.outcome).tone
-      const isFailure = tone === 'bad'
-      return {
-        tone,
-        path:
-          lanes.length > 1 ? stripe(index, isFailure, lane, height / lanes.length) : bar(index, isFailure),
-      }
-    }),
+/** A separate component, so that only these strips look at the clock every second. */
+function WithRunning({ monitor, summary }: Props) {
+  const ended = summary?.recent_tests ?? []
+  const running = runningTests(monitor, ended, useNow())
+  return useMemo(
+    () => <Bars strip={recentStrip(monitor, ended, running)} kind={monitor.kind} />,
+    [monitor, summary, running.length],
   )
-  const { name, slots } = lanes[pointed.lane] ?? {}
-  const test = slots?.[pointed.index]
-  const tip =
-    test && `${name ? `${name}, ` : ''}${zonedTime(test.started_at)}: ${outcomeMark(test.outcome, kind).word}`
+}
+
+export function Bars({ strip: { marks, lanes, width, label }, kind }: { strip: Strip; kind: Kind }) {
+  const [pointed, point] = useState<{ lane: number; x: number } | null>(null)
+  const paths = useMemo(() => pathsOf(marks), [marks])
+  const laneCount = Math.max(1, lanes.length)
+  const lines = Array.from(
+    { length: laneCount },
+    (_, lane) => `M0 ${((lane + 0.5) * stripHeight) / laneCount}H${width}`,
+  )
+  const mark = pointed && markAt(marks, pointed.lane, pointed.x)
+  const name = mark && lanes[mark.lane]
   return (
     <svg
-      class={lanes.length > 1 ? 'test-bar test-lanes' : 'test-bar'}
-      viewBox={`0 0 ${count * pitch} ${height}`}
+      class={laneCount > 1 ? 'test-bar test-lanes' : 'test-bar'}
+      viewBox={`0 0 ${width} ${stripHeight}`}
       preserveAspectRatio="none"
       role="img"
       aria-label={label}
       onPointerMove={({ offsetX, offsetY, currentTarget: { clientWidth, clientHeight } }) =>
-        point({
-          lane: Math.floor((offsetY / clientHeight) * lanes.length),
-          index: Math.floor((offsetX / clientWidth) * count),
-        })
+        point({ lane: Math.floor((offsetY / clientHeight) * laneCount), x: (offsetX / clientWidth) * width })
       }
+      onPointerLeave={() => point(null)}
     >
-      <title>{tip ?? label}</title>
-      {[...Map.groupBy(bars, ({ tone }) => tone)].map(([tone, alike]) => (
-        <path key={tone ?? ''} class={tone && `tone-${tone}`} d={alike.map(({ path }) => path).join('')} />
+      <title>{mark ? `${name ? `${name}, ` : ''}${testText(mark.test, kind)}` : label}</title>
+      <path class="lane" d={lines.join('')} />
+      {paths.map(({ tone, isHollow, d }, index) => (
+        <path key={index} class={isHollow ? `tone-${tone} running` : `tone-${tone}`} d={d} />
       ))}
     </svg>
   )
-}
-
-function bar(index: number, isFailure: boolean): string {
-  const margin = isFailure ? 1 : 5
-  return `M${index * pitch + 2} ${margin}h2V${height - margin}h-2Z`
-}
-
-function stripe(index: number, isFailure: boolean, lane: number, laneHeight: number): string {
-  const thickness = laneHeight * (isFailure ? 0.75 : 0.5)
-  return `M${index * pitch} ${(lane + 0.5) * laneHeight - thickness / 2}h${pitch}v${thickness}h-${pitch}Z`
 }

@@ -1,14 +1,19 @@
 /** Results by location, as chips. */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { IncidentLocation, Verdict } from '../api/resources.ts'
+import { courseOf, type ShownTest } from '../charts/shown-tests.ts'
+import { tellingTest } from '../text/locations.ts'
 import { verdictReason } from '../text/reasons.ts'
+import { testMark } from '../text/tests.ts'
 import { measuredShort } from '../text/time.ts'
 import { outcomeMark, verdictMark } from '../text/verdicts.ts'
 import { StateShape } from './mark.tsx'
 import { Age } from './time.tsx'
 
+type ChipsProps = { verdicts: readonly Verdict[]; kind: Kind; tests: readonly ShownTest[] }
+
 /** A monitor's latest result from each location: region, status, round-trip time and age. */
-export function VerdictChips({ verdicts, kind }: { verdicts: readonly Verdict[]; kind: Kind }) {
+export function VerdictChips({ verdicts, kind, tests }: ChipsProps) {
   if (verdicts.length === 0) return <p class="quiet">No locations assigned yet.</p>
   const shared = (region: string) => verdicts.filter((verdict) => verdict.region === region).length > 1
   return (
@@ -16,8 +21,14 @@ export function VerdictChips({ verdicts, kind }: { verdicts: readonly Verdict[];
       {[...verdicts]
         .sort((a, b) => (`${a.region} ${a.probe_name}` < `${b.region} ${b.probe_name}` ? -1 : 1))
         .map((verdict) => {
-          const mark = verdictMark(verdict.verdict, kind)
-          const reason = verdict.reason === null ? mark.meaning : verdictReason(verdict.reason, kind)
+          const test = tellingTest(tests.filter(({ probe_id }) => probe_id === verdict.probe_id))
+          const failing = test && courseOf(test) === 'failing' ? test : undefined
+          // A verdict does not tell that attempts have failed.
+          const retried = test && courseOf(test) === 'retried' && ['pass', 'slow'].includes(verdict.verdict)
+          const told = test && (failing || retried) ? testMark(test, kind) : undefined
+          const mark = told ?? verdictMark(verdict.verdict, kind)
+          const at = failing?.started_at ?? verdict.at
+          const reason = told || verdict.reason === null ? mark.meaning : verdictReason(verdict.reason, kind)
           return (
             <li
               key={verdict.probe_id}
@@ -30,11 +41,11 @@ export function VerdictChips({ verdicts, kind }: { verdicts: readonly Verdict[];
               </span>
               <span class="verdict-word">{mark.word}</span>
               <span class="verdict-rtt num">
-                {verdict.rtt_ms === null || verdict.verdict === 'no_data'
+                {failing || verdict.rtt_ms === null || verdict.verdict === 'no_data'
                   ? ''
                   : measuredShort(verdict.rtt_ms)}
               </span>
-              <span class="verdict-age">{verdict.at === null ? '' : <Age time={verdict.at} />}</span>
+              <span class="verdict-age">{at === null ? '' : <Age time={at} />}</span>
             </li>
           )
         })}

@@ -2,6 +2,7 @@
 import { useMemo } from 'preact/hooks'
 import type { Monitor, Result } from '../api/resources.ts'
 import { seriesOf, windows, xRange } from '../charts/chart-data.ts'
+import { type RunningTest, runningTests } from '../charts/shown-tests.ts'
 import { isBeforeSetup } from '../text/results.ts'
 import { type Loading, useLoad, useNow } from './hooks.ts'
 import { useFetchResults } from './monitors.ts'
@@ -15,7 +16,8 @@ export const loadedResultsMax = Math.min(5000, resultsPerMonitorMax)
 export type MonitorTests = ReturnType<typeof useMonitorTests>
 
 export function useMonitorTests(monitor: Monitor, lengthS: number) {
-  const [loading, reload] = useResults(monitor.id, lengthS)
+  // The attempts of a test that began before the range may reach into it.
+  const [loading, reload] = useResults(monitor.id, lengthS + monitor.timeout_s)
   const { state } = useSession()
   const now = useNow()
   const loaded = state.results.get(monitor.id) ?? noResults
@@ -23,13 +25,22 @@ export function useMonitorTests(monitor: Monitor, lengthS: number) {
     () => loaded.filter((result) => !isBeforeSetup(monitor, result)),
     [loaded, monitor.watched_since],
   )
-  const { fromMs, toMs } = xRange(results, lengthS, now)
+  const running = useRunningTests(monitor)
+  const all = useMemo(() => [...results, ...running], [results, running])
+  const { fromMs, toMs } = xRange(all, lengthS, now)
   const series = useMemo(
     () => seriesOf(monitor, results, state.probes?.values() ?? []),
     [monitor.verdicts, results, state.probes],
   )
   const rangeName = windows.find((candidate) => candidate.lengthS === lengthS)?.name ?? ''
-  return { loading, reload, results, series, fromMs, toMs, rangeName }
+  return { loading, reload, all, series, fromMs, toMs, rangeName }
+}
+
+/** The same list for as long as it has the same tests, so that nothing is redrawn every second. */
+export function useRunningTests(monitor: Monitor): readonly RunningTest[] {
+  const { state } = useSession()
+  const running = runningTests(monitor, state.results.get(monitor.id) ?? noResults, useNow())
+  return useMemo(() => running, [running.map(({ id, failure }) => `${id} ${failure}`).join()])
 }
 
 /** Loads the results of a time range. The value is the oldest one's time if truncated, and otherwise null. */

@@ -1,9 +1,11 @@
 /** Text on a monitor's locations: which fail, and whether too few are working. */
 import { listed } from '../../core/readiness/item.ts'
 import { asSentence } from '../api/problem.ts'
-import type { Monitor, Outcome, Verdict } from '../api/resources.ts'
+import type { Monitor, Verdict } from '../api/resources.ts'
+import { byStart, courseOf, isRunning, type ShownTest } from '../charts/shown-tests.ts'
 import { verdictReason } from './reasons.ts'
-import { type Mark, outcomeMark, statusMark, verdictMark } from './verdicts.ts'
+import { testMark } from './tests.ts'
+import { type Mark, statusMark, verdictMark } from './verdicts.ts'
 
 /** With a single location, nothing is shown by location. */
 export const hasLocations = ({ vantages, verdicts }: Monitor): boolean => vantages > 1 && verdicts.length > 1
@@ -25,12 +27,17 @@ export function failingFromMark({ failing_regions: regions }: Pick<Monitor, 'fai
   return { tone: 'warn', shape: 'alert', word: `Failing from ${fewNames(regions)}`, meaning }
 }
 
-/** A location that is not assigned has no verdict. `outcome` is that of its latest test. */
-export function locationMark(
-  { kind, pause }: Monitor,
-  verdict: Verdict | undefined,
-  outcome?: Outcome,
-): Mark {
+/** The test that says how a location is doing: one that is being turned away, or else its newest. */
+export function tellingTest<Test extends ShownTest>(tests: readonly Test[]): Test | undefined {
+  const inOrder = tests.toSorted(byStart)
+  const failing = inOrder.find((test) => courseOf(test) === 'failing')
+  const ended = inOrder.findLast((test) => !isRunning(test))
+  // That the next test is under way does not make up for a failure.
+  return failing ?? (ended && courseOf(ended) === 'failed' ? ended : inOrder.at(-1))
+}
+
+/** A location that is not assigned has no verdict. `test` is its `tellingTest`. */
+export function locationMark({ kind, pause }: Monitor, verdict: Verdict | undefined, test?: ShownTest): Mark {
   if (pause) return { ...statusMark('paused'), word: 'paused' }
   if (verdict === undefined)
     return {
@@ -42,9 +49,9 @@ export function locationMark(
   if (verdict.offline)
     return { ...verdictMark('no_data'), word: 'offline', meaning: 'Its probe does not report.' }
   const mark = verdictMark(verdict.verdict, kind)
-  const latest = outcome && outcomeMark(outcome, kind)
   // A failure is reported before the coordinator knows whether it counts.
-  if (latest && verdict.verdict !== 'abstain' && verdict.reason !== 'stale') return latest
+  if (test && verdict.verdict !== 'abstain' && (verdict.reason !== 'stale' || isRunning(test)))
+    return testMark(test, kind)
   return verdict.reason === null
     ? mark
     : { ...mark, meaning: asSentence(verdictReason(verdict.reason, kind)) }

@@ -48,7 +48,7 @@ describe('chart data', () => {
   ]
 
   it("breaks a location's line at its failures and leaves out other locations' tests", () => {
-    const data = chartData(results, series, nightMs - 3_600_000, false)
+    const data = chartData(results, series, nightMs - 3_600_000, monitor)
     expect(data.columns).toEqual([
       [900, null, null],
       [null, null, null],
@@ -68,13 +68,13 @@ describe('chart data', () => {
       sampleResult({ id: '6', sent_at: at(90), probe_id: 'p2', rtt_ms: 22 }),
       sampleResult({ id: '7', sent_at: at(50), probe_id: 'p1', rtt_ms: 12 }),
     ]
-    expect(chartData(stretch, series, nightMs - 3_600_000, false).columns).toEqual([
+    expect(chartData(stretch, series, nightMs - 3_600_000, monitor).columns).toEqual([
       [10, undefined, 11, null, null, null, 12],
       [undefined, 20, undefined, 21, undefined, 22, undefined],
     ])
   })
   it('begins with the window', () =>
-    expect(chartData(results, series, nightMs - 150_000, false).points).toHaveLength(1))
+    expect(chartData(results, series, nightMs - 150_000, monitor).points).toHaveLength(1))
   it('treats a return without a timestamp as a failure, unless a plain forward is enough', () => {
     expect(pointKind('echo', false)).toBe('failed')
     expect(pointKind('echo', true)).toBe('time')
@@ -101,7 +101,7 @@ describe('the scale', () => {
     [sampleResult({ rtt_ms: 800 }), sampleResult({ id: '2', rtt_ms: 40_000 })],
     seriesOf(monitor, [], []),
     0,
-    false,
+    monitor,
   ).points
 
   it('when logarithmic always shows both limits', () => {
@@ -135,7 +135,7 @@ it.each([
   ['no tests', [], 60],
 ])('fits the time axis of an hour to %s', (_, ages, minutes) => {
   const { fromMs, toMs } = xRange(
-    ages.map((s) => sampleResult({ sent_at: at(s) })),
+    ages.map((s) => sampleResult({ started_at: at(s), sent_at: at(s) })),
     3600,
     nightMs,
   )
@@ -145,7 +145,7 @@ it.each([
 it('draws no line across a period without tests', () => {
   const results = [480, 420, 0].map((s) => sampleResult({ id: `r${s}`, started_at: at(s), sent_at: at(s) }))
   const series = seriesOf(undefined, results, [])
-  const data = chartData(results, series, 0, false, [{ from: at(350), to: at(0) }])
+  const data = chartData(results, series, 0, monitor, [{ from: at(350), to: at(0) }])
   expect(data.columns[0]?.map((ms) => ms !== null)).toEqual([true, true, false, true])
   expect(data.points).toHaveLength(3)
 })

@@ -1,18 +1,20 @@
 /** One row of tests for each location, on a shared time axis. */
+import { useMemo } from 'preact/hooks'
 import { measured, several } from '../../../core/text/numbers.ts'
 import type { Monitor } from '../../api/resources.ts'
 import type { Series } from '../../charts/chart-data.ts'
-import { testSlots } from '../../charts/test-slots.ts'
+import { courseOf, isRunning } from '../../charts/shown-tests.ts'
+import { marksInTime } from '../../charts/test-marks.ts'
 import { timeLabels, timeTicks } from '../../charts/ticks.ts'
 import { useWidth } from '../../charts/use-width.ts'
 import { LocationName } from '../../parts/location-name.tsx'
 import { Mark } from '../../parts/mark.tsx'
 import { Panel } from '../../parts/panel.tsx'
-import { Bars, countFailed } from '../../parts/test-bar.tsx'
+import { Bars } from '../../parts/test-bar.tsx'
 import type { MonitorTests } from '../../state/monitor-tests.ts'
-import { locationMark } from '../../text/locations.ts'
+import { locationMark, tellingTest } from '../../text/locations.ts'
+import { failuresText } from '../../text/tests.ts'
 
-const slotPx = 8
 const labelPx = 70
 
 type Props = { monitor: Monitor; tests: MonitorTests }
@@ -29,13 +31,7 @@ export function LocationRows({ monitor, tests }: Props) {
     <Panel title="By location">
       <ul class="location-rows">
         {series.map((location) => (
-          <Row
-            key={location.probeId}
-            monitor={monitor}
-            tests={tests}
-            location={location}
-            count={Math.round(width / slotPx)}
-          />
+          <Row key={location.probeId} monitor={monitor} tests={tests} location={location} width={width} />
         ))}
         <li aria-hidden="true">
           <div class="location-axis num" ref={host}>
@@ -53,23 +49,31 @@ export function LocationRows({ monitor, tests }: Props) {
   )
 }
 
-function Row({ monitor, tests, location, count }: Props & { location: Series; count: number }) {
-  const { results, fromMs, toMs } = tests
+function Row({ monitor, tests, location, width }: Props & { location: Series; width: number }) {
+  const { all, fromMs, toMs } = tests
   const verdict = monitor.verdicts.find(({ probe_id }) => probe_id === location.probeId)
-  const own = results.filter(({ probe_id }) => probe_id === location.probeId)
-  const shown = own.filter(({ started_at }) => Date.parse(started_at) >= fromMs)
-  if (verdict === undefined && shown.length === 0) return null
-  const slots = testSlots(own, { fromMs, toMs, count, lastsMs: monitor.period_s * 1000 })
-  const label = `${location.label}: ${several(shown.length, 'test')}, ${countFailed(shown) || 'none'} failed`
+  const { strip, test } = useMemo(() => {
+    const own = all.filter(({ probe_id }) => probe_id === location.probeId)
+    const marks = marksInTime(own, { fromMs, toMs, width, periodMs: monitor.period_s * 1000 })
+    const shown = marks.map((mark) => mark.test)
+    const counts =
+      shown.length === 0 ? 'no tests' : `${several(shown.length, 'test')}, ${failuresText(shown)}`
+    return {
+      strip: { marks, lanes: [], width, label: `${location.label}: ${counts}` },
+      test: tellingTest(own),
+    }
+  }, [all, location, fromMs, toMs, width, monitor.period_s])
+  if (verdict === undefined && strip.marks.length === 0) return null
   const isPassing = verdict?.verdict === 'pass' || verdict?.verdict === 'slow'
+  const hasTime = isPassing && !verdict.offline && !monitor.pause && (!test || courseOf(test) === 'passed')
   return (
     <li>
       <LocationName probeId={location.probeId} name={location.label} />
-      <Bars lanes={[{ slots }]} kind={monitor.kind} label={label} />
+      <Bars strip={strip} kind={monitor.kind} />
       <p class="location-state">
-        <Mark mark={locationMark(monitor, verdict, own.at(-1)?.outcome)} />
-        {isPassing && !verdict.offline && !monitor.pause && (
-          <span class="quiet num">{measured(verdict.rtt_ms)}</span>
+        <Mark mark={locationMark(monitor, verdict, test)} />
+        {hasTime && (
+          <span class="quiet num">{measured(test && !isRunning(test) ? test.rtt_ms : verdict.rtt_ms)}</span>
         )}
       </p>
     </li>

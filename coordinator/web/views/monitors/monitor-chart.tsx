@@ -69,12 +69,12 @@ type TestsProps = Props & {
 }
 
 function Tests({ monitor, incidents, tests, scale, untested }: TestsProps) {
-  const { loading, reload, results, series, fromMs, toMs, rangeName } = tests
+  const { loading, reload, all, series, fromMs, toMs, rangeName } = tests
   const theme = useContext(ThemeContext)
   const now = useNow()
   const data = useMemo(
-    () => chartData(results, series, fromMs, monitor.accept_echo, untested),
-    [results, series, fromMs, monitor.accept_echo, untested],
+    () => chartData(all, series, fromMs, monitor, untested),
+    [all, series, fromMs, monitor.accept_echo, monitor.period_s, untested],
   )
   const limits = useMemo(
     () => [

@@ -14,6 +14,7 @@ import { SettingWarnings } from '../../parts/setting-warnings.tsx'
 import { Tabs, useTab } from '../../parts/tabs.tsx'
 import { VerdictChips } from '../../parts/votes.tsx'
 import { useLoad, useNow } from '../../state/hooks.ts'
+import { useRunningTests } from '../../state/monitor-tests.ts'
 import { useFetchMonitor } from '../../state/monitors.ts'
 import { incidentsOf, showsCustomers } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
@@ -85,10 +86,12 @@ function SummaryTab({ monitor }: { monitor: Monitor }) {
 }
 
 function TestsTab({ monitor }: { monitor: Monitor }) {
+  const running = useRunningTests(monitor)
+  const results = useSession().state.results.get(monitor.id) ?? []
   return (
     <>
       {!monitor.pause && monitor.vantages > 1 && (
-        <VerdictChips verdicts={monitor.verdicts} kind={monitor.kind} />
+        <VerdictChips verdicts={monitor.verdicts} kind={monitor.kind} tests={[...results, ...running]} />
       )}
       <ResultsTable monitor={monitor} />
       <div class="halves">

@@ -3,11 +3,13 @@
 import { useState } from 'preact/hooks'
 import { measured, several } from '../../../core/text/numbers.ts'
 import type { Monitor, Result, Stage } from '../../api/resources.ts'
+import type { RunningTest } from '../../charts/shown-tests.ts'
 import { Hops } from '../../parts/hops.tsx'
 import { Mark } from '../../parts/mark.tsx'
 import { Empty, Failure, Panel, Waiting } from '../../parts/panel.tsx'
 import { Moment } from '../../parts/time.tsx'
 import { useLoad } from '../../state/hooks.ts'
+import { useRunningTests } from '../../state/monitor-tests.ts'
 import { useFetchResults } from '../../state/monitors.ts'
 import { useSession } from '../../state/session.tsx'
 import { placeBeside, placeMeaning } from '../../text/failure-stages.ts'
@@ -20,7 +22,7 @@ import {
   relayNote,
   stageWord,
 } from '../../text/results.ts'
-import { outcomeMark } from '../../text/verdicts.ts'
+import { attemptsText, testMark } from '../../text/tests.ts'
 
 const rowsStep = 10
 const resultsRead = 200
@@ -35,9 +37,13 @@ export function ResultsTable({ monitor }: { monitor: Monitor }) {
   const [rows, setRows] = useState(rowsStep)
   const [failedOnly, setFailedOnly] = useState(false)
   const all = state.results.get(monitor.id) ?? []
-  const wanted = failedOnly ? all.filter((result) => outcomeMark(result.outcome).tone !== 'good') : all
+  const wanted = failedOnly ? all.filter((result) => testMark(result, monitor.kind).tone !== 'good') : all
   const results = wanted.slice(-rows).reverse()
-  const hasLocations = new Set(all.map(({ region }) => region)).size > 1
+  const running = useRunningTests(monitor).toReversed()
+  const regionOf = ({ probe_id }: RunningTest) =>
+    monitor.verdicts.find((verdict) => verdict.probe_id === probe_id)?.region
+  const hasLocations =
+    new Set([...all.map(({ region }) => region), ...running.flatMap((test) => regionOf(test) ?? [])]).size > 1
   const note = relayNote(results)
   const tools = (
     <label class="check">
@@ -55,7 +61,7 @@ export function ResultsTable({ monitor }: { monitor: Monitor }) {
         <Failure sentence={loading.sentence} onRetry={reload} />
       ) : !state.results.has(monitor.id) ? (
         <Waiting what="the tests" />
-      ) : results.length === 0 ? (
+      ) : results.length + running.length === 0 ? (
         <Empty title={failedOnly ? 'No failed tests.' : 'No tests yet.'}>
           {!failedOnly && <p>Wait for the first scheduled test, or start one with “Test now”.</p>}
         </Empty>
@@ -73,6 +79,14 @@ export function ResultsTable({ monitor }: { monitor: Monitor }) {
             </tr>
           </thead>
           <tbody>
+            {running.map((test) => (
+              <RunningRow
+                key={test.id}
+                test={test}
+                kind={monitor.kind}
+                region={hasLocations ? regionOf(test) : undefined}
+              />
+            ))}
             {results.map((result) => (
               <ResultRow key={result.id} result={result} monitor={monitor} hasLocations={hasLocations} />
             ))}
@@ -89,6 +103,33 @@ export function ResultsTable({ monitor }: { monitor: Monitor }) {
   )
 }
 
+function RunningRow({
+  test,
+  kind,
+  region,
+}: {
+  test: RunningTest
+  kind: Monitor['kind']
+  region: string | undefined
+}) {
+  const mark = testMark(test, kind)
+  return (
+    <tr>
+      <td class="result-time">
+        <Moment time={test.started_at} seconds />
+      </td>
+      <td class="result-from">{region}</td>
+      <td class="result-outcome">
+        <Mark mark={mark} />
+      </td>
+      <td class="result-rtt right num">{measured(null)}</td>
+      <td class="result-stages">
+        <p class="words">{mark.meaning}</p>
+      </td>
+    </tr>
+  )
+}
+
 function ResultRow({
   result,
   monitor,
@@ -100,6 +141,7 @@ function ResultRow({
 }) {
   const { kind } = monitor
   const explanationText = explanation(result)
+  const attempts = attemptsText(result, kind)
   const place = placeBeside(result)
   const cause = causeWord(result) ?? (hasLocations ? undefined : 'scheduled')
   return (
@@ -112,7 +154,7 @@ function ResultRow({
         {cause !== undefined && <span class="quiet small"> {cause}</span>}
       </td>
       <td class="result-outcome">
-        <Mark mark={isBeforeSetup(monitor, result) ? beforeSetupMark : outcomeMark(result.outcome, kind)} />
+        <Mark mark={isBeforeSetup(monitor, result) ? beforeSetupMark : testMark(result, kind)} />
         {place !== null && (
           <span
             class="result-place"
@@ -124,6 +166,7 @@ function ResultRow({
       </td>
       <td class="result-rtt right num">{measured(result.rtt_ms)}</td>
       <td class="result-stages">
+        {attempts !== null && <p class="words">{attempts}.</p>}
         {explanationText !== null && <p class="words">{explanationText}</p>}
         {result.stages.length + result.hops.length > 0 && (
           <details class="result-hops">
