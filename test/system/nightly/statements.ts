@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import { before, describe, type TestContext, test } from 'node:test'
-import { minuteMs } from '../../../common/durations.ts'
+import { formatDuration, minuteMs } from '../../../common/durations.ts'
 import { outageLength } from '../../../coordinator/core/text/uptime.ts'
 import type { Incident } from '../../../coordinator/web/api/resources.ts'
 import { incidentSpans } from '../../../coordinator/web/charts/chart-data.ts'
@@ -18,7 +18,19 @@ import { until } from '../lab/until.ts'
 import { Watched } from '../lab/watched.ts'
 
 const lab = useLab()
-const names = ['stuck', 'halted', 'discarded', 'alias', 'primary', 'backup'] as const
+/** Those that end in 3 are tested from three locations. */
+const names = [
+  'stuck',
+  'stuck3',
+  'halted',
+  'halted3',
+  'defers',
+  'defers3',
+  'discarded',
+  'alias',
+  'primary',
+  'backup',
+] as const
 type Name = (typeof names)[number]
 const outageMs = 15 * minuteMs
 /** Quick's nine minutes, and three for the mass-outage hold that so many faults start. */
@@ -42,7 +54,7 @@ describe('statements about an outage', { concurrency: true, timeout: 35 * minute
     const mailscout = await useMailscout()
     api = mailscout.api
     bundle = mailscout.parts.bundle
-    const level = { name: 'quick', vantages: 1, quorum: 1, period_min_s: 60, mode: 'seed' }
+    const level = { name: 'quick', vantages: 3, quorum: 2, period_min_s: 60, mode: 'seed' }
     await api.post('/v1/service-levels', { ...level, channels: ['sms'], sms_per_day: 100 })
   })
 
@@ -69,27 +81,36 @@ describe('statements about an outage', { concurrency: true, timeout: 35 * minute
       name,
       steps: [{ after_s: 0, contact_ids: [contact.id] }],
     })
-    const settings = { name, kind: 'roundtrip', target: { address }, vantages: 1, preset: 'quick' }
+    const vantages = name.endsWith('3') ? 3 : 1
+    const settings = { name, kind: 'roundtrip', target: { address }, vantages, preset: 'quick' }
     const { id } = await make('monitors', { ...settings, escalation_policy_id: policy.id })
     const watched = new Watched({ api, sms: lab.sms, id, user: name, address, on, phones: [phone] })
     await watched.awaitDecision('up', 90_000)
-    return { watched, on, customer_id, make }
+    return { watched, on, customer_id, make, vantages }
   }
 
-  async function compare(t: TestContext, name: Name, begin: (on: MailHost) => Promise<() => unknown>) {
-    const { watched, on, customer_id, make } = await watch(name)
+  /** `isTurnedAway`: the server takes no mail, so each attempt is evidence. */
+  async function compare(
+    t: TestContext,
+    name: Name,
+    begin: (on: MailHost) => Promise<() => unknown>,
+    { isTurnedAway = false } = {},
+  ) {
+    const { watched, on, customer_id, make, vantages } = await watch(name)
     const monitors = [{ monitor_id: watched.id, name }]
     const page = await make<{ json_url: string }>('status-pages', { title: name, monitors, published: true })
     // Uptime counts from the end of the first test, so the outage follows a second one.
     const passes = async () => (await watched.results()).filter(({ outcome }) => outcome === 'ok').length
+    await watched.until('the first passes', minuteMs, async () => (await passes()) >= vantages)
     const known = await passes()
     await api.post(`/v1/monitors/${watched.id}/test`, {})
-    await watched.until('another pass', minuteMs, async () => (await passes()) > known)
+    await watched.until('another pass', minuteMs, async () => (await passes()) >= known + vantages)
     const beganMs = Date.now()
     const repair = await begin(on)
     await until('its time', () => Date.now() >= beganMs + outageMs, { withinMs: 2 * outageMs })
     const endedMs = Date.now()
     await repair()
+    const repairedMs = Date.now()
     const [down, up] = await watched.awaitSms(2, alertMsMax)
 
     const [incident, ...others] = await api.list<Incident>(`/v1/incidents?monitor_id=${watched.id}`)
@@ -98,9 +119,24 @@ describe('statements about an outage', { concurrency: true, timeout: 35 * minute
     const lengthMs = Math.round(Number(duration_s) * 1000)
     const header = incidentSpan(incident, Date.now())
     t.diagnostic(`really ${outageLength(endedMs - beganMs)}: ${down?.text} | ${up?.text} | ${header}`)
-    const times = [started_at, beganMs, latest_start_at, earliest_end_at, endedMs, ended_at]
-    const timesMs = times.map((time) => new Date(time ?? 0).getTime())
-    assert.deepEqual(timesMs, timesMs.toSorted(), 'the real start and end lie within their ranges')
+    const account = await api.get<{ text: string }>(`/v1/incidents/${incident.id}/account`)
+    t.diagnostic(account.text.replaceAll('\n\n', ' | '))
+    const [earliestStartMs = 0, latestStartMs = 0, earliestEndMs = 0, latestEndMs = 0] = [
+      started_at,
+      latest_start_at,
+      earliest_end_at,
+      ended_at,
+    ].map((time) => Date.parse(time ?? ''))
+    assert.ok(earliestStartMs <= beganMs && beganMs <= latestStartMs, 'the real start lies within its range')
+    // The repair takes a moment, in which an attempt may still fail.
+    assert.ok(earliestEndMs <= repairedMs && endedMs <= latestEndMs, 'the real end lies within its range')
+    const shortestMs = earliestEndMs - latestStartMs
+    assert.ok(
+      account.text.includes(`at least ${formatDuration(shortestMs)} and at most ${outageLength(lengthMs)}`),
+    )
+    const gapMs = latestStartMs - earliestStartMs
+    t.diagnostic(`the range is ${outageLength(lengthMs - shortestMs)} wide, the gap ${outageLength(gapMs)}`)
+    if (isTurnedAway) assert.ok(lengthMs - shortestMs <= gapMs + 2 * minuteMs, 'the range is narrow')
     for (const text of [up?.text, header])
       assert.ok(text?.includes(`at most ${outageLength(lengthMs)}`), text)
     const shaded = incidentSpans([incident], 0, Date.now()).map(({ fromS, toS }) =>
@@ -123,20 +159,29 @@ describe('statements about an outage', { concurrency: true, timeout: 35 * minute
     assert.equal(report.merged_down_s, duration_s)
   }
 
-  test('a queue is stuck, and then flushed', (t) =>
-    compare(t, 'stuck', async (on) => {
-      await postconf(on, 'defer_transports=local')
-      return async () => {
-        await postconf(on, 'defer_transports=')
-        await on.flush()
-      }
-    }))
+  for (const name of ['stuck', 'stuck3'] as const)
+    test(`${name}: a queue is stuck, and then flushed`, (t) =>
+      compare(t, name, async (on) => {
+        await postconf(on, 'defer_transports=local')
+        return async () => {
+          await postconf(on, 'defer_transports=')
+          await on.flush()
+        }
+      }))
 
-  test('the server is stopped', (t) =>
-    compare(t, 'halted', async (on) => {
-      await on.stop()
-      return () => on.start()
-    }))
+  async function stop(on: MailHost) {
+    await on.stop()
+    return () => on.start()
+  }
+  for (const name of ['halted', 'halted3'] as const)
+    test(`${name}: the server is stopped`, (t) => compare(t, name, stop, { isTurnedAway: true }))
+
+  async function defer(on: MailHost) {
+    on.refuse('451 4.3.0 Temporary lookup failure')
+    return () => on.accept()
+  }
+  for (const name of ['defers', 'defers3'] as const)
+    test(`${name}: the server defers mail`, (t) => compare(t, name, defer, { isTurnedAway: true }))
 
   test('mail is discarded', (t) =>
     compare(t, 'discarded', async (on) => {
