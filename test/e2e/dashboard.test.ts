@@ -112,7 +112,24 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     await see(/Acknowledged .* by /)
     await follow('Incident K1QX')
     await see('Incident opened')
+    await page.getByText(/^Notifications \(/).click()
     await see('DOWN K1QX since')
+  })
+
+  it("opens an incident with its account, of which the customer's version is copied and printed alone", async () => {
+    const id = await scene.fail(own.roundTrip)
+    await open(`incidents/${id}`)
+    await see(/^E-mail for \S+ has been down for /)
+    await page.context().grantPermissions(['clipboard-read', 'clipboard-write'])
+    await page.getByText('For the customer').click()
+    await page.getByRole('button', { name: 'Copy the account' }).click()
+    await see('Copied')
+    const copied = String(await page.evaluate('navigator.clipboard.readText()'))
+    expect(copied).toMatch(/^Incident K1QX: .*\n\nE-mail for .*\n\nCause: .*\n\n.*Night shift/)
+    await page.emulateMedia({ media: 'print' })
+    const words = (text: string) => text.replaceAll(/\s+/g, ' ').trim()
+    expect(words(await page.locator('body').innerText())).toBe(words(copied))
+    await page.emulateMedia({ media: 'screen' })
   })
 
   it('leads an incident with its diagnosis, which arrives live', async () => {

@@ -165,7 +165,7 @@ describe('the page', () => {
         `^ DOWN Mail of Example E-mail for customer.example has been down for 20 min\\. ` +
           `The outage began on .*, at ${exact} or earlier\\. Cause: mail accepted, not back in 10 min\\. ` +
           `Acknowledge Stops the escalation: nobody else is alerted\\. Alert the next person Alerts Bob now, without waiting\\. ` +
-          `All 3 independent test locations confirmed it \\(“ap”, “eu” and “us”\\)\\. ` +
+          `All 3 independent test locations confirmed the outage \\(“ap”, “eu” and “us”\\)\\. ` +
           `The alert was sent to Alice by SMS at ${exact}\\. ` +
           `Where Queue, Mailbox, Responder or Reply What to do Search the server's mail log .* ` +
           `Code ${code} ` +

@@ -41,12 +41,14 @@ export function locationSentences(facts: AccountFacts): string[] {
   const passing = votes.filter(({ vote }) => vote === 'pass')
   if (failing.length === 0) return []
   if (regions.size === 1 && (quorum?.locations ?? 1) === 1)
-    return ['It was seen from one test location, because the monitor has no other.']
+    return kind === 'down'
+      ? ['A repeated test confirmed the outage. The monitor has only one test location.']
+      : []
   const passed = passing.length === 0 ? [] : [`Tests from ${namesOf(passing)} passed.`]
-  if (quorum === null) return [`It was seen by the tests from ${namesOf(failing)}.`, ...passed]
+  if (quorum === null) return [`The failure was seen by the tests from ${namesOf(failing)}.`, ...passed]
   const alike = quorum.votes.filter((vote) => vote.failing_since_ms && vote.vote === 'missing')
   return [
-    `${shareOf(quorum)} confirmed it (${namesOf(failing)}).`,
+    `${shareOf(quorum)} confirmed the outage (${namesOf(failing)}).`,
     ...passed,
     ...(alike.length === 0 ? [] : [`Tests from ${namesOf(alike)} were failing too.`]),
   ]
