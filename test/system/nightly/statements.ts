@@ -137,7 +137,8 @@ describe('statements about an outage', { concurrency: true, timeout: 35 * minute
     const gapMs = latestStartMs - earliestStartMs
     t.diagnostic(`the range is ${outageLength(lengthMs - shortestMs)} wide, the gap ${outageLength(gapMs)}`)
     if (isTurnedAway) assert.ok(lengthMs - shortestMs <= gapMs + 2 * minuteMs, 'the range is narrow')
-    for (const text of [up?.text, header])
+    // If the tests that end it have all waited in the queue, SLOW comes first, and it has no duration.
+    for (const text of up?.text.startsWith('SLOW') ? [header] : [up?.text, header])
       assert.ok(text?.includes(`at most ${outageLength(lengthMs)}`), text)
     const shaded = incidentSpans([incident], 0, Date.now()).map(({ fromS, toS }) =>
       Math.round((toS - fromS) * 1000),

@@ -1,17 +1,17 @@
 /** The second paragraph of an account: the cause, and who saw the failure. */
+import { formatDuration } from '../../../../common/durations.ts'
 import type { QuorumRecord } from '../../evaluation/evidence.ts'
 import { sawFailure } from '../../evaluation/votes.ts'
 import { listed } from '../../readiness/item.ts'
 import { amount, several } from '../../text/numbers.ts'
 import { causeFactsOf, withoutDoubt } from '../cause.ts'
 import { causeText } from '../cause-text.ts'
-import { delayText } from '../delay.ts'
 import type { AccountFacts } from './facts.ts'
 
 const ended = (text: string): string => (/[.!?…]$/.test(text) ? text : `${text}.`)
 
 export function causeSentences({ cause, first_cause, kind, may_be_down, delay }: AccountFacts): string[] {
-  const { code } = causeFactsOf(cause)
+  const { code, late_ms } = causeFactsOf(cause)
   // The first paragraph has said that results are lacking, and that the outage is in doubt.
   if (code === 'no_results' || code === 'too_few_passing') return []
   const text = kind === 'unconfirmed' && may_be_down ? causeText(withoutDoubt(cause)) : cause.text
@@ -19,7 +19,10 @@ export function causeSentences({ cause, first_cause, kind, may_be_down, delay }:
     first_cause === null || first_cause === text
       ? [`Cause: ${text}`]
       : [`Cause at first: ${first_cause}`, `Later: ${text}`]
-  return [...told, ...(delay === null ? [] : [delayText(delay)])].map(ended)
+  // The cause may say so itself.
+  const tookMs = late_ms === undefined && delay?.state !== 'possible' ? delay?.took_ms : undefined
+  const late = tookMs === undefined ? [] : [`Test messages arrived late, after ${formatDuration(tookMs)}`]
+  return [...told, ...late].map(ended)
 }
 
 /** The operator chose the names. Without quotes, "local" would read like the reader's own network. */
