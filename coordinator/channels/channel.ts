@@ -2,6 +2,7 @@
 
 import type { Runtime } from '../../common/runtime.ts'
 import type { Identifiers } from '../core/access/identifiers.ts'
+import type { Account } from '../core/incidents/account/account.ts'
 import type { Alert } from '../core/notifications/alert.ts'
 import type { ChannelKind } from '../core/notifications/channels.ts'
 import type { Message } from '../core/notifications/message.ts'
@@ -43,8 +44,8 @@ export type OutgoingMessage = {
   incident: { id: string; monitor_id: string } | null
   /** Where the recipient can acknowledge; null if there is nothing to acknowledge. */
   link: string | null
-  /** For an e-mail about the end of an incident: the paragraphs of its account. */
-  account?: readonly string[] | undefined
+  /** For an e-mail about the end of an incident. */
+  account?: Account | undefined
   /** The destination was alerted in an earlier step or round of this incident. */
   escalated: boolean
   /** For a call: the URL for the provider's status callbacks. */

@@ -38,6 +38,8 @@ export type Story = {
   /** When the operator acknowledged an unconfirmed incident, which delays the customer's alert. */
   put_off_ms: number | null
   acknowledged_by_unnamed_key: boolean
+  /** Mail is no longer slow, if it was when the outage ended. */
+  is_delay_over: boolean
   now_ms: number
   time_zone: string
 }
@@ -76,6 +78,7 @@ export async function readStory(sql: Sql, message: SentMessage): Promise<Story |
     events: await listShownEvents(sql, link),
     put_off_ms: row.put_off_at,
     acknowledged_by_unnamed_key: escalation?.acknowledged_by_unnamed_key ?? false,
+    is_delay_over: escalation?.progress.delay_over_ms !== undefined,
     time_zone,
     now_ms: await databaseNowMs(sql),
   }

@@ -6,6 +6,7 @@
 import { formatDuration, hourMs, minuteMs } from '../../../common/durations.ts'
 import { flapMsMax } from '../../core/alerting/flapping.ts'
 import { paragraphsOf } from '../../core/incidents/account/account.ts'
+import type { Delay } from '../../core/incidents/delay.ts'
 import { showDiagnosis } from '../../core/incidents/shown-diagnosis.ts'
 import { whereText } from '../../core/incidents/where-text.ts'
 import { clockTime, shortTime } from '../../core/notifications/short-time.ts'
@@ -175,7 +176,7 @@ function detailsOf(story: Story, isOfMany: boolean): Screen['details'] {
 }
 
 function ending(
-  { incident, account }: Story,
+  { incident, account, events, is_delay_over }: Story,
   endedMs: number,
 ): Pick<Screen, 'tone' | 'mark' | 'facts' | 'settled'> {
   const told = { facts: paragraphsOf(account) }
@@ -185,6 +186,14 @@ function ending(
       tone: 'idle',
       mark: 'CLOSED',
       settled: 'This incident was closed. The problem may still exist.',
+    }
+  const delay = events.find(({ type }) => type === 'resolved')?.detail.delay as Delay | undefined
+  if (delay?.state === 'ongoing' && !is_delay_over)
+    return {
+      ...told,
+      tone: 'idle',
+      mark: 'SLOW',
+      settled: 'The outage is over, but mail was still slow then.',
     }
   return {
     ...told,

@@ -1,4 +1,5 @@
 import { domainOf } from '../../../common/mail/headers.ts'
+import { accountText, paragraphsOf } from '../../core/incidents/account/account.ts'
 import { detailLines } from '../../core/notifications/message.ts'
 import type { OutgoingMessage } from '../channel.ts'
 
@@ -8,9 +9,14 @@ export const automaticHeaders = { 'Auto-Submitted': 'auto-generated', 'X-Auto-Re
 /** Escapes header text, because a mail client would decode `=?utf-8?…?=` in a name. */
 export const literal = (text: string): string => text.replaceAll('=?', '=\u200b?')
 
-/** The text without its link. */
-export const bodyOf = ({ message, account = [] }: OutgoingMessage): string =>
-  [message.title, ...account, detailLines(message)].join('\n\n')
+/** The text without its link. An account is about one incident, so it follows a summary of several. */
+export function bodyOf({ alert, message, account }: OutgoingMessage): string {
+  const details = detailLines(message)
+  if (account === undefined) return `${message.title}\n\n${details}`
+  const parts =
+    alert.type === 'summary' ? [details, accountText(account)] : [...paragraphsOf(account), details]
+  return [message.title, ...parts].join('\n\n')
+}
 
 export function mailOf(from: string, to: string, outgoing: OutgoingMessage) {
   const { id, alert, message, incident, link } = outgoing

@@ -9,7 +9,9 @@ import type { Line } from './run-output.ts'
 type Run = Pick<Plan, 'cancelled' | 'stepsDue'> & { due_ms: number; now_ms: number }
 
 export function firstDueMs(line: Line, address: string, run: Run): number {
-  const entries = line.subject.log.filter((entry) => entry.address === address && entry.kind === line.kind)
+  // WAS DOWN stands in for an alert that did not get through.
+  const kinds = line.kind === 'past' ? ['past', 'down'] : [line.kind]
+  const entries = line.subject.log.filter((entry) => entry.address === address && kinds.includes(entry.kind))
   return Math.min(run.now_ms, ownDueMs(line, address, run), ...replacedDueMs(entries, run.cancelled))
 }
 

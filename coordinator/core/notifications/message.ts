@@ -308,7 +308,7 @@ function incidentDraft(alert: IncidentAlert): Draft {
       return [
         'info',
         'CLOSED',
-        { reason: closings[alert.by], status: 'No recovery was seen.', ...lasted(alert.resolved_ms) },
+        { reason: closings[alert.by], status: 'No recovery was confirmed.', ...since(alert) },
       ]
     case 'past':
       return [

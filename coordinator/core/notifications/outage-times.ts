@@ -5,9 +5,9 @@ export type Timed = { since_ms: number; outage?: Outage }
 
 export const startOf = ({ since_ms, outage }: Timed): number => outage?.start_ms ?? since_ms
 
-/** `endMs`: the end that the alert itself names. The outage of a closed incident may have gone on. */
-export const endedOutage = (alert: Timed & { type?: string }, endMs: number) => ({
+/** `endMs`: the end that the alert itself names. */
+export const endedOutage = (alert: Timed, endMs: number) => ({
   start_ms: startOf(alert),
   end_ms: alert.outage?.end_ms ?? endMs,
-  is_upper_bound: alert.type !== 'closed' && (alert.outage?.is_upper_bound ?? false),
+  is_upper_bound: alert.outage?.is_upper_bound ?? false,
 })

@@ -69,7 +69,6 @@ export function incidentOutline(alert: IncidentAlert): Outline {
     case 'closed':
       return ending('CLOSED', alert, [
         timeOf(' at ', alert.resolved_ms, alert),
-        part('time', `, after ${lasted(alert, alert.resolved_ms)}`),
         part('cause', `: ${closings[alert.by]}`),
       ])
   }

@@ -54,7 +54,9 @@ export async function readAccount(
         ? { server: incident.server_name ?? incident.server ?? '', count: neighbor.count, names }
         : null,
       alerts,
-      holds: holds.filter((type) => detailOf(type) !== undefined),
+      holds: holds.flatMap((type) =>
+        events.flatMap((event) => (event.type === type ? { type, at_ms: event.at } : [])),
+      ),
       team_alerted_ms: reader === 'customer' ? incident.team_alerted_at : null,
       acknowledged: acknowledgementsOf(incident, background.unnamed),
       now_ms: background.now_ms,

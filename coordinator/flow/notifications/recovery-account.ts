@@ -1,5 +1,5 @@
 import { teamId } from '../../core/access/team.ts'
-import { paragraphsOf } from '../../core/incidents/account/account.ts'
+import type { Account } from '../../core/incidents/account/account.ts'
 import type { NotificationKind } from '../../core/notifications/alert.ts'
 import type { ClaimedNotification } from '../../store/notifications/outbox.ts'
 import type { DatabaseContext } from '../context.ts'
@@ -7,17 +7,16 @@ import { readAccount } from '../incidents/account.ts'
 
 const endKinds: readonly NotificationKind[] = ['resolved', 'unconfirmed_resolved', 'past']
 
-/** An e-mail about the end of an incident opens with its account, and goes out without one that fails. */
+/** An e-mail about the end of an incident has its account, and goes out without one that fails. */
 export async function accountFor(
   { database, logger }: DatabaseContext,
   { id, channel, kind, customer_id, incident_id, recipient }: ClaimedNotification,
-): Promise<string[] | undefined> {
+): Promise<Account | undefined> {
   if (channel !== 'email' || !endKinds.includes(kind) || customer_id === null || incident_id === null)
     return undefined
   const reader = customer_id === teamId || recipient === 'operator' ? 'operator' : 'customer'
   try {
-    const account = await readAccount(database.system, { customer_id, id: incident_id }, reader)
-    return account && paragraphsOf(account)
+    return await readAccount(database.system, { customer_id, id: incident_id }, reader)
   } catch (err) {
     logger.error({ err, page: id }, 'an e-mail lacks the account of its incident')
     return undefined

@@ -32,6 +32,7 @@ export async function readBackground(sql: Sql, { customer_id, id }: ReadIncident
 
 export type AccountEvent = {
   type: Hold | 'opened' | 'confirmed' | 'witnessed' | 'cause_changed' | 'resolved'
+  at: number
   detail: { cause?: { text: string }; over_before_heard?: boolean; delay?: Delay }
 }
 
@@ -46,29 +47,28 @@ export function listAccountEvents(sql: Sql, { customer_id, id }: ReadIncident): 
     'resolved',
   ]
   return sql<AccountEvent[]>`
-    select distinct on (type) type, detail from incident_events
+    select distinct on (type) type, at, detail from incident_events
     where customer_id = ${customer_id} and incident_id = ${id} and type = any(${types}::text[])
     order by type, id`
 }
 
-/** For each destination the first alert that went out, or else the latest. */
+/** By destination and kind: the first alert that went out or else the latest, and the first delivered. */
 export function listSentAlerts(sql: Sql, { customer_id, id }: ReadIncident, reader: Reader) {
   const isVisible =
     reader === 'operator' ? sql`true` : sql`p.customer_id = ${customer_id} and p.recipient <> 'operator'`
   return sql<SentAlert[]>`
-    select distinct on (side, p.address, p.channel)
+    select distinct on (side, p.address, p.channel, p.kind, m.delivery is not distinct from 'delivered')
       case when p.recipient = 'operator' then 'operator' when p.customer_id = ${teamId} then 'team'
         else 'customer' end as side,
-      coalesce(c.id::text, p.recipient) as person_id, c.name, p.channel, m.state, m.delivery,
-      m.accepted_at as accepted_ms, m.delivered_at as delivered_ms,
-      least(p.first_due_at, p.created_at) as due_ms
+      coalesce(m.contact_id::text, p.recipient) as person_id, c.name, p.kind, p.channel, m.state, m.delivery,
+      m.last_failure is not null as has_failed, m.doubts > 0 as in_doubt, m.accepted_at as accepted_ms,
+      m.delivered_at as delivered_ms, least(p.first_due_at, p.created_at) as due_ms
     from pages p
     cross join lateral (select * from pages where id = coalesce(p.merged_into, p.id) offset 0) m
-    left join contact_methods cm on cm.customer_id = p.customer_id and cm.id = p.contact_method_id
-    left join contacts c on c.customer_id = cm.customer_id and c.id = cm.contact_id
+    left join contacts c on c.customer_id = p.customer_id and c.id = m.contact_id
     where p.incident_id = ${id} and p.kind in ('down', 'unconfirmed', 'past') and ${isVisible}
       and not ${isCoveredAlert(sql, 'p')}
-    order by side, p.address, p.channel, p.kind = 'unconfirmed',
+    order by side, p.address, p.channel, p.kind, m.delivery is not distinct from 'delivered',
       case when m.state = 'accepted' and coalesce(m.delivery, '') not in ('failed', 'unanswered')
         then m.accepted_at end,
       m.state = 'cancelled', m.created_at desc`

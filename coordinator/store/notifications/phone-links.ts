@@ -48,15 +48,15 @@ export async function findPhoneLink(sql: Sql, message: SentMessage): Promise<Pho
 export type ShownEvent = Pick<Tables['incident_events'], 'at'> &
   Narrowed<Tables['incident_events'], { type: IncidentEventType; detail: Record<string, unknown> }>
 
-/** The log entries that the link's page shows: whether alerts are held. */
+/** The log entries that the link's page shows: whether alerts are held, and whether mail is still slow. */
 export function listShownEvents(
   sql: Sql,
   { customer_id, incident_id }: Pick<PhoneLink, 'customer_id' | 'incident_id'>,
 ): Promise<ShownEvent[]> {
-  const alertEvents: IncidentEventType[] = ['page_held_by_fleet_guard', 'fleet_acknowledged']
+  const types: IncidentEventType[] = ['page_held_by_fleet_guard', 'fleet_acknowledged', 'resolved']
   return sql<ShownEvent[]>`
     select type, at, detail from incident_events
     where customer_id = ${customer_id} and incident_id = ${incident_id}
-      and type = any(${alertEvents})
+      and type = any(${types})
     order by id`
 }

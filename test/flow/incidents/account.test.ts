@@ -69,6 +69,33 @@ test("its times are in the customer's zone, or in the one that is asked for", as
   expect((await api.operator('GET', `/v1/incidents/${id}/account?time_zone=Mars`)).status).toBe(400)
 })
 
+test('a contact keeps its name after its number is changed, and a later receipt counts', async () => {
+  const monitor = await team.watch('lodge', { isOwn: true })
+  await api.admin`update escalation_policies set repeat = 1 where id = ${monitor.policyId}`
+  const id = await monitor.goDown()
+  for (const seconds of [0, 3600]) await team.sentAfter(seconds)
+  await api.admin`
+    update pages set delivery = case round when 0 then 'missing' else 'delivered' end,
+      delivered_at = case round when 1 then accepted_at end
+    where incident_id = ${id} and customer_id = ${monitor.customerId}`
+  const methods = [{ kind: 'sms', address: '+61491570159' }]
+  await team.must('PATCH', `contacts/${monitor.contactId}`, { methods })
+  expect((await accountOf(id)).text).toMatch(
+    /sent to Alice by SMS .* no receipt came\. A later alert reached Alice/,
+  )
+})
+
+test('the link says SLOW, like the SMS, while mail is still delayed', async () => {
+  const monitor = await team.watch('camp', { isOwn: true })
+  const id = await monitor.goDown()
+  const link = linkIn((await team.sentAfter(0)).find(({ to }) => to === alicesPhone))
+  await monitor.recover()
+  await api.admin`
+    update incident_events set detail = detail || '{"delay": {"state": "ongoing", "took_ms": 390000}}'
+    where incident_id = ${id} and type = 'resolved'`
+  expect((await api.app.inject(link)).body).toContain('<title>SLOW camp')
+})
+
 test("the incident's log does not give away the operator's number", async () => {
   const monitor = await team.watch('motel', { isOwn: true })
   await monitor.becomeUnconfirmed()
@@ -118,4 +145,20 @@ test('the recovery e-mail opens with it, and the log has what was sent', async (
     ({ kind, channel }) => kind === 'resolved' && channel === 'email',
   )
   expect(logged?.text).toContain(paragraphs[0])
+})
+
+test("a group's recovery e-mail first lists the monitors, and names the incident of its account", async () => {
+  const { messages, smtp } = await startMailServer()
+  const first = await team.watch('one', { isOwn: true })
+  const second = await team.watch('two', { isOwn: true, beside: first })
+  await api.admin`update contact_methods set kind = 'email', address = 'alice@example.org'
+    where id = ${first.methodId}`
+  const context = { ...sendingThrough(first.context, []), settings: testSettings({ smtp }) }
+  for (const monitor of [first, second]) await monitor.goDown(undefined, sharedServer)
+  await first.passTime(120)
+  while (await sendNextNotification(context, ['email']));
+  for (const monitor of [first, second]) await monitor.recover()
+  await first.passTime(600)
+  while (await sendNextNotification(context, ['email']));
+  expect(unquoted(messages.at(-1))).toMatch(/UP: 2 monitors.*Recovered: .*Incident \w{4}: \w+\s+E-mail for/s)
 })

@@ -26,3 +26,10 @@ test.each<[string, Case, number]>([
   }
   expect(firstDueMs({ subject, kind: 'down' }, 'ann', run)).toBe(expected)
 })
+
+test('WAS DOWN was due when the DOWN was that never got through', () => {
+  const log = [{ kind: 'down', address: 'ann', ...failed }]
+  const subject = { id: 'i', warning: null, log, end: { at_ms: 90 }, progress: {} } as unknown as Subject
+  const run = { now_ms: 100, due_ms: 90, cancelled: new Set<string>(), stepsDue: new Map() }
+  expect(firstDueMs({ subject, kind: 'past' }, 'ann', run)).toBe(10)
+})

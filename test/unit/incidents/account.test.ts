@@ -52,6 +52,9 @@ const alertTo = (name: string | null, changes: Partial<SentAlert> = {}): SentAle
   person_id: name ?? 'removed',
   name,
   side: 'customer',
+  kind: 'down',
+  has_failed: false,
+  in_doubt: false,
   channel: 'sms',
   state: 'accepted',
   delivery: null,
@@ -155,7 +158,7 @@ const incidents: Record<string, Partial<AccountFacts> & { zone?: string }> = {
     times: { ...times, last_good_ms: null },
     quorum: quorumOf('fail', 'fail', 'pass'),
     alerts: [],
-    holds: ['page_suppressed_by_maintenance'],
+    holds: [{ type: 'page_suppressed_by_maintenance', at_ms: at('04:23:14') }],
   },
   'a failure that changed, and alerts that did not arrive': {
     ...unanswered,
@@ -170,6 +173,27 @@ const incidents: Record<string, Partial<AccountFacts> & { zone?: string }> = {
         alertTo(name, { delivery: 'missing', due_ms: at('04:28:14'), accepted_ms: at('04:28:15') }),
       ),
     ],
+  },
+  'a notice of an unknown status, and then an alert whose gateway does not answer': {
+    ...open,
+    ...unanswered,
+    opened_ms: at('04:20:00'),
+    alerts: [
+      alertTo('Ann Lee', { kind: 'unconfirmed', due_ms: at('04:20:00'), accepted_ms: at('04:20:01') }),
+      alertTo('Ann Lee', { state: 'pending', accepted_ms: null, has_failed: true, in_doubt: true }),
+      alertTo('Bob', { state: 'pending', accepted_ms: null, has_failed: true }),
+    ],
+  },
+  'an alert that got through only after the recovery': {
+    ...unanswered,
+    alerts: [
+      alertTo('Ann Lee', { state: 'cancelled', accepted_ms: null }),
+      alertTo('Ann Lee', { kind: 'past', accepted_ms: at('04:38:14') }),
+    ],
+  },
+  'maintenance that began after the first alert': {
+    ...unanswered,
+    holds: [{ type: 'page_suppressed_by_maintenance', at_ms: at('04:28:14') }],
   },
   "an outage over midnight in the customer's zone": {
     zone: 'America/Halifax',

@@ -22,15 +22,29 @@ const isOut = (alert: SentAlert): boolean => ranks.indexOf(statusOf(alert)) <= r
 const timeOf = ({ delivered_ms, accepted_ms, due_ms }: SentAlert): number =>
   delivered_ms ?? accepted_ms ?? due_ms
 
+/** It asks for no acknowledgement. */
+const isNotice = ({ kind, side }: SentAlert): boolean => kind === 'unconfirmed' && side !== 'operator'
+
+/** `later`: the first that is known to have arrived, if that was a later one. */
+type Told = { alert: SentAlert; later: SentAlert | undefined }
+
 /** For each person the alert that is best known to have arrived, in the order in which they were due. */
-const bestOfEach = (alerts: readonly SentAlert[]): SentAlert[] =>
-  [...Map.groupBy(alerts, ({ person_id }) => person_id).values()]
-    .flatMap((theirs) =>
-      theirs
-        .toSorted((a, b) => ranks.indexOf(statusOf(a)) - ranks.indexOf(statusOf(b)) || timeOf(a) - timeOf(b))
-        .slice(0, 1),
-    )
-    .toSorted((a, b) => a.due_ms - b.due_ms || timeOf(a) - timeOf(b))
+function bestOfEach(alerts: readonly SentAlert[]): Told[] {
+  const told = [...Map.groupBy(alerts, (one) => `${one.person_id} ${isNotice(one)}`).values()].flatMap(
+    (theirs) => {
+      const [best] = theirs.toSorted(
+        (a, b) => ranks.indexOf(statusOf(a)) - ranks.indexOf(statusOf(b)) || timeOf(a) - timeOf(b),
+      )
+      const [first] = theirs.filter(isOut).toSorted((a, b) => sentMs(a) - sentMs(b))
+      if (best === undefined) return []
+      const isLater = first !== undefined && sentMs(best) > sentMs(first) + lateMs
+      return isLater ? { alert: first, later: best } : { alert: best, later: undefined }
+    },
+  )
+  return told.toSorted((a, b) => a.alert.due_ms - b.alert.due_ms || timeOf(a.alert) - timeOf(b.alert))
+}
+
+const sentMs = ({ accepted_ms, due_ms }: SentAlert): number => accepted_ms ?? due_ms
 
 function nameOf({ name, side }: SentAlert): string {
   if (side === 'operator') return 'the operator'
@@ -38,38 +52,50 @@ function nameOf({ name, side }: SentAlert): string {
   return side === 'team' ? `${name} of the operator’s team` : name
 }
 
-function alertSentence(alert: SentAlert, { opened_ms }: AccountFacts, clock: Clock): string {
-  const { channel, delivery, due_ms, accepted_ms, delivered_ms } = alert
+function unsentSentence(alert: SentAlert, subject: string, clock: Clock): string {
+  const { channel, delivery, has_failed, in_doubt } = alert
   const name = nameOf(alert)
   const by = `by ${channelNames[channel]}`
   const status = statusOf(alert)
-  if (status === 'cancelled') return `The alert to ${name} was canceled before it could be sent.`
-  if (status === 'sending') return `The alert to ${name} ${by} has not been sent yet.`
-  if (status === 'missed' || accepted_ms === null)
-    return delivery === 'unanswered'
-      ? `The call to ${name} at ${clock.at(timeOf(alert))} was not answered.`
-      : `The alert ${by} did not reach ${name}.`
-  const waitedMs = timeOf(alert) - due_ms
-  const late = waitedMs < lateMs ? '' : `, ${formatDuration(waitedMs)} after it was due`
-  const when = clock.at(timeOf(alert)) + late
-  // An alert about a flapping monitor stands for its later outages.
-  if (accepted_ms < opened_ms - lateMs)
-    return `An earlier alert, sent to ${name} ${by} at ${clock.at(accepted_ms)}, covered this outage too.`
-  if (status === 'delivered' && delivered_ms !== null) return `The alert reached ${name} ${by} at ${when}.`
-  const receipt =
-    status === 'delivered' ? ', and was delivered' : delivery === 'missing' ? ', but no receipt came' : ''
-  return `The alert was sent to ${name} ${by} at ${when}${receipt}.`
+  if (delivery === 'unanswered') return `The call to ${name} at ${clock.at(timeOf(alert))} was not answered.`
+  if (in_doubt && delivery !== 'failed') return `${subject} to ${name} ${by} may or may not have arrived.`
+  if (status === 'missed') return `${subject} ${by} did not reach ${name}.`
+  if (status === 'sending')
+    return `${subject} to ${name} ${by} ${has_failed ? 'could not be sent yet' : 'is being sent'}.`
+  const fate = has_failed ? 'could not be sent in time' : 'was canceled before it was sent'
+  return `${subject} to ${name} ${fate}.`
 }
 
-/** `whenSent` is for an alert that went out all the same. */
+function alertSentence(alert: SentAlert, facts: AccountFacts, clock: Clock, opening = 'The alert'): string {
+  const { kind, channel, delivery, due_ms, accepted_ms, delivered_ms } = alert
+  const subject = isNotice(alert) ? 'A notice that the status was unknown' : opening
+  if (!isOut(alert) || accepted_ms === null) return unsentSentence(alert, subject, clock)
+  const name = nameOf(alert)
+  const by = `by ${channelNames[channel]}`
+  // An alert about a flapping monitor stands for its later outages.
+  if (accepted_ms < facts.opened_ms - lateMs)
+    return `An earlier alert, sent to ${name} ${by} at ${clock.at(accepted_ms)}, covered this outage too.`
+  const waitedMs = timeOf(alert) - due_ms
+  const remarks = [
+    ...(waitedMs < lateMs ? [] : [`${formatDuration(waitedMs)} after it was due`]),
+    ...(kind === 'past' && !facts.is_past ? ['when the outage was over'] : []),
+  ]
+  const when = [clock.at(timeOf(alert)), ...remarks].join(', ')
+  if (delivery === 'delivered' && delivered_ms !== null) return `${subject} reached ${name} ${by} at ${when}.`
+  const receipt =
+    delivery === 'delivered' ? ', and was delivered' : delivery === 'missing' ? ', but no receipt came' : ''
+  return `${subject} was sent to ${name} ${by} at ${when}${receipt}.`
+}
+
+/** `whenSent` is for an incident with alerts all the same. */
 const holdTexts: Record<Hold, { reason: string; whenSent?: string }> = {
   page_suppressed_by_maintenance: {
     reason: 'the monitor was in maintenance',
-    whenSent: 'Alerts were held back during maintenance.',
+    whenSent: 'were held back during maintenance.',
   },
   page_held_by_fleet_guard: {
     reason: 'alerts were held while many mail systems failed at once',
-    whenSent: 'Alerts were held briefly, because many mail systems failed at once.',
+    whenSent: 'were held briefly, because many mail systems failed at once.',
   },
   page_suppressed_by_flapping: { reason: 'the alert about an earlier outage still applied' },
   no_policy: { reason: 'the monitor has no escalation policy' },
@@ -79,24 +105,39 @@ const holdTexts: Record<Hold, { reason: string; whenSent?: string }> = {
 export function alertSentences(facts: AccountFacts, clock: Clock): string[] {
   const { holds, team_alerted_ms, ending } = facts
   const people = bestOfEach(facts.alerts)
+  const sent = facts.alerts.filter((alert) => isOut(alert) && !isNotice(alert))
   // A step that was canceled because somebody had answered is no news.
-  const told = people.some(isOut) ? people.filter((alert) => statusOf(alert) !== 'cancelled') : people
+  const told = sent.length > 0 ? people.filter(({ alert }) => statusOf(alert) !== 'cancelled') : people
   const team =
     team_alerted_ms === null ? [] : [`The operator’s team was alerted at ${clock.at(team_alerted_ms)}.`]
   if (told.length + team.length === 0) {
     const [hold] = holds
     const nobody = facts.kind === 'unconfirmed' ? 'No contact' : 'Nobody'
-    const because = hold === undefined ? '' : `, because ${holdTexts[hold].reason}`
+    const because = hold === undefined ? '' : `, because ${holdTexts[hold.type].reason}`
     return [`${nobody} ${ending === null ? 'has been' : 'was'} alerted${because}.`]
   }
   const rest = told.slice(peopleMax)
-  const out = rest.filter(isOut).length
+  const out = rest.filter(({ alert }) => isOut(alert)).length
+  const firstMs = Math.min(...sent.map(sentMs), team_alerted_ms ?? Number.POSITIVE_INFINITY)
+  const held = (isLater: boolean) =>
+    holds.flatMap(({ type, at_ms }) => {
+      const { whenSent } = holdTexts[type]
+      return whenSent && at_ms > firstMs === isLater
+        ? `${isLater ? 'Further alerts' : 'Alerts'} ${whenSent}`
+        : []
+    })
   return [
-    ...holds.flatMap((hold) => holdTexts[hold].whenSent ?? []),
+    ...held(false),
     ...team,
-    ...told.slice(0, peopleMax).map((alert) => alertSentence(alert, facts, clock)),
+    ...told
+      .slice(0, peopleMax)
+      .flatMap(({ alert, later }) => [
+        alertSentence(alert, facts, clock),
+        ...(later ? [alertSentence(later, facts, clock, 'A later alert')] : []),
+      ]),
     ...(out === 0 ? [] : [`It was also sent to ${several(out, 'more contact')}.`]),
     ...(out === rest.length ? [] : [`It did not go out to ${several(rest.length - out, 'more contact')}.`]),
+    ...held(true),
   ]
 }
 
@@ -112,6 +153,7 @@ export function acknowledgementSentences(facts: AccountFacts, clock: Clock): str
     return acknowledged
       .toSorted((a, b) => a.at_ms - b.at_ms)
       .map((one) => `${acknowledgerOf(one)} acknowledged the incident at ${clock.at(one.at_ms)}.`)
-  if (is_past || !(alerts.some(isOut) || team_alerted_ms !== null)) return []
+  const asksForIt = (alert: SentAlert) => isOut(alert) && !isNotice(alert) && alert.kind !== 'past'
+  if (is_past || !(alerts.some(asksForIt) || team_alerted_ms !== null)) return []
   return [ending === null ? 'Nobody has acknowledged the incident yet.' : 'Nobody acknowledged the incident.']
 }

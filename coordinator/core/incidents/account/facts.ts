@@ -12,16 +12,20 @@ import type { Delay } from '../delay.ts'
 export const readers = ['operator', 'customer'] as const
 export type Reader = (typeof readers)[number]
 
-/** The alert that came closest to one destination. */
+/** `unconfirmed` tells a customer only that the status is unknown. `past` follows the outage. */
 export type SentAlert = {
   /** The same for all destinations of a contact. */
   person_id: string
-  /** Null if the destination has been removed since. */
+  /** Null if the contact has been deleted since. */
   name: string | null
   side: 'customer' | 'team' | 'operator'
+  kind: 'down' | 'unconfirmed' | 'past'
   channel: ChannelKind
   state: 'pending' | 'sending' | 'accepted' | 'failed' | 'cancelled'
   delivery: DeliveryState | null
+  /** An attempt has failed, and one may have arrived all the same. */
+  has_failed: boolean
+  in_doubt: boolean
   due_ms: number
   accepted_ms: number | null
   delivered_ms: number | null
@@ -64,7 +68,7 @@ export type AccountFacts = {
   /** The other monitors that were down at the same server. `names` has the first few. */
   group: { server: string; count: number; names: string[] } | null
   alerts: readonly SentAlert[]
-  holds: readonly Hold[]
+  holds: readonly { type: Hold; at_ms: number }[]
   /** All that a customer learns of the team's alerts. */
   team_alerted_ms: number | null
   acknowledged: readonly Acknowledged[]
