@@ -80,11 +80,10 @@ async function startParts(options: ProbeOptions): Promise<RunningProbe> {
   setAsideDamagedStore(storePath, logger)
   const store = openStore(storePath)
   const identity = await identify(options)
-  const { coordinators, proxies } = config
   const coordination = await createCoordination({
     runtime,
-    coordinators,
-    proxies,
+    config,
+    proxies: config.proxies,
     identity,
     store,
     version,

@@ -2,6 +2,7 @@
  * The installer's step that talks to the coordinator, without privileges: checks the settings, the link and
  * the clock, and enrolls if needed. DATA_DIR changes only if all of that succeeds.
  */
+
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { reachCoordinator } from '../../common/doctor/examine.ts'
@@ -15,6 +16,7 @@ import { terminalLogger } from '../../common/terminal-log.ts'
 import { readEnrolmentToken } from '../../common/wire/enrolment-token.ts'
 import { sha256 } from '../../common/wire/keys.ts'
 import { type ProbeConfig, readProbeConfig } from '../../probe/config.ts'
+import { usableLinks } from '../../probe/link/addresses/policy.ts'
 import { identify } from '../../probe/link/identify.ts'
 import { type Identity, identityPath, loadIdentity, loadProbeKey } from '../../probe/link/identity.ts'
 import { identityFiles, tokenHashFile } from './identity-files.ts'
@@ -42,7 +44,9 @@ export async function prepare(probeId: string | undefined): Promise<void> {
         '  container:  docker rm --force mailscout-probe && docker volume rm mailscout-probe\n' +
         '  package:    sudo systemctl stop mailscout-probe && sudo rm -r /var/lib/mailscout/probe',
     )
-  await requireLink(config)
+  // A token goes only to an address that the host has set.
+  const coordinators = probeId === undefined ? await usableLinks(config) : config.coordinators
+  await requireLink({ ...config, coordinators })
   if (probeId !== undefined) await enrollOnce(config, held)
 }
 

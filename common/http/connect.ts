@@ -58,17 +58,24 @@ export const connectToProxy = (proxy: ProxyServer, signal: AbortSignal): Promise
     throw new ProxyError(proxy, `cannot be reached (${error.code ?? error.message})`)
   })
 
-/** Options for a `ws` client. They are empty if the URL needs no proxy. */
+/**
+ * Options for a `ws` client. They are empty if the URL needs no proxy and may lead anywhere. `findAddresses`
+ * gives the only addresses to connect to.
+ */
 export function webSocketProxy(
   url: URL,
   proxies: Proxies,
   timeoutMs: number,
+  findAddresses?: (signal: AbortSignal) => Promise<string[]>,
 ): Pick<ClientRequestArgs, 'createConnection'> {
-  const proxy = chooseProxy(url, proxies)
-  if (proxy === undefined) return {}
+  if (findAddresses === undefined && chooseProxy(url, proxies) === undefined) return {}
+  const open = async (signal: AbortSignal) => {
+    const addresses = await findAddresses?.(signal)
+    return await connect(url, chooseProxy(url, proxies, addresses), { addresses, signal })
+  }
   return {
     createConnection(_options, done) {
-      connect(url, proxy, { signal: AbortSignal.timeout(timeoutMs) }).then(
+      open(AbortSignal.timeout(timeoutMs)).then(
         // The handshake timeout of `ws` relies on the socket's timeout.
         (socket) => done(null, socket.setTimeout(timeoutMs)),
         (error: Error) => (done as (error: Error) => void)(error),

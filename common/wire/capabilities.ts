@@ -56,6 +56,8 @@ export const capabilities = [
   'central_mail',
   // `last_failed_attempt` and `other_failed_attempt` in a result's detail.
   'attempt_times',
+  // `address` in a manifest and in a health report.
+  'address_change',
 ] as const
 export type Capability = (typeof capabilities)[number]
 export type Capabilities = readonly Capability[]

@@ -3,6 +3,7 @@
 import { type Static, Type } from 'typebox'
 import { assignmentsPerChunkMax, referencesMax, resultsPerBatchMax, secretsPerFrameMax } from '../limits.ts'
 import { TokenAnswer, TokenRequest } from './access-token.ts'
+import { AnnouncedAddress } from './address-change.ts'
 import { Assignment, ForwardMailbox, Job, Reference } from './assignment.ts'
 import { DomainCheckRequest, DomainCheckResults, MessageSample } from './deliverability.ts'
 import { DiscoveryRequest, DiscoveryResult } from './discovery.ts'
@@ -37,6 +38,8 @@ export const Manifest = strict({
   peers: Type.Optional(Type.Array(Peer, { maxItems: peersMax })),
   /** Capability `central_mail`. */
   mail: Type.Optional(MailSetting),
+  /** Capability `address_change`. */
+  address: Type.Optional(AnnouncedAddress),
 })
 export type Manifest = Static<typeof Manifest>
 

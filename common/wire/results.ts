@@ -4,6 +4,7 @@ import { type Static, Type } from 'typebox'
 import { responseCharsMax } from '../limits.ts'
 import { outcomes } from '../outcomes.ts'
 import type { ReasonCode } from '../reason-codes.ts'
+import { AddressState } from './address-change.ts'
 import { Hops } from './hops.ts'
 import { PeerCheck, PeerChecks } from './peers.ts'
 import { MailState } from './probe-mail.ts'
@@ -325,5 +326,7 @@ export const Health = strict({
   return_domain_missing_s: Type.Optional(Seconds),
   /** Capability `central_mail`. */
   mail: Type.Optional(MailState),
+  /** While a new address is announced. Capability `address_change`. */
+  address: Type.Optional(AddressState),
 })
 export type Health = Static<typeof Health>

@@ -35,6 +35,7 @@ export type ApiContext = RouteContext & {
   site: Site
   setup: Setup
   settings: InstallationSettings
+  hasSingleSignOn: boolean
   responderPath: string
   probeFolder: string
   /** Rate-limits "Test now" per monitor, because each test sends a message from every location. */

@@ -93,6 +93,7 @@ import { registerQueueHistory } from './reporters/queue-history.ts'
 import { registerReporters } from './reporters/reporters.ts'
 import { registerServerReports } from './reporters/server-reports.ts'
 import { addSecurityHeaders } from './security-headers.ts'
+import { registerAddressChange } from './settings/address-change.ts'
 import { registerBranding, serveLogo } from './settings/branding.ts'
 import { BuiltInAccount } from './settings/built-in-account.ts'
 import { registerForwardMailbox } from './settings/forward-mailbox.ts'
@@ -145,6 +146,7 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
   const context: ApiContext = {
     ...options,
     live,
+    hasSingleSignOn: Boolean(options.singleSignOn),
     site: createSite(options),
     backing,
     authenticator: createAuthenticator(database, runtime, options.keys.rootKid),
@@ -170,7 +172,7 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
     prefix: '/v1',
   })
   registerServerReports(app, context)
-  registerSession(app, context, Boolean(options.singleSignOn))
+  registerSession(app, context)
   registerInvitation(app, context)
   serveLogo(app, context)
   await app.register(async (scope) => registerAccount(scope.withTypeProvider(), context))
@@ -241,6 +243,7 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerSmsGateways(app, context)
   registerTestMessages(app, context)
   registerSettings(app, context)
+  registerAddressChange(app, context)
   const builtInAccount = new BuiltInAccount(context)
   registerMailAccount(app, context, builtInAccount)
   registerProbeMail(app, context, builtInAccount)

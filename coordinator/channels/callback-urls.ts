@@ -38,8 +38,8 @@ export class CallbackUrls {
     return `${this.publicUrl}${callbackPath}/${id}/${this.receiptToken(source, id)}`
   }
 
-  reply(gateway: string): string {
-    return `${this.publicUrl}${callbackPath}/${this.replyToken(gateway)}`
+  reply(gateway: string, publicUrl = this.publicUrl): string {
+    return `${publicUrl}${callbackPath}/${this.replyToken(gateway)}`
   }
 
   #token(...parts: string[]): string {

@@ -3,6 +3,7 @@
 import type { BlocklistSetting } from '../../common/deliverability/blocklists.ts'
 import type { AccessTokens } from '../../common/oauth.ts'
 import type { ForwardMailbox, Reference } from '../../common/wire/assignment.ts'
+import type { AddressChange } from '../core/fleet/address-change.ts'
 import type { ChannelKind } from '../core/notifications/channels.ts'
 import type { Destination, Outlets } from './channel.ts'
 
@@ -32,6 +33,7 @@ export type LiveSettings = Outlets & {
   readonly rdapBootstrapUrl: string | null
   /** Null if not set. */
   readonly publicUrl: string | null
+  readonly addressChange: AddressChange | null
   readonly heartbeat: Heartbeat | null
   /** Calls `listener` after each change. Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void

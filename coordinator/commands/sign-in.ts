@@ -29,6 +29,9 @@ export async function printSignInLink(options: CoordinatorOptions): Promise<void
       const base = (config.hasPublicUrl ? null : stored.public_url) ?? config.publicUrl
       const token = await database.system.begin((sql) => createSignInLink(sql, runtime))
       write(`Sign in with this link. It ${signInLinkTerms}:\n\n  ${signInUrl(base, token)}\n\n`)
+      const moving = stored.address_change?.to
+      if (moving !== undefined && moving !== base)
+        write(`At the announced address, it is:\n\n  ${signInUrl(moving, token)}\n\n`)
       write('To set or reset your password and second factor, then open Your account.\n')
     } finally {
       await database.close()

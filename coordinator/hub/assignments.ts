@@ -5,6 +5,8 @@ import { manifestValidMs } from '../../common/limits.ts'
 import { wireVersion } from '../../common/wire/frames.ts'
 import { sha256 } from '../../common/wire/keys.ts'
 import { seal } from '../../common/wire/seal.ts'
+import { probeLinkOf } from '../core/fleet/address-change.ts'
+import { builtInProbeId } from '../core/operations/built-in.ts'
 import type { Spots } from '../store/db/announce.ts'
 import { versionManifest } from '../store/fleet/assignment-buckets.ts'
 import { findSavedMail } from '../store/fleet/probe-mail.ts'
@@ -29,6 +31,14 @@ export async function sendChangedPeers(context: HubContext, session: Session): P
     await sendManifest(context, session, [])
 }
 
+/** The built-in probe stays on its coordinator's host. */
+function announcedTo({ settings }: HubContext, { probe, capabilities }: Session) {
+  const change = settings.addressChange
+  if (change === null || probe.id === builtInProbeId || !capabilities.includes('address_change'))
+    return undefined
+  return { id: change.id, link: probeLinkOf(change.to) }
+}
+
 async function makeManifest(
   context: HubContext,
   session: Session,
@@ -42,8 +52,9 @@ async function makeManifest(
   const peers = await currentPeers(context, session)
   const takesMail = session.capabilities.includes('central_mail')
   const mail = takesMail ? (await findSavedMail(database.system, session.probe.id))?.setting : undefined
+  const address = announcedTo(context, session)
   const hash = sha256(
-    JSON.stringify([page_hashes, references, forward_mailbox, ...peers, mail].filter(Boolean)),
+    JSON.stringify([page_hashes, references, forward_mailbox, ...peers, mail, address].filter(Boolean)),
   )
   const version = await versionManifest(database.system, session.probe.id, hash)
   session.buckets = buckets
@@ -61,6 +72,7 @@ async function makeManifest(
       ...(forward_mailbox && { forward_mailbox }),
       ...(peers.length > 0 && { peers }),
       ...(mail && { mail }),
+      ...(address && { address }),
     },
     {
       key: keys.signing,

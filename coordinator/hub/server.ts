@@ -4,6 +4,7 @@ import type { IncomingMessage, Server } from 'node:http'
 import type { Duplex } from 'node:stream'
 import { WebSocketServer } from 'ws'
 import { frameBytesMax } from '../../common/limits.ts'
+import { hostHeaderOf } from '../core/fleet/address-change.ts'
 import { MonitorTokens } from '../flow/monitors/access-tokens.ts'
 import { announce } from '../store/db/announce.ts'
 import { closeCodes } from './close-codes.ts'
@@ -59,7 +60,7 @@ export async function startHub(
     // From here on, `ws` handles errors.
     socket.off('error', note)
     sockets.handleUpgrade(request, socket, head, (webSocket) =>
-      webSocket.serve(open, socket, addressOf(request)),
+      webSocket.serve(open, socket, { address: addressOf(request), host: hostHeaderOf(request) }),
     )
   }
   httpServer.on('upgrade', onUpgrade)

@@ -30,6 +30,8 @@ import { sendSecrets } from './secrets.ts'
 export type Connection = Session['socket'] & {
   /** Where it comes from, if that is known. */
   address: string | null
+  /** The name by which it has reached us. */
+  host: string | null
   challenged: Challenged | null
   /** Null until the probe has proved its identity. */
   session: Session | null
@@ -91,6 +93,7 @@ async function welcome(
       version,
       capabilities,
       address: socket.address,
+      host: socket.host,
     })
     await announce(sql, 'live', { kind: 'probe', customer_id: null, id: probe.id })
     await announce(sql, 'probe', { probe_id: probe.id })

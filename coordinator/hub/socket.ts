@@ -33,6 +33,7 @@ export type Open = {
 
 export class ProbeSocket extends WebSocket implements Connection {
   address: string | null = null
+  host: string | null = null
   challenged: Challenged | null = null
   session: Session | null = null
   /** Monotonic times, for heartbeat.ts. */
@@ -45,9 +46,10 @@ export class ProbeSocket extends WebSocket implements Connection {
   #stream!: Writable
   #waiting = 0
 
-  serve(open: Open, stream: Writable, address: string | null): void {
+  serve(open: Open, stream: Writable, { address, host }: Pick<Connection, 'address' | 'host'>): void {
     this.#stream = stream
     this.address = address
+    this.host = host
     this.#open = open
     open.all.add(this)
     open.unauthenticated.add(this)

@@ -68,7 +68,7 @@ export async function wakeSessions(
     (payload) => void onProbeChanged(payload).catch(fail),
     onListening,
   )
-  // The reference servers and the forward mailbox are part of every manifest.
+  // The reference servers, the forward mailbox and an announced address are part of every manifest.
   const unsubscribe = context.settings.subscribe(() => {
     for (const session of sessions.values()) {
       stale.set(session, stale.get(session) ?? [])

@@ -104,6 +104,10 @@ export class InstallationSettings implements LiveSettings {
     return this.environment.public_url ?? this.#stored.public_url
   }
 
+  get addressChange(): StoredSettings['address_change'] {
+    return this.#stored.address_change
+  }
+
   get returnDomains(): readonly string[] {
     return this.environment.return_domains ?? this.#stored.return_domains
   }

@@ -8,6 +8,7 @@ import type { GatewaySettings } from '../channels/sms/gateways/config.ts'
 import type { ShownDestination } from '../channels/stored-destination.ts'
 import type { VoiceAccount } from '../channels/voice/account.ts'
 import type { PlusAddressTest } from '../contract/settings/plus-address.ts'
+import type { AddressChange } from '../core/fleet/address-change.ts'
 import { ianaBootstrapUrl } from '../core/registrations/rdap.ts'
 import type { SecretKeys } from '../keys/secret-keys.ts'
 import type { SettingRow } from '../store/settings/settings.ts'
@@ -34,6 +35,8 @@ export type StoredSettings = {
   /** The contact whose methods were copied to the operator's destinations; `none` if set by hand. */
   operator_contact_id: string | null
   public_url: string | null
+  /** Set from the announcement of a new address until the change is ended. */
+  address_change: AddressChange | null
   /** Null until the operator has been asked. */
   monitored_networks: string[] | null
   destination_networks: string[]
@@ -63,6 +66,7 @@ export const noSettings: StoredSettings = {
   operator_destinations: [],
   operator_contact_id: null,
   public_url: null,
+  address_change: null,
   monitored_networks: null,
   destination_networks: [],
   return_domains: [],

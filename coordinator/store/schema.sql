@@ -1334,7 +1334,8 @@ create table probes (
   enrolment_refusal jsonb,
   approved_addresses text[] not null default '{}',
   past_impairments jsonb not null default '[]',
-  link_refusal jsonb
+  link_refusal jsonb,
+  link_host text
 );
 grant select, insert, update, delete on probes to mailscout_app;
 
@@ -1474,7 +1475,8 @@ create table reporters (
   reported_at timestamptz,
   token_hash text unique,
   revoked_at timestamptz,
-  review_at timestamptz
+  review_at timestamptz,
+  reported_host text
 );
 create index reporters_by_customer on reporters (customer_id);
 create index reporters_to_review on reporters (review_at) where review_at is not null;

@@ -844,6 +844,7 @@ export type Tables = {
     approved_addresses: string[]
     past_impairments: unknown
     link_refusal: unknown
+    link_host: string | null
   }
   queue_samples: {
     reporter_id: string
@@ -940,6 +941,7 @@ export type Tables = {
     token_hash: string | null
     revoked_at: number | null
     review_at: number | null
+    reported_host: string | null
   }
   result_shapes: {
     customer_id: string

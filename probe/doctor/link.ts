@@ -1,10 +1,12 @@
 /** Checks the way to each coordinator, whose clock also stands in for time servers that do not reply. */
+
 import { evaluateClock, examine, reachCoordinator } from '../../common/doctor/examine.ts'
 import { type Finding, remark } from '../../common/doctor/finding.ts'
 import { silentLogger as logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { createClock } from '../clock.ts'
 import type { ProbeConfig } from '../config.ts'
+import { usableLinks } from '../link/addresses/policy.ts'
 import { machineTimeServers } from '../machine-time-servers.ts'
 
 export async function examineLinkAndClock(
@@ -13,8 +15,9 @@ export async function examineLinkAndClock(
 ): Promise<{ links: Finding[]; clock: Finding }> {
   let behindMs = Number.NaN
   const advice = 'Check MAILSCOUT_COORDINATORS, the firewall, and that the proxy forwards WebSockets.'
-  const links = await Promise.all(
-    config.coordinators.map((link) =>
+  const usable = await usableLinks(config)
+  const findings = await Promise.all(
+    usable.map((link) =>
       examine(`coordinator ${link}`, advice, async () => {
         const askedMs = runtime.wallMs()
         const theirMs = await reachCoordinator(link, config.proxies)
@@ -24,6 +27,9 @@ export async function examineLinkAndClock(
       }),
     ),
   )
+  // After a move, the former addresses are only a fallback, and may have been switched off.
+  const hasMoved = !config.coordinators.includes(usable[0] ?? '') && findings[0]?.kind === 'ok'
+  const links = hasMoved ? findings.slice(0, 1) : findings
   const clock = createClock({ runtime, logger, servers: config.ntpServers ?? machineTimeServers(logger) })
   await clock.check()
   const reading = clock.reading()

@@ -12,6 +12,7 @@ import { isMailscoutError, MailscoutError } from '../../common/errors.ts'
 import { clockToleranceMs } from '../../common/limits.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
+import type { AnnouncedAddress } from '../../common/wire/address-change.ts'
 import type { Assignment, ForwardMailbox, Reference } from '../../common/wire/assignment.ts'
 import type { Manifest } from '../../common/wire/documents.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
@@ -30,6 +31,7 @@ export type CurrentAssignments = {
   readonly forwardMailbox?: ForwardMailbox | undefined
   readonly peers?: readonly Peer[] | undefined
   readonly mail?: MailSetting | undefined
+  readonly address?: AnnouncedAddress | undefined
   /** Unix time in ms, or 0 if the probe has never had assignments. */
   readonly validUntilMs: number
 }
@@ -201,6 +203,7 @@ export class AssignmentBook implements AssignmentSet {
       references: next.manifest.references,
       forwardMailbox: next.manifest.forward_mailbox,
       mail: next.manifest.mail,
+      address: next.manifest.address,
       peers: next.manifest.peers,
       validUntilMs: next.manifest.valid_until,
     }

@@ -92,6 +92,7 @@ const healthOfCapability: Partial<Record<Capability, readonly (keyof Health)[]>>
   deliverability: ['sending'],
   network: ['network'],
   central_mail: ['mail'],
+  address_change: ['address'],
   relay_cap: ['relay_per_hour'],
   inbox_source: ['inbox_source'],
   forwards: ['forward_mailbox_problem'],

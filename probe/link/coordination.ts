@@ -17,6 +17,8 @@ import type { SecretOf } from '../mail/central.ts'
 import { createStorageCheck, type StorageCheck } from '../storage-check.ts'
 import type { Store } from '../store.ts'
 import { AccessTokens } from './access-tokens.ts'
+import { AddressFollower } from './addresses/follower.ts'
+import { type AddressConfig, admitFor } from './addresses/policy.ts'
 import { AssignmentBook, type AssignmentSet } from './assignments.ts'
 import { withDetailFor } from './batch.ts'
 import { createCoordinatorKeys } from './coordinator-keys.ts'
@@ -75,7 +77,7 @@ export type Coordination = {
 
 export type CoordinationOptions = {
   runtime: Runtime
-  coordinators: readonly string[]
+  config: AddressConfig
   proxies: Proxies
   identity: Identity
   store: Store
@@ -85,7 +87,7 @@ export type CoordinationOptions = {
 
 /** The stored assignments are loaded by the time this resolves. */
 export async function createCoordination(options: CoordinationOptions): Promise<Coordination> {
-  const { runtime, coordinators, proxies, identity, store, version, logger } = options
+  const { runtime, config, proxies, identity, store, version, logger } = options
   const spool = createSpool({ store, logger })
   const keys = createCoordinatorKeys({ store, root: identity.root, logger })
   await keys.load(runtime.wallMs())
@@ -102,7 +104,10 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     runtime,
     spool,
     identity,
-    health: () => started().health(),
+    health() {
+      const address = follower.state()
+      return { ...started().health(), ...(address && { address }) }
+    },
     send: (frame) => link.send(frame),
     restart: (why) => link.restart(why),
     logger,
@@ -177,17 +182,31 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     assignments.abandon()
     secrets.closed()
     tokens.closed()
+    follower.review()
   }
   const opened = (coordinatorVersion: string | undefined, capabilities: Capabilities): void => {
     acceptsProgress = knowsFieldsOf02(coordinatorVersion)
     shared = capabilities
+    follower.review()
     reporter.opened(coordinatorVersion, capabilities)
     secrets.opened(coordinatorVersion)
     tokens.opened(capabilities.includes('connect_options'))
   }
   const storageProblem = createStorageCheck(store, runtime)
   const handlers = { opened, closed, frame, canStore: () => storageProblem() === undefined }
-  const link = new Link({ runtime, coordinators, proxies, identity, keys, version, logger, handlers })
+  const dialing = { runtime, proxies, identity, version, logger, admit: admitFor(config) }
+  const follower: AddressFollower = new AddressFollower({
+    ...dialing,
+    config,
+    link: () => link,
+    reportHealth: () => reporter.reportHealth(),
+  })
+  const link: Link = new Link({ ...dialing, addresses: follower.links(), keys, handlers })
+  assignments.onChange(() => {
+    const { address = null, validUntilMs } = assignments.current()
+    // An announcement outlasts its manifest, because the probe may need it to get the next.
+    if (validUntilMs > runtime.wallMs()) follower.announce(address)
+  })
 
   return {
     spool,
@@ -205,6 +224,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     start(given) {
       parts = given
       link.start()
+      follower.review()
     },
     wake: (isRoutine) => reporter.wake(isRoutine),
     isConnected: () => link.isOpen(),
@@ -216,6 +236,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     stopTakingJobs: () => intake.close(),
     drained: () => reporter.drained(),
     async stop() {
+      follower.stop()
       await link.stop()
       assignments.stop()
       discoveries.stop()

@@ -12,6 +12,7 @@ import { type Runtime, randomFraction } from '../../common/runtime.ts'
 import type { Capabilities } from '../../common/wire/capabilities.ts'
 import { type ProbeFrame, readCoordinatorFrame, wireVersion, writeFrame } from '../../common/wire/frames.ts'
 import { storageProblemOf } from '../storage-check.ts'
+import type { Admit } from './addresses/policy.ts'
 import type { CoordinatorKeys } from './coordinator-keys.ts'
 import { adviceFor, isClockFault, type LinkEnd, type LinkState } from './ends.ts'
 import type { Identity } from './identity.ts'
@@ -39,9 +40,13 @@ export type LinkHandlers = {
   canStore(): boolean
 }
 
+/** `prefersFirst`: the others are only a fallback, so each session is followed by an attempt at the first. */
+export type LinkAddresses = { links: readonly string[]; prefersFirst: boolean }
+
 export type LinkOptions = {
   runtime: Runtime
-  coordinators: readonly string[]
+  addresses: LinkAddresses
+  admit: Admit
   proxies: Proxies
   identity: Identity
   keys: CoordinatorKeys
@@ -63,6 +68,7 @@ type Session = {
 
 export class Link {
   readonly #options: LinkOptions
+  #addresses: LinkAddresses
   #attempts: Attempts
   #session: Session | undefined
   /** Cancels the timer of the next attempt, or the timeout of the current handshake. */
@@ -77,7 +83,8 @@ export class Link {
 
   constructor(options: LinkOptions) {
     this.#options = options
-    this.#attempts = firstAttempt(options.coordinators.length)
+    this.#addresses = options.addresses
+    this.#attempts = firstAttempt(options.addresses.links.length)
   }
 
   start(): void {
@@ -93,6 +100,18 @@ export class Link {
 
   isOpen(): boolean {
     return this.#session?.openedMs !== undefined
+  }
+
+  /** The address of the open session. */
+  openAt(): string | undefined {
+    return this.isOpen() ? this.#session?.address : undefined
+  }
+
+  /** From the next attempt on. */
+  useAddresses(addresses: LinkAddresses): void {
+    if (addresses.links.join() !== this.#addresses.links.join())
+      this.#attempts = firstAttempt(addresses.links.length)
+    this.#addresses = addresses
   }
 
   /** A local problem that prevents any session until the operator fixes it, if one is known. */
@@ -130,8 +149,8 @@ export class Link {
   }
 
   #connect(): void {
-    const { runtime, coordinators, identity, version } = this.#options
-    const address = coordinators[this.#attempts.next] ?? ''
+    const { runtime, identity, version } = this.#options
+    const address = this.#addresses.links[this.#attempts.next] ?? ''
     const socket = dial(address, this.#options, {
       opened: () => this.#apply(session, greet(identity, freshNonce(runtime), version, runtime.bootId)),
       frame: (text) => this.#receive(session, text),
@@ -239,7 +258,11 @@ export class Link {
     this.#cancelTimer()
     const nowMs = runtime.monotonicMs()
     const openForMs = session.openedMs === undefined ? 0 : nowMs - session.openedMs
-    this.#attempts = afterEnd(this.#attempts, { code, openForMs }, nowMs)
+    const { links, prefersFirst } = this.#addresses
+    const index = links.indexOf(session.address)
+    // The list may have changed during the session.
+    if (index >= 0) this.#attempts = afterEnd({ ...this.#attempts, next: index }, { code, openForMs }, nowMs)
+    if (prefersFirst && session.openedMs !== undefined) this.#attempts = { ...this.#attempts, next: 0 }
     if (session.openedMs !== undefined) handlers.closed()
     if (this.#stopped) return
     this.#plan()

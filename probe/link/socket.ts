@@ -6,6 +6,7 @@ import type { Proxies } from '../../common/http/proxies.ts'
 import { onWrongAnswer } from '../../common/http/wrong-answer.ts'
 import { frameBytesMax, heartbeatMs, linkSilenceMsMax } from '../../common/limits.ts'
 import type { Runtime } from '../../common/runtime.ts'
+import type { Admit } from './addresses/policy.ts'
 
 const handshakeMsMax = 10_000
 /** The socket is paused when this many frames are waiting to be handled. */
@@ -35,7 +36,7 @@ export type Socket = {
 
 export function dial(
   url: string,
-  { runtime, proxies }: { runtime: Runtime; proxies: Proxies },
+  { runtime, proxies, admit }: { runtime: Runtime; proxies: Proxies; admit?: Admit },
   handlers: SocketHandlers,
 ): Socket {
   const socket = new WebSocket(url, {
@@ -44,7 +45,7 @@ export function dial(
     // Compression costs 30 times the CPU here and saves nothing on signed text.
     perMessageDeflate: false,
     followRedirects: false,
-    ...webSocketProxy(new URL(url), proxies, handshakeMsMax),
+    ...webSocketProxy(new URL(url), proxies, handshakeMsMax, admit?.(url)),
   })
   const frames = frameQueue(socket, handlers)
   let lastReceivedMs = runtime.monotonicMs()

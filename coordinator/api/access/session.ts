@@ -27,7 +27,7 @@ import { suspensionOf } from './suspension.ts'
 /** Per customer, or per operator key. Limited because signing in uses the background workers' connections. */
 const signInRate = { burst: 200, perSecond: 2 }
 
-export function registerSession(app: ApiServer, context: ApiContext, single_sign_on: boolean): void {
+export function registerSession(app: ApiServer, context: ApiContext): void {
   const { authenticator, backing, database, runtime, setup } = context
   const signIns = new TokenBuckets(signInRate)
   const schema = { tags: ['me'], response: { 200: Session } }
@@ -57,7 +57,7 @@ export function registerSession(app: ApiServer, context: ApiContext, single_sign
       has_sms_gateway,
       first_run,
       has_one_customer,
-      single_sign_on,
+      single_sign_on: context.hasSingleSignOn,
       branding,
       serves_customers: isBranded || (await backing()).has_customer_keys,
     }

@@ -25,7 +25,7 @@ const rates = {
 type Addressed = { Params: Partial<Address> }
 
 export function registerCallbacks(root: ApiServer, context: ApiContext): void {
-  const { runtime, callbackUrls } = context
+  const { runtime, callbackUrls, settings } = context
   const strangers = new TokenBuckets(rates.stranger)
   const messages = new TokenBuckets(rates.message)
   const admit = (buckets: TokenBuckets, name: string) => {
@@ -51,8 +51,12 @@ export function registerCallbacks(root: ApiServer, context: ApiContext): void {
       },
       async handler(request, reply) {
         const sender = senderOf(request)
-        const callback = callbackOf(request, callbackUrls?.publicUrl ?? '')
-        if (!sender?.isAuthentic(callback)) {
+        // A provider signs the URL that it calls, which during a change of address may be either.
+        const { from = null, to = null } = settings.addressChange ?? {}
+        const callback = [callbackUrls?.publicUrl ?? '', from, to]
+          .flatMap((base) => (base === null ? [] : callbackOf(request, base)))
+          .find((one) => sender?.isAuthentic(one))
+        if (sender === undefined || callback === undefined) {
           request.log.warn(
             { sender: sender?.name },
             "a provider's signature is wrong: check PUBLIC_URL and the secrets",

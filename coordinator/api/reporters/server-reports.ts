@@ -1,9 +1,11 @@
 /** The one route that a reporter's token opens. It stands outside the guard of the API keys. */
+
 import type { FastifyRequest } from 'fastify'
 import { Type } from 'typebox'
 import { MailscoutError } from '../../../common/errors.ts'
 import { ServerReport, serverReportBytesMax } from '../../../common/wire/server-report.ts'
 import { serverReportsPath } from '../../contract/reporters/reporters.ts'
+import { hostHeaderOf } from '../../core/fleet/address-change.ts'
 import { takeReport } from '../../flow/reporters/take-server-report.ts'
 import { hashKey } from '../../manage/access/api-keys.ts'
 import { isReporterToken } from '../../manage/reporters/reporters.ts'
@@ -49,7 +51,8 @@ export function registerServerReports(app: ApiServer, context: ApiContext): void
     },
     async (request, reply) => {
       const id = senders.get(request)
-      if (id === undefined || !(await takeReport(context, id, request.body))) throw unknownToken()
+      if (id === undefined || !(await takeReport(context, id, request.body, hostHeaderOf(request))))
+        throw unknownToken()
       return reply.code(204).send(null)
     },
   )

@@ -6,15 +6,16 @@ import { saveQueueSample } from '../../store/reporters/queue-history.ts'
 import { saveServerState, trimReportedTests } from '../../store/reporters/server-reports.ts'
 import type { DatabaseContext } from '../context.ts'
 
-/** False if the reporter has been revoked. */
+/** `host`: the name by which it has reached us. False if the reporter has been revoked. */
 export function takeReport(
   { database, runtime }: DatabaseContext,
   reporterId: string,
   { v: _, tests, ...state }: ServerReport,
+  host: string | null = null,
 ): Promise<boolean> {
   return withRetry(runtime, () =>
     database.system.begin(async (sql) => {
-      const saved = await saveServerState(sql, reporterId, state)
+      const saved = await saveServerState(sql, reporterId, state, host)
       if (saved === undefined) return false
       if (saved.is_first) await diagnoseWithReporter(sql, reporterId)
       if (state.queue !== null) await saveQueueSample(sql, reporterId, state.queue)

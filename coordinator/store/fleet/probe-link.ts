@@ -82,12 +82,13 @@ export async function openSession(
     version: string
     capabilities: Capabilities
     address?: string | null
+    host?: string | null
   },
 ): Promise<void> {
   await sql`
     update probes set session_id = ${session.id}, coordinator_id = ${session.coordinatorId},
       version = ${session.version}, capabilities = ${[...session.capabilities]}::text[],
-      link_address = ${session.address ?? null}, link_refusal = null,
+      link_address = ${session.address ?? null}, link_host = ${session.host ?? null}, link_refusal = null,
       connected_at = now(), last_seen_at = now(), clock_rejected = false,
       recovered_at = case when last_seen_at < now() - interval '60 seconds' then now() else recovered_at end
     where id = ${probeId}`

@@ -48,6 +48,9 @@ const irregular: Record<string, string> = {
   end_drain: 'ended the drain of',
   call_next: 'escalated',
   renew_link: 'renewed the link of',
+  announce_address: 'announced a new address in',
+  confirm_address: 'noted what has the new address in',
+  end_address_change: 'ended the change of address in',
 }
 
 function Change({ actor, action, object, object_name, detail }: AuditLine) {

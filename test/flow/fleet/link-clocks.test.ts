@@ -74,6 +74,7 @@ async function meet(identity: Identity, aheadMs: () => number) {
   }
   const connection: Connection = {
     address: null,
+    host: null,
     challenged: null,
     session: null,
     sendFrame: (frame) => heard.push(frame),

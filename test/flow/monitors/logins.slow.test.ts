@@ -212,7 +212,12 @@ test('a probe gets only the passwords that its assignments name', async () => {
     signal: new AbortController().signal,
   })
   const store = openStore(':memory:')
-  const curious = await createCoordination({ ...common, identity, store })
+  const curious = await createCoordination({
+    ...common,
+    config: { coordinators, allowTargets: [], dataDir },
+    identity,
+    store,
+  })
   curious.start({
     health: () => healthy,
     onJob: () => {},

@@ -62,7 +62,7 @@ async function startProbe(coordinators = [coordinator.url]) {
   const { logger } = recording
   const coordination = await createCoordination({
     runtime,
-    coordinators,
+    config: { coordinators, allowTargets: [], dataDir: directory.path },
     proxies: noProxies,
     identity,
     store,

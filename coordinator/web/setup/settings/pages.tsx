@@ -1,5 +1,6 @@
 /** The installation's settings: a list with one line each, which leads to their pages. */
 
+import type { ShownAddressChange } from '../../../contract/settings/address-change.ts'
 import { mailboxRequest } from '../../aggregate-reports/reading.tsx'
 import type { Settings } from '../../api/resources.ts'
 import { forwardMailboxPath, reportMailboxPath } from '../../links.ts'
@@ -8,6 +9,12 @@ import { Loaded } from '../../parts/panel.tsx'
 import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { About } from './about.tsx'
+import {
+  AddressChangePage,
+  addressChangePath,
+  addressChangeRequest,
+  title as addressChangeTitle,
+} from './address-change.tsx'
 import { blocklists } from './blocklists.tsx'
 import { BrandingPage, brandingPath, brandingRow, title as brandingTitle } from './branding.tsx'
 import { destinations } from './destinations.tsx'
@@ -61,6 +68,7 @@ export const settingsPages = [
   { path: forwardMailboxPath, title: forwardMailboxTitle },
   { path: reportMailboxPath, title: reportMailboxTitle },
   { path: brandingPath, title: brandingTitle },
+  { path: addressChangePath, title: addressChangeTitle },
 ].map(({ path, title }) => ({ path: `settings/${path}`, title }))
 
 export function SettingsPages() {
@@ -74,13 +82,16 @@ export function SettingsPages() {
         loadOnlyCustomer(session),
         api.get(mailboxRequest),
         api.get(forwardMailboxRequest),
+        api.get(addressChangeRequest),
       ]),
     '',
+    route.id ?? '',
   )
   if (loading.state === 'ready') {
     const [settings, branding, customer, reports, forwards] = loading.value
     const section = sections.find(({ path }) => path === route.id)
     if (section !== undefined) return <SectionPage section={section} settings={settings} reload={reload} />
+    if (route.id === addressChangePath) return <AddressChangePage settings={settings} />
     if (route.id === brandingPath) return <BrandingPage branding={branding} />
     if (route.id === reportMailboxPath) return <ReportMailboxPage status={reports} />
     if (route.id === forwardMailboxPath) return <ForwardMailboxPage status={forwards} />
@@ -91,7 +102,7 @@ export function SettingsPages() {
   return (
     <Page title="Settings" about="Changes apply at once, without a restart.">
       <Loaded of={[loading, reload]} what="the settings">
-        {([settings, branding, customer, reports, forwards]) => (
+        {([settings, branding, customer, reports, forwards, { change }]) => (
           <List
             rows={[
               ...(customer ? [timeZoneRow(customer)] : []),
@@ -99,6 +110,7 @@ export function SettingsPages() {
               forwardMailboxRow(forwards),
               reportMailboxRow(reports),
               brandingRow(branding),
+              addressChangeRow(change),
             ]}
           />
         )}
@@ -107,6 +119,14 @@ export function SettingsPages() {
     </Page>
   )
 }
+
+const addressChangeRow = (change: ShownAddressChange | null): Row => ({
+  path: addressChangePath,
+  title: addressChangeTitle,
+  value: change?.url ?? '',
+  problem: change === null || change.can_switch_off ? undefined : 'The old address is still in use.',
+  isForProviders: true,
+})
 
 const rowsOf = (settings: Settings): Row[] => [
   ...(settings.built_in_probe ? [mailAccountRow(settings)] : []),

@@ -1,6 +1,8 @@
 import { isLocal } from '../../../core/readiness/commands.ts'
 import { Field } from '../../forms/fields.tsx'
 import { useForm } from '../../forms/form.tsx'
+import { settingsHref } from '../../links.ts'
+import { addressChangePath, title as addressChangeTitle } from './address-change.tsx'
 import type { Section } from './section.ts'
 
 /** The dashboard's base URL as seen by this browser. */
@@ -14,6 +16,12 @@ export const publicUrl: Section = {
   blank: browserUrl,
   value: ({ public_url }) => public_url ?? '',
   Fields: PublicUrlField,
+  Details: () => (
+    <p>
+      Probes and reporters keep the address with which they were installed. To take them along, use{' '}
+      <a href={settingsHref(addressChangePath)}>{addressChangeTitle}</a>.
+    </p>
+  ),
 }
 
 export function PublicUrlField() {

@@ -1,9 +1,11 @@
 /** Two ways to run `mailscout serve` behind Caddy. */
+
 import { execFileSync } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { shared } from '../../../deb/machine.ts'
+import { type Machine, shared } from '../../../deb/machine.ts'
 import { copyCheckout } from '../../../support/checkout.ts'
+import type { Lab } from '../lab.ts'
 import { installPackage } from '../package.ts'
 import { awaitPort } from '../processes.ts'
 import { centerName, type StartCenter } from './world.ts'
@@ -11,7 +13,7 @@ import { centerName, type StartCenter } from './world.ts'
 const link = /\/#link=\w+/
 
 /** That of the manual, with the lab's certificate. */
-const caddyfile = (certificate: string) => `${centerName} {
+const caddyfile = (certificate: string, name = centerName) => `${name} {
   tls ${certificate} ${certificate}
   respond /metrics 404
   reverse_proxy 127.0.0.1:8080
@@ -42,24 +44,35 @@ export const fromNpm: StartCenter = async (lab, at) => {
 
 export const laterVersion = '99.0.0'
 
-/** The Debian package on a booted host. It is upgraded to the same code with a later version. */
-export const fromDebian: StartCenter = async (lab, host, boot) => {
+/** Builds the Debian package as `regions/now.deb`, and the same code with a later version as `later.deb`. */
+export function buildPackages(lab: Lab, { withLater = true } = {}): void {
   const packages = join(shared, 'regions')
+  const later = `sed -i '0,/"version": ".*"/s//"version": "${laterVersion}"/' package.json
+    npm run deb; mv dist/mailscout_*.deb ${packages}/later.deb`
   const build = `rm -rf ${packages}; mkdir -p ${packages}
     npm run deb; mv dist/mailscout_*.deb ${packages}/now.deb
-    sed -i '0,/"version": ".*"/s//"version": "${laterVersion}"/' package.json
-    npm run deb; mv dist/mailscout_*.deb ${packages}/later.deb`
+    ${withLater ? later : ''}`
   const cwd = copyCheckout(join(lab.directory, 'source'))
   execFileSync('sh', ['-ec', build], { cwd, stdio: 'pipe', maxBuffer: 2 ** 26 })
+}
 
-  const machine = await boot(host)
+/** Installs the package behind Caddy, which answers to these names. */
+export function installCenter(lab: Lab, machine: Machine, names = [centerName]): void {
   machine.updatePackageLists()
   machine.apt('install ./regions/now.deb caddy')
-  machine.run(`echo '${readFileSync(lab.authority.issue(centerName))}' >/etc/caddy/site.pem
-    echo '${caddyfile('/etc/caddy/site.pem')}' >/etc/caddy/Caddyfile
+  for (const name of names)
+    machine.run(`echo '${readFileSync(lab.authority.issue(name))}' >/etc/caddy/${name}.pem`)
+  machine.run(`echo '${names.map((name) => caddyfile(`/etc/caddy/${name}.pem`, name)).join('')}' >/etc/caddy/Caddyfile
     systemctl reload caddy
     echo HOST=127.0.0.1 >>/etc/mailscout/serve.env
     systemctl restart mailscout`)
+}
+
+/** The Debian package on a booted host. It is upgraded to the same code with a later version. */
+export const fromDebian: StartCenter = async (lab, host, boot) => {
+  buildPackages(lab)
+  const machine = await boot(host)
+  installCenter(lab, machine)
   const untilReady = () => machine.until(`curl -fsS https://${centerName}/readyz`)
   await untilReady()
   return {

@@ -38,15 +38,25 @@ export type StartMailServer = (
 
 export type Parts = { startCenter: StartCenter; startMailServer: StartMailServer }
 
-export async function startWorld(lab: Lab, chromium: string, { startCenter, startMailServer }: Parts) {
+/** Debian systems that trust the lab's certificates. */
+export function bootedHosts(lab: Lab) {
   const machines: Machine[] = []
-  const boot = async (host: Host) => {
-    const machine = await Machine.startAs(host, 12, lab.directory)
-    machines.push(machine)
-    machine.run(`echo '${readFileSync(lab.authority.certificateFile)}' >/usr/local/share/ca-certificates/lab.crt
-      update-ca-certificates`)
-    return machine
+  return {
+    async boot(host: Host): Promise<Machine> {
+      const machine = await Machine.startAs(host, 12, lab.directory)
+      machines.push(machine)
+      machine.run(`echo '${readFileSync(lab.authority.certificateFile)}' >/usr/local/share/ca-certificates/lab.crt
+        update-ca-certificates`)
+      return machine
+    },
+    async removeAll(): Promise<void> {
+      for (const machine of machines) await machine.remove()
+    },
   }
+}
+
+export async function startWorld(lab: Lab, chromium: string, { startCenter, startMailServer }: Parts) {
+  const { boot, removeAll } = bootedHosts(lab)
   const addHost = (name: string) => lab.network.addHost({ name })
   const hosts = { center: addHost('center'), east: addHost('east'), west: addHost('west') }
   await lab.dns.add({ host: hosts.center, domain: centerName, exchanger: centerName })
@@ -70,7 +80,7 @@ export async function startWorld(lab: Lab, chromium: string, { startCenter, star
     anna: await Person.atUrl(browser, `https://${centerName}`, process.env.SCREENSHOTS),
     async stop(): Promise<void> {
       await browser.close()
-      for (const machine of machines) await machine.remove()
+      await removeAll()
     },
   }
 }
