@@ -6,6 +6,7 @@
 import { existsSync, mkdirSync, readFileSync, renameSync, statfsSync, symlinkSync } from 'node:fs'
 import { dirname, extname, join } from 'node:path'
 import { MailscoutError } from '../../common/errors.ts'
+import { knownAddressesFile } from '../../probe/link/addresses/file.ts'
 import { askLocalStatus } from '../../probe/local-status.ts'
 import { version } from '../../probe/version.ts'
 import { editEnvironmentFile } from '../services/environment-file.ts'
@@ -53,7 +54,7 @@ export async function install({ staged, ...request }: Request & { staged: string
   const identity = join(dirname(staged), 'identity')
   const enroller = serviceUser() ?? temporaryUser
   mkdirSync(identity, { mode: 0o700 })
-  copyFiles(dataDir, identity, identityFiles)
+  copyFiles(dataDir, identity, [...identityFiles, knownAddressesFile])
   giveTo(enroller, identity)
   const { MAILSCOUT_ENROLMENT_TOKEN } = process.env
   const onCopy = { ...settings, DATA_DIR: identity, MAILSCOUT_ENROLMENT_TOKEN }

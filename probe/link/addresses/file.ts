@@ -5,7 +5,8 @@ import { writeDurably } from '../../../common/data-files.ts'
 import { checker } from '../../../common/wire/schema.ts'
 import { KnownAddresses } from './known.ts'
 
-const pathIn = (dataDir: string): string => join(dataDir, 'coordinators.json')
+export const knownAddressesFile = 'coordinators.json'
+const pathIn = (dataDir: string): string => join(dataDir, knownAddressesFile)
 const check = checker(KnownAddresses, 'DOCUMENT_MALFORMED')
 
 /** Undefined if there is none or it is damaged. The host's addresses still work then. */
