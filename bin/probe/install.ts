@@ -11,6 +11,7 @@ import { askLocalStatus } from '../../probe/local-status.ts'
 import { version } from '../../probe/version.ts'
 import { editEnvironmentFile } from '../services/environment-file.ts'
 import { findService } from '../services/find.ts'
+import { firewallAdvice } from './host-obstacles.ts'
 import { changedSettings, type Request } from './host-settings.ts'
 import { identityFiles, tokenHashFile } from './identity-files.ts'
 import { copyFiles } from './saved-data.ts'
@@ -92,6 +93,8 @@ export async function install({ staged, ...request }: Request & { staged: string
   if (existsSync(current)) linkCommand()
   if (outcome?.problem !== null) throw new MailscoutError('NOT_READY', failureText(outcome))
   if (old.release === null && existsSync('/usr/lib/mailscout/bin/mailscout')) console.log(afterPackage)
+  const firewall = request.probeId === undefined ? undefined : firewallAdvice()
+  if (firewall !== undefined) console.log(`\n${firewall}`)
   return runStep(release, ['verdict'], settings, user)
 }
 

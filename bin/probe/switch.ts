@@ -17,6 +17,7 @@ import { dirname, join } from 'node:path'
 import { writeDurably } from '../../common/data-files.ts'
 import { printable } from '../../common/doctor/finding.ts'
 import { plainMessage } from '../../common/host/failure.ts'
+import { sandboxAdvice } from './host-obstacles.ts'
 import { forgetSaved, restoreData, saveData } from './saved-data.ts'
 import {
   current,
@@ -118,7 +119,8 @@ function tryNext({ dataDir, user, next, fallback }: Plan): string | null {
     if (isLinked && keepsRunning()) return null
     const ofNext = [`--unit=${probeUnit}`, `--since=@${since.getTime() / 1000}`]
     const log = tryRun('journalctl', ...ofNext, '--lines=12', '--output=cat') ?? ''
-    return `The new version did not ${isLinked ? 'keep running' : 'connect'}. Its log:\n${printable(log)}`
+    const failure = `The new version did not ${isLinked ? 'keep running' : 'connect'}. Its log:`
+    return [failure, printable(log), sandboxAdvice(log) ?? []].flat().join('\n')
   } catch (error) {
     return `The new version could not be started: ${plainMessage(error)}`
   }

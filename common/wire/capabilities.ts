@@ -58,6 +58,8 @@ export const capabilities = [
   'attempt_times',
   // `address` in a manifest and in a health report.
   'address_change',
+  // `submission_hosts` in the request `doctor`.
+  'submission_ports',
 ] as const
 export type Capability = (typeof capabilities)[number]
 export type Capabilities = readonly Capability[]

@@ -23,10 +23,15 @@ export const DoctorRequest = strict({
   servers: Type.Array(Server, { maxItems: doctorServersMax }),
   /** The public addresses in its DNS records. Behind NAT, only the coordinator knows them. */
   addresses: Sending.properties.addresses,
+  /** The SMTP servers of other probes' accounts, to try on 465 and 587 if port 25 is blocked. */
+  submission_hosts: Type.Optional(Type.Array(HostName, { maxItems: doctorServersMax })),
 })
 export type DoctorRequest = Static<typeof DoctorRequest>
 
 const Sentence = Type.String({ maxLength: findingLengthMax })
+
+/** The `check` of a finding that is there only if 25, 465 and 587 are all blocked. */
+export const submissionBlocked = 'submission_blocked'
 
 export const DoctorReport = strict({
   findings: Type.Array(

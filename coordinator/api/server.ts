@@ -79,6 +79,7 @@ import { registerMonitors } from './monitors/monitors.ts'
 import { registerPauses } from './monitors/pauses.ts'
 import { registerResponder } from './monitors/responder.ts'
 import { registerResponderFiles } from './monitors/responder-downloads.ts'
+import { registerResponderTests } from './monitors/responder-tests.ts'
 import { registerNotifications } from './notifications/notifications.ts'
 import { registerSmsGateways } from './notifications/sms-gateways.ts'
 import { registerSmsTests } from './notifications/sms-tests.ts'
@@ -178,6 +179,7 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
   await app.register(async (scope) => registerAccount(scope.withTypeProvider(), context))
   if (options.singleSignOn) registerSingleSignOn(app, context, options.singleSignOn)
   registerResponderFiles(app, context)
+  registerResponderTests(app, context)
   registerProbeDownloads(app, context)
   registerPhonePages(app, context)
   registerHeavyPublicRoutes(app, context)

@@ -34,6 +34,11 @@ export class CallbackUrls {
     return this.#token('reply', gateway)
   }
 
+  /** With it, the responder's installer can ask for a test of that monitor. */
+  testToken(monitorId: string): string {
+    return this.#token('test', monitorId)
+  }
+
   receipt(source: string, id: string): string {
     return `${this.publicUrl}${callbackPath}/${id}/${this.receiptToken(source, id)}`
   }

@@ -10,6 +10,14 @@ type State = DoctorReport['port_25']
 /** `servers`: those that show it. Empty if only earlier tests do. */
 export type Port25Evidence = { state: State; servers: string[] }
 
+/** The session ends after EHLO. */
+export async function tryPort(server: DoctorServer, port: number, options: CheckOptions): Promise<State> {
+  const tls = port === 465 || port === 2465 ? 'implicit' : 'none'
+  const target = { ...server, implicit_mx: true, port, tls } as const
+  const { attempts, noConnection } = await checkService({ kind: 'smtp', target }, options)
+  return attempts.some(({ connected }) => connected) ? 'open' : noConnection ? 'blocked' : 'unknown'
+}
+
 /** `known`: what the probe's tests have shown. Servers that it cannot find or may not use show nothing. */
 export async function tryPort25(
   servers: readonly DoctorServer[],
@@ -17,13 +25,10 @@ export async function tryPort25(
   options: CheckOptions,
 ): Promise<Port25Evidence> {
   const sessions = await Promise.all(
-    servers.map(async (server) => {
-      const target = { ...server, implicit_mx: true, port: smtpPort, tls: 'none' } as const
-      const { attempts, noConnection } = await checkService({ kind: 'smtp', target }, options)
-      const isConnected = attempts.some(({ connected }) => connected)
-      const state: State = isConnected ? 'open' : noConnection ? 'blocked' : 'unknown'
-      return { name: 'host' in server ? server.host : server.domain, state }
-    }),
+    servers.map(async (server) => ({
+      name: 'host' in server ? server.host : server.domain,
+      state: await tryPort(server, smtpPort, options),
+    })),
   )
   for (const state of ['open', 'blocked'] as const) {
     const names = sessions.filter((session) => session.state === state).map(({ name }) => name)

@@ -6,7 +6,12 @@ import { examineFreeSpace } from '../../common/doctor/examine.ts'
 import type { Finding } from '../../common/doctor/finding.ts'
 import { domainOf } from '../../common/mail/headers.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import { type DoctorReport, type DoctorRequest, findingLengthMax } from '../../common/wire/doctor.ts'
+import {
+  type DoctorReport,
+  type DoctorRequest,
+  findingLengthMax,
+  submissionBlocked,
+} from '../../common/wire/doctor.ts'
 import type { ProbeConfig } from '../config.ts'
 import { credentialsOf } from '../relay/credentials.ts'
 import type { Tester } from '../schedule/tester.ts'
@@ -16,6 +21,7 @@ import { examineRelay, sessionOptions } from './mail.ts'
 import { examineNames } from './names.ts'
 import { port25Finding, tryPort25 } from './port-25.ts'
 import { examineResolver } from './resolver.ts'
+import { examineSubmission } from './submission-ports.ts'
 
 type Parts = {
   /** With the mail settings that are in effect. */
@@ -26,7 +32,7 @@ type Parts = {
 }
 
 export async function examineForCoordinator(
-  { servers, addresses }: DoctorRequest,
+  { servers, addresses, submission_hosts = [] }: DoctorRequest,
   signal: AbortSignal,
   { config, runtime, store, tester }: Parts,
 ): Promise<DoctorReport> {
@@ -42,6 +48,9 @@ export async function examineForCoordinator(
     coordinator: linkAndClock.then(({ links }) => withSpareLinks(links)),
     resolver: examineResolver(dnsServers, runtime, signal),
     port_25: port25.then((evidence) => port25Finding(evidence, config)),
+    [submissionBlocked]: port25.then(({ state }) =>
+      state === 'blocked' && relay === undefined ? examineSubmission(submission_hosts, options) : [],
+    ),
     relay: relay && examineRelay(relay, credentialsOf(relay, { runtime, proxies, store }), options),
     dns_records: sendsDirectly ? examineNames(domainOf(returnAddress), config, addresses) : undefined,
   }

@@ -109,6 +109,11 @@ clean_up_container() {
 
 set_up_container() {
   quietly docker info 2>/dev/null || fail 'Docker is not running.'
+  # It reads no file outside the home folders, and cannot start a container with no-new-privileges.
+  case $(docker info --format '{{.DockerRootDir}}' 2>/dev/null) in
+    /var/snap/*) fail "Docker is a snap here, which cannot run the probe's sandbox." \
+      'Remove --container from the command, or install Docker from apt instead of the snap.' ;;
+  esac
   if is_root && has flock; then take_lock; fi
   if exists volume $container; then is_volume_needed=yes; else is_volume_needed=no; fi
   [ -n "$probe_id" ] || [ $is_volume_needed = yes ] ||

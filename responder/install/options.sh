@@ -28,6 +28,7 @@ A later run needs only the options that change something.
   --reporter URL       report on the queue and our test messages every minute; needs Postfix or Exim
   --no-reporter        remove the reporter
   --wait SECONDS       wait for a test of each given address, and report the result
+  --request-test TOKEN with --wait and --from: ask Mailscout for that test at once
   --force              install although a panel or mail stack would undo it
   --dry-run            show what would be done without changing anything
   --uninstall          remove the given addresses, or everything if none is given or left
@@ -37,7 +38,7 @@ END
 
 root_keys='' return_domains='' from='' given_program='' sha256='' system='' node='' wait_s=0
 reporter='' envelope_from='' copies='' service='' replace_keys=no dry_run=no uninstall=no keep_data=no
-force=no
+force=no test_token=''
 
 # Also writes what was asked for to $work/addresses and $work/local-parts, sorted and in lower case.
 read_options() {
@@ -91,6 +92,7 @@ read_value() {
     --envelope-from) envelope_from=$(say "$2" | lower) ;;
     --reporter) check_reporter_option "$2" && reporter=$2 ;;
     --wait) wait_s=$2 ;;
+    --request-test) test_token=$2 ;;
     *) fail "unknown option $1; see --help" ;;
   esac
 }

@@ -24,7 +24,20 @@ untested() {
   except "$work/tested-names" <"$work/local-parts" | sed 's/$/@ at any domain/'
 }
 
+# The next scheduled test may be 20 minutes away. It still comes if this fails.
+request_test() {
+  [ -n "$test_token" ] && [ -n "$from" ] && has curl || return 0
+  rm -f "$work/headers"
+  if [ "$(curl -s -m 20 -X POST -D "$work/headers" -o /dev/null -w '%{http_code}' "$from/tests/$test_token")" = 202 ]; then
+    say 'asked Mailscout for a test'
+  else
+    answer=$(http_answer "$work/headers")
+    say "could not ask Mailscout for a test${answer:+ ($answer)}. Wait for the next, or click Test now on the monitor's page"
+  fi
+}
+
 await_tests() {
+  request_test
   say "waiting up to $wait_s s for a test message to $(targets)"
   refusal='' reason=''
   while :; do

@@ -31,6 +31,11 @@ describe.skipIf(chromiumPath === undefined || cannotRun)('a second probe', () =>
     await ann.choose('Receiving', 'Own inbox')
     await ann.fill({ 'Return address': 'rt@us.probe.example' })
     await ann.see('us.probe.example MX')
+    await ann.see('Will later probes also be below probe.example?')
+    await ann.look('probe-parent-offer')
+    await ann.press('Use it for future probes')
+    await ann.see('Responders will also reply to future probes below probe.example.')
+    expect((await site.served.ask('GET', '/v1/settings')).body.return_domains).toEqual(['probe.example'])
 
     await ann.choose('Receiving', 'Mail account')
     const { address, password, smtp, imap } = site.provider.account('us@provider.example')

@@ -9,6 +9,7 @@ import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { forwardNotes } from '../monitors/no-forward-mailbox.ts'
 import { noReturnDomains, prepareGuides } from '../monitors/responder.ts'
+import { testTokenOf } from '../monitors/responder-tests.ts'
 import { readGatewayNotes, usesSms } from '../notifications/gateway-notes.ts'
 import { showChange } from './config.ts'
 
@@ -40,9 +41,10 @@ export function registerOnboarding(app: ApiServer, context: ApiContext): void {
       const notes = new Set(customer.suspended_at === null ? found : [suspended, ...found])
       const tested = monitors.flatMap(({ round_trip }) => round_trip?.address ?? [])
       const neighborsOf = await readNeighbors(tx.sql, customer.id, tested)
-      const commandOf = ({ round_trip }: OnboardedRow) => {
+      const commandOf = ({ id, round_trip }: OnboardedRow) => {
         if (round_trip === null) return null
-        const guide = guideOf?.({ ...round_trip, addresses: neighborsOf(round_trip.address) }, { system })
+        const addresses = neighborsOf(round_trip.address)
+        const guide = guideOf?.({ ...round_trip, addresses, testToken: testTokenOf(context, id) }, { system })
         if (!guide?.one_line) notes.add(guide ? needsSteps(system) : `${noReturnDomains(request.identity)}.`)
         return guide?.one_line?.command ?? null
       }

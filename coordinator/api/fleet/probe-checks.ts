@@ -2,7 +2,7 @@ import { ProbeChecks } from '../../contract/fleet/probe-checks.ts'
 import { ById } from '../../contract/schemas.ts'
 import { checkProbe, isRunning } from '../../core/probe-checks/checks.ts'
 import { suggestDomain } from '../../core/probe-checks/inbox-domain.ts'
-import { recommendMail } from '../../core/probe-checks/mail.ts'
+import { blockedSubmissionOf, recommendMail } from '../../core/probe-checks/mail.ts'
 import { isOutdated } from '../../core/probe-problems/doctor.ts'
 import { listCheckFacts } from '../../flow/fleet/probe-checks.ts'
 import { found } from '../../manage/errors.ts'
@@ -24,6 +24,7 @@ const ofRetired: Omit<ProbeChecks, 'suggested_domain'> = {
   due: false,
   checked_at: null,
   recommended_mail: null,
+  submission_blocked: false,
 }
 
 export function registerProbeChecks(app: ApiServer, context: ApiContext): void {
@@ -38,6 +39,7 @@ export function registerProbeChecks(app: ApiServer, context: ApiContext): void {
       due: facts.state === 'connected' && facts.takes_requests && !running && isOutdated(facts),
       checked_at: isoOrNull(facts.doctor?.created_at ?? null),
       recommended_mail: recommendMail(facts),
+      submission_blocked: blockedSubmissionOf(facts) !== undefined,
       suggested_domain,
     }
   }

@@ -9,6 +9,7 @@ import {
   joinRecords,
   showDkimRecord,
 } from '../../core/fleet/probe-records.ts'
+import { parentToOffer } from '../../core/probe-checks/inbox-domain.ts'
 import { lookUpRecords } from '../../flow/fleet/probe-records.ts'
 import { fieldError, found } from '../../manage/errors.ts'
 import { findProbe } from '../../store/fleet/probes.ts'
@@ -38,7 +39,7 @@ export function registerProbeRecords(app: ApiServer, context: ApiContext): void 
       const own =
         probe.return_address === null || probe.abilities?.relay ? null : domainOf(probe.return_address)
       const domain = query.domain ?? own?.toLowerCase() ?? null
-      if (domain === null) return { domain, records: [], dkim: null }
+      if (domain === null) return { domain, records: [], dkim: null, offered_parent: null }
       const lookUp = (address?: string) => lookUpRecords(domain, address, context.setup.dnsServers ?? [])
       const addresses =
         query.address === undefined ? recordAddresses(probe.addresses) : [canonicalIp(query.address)]
@@ -53,6 +54,7 @@ export function registerProbeRecords(app: ApiServer, context: ApiContext): void 
         domain,
         dkim: dkim ? showDkimRecord(dkim) : null,
         records: await checkAll(),
+        offered_parent: parentToOffer(domain, context.setup.returnDomains),
       }
     },
   )

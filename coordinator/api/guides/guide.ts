@@ -25,6 +25,8 @@ export type GuideInput = {
   repliesToGoogle?: boolean
   /** The monitor's interval, in seconds. The installer waits long enough for a scheduled test. */
   periodS?: number
+  /** Lets the installer ask for a test at once. */
+  testToken?: string | undefined
   /** The responder still has a root key that was replaced, and must stop trusting it. */
   hasReplacedKey?: boolean
   /** Set to answer this local part at every domain of the server, instead of `config.addresses`. */

@@ -51,7 +51,9 @@ export function pipeGuide(system: PipeSystem, input: GuideInput): Guide {
   const usesForward = localPart === undefined && !filters.includes(system)
   const download = downloadCommand(`${from}/${scriptName}`)
   const settings = settingOptions(system, input)
-  const options = [...programOptions(input), ...settings]
+  // The installer in an older Debian package would refuse this option.
+  const request = input.testToken === undefined ? [] : [`--request-test ${input.testToken}`]
+  const options = [...programOptions(input), ...settings, ...request]
   return {
     install: `${download}\nsh ${scriptName} ${options.join(' \\\n  ')}\n`,
     one_line: {

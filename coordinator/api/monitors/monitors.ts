@@ -1,4 +1,3 @@
-import { MailscoutError } from '../../../common/errors.ts'
 import {
   Jobs,
   Monitor,
@@ -14,6 +13,7 @@ import {
   createMonitor,
   knownMonitor,
   removeMonitor,
+  requireUnpaused,
   testMonitor,
 } from '../../manage/monitors/monitors.ts'
 import { findMonitor, type MonitorRow } from '../../store/monitors/monitor-rows.ts'
@@ -75,13 +75,7 @@ export function registerMonitors(app: ApiServer, context: ApiContext): void {
   routes.route('POST', '/:id/test', test, async (request, reply) =>
     change(context, { request, reply: reply.code(202) }, async (tx) => {
       const monitor = await knownMonitor(tx.sql, request.identity.customer_id, request.params.id)
-      if (monitor.pause !== null)
-        throw new MailscoutError(
-          'CONFLICT',
-          monitor.pause.with_suspension
-            ? 'Its customer is suspended'
-            : 'This monitor is paused: resume it first',
-        )
+      requireUnpaused(monitor)
       const allowed = context.testNow.take(monitor.id, context.runtime.monotonicMs())
       if (allowed.taken) return await testMonitor(tx, request.identity, monitor)
       throw new RateLimited(

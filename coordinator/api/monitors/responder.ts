@@ -17,6 +17,7 @@ import { type ApiContext, type ApiServer, read } from '../context.ts'
 import type { ResponderConfig } from '../guides/guide.ts'
 import { readDownload, shProgramPath } from './responder-files.ts'
 import { responderGuide } from './responder-guide.ts'
+import { testTokenOf } from './responder-tests.ts'
 
 const GuideQuery = query({
   system: Type.Optional(field(System, 'The server type. Default: `postfix`')),
@@ -51,8 +52,9 @@ export function registerResponder(app: ApiServer, context: ApiContext): void {
         readNeighbors(sql, monitor.customer_id, [address]),
       )
       const hasReplacedKey = monitor.decision_reason === 'root_key_replaced'
+      const testToken = request.identity.scope === 'read' ? undefined : testTokenOf(context, monitor.id)
       return guideOf(
-        { address, addresses: neighborsOf(address), period_s: monitor.period_s, hasReplacedKey },
+        { address, addresses: neighborsOf(address), period_s: monitor.period_s, hasReplacedKey, testToken },
         request.query,
       )
     },
@@ -64,7 +66,13 @@ export const noReturnDomains = (reader: Reader): string =>
   remedyFor(reader, 'add_return_domain')
 
 /** Without `addresses`, the responder would also reply to an intercepted test message for another address. */
-type Subject = { address: string; addresses: string[]; period_s: number; hasReplacedKey?: boolean }
+type Subject = {
+  address: string
+  addresses: string[]
+  period_s: number
+  hasReplacedKey?: boolean
+  testToken: string | undefined
+}
 
 /** Loads what the guides of all monitors share. Undefined while the domains for replies are unknown. */
 export async function prepareGuides(context: ApiContext) {
@@ -78,7 +86,7 @@ export async function prepareGuides(context: ApiContext) {
     shSha256: (await readDownload(shProgramPath))?.sha256.toString('hex'),
   }
   return (subject: Subject, asked: Static<typeof GuideQuery>) => {
-    const { address, addresses, period_s: periodS, hasReplacedKey = false } = subject
+    const { address, addresses, period_s: periodS, hasReplacedKey = false, testToken } = subject
     const { system = 'postfix', platform = 'linux', envelope_from, every_domain } = asked
     const config = {
       root_keys: [context.keys.rootX],
@@ -96,6 +104,7 @@ export async function prepareGuides(context: ApiContext) {
       hasReplacedKey,
       periodS,
       platform,
+      testToken,
     })
   }
 }

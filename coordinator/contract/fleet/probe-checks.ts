@@ -37,6 +37,11 @@ export const ProbeChecks = Type.Object({
     'How it should send test messages; null while its port 25 is untested',
     'inbox',
   ),
+  submission_blocked: field(
+    Truth,
+    'Whether 465 and 587 are blocked besides 25. It then needs an SMTP server on another port, such as 2525',
+    false,
+  ),
   suggested_domain: field(
     orNull(Text),
     'A free domain for its own inbox, below one of the `return_domains`; null if there is none',

@@ -57,6 +57,11 @@ export const ProbeRecords = Type.Object({
   dkim: Type.Union([DkimRecord, Type.Null()], {
     description: 'An optional record, as the probe last reported it; null if it has no key for this domain',
   }),
+  offered_parent: field(
+    orNull(Text),
+    'Its parent, to add to the setting `return_domains` for future probes; null if that is not needed',
+    'probe.example',
+  ),
 })
 
 nameSchemas({ ProbeRecords, ProbeRecord: Record })

@@ -1,4 +1,5 @@
 /** A probe's way to "ready": its problems, what else was checked, and what to do next. */
+import { submissionBlocked } from '../../../common/wire/doctor.ts'
 import type { ProbeFact } from '../fleet/probe-fact.ts'
 import { findingsOf, isOutdated } from '../probe-problems/doctor.ts'
 import { problemsOf } from '../probe-problems/list.ts'
@@ -55,5 +56,7 @@ function checksOfDoctor(probe: ProbeFact): ProbeCheck[] {
     return [note('doctor', 'A probe before version 0.7 can be checked only on its host.', 'Upgrade it.')]
   if (doctor?.result === null && !doctor.is_running && !isOutdated(probe))
     return [note('doctor', doctor.error ?? 'The probe did not answer in time.', 'Check again.')]
-  return findingsOf(probe).filter(({ status }) => status !== 'fault')
+  // For a probe without mail, `checkMail` has that finding.
+  const isRepeated = (check: string) => check === submissionBlocked && probe.return_address === null
+  return findingsOf(probe).filter(({ check, status }) => status !== 'fault' && !isRepeated(check))
 }

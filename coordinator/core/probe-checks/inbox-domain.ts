@@ -1,3 +1,5 @@
+import { isWithin } from '../../../common/domains.ts'
+import { withParents } from '../aggregate-reports/organization.ts'
 import type { Place } from './facts.ts'
 
 /** A free domain for the probe's inbox, below one that responders know. Null if none is named. */
@@ -19,3 +21,7 @@ export function suggestDomain(
   )
   return labels.map((label) => `${label}.${parent}`).find((domain) => !taken.has(domain)) ?? null
 }
+
+/** The domain to name so that responders also answer future probes beside this one. Never a registry's. */
+export const parentToOffer = (domain: string, named: readonly string[]): string | null =>
+  isWithin(domain, named) ? null : (withParents(domain)[1] ?? null)

@@ -1,6 +1,8 @@
 /** How the probe should send test messages, and whether replies reach it. */
 
+import { submissionBlocked } from '../../../common/wire/doctor.ts'
 import { has, ofInbox } from '../fleet/impairments.ts'
+import { findingsOf } from '../probe-problems/doctor.ts'
 import { incomingOf } from '../probe-problems/mail.ts'
 import { ago } from '../readiness/item.ts'
 import { type CheckFacts, note, ok, type ProbeCheck } from './facts.ts'
@@ -14,6 +16,10 @@ export function recommendMail(facts: CheckFacts): MailMethod | null {
   return ({ open: 'inbox', blocked: 'relay', unknown: null } as const)[tried === 'unknown' ? known : tried]
 }
 
+/** The doctor's finding that no port for sending is open. */
+export const blockedSubmissionOf = (facts: CheckFacts) =>
+  findingsOf(facts).find(({ check }) => check === submissionBlocked)
+
 const recommendations = {
   inbox: 'Its port 25 is open, so give it its own inbox. That also tests each MX of a domain.',
   relay: 'Its port 25 is blocked, so give it a mail account, at a provider that no other probe uses.',
@@ -23,6 +29,8 @@ const recommendations = {
 /** What works, or is not known yet. What does not work is among the probe's problems. */
 export function checkMail(facts: CheckFacts): ProbeCheck[] {
   const { return_address: address, health, reach, now_ms } = facts
+  const blocked = blockedSubmissionOf(facts)
+  if (address === null && blocked !== undefined) return [note('mail', blocked.text, blocked.remedy)]
   if (address === null)
     return [note('mail', 'It sends no test messages.', recommendations[recommendMail(facts) ?? 'unknown'])]
   if (!health?.inbox_ok || has(facts, ...ofInbox)) return []

@@ -7,7 +7,7 @@ import type { ProbeFact, RefusalCode, Surroundings } from '../fleet/probe-fact.t
 import { type BuiltInStatus, builtInProbeId } from '../operations/built-in.ts'
 import { ago } from '../readiness/item.ts'
 import { impaired } from './impaired.ts'
-import { type ProbeProblem, problem, problemKinds } from './problem.ts'
+import { type ProbeProblem, problem, problemKinds, runDoctor } from './problem.ts'
 
 /** The problem that keeps an enrolled probe from working at all. Nothing can then be told about its parts. */
 export function overallProblemOf(probe: ProbeFact, around: Surroundings): ProbeProblem | undefined {
@@ -19,8 +19,9 @@ export function overallProblemOf(probe: ProbeFact, around: Surroundings): ProbeP
     return problem('needs_token', 'The root key was replaced, so it needs a new token.')
   const code = impairmentAmong(probe, disabling) ?? (isCutOffByClock(probe) ? 'clock_wrong' : undefined)
   if (code !== undefined) return impaired(code, probe)
+  const ofBuiltIn = probe.id === builtInProbeId ? { remedy: runDoctor } : {}
   if (probe.state === 'lost')
-    return { ...(refusedLink(probe, around) ?? problem('offline', 'It is offline.')), since_ms }
+    return { ...(refusedLink(probe, around) ?? problem('offline', 'It is offline.', ofBuiltIn)), since_ms }
   return probe.impairments.includes('runs_twice') ? impaired('runs_twice', probe) : undefined
 }
 

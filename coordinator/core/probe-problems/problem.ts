@@ -46,7 +46,7 @@ const impairment = (code: Impairment, check: string, remedy: string): Kind => ({
 
 const useNtp = 'Use NTP there and at the coordinator.'
 const openPort25 = 'Have it opened, or use a relay.'
-const runDoctor = 'Check that its host is up, and run "sudo mailscout doctor probe" there.'
+export const runDoctor = 'Check that its host is up, and run "sudo mailscout doctor probe" there.'
 const checkNetwork = 'Check its network, resolver and firewall.'
 
 export const problemKinds = {
@@ -68,7 +68,11 @@ export const problemKinds = {
       'Re-enroll on its page.',
   },
   refused: { check: 'link', consequence: noResults, remedy: runDoctor },
-  offline: { check: 'link', consequence: noResults, remedy: `${runDoctor} If it is not needed, retire it.` },
+  offline: {
+    check: 'link',
+    consequence: noResults,
+    remedy: `${runDoctor} If the host is gone, click Replace host on its page, or retire it.`,
+  },
   clock_wrong: impairment('clock_wrong', 'clock', useNtp),
   disk_full: impairment('disk_full', 'disk', 'Free some space in its DATA_DIR.'),
   disk_failing: impairment('disk_failing', 'disk', 'Check the file system of its DATA_DIR.'),
@@ -91,7 +95,9 @@ export const problemKinds = {
   inbox_unreached: {
     check: 'inbox',
     consequence: noReplies,
-    remedy: "Check its DNS records, and open incoming port 25 in the provider's firewall.",
+    remedy:
+      "Check its DNS records, and open incoming port 25 in the provider's firewall and in the host's, " +
+      'such as ufw or firewalld.',
   },
   mail_settings: {
     check: 'mail',

@@ -220,6 +220,14 @@ export async function testMonitor(tx: Tx, actor: Actor, { id, customer_id }: Mon
   return { jobs }
 }
 
+export function requireUnpaused({ pause }: MonitorRow): void {
+  if (pause === null) return
+  const cause = pause.with_suspension
+    ? 'Its customer is suspended'
+    : 'This monitor is paused: resume it first'
+  throw new MailscoutError('CONFLICT', cause)
+}
+
 /** Throws if the settings are invalid or exceed the service level. */
 export async function prepareMonitor(
   tx: Tx,

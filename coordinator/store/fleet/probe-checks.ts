@@ -60,3 +60,14 @@ export async function listMonitoredServers(sql: Sql, limit: number): Promise<Doc
     group by 1, 2 order by bool_and(is_untested), min(turn) limit ${limit}`
   return rows.map(({ host, domain }) => (host === null ? { domain } : { host }))
 }
+
+/** The SMTP servers that other probes use. Empty if this probe's version would refuse the list. */
+export async function listSubmissionHosts(sql: Sql, id: string, limit: number): Promise<string[]> {
+  const rows = await sql<{ relay: string }[]>`
+    select distinct ${relayOf(sql)} as relay from probes p
+    where id <> ${id} and retired_at is null and ${relayOf(sql)} is not null
+      and health#>>'{abilities,relay_problem}' is null
+      and exists (select from probes where id = ${id} and 'submission_ports' = any(capabilities))
+    order by 1 limit ${limit}`
+  return rows.map(({ relay }) => relay)
+}

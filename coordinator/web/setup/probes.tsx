@@ -31,11 +31,18 @@ export const probes: Collection<Probe> = {
   Lead,
   Extra,
   deletion: { verb: 'Retire', isDone: ({ state }) => state === 'retired' },
-  DeleteWarning: () => (
-    <p>
-      A retired probe can never reconnect. Its results are kept, and other probes take over its monitors. Add
-      a replacement first: with too few probes, outages cannot be confirmed.
-    </p>
+  DeleteWarning: ({ item }) => (
+    <>
+      <p>
+        A retired probe can never reconnect. Its results are kept, and other probes take over its monitors.
+        With too few probes, outages cannot be confirmed.
+      </p>
+      <p>
+        To move it to another host, use{' '}
+        <strong>{useLive(item).state === 'lost' ? 'Replace host' : 'Re-enroll'}</strong> on its page instead.
+        Then no responder needs an update.
+      </p>
+    </>
   ),
 }
 

@@ -78,6 +78,7 @@ function PassedItems({ items }: { items: readonly ReadinessItem[] }) {
 const pages: Record<string, { href: string; text: string }> = {
   independent_probes: { href: '#/probes/new', text: 'Add a probe' },
   monitors: { href: '#/monitors/new', text: 'Add a monitor' },
+  offline_probes: { href: '#/probes', text: 'Go to Locations, to replace a host' },
   public_url: { href: settingsHref('public-url'), text: 'Go to the public URL in Settings' },
   policies: { href: '#/escalation-policies', text: 'Go to escalation policies' },
   contacts: { href: '#/contacts', text: 'Go to contacts' },

@@ -2,6 +2,7 @@
 import { DialogueFailure } from '../../../common/dialogue/failure.ts'
 import { domainOf, header, mailDate } from '../../../common/mail/headers.ts'
 import { submitByMx } from '../../../common/smtp/submit.ts'
+import { adviceByOtherPorts } from '../../doctor/submission-ports.ts'
 import { allowedAddress } from '../../inbox/allowed-address.ts'
 import type { RelayAccount } from '../../relay/setting.ts'
 import { submitToRelay } from '../../relay/submit.ts'
@@ -16,9 +17,15 @@ export async function sendByRelay(relay: RelayAccount, trial: Trial): Promise<st
   const sent = await submitToRelay(relay, message, { ...trial, budgetMs: trial.stepMs() })
   if (sent.ok) return `${relay.host} accepted a message to ${address}.`
   if (sent.smtpStage === 'connect' && sent.reasonCode)
-    throw noConnection(relay, sent.response, sent.reasonCode)
+    throw noConnection(relay, sent.response, sent.reasonCode, await tryOtherPorts(relay, trial))
   if (sent.smtpStage === 'auth' && sent.code === 535) throw loginRefused(relay, sent.response)
   throw new StepError(`${relay.host}: ${sent.response}`, sent.reasonCode)
+}
+
+async function tryOtherPorts(relay: RelayAccount, trial: Trial): Promise<string | undefined> {
+  const { guard, runtime, signal } = trial
+  const session = { runtime, signal, login: undefined, sender: '', heloName: await trial.heloName() }
+  return await adviceByOtherPorts(relay, { ...guard, ...session, deadlineMs: trial.stepMs() })
 }
 
 const behindNat =

@@ -13,12 +13,11 @@ export class StepError extends Error {
 
 type Server = { host: string; port: number }
 
-export const noConnection = ({ host, port }: Server, cause: string, code?: ReasonCode): StepError =>
-  new StepError(
-    `${host}: no connection to port ${port} (${cause.replace(/\.$/, '')}). The port may be blocked at the ` +
-      "probe's host: check it, or try another that the provider offers.",
-    code,
-  )
+const tryAnother =
+  "The port may be blocked at the probe's host: check it, or try another that the provider offers."
+
+export const noConnection = ({ host, port }: Server, cause: string, code?: ReasonCode, advice = tryAnother) =>
+  new StepError(`${host}: no connection to port ${port} (${cause.replace(/\.$/, '')}). ${advice}`, code)
 
 export const loginRefused = ({ host }: Server, response: string): StepError =>
   new StepError(`${host}: ${response.replace(/\.$/, '')}. Check the user name and the password.`)

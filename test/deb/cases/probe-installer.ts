@@ -43,6 +43,22 @@ const brokenProgram = `new (process.getBuiltinModule('node:sqlite').DatabaseSync
   .exec('DROP TABLE IF EXISTS spool; PRAGMA user_version = 99')
 setInterval(() => {}, 1000)`
 
+const firewalls = [
+  {
+    name: 'ufw',
+    start:
+      'sed -i s/^IPV6=.*/IPV6=no/ /etc/default/ufw; ufw logging off; ufw allow 2525/tcp; ufw --force enable',
+    rules: 'ufw status',
+    opened: /^25\/tcp +ALLOW/m,
+  },
+  {
+    name: 'firewalld',
+    start: 'systemctl start firewalld; firewall-cmd --state',
+    rules: 'firewall-cmd --list-all',
+    opened: /services:.* smtp/,
+  },
+]
+
 async function startCoordinator(machine: Machine): Promise<void> {
   machine.apt('install --no-install-recommends postgresql nginx tinyproxy sqlite3 wget zsh')
   machine.run(`dpkg -x ${packages.server} /srv; cd /srv; mkdir faults; cp -r ${served} good
@@ -195,6 +211,33 @@ export default (release: Release) =>
       assert.notEqual(ownKey(), firstKey)
       await machine.reboot()
       await machine.until('sudo mailscout doctor probe')
+    })
+
+    const enrollAgain = () =>
+      machine.run(request(`probes/${probe.id}/enrolment-token`, '.install_command', { reset: true }))
+
+    for (const { name, start, rules, opened } of firewalls)
+      await t.test(`${name} is named until its remedy has opened port 25`, (t) => {
+        machine.apt(`install --no-install-recommends ${name}`)
+        t.after(() => machine.apt(`purge ${name}`))
+        machine.run(start)
+        const before = machine.run(rules)
+        const output = machine.run(enrollAgain())
+        assert.match(output, new RegExp(`The firewall ${name} is on`))
+        assert.equal(machine.run(rules), before)
+        machine.run(/To open it, run:\n(.*)/.exec(output)?.[1] ?? 'false')
+        assert.match(machine.run(rules), opened)
+        assert.doesNotMatch(machine.run(enrollAgain()), /The firewall/)
+      })
+
+    await t.test('a sandbox that cannot be set up in a container is named, and not weakened', async () => {
+      const dropIn = '/etc/systemd/system/mailscout-probe.service.d'
+      // It ends the service with the same status as a container that forbids mounts.
+      machine.run(`mkdir ${dropIn}; printf '[Service]\\nReadWritePaths=/missing\\n' >${dropIn}/fault.conf`)
+      assert.match(machine.fail(enrollAgain()), /container that refuses the service's sandbox.*nesting=1/s)
+      assert.equal(machine.run('systemctl show -P ProtectSystem mailscout-probe'), 'strict')
+      machine.run(`rm -r ${dropIn}; systemctl daemon-reload`)
+      await machine.until('mailscout health')
     })
 
     await t.test('an upgrade to an installed Node ends although its terminal is closed', async () => {

@@ -227,6 +227,7 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
         'mailscout-responder.cjs',
         'mailscout-responder.sh',
       ].flatMap((name) => [`GET /responder/${name}`, `GET /responder/${name}.sha256`]),
+      'POST /responder/tests/{token}',
       'POST /v1/discoveries',
       'GET /v1/discoveries/{id}',
       'GET /v1/config',

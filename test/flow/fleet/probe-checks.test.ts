@@ -1,8 +1,8 @@
 /** A probe's checks: the API of one coordinator, the probe link of another, and real probes. */
 import { once } from 'node:events'
 import { createServer } from 'node:http'
-import type { AddressInfo } from 'node:net'
-import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
+import { type AddressInfo, createServer as createTcpServer } from 'node:net'
+import { afterAll, assert, beforeAll, expect, onTestFinished, test, vi } from 'vitest'
 import { hourMs } from '../../../common/durations.ts'
 import { silentLogger as logger } from '../../../common/log.ts'
 import { systemRuntime as runtime, uuidv7 } from '../../../common/runtime.ts'
@@ -19,6 +19,8 @@ import { readProbeConfig } from '../../../probe/config.ts'
 import { examineProbe } from '../../../probe/doctor/doctor.ts'
 import { SharedListener } from '../../../probe/inbox/shared-listener.ts'
 import { askLocalStatus } from '../../../probe/local-status.ts'
+import { sendByRelay } from '../../../probe/mail/trial/send.ts'
+import { beginTrial } from '../../../probe/mail/trial/trial.ts'
 import { tryMail } from '../../../probe/mail/trial/try-mail.ts'
 import { type Json, startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
 import { testKeys, testSettings } from '../../support/coordinator/settings.ts'
@@ -127,6 +129,55 @@ test('a probe that gets no connection on port 25 is told to use an account, and 
   expect(JSON.stringify(found)).not.toContain(directory.path)
   // A server that the host's policy forbids shows nothing.
   expect((await run(await connect('guarded'))).recommended_mail).toBe(null)
+})
+
+test('a probe that reaches no submission port either is told to use its own inbox and port 2525', async () => {
+  const { ask } = await api.customer('Blocked')
+  await ask('POST', '/v1/monitors', { name: 'MX', kind: 'smtp', target: { host: 'mx.acme.example' } })
+  // Another probe's account shows that this server takes submissions.
+  const other = await create('with-account')
+  await tryToken(other.enrolment_token)
+  const abilities = { relay: 'mx.acme.example', relay_problem: null, port_25: 'unknown' }
+  await api.admin`update probes set health = ${api.admin.json({ ...healthy, abilities })} where id = ${other.id}`
+
+  const found = await run(await connect('all-blocked', { MAILSCOUT_ALLOW_TARGETS: '127.0.0.93' }))
+  expect(found).toMatchObject({ status: 'service_checks_only', submission_blocked: true })
+  expect(`${found.next?.text} ${found.next?.remedy}`).toMatch(
+    /25, 465 and 587 are all blocked.*own inbox.*2525/,
+  )
+  expect((await run(await connect('not-allowed'))).submission_blocked).toBe(false)
+})
+
+test.each([
+  ['127.0.0.94', [], /port 587 .*none to 465.*own inbox.*2525/],
+  ['127.0.0.95', [2525], /port 587 .*Port 2525 answers/],
+])('a trial whose SMTP port is blocked at %s tries the other ports', async (host, open, advice) => {
+  for (const port of open) {
+    const other = createTcpServer((socket) => socket.end('421 busy\r\n')).listen(port, host)
+    onTestFinished(() => void other.close())
+    await once(other, 'listening')
+  }
+  const config = configOf('trial', {
+    ...ownInbox,
+    MAILSCOUT_RELAY: `smtp://${host}:587`,
+    MAILSCOUT_ALLOW_TARGETS: host,
+  })
+  const { signal } = new AbortController()
+  const trial = beginTrial('rt@sa.probe.example', config, {
+    runtime,
+    signal,
+    credentials: async () => undefined,
+  })
+  await expect(sendByRelay(config.relay ?? assert.fail(), trial)).rejects.toThrow(advice)
+})
+
+test('an own inbox offers its parent domain, unless that is named or belongs to a registry', async () => {
+  const { id } = await create('offering')
+  const offered = async (domain: string) =>
+    (await api.operator('GET', `/v1/probes/${id}/dns?domain=${domain}`)).body.offered_parent
+  expect(await offered('EU.Probes.Acme.Example')).toBe('probes.acme.example')
+  for (const domain of ['eu.probe.example', 'a.eu.probe.example', 'acme.com.au', 'scout.duckdns.org'])
+    expect(await offered(domain), domain).toBeNull()
 })
 
 const ownInbox = { MAILSCOUT_RETURN_ADDRESS: 'rt@sa.probe.example', MAILSCOUT_INBOX: 'smtp://127.0.0.1:0' }

@@ -100,6 +100,11 @@ describe.skipIf(process.platform !== 'linux')('on Linux', () => {
     expect(await failsOn(programs, `${probe.install_command} ${options}`)).toContain(cause)
   })
 
+  test("Docker's snap is named before anything is built", async () => {
+    const docker = '[ $1 = info ] && echo /var/snap/docker/common/var-lib-docker'
+    expect(await failsOn({ docker }, probe.container_command)).toMatch(/Docker is a snap.*Remove --container/)
+  })
+
   test('an option without a space before it is not ignored', async () => {
     expect(await failsOn({}, `${probe.install_command}--container`)).toContain('a space before each option')
   })

@@ -129,6 +129,28 @@ describe('it waits for the first test message', () => {
     expect(installed('--wait', '3')).toMatch(/a test message arrived and the reply was sent/)
   })
 
+  test.each([
+    [202, /asked Mailscout for a test/],
+    [429, /could not ask Mailscout for a test.*HTTP 429.*Test now/],
+  ])('after it has asked for one, and got HTTP %i', async (status, said) => {
+    const asked: string[] = []
+    await using coordinator = createServer((request, response) => {
+      if (request.method !== 'POST') return void response.end(readFileSync(bundle))
+      asked.push(`${request.url}`)
+      response.writeHead(status).end()
+    }).listen(0, '127.0.0.1')
+    await once(coordinator, 'listening')
+    meanwhile(makeTestMail())
+    const from = `http://127.0.0.1:${(coordinator.address() as AddressInfo).port}/responder`
+    const options = ['--from', from, ...settings, '--wait', '3', '--request-test', 'id.token']
+    const env = { PATH: path, MAILSCOUT_PREFIX: server }
+    const run = (...more: string[]) =>
+      promisify(execFile)('/bin/sh', [scriptPath, ...options, ...more], { env })
+    await run('--dry-run')
+    expect((await run()).stdout).toMatch(said)
+    expect(asked).toEqual(['/responder/tests/id.token'])
+  })
+
   test('and says why it was not', () => {
     meanwhile(makeTestMail(makeToken({ rcpt: 'A'.repeat(43) })))
     expect(install('--wait', '3')).toMatchObject({

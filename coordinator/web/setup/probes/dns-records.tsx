@@ -9,6 +9,7 @@ import { TextInput } from '../../parts/text-input.tsx'
 import { useDebounced, useLoad, useRound } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import type { Mark as MarkText } from '../../text/verdicts.ts'
+import { ParentOffer } from './parent-offer.tsx'
 
 export const recordMarks: Record<ProbeRecords['records'][number]['status'], MarkText> = {
   ok: { word: 'OK', tone: 'good', shape: 'check', meaning: '' },
@@ -37,6 +38,9 @@ export function DnsRecords({ probeId, domain }: { probeId: string; domain: strin
   const key = `${path} ${checks}`
   const loading = useLoad(async () => ({ key, ...(await api.get(path)) }), key, useRound(reloadMs))
   const isChecking = loading[0].state === 'ready' && loading[0].value.key !== key
+  const [named, setNamed] = useState<string>()
+  const parent = loading[0].state === 'ready' ? loading[0].value.offered_parent : null
+  const offered = parent === named ? null : parent
   return (
     <Panel
       title="DNS records"
@@ -47,6 +51,8 @@ export function DnsRecords({ probeId, domain }: { probeId: string; domain: strin
       }
     >
       <div class="stack">
+        {offered && <ParentOffer key={offered} parent={offered} onNamed={() => setNamed(offered)} />}
+        {named && <p role="status">Responders will also reply to future probes below {named}.</p>}
         <div class="fields">
           <TextInput
             label="IP address of the probe (optional)"

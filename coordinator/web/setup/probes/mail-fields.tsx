@@ -1,13 +1,21 @@
 /** The fields for each way in which a probe can send and receive. */
 import { useEffect } from 'preact/hooks'
 import { relayPerHourDefault } from '../../../../common/wire/relay-cap.ts'
+import type { ProbeChecks } from '../../../contract/fleet/probe-checks.ts'
 import type { ProbeMail } from '../../api/resources.ts'
 import { Field } from '../../forms/fields.tsx'
 import { useForm } from '../../forms/form.tsx'
 import { AccountFields, CaField } from '../settings/mail-account-form.tsx'
 
 export type Method = ProbeMail['setting']['method']
-export type Way = { method: Method; hasRelay: boolean }
+/** `port`: of the SMTP server, where the usual ones are blocked. */
+export type Way = { method: Method; hasRelay: boolean; port?: number }
+
+export function recommendedWay({ recommended_mail, submission_blocked }: ProbeChecks): Way | undefined {
+  if (submission_blocked) return { method: 'inbox', hasRelay: true, port: 2525 }
+  if (recommended_mail === 'relay') return { method: 'account', hasRelay: true }
+  return recommended_mail === null ? undefined : { method: 'inbox', hasRelay: false }
+}
 
 export const methodNames: Record<Method, string> = {
   inbox: 'Own inbox',
@@ -16,7 +24,8 @@ export const methodNames: Record<Method, string> = {
 }
 
 export const methodHints: Record<Method, string> = {
-  inbox: 'The probe receives the replies itself. It needs port 25, and a domain whose MX is this host.',
+  inbox:
+    'The probe receives the replies itself. It needs incoming port 25, and a domain whose MX is this host.',
   account:
     'The probe uses a mailbox at an outside provider. Probes with the same SMTP server or mail domain ' +
     'count as one location, so use another provider for each.',

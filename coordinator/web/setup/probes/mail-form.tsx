@@ -13,7 +13,7 @@ import { MailFields, type Method, methodHints, methodNames, type Way } from './m
 type Props = {
   probeId: string
   mail: ProbeMail
-  recommended: Method | undefined
+  recommended: Way | undefined
   suggestedDomain: string | undefined
   onDomain: (domain: string | undefined) => void
   onSaved: (test: ProbeMailTest) => void
@@ -30,10 +30,11 @@ export function MailForm(props: Props) {
     method,
     hasRelay: method === setting.method ? setting.smtp !== undefined : method === 'account',
   })
-  const first = setting.method !== 'none' ? setting.method : (!isBuiltIn && recommended) || 'account'
+  const first =
+    setting.method !== 'none' ? wayOf(setting.method) : (!isBuiltIn && recommended) || wayOf('account')
   // Advice that arrives late must not replace what is being typed.
   const [touched, setTouched] = useState<{ way: Way; domain: string | undefined }>()
-  const { way, domain } = touched ?? { way: wayOf(first), domain: suggestedDomain }
+  const { way, domain } = touched ?? { way: first, domain: suggestedDomain }
   const choose = (chosen: Way) => setTouched({ way: chosen, domain: suggestedDomain })
   const methods = optionsFrom(methodNames).filter(({ id }) => !isBuiltIn || id !== 'inbox')
   return (
@@ -63,9 +64,17 @@ export function MailForm(props: Props) {
 }
 
 /** Only what this way has fields for, because the API refuses the rest. */
-function initialOf({ method, hasRelay }: Way, { setting }: ProbeMail, domain: string | undefined): object {
+function initialOf(
+  { method, hasRelay, port }: Way,
+  { setting }: ProbeMail,
+  domain: string | undefined,
+): object {
   if (method !== setting.method)
-    return { method, address: method === 'inbox' && domain ? `rt@${domain}` : null }
+    return {
+      method,
+      address: method === 'inbox' && domain ? `rt@${domain}` : null,
+      ...(hasRelay && port && { smtp: { port } }),
+    }
   if (method !== 'account' && !hasRelay) return { method, address: setting.address }
   // Leave the user name empty if it equals the address, so that it changes with the address.
   const user = setting.user === setting.address ? null : setting.user
@@ -83,10 +92,10 @@ function withoutDefaults(server: ProbeMail['setting']['smtp'], usualPort: number
 }
 
 function missingFields({ method, hasRelay }: Way, values: Values) {
-  const isNeeded = { address: method !== 'none', smtp: hasRelay, imap: method === 'account' }
+  const isNeeded = { address: method !== 'none', 'smtp.host': hasRelay, 'imap.host': method === 'account' }
   return Object.entries(isNeeded)
     .filter(([name, needed]) => needed && valueAt(values, name) === undefined)
-    .map(([name]) => ({ field: name === 'address' ? name : `${name}.host`, message: 'is required' }))
+    .map(([field]) => ({ field, message: 'is required' }))
 }
 
 function FormOfWay({

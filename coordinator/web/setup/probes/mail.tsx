@@ -8,12 +8,12 @@ import { useAction, useLoad, useRound } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { Steps } from '../settings/mail-account-form.tsx'
 import { DnsRecords } from './dns-records.tsx'
-import { methodNames } from './mail-fields.tsx'
+import { methodNames, type Way } from './mail-fields.tsx'
 import { MailForm } from './mail-form.tsx'
 
 type Props = {
   probe: Probe
-  recommended?: 'inbox' | 'relay' | undefined
+  recommended?: Way | undefined
   suggestedDomain?: string | undefined
 }
 
@@ -57,7 +57,7 @@ export function MailPanel({ probe, recommended, suggestedDomain }: Props) {
                 <MailForm
                   probeId={probe.id}
                   mail={shown}
-                  recommended={recommended === 'relay' ? 'account' : recommended}
+                  recommended={recommended}
                   suggestedDomain={suggestedDomain}
                   onDomain={setTypedDomain}
                   onSaved={onSaved}

@@ -90,11 +90,13 @@ export function AccountFields({ isNew, hasSmtp = true, hasImap = true }: FieldsP
   const provider = useProvider({ hasSmtp, hasImap })
   const hint = isNew ? 'Many providers require an app password' : 'Enter it again if you change a server'
   const known = provider === null ? '' : `Filled in for ${provider}`
+  const port = valueAt(useForm().values, 'smtp.port')
+  const ofSmtp = known || (port ? `On port ${port}` : '')
   return (
     <>
       <Field name="address" label="E-mail address" hint="Replies to test messages arrive here" />
       <LoginMethod prefix="" password={{ hint }} />
-      {hasSmtp && <Field name="smtp.host" label="SMTP server" hint={known} />}
+      {hasSmtp && <Field name="smtp.host" label="SMTP server" hint={ofSmtp} />}
       {hasImap && <Field name="imap.host" label="IMAP server" hint={known} />}
       <details class="disclose field-wide">
         <summary>Ports, encryption and user name</summary>

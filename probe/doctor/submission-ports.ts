@@ -1,0 +1,41 @@
+/** Some hosting providers block 465 and 587 besides 25, so that no ordinary mail account works. */
+import { type Finding, remark } from '../../common/doctor/finding.ts'
+import type { CheckOptions } from '../checks/check.ts'
+import { tryPort } from './port-25.ts'
+
+const usualPorts = [465, 587]
+const otherPorts = [2525, 2587, 2465]
+const deadlineMs = 5000
+
+const wayOut = 'Give the probe its own inbox, and send through a mail service that offers port 2525.'
+
+const tryPorts = (host: string, ports: readonly number[], options: CheckOptions) =>
+  Promise.all(
+    ports.map(async (port) => ({ port, state: await tryPort({ host }, port, { ...options, deadlineMs }) })),
+  )
+
+/** `hosts` are known to take submissions. No finding unless they show that both ports are blocked. */
+export async function examineSubmission(hosts: readonly string[], options: CheckOptions): Promise<Finding[]> {
+  const tried = await Promise.all(hosts.map((host) => tryPorts(host, usualPorts, options)))
+  const states = tried.flat().map(({ state }) => state)
+  if (states.includes('open') || !states.includes('blocked')) return []
+  const found = 'outgoing ports 25, 465 and 587 are all blocked, so an ordinary mail account cannot work'
+  return [remark(found, `${wayOut} Or ask the hosting provider to open them.`)]
+}
+
+/** What to do after no connection to this server. Undefined if its other ports show nothing. */
+export async function adviceByOtherPorts(
+  { host, port }: { host: string; port: number },
+  options: CheckOptions,
+): Promise<string | undefined> {
+  if (port !== 25 && !usualPorts.includes(port)) return undefined
+  const usual = usualPorts.filter((other) => other !== port)
+  const tried = await tryPorts(host, [...usual, ...otherPorts], options)
+  const open = tried.find(({ state }) => state === 'open')
+  if (open !== undefined) return `Port ${open.port} answers, so use that.`
+  if (tried.some(({ state }) => state !== 'blocked')) return undefined
+  return (
+    `There is none to ${usual.join(' or ')} either. If the server's name is right, the hosting provider ` +
+    `blocks these ports. ${wayOut}`
+  )
+}
