@@ -154,7 +154,7 @@ describe.skipIf(chromiumPath === undefined)('locations', () => {
         .waitFor()
       await ann.look('probe-lost')
       await entry().click()
-      await ann.press('Replace host')
+      await rowOf('Tokyo').getByRole('button', { name: 'Replace host' }).click()
       await ann.see('no responder needs an update')
       await ann.look('replace-host')
       await ann.press('Replace host now')
