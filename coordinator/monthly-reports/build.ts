@@ -5,6 +5,7 @@ import { MailscoutError } from '../../common/errors.ts'
 import { sendsMail } from '../../common/monitor-types/kinds.ts'
 import type { MonthlyReport } from '../contract/history/monthly-reports.ts'
 import { summarize } from '../core/aggregate-reports/summary.ts'
+import { lostMsIn } from '../core/history/outage.ts'
 import { maintenanceSpans } from '../core/monitors/maintenance.ts'
 import { acknowledgedAfterMs, downtimeMsOf, incidentsIn } from '../core/monthly-reports/incidents.ts'
 import { monthlyReportLimits } from '../core/monthly-reports/limits.ts'
@@ -137,7 +138,7 @@ function incidentsOf(
     incidentsIn(of.lifetime, of.past).map((one) => ({
       ...one,
       of,
-      durationMs: Math.min(one.end_ms, nowMs) - one.start_ms,
+      durationMs: Math.min(one.end_ms, nowMs) - one.start_ms - lostMsIn(one.incident, one),
     })),
   )
   const longest = found.sort((a, b) => b.durationMs - a.durationMs).slice(0, monthlyReportLimits.incidents)

@@ -140,6 +140,7 @@ create table audit_log (
   api_key_id uuid
 );
 create index audit_log_by_customer on audit_log (customer_id, at desc);
+create index audit_log_restores on audit_log (id) where action = 'backup.restore';
 create index audit_log_secrets_shown on audit_log (api_key_id)
   where action in ('api_key.create', 'schedule.change');
 grant select, insert on audit_log to mailscout_app;
@@ -1483,6 +1484,17 @@ create index reporters_to_review on reporters (review_at) where review_at is not
 alter table reporters enable row level security, force row level security;
 create policy customer on reporters using (customer_matches(customer_id));
 grant select, insert, update, delete on reporters to mailscout_app;
+
+create table restores (
+  id uuid primary key,
+  backup_at timestamptz not null,
+  restored_at timestamptz not null,
+  was_running boolean not null,
+  lost_until timestamptz not null,
+  unknown_probes jsonb not null default '[]',
+  dismissed_at timestamptz
+);
+grant select, insert, update on restores to mailscout_app;
 
 create table result_shapes (
   customer_id uuid not null,

@@ -943,6 +943,15 @@ export type Tables = {
     review_at: number | null
     reported_host: string | null
   }
+  restores: {
+    id: string
+    backup_at: number
+    restored_at: number
+    was_running: boolean
+    lost_until: number
+    unknown_probes: unknown
+    dismissed_at: number | null
+  }
   result_shapes: {
     customer_id: string
     vantage: number

@@ -13,8 +13,10 @@ function showOutage(row: ReadIncident) {
   if (row.kind !== 'down') return null
   const times = outageTimesOf(row)
   const bounds = outageBounds(times)
+  const outage = outageOf(times)
   return {
-    ...outageFields(outageOf(times)),
+    ...outageFields(outage),
+    lost_s: (outage.lost_ms ?? 0) / 1000,
     earliest_start_at: isoOrNull(bounds.earliest_start_ms),
     latest_start_at: isoTime(bounds.latest_start_ms),
     earliest_end_at: isoOrNull(bounds.earliest_end_ms),
@@ -38,6 +40,7 @@ function plainMembers({
   last_fail_at,
   first_pass_at,
   shown_from_failure,
+  lost,
   ...row
 }: ReadIncident) {
   const { has_team, team_alerted_at, team_acknowledged_at, team_acknowledged_by, ...plain } = row

@@ -28,7 +28,11 @@ export const outageFigures = {
     at('15:13:48.655'),
   ),
   ended_at: field(orNull(Time), 'When mail moved again; null while the outage lasts', at('16:09:20.310')),
-  duration_s: field(orNull(Num), 'The time between the two; null while the outage lasts', 3331.655),
+  duration_s: field(
+    orNull(Num),
+    'The time between the two, except any whose results a restore has lost; null while the outage lasts',
+    3331.655,
+  ),
   is_upper_bound: field(Truth, 'Whether passed tests show that it cannot have been longer', true),
 }
 
@@ -41,6 +45,7 @@ export const Outage = Type.Object(
       at('15:13:48.655'),
     ),
     latest_start_at: field(Time, 'When the first failed test or attempt to send started', at('15:33:48.123')),
+    lost_s: field(Num, 'Time between `started_at` and `ended_at` whose results a restore has lost', 0),
     earliest_end_at: field(
       orNull(Time),
       'When the last failed test or attempt to send started; null while the outage lasts',

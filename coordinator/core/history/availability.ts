@@ -49,6 +49,7 @@ export function availability(
   pendingAgain: readonly Span[] = [],
   paused: readonly Span[] = [],
   untested: readonly Span[] = [],
+  lost: readonly Span[] = [],
 ): Availability {
   const everWatched = within(
     [{ start_ms: watchedSinceMs ?? Number.POSITIVE_INFINITY, end_ms: Number.POSITIVE_INFINITY }],
@@ -60,13 +61,13 @@ export function availability(
   const outages = incidents.filter((incident) => incident.kind === 'down').map(outageBounds)
   // Unconfirmed time that later turned out to be an outage counts as downtime.
   const undecidedIn = (some: readonly Incident[]) =>
-    without(merged(some.flatMap(unconfirmedSpans)), merged(outages.map(shortestSpan)))
+    without(merged(some.flatMap(unconfirmedSpans)), merged([...outages.map(shortestSpan), ...lost]))
   const undecided = undecidedIn(incidents)
   const failing = undecidedIn(
     incidents.filter(({ kind, every_test_failed }) => kind === 'unconfirmed' && every_test_failed),
   )
   const decided = without(outsideMaintenance, undecided)
-  const observed = without(decided, unobservedSpans(untested, outages))
+  const observed = without(decided, unobservedSpans(untested, outages, lost))
   const downFor = (spanOf: (bounds: OutageBounds) => Span) =>
     lengthMs(observed) - lengthMs(without(observed, merged(outages.map(spanOf))))
   const observedMs = lengthMs(observed)
@@ -90,9 +91,15 @@ export function availability(
   }
 }
 
-/** Time between two failing tests of one outage counts as down, even if no test ran. */
-export const unobservedSpans = (untested: readonly Span[], outages: readonly OutageBounds[]): Span[] =>
-  without(untested, merged(outages.map(shortestSpan)))
+/**
+ * Time between two failing tests of one outage counts as down, even if no test ran. Time whose results were
+ * lost never does, because they may have been passes.
+ */
+export const unobservedSpans = (
+  untested: readonly Span[],
+  outages: readonly OutageBounds[],
+  lost: readonly Span[],
+): Span[] => merged([...without(untested, merged(outages.map(shortestSpan))), ...lost])
 
 /** All the time that the incident may have covered. */
 export const possibleSpansOf = (incident: Incident): Span[] => [

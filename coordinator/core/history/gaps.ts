@@ -43,6 +43,8 @@ export type Past<Known extends Incident = PastIncident> = {
   pending_again: readonly Span[]
   paused: readonly Span[]
   untested: readonly Span[]
+  /** Its results were lost by restoring a backup. */
+  lost?: readonly Span[]
   /** Before this, `untested` has only whole days. */
   exact_since_ms: number
 }
@@ -57,6 +59,7 @@ export const uptimeIn = (period: Span, past: Past): Availability =>
     past.pending_again,
     past.paused,
     past.untested,
+    past.lost,
   )
 
 /** How long after a test was due its result may still arrive. */
@@ -89,7 +92,8 @@ export function gapsOf(
     end_ms: end_ms ?? period.end_ms,
   })
   const outages = past.incidents.filter(({ kind }) => kind === 'down')
-  const unobserved = unobservedSpans(past.untested, outages.map(outageBounds))
+  const { lost = [] } = past
+  const unobserved = unobservedSpans(past.untested, outages.map(outageBounds), lost)
   const down = outages.map(outageOf).map(({ start_ms, end_ms }) => ({ ...until(end_ms), start_ms }))
   // Waiting for the next test and its result is not a gap.
   const waitMs = (monitor.period_s + monitor.timeout_s) * 1000
@@ -100,7 +104,7 @@ export function gapsOf(
     pending: [until(past.watched_since_ms), ...past.pending_again],
     maintenance: past.maintenance,
     down: without(merged(down), unobserved),
-    unconfirmed: past.incidents.flatMap(unconfirmedSpans),
+    unconfirmed: without(merged(past.incidents.flatMap(unconfirmedSpans)), lost),
     no_tests: unobserved,
   }
   const gaps: Gap[] = []

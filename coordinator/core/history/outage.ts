@@ -3,7 +3,7 @@
  * range. People are shown the longest that it can have been.
  */
 import { isoTime } from '../../../common/durations.ts'
-import type { Span } from '../time/spans.ts'
+import { lengthMs, merged, type Span, within } from '../time/spans.ts'
 
 /** In UTC ms, by the database's clock. */
 export type OutageTimes = {
@@ -18,6 +18,8 @@ export type OutageTimes = {
   resolved_ms: number | null
   /** It ended under version 0.5 or earlier, which showed it from its first failed test, except in uptime. */
   shown_from_failure?: boolean
+  /** The times whose results were lost by restoring a backup (store/history/lost-time.ts). */
+  lost?: readonly Span[]
 }
 
 /** Null if unknown, or if it has not ended. */
@@ -26,20 +28,34 @@ export type OutageBounds = {
   latest_start_ms: number
   earliest_end_ms: number | null
   latest_end_ms: number | null
+  /** If results were lost after its last failure: from when. It is counted only until then. */
+  counted_until_ms?: number
 }
+
+const lostBetween = ({ lost = [] }: OutageTimes, start_ms: number, end_ms: number): Span[] =>
+  within(merged(lost), { start_ms, end_ms })
 
 export function outageBounds(times: OutageTimes): OutageBounds {
   const { last_good_ms, since_ms, last_fail_ms, first_pass_ms, resolved_ms } = times
   const ended = resolved_ms !== null
-  // A pass that started after the first failing test does not bound the start.
-  const earliest_start_ms = last_good_ms !== null && last_good_ms < since_ms ? last_good_ms : null
+  // A pass that started after the first failing test does not bound the start. Nor does one that is only the
+  // last in a backup: later ones were lost.
+  const isBound =
+    last_good_ms !== null &&
+    last_good_ms < since_ms &&
+    lostBetween(times, last_good_ms, since_ms).length === 0
+  const earliest_start_ms = isBound ? last_good_ms : null
+  const failedMs = Math.max(last_fail_ms ?? since_ms, since_ms)
+  // If the incident was resolved manually before a test passed, that time counts.
+  const latest_end_ms = ended ? Math.max(first_pass_ms ?? resolved_ms, failedMs) : null
+  const [lostEnd] = lostBetween(times, failedMs, latest_end_ms ?? failedMs)
   const firstMs = times.first_fail_ms ?? since_ms
   return {
     earliest_start_ms,
     latest_start_ms: firstMs > (earliest_start_ms ?? 0) ? firstMs : since_ms,
-    earliest_end_ms: ended ? Math.max(last_fail_ms ?? since_ms, since_ms) : null,
-    // If the incident was resolved manually before a test passed, that time counts.
-    latest_end_ms: ended ? Math.max(first_pass_ms ?? resolved_ms, last_fail_ms ?? since_ms, since_ms) : null,
+    earliest_end_ms: ended ? failedMs : null,
+    latest_end_ms,
+    ...(lostEnd && { counted_until_ms: lostEnd.start_ms }),
   }
 }
 
@@ -51,8 +67,18 @@ export const shortestSpan = (bounds: OutageBounds): Span => ({
 
 export const longestSpan = (bounds: OutageBounds): Span => ({
   start_ms: bounds.earliest_start_ms ?? bounds.latest_start_ms,
-  end_ms: bounds.latest_end_ms ?? Number.POSITIVE_INFINITY,
+  end_ms: bounds.counted_until_ms ?? bounds.latest_end_ms ?? Number.POSITIVE_INFINITY,
 })
+
+/** The lost time that leaves its start, its course or its end unknown. */
+export function lostAround(times: OutageTimes): Span[] {
+  const endMs = outageBounds(times).latest_end_ms ?? Number.POSITIVE_INFINITY
+  const startMs = Math.min(times.last_good_ms ?? times.since_ms, times.since_ms)
+  return merged(times.lost ?? []).filter(({ start_ms, end_ms }) => start_ms < endMs && end_ms > startMs)
+}
+
+export const lostMsIn = (times: OutageTimes, { start_ms, end_ms }: Span): number =>
+  lengthMs(lostBetween(times, start_ms, end_ms))
 
 /** Notifications store it, so its fields may not be renamed. */
 export type Outage = {
@@ -61,23 +87,28 @@ export type Outage = {
   end_ms: number | null
   /** Passed tests bound it, so it cannot have been longer. */
   is_upper_bound: boolean
+  /** Time between its start and end whose results were lost. It is no part of the duration. */
+  lost_ms?: number
 }
 
 export function outageOf(times: OutageTimes): Outage {
   const bounds = outageBounds(times.shown_from_failure ? { ...times, last_good_ms: null } : times)
   const isEndSeen = times.resolved_ms === null || times.first_pass_ms !== null
+  const span = longestSpan(bounds)
+  const lost_ms = lostMsIn(times, span)
   return {
-    start_ms: longestSpan(bounds).start_ms,
-    end_ms: bounds.latest_end_ms,
-    is_upper_bound: bounds.earliest_start_ms !== null && isEndSeen,
+    start_ms: span.start_ms,
+    end_ms: bounds.latest_end_ms === null ? null : span.end_ms,
+    is_upper_bound: bounds.earliest_start_ms !== null && isEndSeen && lostAround(times).length === 0,
+    ...(lost_ms > 0 && { lost_ms }),
   }
 }
 
 /** As the API and webhooks show it. */
-export const outageFields = ({ start_ms, end_ms, is_upper_bound }: Outage) => ({
+export const outageFields = ({ start_ms, end_ms, is_upper_bound, lost_ms = 0 }: Outage) => ({
   started_at: isoTime(start_ms),
   ended_at: end_ms === null ? null : isoTime(end_ms),
-  duration_s: end_ms === null ? null : (end_ms - start_ms) / 1000,
+  duration_s: end_ms === null ? null : (end_ms - start_ms - lost_ms) / 1000,
   is_upper_bound,
 })
 

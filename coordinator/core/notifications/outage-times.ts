@@ -10,4 +10,5 @@ export const endedOutage = (alert: Timed, endMs: number) => ({
   start_ms: startOf(alert),
   end_ms: alert.outage?.end_ms ?? endMs,
   is_upper_bound: alert.outage?.is_upper_bound ?? false,
+  ...(alert.outage?.lost_ms && { lost_ms: alert.outage.lost_ms }),
 })

@@ -32,4 +32,8 @@ export const outageDuration = (outage: {
   start_ms: number
   end_ms: number
   is_upper_bound: boolean
-}): string => `${outage.is_upper_bound ? 'at most ' : ''}${outageLength(outage.end_ms - outage.start_ms)}`
+  lost_ms?: number | undefined
+}): string => {
+  const { start_ms, end_ms, is_upper_bound, lost_ms = 0 } = outage
+  return `${is_upper_bound ? 'at most ' : ''}${outageLength(end_ms - start_ms - lost_ms)}`
+}

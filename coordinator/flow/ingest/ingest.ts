@@ -25,6 +25,7 @@ import type { Sql } from '../../store/db/connection.ts'
 import { recordFailures } from '../../store/fleet/probe-failures.ts'
 import type { AdmittedResult } from '../../store/history/compact-form.ts'
 import { insertResults } from '../../store/history/insert-results.ts'
+import { shortenLostTime } from '../../store/history/lost-time.ts'
 import { markForEvaluation } from '../../store/incidents/evaluation-queue.ts'
 import {
   type Answered,
@@ -126,6 +127,7 @@ export async function ingestBatch(
       late,
       proved,
     })
+    await shortenLostTime(sql, spooledStartsMs(admitted, context.runtime.wallMs()))
     if (marked > 0) await announce(sql, 'judge')
     return notes
   })
@@ -168,6 +170,14 @@ async function admitResults(
   }
   return admitted
 }
+
+/** A restore takes longer than this, so a fresher result did not wait for one, and costs no statement. */
+const spooledMsMin = 10_000
+
+const spooledStartsMs = (results: readonly TestResult[], nowMs: number): number[] =>
+  results
+    .filter(({ finished_at, clock_offset_ms }) => nowMs - finished_at - (clock_offset_ms ?? 0) > spooledMsMin)
+    .map(({ started_at, clock_offset_ms }) => started_at + (clock_offset_ms ?? 0))
 
 const isAboutPast = ({ outcome, finished_at, clock_offset_ms }: TestResult, nowMs: number): boolean =>
   isPossibleFailure(outcome) && isDelayedResult(finished_at + (clock_offset_ms ?? 0), nowMs)

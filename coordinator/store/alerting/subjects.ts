@@ -9,6 +9,7 @@ import { endings } from '../../core/notifications/alert.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
+import { lostSpansOfIncident } from '../history/lost-time.ts'
 import { causeOf } from '../incidents/incidents.ts'
 import { namedDomain } from '../monitors/monitor-columns.ts'
 import { disabledReason } from '../notifications/destinations.ts'
@@ -116,7 +117,7 @@ export function readSubjects(sql: Sql, ownerId: string, ids: readonly string[]):
       i.since_at as since_ms, i.opened_at as opened_ms, i.down_at as down_ms,
       i.witnessed_at as corroborated_ms, i.put_off_at as put_off_ms, i.first_pass_at as first_pass_ms,
       i.last_good_at as last_good_ms, i.last_fail_at as last_fail_ms, i.shown_from_failure,
-      i.first_fail_at as first_fail_ms, i.resolved_at as resolved_ms,
+      i.first_fail_at as first_fail_ms, i.resolved_at as resolved_ms, ${lostSpansOfIncident(sql)} as lost,
       ending.type as ending, ending.detail as ending_detail,
       i.acknowledged_at is not null as shows_acknowledged, i.acknowledged_by as shown_by,
       m.kind as monitor_kind, m.pause is not null as is_paused, m.open_period_s, m.slow_s, m.timeout_s,

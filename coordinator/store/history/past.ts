@@ -2,7 +2,7 @@
 import { type Past, resultWaitMs, untestedSpans } from '../../core/history/gaps.ts'
 import { maintenanceSpans } from '../../core/monitors/maintenance.ts'
 import { byCoverage } from '../../core/monitors/maintenance-coverage.ts'
-import { merged, type Span } from '../../core/time/spans.ts'
+import { merged, type Span, within } from '../../core/time/spans.ts'
 import type { Sql } from '../db/connection.ts'
 import { eachMonitor } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
@@ -11,11 +11,16 @@ import { type MonitorKey, type Pause, pausesSince } from '../monitors/pauses.ts'
 import { pendingAgain } from '../monitors/targets.ts'
 import type { Tables } from '../tables.ts'
 import { readCoverage } from './coverage.ts'
+import { lostSpans } from './lost-time.ts'
 import { incidentsBetween, incidentsMax } from './outages.ts'
 
 type Present = MonitorKey &
   Pick<Tables['monitors'], 'timeout_s'> &
-  Narrowed<Tables['monitors'], { pause: Pause | null }> & { watched_since_ms: number | null; now_ms: number }
+  Narrowed<Tables['monitors'], { pause: Pause | null }> & {
+    watched_since_ms: number | null
+    now_ms: number
+    lost: Span[]
+  }
 
 export type MaintenanceOf = (monitor: MonitorKey) => Span[]
 
@@ -29,6 +34,7 @@ export async function readPasts(
   const { start_ms, end_ms } = period
   const monitors = await sql<Present[]>`
     select m.customer_id, m.id, own.timeout_s, own.pause, clock_timestamp() as now_ms,
+      ${lostSpans(sql, sql`m.customer_id`, sql`m.id`)} as lost,
       coalesce(s.watched_since, own.was_watched_since) as watched_since_ms
     from ${eachMonitor(sql, keys)} join monitors own using (customer_id, id)
     left join monitor_states s on (s.customer_id, s.monitor_id) = (m.customer_id, m.id)`
@@ -41,8 +47,12 @@ export async function readPasts(
   const pausesOf = byMonitor(await pausesSince(sql, monitors, start_ms))
   const maintenanceOf = maintenance ?? (await readPastMaintenance(sql, monitors, period))
   const pastOf = (monitor: Present): Past => ({
-    incidents: incidentsOf(monitor),
-    untested: untestedSpans(period, coveredOf(monitor), monitor),
+    incidents: incidentsOf(monitor).map((incident) => ({ ...incident, lost: monitor.lost })),
+    untested: merged([
+      ...untestedSpans(period, coveredOf(monitor), monitor),
+      ...within(monitor.lost, period),
+    ]),
+    lost: merged(monitor.lost),
     exact_since_ms,
     watched_since_ms: monitor.watched_since_ms,
     maintenance: maintenanceOf(monitor),

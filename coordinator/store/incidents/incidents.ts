@@ -7,9 +7,11 @@ import type { OutageTimes } from '../../core/history/outage.ts'
 import type { Cause } from '../../core/incidents/cause.ts'
 import { searchWords } from '../../core/monitors/search-words.ts'
 import { closings, type Ending } from '../../core/notifications/alert.ts'
+import type { Span } from '../../core/time/spans.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
+import { lostSpansOfIncident } from '../history/lost-time.ts'
 import { isOfDomain, type SearchWord } from '../monitors/monitor-search.ts'
 import type { Tables } from '../tables.ts'
 
@@ -36,6 +38,7 @@ export type ReadIncident = Pick<
 > &
   Narrowed<Tables['incidents'], { cause: Cause; vantages: VoteView[]; quorum: QuorumRecord | null }> & {
     ending: Ending | null
+    lost: Span[]
     monitor_name: string
     monitor_kind: Kind
     joined_incident_id: string | null
@@ -58,6 +61,7 @@ export const outageTimesOf = (incident: ReadIncident): OutageTimes => ({
   first_pass_ms: incident.first_pass_at,
   resolved_ms: incident.resolved_at,
   shown_from_failure: incident.shown_from_failure,
+  lost: incident.lost,
 })
 
 /** The cause of `incidents i` as this reader may see it (core/incidents/explain.ts). */
@@ -77,6 +81,7 @@ const columns = (sql: Sql, isOperator: boolean) => sql`
   i.last_fail_at, i.first_pass_at, i.opened_at, i.flapping, i.acknowledged_at, i.acknowledged_by,
   i.resolved_at, ${causeOf(sql, isOperator)} as cause, i.vantages, m.kind as monitor_kind, i.server,
   i.server_name, i.shown_from_failure, i.first_fail_at, i.quorum, ${endingOf(sql)} as ending,
+  ${lostSpansOfIncident(sql)} as lost,
   (select name from customers where id = i.customer_id) as customer_name, (
     select progress->>'joined' from escalations
     where subject_id = i.id and owner_id = i.customer_id) as joined_incident_id,

@@ -2,6 +2,7 @@
 import type { DisplayStatus } from '../../core/monitors/display-status.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, only, type Whose } from '../db/listing.ts'
+import { boundingPass } from '../history/lost-time.ts'
 import { readMaintained } from './maintenance.ts'
 import { failingRegions } from './monitor-columns.ts'
 import { asDecided, isMaintained, isNotUp, statusOf } from './monitor-search.ts'
@@ -35,7 +36,7 @@ export async function countMonitors(sql: Sql, whose: Whose): Promise<MonitorCoun
           coalesce((m.pause->>'since_ms')::float8,
             extract(epoch from coalesce(i.since_at, s.decision_since)) * 1000) as since_ms,
           case when i.kind = 'down'
-            then extract(epoch from least(i.last_good_at, i.first_fail_at, i.since_at)) * 1000
+            then extract(epoch from least(${boundingPass(sql)}, i.first_fail_at, i.since_at)) * 1000
             end as outage_ms
         from monitor_states s
         join monitors m on m.customer_id = s.customer_id and m.id = s.monitor_id

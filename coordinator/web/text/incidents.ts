@@ -26,6 +26,7 @@ export function timesOfIncident({ outage, since_at, resolved_at }: Incident): Ou
     start_ms: timeOf(outage?.started_at ?? since_at),
     end_ms: endedAt === null ? null : timeOf(endedAt),
     is_upper_bound: outage?.is_upper_bound ?? false,
+    ...(outage?.lost_s && { lost_ms: outage.lost_s * 1000 }),
   }
 }
 
@@ -37,12 +38,12 @@ export function incidentSpan(incident: Incident, nowMs: number): string {
 }
 
 function incidentTimes(incident: Incident, nowMs: number): string {
-  const { start_ms, end_ms, is_upper_bound } = timesOfIncident(incident)
+  const { start_ms, end_ms, is_upper_bound, lost_ms = 0 } = timesOfIncident(incident)
   const start = moment(start_ms, nowMs)
-  if (end_ms === null)
-    return `since ${start}${is_upper_bound ? ' at the earliest' : ''} (${howLong(nowMs - start_ms)})`
+  const soFar = howLong(nowMs - start_ms - lost_ms)
+  if (end_ms === null) return `since ${start}${is_upper_bound ? ' at the earliest' : ''} (${soFar})`
   if (closingOf(incident) !== null) return closedTimes(start_ms, closedMs(incident), nowMs)
-  const length = outageDuration({ start_ms, end_ms, is_upper_bound })
+  const length = outageDuration({ start_ms, end_ms, is_upper_bound, lost_ms })
   return `from ${start} to ${moment(end_ms, nowMs)} (${length})`
 }
 

@@ -209,6 +209,7 @@ describe('the text of an incident', () => {
       started_at: at(854),
       ended_at: at(254),
       duration_s: 600,
+      lost_s: 0,
       is_upper_bound: true,
     }
     const over = sampleIncident({ resolved_at: at(14), outage })

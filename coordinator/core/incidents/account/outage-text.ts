@@ -1,7 +1,7 @@
 /** The first paragraph of an account: what failed, from when to when, and how the incident ended. */
 import { formatDuration, minuteMs, secondMs } from '../../../../common/durations.ts'
 import { isService, senderOf } from '../../../../common/monitor-types/kinds.ts'
-import { outageBounds, outageOf } from '../../history/outage.ts'
+import { lostAround, lostMsIn, outageBounds, outageOf } from '../../history/outage.ts'
 import type { Ending } from '../../notifications/alert.ts'
 import { outageLength } from '../../text/uptime.ts'
 import type { Clock } from './clock.ts'
@@ -16,26 +16,35 @@ function subjectOf({ monitor_kind: kind, domain, monitor_name }: AccountFacts): 
 
 export function outageSentences(facts: AccountFacts, clock: Clock): string[] {
   const told = facts.kind === 'down' ? confirmed(facts, clock) : unconfirmed(facts, clock)
-  return [...told, ...closing(facts, clock)]
+  const lost = lostAround(facts.times).map(
+    ({ start_ms, end_ms }) =>
+      `The results from ${clock.at(start_ms)} to ${clock.at(end_ms)} were lost when a backup was restored, ` +
+      'and that time is not counted.',
+  )
+  return [...told, ...lost, ...closing(facts, clock)]
 }
 
 function confirmed(facts: AccountFacts, clock: Clock): string[] {
   const { times, ending, now_ms } = facts
   const { earliest_start_ms, latest_start_ms, earliest_end_ms, latest_end_ms } = outageBounds(times)
-  const { start_ms, is_upper_bound } = outageOf(times)
+  const { start_ms, is_upper_bound, lost_ms = 0 } = outageOf(times)
   const subject = subjectOf(facts)
   const began =
     earliest_start_ms === null
       ? `at ${clock.at(latest_start_ms)} or earlier`
       : clock.between(earliest_start_ms, latest_start_ms)
   if (earliest_end_ms === null || latest_end_ms === null) {
-    const minutes = Math.max(1, (is_upper_bound ? Math.ceil : Math.floor)((now_ms - start_ms) / minuteMs))
+    const minutes = Math.max(
+      1,
+      (is_upper_bound ? Math.ceil : Math.floor)((now_ms - start_ms - lost_ms) / minuteMs),
+    )
     const length = is_upper_bound
       ? `up to ${outageLength(minutes * minuteMs)}`
       : formatDuration(minutes * minuteMs)
     return [`${subject} has been down for ${length}.`, `The outage began on ${clock.day}, ${began}.`]
   }
-  const shortestMs = earliest_end_ms - latest_start_ms
+  const failing = { start_ms: latest_start_ms, end_ms: earliest_end_ms }
+  const shortestMs = earliest_end_ms - latest_start_ms - lostMsIn(times, failing)
   // Without a pass, the end is only the time at which the incident was closed.
   const hasEnd = ending === 'resolved' && times.first_pass_ms !== null
   const lengths = [
