@@ -20,7 +20,9 @@ await runProcess({ isCommand: false }, async (prepare) => {
   const options = await prepare(config, terminalLogger('', config.logLevel, outageInOneLine(systemRuntime)))
   options.write('Starting Mailscout …\n')
   const backups =
-    config.backups.keep > 0 ? new DailyBackup(config.backups, { ...options, environment }) : undefined
+    config.backups.keep > 0
+      ? new DailyBackup(config.backups, { ...options, environment, dataDir: config.dataDir })
+      : undefined
   const running = await startCoordinator({
     ...options,
     onStep: (step) => options.write(`  ${stepTexts[step]} …\n`),

@@ -47,6 +47,8 @@ import type { Database } from './store/db/database.ts'
 import { problemOf } from './store/db/errors.ts'
 import { openReplica } from './store/db/replica.ts'
 import { adoptEarlierTests } from './store/notifications/gateway-states.ts'
+import { adoptRestores } from './store/operations/restores.ts'
+import { readSetUpChangeMs } from './store/operations/set-up-changes.ts'
 import { startWorkerPools } from './worker-pool/start.ts'
 
 export type RunningCoordinator = {
@@ -215,6 +217,7 @@ async function startOnce(
     const context = { ...createContext(options, database, settings), callbackUrls, precedence, stepLimits }
     stops.push(await followSettings(settings, context))
     await adoptEarlierTests(database.system, knownGateways(settings.gateways))
+    await adoptRestores(database.system)
     stops.push(await startHeartbeat(context))
     const managing = { ...context, keys, secretKeys, settings }
     const signInToken = await setUpOneHost(managing, options)
@@ -241,7 +244,7 @@ async function startOnce(
     stops.push(workers.stop, pools.stop)
     await serve({ ...sharing, dueRows: workers.dueRows }, config, stops)
     if (builtIn) stops.push(builtIn.start())
-    if (backups) stops.push(backups.start())
+    if (backups) stops.push(backups.start(() => readSetUpChangeMs(database.system)))
     const findProblem = (): Problem | null => {
       const kind = database.problem()
       return kind === null ? workers.findProblem() : { kind, since_ms: runtime.monotonicMs() }

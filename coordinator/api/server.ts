@@ -85,7 +85,9 @@ import { registerSmsGateways } from './notifications/sms-gateways.ts'
 import { registerSmsTests } from './notifications/sms-tests.ts'
 import { registerTestMessages } from './notifications/test-messages.ts'
 import { collectReference, serveReference } from './openapi/reference.ts'
+import { registerBackups } from './operations/backups.ts'
 import { registerOperations } from './operations/operations.ts'
+import { registerRestores } from './operations/restores.ts'
 import { registerSearch } from './operations/search.ts'
 import { registerPhonePages } from './phone/routes.ts'
 import { describeProblem, RateLimited, sendProblem } from './problem.ts'
@@ -246,6 +248,8 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerTestMessages(app, context)
   registerSettings(app, context)
   registerAddressChange(app, context)
+  registerBackups(app, context)
+  registerRestores(app, context)
   const builtInAccount = new BuiltInAccount(context)
   registerMailAccount(app, context, builtInAccount)
   registerProbeMail(app, context, builtInAccount)

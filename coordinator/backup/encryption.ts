@@ -5,6 +5,8 @@ import { errorMessage, MailscoutError } from '../../common/errors.ts'
 type Bytes = AsyncIterable<Uint8Array>
 
 const ageMark = 'age-encryption.org/'
+/** How a file begins that was encrypted with a passphrase. */
+export const passphraseMark = `${ageMark}v1\n-> scrypt `
 /** Needs 128 MiB. The default needs twice that, which a 1 GB host cannot spare while running `serve`. */
 const scryptWorkFactor = 17
 

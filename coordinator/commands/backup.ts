@@ -5,18 +5,20 @@ import { basename, join } from 'node:path'
 import { isDeepStrictEqual } from 'node:util'
 import { isoTime } from '../../common/durations.ts'
 import { isMailscoutError, MailscoutError } from '../../common/errors.ts'
+import { uuidv7 } from '../../common/runtime.ts'
 import { writePrivateFile } from '../../common/wire/keys.ts'
 import type { CoordinatorOptions } from '../app.ts'
 import { type Backup, readBackup, writeBackup } from '../backup/file.ts'
 import { type ShowProgress, withProgress } from '../backup/progress.ts'
 import type { CoordinatorConfig } from '../config.ts'
 import { loadSnapshot, openSnapshot } from '../store/db/backup.ts'
-import type { DatabaseAddress } from '../store/db/connection.ts'
+import type { DatabaseAddress, Sql } from '../store/db/connection.ts'
 import { asAdministrator } from '../store/db/database.ts'
 import { prepareRoles } from '../store/db/roles.ts'
 import { type Change, changeVersion, replaceUnreadable } from '../store/embedded/change-version.ts'
 import { runningConnection, startEmbeddedPostgres } from '../store/embedded/embedded.ts'
 import { noteMove } from '../store/embedded/moved.ts'
+import { logRestore } from '../store/operations/restores.ts'
 
 export type BackupOptions = Pick<CoordinatorOptions, 'logger' | 'runtime' | 'write'> & {
   config: Pick<CoordinatorConfig, 'dataDir' | 'programPath' | 'secretKeys' | 'secretKeyFile'> & {
@@ -45,26 +47,38 @@ export async function backUp(options: BackupOptions, path: string): Promise<void
 
 export async function restore(options: BackupOptions, path: string): Promise<void> {
   const backup = await read(options, path)
-  const fill: Work = (address) => load(options, backup, address)
+  let wasRunning = true
+  const announce = async (sql: Sql) => {
+    wasRunning = (await logRestore(sql, uuidv7(options.runtime), backup.made_at)).was_running
+  }
+  const fill: Work = (address) => load(options, backup, address, announce)
   const change =
     options.config.databaseUrl === null && (await replaceUnreadable({ ...options, ...options.config }, fill))
   if (change) options.write(changeText(change))
   else await atDatabase(options, fill)
   options.write(restoredText(backup))
+  const lead = wasRunning ? 'Warning' : 'Mailscout was stopped during this backup. If it has run since'
   options.write(
-    'Warning: API keys, sessions, probes and status page links that were revoked after this backup ' +
-      'was made work again. Revoke them once more.\n',
+    `${lead}: API keys, ` +
+      'sessions, probes and status page links that were revoked after this backup was made work again, and ' +
+      'deleted customers are back. The dashboard has a checklist.\n',
   )
 }
 
 const read = async (options: BackupOptions, path: string): Promise<Backup> =>
   withProgress(await readBackup(path, options.config.backups.passphrase), 'Restoring', options)
 
-async function load(options: BackupOptions, backup: Backup, address: DatabaseAddress): Promise<void> {
+/** A move or an upgrade of the database undoes nothing, so it has no `announce`. */
+async function load(
+  options: BackupOptions,
+  backup: Backup,
+  address: DatabaseAddress,
+  announce?: (sql: Sql) => Promise<void>,
+): Promise<void> {
   await asAdministrator({ ...options, address, waitMs }, async (pool) => {
     await prepareRoles(pool)
     await pool.begin(async (sql) => {
-      await loadSnapshot(sql, backup)
+      await loadSnapshot(sql, backup, announce && (() => announce(sql)))
       // Write the keys before the commit, so that a restore that fails here can be repeated.
       putKeys(options, backup.keys)
     })

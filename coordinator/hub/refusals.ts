@@ -4,6 +4,7 @@ import { glanceAtFrame } from '../../common/wire/frames.ts'
 import { type LinkRefusalCode, linkRefusalCode, linkRefusals } from '../core/fleet/link-refusal.ts'
 import { announce } from '../store/db/announce.ts'
 import { findStanding, noteLinkRefusal } from '../store/fleet/link-refusals.ts'
+import { noteUnknownProbe } from '../store/operations/restores.ts'
 import type { HubContext } from './context.ts'
 import type { Connection } from './session.ts'
 
@@ -22,7 +23,10 @@ export async function explainRefusal(
   if (probeId === undefined || !isMailscoutError(error)) return error
   try {
     const standing = await findStanding(database.system, probeId)
-    if (standing === undefined) return error
+    if (standing === undefined) {
+      await noteUnknownProbe(database.system, probeId, address)
+      return error
+    }
     const code = linkRefusalCode(standing, error.code, type === 'error')
     if (await noteLinkRefusal(database.system, probeId, { code, address }))
       await announce(database.system, 'live', { kind: 'probe', customer_id: null, id: probeId })

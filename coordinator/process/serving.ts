@@ -46,7 +46,7 @@ export function setupOf(config: CoordinatorConfig, parts: Parts): Setup {
     get replica() {
       return replica && { problem: replica.problem() }
     },
-    ...(backups && { backups: backups.status }),
+    ...(backups && { backups: backups.status, backupMaker: backups }),
     ...(config.databaseUrl === null && { embedded: { dataDir, retentionDays } }),
   }
 }

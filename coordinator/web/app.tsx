@@ -17,6 +17,7 @@ import { BrandingContext, useBrandName } from './parts/brand.tsx'
 import { Header, NoChannelNotice, StaleNotice } from './parts/header.tsx'
 import { NewSecrets } from './parts/new-secrets.tsx'
 import { Waiting } from './parts/panel.tsx'
+import { RestoreNotices } from './parts/restore-notice.tsx'
 import { SuspensionNotice } from './parts/suspension-notice.tsx'
 import { ThemeContext, useTheme } from './parts/theme.ts'
 import { useEntrance } from './state/entrance.ts'
@@ -95,6 +96,7 @@ function Screen({ entrance, look, ...entering }: ScreenProps) {
         <Header theme={theme} onTheme={choose} onZone={chooseZone} onSignOut={signOut} />
         {notice && <UnlessNew>{notice}</UnlessNew>}
         <SuspensionNotice me={me} />
+        {me.customer_id === null && <RestoreNotices />}
         <StaleNotice />
       </Dashboard>
     </ThemeContext>

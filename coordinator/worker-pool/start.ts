@@ -3,6 +3,7 @@ import type { Stop } from '../background.ts'
 import type { CoordinatorConfig } from '../config.ts'
 import { workerProcesses } from '../core/operations/connection-budget.ts'
 import type { HeavyWork, TaskContext } from '../flow/heavy-work.ts'
+import type { SetupFacts } from '../flow/monitors/installation.ts'
 import type { InstallationSettings } from '../settings/installation-settings.ts'
 import { WorkerPool } from './pool.ts'
 
@@ -25,9 +26,9 @@ export function startWorkerPools(
     proxyVariables: proxyVariablesOf(config.workers.environment),
     logLevel: logger.level,
   }
-  // Copying evaluates the getters, and omits `builtIn`'s methods, which cannot be sent to a worker.
+  // Copying evaluates the getters, and omits the objects with methods, which cannot be sent to a worker.
   const setup = () => {
-    const { builtIn, ...rest } = context.setup
+    const { builtIn, backupMaker: _, ...rest }: SetupFacts & { backupMaker?: unknown } = context.setup
     return { ...rest, ...(builtIn && { builtIn: { status: builtIn.status } }) }
   }
   const start = () => new WorkerPool({ ...config.workers, workers, settings, setup, runtime, logger })

@@ -1,7 +1,8 @@
 /** When `mailscout serve` makes its next backup, and which old ones it deletes. */
-import { isoTime } from '../../../common/durations.ts'
+import { isoTime, minuteMs } from '../../../common/durations.ts'
 
-export type BackupFile = { name: string; bytes: number }
+/** `made_ms` is the time of the file, or 0 if it cannot be read. */
+export type BackupFile = { name: string; bytes: number; made_ms: number; is_encrypted: boolean }
 /** `problem`: why the latest attempt failed. `was_tried`: an attempt has ended since the start. */
 export type DailyBackups = {
   folder: string
@@ -10,21 +11,48 @@ export type DailyBackups = {
   /** The shell commands that remove that problem, if they are known. */
   commands?: readonly string[]
   was_tried: boolean
+  is_on_data_disk?: boolean
 }
 
-const ours = /^mailscout-\d{4}-\d\d-\d\d\.backup$/
-const unfinished = /^mailscout-\d{4}-\d\d-\d\d\.backup\.\d+\.unfinished$/
+/** The name of an extra backup also has the time of day. */
+const namePattern = String.raw`mailscout-\d{4}-\d\d-\d\d(T\d{6}Z)?\.backup`
+export const backupNamePattern = `^${namePattern}$`
+const ours = new RegExp(backupNamePattern)
+const unfinished = new RegExp(String.raw`^${namePattern}\.\d+\.unfinished$`)
 /** The database may be on the same disk, so a backup must not fill it. */
 const reserveBytes = 500_000_000
 
+const extrasKept = 3
+/** Changes come in bursts, as when many probes are installed, and one backup covers them all. */
+const quietMs = minuteMs
+const betweenExtrasMs = 10 * minuteMs
+
+export const isBackupName = (name: string): boolean => ours.test(name)
+export const isExtra = ({ name }: { name: string }): boolean => name.endsWith('Z.backup')
+
+const byName = (a: BackupFile, b: BackupFile) => (a.name < b.name ? -1 : 1)
+
 /** Oldest first. Other files in the folder are never touched. */
 export const backupsAmong = (files: readonly BackupFile[]): BackupFile[] =>
-  files.filter(({ name }) => ours.test(name)).sort((a, b) => (a.name < b.name ? -1 : 1))
+  files.filter(({ name }) => isBackupName(name)).sort((a, b) => a.made_ms - b.made_ms || byName(a, b))
 
 /** The file name of today's backup (by UTC), or null if it exists. */
 export function dueBackup(files: readonly BackupFile[], nowMs: number): string | null {
   const today = `mailscout-${isoTime(nowMs).slice(0, 10)}.backup`
   return files.some(({ name }) => name === today) ? null : today
+}
+
+export const extraName = (nowMs: number): string =>
+  `mailscout-${isoTime(nowMs).slice(0, 19).replaceAll(':', '')}Z.backup`
+
+/** `changedMs`: the time of the last change that deserves a backup of its own. */
+export function isExtraDue(files: readonly BackupFile[], changedMs: number | null, nowMs: number): boolean {
+  if (changedMs === null || nowMs - changedMs < quietMs) return false
+  // A wrong clock may have dated some far ahead. A network share's is often off by a little.
+  const past = backupsAmong(files).filter(({ made_ms }) => made_ms < nowMs + betweenExtrasMs)
+  return !past.some(
+    (file) => file.made_ms >= changedMs || (isExtra(file) && nowMs - file.made_ms < betweenExtrasMs),
+  )
 }
 
 export const bytesNeeded = (files: readonly BackupFile[]): number =>
@@ -33,8 +61,15 @@ export const bytesNeeded = (files: readonly BackupFile[]): number =>
 export const leftovers = (files: readonly BackupFile[]): string[] =>
   files.map(({ name }) => name).filter((name) => unfinished.test(name))
 
-/** The backups to delete once `made` is complete. `made` is kept even if a wrong clock dated others later. */
-export function outdated(files: readonly BackupFile[], made: string, keep: number): string[] {
-  const others = backupsAmong(files).filter(({ name }) => name !== made)
+/**
+ * The backups to delete once `made` is complete, which are only of its own kind. `made` is kept even if a
+ * wrong clock dated others later.
+ */
+export function outdated(files: readonly BackupFile[], made: string, dailiesKept: number): string[] {
+  const extra = isExtra({ name: made })
+  const others = backupsAmong(files)
+    .filter((file) => file.name !== made && isExtra(file) === extra)
+    .sort(byName)
+  const keep = extra ? extrasKept : dailiesKept
   return others.slice(0, Math.max(0, others.length + 1 - keep)).map(({ name }) => name)
 }

@@ -11,7 +11,7 @@ import { replicaUnused } from '../warnings/kinds/installation/replica.ts'
 import { reportMailboxFailing } from '../warnings/kinds/installation/report-mailbox.ts'
 import { silentMonitors } from '../warnings/kinds/installation/silence.ts'
 import type { ReadinessFacts } from './facts.ts'
-import { item, type ReadinessItem, step } from './item.ts'
+import { item, type ReadinessItem, step, suggestion } from './item.ts'
 import { shown } from './probes.ts'
 
 type Part = {
@@ -74,6 +74,16 @@ export function dailyBackups(facts: ReadinessFacts): ReadinessItem | null {
     consequence: 'If the database is lost, you lose everything since the latest backup.',
     whenFine: facts.backups && latestBackupText(facts.backups),
   })
+  if (found?.status === 'ok' && facts.backups?.is_on_data_disk)
+    return suggestion(found.id, found.title, `${found.finding} That is on the same disk as the data.`, {
+      consequence: 'If this disk is lost, so are the backups and the root key, unless you have a copy.',
+      steps: [
+        step(
+          'Set MAILSCOUT_BACKUP_DIR to a folder on another disk, or copy the backups to another machine. ' +
+            'Encrypted ones can be downloaded under Settings > All backups.',
+        ),
+      ],
+    })
   const commands = facts.backups?.commands ?? []
   if (found?.status !== 'warning' || facts.backups === null) return found
   const allow = step(

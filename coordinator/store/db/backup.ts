@@ -42,9 +42,13 @@ export async function openSnapshot(sql: Sql): Promise<Snapshot> {
 /**
  * Recreates the backup's schema and loads its rows. Later migrations run at the next start. Throws CONFLICT
  * if the database is in use, and DATABASE_TOO_NEW or MIGRATION_CHANGED if this version cannot create that
- * schema.
+ * schema. `inspect` sees the rows exactly as they were saved.
  */
-export async function loadSnapshot(sql: Sql, snapshot: Snapshot): Promise<void> {
+export async function loadSnapshot(
+  sql: Sql,
+  snapshot: Snapshot,
+  inspect?: () => Promise<void>,
+): Promise<void> {
   const known = await readMigrations(migrationsFolder)
   refuseForeignHistory(snapshot.migrations, known)
   await lockMigrations(sql)
@@ -76,6 +80,7 @@ export async function loadSnapshot(sql: Sql, snapshot: Snapshot): Promise<void> 
   for (const table of tables.keys()) await sql`analyze ${sql(table)}`
   for (const { add } of foreignKeys) await sql.unsafe(add)
 
+  await inspect?.()
   await sql`delete from coordinators`
   // Probes reject assignments older than those they have. Versions grow more slowly than the clock.
   await sql`

@@ -78,7 +78,9 @@ function Change({ actor, action, object, object_name, detail }: AuditLine) {
       {kind === 'sign_in' ? (
         object_name
       ) : ['delete', 'remove'].includes(verb) ||
-        ['sms_test', 'test_message', 'discovery', 'status_update', 'root_key'].includes(kind) ? (
+        ['sms_test', 'test_message', 'discovery', 'status_update', 'root_key', 'backup', 'restore'].includes(
+          kind,
+        ) ? (
         what
       ) : (
         <a href={href}>{what}</a>

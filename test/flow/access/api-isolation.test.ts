@@ -144,6 +144,7 @@ test('the same reads show each customer its own data', async () => {
       collection === 'sign-in-rules' ||
       url === '/v1/reports' ||
       collection === 'branding' ||
+      ['backups', 'restores'].includes(collection) ||
       collection === 'sending-addresses' ||
       collection === 'probe-installer' ||
       collection === 'probe-summaries' ||

@@ -242,6 +242,8 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
         ...['GET', 'PATCH', 'DELETE'].map((method) => `${method} /v1/${path}/{id}`),
       ]),
       'POST /v1/status-pages/{id}/renew-link',
+      ...['GET /v1/backups', 'POST /v1/backups', 'GET /v1/backups/{name}'],
+      ...['GET /v1/restores', 'POST /v1/restores/{id}/dismiss'],
       'GET /v1/branding',
       'PATCH /v1/branding',
       'GET /v1/probes/{id}/dns',

@@ -15,6 +15,7 @@ import { gunzipSync, gzipSync } from 'node:zlib'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { silentLogger as logger } from '../../../common/log.ts'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
+import { readBackup } from '../../../coordinator/backup/file.ts'
 import { type BackupOptions, backUp, move, restore } from '../../../coordinator/commands/backup.ts'
 import { loadCoordinatorKeys } from '../../../coordinator/keys/signing-keys.ts'
 import type { DatabaseAddress, SqlPool } from '../../../coordinator/store/db/connection.ts'
@@ -22,6 +23,7 @@ import { openDatabase } from '../../../coordinator/store/db/database.ts'
 import { migrationsFolder } from '../../../coordinator/store/db/migrate.ts'
 import { startEmbeddedPostgres } from '../../../coordinator/store/embedded/embedded.ts'
 import { saveHeartbeat } from '../../../coordinator/store/fleet/probe-link.ts'
+import { adoptRestores, listUndismissedRestores } from '../../../coordinator/store/operations/restores.ts'
 import { emptyDatabase, everyRow, freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { uuidOf } from '../../support/probe/plans.ts'
 import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
@@ -98,6 +100,7 @@ test('every row and key is restored, with assignments newer than any that a prob
   expect(
     (await target.admin`update probes set manifest_version = 0 where manifest_version > 1e12`).count,
   ).toBe(1)
+  expect((await target.admin`delete from audit_log where action = 'backup.restore'`).count).toBe(1)
   expect(await rowsOf(target.admin)).toEqual(await rowsOf(source.admin))
   expect(await constraintsOf(target.admin)).toEqual(await constraintsOf(source.admin))
   expect(rootOf('empty')).toBe(rootOf('source'))
@@ -131,6 +134,8 @@ test.each([18, 35])(
     const database = await openDatabase({ address: target.address, logger, runtime })
     const names = (n: number) => database.asCustomer(uuidOf(n), (sql) => sql`select name from monitors`)
     expect([await names(1), await names(2)]).toEqual([[{ name: awkward }], []])
+    await adoptRestores(database.system)
+    expect(await listUndismissedRestores(database.system)).toMatchObject([{ was_running: false }])
     await database.close()
   },
 )
@@ -174,7 +179,7 @@ test('an encrypted backup reveals nothing, and needs its passphrase and its last
   await expect(restoring('cut', passphrase)).rejects.toThrow('not a complete backup')
   await restoring('encrypted', passphrase)
   expect([(await target.admin`select from audit_log`).length, rootOf('opened')]).toEqual([
-    4500,
+    4501,
     rootOf('source'),
   ])
 })
@@ -194,6 +199,20 @@ test('a restore shows progress and warnings, and ignores a passphrase for an une
   ])
 })
 
+test('a second restore is announced too, and says that its backup was of a running coordinator', async () => {
+  const first = await made(emptyDatabase)
+  const second = await made(emptyDatabase)
+  await restore(site('first', first), file)
+  await saveHeartbeat(first.admin, uuidOf(2))
+  await backUp(site('first', first), at('running'))
+  await restore(site('second', second), at('running'))
+  await adoptRestores(second.admin)
+  expect(await listUndismissedRestores(second.admin)).toMatchObject([
+    { was_running: true, backup_at: Date.parse((await readBackup(at('running'), null)).made_at) },
+    { was_running: false },
+  ])
+})
+
 test('a missing file is named in the error', async () => {
   await expect(restore(site('none', source), at('absent'))).rejects.toThrow(
     /absent cannot be read: no such file/,
@@ -201,13 +220,16 @@ test('a missing file is named in the error', async () => {
 })
 
 test('after a move, nothing starts on the old embedded database, or on a new one', async () => {
-  const moving = site('moving', await made(emptyDatabase))
+  const target = await made(emptyDatabase)
+  const moving = site('moving', target)
   const withoutUrl = { ...moving, config: { ...moving.config, databaseUrl: null } }
   const start = async () => (await startEmbeddedPostgres({ ...withoutUrl, ...withoutUrl.config })).stop()
   rootOf('moving')
   for (const folder of [at(''), at('moving')]) chmodSync(folder, 0o755)
   await restore(withoutUrl, file)
   await move(moving)
+  // The move itself is no restore.
+  expect(await target.admin`select from audit_log where action = 'backup.restore'`).toHaveLength(1)
   await expect(start()).rejects.toThrow(/was moved.*Set DATABASE_URL/)
   await expect(backUp(withoutUrl, at('stale'))).rejects.toThrow('was moved')
   renameSync(at('moving/postgres'), at('moving/aside'))

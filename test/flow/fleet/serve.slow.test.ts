@@ -67,7 +67,7 @@ test('its probe enrolls by itself, and readiness is not failing', async () => {
   const { items } = await get('/readiness')
   const ids = (isOne: (item: Json) => boolean) => items.filter(isOne).map(({ id }: Json) => id)
   expect(ids(({ status }) => status === 'failing')).toEqual([])
-  expect(ids(({ suggestion }) => suggestion)).toEqual(['outgoing_mail', 'heartbeat'])
+  expect(ids(({ suggestion }) => suggestion)).toEqual(['outgoing_mail', 'heartbeat', 'backups'])
 })
 
 test('the doctor checks the built-in probe without any settings', async () => {
@@ -119,6 +119,16 @@ test('a daily backup replaces the oldest, and a failed one removes nothing and s
   expect((await get('/readiness')).items).toContainEqual(
     expect.objectContaining({ id: 'backups', status: 'ok' }),
   )
+})
+
+test('"Back up now" makes the daily backup if that is due, and else an extra one', async () => {
+  await served.ask('POST', '/v1/backups')
+  await eventually('/backups').toMatchObject({ is_running: false, problem: null })
+  expect(await served.ask('POST', '/v1/backups')).toMatchObject({ status: 202, body: { is_running: true } })
+  await eventually('/backups').toMatchObject({ is_running: false, problem: null, is_on_data_disk: true })
+  const { files } = await get('/backups')
+  expect(new Set(files.map(({ kind }: Json) => kind))).toEqual(new Set(['daily', 'extra']))
+  expect((await get('/audit-log')).data[0].action).toBe('backup.request')
 })
 
 test('a second probe on the folder of a running one is refused', async () => {

@@ -15,6 +15,7 @@ import {
   addressChangeRequest,
   title as addressChangeTitle,
 } from './address-change.tsx'
+import { BackupSummary, BackupsPage, backupsPath, title as backupsTitle } from './backups.tsx'
 import { blocklists } from './blocklists.tsx'
 import { BrandingPage, brandingPath, brandingRow, title as brandingTitle } from './branding.tsx'
 import { destinations } from './destinations.tsx'
@@ -69,6 +70,7 @@ export const settingsPages = [
   { path: reportMailboxPath, title: reportMailboxTitle },
   { path: brandingPath, title: brandingTitle },
   { path: addressChangePath, title: addressChangeTitle },
+  { path: backupsPath, title: backupsTitle },
 ].map(({ path, title }) => ({ path: `settings/${path}`, title }))
 
 export function SettingsPages() {
@@ -87,6 +89,7 @@ export function SettingsPages() {
     '',
     route.id ?? '',
   )
+  if (route.id === backupsPath) return <BackupsPage />
   if (loading.state === 'ready') {
     const [settings, branding, customer, reports, forwards] = loading.value
     const section = sections.find(({ path }) => path === route.id)
@@ -115,6 +118,7 @@ export function SettingsPages() {
           />
         )}
       </Loaded>
+      <BackupSummary />
       <About />
     </Page>
   )
