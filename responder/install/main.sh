@@ -72,6 +72,8 @@ alias_user=mailscout
 
 #INCLUDE uninstall.sh
 
+#INCLUDE leave.sh
+
 work=$(mktemp -d)
 trap 'name_selinux >&2; undo_changes; rm -rf "$work"' EXIT
 trap 'exit 1' HUP INT TERM PIPE
@@ -82,7 +84,9 @@ take_turn
 read_settings
 find_aliases
 domains_program >"$work/domains"
-if [ "$uninstall" = yes ]; then
+if [ "$leave" = yes ]; then
+  run_leave
+elif [ "$uninstall" = yes ]; then
   run_uninstall
 elif is_for_reporter_only; then
   apply_reporter

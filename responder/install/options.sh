@@ -6,6 +6,7 @@ sh install.sh (--address scout@acme.example | --addresses-from FILE | --local-pa
               --root-keys KEY --return-domains DOMAIN[,DOMAIN…] (--from URL | --program FILE)
 sh install.sh --reporter URL [--return-domains DOMAIN[,DOMAIN…]]
 sh install.sh --uninstall [--address ADDRESS | --addresses-from FILE | --local-part NAME]…
+sh install.sh --leave [--address ADDRESS | --addresses-from FILE | --reporter-fingerprint HEX]…
 
 A later run needs only the options that change something.
 
@@ -32,13 +33,15 @@ A later run needs only the options that change something.
   --force              install although a panel or mail stack would undo it
   --dry-run            show what would be done without changing anything
   --uninstall          remove the given addresses, or everything if none is given or left
-  --keep-data          with --uninstall: keep the settings and logs
+  --leave              remove only what one customer has: the given addresses, and a reporter with one
+                       of the given --reporter-fingerprint. The responder goes with its last address
+  --keep-data          with --uninstall or --leave: keep the settings and logs
 END
 }
 
 root_keys='' return_domains='' from='' given_program='' sha256='' system='' node='' wait_s=0
 reporter='' envelope_from='' copies='' service='' replace_keys=no dry_run=no uninstall=no keep_data=no
-force=no test_token=''
+force=no leave=no fingerprints='' test_token=''
 
 # Also writes what was asked for to $work/addresses and $work/local-parts, sorted and in lower case.
 read_options() {
@@ -57,6 +60,7 @@ read_options() {
       --force) force=yes ;;
       --dry-run) dry_run=yes ;;
       --uninstall) uninstall=yes ;;
+      --leave) uninstall=yes leave=yes ;;
       --keep-data) keep_data=yes ;;
       --help) usage && exit 0 ;;
       *)
@@ -91,6 +95,7 @@ read_value() {
     --node) node=$2 ;;
     --envelope-from) envelope_from=$(say "$2" | lower) ;;
     --reporter) check_reporter_option "$2" && reporter=$2 ;;
+    --reporter-fingerprint) fingerprints="$fingerprints,$2" ;;
     --wait) wait_s=$2 ;;
     --request-test) test_token=$2 ;;
     *) fail "unknown option $1; see --help" ;;
@@ -136,6 +141,7 @@ check_options() {
   [ -z "$copies" ] || [ -s "$work/addresses" ] || [ "$uninstall" = yes ] ||
     fail "$copies applies to addresses: name them with --address or --addresses-from"
   [ "$uninstall" = no ] || [ "${reporter:-no}" = no ] || fail '--reporter and --uninstall exclude each other'
+  check_leave_options
   [ "$replace_keys" = no ] || [ -n "$root_keys" ] || fail '--replace-root-keys needs --root-keys'
 }
 

@@ -1,6 +1,7 @@
 # ---- uninstalling: what leads mail to the responder goes first -------------------------------------------
 
-run_uninstall() {
+# Writes what is installed, and what would be left, to files in $work.
+find_left() {
   if has_targets; then require_json; fi
   { setting addresses && routed addresses; } | items | lower >"$work/installed"
   { setting local_parts && routed local-parts; } | items | lower | tr -d @ >"$work/installed-names"
@@ -10,12 +11,17 @@ run_uninstall() {
   fi
   except "$work/addresses" <"$work/installed" >"$work/left"
   except "$work/local-parts" <"$work/installed-names" >"$work/left-names"
+}
+
+run_uninstall() {
+  find_left
   # Empty lists would mean any address.
   if has_targets && { answers_any || [ -s "$work/left" ] || [ -s "$work/left-names" ]; }; then
     remove_targets
     [ "$reporter" != no ] || remove_reporter
   else
-    remove_everything
+    remove_reporter
+    remove_responder
   fi
   keep_changes
 }
@@ -57,7 +63,7 @@ remove_targets() {
   say 'the responder stays installed for the other addresses'
 }
 
-remove_everything() {
+remove_responder() {
   remove_alias
   if [ -d "$postfix_lists" ]; then
     back_up_postfix
@@ -66,7 +72,6 @@ remove_everything() {
   if [ -d "$exim_lists" ]; then remove_exim; fi
   if [ -f "$sieve_settings" ]; then remove_sieve; fi
   remove_service
-  remove_reporter
   for name in $(cat "$work/installed" "$work/installed-names" | local_names) "$alias_user"; do
     remove_from_user "$name"
   done
