@@ -22,6 +22,7 @@ import { registerApiKeys } from './access/api-keys.ts'
 import { createAuthenticator, hasBearer, requireEnrolled, requireRights } from './access/auth.ts'
 import { registerCustomerSummaries } from './access/customer-summaries.ts'
 import { registerCustomers } from './access/customers.ts'
+import { registerDeletions } from './access/deletions.ts'
 import { FailedSignIns } from './access/failed-sign-ins.ts'
 import { registerMe } from './access/me.ts'
 import { PasswordChecker } from './access/passwords/checker.ts'
@@ -203,6 +204,7 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerMe(app, context)
   registerCustomers(app, context)
   registerCustomerSummaries(app, context)
+  registerDeletions(app, context)
   registerServiceLevels(app, context)
   registerApiKeys(app, context)
   registerPeople(app, context)

@@ -1,5 +1,6 @@
 /** All background work that is kept in the database. ARCHITECTURE.md says how to add to it. */
 import { customerActionQueue } from '../flow/access/customer-actions.ts'
+import { erasureQueue } from '../flow/access/erasures.ts'
 import { mailboxQueue } from '../flow/aggregate-reports/mailbox/read-mailbox.ts'
 import { reportReviewQueue } from '../flow/aggregate-reports/review.ts'
 import { alertingQueue } from '../flow/alerting/alerting-queue.ts'
@@ -51,6 +52,7 @@ export const declareQueues = (context: QueueContext): Queue[] => [
   pauseQueue(),
   serverWindowQueue(),
   customerActionQueue(),
+  erasureQueue(),
   warningQueue(),
   summaryQueue(),
   reporterQueue(),

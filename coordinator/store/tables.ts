@@ -280,6 +280,21 @@ export type Tables = {
     ending: 'acknowledged' | 'stopped' | null
     ended_by: string | null
   }
+  erasures: {
+    id: string
+    customer_id: string
+    kind: 'customer' | 'contact'
+    requested_at: number
+    due_at: number | null
+    erased_at: number | null
+    step: number
+    last_key: string[] | null
+    names: string[] | null
+    words: string[] | null
+    rare_words: string[] | null
+    key_ids: string[] | null
+    spared_ids: string[] | null
+  }
   escalation_policies: {
     customer_id: string
     id: string

@@ -58,6 +58,7 @@ const MonthlyReportsPage = lazy(
 )
 const ProbePages = lazy('the page', async () => (await import('./views/locations/pages.tsx')).ProbePages)
 const PeoplePage = lazy('the page', async () => (await import('./account/people-page.tsx')).PeoplePage)
+const Deleted = lazy('the page', async () => (await import('./customers/deleted.tsx')).DeletedPage)
 const Drills = lazy('the page', async () => (await import('./drills/pages.tsx')).DrillPages)
 
 const ofCollection = <T extends { id: string }>(of: Collection<T>) =>
@@ -80,6 +81,7 @@ const views = new Map<string, ComponentType>([
   ['settings', SettingsPages],
   ['people', PeoplePage],
   ['audit-log', AuditLog],
+  ['deleted', Deleted],
   ['account', AccountPage],
   ['probes', ProbePages],
   ['more', MoreFeatures],

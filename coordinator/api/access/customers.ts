@@ -75,8 +75,8 @@ export function registerCustomers(app: ApiServer, context: ApiContext): void {
       summary: 'Delete a customer',
       description:
         "Deletes the customer's monitors, mail systems, contacts, policies and maintenance windows, and " +
-        'revokes its API keys. Results, incidents, sent alerts and the audit log are kept. Beyond 500 ' +
-        'monitors, the rest is deleted in the background.',
+        'revokes its API keys. Results, incidents, sent alerts and the audit log are kept until ' +
+        'you erase them (`eraseHistory`). Beyond 500 monitors, the rest is deleted in the background.',
       async after(id) {
         context.authenticator.forget(id)
         await startCustomerAction(context, id)

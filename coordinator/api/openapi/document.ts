@@ -44,6 +44,7 @@ const tags = {
   customers: 'The organizations whose mail is monitored',
   'service-levels': 'The limits and defaults that apply to a customer',
   settings: "SMS gateways, accounts, reference servers and the operator's own destinations",
+  deletions: 'Deleted customers and contacts, and their erasure from the history',
   people: 'Who can sign in to the dashboard',
   'api-keys': 'Keys for this API',
   me: 'The current API key, browser session and account',

@@ -9,6 +9,7 @@ import {
   insertCustomer,
   updateCustomer,
 } from '../../store/access/customers.ts'
+import { reporterFingerprints } from '../../store/access/leftovers.ts'
 import { findServiceLevelByName, type ServiceLevelRow } from '../../store/access/service-levels.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { monitorsBeyond } from '../../store/monitors/monitors.ts'
@@ -65,9 +66,10 @@ export async function changeCustomer(
 /** Its monitors are deleted afterwards, in steps (flow/access/customer-actions.ts). */
 export async function removeCustomer(tx: Tx, actor: Actor, { id }: ById): Promise<void> {
   await lockKnownCustomer(tx.sql, id)
+  const reporter_fingerprints = await reporterFingerprints(tx.sql, 'customer_id', id)
   await deleteCustomer(tx.sql, id)
   await saveCustomerAction(tx.sql, { customer_id: id, action: 'delete', actor: actor.name, until_at: null })
-  await audit(tx, actor, 'customer.delete', { id, customer_id: id })
+  await audit(tx, actor, 'customer.delete', { id, customer_id: id }, { reporter_fingerprints })
 }
 
 async function levelNamed(sql: Sql, name: string): Promise<ServiceLevelRow> {

@@ -95,7 +95,7 @@ export async function removeContact(tx: Tx, actor: Actor, { id }: ById): Promise
     throw new MailscoutError('CONFLICT', `The contact is used by ${users.join(', ')}: remove it there first`)
   await deleteContact(tx.sql, contact.customer_id, id)
   await followOwnContact(tx, actor, contact, [])
-  await audit(tx, actor, 'contact.delete', contact)
+  await audit(tx, actor, 'contact.delete', contact, { name: contact.name })
 }
 
 const lockedContact = (sql: Sql, actor: Actor, id: string): Promise<ContactRow> =>

@@ -1,6 +1,7 @@
 import type { Static } from 'typebox'
 import { uuidv7 } from '../../../common/runtime.ts'
 import type { NewReporter } from '../../contract/reporters/reporters.ts'
+import { reporterFingerprints } from '../../store/access/leftovers.ts'
 import {
   findReporter,
   insertReporter,
@@ -42,6 +43,7 @@ export async function createReporter(
 
 export async function removeReporter(tx: Tx, actor: Actor, { id }: ById): Promise<void> {
   const row = found(await findReporter(tx.sql, actor.customer_id, id), 'reporter')
+  const reporter_fingerprints = await reporterFingerprints(tx.sql, 'id', id)
   await revokeReporter(tx.sql, id)
-  await audit(tx, actor, 'reporter.revoke', row, { name: row.name })
+  await audit(tx, actor, 'reporter.revoke', row, { name: row.name, reporter_fingerprints })
 }

@@ -84,6 +84,7 @@ const sections: Section[] = [
       { path: 'people', title: 'People', isFor: admins },
       { path: 'api-keys', title: 'API keys', isFor: admins },
       { path: 'audit-log', title: 'Audit log', isFor: admins },
+      { path: 'deleted', title: 'Deleted', isFor: operators },
       { path: 'account', title: 'Your account' },
       {
         path: 'more',

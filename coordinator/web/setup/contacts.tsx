@@ -58,7 +58,8 @@ export const contacts: Collection<Contact> = {
   DeleteWarning: () => (
     <p>
       This deletes the contact and all of its methods. Notifications already sent are kept with their
-      incidents. Remove the contact from all escalation policies first.
+      incidents, until the operator erases the contact under <strong>Settings → Deleted</strong>. Remove the
+      contact from all escalation policies first.
     </p>
   ),
 }

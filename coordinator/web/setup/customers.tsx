@@ -3,6 +3,7 @@ import { withoutNull } from '../../contract/expectation.ts'
 import { several } from '../../core/text/numbers.ts'
 import type { Customer } from '../api/resources.ts'
 import { apiUrl } from '../api/routes.ts'
+import { Leftovers } from '../customers/leftovers.tsx'
 import { countryOptions } from '../forms/countries.ts'
 import { Field } from '../forms/fields.tsx'
 import { useForm } from '../forms/form.tsx'
@@ -59,7 +60,11 @@ export const customers: Collection<Customer> = {
         <Named path="/escalation-policies" what="escalation policies" of={item} />
         <li>mail systems, maintenance windows and API keys</li>
       </ul>
-      <p>Incidents and the audit log are kept.</p>
+      <Leftovers customerId={item.id} />
+      <p>
+        Incidents, sent alerts and the audit log are kept, with their names and phone numbers. You can erase
+        those afterwards under <strong>Settings → Deleted</strong>, which also keeps these instructions.
+      </p>
     </>
   ),
 }

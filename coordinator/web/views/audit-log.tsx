@@ -77,7 +77,7 @@ function Change({ actor, action, object, object_name, detail }: AuditLine) {
       <strong>{withShortIds(actor)}</strong> {irregular[verb] ?? verb.replace(/e?$/, 'ed')}{' '}
       {kind === 'sign_in' ? (
         object_name
-      ) : ['delete', 'remove'].includes(verb) ||
+      ) : ['delete', 'remove', 'erase'].includes(verb) ||
         ['sms_test', 'test_message', 'discovery', 'status_update', 'root_key', 'backup', 'restore'].includes(
           kind,
         ) ? (

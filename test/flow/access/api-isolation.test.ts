@@ -140,6 +140,8 @@ test('the same reads show each customer its own data', async () => {
       // It needs words, and has a test of its own.
       collection === 'search' ||
       collection === 'imports' ||
+      collection === 'deletions' ||
+      url.endsWith('/leftovers') ||
       collection === 'server-windows' ||
       collection === 'sign-in-rules' ||
       url === '/v1/reports' ||

@@ -175,6 +175,9 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
   expect(documented.sort()).toEqual(
     [
       'GET /healthz',
+      'GET /v1/customers/{id}/leftovers',
+      'GET /v1/deletions',
+      'POST /v1/deletions/{id}/erase',
       'POST /v1/customers/onboard',
       'POST /v1/customers/{id}/suspend',
       'POST /v1/customers/{id}/unsuspend',

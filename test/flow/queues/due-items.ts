@@ -123,6 +123,12 @@ export const addItemTo: Record<string, AddItem> = {
       values (${customerId}, 'resume', 'Ann', now(), now())`
     return { row: `old.customer_id = '${customerId}'`, name: `Change to all monitors for ${name}` }
   },
+  async erasures(sql) {
+    const id = newId()
+    await sql`insert into customers (id, name, deleted_at) values (${id}, 'Gone', now())`
+    await sql`insert into erasures (id, customer_id, kind) values (${id}, ${id}, 'customer')`
+    return { row: `old.id = '${id}'`, name: `Erasure for the customer …${id.slice(-6)}` }
+  },
   async findings(sql, monitor, name) {
     await sql`insert into finding_reviews (customer_id, monitor_id) values (${monitor.customerId}, ${monitor.id})`
     return ofMonitor(monitor, 'Review of warnings', name)
