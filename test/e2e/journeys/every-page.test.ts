@@ -327,7 +327,7 @@ const steps: Steps = {
     const roles = [
       [
         'Viewer',
-        `${common}; Locations; Reports; Settings: General, People, API keys, Audit log, Your account, More features`,
+        `${common}; Locations; Reports; Settings: General, People, API keys, Audit log, Deleted, Your account, More features`,
         0,
       ],
       [
