@@ -290,7 +290,7 @@ const deletedWithTheCustomer = `accounts aggregate_reports contact_methods conta
   domain_changes domain_registrations domain_requests escalation_policies mail_systems monitor_states
   report_days report_domains schedules status_pages status_updates`
 const withoutCustomersNames = `branding erasures fleet probe_certificates probe_figures probe_hours probe_mail
-  probe_requests probes rdap_bootstrap rdap_servers reference_answers report_mailbox root_keys
+  probe_requests probes rdap_bootstrap rdap_servers reference_answers report_mailbox restores root_keys
   schema_migrations service_levels settings sign_in_attempts sign_in_links sign_in_rules sms_replies`
 
 test('no table with texts is forgotten', async () => {

@@ -28,7 +28,10 @@ const isAddress = (text: string): boolean =>
   /^((25[0-5]|2[0-4]\d|1\d\d|[1-9]?\d)(\.(?!$)|$)){4}$/.test(text) ||
   (/^[\da-f.:]+$/i.test(text) && URL.canParse(`http://[${text}]`))
 
-export function DnsRecords({ probeId, domain }: { probeId: string; domain: string }) {
+/** Without an own inbox, the domain may be a mail provider's. */
+type Props = { probeId: string; domain: string; isOwnInbox: boolean }
+
+export function DnsRecords({ probeId, domain, isOwnInbox }: Props) {
   const { api } = useSession()
   const [typed, setTyped] = useState('')
   const address = typed.trim()
@@ -39,7 +42,7 @@ export function DnsRecords({ probeId, domain }: { probeId: string; domain: strin
   const loading = useLoad(async () => ({ key, ...(await api.get(path)) }), key, useRound(reloadMs))
   const isChecking = loading[0].state === 'ready' && loading[0].value.key !== key
   const [named, setNamed] = useState<string>()
-  const parent = loading[0].state === 'ready' ? loading[0].value.offered_parent : null
+  const parent = isOwnInbox && loading[0].state === 'ready' ? loading[0].value.offered_parent : null
   const offered = parent === named ? null : parent
   return (
     <Panel

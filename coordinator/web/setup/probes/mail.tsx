@@ -34,6 +34,7 @@ export function MailPanel({ probe, recommended, suggestedDomain }: Props) {
   const isEditable = mayAct && (mail?.source === 'central' || mail?.source === 'built_in')
   const showsForm = isEditable && (isChanging || (mail.setting.method === 'none' && saved === null))
   const domain = (showsForm ? typedDomain : undefined) ?? (mail && ownDomainOf(mail))
+  const isOwnInbox = domain === typedDomain || mail?.in_effect.method === 'inbox'
   const onSaved = (test: ProbeMailTest) => {
     setSaved(test)
     setChanging(false)
@@ -71,7 +72,7 @@ export function MailPanel({ probe, recommended, suggestedDomain }: Props) {
           )}
         </Loaded>
       </Panel>
-      {domain && <DnsRecords probeId={probe.id} domain={domain} />}
+      {domain && <DnsRecords probeId={probe.id} domain={domain} isOwnInbox={isOwnInbox} />}
     </>
   )
 }
