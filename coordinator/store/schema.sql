@@ -1359,7 +1359,9 @@ create table probes (
   approved_addresses text[] not null default '{}',
   past_impairments jsonb not null default '[]',
   link_refusal jsonb,
-  link_host text
+  link_host text,
+  kept_address text,
+  kept_address_since timestamptz
 );
 grant select, insert, update, delete on probes to mailscout_app;
 

@@ -860,6 +860,8 @@ export type Tables = {
     past_impairments: unknown
     link_refusal: unknown
     link_host: string | null
+    kept_address: string | null
+    kept_address_since: number | null
   }
   queue_samples: {
     reporter_id: string

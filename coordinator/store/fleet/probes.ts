@@ -1,6 +1,6 @@
 /** Creates, lists and retires probes for the operator. Enrollment and sessions are in probe-link.ts. */
 
-import { noReturnDomain } from '../../../common/wire/abilities.ts'
+import { isReturnAddress, noReturnDomain } from '../../../common/wire/abilities.ts'
 import type { Health } from '../../../common/wire/results.ts'
 import type { Impairment } from '../../core/fleet/impairments.ts'
 import type { LoadedProbe, ProbeLoad } from '../../core/quotas/probe-quota.ts'
@@ -160,11 +160,19 @@ export async function setEnrolmentToken(sql: Sql, id: string, tokenHash: string)
 export async function forgetProbeKey(sql: Sql, id: string): Promise<void> {
   await sql`delete from probe_certificates where probe_id = ${id}`
   await sql`
+    update probes
+    set kept_address = return_address, kept_address_since = greatest(enrolled_at, return_address_since)
+    where id = ${id} and kept_address is null and return_address not like ${`%.${noReturnDomain}`}`
+  await sql`
     update probes set public_key = null, key_id = null, enrolled_at = null, session_id = null,
       coordinator_id = null, last_seen_at = null, connected_at = null, clock_rejected = false,
       displaced_at = null, ran_twice_at = null, link_refusal = null
     where id = ${id}`
 }
+
+/** The new value of `kept_address` when the probe takes this address. A placeholder is only a step. */
+export const keptAddressWith = (sql: Sql, address: string): Part =>
+  sql`case when ${!isReturnAddress(address)} or kept_address = ${address} then kept_address end`
 
 /** Retires the probe permanently, and marks its monitors for reassignment. */
 export async function retireProbe(sql: Sql, id: string): Promise<ProbeRow> {

@@ -22,16 +22,30 @@ export function lastPassOf(sql: Sql, probe: string): Part {
   return sql`(select started_at from ${newestResult(sql, locationOf(sql, 'm', probe), passed)} r)`
 }
 
+/** `probes q` has enrolled again, and is back at the return address that it had before. */
+const isBack = (sql: Sql): Part => sql`q.kept_address = q.return_address`
+
+/** `probes q` is back, and has passed a test of `monitors m` with that address, on whichever host. */
+function hadPassed(sql: Sql): Part {
+  const passed = sql`coalesce(r.generation, 1) >= m.target_generation
+    and r.started_at >= q.kept_address_since and ${isPassed(sql, 'r')}`
+  const pass = newestResult(sql, locationOf(sql, 'm', 'q'), passed)
+  return sql`(${isBack(sql)} and exists (select from ${pass} r))`
+}
+
 /**
  * For `monitors m` and `probes p`. A responder is known to accept a return domain once it has replied to that
  * domain or a parent domain. Until then it is assumed to accept the domains in its setup instructions: the
  * `named` ones, and those of the probes that existed when the monitor was created. That assumption ends when
  * it replies to other probes after this probe's message got no reply. With `accept_echo`, a forward names
- * single addresses, so only a probe's own pass shows that it is among them.
+ * single addresses, so only a probe's own pass shows that it is among them. A pass from a probe's former host
+ * gives only the assumption, because its MX may still lead there.
  */
 export function isUnanswered(sql: Sql, named: readonly string[]): Part {
   const isAbove = isWithin(sql, domainOf(sql, 'p'), domainOf(sql, 'q'))
   const isBelowParent = isWithin(sql, domainOf(sql, 'p'), sql`parent`)
+  const usedSince = sql`case when ${isBack(sql)} then q.kept_address_since
+    else greatest(q.enrolled_at, q.return_address_since) end`
   const wasListed = sql`(
     exists (
       select from unnest(${[...named]}::text[]) parent
@@ -39,16 +53,19 @@ export function isUnanswered(sql: Sql, named: readonly string[]): Part {
         select from late_return_domains late where late.domain = parent and late.named_at > m.created_at))
     or exists (
       select from probes q
-      where ${isAbove} and greatest(q.enrolled_at, q.return_address_since) <= m.created_at
-        and coalesce(q.retired_at > m.created_at, true)))`
+      where ${isAbove} and (
+        ${usedSince} <= m.created_at and coalesce(q.retired_at > m.created_at, true) or ${hadPassed(sql)})))`
+  const wasForwarded = sql`exists (
+    select from probes q where q.id = p.id and q.return_address = p.return_address and ${hadPassed(sql)})`
+  const isAnswered = sql`exists (
+    select from probes q where ${isAbove} and ${lastPassOf(sql, 'q')} is not null)`
   const lost = sql`${isCurrent(sql, 'p')} and r.outcome = 'timeout'`
   const oldest = resultsOf(sql, locationOf(sql, 'm', 'p'), lost, { order: sql`started_at`, count: 1 })
   const firstLost = sql`(select started_at from ${oldest} r)`
   return sql`case
     when m.kind not in ${kindsWith(sql, 'setup', 'responder')} then false
-    when m.accept_echo then ${lastPassOf(sql, 'p')} is null
-    when exists (select from probes q where ${isAbove} and ${lastPassOf(sql, 'q')} is not null) then false
-    when not ${wasListed} then true
+    when case when m.accept_echo then ${lastPassOf(sql, 'p')} is not null else ${isAnswered} end then false
+    when not case when m.accept_echo then ${wasForwarded} else ${wasListed} end then true
     when ${firstLost} is null then false
     else exists (select from probes q where ${lastPassOf(sql, 'q')} >= ${firstLost}) end`
 }

@@ -1,8 +1,11 @@
 /** An installation with one location gains more: what counts meanwhile, and the steps to a quorum of two. */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { loadFailures } from '../../../coordinator/store/fleet/probe-failures.ts'
+import { saveEnrolment } from '../../../coordinator/store/fleet/probe-link.ts'
 import { saveReturnAddress } from '../../../coordinator/store/fleet/probe-mail.ts'
+import { forgetProbeKey } from '../../../coordinator/store/fleet/probes.ts'
 import { readUnanswered } from '../../../coordinator/store/incidents/unanswered.ts'
+import { placeholderAddress } from '../../../probe/link/identify.ts'
 import { type Json, startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
 import { assignNext } from '../../support/coordinator/queues.ts'
 import { healthy } from '../../support/probe/probe-parts.ts'
@@ -128,6 +131,45 @@ describe('the responder is known to reply to', () => {
     const { id } = await monitor.addProbe('us')
     await api.admin`update probes set enrolled_at = now() - interval '1 day' where id = ${id}`
     expect(await isKnown('us')).toBe(true)
+  })
+
+  /** A new host enrolls with a placeholder, and then takes the address of its central settings. */
+  async function replaceHost(region: string) {
+    const { id } = monitor.probe(region)
+    await forgetProbeKey(monitor.sql, id)
+    const returnAddress = placeholderAddress(id)
+    await saveEnrolment(monitor.sql, { id, x: id, kid: id, returnAddress, version: '1.0.0' })
+    await saveReturnAddress(monitor.sql, id, `rt@${region}.probe.example`, 0)
+  }
+
+  test.each([false, true])('a replaced host, also twice, with accept_echo %s', async (echo) => {
+    await api.admin`update monitors set accept_echo = ${echo}, created_at = now() - interval '1 day'`
+    await api.admin`update probes set enrolled_at = now() - interval '1 hour'`
+    await monitor.addProbe('us')
+    for (const region of ['eu', 'us', 'eu']) await replaceHost(region)
+    expect([await isKnown('eu'), await isKnown('us')]).toEqual([true, false])
+  })
+
+  test('a replaced host that predates the monitor, until it has used another address', async () => {
+    const { id } = await monitor.addProbe('us')
+    await api.admin`update probes set enrolled_at = now() - interval '1 day' where id = ${id}`
+    await replaceHost('us')
+    expect(await isKnown('us')).toBe(true)
+    for (const to of ['rt@new.example', 'rt@us.probe.example'])
+      await saveReturnAddress(monitor.sql, id, to, 0)
+    expect(await isKnown('us')).toBe(false)
+  })
+
+  test("a replaced host, until only other locations get replies, as with the old host's MX", async () => {
+    await monitor.addProbe('us')
+    await take('tests')
+    await replaceHost('eu')
+    await api.admin`update probes set return_address_since = ${monitor.startMs - 1000_000},
+      kept_address_since = ${monitor.startMs - 2000_000} where id = ${monitor.probe('eu').id}`
+    await monitor.report('eu', [lost(700)])
+    expect(await isKnown('eu')).toBe(true)
+    await monitor.report('us', [{ outcome: 'ok', agoS: 50, ...(await monitor.job('us')) }])
+    expect(await isKnown('eu')).toBe(false)
   })
 
   test('a domain that was named before its first reply, but not one that was named later', async () => {

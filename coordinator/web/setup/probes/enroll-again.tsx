@@ -20,8 +20,8 @@ export function ReplaceHost({ id }: { id: string | null }) {
         domain, so no responder needs an update. The old host can never connect again.
       </p>
       <p>
-        With an own inbox, point its DNS records to the new host afterwards. Settings that were made on the
-        old host must be made again.
+        With an own inbox, first point its domain to the new host. Settings that were made on the old host
+        must be made again.
       </p>
     </EnrollAgain>
   )
