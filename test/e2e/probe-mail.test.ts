@@ -39,12 +39,16 @@ describe.skipIf(chromiumPath === undefined || cannotRun)('a second probe', () =>
 
     await ann.choose('Receiving', 'Mail account')
     const { address, password, smtp, imap } = site.provider.account('us@provider.example')
+    // As preset where the usual ports are blocked. The port that is typed with the server replaces it.
+    await ann.open('Ports, encryption and user name')
+    await ann.fill({ 'SMTP port': '2525' })
     await ann.fill({
       'E-mail address': address,
       Password: 'wrong',
       'SMTP server': `${smtp.host}:${smtp.port}`,
       'IMAP server': `${imap.host}:${imap.port}`,
     })
+    await ann.see(`On port ${smtp.port}`)
     await ann.press('Test and save')
     await ann.see('1 responder would need an update')
     await ann.press('Test and save anyway')

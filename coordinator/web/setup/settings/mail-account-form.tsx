@@ -1,6 +1,6 @@
 /** The form that tests and saves the built-in probe's mail account. Every probe's page has its fields too. */
 import type { ComponentChildren } from 'preact'
-import { useEffect, useRef, useState } from 'preact/hooks'
+import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { outcomeOfStep } from '../../../core/fleet/mail-trial.ts'
 import { hasFailed } from '../../../core/forwards/plus-address.ts'
 import type { AccountTest, MailProvider, ProbeMailTest, Settings } from '../../api/resources.ts'
@@ -90,7 +90,8 @@ export function AccountFields({ isNew, hasSmtp = true, hasImap = true }: FieldsP
   const provider = useProvider({ hasSmtp, hasImap })
   const hint = isNew ? 'Many providers require an app password' : 'Enter it again if you change a server'
   const known = provider === null ? '' : `Filled in for ${provider}`
-  const port = valueAt(useForm().values, 'smtp.port')
+  const port = usePort('smtp')
+  usePort('imap')
   const ofSmtp = known || (port ? `On port ${port}` : '')
   return (
     <>
@@ -110,6 +111,19 @@ export function AccountFields({ isNew, hasSmtp = true, hasImap = true }: FieldsP
       </details>
     </>
   )
+}
+
+const hostWithPort = /^(?:(?:smtp|imap)s?:\/\/)?(?:[^:]+|\[.+\]):(\d{1,5})\/?$/i
+
+/** A port that is typed with the server replaces the one in its field, which is folded away and would win. */
+function usePort(server: 'smtp' | 'imap'): unknown {
+  const { values, set } = useForm()
+  const port = valueAt(values, `${server}.port`)
+  const typed = hostWithPort.exec(String(valueAt(values, `${server}.host`) ?? '').trim())?.[1]
+  useLayoutEffect(() => {
+    if (typed !== undefined && port !== undefined) set(`${server}.port`, Number(typed))
+  }, [typed])
+  return port
 }
 
 /** Fills in a known provider's servers without overwriting user input. Returns the provider's name. */
