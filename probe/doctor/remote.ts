@@ -49,7 +49,7 @@ export async function examineForCoordinator(
     resolver: examineResolver(dnsServers, runtime, signal),
     port_25: port25.then((evidence) => port25Finding(evidence, config)),
     [submissionBlocked]: port25.then(({ state }) =>
-      state === 'blocked' && relay === undefined ? examineSubmission(submission_hosts, options) : [],
+      state === 'blocked' ? examineSubmission(submission_hosts, relay, options) : [],
     ),
     relay: relay && examineRelay(relay, credentialsOf(relay, { runtime, proxies, store }), options),
     dns_records: sendsDirectly ? examineNames(domainOf(returnAddress), config, addresses) : undefined,

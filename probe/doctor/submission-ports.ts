@@ -3,6 +3,8 @@ import { type Finding, remark } from '../../common/doctor/finding.ts'
 import type { CheckOptions } from '../checks/check.ts'
 import { tryPort } from './port-25.ts'
 
+type Server = { host: string; port: number }
+
 const usualPorts = [465, 587]
 const otherPorts = [2525, 2587, 2465]
 const deadlineMs = 5000
@@ -14,8 +16,17 @@ const tryPorts = (host: string, ports: readonly number[], options: CheckOptions)
     ports.map(async (port) => ({ port, state: await tryPort({ host }, port, { ...options, deadlineMs }) })),
   )
 
+async function isCutOffFrom({ host, port }: Server, options: CheckOptions): Promise<boolean> {
+  return usualPorts.includes(port) && (await tryPorts(host, [port], options))[0]?.state === 'blocked'
+}
+
 /** `hosts` are known to take submissions. No finding unless they show that both ports are blocked. */
-export async function examineSubmission(hosts: readonly string[], options: CheckOptions): Promise<Finding[]> {
+export async function examineSubmission(
+  hosts: readonly string[],
+  ownRelay: Server | undefined,
+  options: CheckOptions,
+): Promise<Finding[]> {
+  if (hosts.length === 0 || (ownRelay !== undefined && !(await isCutOffFrom(ownRelay, options)))) return []
   const tried = await Promise.all(hosts.map((host) => tryPorts(host, usualPorts, options)))
   const states = tried.flat().map(({ state }) => state)
   if (states.includes('open') || !states.includes('blocked')) return []
@@ -25,7 +36,7 @@ export async function examineSubmission(hosts: readonly string[], options: Check
 
 /** What to do after no connection to this server. Undefined if its other ports show nothing. */
 export async function adviceByOtherPorts(
-  { host, port }: { host: string; port: number },
+  { host, port }: Server,
   options: CheckOptions,
 ): Promise<string | undefined> {
   if (port !== 25 && !usualPorts.includes(port)) return undefined

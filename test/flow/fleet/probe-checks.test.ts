@@ -146,6 +146,15 @@ test('a probe that reaches no submission port either is told to use its own inbo
     /25, 465 and 587 are all blocked.*own inbox.*2525/,
   )
   expect((await run(await connect('not-allowed'))).submission_blocked).toBe(false)
+
+  // A replaced host brings its account along.
+  const isBlockedAt = async (port: number) => {
+    const relay = { MAILSCOUT_RELAY: `smtp://127.0.0.93:${port}`, MAILSCOUT_ALLOW_TARGETS: '127.0.0.93' }
+    const inbox = { ...ownInbox, MAILSCOUT_RETURN_ADDRESS: `rt@at-${port}.probe.example` }
+    const checks = await run(await connect(`at-${port}`, { ...inbox, ...relay }))
+    return JSON.stringify(checks).includes('25, 465 and 587 are all blocked')
+  }
+  expect([await isBlockedAt(587), await isBlockedAt(2525)]).toEqual([true, false])
 })
 
 test.each([
