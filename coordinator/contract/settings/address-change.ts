@@ -6,7 +6,11 @@ import { at, field, Id, Int, oneOf, orNull, ProbeId, query, Text, Time, Truth } 
 const newUrl = 'https://scout.new.example'
 
 export const NewAddress = query({
-  url: field(Type.String({ minLength: 1, maxLength: 500 }), 'The new public URL, with https', newUrl),
+  url: field(
+    Type.String({ minLength: 1, maxLength: 500, expects: 'an https:// address' }),
+    'The new public URL, with https',
+    newUrl,
+  ),
 })
 
 export const ConfirmedUses = query({

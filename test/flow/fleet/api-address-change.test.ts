@@ -41,6 +41,11 @@ test.each([' Scout.New.example ', `${url}/`, `${url}/#/settings`, 'wss://scout.n
   async (typed) => expect(await announce(typed)).toMatchObject({ url, old_url: publicUrl }),
 )
 
+test('an empty address gets an example', async () =>
+  expect((await api.operator('PUT', path, { url: '' })).body.detail).toBe(
+    `url must be an https:// address, like ${url}`,
+  ))
+
 test.each([
   'http://scout.new.example',
   'ws://scout.new.example/probe',
