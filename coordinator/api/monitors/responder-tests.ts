@@ -1,4 +1,4 @@
-/** The responder's installer asks for the test that it waits for. Its command has a token instead of a key. */
+/** The responder's installer asks for the test that it waits for, with a token instead of a key. */
 import { Type } from 'typebox'
 import { isSameSecret } from '../../channels/http/callback.ts'
 import { field, Text } from '../../contract/schemas.ts'
