@@ -1,4 +1,4 @@
-/** What ordinary hosts put in a probe's way. The installer names the remedy, and leaves it to the operator. */
+/** What ordinary hosts put in a probe's way. The installer names the remedy, and applies none. */
 import { probeUnit, tryRun } from './system.ts'
 
 type Run = typeof tryRun
@@ -34,7 +34,8 @@ export function sandboxAdvice(log: string, run: Run = tryRun): string | undefine
   if (!/status=226\/NAMESPACE|at step NAMESPACE/.test(log)) return undefined
   if (run('systemd-detect-virt', '--container') === undefined)
     return `systemd cannot set up the service's sandbox. Check the paths in: systemctl cat ${probeUnit}`
-  return `This host is a container that refuses the service's sandbox. Allow nesting on its host, and restart it:
+  return `This host is a container that refuses the service's sandbox.
+Allow nesting on its host, and restart it:
   Proxmox:     pct set ID --features nesting=1
   LXD, Incus:  lxc config set NAME security.nesting=true
 If you cannot, use a virtual machine, or see "Firewalls and containers" in the manual of the probe installer.`

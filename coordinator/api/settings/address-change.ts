@@ -113,8 +113,8 @@ export function registerAddressChange(app: ApiServer, context: ApiContext): void
         announceAddress(tx, request.identity, request.body.url, setup.publicUrl),
       ),
   )
-  app.patch(
-    path,
+  app.put(
+    `${path}/confirmed`,
     {
       config,
       schema: {

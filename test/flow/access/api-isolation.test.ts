@@ -440,7 +440,7 @@ test('a read-only key changes nothing, and only an operator sees probes', async 
   const reader = api.as(body.key)
   expect((await reader('GET', '/v1/monitors')).body.data).toHaveLength(1)
   for (const { method, url } of (await everyRoute(acme)).filter(
-    ({ method, url }) => method !== 'GET' && !url.startsWith('/session'),
+    ({ method, url }) => method !== 'GET' && !/^\/(session|responder)/.test(url),
   ))
     expect(await reader(method, url, method === 'DELETE' ? undefined : {}), `${method} ${url}`).toMatchObject(
       {

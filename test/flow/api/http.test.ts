@@ -183,7 +183,7 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       'POST /v1/customers/{id}/unsuspend',
       'GET /v1/settings/address-change',
       'PUT /v1/settings/address-change',
-      'PATCH /v1/settings/address-change',
+      'PUT /v1/settings/address-change/confirmed',
       'DELETE /v1/settings/address-change',
       'PUT /v1/settings/mail-account',
       'DELETE /v1/settings/mail-account',

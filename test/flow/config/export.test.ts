@@ -42,8 +42,20 @@ const leftOut = {
     'server-reports',
     'aggregate-reports',
     'report-domains',
+    'restores',
+    'deletions',
   ],
-  actions: ['config', 'imports', 'rollout', 'domains', 'discoveries', 'test-messages', 'sms-tests', 'drills'],
+  actions: [
+    'backups',
+    'config',
+    'imports',
+    'rollout',
+    'domains',
+    'discoveries',
+    'test-messages',
+    'sms-tests',
+    'drills',
+  ],
 }
 
 test('every resource that the API can write is either exported or listed as left out', async () => {

@@ -80,7 +80,7 @@ test('the old address can be switched off once reporters, replies and the public
   await report('scout.new.example')
   Object.assign(setup, { publicUrl: url })
   expect(await shown()).toMatchObject({ reporters: { total: 1, left: 0 }, can_switch_off: false })
-  await api.operator('PATCH', path, { confirmed: ['sms_replies'] })
+  await api.operator('PUT', `${path}/confirmed`, { confirmed: ['sms_replies'] })
   expect((await shown()).can_switch_off).toBe(true)
   Object.assign(setup, { publicUrl })
   expect((await shown()).can_switch_off).toBe(false)

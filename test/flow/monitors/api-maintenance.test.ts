@@ -317,6 +317,7 @@ describe('availability', () => {
     expect(data.find(({ code }: Json) => code === 'OUT2').outage).toEqual({
       earliest_start_at: isoTime(at(100)),
       latest_start_at: isoTime(at(101)),
+      lost_s: 0,
       earliest_end_at: isoTime(at(103)),
       latest_end_at: isoTime(at(104)),
       started_at: isoTime(at(100)),

@@ -220,7 +220,9 @@ function Confirmation({
   const isDone = confirmed.includes(use)
   const others = confirmed.filter((one) => one !== use)
   const [saving, save] = useAction(() =>
-    api.send('PATCH', addressChangeRequest, { confirmed: isDone ? others : [...others, use] }).then(reload),
+    api
+      .send('PUT', `${addressChangeRequest}/confirmed`, { confirmed: isDone ? others : [...others, use] })
+      .then(reload),
   )
   if (!mayAct) return null
   return (
