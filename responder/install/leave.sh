@@ -14,7 +14,11 @@ check_leave_options() {
 
 run_leave() {
   if has_targets; then leave_responder; fi
-  if [ -f "$reporter_settings" ]; then leave_reporter; fi
+  if [ -f "$reporter_settings" ]; then
+    leave_reporter
+  elif [ -n "$fingerprints" ]; then
+    say 'no reporter is installed here'
+  fi
   keep_changes
 }
 

@@ -83,6 +83,7 @@ test.for([
 
   leave([], ['0'.repeat(16), fingerprint])
   expect(hasReporter()).toBe(false)
+  expect(leave([], [fingerprint])).toContain('no reporter is installed here')
 })
 
 test('its own reporter goes, and a responder that answers any address stays as it is', () => {
