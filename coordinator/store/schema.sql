@@ -1516,6 +1516,7 @@ create table restores (
   restored_at timestamptz not null,
   was_running boolean not null,
   lost_until timestamptz not null,
+  kept_since jsonb not null default '{}',
   unknown_probes jsonb not null default '[]',
   dismissed_at timestamptz
 );

@@ -966,6 +966,7 @@ export type Tables = {
     restored_at: number
     was_running: boolean
     lost_until: number
+    kept_since: unknown
     unknown_probes: unknown
     dismissed_at: number | null
   }

@@ -127,7 +127,7 @@ export async function ingestBatch(
       late,
       proved,
     })
-    await shortenLostTime(sql, spooledStartsMs(admitted, context.runtime.wallMs()))
+    await shortenLostTime(sql, probe.id, spooledStartsMs(admitted, context.runtime.wallMs()))
     if (marked > 0) await announce(sql, 'judge')
     return notes
   })

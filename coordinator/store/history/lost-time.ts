@@ -1,6 +1,6 @@
 /**
- * The time whose results a restore has lost: from the backup to the first test that a probe still had. Probes
- * keep every result that was not acknowledged, so nothing after that test is missing.
+ * The time whose results a restore has lost: from the backup to the first test that the probes still had.
+ * They keep every result that was not acknowledged, so nothing after that test is missing.
  */
 import type { Part, Sql } from '../db/connection.ts'
 
@@ -28,11 +28,20 @@ export const boundingPass = (sql: Sql): Part => sql`
   case when not exists (select from ${lossesOf(sql, sql`i.customer_id`, sql`i.monitor_id`)}
     and loss.backup_at < i.since_at and loss.lost_until > i.last_good_at) then i.last_good_at end`
 
-/** `startsMs`: of tests whose results have come late, by the database's clock. */
-export async function shortenLostTime(sql: Sql, startsMs: readonly number[]): Promise<void> {
+/**
+ * `startsMs`: of tests whose results have come late, by the database's clock. A probe that was offline has
+ * also kept the time that others have lost, so each of `kept_since` must deliver before the time ends.
+ */
+export async function shortenLostTime(sql: Sql, probeId: string, startsMs: readonly number[]): Promise<void> {
   if (startsMs.length === 0) return
   const first = sql`(
     select min(to_timestamp(ms / 1000)) from unnest(${[...startsMs]}::float8[]) ms
     where to_timestamp(ms / 1000) >= backup_at)`
-  await sql`update restores set lost_until = ${first} where lost_until > ${first}`
+  await sql`
+    update restores set
+      kept_since = jsonb_set(kept_since, array[${probeId}::text], to_jsonb(${first}), false),
+      lost_until = least(lost_until, greatest(${first}, (
+        select max(value::timestamptz) from jsonb_each_text(kept_since) where key <> ${probeId})))
+    where ${first} < case when kept_since = '{}' then lost_until
+      else (kept_since->>${probeId}::text)::timestamptz end`
 }

@@ -8,6 +8,8 @@ create table restores (
   was_running boolean not null,
   -- Results from the backup until this time are missing. Those that probes deliver late bring it forward.
   lost_until timestamptz not null,
+  -- For a backup of a running coordinator: from when each probe that was online has results again, by its id.
+  kept_since jsonb not null default '{}',
   -- Who has tried to connect since then with an id that this database does not have.
   unknown_probes jsonb not null default '[]',
   dismissed_at timestamptz

@@ -29,9 +29,13 @@ export async function logRestore(sql: Sql, id: string, made_at: string): Promise
 /** At every start. Until the first one, the former coordinator may have taken results. */
 export async function adoptRestores(sql: Sql): Promise<void> {
   await sql`
-    insert into restores (id, backup_at, restored_at, was_running, lost_until)
-    select id, (detail->>'made_at')::timestamptz, at, (detail->>'was_running')::boolean, now()
-    from audit_log where action = 'backup.restore'
+    insert into restores (id, backup_at, restored_at, was_running, lost_until, kept_since)
+    select id, made_at, at, was_running, now(), (
+      select coalesce(jsonb_object_agg(p.id, now()), '{}') from probes p
+      where was_running and p.retired_at is null and p.last_seen_at > made_at - interval '5 minutes'
+        and exists (select from assignments a where a.probe_id = p.id and a.withdrawn_at is null))
+    from audit_log, jsonb_to_record(detail) as logged (made_at timestamptz, was_running boolean)
+    where action = 'backup.restore' and not exists (select from restores r where r.id = audit_log.id)
     on conflict do nothing`
 }
 

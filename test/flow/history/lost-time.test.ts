@@ -97,7 +97,7 @@ test('an outage that is bounded by passes after the restore keeps its range', as
 test('after a planned move, the results that probes kept leave no time unobserved', async () => {
   const read = await outage(0, 20, 30, 40)
   await restored(1, 50, false)
-  await shortenLostTime(api.database.system, [at(-5), at(20), at(30)])
+  await shortenLostTime(api.database.system, monitor.probe('eu').id, [at(-5), at(20), at(30)])
   expect(await read()).toMatchObject({ earliest_start_at: isoTime(at(0)), is_upper_bound: true })
   expect(await ofHour('availability')).toMatchObject({ unobserved_s: 0 })
 })
@@ -105,6 +105,6 @@ test('after a planned move, the results that probes kept leave no time unobserve
 test('results are lost if the coordinator ran again after it was stopped for the backup', async () => {
   await tested([0, 45])
   await restored(1, 50, false)
-  await shortenLostTime(api.database.system, [at(45)])
+  await shortenLostTime(api.database.system, monitor.probe('eu').id, [at(45)])
   expect(await ofHour('availability')).toMatchObject({ unobserved_s: 44 * 60 })
 })

@@ -4,6 +4,7 @@ import { isoTime, minuteMs } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import type { HubContext } from '../../../coordinator/hub/context.ts'
 import { explainRefusal } from '../../../coordinator/hub/refusals.ts'
+import { saveHeartbeat } from '../../../coordinator/store/fleet/probe-link.ts'
 import {
   adoptRestores,
   logRestore,
@@ -71,10 +72,28 @@ test('it lists the probes that are unknown or have another key, within a limit',
 })
 
 test('a result that a probe has kept ends the lost time', async () => {
-  const monitor = await WatchedMonitor.create(api)
+  const monitor = await WatchedMonitor.create(api, { regions: ['eu'] })
   const id = await restored()
   await monitor.report('eu', [{ outcome: 'ok', agoS: 120 }])
   const [row] = await api.admin`
     select lost_until = (select max(started_at) from results) as is_ended from restores where id = ${id}`
   expect(row?.is_ended).toBe(true)
+})
+
+test('a probe that was offline across the backup does not end the time that others have lost', async () => {
+  const monitor = await WatchedMonitor.create(api, { regions: ['eu', 'us'] })
+  await api.admin`update probes set last_seen_at = null`
+  await api.admin`update probes set last_seen_at = now() where id = ${monitor.probe('us').id}`
+  await saveHeartbeat(api.admin, newId())
+  const id = await restored()
+  const lostMinutes = async () => {
+    const [row] = await api.admin`select backup_at, lost_until from restores where id = ${id}`
+    return Math.round((Number(row?.lost_until) - Number(row?.backup_at)) / minuteMs)
+  }
+  await monitor.report('eu', [{ outcome: 'ok', agoS: 29 * 60 }])
+  expect(await lostMinutes()).toBe(30)
+  await monitor.report('us', [{ outcome: 'ok', agoS: 5 * 60 }])
+  expect(await lostMinutes()).toBe(25)
+  await monitor.report('eu', [{ outcome: 'ok', agoS: 20 * 60 }])
+  expect(await lostMinutes()).toBe(25)
 })
