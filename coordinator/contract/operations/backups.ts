@@ -4,7 +4,7 @@ import { nameSchemas } from '../names.ts'
 import { at, field, Id, Int, oneOf, orNull, ProbeId, Text, Time, Truth } from '../schemas.ts'
 
 const BackupName = field(
-  Type.String({ pattern: backupNamePattern }),
+  Type.String({ pattern: backupNamePattern, expects: 'the name of a backup' }),
   'The name of the file',
   'mailscout-2026-11-23.backup',
 )

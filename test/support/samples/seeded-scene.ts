@@ -140,7 +140,8 @@ export class Scene {
     await admin`delete from pages where id = ${operatorNotificationId}`
     await admin`
       update pages set state = 'accepted', accepted_at = now(), gateway = 'kannel',
-        contact_method_id = (select id from contact_methods where customer_id = ${customer_id})
+        (contact_method_id, contact_id) = (
+          select id, contact_id from contact_methods where customer_id = ${customer_id})
       where id = ${pageId}`
     await this.announce('incident', { id, customer_id })
     await this.announce('monitor', monitor)

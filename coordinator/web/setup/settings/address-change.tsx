@@ -16,6 +16,7 @@ import { Moment } from '../../parts/time.tsx'
 import { useAction, usePoll } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { Locked } from './locked.tsx'
+import { Cancel } from './section-page.tsx'
 
 export const addressChangePath = 'move'
 export const title = 'Move to another address'
@@ -40,7 +41,13 @@ export function AddressChangePage({ settings }: { settings: Settings }) {
                 wrong address changes nothing.
               </p>
               <NewHost />
-              <Form request="PUT /settings/address-change" initial={{}} submit="Announce" onDone={reload}>
+              <Form
+                request="PUT /settings/address-change"
+                initial={{}}
+                submit="Announce"
+                onDone={reload}
+                beside={<Cancel />}
+              >
                 <div class="field-wide">
                   <Field name="url" label="New address" hint="For example https://scout.example.com" />
                 </div>
@@ -64,8 +71,8 @@ export function AddressChangePage({ settings }: { settings: Settings }) {
 
 const NewHost = () => (
   <p>
-    For a new host, keep this order: announce, stop the old coordinator for good, back up, restore.{' '}
-    <strong>Never leave two coordinators with separate databases running.</strong>
+    For a new host, keep this order: announce, stop Mailscout on the old host for good, back up, restore.{' '}
+    <strong>Never leave it running on both.</strong>
   </p>
 )
 

@@ -44,7 +44,7 @@ export function BackupsPage() {
       <Loaded of={[loading, reload]} what="the backups">
         {(backups) =>
           backups.folder === null ? (
-            <Empty title="This coordinator makes no backups">
+            <Empty title="This installation makes no backups itself">
               <p>
                 Run <code>mailscout backup FILE</code> on its host, as <a href={manual}>the manual</a>{' '}
                 describes.
