@@ -28,7 +28,7 @@ untested() {
 request_test() {
   [ -n "$test_token" ] && [ -n "$from" ] && has curl || return 0
   rm -f "$work/headers"
-  if [ "$(curl -s -m 20 -X POST -D "$work/headers" -o /dev/null -w '%{http_code}' "$from/tests/$test_token")" = 202 ]; then
+  if [ "$(curl -s -m 20 -X POST -D "$work/headers" -o /dev/null -w '%{http_code}' "$from/tests/$test_token")" = 204 ]; then
     say 'asked Mailscout for a test'
   else
     answer=$(http_answer "$work/headers")

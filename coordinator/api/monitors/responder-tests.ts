@@ -22,7 +22,7 @@ const schema = {
   summary: 'Ask for a test after installing the responder',
   description: 'The installer calls this. Three requests work at once, and then one an hour.',
   params: Type.Object({ token: field(Text, 'The value of `--request-test` in the command', 'ID.TOKEN') }),
-  response: { 202: Type.Object({}) },
+  response: { 204: Type.Null() },
 }
 
 export function registerResponderTests(app: ApiServer, context: ApiContext): void {
@@ -39,6 +39,6 @@ export function registerResponderTests(app: ApiServer, context: ApiContext): voi
       requireUnpaused(monitor)
       await testMonitor({ ...context, sql }, installer, monitor)
     })
-    return reply.code(202).send({})
+    return reply.code(204).send(null)
   })
 }

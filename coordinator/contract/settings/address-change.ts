@@ -85,4 +85,11 @@ export const AddressChange = Type.Object({
   change: Type.Union([Change, Type.Null()], { description: 'Null unless a new address is announced' }),
 })
 
-nameSchemas({ AddressChange, AnnouncedAddress: Change, MovingProbe: Probe, MovingReporter: Reporter })
+nameSchemas({
+  NewAddress,
+  ConfirmedUses,
+  AddressChange,
+  AnnouncedAddress: Change,
+  MovingProbe: Probe,
+  MovingReporter: Reporter,
+})

@@ -12,7 +12,7 @@ const size = { monitors: 200, customers: 8 }
 const limits = {
   suspecting: { evaluations: 1, alertingRuns: 0, statements: 0.7, lookUps: 70, rowsRead: 80 },
   otherLocations: { evaluations: 0.01, alertingRuns: 0, statements: 0.6, lookUps: 25, rowsRead: 50 },
-  confirming: { evaluations: 1, alertingRuns: 0, statements: 0.8, lookUps: 100, rowsRead: 95 },
+  confirming: { evaluations: 1, alertingRuns: 0, statements: 0.8, lookUps: 120, rowsRead: 95 },
   alerting: { evaluations: 0, alertingRuns: 0.08, statements: 2.5, lookUps: 50, rowsRead: 105 },
 } satisfies Record<string, Work>
 

@@ -75,6 +75,7 @@ test('a rate limit after the login is reported before the test ends, which is at
   const notes = probe.spooled().filter(({ kind }) => kind === 'attempt')
   expect(notes.map(({ json }) => checker(AttemptNote, 'RESULT_MALFORMED')(JSON.parse(json)))).toMatchObject([
     { test_id: result.id, failure: { outcome: 'deferred', detail: { server_words } } },
+    { test_id: expect.not.stringMatching(result.id), failure: { outcome: 'deferred' } },
     { test_id: result.id, failure: null },
   ])
 })

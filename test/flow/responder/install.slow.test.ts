@@ -130,7 +130,7 @@ describe('it waits for the first test message', () => {
   })
 
   test.each([
-    [202, /asked Mailscout for a test/],
+    [204, /asked Mailscout for a test/],
     [429, /could not ask Mailscout for a test.*HTTP 429.*Test now/],
   ])('after it has asked for one, and got HTTP %i', async (status, said) => {
     const asked: string[] = []

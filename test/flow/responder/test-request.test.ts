@@ -29,10 +29,10 @@ async function onboard(external_id: string) {
 
 test('the command from onboarding gets a test without a key, a few times', async () => {
   const { id, token, jobs } = await onboard('acme')
-  expect([await ask(token), await jobs()]).toEqual([202, 1])
+  expect([await ask(token), await jobs()]).toEqual([204, 1])
   const [entry] = (await api.operator('GET', '/v1/audit-log')).body.data
   expect(JSON.stringify(entry)).toMatch(new RegExp(`monitor.test.*${id}|${id}.*monitor.test`))
-  expect([await ask(token), await ask(token), await ask(token)]).toEqual([202, 202, 429])
+  expect([await ask(token), await ask(token), await ask(token)]).toEqual([204, 204, 429])
 })
 
 test('its token tests no other monitor, and none that is paused or deleted', async () => {
