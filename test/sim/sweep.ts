@@ -30,8 +30,8 @@ export const courses: Course[] = [1, 2, 3, 4, 8].flatMap((vantages): Course[] =>
 export const quickCourses: Course[] = [30, 120, 240].flatMap((overdue_s): Course[] => [
   { vantages: 1, quorum: 1, mode: 'seed', period_s: 300, overdue_s },
   { vantages: 2, quorum: 2, mode: 'seed', period_s: 300, overdue_s },
-  { vantages: 3, quorum: 2, mode: 'seed', overdue_s },
-  { vantages: 3, quorum: 2, mode: 'fast', overdue_s },
+  { vantages: 3, quorum: 2, mode: 'seed', period_s: 900, overdue_s },
+  { vantages: 3, quorum: 2, mode: 'fast', period_s: 900, overdue_s },
 ])
 
 const startMs = Date.UTC(2026, 0, 1)

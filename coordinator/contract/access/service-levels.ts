@@ -85,7 +85,7 @@ const presetFigures = (description: string, example: [number, number, number]) =
     { description },
   )
 export const LevelPresets = Type.Object({
-  quick: presetFigures('With Quick, where replies normally take under 15 s', [1200, 640, 216]),
+  quick: presetFigures('With Quick, where replies normally take under 15 s', [900, 540, 288]),
   classic: presetFigures('With Classic', [1200, 1660, 216]),
 })
 export const ServiceLevelChange = partial(settings)

@@ -6,7 +6,7 @@ export const coverageFields = {
   detection_bound_s: field(
     Num,
     'Its maximum time to alert in seconds, once a test has passed and with all locations healthy',
-    640,
+    540,
   ),
   vantages: field(Int, 'How many locations it asks for', 3),
   locations: Type.Array(Text, {

@@ -124,8 +124,8 @@ const settings = {
 export const Preset = field(
   oneOf('quick', 'classic'),
   'Fills in `follow_up` and `period_s` of a monitor that sends a message, unless they are given too. ' +
-    '`quick`: follow-up tests, at the shortest interval down to 5 minutes that the service level and all ' +
-    'sending limits allow; with three or more locations, 20 minutes. `classic`: none, and 20 minutes',
+    '`quick`: follow-up tests, and a test from some location at least every 5 minutes, as far as the ' +
+    'service level and all sending limits allow. `classic`: none, and an interval of 20 minutes',
   'quick',
 )
 export type Preset = Static<typeof Preset>

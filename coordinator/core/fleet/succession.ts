@@ -7,7 +7,7 @@ import { firstSlotFrom } from '../../../common/timetable.ts'
 import type { Assignment, TestPlan } from '../../../common/wire/assignment.ts'
 import { knowsPlan } from '../../../common/wire/knows.ts'
 import { type FailureDomain, independentCount } from '../evaluation/failure-domain.ts'
-import { ableToRun, canRun, type Fitness, runsNothing } from './can-run.ts'
+import { ableToRun, canRun, type Fitness, runsNothing, type Test } from './can-run.ts'
 import { type Contender, type Handover, handOver, isAmong, type TrackRecord } from './handover.ts'
 import { type Holder, isInService, type ProbeState, phaseMs } from './placement.ts'
 import { chooseStandIns, withoutStandIns } from './stand-ins.ts'
@@ -135,6 +135,10 @@ export type MonitorToPlace = Pick<
 /** By probe. There are none for a monitor that is pending, which has no location to lose. */
 export type TrackRecords = ReadonlyMap<string, TrackRecord> | undefined
 export type HeldPhase = Pick<CurrentAssignment, 'probe_id' | 'phase_ms' | 'period_s'>
+
+/** How many probes could run this test now. */
+export const countAble = (probes: readonly ProbeCandidate[], test: Test): number =>
+  ableToRun(probes.filter(isInService), test).length
 
 const noRecord: TrackRecord = { passed_ms: 0, failed_ms: 0, asked_ms: 0 }
 

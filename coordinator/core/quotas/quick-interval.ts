@@ -8,14 +8,27 @@ import { accountKey, type Quota, quotasOf } from './providers.ts'
 import { capOf, type RelayLoad } from './relay-cap.ts'
 import { dayS, fittingPeriodS, reachesReturnAddress, trafficOf } from './volume.ts'
 
-export const quickPeriodMinS = 300
+/** Quick starts a test at least this often. */
+const quickGapS = 300
 /** A longer interval would not be what users expect from Quick. */
 const quickPeriodMaxS = 3600
-/** From this many locations on, tests are close enough together at the usual interval. */
-export const quickLocationsEnough = 3
+/** With fewer locations, each tests every five minutes. */
+const takingTurnsMin = 3
 
-/** A monitor that gets the preset. `use.period_s`: its usual interval. */
-export type Candidate = { customer_id: string; use: MailboxUse; is_relayed: boolean }
+type Locations = Pick<MailboxUse, 'vantages' | 'period_s'>
+
+/**
+ * Quick's interval without sending limits. `period_s`: the usual one. `able`: the probes that can run the
+ * monitor. A location that no probe fills leaves a gap in the timetable.
+ */
+export function quickPeriodS({ vantages, period_s }: Locations, able: number): number {
+  if (vantages < takingTurnsMin) return quickGapS
+  const vacant = able === 0 ? 0 : Math.max(0, vantages - able)
+  return Math.min(period_s, Math.floor((quickGapS * vantages) / (vacant + 1)))
+}
+
+/** A monitor that gets the preset. `use.period_s`: its usual interval. `able`: as above. */
+export type Candidate = { customer_id: string; use: MailboxUse; is_relayed: boolean; able: number }
 
 export type ExistingLoad = {
   others: readonly Pick<Candidate, 'customer_id' | 'use'>[]
@@ -29,27 +42,32 @@ export type ExistingLoad = {
 /** `perRound`: the messages that one test from each location adds. `fixed`: the other messages per day. */
 type Limit = { quota: Quota; fixed: number; perRound: (candidate: Candidate) => number; later: number }
 
-/** One interval per candidate, in order. If none fits, the usual one is kept and a warning says so. */
+/**
+ * One interval per candidate, in order. If none fits, the usual one is kept and a warning says so. Monitors
+ * with few locations depend most on their interval, so they choose first, and the others share what is left.
+ */
 export function quickPeriodsS(candidates: readonly Candidate[], existing: ExistingLoad): number[] {
-  const isFixed = ({ use }: Candidate) => use.vantages >= quickLocationsEnough
-  const fixed = candidates.filter(isFixed)
-  const free = candidates.filter((one) => !isFixed(one))
-  const fittingS = ({ quota, perRound, later, ...limit }: Limit) =>
-    fittingPeriodS(
-      quota,
-      dayS,
-      sum(free, perRound) + later,
-      limit.fixed + sum(fixed, (one) => (perRound(one) * dayS) / one.use.period_s),
-    )
-  return candidates.map((candidate) => {
-    if (isFixed(candidate)) return candidate.use.period_s
-    const limits = limitsOf(candidate, candidates, existing).filter(({ perRound }) => perRound(candidate) > 0)
-    const periodS = Math.max(
-      quickPeriodMinS,
-      ...limits.map((limit) => fittingS(limit) ?? Number.POSITIVE_INFINITY),
-    )
-    return periodS > quickPeriodMaxS ? candidate.use.period_s : periodS
-  })
+  const chosen = new Map(candidates.map((one) => [one, one.use.period_s]))
+  for (const hasFew of [true, false]) {
+    const choosing = candidates.filter(({ use }) => use.vantages < takingTurnsMin === hasFew)
+    const settled = [...chosen].filter(([one]) => !choosing.includes(one))
+    const fittingS = ({ quota, perRound, later, fixed }: Limit) =>
+      fittingPeriodS(
+        quota,
+        dayS,
+        sum(choosing, perRound) + later,
+        fixed + sum(settled, ([one, periodS]) => (perRound(one) * dayS) / periodS),
+      ) ?? Number.POSITIVE_INFINITY
+    for (const candidate of choosing) {
+      const { use, able } = candidate
+      const limits = limitsOf(candidate, candidates, existing).filter(
+        ({ perRound }) => perRound(candidate) > 0,
+      )
+      const periodS = Math.max(quickPeriodS(use, able), ...limits.map(fittingS))
+      if (periodS <= (hasFew ? quickPeriodMaxS : use.period_s)) chosen.set(candidate, periodS)
+    }
+  }
+  return [...chosen.values()]
 }
 
 const sum = <T>(items: readonly T[], of: (item: T) => number): number =>

@@ -1,13 +1,13 @@
 /** What a monitor's saved settings provide: how soon it alerts, from where, and whether more than once. */
 
 import { followUpTimes } from '../../../common/follow-up.ts'
-import { sendsMail } from '../../../common/monitor-types/kinds.ts'
+import { monitorTypes, sendsMail } from '../../../common/monitor-types/kinds.ts'
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import { independentCount } from '../evaluation/failure-domain.ts'
 import { needsMailAccount } from '../fleet/can-run.ts'
-import { chooseHolders, type HeldPhase, type ProbeCandidate } from '../fleet/succession.ts'
+import { chooseHolders, countAble, type HeldPhase, type ProbeCandidate } from '../fleet/succession.ts'
 import type { ChannelKind } from '../notifications/channels.ts'
-import { quickLocationsEnough, quickPeriodMinS } from '../quotas/quick-interval.ts'
+import { quickPeriodS } from '../quotas/quick-interval.ts'
 import type { Timing } from './detection-bound.ts'
 import { contractS, type Reach } from './time-to-alert.ts'
 
@@ -62,7 +62,7 @@ export function coverageOf(
   const overdue_s = holders.every(({ follows_up }) => follows_up) ? monitor.overdue_s : null
   const reach = policies[0]?.steps ?? null
   const detection_bound_s = contractS({ ...monitor, overdue_s: follow_up ? overdue_s : null }, reach)
-  const quick = withQuick(monitor, overdue_s, reach)
+  const quick = withQuick({ ...monitor, able: countAble(probes, monitor) }, overdue_s, reach)
   const used = new Set(policies.flatMap(({ steps }) => steps.flatMap(channelsOf)))
   return {
     id,
@@ -93,11 +93,18 @@ function holdersOf(monitor: SavedMonitor, probes: readonly CoveringProbe[]): Cov
   return probes.filter((probe) => holders.some(({ probe_id }) => probe_id === probe.probe_id))
 }
 
-function withQuick(monitor: SavedMonitor, overdue_s: number | null, reach: Reach): Coverage['quick'] {
-  const { kind, follow_up, daily_budget, vantages, period_min_s } = monitor
-  if (!sendsMail(kind) || follow_up || daily_budget || followUpTimes(monitor) === null) return null
-  const period_s = Math.max(quickPeriodMinS, period_min_s)
-  const shorter = vantages < quickLocationsEnough && period_s < monitor.period_s && { period_s }
+function withQuick(
+  monitor: SavedMonitor & { able: number },
+  overdue_s: number | null,
+  reach: Reach,
+): Coverage['quick'] {
+  const { kind, follow_up, daily_budget, vantages, period_min_s, able } = monitor
+  if (!sendsMail(kind) || daily_budget || followUpTimes(monitor) === null) return null
+  const usual = { vantages, period_s: monitorTypes[kind].defaults.period_s }
+  // With follow-up tests, any other interval was chosen by hand or for a sending limit.
+  if (follow_up && monitor.period_s !== usual.period_s) return null
+  const period_s = Math.max(quickPeriodS(usual, able), period_min_s)
+  const shorter = period_s < monitor.period_s && { period_s }
   return { detection_bound_s: contractS({ ...monitor, ...shorter, overdue_s }, reach), ...shorter }
 }
 

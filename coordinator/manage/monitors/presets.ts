@@ -5,19 +5,21 @@ import { monitorTypes, sendsMail } from '../../../common/monitor-types/kinds.ts'
 import { isRelayable } from '../../../common/wire/abilities.ts'
 import type { MonitorSettings, Preset } from '../../contract/monitors/monitor-settings.ts'
 import { completeTiming } from '../../contract/monitors/monitor-timing.ts'
+import type { Test } from '../../core/fleet/can-run.ts'
+import { countAble } from '../../core/fleet/succession.ts'
 import { mailboxUseOf, type TargetNames } from '../../core/quotas/monitor-quota.ts'
 import { accountKey } from '../../core/quotas/providers.ts'
 import {
   type Candidate,
   type ExistingLoad,
-  quickLocationsEnough,
-  quickPeriodMinS,
+  quickPeriodS,
   quickPeriodsS,
 } from '../../core/quotas/quick-interval.ts'
 import { dayS } from '../../core/quotas/volume.ts'
 import { detectionBoundS } from '../../core/time-to-alert/detection-bound.ts'
 import { withRoutes } from '../../flow/monitors/preview-warnings.ts'
 import type { ServiceLevel } from '../../store/access/service-levels.ts'
+import { readCandidates } from '../../store/fleet/assignments.ts'
 import { listLoadedProbes } from '../../store/fleet/probes.ts'
 import { listRelayLoads } from '../../store/fleet/relay-caps.ts'
 import { readForwardLoad } from '../../store/monitors/forwards.ts'
@@ -70,8 +72,8 @@ export async function presetSettings(
 /** The figures for a new round trip at a service level, before its target and sending limits are known. */
 export function presetFigures(level: ServiceLevel, preset: Preset) {
   const usual = completeTiming({ kind: 'roundtrip' }, level)
-  const isShorter = preset === 'quick' && usual.vantages < quickLocationsEnough
-  const period_s = isShorter ? Math.max(quickPeriodMinS, level.period_min_s) : usual.period_s
+  const wantedS = preset === 'quick' ? quickPeriodS(usual, usual.vantages) : usual.period_s
+  const period_s = Math.max(wantedS, level.period_min_s)
   const overdue_s = preset === 'quick' ? overdueSMin : null
   return {
     period_s,
@@ -97,7 +99,7 @@ async function fittingPeriodsS(
     }
     return { ...draft, monitor, use: mailboxUseOf(monitor, { mx: [], routes: 0 }) }
   })
-  if (bare.every(({ use }) => use.vantages >= quickLocationsEnough)) return drafts.map(usualPeriodS)
+  const { probes } = await readCandidates(tx.sql)
   const accounts = new Map(
     bare.map(({ customer_id, use }) => [`${customer_id} ${accountKey(use.address)}`, { customer_id, use }]),
   )
@@ -116,6 +118,7 @@ async function fittingPeriodsS(
         customer_id,
         use: { ...use, hosts, routes },
         is_relayed: isRelayable({ port, ...(host && { host }) }),
+        able: countAble(probes, monitor as Test),
       }
     }),
   )

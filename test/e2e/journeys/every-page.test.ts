@@ -156,7 +156,7 @@ const steps: Steps = {
       'Alert delay after a rejection': '3 s',
       'Interval during an incident': '5 s',
     })
-    await ann.see(/Maximum time to alert: \d+ s \(currently 10 min 40 s\)/)
+    await ann.see(/Maximum time to alert: \d+ s \(currently 9 min\)/)
     await ann.look('monitor-settings')
     await ann.press('Save')
     await ann.see('Uptime, 30 d')

@@ -36,7 +36,7 @@ test.each([
   [
     'Quick from three',
     { ...quick, vantages: 3 },
-    { period_s: 1200, detection_bound_s: 640, messages_per_day: { received: 216 } },
+    { period_s: 900, detection_bound_s: 540, messages_per_day: { received: 288 } },
   ],
   [
     'Quick with its own interval',
@@ -64,6 +64,37 @@ test('a service check has no follow-up tests, and a preset leaves it alone', asy
   expect((await acme.ask('POST', '/v1/monitors', { ...imap, follow_up: true })).body.errors).toEqual([
     { field: 'follow_up', message: 'is only for round trips, forwards and mailbox checks' },
   ])
+})
+
+test('Quick tests every five minutes over the probes that can send mail', async () => {
+  const periodsS = []
+  for (const [region, return_mail] of [
+    ['eu', true],
+    ['sa', false],
+    ['us', true],
+    ['ap', true],
+  ] as const) {
+    const { id } = await addProbe(api.admin, region)
+    const health = api.admin.json({ abilities: { return_mail, relay: null, port_25: 'open' } })
+    await api.admin`update probes set health = ${health}, last_seen_at = now() where id = ${id}`
+    periodsS.push((await create(`${region}@acme.example`, { ...quick, vantages: 3 })).period_s)
+  }
+  expect(periodsS).toEqual([300, 300, 450, 900])
+})
+
+test('under a sending limit, Quick is never slower than at the usual interval, nor at the cost of a lone location', async () => {
+  await addRelay('smtp.gmail.com', 60)
+  await api.admin`update probes set last_seen_at = null`
+  const several = [1, 2].map((number) => roundTrip(`three${number}@acme.example`, { vantages: 3 }))
+  const monitors = [roundTrip('lone@acme.example'), ...several]
+  const { body } = await acme.ask('POST', '/v1/mail-systems', { name: 'Acme', ...quick, monitors })
+  const periodsS = Object.fromEntries(body.monitors.map(({ name, period_s }: Json) => [name, period_s]))
+  expect(periodsS).toEqual({
+    'lone@acme.example': 300,
+    'three1@acme.example': 1080,
+    'three2@acme.example': 1080,
+  })
+  expect(await create('three3@acme.example', { ...quick, vantages: 3 })).toMatchObject({ period_s: 1200 })
 })
 
 test('Quick stays within the service level', async () => {

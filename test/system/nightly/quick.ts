@@ -100,7 +100,7 @@ describe('Quick', { concurrency: true, timeout: 30 * minuteMs }, () => {
 
   for (const [name, locations, minutes] of [
     ['lose', 1, 9],
-    ['lose3', 3, 11],
+    ['lose3', 3, 9],
     ['rlose', 1, 9],
   ] as const)
     test(`${name}: discarding mail just after a test alerts within ${minutes} minutes`, async (t) => {

@@ -30,7 +30,7 @@ test('400 forwards from three locations are the most that Google takes', () => {
 test('Quick and the extra tests for lost mail stay within what is left', () => {
   const forward_load = loadOf(1078, 1200)
   const existing = { others: [], probes: [], relay_loads: [], later: { all: 0, of_customer: 0 } }
-  const candidates = [{ customer_id: 'c', use, is_relayed: false }]
+  const candidates = [{ customer_id: 'c', use, is_relayed: false, able: 1 }]
   expect([
     quickPeriodsS(candidates, existing),
     quickPeriodsS(candidates, { ...existing, forward_load }),

@@ -1,4 +1,3 @@
-import { isService } from '../../../../common/monitor-types/kinds.ts'
 import type { Monitor } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
 import { monitorHref } from '../../links.ts'
@@ -27,29 +26,6 @@ export function MonitorActions({ monitor }: { monitor: Monitor }) {
         </a>
       )}
     </div>
-  )
-}
-
-export function SwitchToQuick({ monitor: { id, kind, follow_up, daily_budget } }: { monitor: Monitor }) {
-  const { api, mayAct, dispatch } = useSession()
-  const [doing, start] = useAction(async () => {
-    const changed = await api.send('PATCH', apiUrl('/monitors/:id', { id }), { preset: 'quick' })
-    dispatch({ type: 'monitors_loaded', monitors: [changed] })
-  })
-  if (!mayAct || isService(kind) || follow_up || daily_budget) return null
-  return (
-    <>
-      <button
-        type="button"
-        class="button"
-        title="Alert sooner, with follow-up tests and possibly a shorter interval"
-        aria-disabled={doing.state === 'busy'}
-        onClick={start}
-      >
-        Switch to Quick
-      </button>
-      <ActionError of={[doing]} />
-    </>
   )
 }
 

@@ -34,9 +34,10 @@ import { ForwardPanel, needsForward } from './forward-panel.tsx'
 import { LegsPanel } from './legs.tsx'
 import { RoutesPanel } from './mail-routes.tsx'
 import { MaintenanceBadge, MaintenancePanel } from './maintenance.tsx'
-import { MonitorActions, SwitchToQuick } from './monitor-actions.tsx'
+import { MonitorActions } from './monitor-actions.tsx'
 import { MonitorChart } from './monitor-chart.tsx'
 import { MonitorFigures } from './monitor-figures.tsx'
+import { QuickOffer } from './quick-offer.tsx'
 import { ResponderPanel } from './responder-panel.tsx'
 import { ResultsTable } from './results-table.tsx'
 import { SendingAddressesPanel } from './sending-addresses.tsx'
@@ -107,12 +108,13 @@ function AlertsTab({ monitor }: { monitor: Monitor }) {
   const caution = relayCaution(monitor)
   return (
     <>
-      <Panel title="Time to alert" tools={<SwitchToQuick monitor={monitor} />}>
+      <Panel title="Time to alert">
         <p>
           {timeToAlertSentence(monitor)}
           {monitor.detection_bound_now_s !== null && <span class="fact-note">{timeToAlertExceptions}</span>}
           {caution !== null && <span class="fact-note">{caution}</span>}
         </p>
+        <QuickOffer monitor={monitor} />
       </Panel>
       <DrillPanel monitor={monitor} />
       <div class="halves">
