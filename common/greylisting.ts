@@ -7,6 +7,10 @@ const serverError = /^452\b|\b4\.(3\.[015]|4\.\d|2\.2)\b|Unexpected failure|Loca
 /** What Postfix says when a milter does not answer. A milter that greylists has its own text. */
 const deadMilter = /\b4\.7\.1 Service unavailable - try again later/i
 
+/** The response blames the server itself, and not the recipient's mailbox. */
+export const isServerError = (response: string): boolean =>
+  (serverError.test(response) || deadMilter.test(response)) && !/\b4\.[12]\.\d|quota|mailbox/i.test(response)
+
 export const namesGreylisting = (response: string): boolean => /gr[ae]y.?list/i.test(response)
 
 /** A server normally greylists only once it knows the recipient. */

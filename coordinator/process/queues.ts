@@ -5,6 +5,7 @@ import { mailboxQueue } from '../flow/aggregate-reports/mailbox/read-mailbox.ts'
 import { reportReviewQueue } from '../flow/aggregate-reports/review.ts'
 import { alertingQueue } from '../flow/alerting/alerting-queue.ts'
 import { domainQueue } from '../flow/domains/order-checks.ts'
+import { earlyTestQueue, signQueue } from '../flow/early-tests/early-tests.ts'
 import { assignmentQueue } from '../flow/fleet/assign.ts'
 import type { HeavyWork } from '../flow/heavy-work.ts'
 import { rollupQueue, staleRollupQueue } from '../flow/history/history.ts'
@@ -48,6 +49,8 @@ export const declareQueues = (context: QueueContext): Queue[] => [
   receiptQueue(),
   stepRetryQueue(context),
   diagnosisQueue(context),
+  signQueue(context),
+  earlyTestQueue(),
   routeCheckQueue(),
   pauseQueue(),
   serverWindowQueue(),

@@ -439,6 +439,24 @@ alter table drills enable row level security, force row level security;
 create policy customer on drills using (customer_matches(customer_id));
 grant select, insert, update on drills to mailscout_app;
 
+create table early_tests (
+  customer_id uuid not null,
+  monitor_id uuid not null,
+  server text not null,
+  sign_at timestamptz not null,
+  due_at timestamptz,
+  decided_at timestamptz,
+  spent_until timestamptz not null default now(),
+  primary key (customer_id, monitor_id),
+  foreign key (customer_id, monitor_id) references monitors(customer_id, id)
+);
+create index early_tests_decided on early_tests (customer_id, decided_at) where decided_at is not null;
+create index early_tests_due on early_tests (due_at) where due_at is not null;
+alter table early_tests enable row level security, force row level security;
+create policy customer on early_tests using (customer_matches(customer_id))
+  with check (customer_matches(customer_id));
+grant select, insert, update, delete on early_tests to mailscout_app;
+
 create table erasures (
   id uuid primary key,
   customer_id uuid not null references customers(id),
@@ -1734,6 +1752,15 @@ create table sign_in_rules (
   seed text not null
 );
 grant select, update on sign_in_rules to mailscout_app;
+
+create table signs (
+  key text primary key,
+  sign jsonb not null,
+  due_at timestamptz not null default now(),
+  is_handled boolean not null default false
+);
+create index signs_due on signs (due_at);
+grant select, insert, update, delete on signs to mailscout_app;
 
 create table silent_monitors (
   customer_id uuid not null,

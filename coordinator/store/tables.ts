@@ -280,6 +280,15 @@ export type Tables = {
     ending: 'acknowledged' | 'stopped' | null
     ended_by: string | null
   }
+  early_tests: {
+    customer_id: string
+    monitor_id: string
+    server: string
+    sign_at: number
+    due_at: number | null
+    decided_at: number | null
+    spent_until: number
+  }
   erasures: {
     id: string
     customer_id: string
@@ -1114,6 +1123,12 @@ export type Tables = {
   sign_in_rules: {
     require_second_factor: boolean
     seed: string
+  }
+  signs: {
+    key: string
+    sign: unknown
+    due_at: number
+    is_handled: boolean
   }
   silent_monitors: {
     customer_id: string

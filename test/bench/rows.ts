@@ -24,6 +24,7 @@ import { benchServeIdle } from './serve-idle.ts'
 import { benchServeMemory } from './serve-memory.ts'
 import { serviceBenches } from './services.ts'
 import { benchStatusPage } from './status-page.ts'
+import { benchKnowSooner } from './unattended/know-sooner.ts'
 import { benchSoak } from './unattended/soak.ts'
 import { worstDayBenches } from './unattended/worst-day.ts'
 import { benchYear } from './unattended/year.ts'
@@ -62,6 +63,11 @@ export const usual: Record<string, Bench> = {
   ...serviceBenches,
 }
 
-/** Each takes from 20 to 90 minutes, mostly waiting for real timers. */
-export const onlyWhenNamed: Record<string, Bench> = { soak: benchSoak, year: benchYear, ...worstDayBenches }
+/** Each takes from 15 to 90 minutes, mostly waiting for real timers. */
+export const onlyWhenNamed: Record<string, Bench> = {
+  soak: benchSoak,
+  year: benchYear,
+  'know-sooner': benchKnowSooner,
+  ...worstDayBenches,
+}
 export const benches = { ...usual, ...onlyWhenNamed }

@@ -134,7 +134,7 @@ export const alertingMutants: Mutant[] = [
     [
       'updates-not-batched',
       'alerting/updates',
-      'is_update && !replacesQueued ? nextUpdateMs(members) : 0',
+      'is_update && !replacesQueued ? nextUpdateMs(members, earlyTestsMs) : 0',
       '0',
       'Updates are spaced.',
     ],

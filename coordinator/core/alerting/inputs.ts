@@ -129,6 +129,8 @@ export type Subject = Groupable & {
   policy: Policy | null
   /** A policy of the operator's team applies too. */
   has_team: boolean
+  /** When the customer's latest early tests will have been evaluated. */
+  early_tests_ms?: number | null
   windows: readonly MaintenanceWindow[]
   /** `ended_ms`: the end of the last window, if it was recent. */
   maintenance: { current: Maintenance | null; ended_ms: number | null }

@@ -14,6 +14,8 @@ import type { Escalated } from './steps.ts'
 import { alertAbout } from './wording.ts'
 
 const firstUpdateMs = 2 * minuteMs
+/** Early tests that began together are evaluated within this time after their short timeout. */
+export const gatherMs = 4000
 /** Equal to the default test interval during an incident, so most recoveries fit into one update. */
 export const updateEveryMs = 5 * minuteMs
 
@@ -88,7 +90,9 @@ function nextMessage(
   if (dueByKind.size === 0) return null
   const down = members.filter(isDown)
   const is_update = down.some(({ entries }) => believesDown(entries))
-  const spacedMs = is_update && !replacesQueued ? nextUpdateMs(members) : 0
+  const earlyTestsMs = down.reduce((ms, { subject }) => Math.max(ms, subject.early_tests_ms ?? 0), 0)
+  const spacedMs = is_update && !replacesQueued ? nextUpdateMs(members, earlyTestsMs) : 0
+  const gatheredMs = earlyTestsMs - out.nowMs <= gatherMs ? earlyTestsMs : 0
   const recoveries = dueByKind.get('resolved') ?? []
   const missed = missedDuring(recoveries, dueByKind.get('past') ?? [])
   dueByKind.set('resolved', [...recoveries, ...missed])
@@ -98,7 +102,7 @@ function nextMessage(
   const recoveryMs = down.length === 0 ? delaysSettledMs(members) : Math.max(spacedMs, settledMs)
   const dueMs: [NotificationKind, number][] = [
     // A single outage follows the timing of its policy, without the spacing of updates.
-    ['down', down.length <= 1 ? 0 : spacedMs],
+    ['down', Math.max(gatheredMs, down.length <= 1 ? 0 : spacedMs)],
     ['resolved', replacesQueued ? 0 : recoveryMs],
     ['past', spacedMs],
     ['reminder', spacedMs],
@@ -197,14 +201,15 @@ function withoutSuperseded(members: readonly Member[]): Member[] {
   )
 }
 
-function nextUpdateMs(members: readonly Member[]): number {
+/** If early tests are under way, the first update follows their results, so that it is the only one. */
+function nextUpdateMs(members: readonly Member[], earlyTestsMs: number): number {
   let dueMs = 0
   for (const entry of members.flatMap(({ entries }) => entries)) {
     if (entry.kind === 'acknowledged' || entry.kind === 'diagnosis' || !mayHaveArrived(entry)) continue
-    dueMs = Math.max(
-      dueMs,
-      (entry.sent_ms ?? entry.written_ms) + (entry.is_update ? updateEveryMs : firstUpdateMs),
-    )
+    const sentMs = entry.sent_ms ?? entry.written_ms
+    const awaitsTests = earlyTestsMs > sentMs && earlyTestsMs <= sentMs + updateEveryMs
+    const firstMs = awaitsTests ? earlyTestsMs : sentMs + firstUpdateMs
+    dueMs = Math.max(dueMs, entry.is_update ? sentMs + updateEveryMs : firstMs)
   }
   return dueMs
 }

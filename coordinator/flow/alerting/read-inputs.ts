@@ -103,6 +103,7 @@ export async function readInputs(
       is_edited: edited.has(row.customer_id) || progress.missed_edit === true,
       policy: policyOf.get(row.policy_id ?? '') ?? null,
       has_team: row.has_team,
+      early_tests_ms: row.is_warning ? null : row.early_tests_ms,
     }
     if (!row.is_warning)
       return [{ ...common, ...incidentFactsOf(row), warning: null, acknowledged: acknowledgementOf(row) }]

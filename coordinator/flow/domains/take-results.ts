@@ -28,11 +28,11 @@ import {
   saveDomain,
   saveLink,
 } from '../../store/domains/results.ts'
+import { noteSigns } from '../../store/early-tests/signs.ts'
 import { markUnlinked } from '../../store/registrations/links.ts'
 import { expediteLookUps } from '../../store/registrations/look-ups.ts'
 import { requestReview } from '../../store/warnings/reviews.ts'
 import type { DatabaseContext } from '../context.ts'
-import { testEarly } from '../monitors/follow-ups.ts'
 
 /** Undefined if the probe is not among the locations, because the monitor may have been reassigned. */
 function observerAmong(probeId: string, { locations, now_ms }: Omit<Observer, 'by'>): Observer | undefined {
@@ -64,9 +64,9 @@ export async function takeDomainResults(
       domain,
       changes.map((change) => ({ ...change, id: uuidv7(runtime) })),
     )
-    const { customer_id, id: domain_id } = domain
+    const { customer_id, id } = domain
     if (customer_id !== null && changes.some(({ kind }) => kind === 'mx'))
-      await testEarly({ sql, runtime }, { customer_id, domain_id })
+      await noteSigns(sql, [{ kind: 'domain', id }])
     if (!isDeepStrictEqual(mxOf(domain.records), mxOf(records))) await markUnlinked(sql, domain.id)
     // A hold first shows as missing records.
     if (mxOf(domain.records).length > 0 && mxOf(records).length === 0) await expediteLookUps(sql, domain.id)

@@ -5,20 +5,23 @@
  */
 
 import { sendsMail } from '../../../common/monitor-types/kinds.ts'
+import { type Sign, signOfOutage } from '../../core/early-tests/signs.ts'
 import { evaluate, isSteadilyUp } from '../../core/evaluation/evaluate.ts'
 import type { Evaluation, MonitorState, VoteView } from '../../core/evaluation/evidence.ts'
 import { expectedFailures } from '../../core/evaluation/expected-failures.ts'
 import { steadilyDownUntilMs } from '../../core/evaluation/long-outage.ts'
 import { isPass } from '../../core/evaluation/verdict.ts'
+import { causeFactsOf } from '../../core/incidents/cause.ts'
 import { hasPassAfterRejection } from '../../core/loss/rejections.ts'
 import { type FailingLocations, followFailingLocations } from '../../core/monitors/failing-locations.ts'
 import { announce, announceAll } from '../../store/db/announce.ts'
 import type { OfMonitor } from '../../store/db/batch.ts'
+import { noteSigns, readOutages } from '../../store/early-tests/signs.ts'
 import { reassignStalled } from '../../store/fleet/assignments.ts'
 import { readMonitors, type SavedEvaluation, saveEvaluations } from '../../store/incidents/evaluation.ts'
 import { loadEvidence, type WithEvidence } from '../../store/incidents/evidence.ts'
 import type { Transaction } from '../context.ts'
-import { learnOverdue, testEarly } from '../monitors/follow-ups.ts'
+import { learnOverdue } from '../monitors/follow-ups.ts'
 import { applyEffects } from './effects.ts'
 import { followCauses } from './follow-causes.ts'
 import { noteLateReturns } from './late-returns.ts'
@@ -71,11 +74,26 @@ export async function evaluateMonitors(tx: Transaction, claimed: readonly OfMoni
     sql,
     all.filter(showsReplyTimes).map(({ monitor }) => monitor),
   )
-  const mail_system_ids = all
-    .filter(serviceBeginsToFail)
-    .flatMap(({ monitor }) => monitor.mail_system_id ?? [])
-  if (mail_system_ids.length > 0) await testEarly(tx, { mail_system_ids })
+  await noteSigns(sql, await findSigns(tx, all, incidentOf))
   await announceDecisions(tx, all.filter(looksDifferent))
+}
+
+async function findSigns(
+  { sql }: Transaction,
+  all: readonly Evaluated[],
+  incidentOf: (monitor: Evaluated['monitor']) => string | null,
+): Promise<Sign[]> {
+  const systemIds = all.filter(serviceBeginsToFail).flatMap(({ monitor }) => monitor.mail_system_id ?? [])
+  const confirmedIds = all
+    .filter(
+      ({ monitor, state }) => state.incident?.kind === 'down' && monitor.state.incident?.kind !== 'down',
+    )
+    .flatMap(({ monitor }) => incidentOf(monitor) ?? [])
+  const outages = confirmedIds.length === 0 ? [] : await readOutages(sql, confirmedIds)
+  return [
+    ...systemIds.map((id): Sign => ({ kind: 'mail_system', id })),
+    ...outages.flatMap((outage) => signOfOutage(outage, causeFactsOf(outage.cause)) ?? []),
+  ]
 }
 
 async function reviewPlacement({ sql }: Transaction, all: readonly Evaluated[]): Promise<void> {

@@ -1,17 +1,9 @@
-/** The coordinator's part of follow-up tests: it learns when a reply is overdue, and starts tests early. */
-import { minuteMs } from '../../../common/durations.ts'
-import type { Runtime } from '../../../common/runtime.ts'
+/** The coordinator's part of follow-up tests: it learns when a reply is overdue. */
 import { overdueSOf } from '../../core/monitors/reply-history.ts'
 import { announce, announceAll } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { ClaimedMonitor } from '../../store/incidents/evaluation.ts'
-import {
-  listRestedLocations,
-  type Related,
-  readReplyHistories,
-  saveOverdue,
-} from '../../store/monitors/follow-ups.ts'
-import { requestTests } from './request-tests.ts'
+import { readReplyHistories, saveOverdue } from '../../store/monitors/follow-ups.ts'
 
 export async function learnOverdue(sql: Sql, monitors: readonly ClaimedMonitor[]): Promise<void> {
   const historyOf = await readReplyHistories(sql, monitors)
@@ -28,10 +20,3 @@ export async function learnOverdue(sql: Sql, monitors: readonly ClaimedMonitor[]
     saved.map((monitor) => ({ kind: 'monitor', ...monitor })),
   )
 }
-
-/** A service check that flaps must not use up a mailbox's quota. */
-const restMs = 10 * minuteMs
-
-/** Starts tests now, after a sign of trouble that the next scheduled test would reveal only later. */
-export const testEarly = async (tx: { sql: Sql; runtime: Runtime }, related: Related): Promise<void> =>
-  requestTests(tx, 'confirm', await listRestedLocations(tx.sql, related, restMs))

@@ -11,6 +11,7 @@ import { awaitedUntilMs, canRecheck, isWrittenLate, recheckedMax } from '../../c
 import { sharedCauseOf } from '../../core/warnings/shared-cause.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
+import { lockRestedLocations } from '../../store/early-tests/early-tests.ts'
 import { type ClaimedNotification, releaseUnsent } from '../../store/notifications/outbox.ts'
 import {
   isOpeningCancelled,
@@ -22,7 +23,7 @@ import {
 } from '../../store/warnings/outage-hold.ts'
 import { askedMsOf, forgetAsked, markAsked } from '../../store/warnings/recheck.ts'
 import { type DatabaseContext, inTransaction } from '../context.ts'
-import { testEarly } from '../monitors/follow-ups.ts'
+import { requestTests } from '../monitors/request-tests.ts'
 import { askForChecks, withEvidence } from '../warnings/recheck.ts'
 
 /**
@@ -78,7 +79,8 @@ export async function recordHold(
   }
   const hasAsked = askedMsOf(notification) !== null
   await inTransaction(context, async (tx) => {
-    for (const { customer_id, id } of toTest) await testEarly(tx, { customer_id, monitor_id: id })
+    const monitors = toTest.map(({ customer_id, id }) => ({ customer_id, monitor_id: id }))
+    if (monitors.length > 0) await requestTests(tx, 'confirm', await lockRestedLocations(tx.sql, monitors))
     if (toConfirm && !hasAsked && (await markAsked(tx.sql, notification))) await askForChecks(tx, toConfirm)
     if (!toConfirm && hasAsked) await forgetAsked(tx.sql, notification)
     await releaseUnsent(tx.sql, notification, context.coordinatorId, release)

@@ -1,5 +1,7 @@
 import type { ServerReport } from '../../../common/wire/server-report.ts'
+import { signOfReport } from '../../core/early-tests/signs.ts'
 import { withRetry } from '../../store/db/retry.ts'
+import { noteSigns } from '../../store/early-tests/signs.ts'
 import { diagnoseWithReporter } from '../../store/incidents/diagnoses.ts'
 import { saveReportedTests } from '../../store/incidents/reported-tests.ts'
 import { saveQueueSample } from '../../store/reporters/queue-history.ts'
@@ -17,7 +19,9 @@ export function takeReport(
     database.system.begin(async (sql) => {
       const saved = await saveServerState(sql, reporterId, state, host)
       if (saved === undefined) return false
-      if (saved.is_first) await diagnoseWithReporter(sql, reporterId)
+      if (saved.before === null) await diagnoseWithReporter(sql, reporterId)
+      const sign = signOfReport(reporterId, state, saved.before)
+      if (sign !== undefined) await noteSigns(sql, [sign])
       if (state.queue !== null) await saveQueueSample(sql, reporterId, state.queue)
       if (tests.length > 0) {
         await saveReportedTests(sql, reporterId, tests)

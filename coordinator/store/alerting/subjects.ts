@@ -97,6 +97,7 @@ type EscalationRow = Groupable &
     policy_id: string | null
     has_team: boolean
     has_own_policy: boolean
+    early_tests_ms: number | null
     shows_acknowledged: boolean
   }
 
@@ -112,6 +113,7 @@ export function readSubjects(sql: Sql, ownerId: string, ids: readonly string[]):
       e.progress, e.held, e.acknowledged_at as acknowledged_ms, e.acknowledged_by, e.acknowledged_contact_id,
       ${policyIdOf(sql)} as policy_id, ${teamPolicyOf(sql)} is not null as has_team,
       m.escalation_policy_id is not null as has_own_policy,
+      (select max(decided_at) from early_tests where customer_id = e.customer_id) as early_tests_ms,
       i.kind as status, i.code, ${causeOf(sql, ownerId === teamId)} as cause, i.vantages as votes,
       i.flapping, i.closed,
       i.since_at as since_ms, i.opened_at as opened_ms, i.down_at as down_ms,

@@ -173,12 +173,13 @@ export async function insertJobs(
   jobs: NewJob[],
   cause: JobCause,
   expiresInMs: number,
+  causeForBudget = cause,
 ): Promise<NewJob[]> {
   // Few monitors have a budget, so this is usually the only statement.
   const written = await writeJobs(sql, jobs, { cause, expiresInMs, areGranted: false })
   const others = jobs.filter(({ id }) => !written.has(id))
   if (others.length === 0) return jobs
-  const granted = await grantRequests(sql, others, cause)
+  const granted = await grantRequests(sql, others, causeForBudget)
   await writeJobs(sql, granted, { cause, expiresInMs, areGranted: true })
   return [...jobs.filter(({ id }) => written.has(id)), ...granted]
 }

@@ -1,4 +1,4 @@
-/** The reply history of monitors with follow-up tests, and which of them can be tested early. */
+/** The reply history of monitors with follow-up tests. */
 import { type Reply, type ReplyHistory, repliesRead } from '../../core/monitors/reply-history.ts'
 import { monitorOfRow, monitorTable, type OfMonitor, rowsFor } from '../db/batch.ts'
 import type { Part, Sql } from '../db/connection.ts'
@@ -64,47 +64,3 @@ export const saveOverdue = (sql: Sql, monitors: readonly (OfMonitor & { overdue_
       select id from monitors where customer_id = w.customer_id and id = w.monitor_id
       for no key update skip locked) free
     where m.id = free.id returning m.customer_id, m.id`
-
-/** The Quick monitors of these mail systems, or of a domain and its mail systems; or any one monitor. */
-export type Related =
-  | { mail_system_ids: string[] }
-  | { customer_id: string; domain_id: string }
-  | { customer_id: string; monitor_id: string }
-
-/** A condition on the monitor `m`, and the keys to lock. */
-function selectRelated(sql: Sql, related: Related) {
-  if ('mail_system_ids' in related) {
-    const isRelated = sql`m.follow_up and (m.customer_id, m.mail_system_id) in (
-      select customer_id, id from mail_systems where id = any(${related.mail_system_ids}::uuid[]))`
-    return { isRelated, keys: related.mail_system_ids }
-  }
-  const isOwn = sql`m.customer_id = ${related.customer_id}`
-  if ('monitor_id' in related)
-    return { isRelated: sql`${isOwn} and m.id = ${related.monitor_id}`, keys: [related.monitor_id] }
-  const ofDomain = () => sql`
-    from domain_monitors d join monitors o on o.customer_id = d.customer_id and o.id = d.monitor_id
-    where d.domain_id = ${related.domain_id}`
-  const isRelated = sql`${isOwn} and m.follow_up
-    and (m.id in (select o.id ${ofDomain()}) or m.mail_system_id in (select o.mail_system_id ${ofDomain()}))`
-  return { isRelated, keys: [related.domain_id] }
-}
-
-/** The locations of healthy related monitors that were not asked for a confirmation within `restMs`. */
-export async function listRestedLocations(sql: Sql, related: Related, restMs: number) {
-  const { isRelated, keys } = selectRelated(sql, related)
-  // Several checks of one server fail at the same time, and the others must see the first one's requests.
-  // The keys are sorted, so that two batches cannot deadlock.
-  await sql`
-    select pg_advisory_xact_lock(hashtext('early tests'), hashtext(key))
-    from unnest(${keys.toSorted()}::text[]) key`
-  return await sql<{ customer_id: string; monitor_id: string; probe_id: string }[]>`
-    select a.customer_id, a.monitor_id, a.probe_id from monitors m
-    join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
-    join assignments a on a.customer_id = m.customer_id and a.monitor_id = m.id and a.withdrawn_at is null
-      and a.last_slot is null
-    where ${isRelated} and m.pause is null
-      and s.decision in ('up', 'slow') and not exists (
-        select from jobs j where j.probe_id = a.probe_id and j.monitor_id = m.id and j.cause = 'confirm'
-          and ${ofTarget(sql, sql`j`, sql`m.target_generation`)}
-          and j.created_at > now() - ${restMs} * interval '1 ms')`
-}

@@ -6,11 +6,11 @@ export const reportedTestsMax = 20_000
 
 /** Locks the reporter until the commit. Undefined if it has been revoked meanwhile. */
 export async function saveServerState(sql: Sql, id: string, state: ServerState, host: string | null = null) {
-  const [saved] = await sql<{ is_first: boolean }[]>`
-    with before as (select state is null as is_first from reporters where id = ${id})
+  const [saved] = await sql<{ before: ServerState | null }[]>`
+    with before as (select state from reporters where id = ${id})
     update reporters set state = ${sql.json(state)}, reported_at = now(), review_at = now(),
       reported_host = ${host}
-    where id = ${id} and revoked_at is null returning (select is_first from before)`
+    where id = ${id} and revoked_at is null returning (select state from before) as before`
   return saved
 }
 

@@ -18,8 +18,7 @@ import { type Customer, type Installation, keywordsOf, startInstallation } from 
 const customerCount = sized(80, 2)
 const domainsPerCustomer = sized(25, 2)
 const domainCount = customerCount * domainsPerCustomer
-/** What the preset Quick gives a monitor with three locations. Onboarding takes only settings. */
-const quick = { follow_up: true, period_s: 1200 }
+const quick = { preset: 'quick' }
 const timing = sized<object>(quick, { period_s: 20, timeout_s: 10, slow_s: 8, retest_wait_s: 2 })
 /** After the last recovery, for tests that were caught in the backlog to show their effect. */
 const afterwardsMs = sized(4 * minuteMs, 0)
@@ -112,7 +111,7 @@ async function measure(lab: Lab, row: string, fail: Failure): Promise<Row[]> {
 }
 
 /** For every domain, with the command that the dashboard shows. */
-async function installResponder(api: Api, server: Server): Promise<void> {
+export async function installResponder(api: Api, server: Server): Promise<void> {
   const monitor = { name: 'first', kind: 'roundtrip', target: { address: 'scout@customer1.test' } }
   const { id } = await api.post<Monitor>('/v1/monitors', { ...monitor, customer_id: ownCustomerId })
   const guide = `/v1/monitors/${id}/responder?system=postfix&every_domain=true`

@@ -291,7 +291,8 @@ const deletedWithTheCustomer = `accounts aggregate_reports contact_methods conta
   report_days report_domains schedules status_pages status_updates`
 const withoutCustomersNames = `branding erasures fleet probe_certificates probe_figures probe_hours probe_mail
   probe_requests probes rdap_bootstrap rdap_servers reference_answers report_mailbox restores root_keys
-  schema_migrations service_levels settings sign_in_attempts sign_in_links sign_in_rules sms_replies`
+  schema_migrations service_levels settings sign_in_attempts sign_in_links sign_in_rules signs sms_replies
+  early_tests`
 
 test('no table with texts is forgotten', async () => {
   const rows = await phones.api.admin`

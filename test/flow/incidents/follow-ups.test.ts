@@ -4,6 +4,7 @@ import type { MonitorSettings } from '../../../coordinator/contract/monitors/mon
 import { takeDomainResults } from '../../../coordinator/flow/domains/take-results.ts'
 import { readJobsToSend } from '../../../coordinator/store/fleet/probe-link.ts'
 import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
+import { testEarly } from '../../support/coordinator/queues.ts'
 import { newId, type ResultSpec, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
@@ -78,7 +79,7 @@ test.each<[string, Partial<ResultSpec>, number]>([
   expect(body).toMatchObject({ overdue_s, generation: overdue_s === 30 ? 1 : 2 })
 })
 
-test('a service check that fails starts the Quick round trips of its mail system, once', async () => {
+test('a service check that fails starts the round trips of its mail system, once', async () => {
   const mail = await quick(['eu', 'us', 'ap'])
   const beside = { beside: mail }
   const classic = await WatchedMonitor.create(api, beside)
@@ -98,16 +99,15 @@ test('a service check that fails starts the Quick round trips of its mail system
   const failure = { outcome: 'unreachable', cause: 'open', agoS: 2, tookS: 1 } as const
   for (const check of checks) await check.report('eu', [failure], { controls: [] })
   await mail.evaluate()
+  await testEarly(mail.context)
   expect(await mail.askedRegions(), "the failure may be the probe's own").toEqual([])
   await mail.report('eu', [])
   await mail.evaluate()
-  expect([(await mail.askedRegions()).toSorted(), await classic.askedRegions()]).toEqual([
-    ['ap', 'eu', 'us'],
-    [],
-  ])
+  await testEarly(mail.context)
+  for (const monitor of [mail, classic]) expect(await monitor.askedRegions()).toEqual(['ap', 'eu', 'us'])
 })
 
-test('a changed MX record starts the Quick round trips too', async () => {
+test('a changed MX record starts the round trips too', async () => {
   const monitor = await quick()
   const [domain] = await api.admin<{ id: string }[]>`select id from domains`
   await api.admin`update probes set capabilities = '{deliverability}'`
@@ -116,7 +116,7 @@ test('a changed MX record starts the Quick round trips too', async () => {
       domain_id: domain?.id ?? '',
       results: [],
       records: [{ kind: 'mx', name: 'customer.example', values: [`10 ${mx}`] }],
-    })
+    }).then(() => testEarly(monitor.context))
   await report('old.customer.example')
   await report('old.customer.example')
   expect(await monitor.askedRegions()).toEqual([])

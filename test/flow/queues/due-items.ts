@@ -98,6 +98,17 @@ export const addItemTo: Record<string, AddItem> = {
     await sql`update incidents set diagnose_at = now() where id = ${await addIncident(sql, monitor)}`
     return ofMonitor(monitor, 'Diagnosis', name)
   },
+  async signs(sql, monitor) {
+    const key = `mail_system ${monitor.id}`
+    await sql`insert into signs (key, sign) values (${key}, ${sql.json({ kind: 'mail_system', id: monitor.id })})`
+    return { row: `old.key = '${key}'`, name: 'Signs of trouble' }
+  },
+  async 'early tests'(sql, monitor, name) {
+    await sql`
+      insert into early_tests (customer_id, monitor_id, server, sign_at, due_at)
+      values (${monitor.customerId}, ${monitor.id}, '', now(), now())`
+    return ofMonitor(monitor, 'Early test', name)
+  },
   async surveys(sql, monitor, name) {
     await sql`
       insert into route_surveys (customer_id, monitor_id, due_at)

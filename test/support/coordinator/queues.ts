@@ -8,6 +8,7 @@ import { reportReviewQueue } from '../../../coordinator/flow/aggregate-reports/r
 import { alertingQueue } from '../../../coordinator/flow/alerting/alerting-queue.ts'
 import type { DatabaseContext } from '../../../coordinator/flow/context.ts'
 import { domainQueue } from '../../../coordinator/flow/domains/order-checks.ts'
+import { earlyTestQueue, signQueue } from '../../../coordinator/flow/early-tests/early-tests.ts'
 import { assignmentQueue } from '../../../coordinator/flow/fleet/assign.ts'
 import { rollupQueue, staleRollupQueue } from '../../../coordinator/flow/history/history.ts'
 import { evaluationQueue } from '../../../coordinator/flow/incidents/evaluation-queue.ts'
@@ -68,6 +69,7 @@ export const reviewAlertsNext = nextOf((context) => alertingQueue(withHeavyWork(
 export const evaluateNextReceipt = nextOf(receiptQueue)
 export const reviewDiagnoses = nextOf(diagnosisQueue)
 export const orderRouteChecks = nextOf(routeCheckQueue)
+export const testEarly = nextOf(signQueue, earlyTestQueue)
 export const resumeNext = nextOf(pauseQueue)
 export const reviewServerWindowNext = nextOf(serverWindowQueue)
 export const continueCustomerAction = nextOf(customerActionQueue)

@@ -277,9 +277,13 @@ export class WatchedMonitor {
   }
 
   /** Opens an incident: the first region loses two messages, and the others one each in a job. */
-  async goDown(regions = [...this.#probes.keys()], detail: TestResult['detail'] = {}): Promise<string> {
+  async goDown(
+    regions = [...this.#probes.keys()],
+    detail: TestResult['detail'] = {},
+    outcome: Outcome = 'timeout',
+  ): Promise<string> {
     const [first = '', ...others] = regions
-    const lost = { outcome: 'timeout', detail } as const
+    const lost = { outcome, detail }
     await this.report(first, [{ ...lost, agoS: sinceS }])
     await this.evaluate()
     await this.report(first, [{ ...lost, agoS: 600, cause: 'retest', attempt: 2 }])
