@@ -24,7 +24,7 @@ function previewPath(monitor: Monitor) {
 
 export function QuickOffer({ monitor }: { monitor: Monitor }) {
   const { api, mayAct, dispatch } = useSession()
-  const { id, kind, follow_up, daily_budget, period_s, detection_bound_s } = monitor
+  const { id, kind, follow_up, daily_budget, period_s, detection_bound_s, vantages, verdicts } = monitor
   const path = previewPath(monitor)
   const [preview] = useLoad(() => api.get(path), mayAct && !isService(kind) && !daily_budget ? path : null)
   const [doing, start] = useAction(async () => {
@@ -36,13 +36,16 @@ export function QuickOffer({ monitor }: { monitor: Monitor }) {
   if (boundS === null || boundS >= detection_bound_s || (follow_up && settings.period_s >= period_s))
     return null
   const before = seconds(Math.ceil(detection_bound_s))
+  // Both times assume that every location has a probe.
+  const opening =
+    vantages > 1 && verdicts.length < vantages ? `With all ${vantages} locations, alerts` : 'Alerts'
   return (
-    <p class="actions">
+    <p class="actions quick-offer">
       <button type="button" class="button" aria-disabled={doing.state === 'busy'} onClick={start}>
         {follow_up ? 'Test more often' : 'Switch to Quick'}
       </button>
       <span class="quiet action-note">
-        Alerts within {seconds(Math.ceil(boundS))} instead of {before}, with{' '}
+        {opening} within {seconds(Math.ceil(boundS))} instead of {before}, with{' '}
         {amount(Math.max(messages_per_day.received, messages_per_day.sent))} messages a day
       </span>
       <ActionError of={[doing]} />

@@ -1,0 +1,64 @@
+/** The offer of the preset Quick on a monitor's Alerts tab. Set SCREENSHOTS to a folder to save the pages. */
+import type { Browser } from 'playwright-core'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { webDirectory } from '../../scripts/build-web.ts'
+import { chromiumPath, launchChromium } from '../support/browser/chromium.ts'
+import { Person } from '../support/browser/person.ts'
+import { type Host, startHost } from '../support/clocked/host.ts'
+import { beginWithRegions } from '../support/clocked/regions.ts'
+
+let host: Host
+let browser: Browser
+let url: string
+
+async function openAlertsTab(timing: object, regions?: string[]) {
+  const roundTrip = { kind: 'roundtrip', target: { address: 'scout@mail.example' }, retest_wait_s: undefined }
+  const { story, path, monitor } = await beginWithRegions(host, roundTrip, regions)
+  await story.admin`update probes set capabilities = '{follow_ups}'`
+  await story.ask('PATCH', path, { vantages: 3, quorum: 2, ...timing })
+  await story.step(1)
+  const ann = await Person.atUrl(browser, url, process.env.SCREENSHOTS)
+  await ann.page.goto(`/#key=${host.api.operatorKey}`)
+  const previewed = ann.page.waitForResponse(/monitors\/preview/)
+  await ann.press('Mail', 'Alerts')
+  await (await previewed).finished()
+  return { ann, monitor, offer: ann.page.getByRole('button', { name: /Switch to Quick|Test more often/ }) }
+}
+
+describe.skipIf(chromiumPath === undefined)('the offer of Quick', () => {
+  beforeAll(async () => {
+    host = await startHost({ webRoot: webDirectory })
+    // The dashboard takes the time from this header.
+    host.api.app.server.prependListener('request', (_, response) =>
+      response.setHeader('date', new Date(host.now.wallMs).toUTCString()),
+    )
+    url = await host.api.app.listen({ host: '127.0.0.1', port: 0 })
+    browser = await launchChromium(chromiumPath ?? '')
+  })
+  afterAll(() => browser.close().finally(() => host.stop()))
+
+  test('lets a Quick monitor with a longer interval test more often, and then disappears', async () => {
+    const { ann, monitor, offer } = await openAlertsTab({ follow_up: true, period_s: 1200 })
+    await ann.see('Alerts within 9 min instead of 10 min 40 s, with 288 messages a day')
+    await ann.look('quick-offer')
+    await ann.press('Test more often')
+    await offer.waitFor({ state: 'detached' })
+    expect(await monitor()).toMatchObject({ period_s: 900, detection_bound_s: 540 })
+    expect(ann.faults).toEqual([])
+    await ann.page.close()
+  })
+
+  test('says that its times need all locations, if one has no probe', async () => {
+    const { ann } = await openAlertsTab({ follow_up: true, period_s: 1200 }, ['Frankfurt', 'Oregon'])
+    await ann.see(/^With all 3 locations, alerts within 6 min 30 s instead of 10 min 40 s/)
+    await ann.page.close()
+  })
+
+  test('is not made for a monitor whose own timings alert sooner', async () => {
+    const timing = { period_s: 60, open_period_s: 60, timeout_s: 30, slow_s: 20, retest_wait_s: 5 }
+    const { ann, offer } = await openAlertsTab(timing)
+    await ann.see('Time to alert')
+    expect(await offer.count()).toBe(0)
+    await ann.page.close()
+  })
+})
