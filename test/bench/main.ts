@@ -18,7 +18,7 @@ Without a ROW, it measures all the usual rows, which takes up to three hours.
   --tiny            only checks that the rows run, on very little data
   --keep            keeps the logs of a row that runs in a lab
   --statements      also lists the costliest SQL statements of an outage
-  --beside-release  also runs huge-outage on 0.5.0
+  --beside-release  also runs mass-outage and huge-outage on the last release
 
 The usual rows: ${Object.keys(usual).join(', ')}
 

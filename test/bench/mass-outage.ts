@@ -18,29 +18,47 @@ const waitSMax = 1800
 const assignedPerS = 750
 const sinceFailure = 'after the failure'
 
+/** The last release. */
+const release = '0.7'
+/** The same outage on that release doubles a row's time. */
+const isCompared = isTiny || process.argv.includes('--beside-release')
+
 const sizeOf = (monitors: number) => ({ monitors, customers: monitors / monitorsPerCustomer })
 
 /** When other customers' monitors fail, from the mass outage. The first does so while all is quiet. */
 const unrelatedS = sized([-35, 1, 3, 6, 10, 15], [-1, 1])
 
 /** `mass-outage`: each customer has its own server, so the alerts are held. */
-export const benchMassOutage = (): Promise<Row[]> =>
-  withScene(sizeOf(usualMonitors), async (scene) => {
-    const { failedMs, firstS, lastS, unrelated } = await failAll(scene, { others: unrelatedS })
-    const [idleS = 0, ...meanwhileS] = unrelated
-    const lastAlertMs = await awaitAlerts(scene)
-    const { since_at } = only(await scene.admin<{ since_at: number | null }[]>`select since_at from fleet`)
-    if (since_at === null) throw new Error('there was no mass-outage hold')
-    const heldCount = [...scene.alertedMs.values()].filter((atMs) => atMs >= since_at + holdMs).length
-    console.error('mass-outage:', { holdBeganS: (since_at - failedMs) / 1000, heldCount, idleS, meanwhileS })
-    await scene.printWork('until all are alerted')
-    return [
-      againstGoal('mass-outage-first', firstS, 40, 's', sinceFailure),
-      againstGoal('mass-outage-all', lastS, 60, 's', sinceFailure),
-      againstGoal('mass-outage-unrelated', Math.max(...meanwhileS) - idleS, 3, 's', 'later than while idle'),
-      againstGoal('mass-outage', (lastAlertMs - since_at - holdMs) / 1000, 60, 's', 'after the hold'),
-    ]
-  })
+export async function benchMassOutage(): Promise<Row[]> {
+  const size = sizeOf(usualMonitors)
+  const released = isCompared ? await withScene({ ...size, release }, failAndHold) : null
+  const { firstS, lastS, unrelatedDelayS, alertedS } = await withScene(size, failAndHold)
+  return [
+    ...(released ? [besideRelease('mass-outage-beside', lastS, released.lastS, 1, 's', release)] : []),
+    againstGoal('mass-outage-first', firstS, 40, 's', sinceFailure),
+    againstGoal('mass-outage-all', lastS, 60, 's', sinceFailure),
+    againstGoal('mass-outage-unrelated', unrelatedDelayS, 3, 's', 'later than while idle'),
+    againstGoal('mass-outage', alertedS, 60, 's', 'after the hold'),
+  ]
+}
+
+async function failAndHold(scene: Scene) {
+  const { failedMs, firstS, lastS, unrelated } = await failAll(scene, { others: unrelatedS })
+  const [idleS = 0, ...meanwhileS] = unrelated
+  const lastAlertMs = await awaitAlerts(scene)
+  const { since_at } = only(await scene.admin<{ since_at: number | null }[]>`select since_at from fleet`)
+  if (since_at === null) throw new Error('there was no mass-outage hold')
+  const heldCount = [...scene.alertedMs.values()].filter((atMs) => atMs >= since_at + holdMs).length
+  const figures = {
+    firstS,
+    lastS,
+    unrelatedDelayS: Math.max(...meanwhileS) - idleS,
+    alertedS: (lastAlertMs - since_at - holdMs) / 1000,
+  }
+  console.error('mass-outage:', { ...figures, holdBeganS: (since_at - failedMs) / 1000, heldCount })
+  await scene.printWork('until all are alerted')
+  return figures
+}
 
 /** The time from the first to the last confirmation varies by a factor of two. */
 const providerRuns = sized(3, 1)
@@ -63,13 +81,13 @@ export async function benchProviderOutage(): Promise<Row[]> {
   const alertsS: number[] = []
   let recoveredS = Number.NaN
   for (let run = 1; run <= providerRuns; run++) {
-    await withScene({ ...size, release: '0.6' }, (scene) => fail(scene, spansS.released))
+    await withScene({ ...size, release }, (scene) => fail(scene, spansS.released))
     await withScene(size, async (scene) => {
       alertsS.push(await fail(scene, spansS.ours))
       if (run === providerRuns) recoveredS = await recover(scene)
     })
   }
-  const span = besideRelease('provider-outage', median(spansS.ours), median(spansS.released), 0.5, 's', '0.6')
+  const span = besideRelease('provider-outage', median(spansS.ours), median(spansS.released), 1, 's', release)
   return [
     { ...span, runs: providerRuns },
     { ...againstGoal('provider-outage-alerts', median(alertsS), 75, 's', sinceFailure), runs: providerRuns },
@@ -89,25 +107,24 @@ async function recover(scene: Scene): Promise<number> {
   return (last_ms - recoveredMs) / 1000
 }
 
-/**
- * `huge-outage`: ten times as many as in `mass-outage`. The same outage on 0.5.0 doubles the time of this
- * longest row, so it runs only with `--beside-release`.
- */
+/** `huge-outage`: ten times as many as in `mass-outage`. */
 export async function benchHugeOutage(): Promise<Row[]> {
   const size = sizeOf(hugeMonitors)
-  const isCompared = isTiny || process.argv.includes('--beside-release')
-  const released = isCompared ? await withScene({ ...size, release: '0.5' }, failAll) : null
-  return await withScene(size, async (scene) => {
+  const fail = async (scene: Scene) => {
     const { firstS, lastS } = await failAll(scene)
     const waitsS = await awaitAlertWaits(scene)
-    console.error('huge-outage:', { firstS, lastS, released, medianWaitS: median(waitsS) })
+    const figures = { firstS, lastS, longestWaitS: Math.max(...waitsS), peakMb: scene.peakMb() }
+    console.error('huge-outage:', { ...figures, medianWaitS: median(waitsS) })
     await scene.printWork('until all are alerted')
-    return [
-      ...(released === null ? [] : [besideRelease('huge-outage', lastS, released.lastS, 1, 's')]),
-      againstGoal('huge-outage-alerts', Math.max(...waitsS), 60, 's', 'after the confirmation or the hold'),
-      againstGoal('huge-outage-memory', scene.peakMb(), 1000, 'MB', 'at the peak'),
-    ]
-  })
+    return figures
+  }
+  const released = isCompared ? await withScene({ ...size, release }, fail) : null
+  const { lastS, longestWaitS, peakMb } = await withScene(size, fail)
+  return [
+    ...(released ? [besideRelease('huge-outage', lastS, released.lastS, 1, 's', release)] : []),
+    againstGoal('huge-outage-alerts', longestWaitS, 60, 's', 'after the confirmation or the hold'),
+    againstGoal('huge-outage-memory', peakMb, 1000, 'MB', 'at the peak'),
+  ]
 }
 
 /**
