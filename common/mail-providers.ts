@@ -69,3 +69,7 @@ const providers: readonly Provider[] = [
 /** Pass the preferred MX: a backup MX says nothing about where the mailboxes are. */
 export const providerOf = (mxHost: string): Provider | undefined =>
   providers.find(({ mx }) => isWithin(mxHost, mx))
+
+/** Whether a provider receives mail there, or its users send or fetch it there. */
+export const isProviderHost = (name: string): boolean =>
+  providers.some(({ mx, endpoints }) => isWithin(name, mx) || endpoints?.some(({ host }) => host === name))

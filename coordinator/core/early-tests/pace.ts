@@ -11,7 +11,9 @@ export const turnMax = 25
 /** Every test would stay in that queue. The others wait for their schedule. */
 export const atStuckQueueMax = 25
 /** Later than this, a scheduled test is as good. */
-const horizonMs = 10 * minuteMs
+export const horizonMs = 10 * minuteMs
+/** A turn that is later than this is dropped, because all overdue turns would start at once. */
+export const lateMsMax = 30_000
 
 /** Each customer's first turn, then each one's second, and so on. Small turns first, to reach many soon. */
 function turnsOf(monitors: readonly Concerned[]): Concerned[][] {
@@ -34,9 +36,10 @@ export function paceTests(
     let due_ms = Math.max(nowMs, busyUntilMs.get(server) ?? 0)
     let room = atStuckQueueMax
     for (const turn of turnsOf(all)) {
-      room -= turn.filter(({ is_stuck }) => is_stuck).length
-      const wanted = turn.filter(({ is_stuck }) => !is_stuck || room >= 0)
       if (due_ms > nowMs + horizonMs) break
+      const stuck = turn.filter(({ is_stuck }) => is_stuck).slice(0, room)
+      room -= stuck.length
+      const wanted = [...turn.filter(({ is_stuck }) => !is_stuck), ...stuck]
       paced.push(...wanted.map((one) => ({ ...one, due_ms })))
       due_ms += wanted.length * perMonitorMs
     }

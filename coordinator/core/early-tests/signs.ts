@@ -1,10 +1,11 @@
 /** What suggests a failure before the next test shows it. A sign starts tests, and never votes. */
 import { isServerError } from '../../../common/greylisting.ts'
-import { providerOf } from '../../../common/mail-providers.ts'
+import { isProviderHost } from '../../../common/mail-providers.ts'
 import type { ServerState } from '../../../common/wire/server-report.ts'
 import type { CauseFacts } from '../incidents/cause-facts.ts'
 import type { Server } from '../monitors/servers.ts'
 import { providerDomains } from '../quotas/providers.ts'
+import { sendingServiceAt } from '../quotas/sending-services.ts'
 import { refusesMail } from '../reporters/spool.ts'
 
 /** `id` names what is in trouble. Signs with the same kind and id are one. */
@@ -21,18 +22,23 @@ export type Sign =
 /** Until here, a server knows nothing of the account or the recipient. */
 const openingStages = ['connect', 'banner', 'greeting', 'ehlo']
 
+/** RFC 3463: too many recipients, or a policy. Without such a status, 452 means a full disk. */
+const ofAccountLimit = /^452[ -]4\.[57]\./
+
 /** Mail that was accepted and never returned does not count: the address's responder may be at fault. */
 function isOfServer(cause: CauseFacts): boolean {
   // Behind a relay, the probe has asked the MX itself.
   const { code, stage = '', response = '' } = cause.finding?.source === 'mx' ? cause.finding.answer : cause
   if (cause.is_bounce) return false
   if (code === 'no_connection') return openingStages.includes(stage || 'connect')
-  if (code !== 'refused' && code !== 'deferred') return false
-  return openingStages.includes(stage) || (stage !== 'auth' && isServerError(response))
+  if (code !== 'refused' && code !== 'refuses_all' && code !== 'deferred') return false
+  if (openingStages.includes(stage)) return true
+  return stage !== 'auth' && isServerError(response) && !ofAccountLimit.test(response)
 }
 
 /** A large provider has many machines, and its outages reach only some of its customers. */
-const isLarge = (name: string): boolean => providerDomains.includes(name) || providerOf(name) !== undefined
+const isLarge = (name: string): boolean =>
+  providerDomains.includes(name) || isProviderHost(name) || sendingServiceAt(name) !== undefined
 
 export function signOfOutage({ server, server_name }: Server, cause: CauseFacts): Sign | undefined {
   const names = [server, server_name].filter((name) => name !== null)
@@ -51,11 +57,12 @@ const waitingMin = 10
 const isLocalHop =
   /\blocalhost\b|\b127\.\d+\.\d+\.\d+|\[::1\]|private\/|deferred transport|transport unavailable/i
 
-function turnsMailAway({ is_running, spool, problems, traffic }: ServerState): boolean {
-  const failing = problems.filter(
-    ({ part, age_s }) => age_s <= recentS && !(part === 'milter' && traffic?.open_filter),
-  )
-  return !is_running || (spool !== null && refusesMail(spool)) || failing.length > 0
+function failingParts({ is_running, spool, problems, traffic }: ServerState): Set<string> {
+  const parts = new Set<string>(problems.filter(({ age_s }) => age_s <= recentS).map(({ part }) => part))
+  if (traffic?.open_filter) parts.delete('milter')
+  if (spool !== null && refusesMail(spool)) parts.add('disk')
+  if (!is_running) parts.add('server')
+  return parts
 }
 
 const hasDeadHop = ({ queue }: ServerState): boolean =>
@@ -82,6 +89,9 @@ function keepsMail(state: ServerState, before: ServerState): boolean {
 /** Only a change is a sign, because a server may have a failing part that it does without. */
 export function signOfReport(id: string, state: ServerState, before: ServerState | null): Sign | undefined {
   if (before === null) return undefined
-  if (keepsMail(state, before)) return { kind: 'stuck_queue', id }
-  return turnsMailAway(state) && !turnsMailAway(before) ? { kind: 'reporter', id } : undefined
+  const failedBefore = failingParts(before)
+  const failing = [...failingParts(state)].filter((part) => !failedBefore.has(part))
+  // A transport is used only after the message has been accepted.
+  if (failing.includes('transport') || keepsMail(state, before)) return { kind: 'stuck_queue', id }
+  return failing.length > 0 ? { kind: 'reporter', id } : undefined
 }

@@ -37,7 +37,7 @@ function ofSpeed(coverage: Coverage): string | null {
   const interval = quick.period_s ? `, and period_s: ${quick.period_s} if sending limits allow` : ''
   return (
     `takes up to ${boundText(coverage)} to alert. ` +
-    `With Quick (follow_up: true${interval}), it would take up to ${boundText(quick)}.`
+    `With Quick's settings (follow_up: true${interval}), it would take up to ${boundText(quick)}.`
   )
 }
 

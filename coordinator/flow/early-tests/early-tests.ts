@@ -7,7 +7,7 @@ import { followUpTimes } from '../../../common/follow-up.ts'
 import { jobStartMsMax } from '../../../common/limits.ts'
 import { type Runtime, uuidv7 } from '../../../common/runtime.ts'
 import { gatherMs } from '../../core/alerting/updates.ts'
-import { paceTests } from '../../core/early-tests/pace.ts'
+import { horizonMs, paceTests } from '../../core/early-tests/pace.ts'
 import { announceAll } from '../../store/db/announce.ts'
 import {
   claimDueEarlyTests,
@@ -52,10 +52,12 @@ export function signQueue({ runtime }: { runtime: Runtime }): Queue<DueSign> {
 
 async function planTests({ sql }: Transaction, due: readonly DueSign[]): Promise<void> {
   const nowMs = due[0]?.now_ms ?? 0
-  const fresh = due.flatMap(({ sign, is_handled }) => (is_handled ? [] : sign))
-  for (const [kind, signs] of Map.groupBy(fresh, (sign) => sign.kind)) {
+  const fresh = due.filter(({ is_handled, due_ms }) => !is_handled && due_ms >= nowMs - horizonMs)
+  for (const [kind, ofKind] of Map.groupBy(fresh, ({ sign }) => sign.kind)) {
+    const signs = ofKind.map(({ sign }) => sign)
     const monitors = await listConcerned(sql, kind, signs, nowMs)
-    await queueEarlyTests(sql, paceTests(monitors, await readBusyServers(sql), nowMs))
+    const newestMs = Math.max(...ofKind.map(({ due_ms }) => due_ms))
+    await queueEarlyTests(sql, paceTests(monitors, await readBusyServers(sql), nowMs), newestMs)
   }
   const keys = due.map(({ key }) => key)
   await finishSigns(sql, keys, restMs)
@@ -86,11 +88,13 @@ async function orderTests({ sql, runtime }: Transaction, due: readonly DueEarlyT
   const wantedIds = new Set(wanted.map(({ id }) => id))
   await finishEarlyTests(
     sql,
-    due.map(({ customer_id, monitor_id, now_ms, ...timing }) => {
-      // A monitor that is being confirmed already needs no job, and is decided no later.
+    due.map(({ customer_id, monitor_id, now_ms, confirming_ms, ...timing }) => {
+      const was_ordered = orderedIds.has(monitor_id)
+      // A monitor that is being confirmed already gets no job, but its result is awaited too.
+      const beganMs = was_ordered ? now_ms : confirming_ms
       const times = wantedIds.has(monitor_id) ? followUpTimes(timing) : null
-      const decided_ms = times && now_ms + times.timeoutS * 1000 + gatherMs
-      return { customer_id, monitor_id, was_ordered: orderedIds.has(monitor_id), decided_ms }
+      const decided_ms = times && beganMs !== null ? beganMs + times.timeoutS * 1000 + gatherMs : null
+      return { customer_id, monitor_id, was_ordered, decided_ms }
     }),
   )
 }

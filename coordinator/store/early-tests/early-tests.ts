@@ -2,7 +2,7 @@
 import { hourMs, minuteMs } from '../../../common/durations.ts'
 import type { Timed } from '../../../common/follow-up.ts'
 import { relayPerHourDefault } from '../../../common/wire/relay-cap.ts'
-import type { Concerned } from '../../core/early-tests/pace.ts'
+import { type Concerned, lateMsMax } from '../../core/early-tests/pace.ts'
 import { monitorTable, type OfMonitor } from '../db/batch.ts'
 import type { Sql } from '../db/connection.ts'
 import { relayOf } from '../fleet/probes.ts'
@@ -14,15 +14,20 @@ import { monitorName } from '../queues/names.ts'
 
 /** A monitor that was asked for a confirmation this recently gets no early test. A sign rests as long. */
 export const restMs = 10 * minuteMs
-/** So a monitor gets six early tests a day, however often a sign comes and goes. */
+/** However often a sign comes, a monitor gets six early tests in a row, and then one in this time. */
 const costMs = 4 * hourMs
 const creditMs = 5 * costMs
 
-export async function queueEarlyTests(sql: Sql, tests: readonly (Concerned & { due_ms: number })[]) {
+export async function queueEarlyTests(
+  sql: Sql,
+  tests: readonly (Concerned & { due_ms: number })[],
+  signMs: number,
+) {
   if (tests.length === 0) return
   await sql`
     insert into early_tests as e (customer_id, monitor_id, server, sign_at, due_at)
-    select customer_id, monitor_id, server, now(), to_timestamp(due_ms / 1000)
+    select customer_id, monitor_id, server, to_timestamp(${signMs}::float8 / 1000),
+      to_timestamp(due_ms / 1000)
     from jsonb_to_recordset(${sql.json([...tests])})
       as t (customer_id uuid, monitor_id uuid, server text, due_ms float8)
     order by monitor_id
@@ -39,8 +44,19 @@ export const earlyTestsToOrder: DueRows = {
   nameOf: monitorName,
 }
 
-/** `is_wanted`: it has had no pass since the sign, and not too many early tests. */
-export type DueEarlyTest = OfMonitor & Timed & { is_wanted: boolean; now_ms: number }
+export type DueEarlyTest = OfMonitor &
+  Timed & {
+    /** It is on time, and the monitor has had no pass since the sign, and not too many early tests. */
+    is_wanted: boolean
+    /** When a confirmation that is under way began, at the latest. */
+    confirming_ms: number | null
+    now_ms: number
+  }
+
+/** For jobs `j` of `monitors m`. */
+const isRecentConfirmation = (sql: Sql) => sql`
+  j.monitor_id = m.id and j.cause = 'confirm' and ${ofTarget(sql, sql`j`, sql`m.target_generation`)}
+  and j.created_at > now() - ${restMs} * interval '1 ms'`
 
 export function claimDueEarlyTests(sql: Sql, { isDue }: Selection) {
   const monitor = { customer_id: sql`due.customer_id`, monitor_id: sql`due.monitor_id` }
@@ -48,8 +64,17 @@ export function claimDueEarlyTests(sql: Sql, { isDue }: Selection) {
   return sql<DueEarlyTest[]>`
     with due as (select * from early_tests e where ${isDue} order by due_at limit 500 for update skip locked)
     select due.customer_id, due.monitor_id, case when m.follow_up then m.overdue_s end as overdue_s, m.slow_s,
-      m.timeout_s, now() as now_ms, due.spent_until <= now() + ${creditMs} * interval '1 ms'
-        and not exists (select from ${resultsOfMonitor(sql, monitor, isPassSince)} r) as is_wanted
+      m.timeout_s, now() as now_ms,
+      due.due_at >= now() - ${lateMsMax} * interval '1 ms' and m.pause is null and m.deleted_at is null
+        and due.spent_until <= now() + ${creditMs} * interval '1 ms'
+        and not exists (select from ${resultsOfMonitor(sql, monitor, isPassSince)} r) as is_wanted,
+      coalesce((
+        select max(j.created_at) from assignments a join jobs j on j.probe_id = a.probe_id
+        where a.customer_id = m.customer_id and a.monitor_id = m.id and ${isRecentConfirmation(sql)}), (
+        -- A lone location confirms a failure without a job.
+        select now() from monitor_states s
+        where s.customer_id = m.customer_id and s.monitor_id = m.id and s.decision = 'suspected')
+      ) as confirming_ms
     from due join monitors m on m.customer_id = due.customer_id and m.id = due.monitor_id`
 }
 
@@ -57,7 +82,8 @@ type Finished = OfMonitor & { was_ordered: boolean; decided_ms: number | null }
 
 export async function finishEarlyTests(sql: Sql, tests: readonly Finished[]): Promise<void> {
   await sql`
-    update early_tests e set due_at = null, server = '', decided_at = to_timestamp(t.decided_ms / 1000),
+    update early_tests e set due_at = null, server = '',
+      decided_at = coalesce(to_timestamp(t.decided_ms / 1000), decided_at),
       spent_until = greatest(spent_until, now()) + t.was_ordered::int * ${costMs} * interval '1 ms'
     from jsonb_to_recordset(${sql.json([...tests])})
       as t (customer_id uuid, monitor_id uuid, was_ordered boolean, decided_ms float8)
@@ -80,9 +106,7 @@ export async function listRestedLocations(sql: Sql, monitors: readonly OfMonitor
       join assignments a on a.customer_id = m.customer_id and a.monitor_id = m.id and a.withdrawn_at is null
         and a.last_slot is null
       where m.pause is null and m.deleted_at is null and s.decision in ('up', 'slow') and not exists (
-        select from jobs j where j.probe_id = a.probe_id and j.monitor_id = m.id and j.cause = 'confirm'
-          and ${ofTarget(sql, sql`j`, sql`m.target_generation`)}
-          and j.created_at > now() - ${restMs} * interval '1 ms'))
+        select from jobs j where j.probe_id = a.probe_id and ${isRecentConfirmation(sql)}))
     select rested.customer_id, monitor_id, probe_id from rested join probes p on p.id = rested.probe_id
     where case when ${relayOf(sql)} is null then true else place + (
       select count(*) from jobs j

@@ -34,10 +34,10 @@ export const signsToHandle: DueRows = {
   key: (sql) => sql`g.key`,
 }
 
-export type DueSign = { key: string; sign: Sign; is_handled: boolean; now_ms: number }
+export type DueSign = { key: string; sign: Sign; is_handled: boolean; due_ms: number; now_ms: number }
 
 export const claimDueSigns = (sql: Sql, { isDue }: Selection) => sql<DueSign[]>`
-  select key, sign, is_handled, now() as now_ms from signs g where ${isDue}
+  select key, sign, is_handled, due_at as due_ms, now() as now_ms from signs g where ${isDue}
   order by due_at limit 1000 for update skip locked`
 
 /** A sign that was handled before has had its rest. */

@@ -137,7 +137,7 @@ test("a customer's reporter starts only that customer's tests that it has seen, 
   expect(await asked(own, other, unseen)).toEqual([3, 3, 0])
 })
 
-test('a reporter that flaps all day causes six early tests', async () => {
+test('a flapping reporter causes six early tests in a row, and one more four hours later', async () => {
   const monitor = await monitorAt()
   const post = await reporterOf(monitor.customerId, [monitor], monitor)
   for (let flap = 0; flap < 9; flap++) {
@@ -146,6 +146,12 @@ test('a reporter that flaps all day causes six early tests', async () => {
     await rest(monitor)
   }
   expect(await asked(monitor)).toEqual([18])
+  await api.admin`update early_tests set spent_until = spent_until - interval '4 hours'`
+  for (const _ of [1, 2]) {
+    for (const changes of [deadMilter, {}]) await post(changes).then(() => runAll(monitor))
+    await rest(monitor)
+  }
+  expect(await asked(monitor)).toEqual([21])
 })
 
 test('the first update waits for the early tests, and then names all that failed', async () => {
@@ -166,4 +172,54 @@ test('the first update waits for the early tests, and then names all that failed
   expect(await after(130)).toHaveLength(1)
   await stop(third)
   expect(await after(56)).toEqual([expect.stringMatching(/^DOWN One/), expect.stringMatching(/^DOWN 2 more/)])
+})
+
+test('a second sign does not postpone the alert about tests that are under way', async () => {
+  const other = await monitorAt()
+  const first = await monitorAt()
+  const second = await monitorAt({ beside: first })
+  await (await reporterOf(null, [other, first, second], other))(deadMilter)
+  await runAll(other)
+  await api.admin`update jobs set created_at = created_at - interval '182 seconds'`
+  await api.admin`update early_tests set decided_at = decided_at - interval '182 seconds'`
+  await stop(other)
+  await runAll(other)
+  const [{ left_s } = { left_s: Number.NaN }] = await api.admin<{ left_s: number }[]>`
+    select extract(epoch from max(decided_at) - now())::float8 as left_s
+    from early_tests where customer_id = ${first.customerId}`
+  expect(left_s).toBeLessThan(4)
+})
+
+test('no alert waits for a monitor that was paused before its turn', async () => {
+  const [first, paused] = [await monitorAt(), await monitorAt()]
+  await api.operator('POST', `/v1/monitors/${paused.id}/pause`, {})
+  await api.admin`
+    insert into early_tests (customer_id, monitor_id, server, sign_at, due_at)
+    values (${paused.customerId}, ${paused.id}, '', now(), now())`
+  await runAll(first)
+  expect(await api.admin`select due_at, decided_at from early_tests`).toEqual([
+    { due_at: null, decided_at: null },
+  ])
+})
+
+test('what a stopped coordinator has left waiting is dropped, instead of starting all at once', async () => {
+  const [first, missed] = [await monitorAt(), await monitorAt()]
+  await stop(first)
+  await api.admin`update signs set due_at = now() - interval '11 minutes'`
+  await runAll(first)
+  await api.admin`
+    insert into early_tests (customer_id, monitor_id, server, sign_at, due_at)
+    values (${missed.customerId}, ${missed.id}, '', now(), now() - interval '2 minutes')
+    on conflict do nothing`
+  await testEarly(first.context)
+  expect(await asked(missed)).toEqual([0])
+})
+
+test('a pass counts from the sign, also if the sign is handled late', async () => {
+  const [first, passed] = [await monitorAt(), await monitorAt()]
+  await stop(first)
+  await api.admin`update signs set due_at = now() - interval '5 minutes'`
+  await passed.report('eu', [{ outcome: 'ok', cause: 'open', agoS: 60, detail: hosting }])
+  await runAll(first)
+  expect(await asked(passed)).toEqual([0])
 })

@@ -19,6 +19,8 @@ test.each<[string, CauseFacts, boolean]>([
     { code: 'relayed', finding: { source: 'mx', answer: stopped, is_certain: true } },
     true,
   ],
+  ['a greeting that rejects all probes', { code: 'refuses_all', stage: 'banner' }, true],
+  ["an account's sending limit", deferred('mail', '452 4.7.0 Sending limit reached'), false],
   ['a full mailbox', deferred('rcpt', '452 4.2.2 Mailbox full'), false],
   ['greylisting', deferred('rcpt', '450 4.7.1 Try later'), false],
   ['an unknown recipient', { code: 'unknown_address', stage: 'rcpt', response: '550 5.1.1 Unknown' }, false],
@@ -32,6 +34,8 @@ test.each<[string, CauseFacts, boolean]>([
 test.each([
   { server: 'google.com', server_name: 'google.com' },
   { server: '192.0.2.7', server_name: 'mx0a-001.pphosted.com' },
+  { server: '192.0.2.8', server_name: 'imap.fastmail.com' },
+  { server: '192.0.2.9', server_name: 'smtp.sendgrid.net' },
   { server: null, server_name: null },
 ])('an outage at $server_name is no sign', (server) => {
   expect(signOfOutage(server, stopped)).toBeUndefined()
@@ -48,6 +52,8 @@ test.each<[string, Partial<ServerReport>, Partial<ServerReport>, string | undefi
   ['an old complaint', {}, milter(600), undefined],
   ['a full disk', {}, { spool: { ...roomySpool, free_bytes: 1000 } }, 'reporter'],
   ['a stopped server', {}, { is_running: false }, 'reporter'],
+  ['a stop beside a lasting complaint', milter(8), { ...milter(8), is_running: false }, 'reporter'],
+  ['a dead transport', {}, { problems: [{ part: 'transport', text: 'refused', age_s: 5 }] }, 'stuck_queue'],
   ['a content filter that has just died', {}, deadFilter, 'stuck_queue'],
   ['the same a minute later', deadFilter, deadFilter, undefined],
   ['a provider that throttles', {}, behind('451 4.7.650 rate limited', 300), undefined],
@@ -89,5 +95,5 @@ test('customers take turns at a server, each with its monitors together, and oth
 test('nothing is planned beyond ten minutes, and a stuck queue gets the tests of 25 monitors', () => {
   expect(paceTests(monitorsOf('huge', 20_000), new Map(), 0)).toHaveLength(1225)
   const stuck = ['a', 'b', 'c'].flatMap((name) => monitorsOf(name, 10, { is_stuck: true }))
-  expect(turns(stuck)).toEqual(['10 of a at 0 s', '10 of b at 5 s'])
+  expect(turns(stuck)).toEqual(['10 of a at 0 s', '10 of b at 5 s', '5 of c at 10 s'])
 })
