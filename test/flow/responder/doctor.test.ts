@@ -2,7 +2,15 @@
 import { spawn } from 'node:child_process'
 import { createSocket } from 'node:dgram'
 import { once } from 'node:events'
-import { chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import {
+  chmodSync,
+  copyFileSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs'
 import { tmpdir, userInfo } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
@@ -40,9 +48,9 @@ function writeConfig(changes: object = {}): void {
 
 type Ended = { status: number | null; stdout: string; stderr: string }
 
-async function run(args: string[], input = ''): Promise<Ended> {
+async function run(args: string[], input = '', node = process.execPath): Promise<Ended> {
   const env = { HOME: at('home'), MAILSCOUT_RESPONDER_CONFIG: at('responder.json') }
-  const child = spawn(process.execPath, [bundle, ...args], { env, stdio: 'pipe' })
+  const child = spawn(node, [bundle, ...args], { env, stdio: 'pipe' })
   const output = { stdout: '', stderr: '' }
   for (const name of ['stdout', 'stderr'] as const) {
     child[name].setEncoding('utf8').on('data', (text: string) => {
@@ -175,7 +183,9 @@ describe('doctor', () => {
     const me = userInfo().username
     const user = me === 'root' ? 'nobody' : me
     chmodSync(directory, 0o755)
-    const { stdout } = await run(['doctor', user])
+    // The checkout's Node may be in a folder that only its owner can enter, such as /root.
+    copyFileSync(process.execPath, at('node'))
+    const { stdout } = await run(['doctor', user], '', at('node'))
     expect(stdout).toMatch(new RegExp(`^ok .* as ${user}; PATH is /(usr/)?bin:/(usr/)?bin\\.$`, 'm'))
     expect(stdout).toContain('MAILSCOUT_RESPONDER_CONFIG is set in your shell')
     expect(stdout).not.toContain(at('responder.json'))
