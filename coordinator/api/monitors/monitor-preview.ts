@@ -4,22 +4,20 @@ import { Type } from 'typebox'
 import { readMailbox } from '../../../common/typed.ts'
 import { DailyBudget, monitorSettings, Preset } from '../../contract/monitors/monitor-settings.ts'
 import { completeTiming, timingAfterEdit } from '../../contract/monitors/monitor-timing.ts'
-import { Preview } from '../../contract/monitors/monitors.ts'
+import { ChangePreview, ChangeToPreview, Preview } from '../../contract/monitors/monitors.ts'
 import { readPastedHost } from '../../contract/monitors/pasted-host.ts'
 import { field, MonitorId, NewOwner, partial, query, Truth } from '../../contract/schemas.ts'
-import { overdueSOf } from '../../core/monitors/reply-history.ts'
 import { legacyTlsWarning, sendingWarnings } from '../../core/monitors/setting-warnings.ts'
 import { takesBudget } from '../../core/quotas/budget.ts'
 import { sendingFigures } from '../../core/quotas/sending-quota.ts'
-import { contractS } from '../../core/time-to-alert/time-to-alert.ts'
+import { expectedTimesToAlert } from '../../flow/monitors/expected-time-to-alert.ts'
 import { previewWarnings } from '../../flow/monitors/preview-warnings.ts'
 import { levelOf } from '../../manage/access/known-customer.ts'
 import { customerOf } from '../../manage/actor.ts'
+import { previewChange } from '../../manage/monitors/change-preview.ts'
 import { beyondLevel, modesGranted, timingErrors } from '../../manage/monitors/monitor-rules.ts'
 import { presetSettings } from '../../manage/monitors/presets.ts'
-import { canFollowUp, readReplyHistories } from '../../store/monitors/follow-ups.ts'
 import { findBareMonitor } from '../../store/monitors/monitor-rows.ts'
-import { stepsOfPolicies } from '../../store/monitors/time-to-alert.ts'
 import { listSendingUses } from '../../store/monitors/volumes.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
 
@@ -55,6 +53,28 @@ const PreviewQuery = query({
 })
 
 export function registerMonitorPreview(app: ApiServer, context: ApiContext): void {
+  addSettingsPreview(app, context)
+  addChangePreview(app, context)
+}
+
+function addChangePreview(app: ApiServer, context: ApiContext): void {
+  const schema = {
+    tags: ['monitors'],
+    operationId: 'previewMonitorChange',
+    summary: 'Compare the time to alert before and after a change',
+    description: 'For up to 500 monitors. Nothing is saved. Omitted settings stay as they are.',
+    body: ChangeToPreview,
+    response: { 200: ChangePreview },
+  }
+  app.post('/monitors/preview', { config: { needs: 'write' }, schema }, async ({ identity, body }) => {
+    const installation = await context.backing()
+    return await read(context, identity.customer_id, (sql) =>
+      previewChange({ ...context, sql }, identity, body, installation),
+    )
+  })
+}
+
+function addSettingsPreview(app: ApiServer, context: ApiContext): void {
   const schema = {
     tags: ['monitors'],
     operationId: 'previewMonitor',
@@ -71,7 +91,7 @@ export function registerMonitorPreview(app: ApiServer, context: ApiContext): voi
       mailbox: { host: query.mailbox_host },
       submission: query.submission_host ? { host: query.submission_host } : undefined,
     }
-    const { level, monitor, steps, overdue_s } = await read(context, customer_id, async (sql) => {
+    const { level, monitor, boundS } = await read(context, customer_id, async (sql) => {
       const { preset, together = 0, monitor_id } = query
       const level = await levelOf(sql, customer_id)
       const stored =
@@ -87,12 +107,11 @@ export function registerMonitorPreview(app: ApiServer, context: ApiContext): voi
         : []
       const asked = completeTiming({ ...settings, ...filled, ...query }, level)
       const monitor = stored ? timingAfterEdit(stored, asked, level) : asked
-      const [steps = null] = (await stepsOfPolicies(sql, [{ ...monitor, customer_id }])).values()
-      if (!monitor.follow_up || !(await canFollowUp(sql, id)))
-        return { level, monitor, steps, overdue_s: null }
-      const key = stored && { customer_id: stored.customer_id, monitor_id: stored.id }
-      const history = key ? (await readReplyHistories(sql, [key]))(key) : { scheduled: [], newest: [] }
-      return { level, monitor, steps, overdue_s: overdueSOf(history) }
+      const effective_team_policy_id = stored?.effective_team_policy_id ?? level.team_policy_id
+      const [time] = await expectedTimesToAlert(sql, [
+        { ...monitor, id, customer_id, effective_team_policy_id },
+      ])
+      return { level, monitor, boundS: time?.detection_bound_s ?? null }
     })
     const errors = [...timingErrors(monitor), ...beyondLevel(monitor, level)]
     const { messages_per_day, warnings } = await previewWarnings(
@@ -107,7 +126,7 @@ export function registerMonitorPreview(app: ApiServer, context: ApiContext): voi
     return {
       settings: monitor,
       sending: others && { ...sendingFigures(use, others), vantages: monitor.vantages },
-      detection_bound_s: errors.length > 0 ? null : contractS({ ...monitor, overdue_s }, steps),
+      detection_bound_s: errors.length > 0 ? null : boundS,
       errors,
       messages_per_day,
       warnings: [

@@ -67,6 +67,7 @@ export function showMonitor(monitor: MonitorRow, installation: Installation): Mo
     ...row,
     // The stored target has the id of its password, so a new password changes the ETag too.
     etag: etagOf([settingsOf(row), row.external_id, row.labels, row.team_policy_id]),
+    effective_team_policy_id,
     alerts_team: effective_team_policy_id !== null,
     target: showTarget(row.target),
     forward_address: forwardAddressOf(installation.forward_mailbox, forward_tag),

@@ -116,6 +116,11 @@ export const Monitor = Type.Object({
     ['labels.server'],
   ),
   team_policy_id,
+  effective_team_policy_id: field(
+    orNull(PolicyId),
+    "The team policy that applies: its own, or the service level's",
+    null,
+  ),
   alerts_team: field(Type.Boolean(), "Whether a policy of the operator's team applies to it", false),
   escalation_policy_id: field(orNull(PolicyId), "The customer's escalation policy; null if it has none"),
   mail_system_id: field(orNull(SystemId), 'The mail system it belongs to; null if none', null),
@@ -344,10 +349,24 @@ const Sending = Type.Object({
 })
 
 const { follow_up, period_s, open_period_s, timeout_s, slow_s } = monitorSettings
+const { retest_wait_s, hard_confirm_s, mode, vantages, quorum } = monitorSettings
 export const Preview = Type.Object({
   settings: Type.Object(
-    { follow_up, period_s, open_period_s, timeout_s, slow_s },
-    { description: 'The settings that a `preset` or budget may fill in, as they would be saved' },
+    {
+      follow_up,
+      period_s,
+      open_period_s,
+      timeout_s,
+      slow_s,
+      retest_wait_s,
+      hard_confirm_s,
+      mode,
+      vantages,
+      quorum,
+    },
+    {
+      description: 'The settings that a `preset`, a budget or a default may fill in, as they would be saved',
+    },
   ),
   detection_bound_s: field(orNull(Num), 'The maximum time to alert; null if there are `errors`', 1660),
   errors: field(ProblemSchema.properties.errors, 'Why these settings would be rejected', []),
@@ -365,12 +384,55 @@ export const Preview = Type.Object({
   modes: Type.Array(Mode, { description: 'The modes that the service level allows' }),
 })
 
+const {
+  name: _name,
+  kind: _kind,
+  target: _target,
+  accept_echo: _echo,
+  mail_system_id: _system,
+  ...ofAlerts
+} = monitorSettings
+export const ChangeToPreview = query({
+  monitor_ids: field(PresetChange.properties.monitor_ids, 'The monitors that would get the change'),
+  ...partial({ ...ofAlerts, preset: Preset, team_policy_id }).properties,
+})
+const Figures = (description: string) =>
+  Type.Object(
+    {
+      detection_bound_s: field(
+        orNull(Num),
+        'The maximum time to alert; null if the settings are invalid',
+        540,
+      ),
+      alerts_anybody: field(
+        Type.Boolean(),
+        'Whether its policies have a destination that can be alerted',
+        true,
+      ),
+      messages_per_day: MessagesPerDay,
+    },
+    { description },
+  )
+export const ChangePreview = Type.Object({
+  data: Type.Array(
+    Type.Object({
+      id: MonitorId,
+      name: monitorSettings.name,
+      before: Figures('With the present settings'),
+      after: Figures('With the change'),
+    }),
+    { description: 'In the order of `monitor_ids`' },
+  ),
+})
+
 export type Decision = (typeof decisions)[number]
 
 nameSchemas({
   Monitor,
   NewMonitor,
   MonitorChange,
+  MonitorChangeToPreview: ChangeToPreview,
+  MonitorChangePreview: ChangePreview,
   MonitorStatus: Monitor.properties.decision,
   LocationResult: Verdict,
   Pause,

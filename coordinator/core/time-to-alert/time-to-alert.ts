@@ -63,13 +63,7 @@ export function timeToAlert(
   reach: Reach,
   installation: Installation,
 ): TimeToAlert {
-  const hasSms = installation.sms === 'gateway' || installation.sms === 'terminal'
-  const working = reach?.map(({ after_s, has_phone, channels = [] }) => ({
-    after_s,
-    has_phone: hasSms && has_phone,
-    channels: channels.filter((channel) => !installation.without_account.includes(channel)),
-  }))
-  const firstS = firstAlertS(working ?? null)
+  const firstS = firstAlertS(workingSteps(reach, installation))
   const needsSms =
     firstS === null && (reach?.some((step) => step.has_phone) || !installation.has_other_channels)
   // A pending monitor has no verdicts yet, so assume that its locations pass.
@@ -106,6 +100,22 @@ export function timeToAlert(
 
 export const contractS = (timing: Timing, reach: Reach): number =>
   detectionBoundS(timing) + (firstAlertS(reach) ?? 0)
+
+type Accounts = Pick<Installation, 'sms' | 'without_account'>
+
+/** The steps, without the channels that the installation cannot use. */
+function workingSteps(reach: Reach, { sms, without_account }: Accounts): Reach {
+  const hasSms = sms === 'gateway' || sms === 'terminal'
+  const working = reach?.map(({ after_s, has_phone, channels = [] }) => ({
+    after_s,
+    has_phone: hasSms && has_phone,
+    channels: channels.filter((channel) => !without_account.includes(channel)),
+  }))
+  return working ?? null
+}
+
+export const reachesAnybody = (reach: Reach, accounts: Accounts): boolean =>
+  firstAlertS(workingSteps(reach, accounts)) !== null
 
 /** From the opening of the incident until the first step that reaches anybody; null: none does. */
 function firstAlertS(reach: Reach): number | null {

@@ -43,7 +43,7 @@ import {
   type MonitorRequest,
   needsReassignment,
 } from './monitor-rules.ts'
-import { type Draft, presetSettings } from './presets.ts'
+import { type Draft, presetSettings, withPreset } from './presets.ts'
 import { isDifferentTarget } from './target-identity.ts'
 
 export async function createMonitor(
@@ -97,9 +97,7 @@ async function saveChange(
   const [filled] = preset
     ? await presetSettings(tx, preset, [await draftOf(sql, { ...before, ...asked })])
     : []
-  const change = { ...filled, ...asked }
-  if (preset && asked.period_s && !asked.open_period_s)
-    change.open_period_s = Math.min(before.open_period_s, asked.period_s)
+  const change = withPreset(before, filled, asked)
   if ((change.kind ?? before.kind) !== before.kind)
     throw fieldError('kind', 'cannot be changed: create a monitor of that type, and delete this one')
   const given = change.target ?? showTarget(before.target)

@@ -69,6 +69,17 @@ export async function presetSettings(
   })
 }
 
+/** A change with the settings that its preset has `filled` in, if it has one. What was asked for wins. */
+export function withPreset<Asked extends Filled>(
+  before: Pick<MonitorSettings, 'open_period_s'>,
+  filled: Filled | undefined,
+  asked: Asked,
+): Filled & Asked {
+  const change = { ...filled, ...asked }
+  if (filled === undefined || !asked.period_s || asked.open_period_s) return change
+  return { ...change, open_period_s: Math.min(before.open_period_s, asked.period_s) }
+}
+
 /** The figures for a new round trip at a service level, before its target and sending limits are known. */
 export function presetFigures(level: ServiceLevel, preset: Preset) {
   const usual = completeTiming({ kind: 'roundtrip' }, level)

@@ -128,7 +128,7 @@ export async function findMonitors(
   return withLatestTests(sql, await findBareMonitors(sql, whose, ids), returnDomains)
 }
 
-async function findBareMonitors(sql: Sql, whose: Whose, ids: string[]): Promise<BareMonitor[]> {
+export async function findBareMonitors(sql: Sql, whose: Whose, ids: string[]): Promise<BareMonitor[]> {
   const rows = await sql<BareMonitor[]>`
     ${bareMonitors(sql)} where m.id = any(${ids}::uuid[]) and ${ofCustomer(sql, whose, 'm.customer_id')}
       and deleted_at is null`

@@ -36,6 +36,7 @@ export const sampleMonitor = (given: Partial<Monitor> = {}): Monitor => ({
   locked_fields: [],
   etag: '"1"',
   team_policy_id: null,
+  effective_team_policy_id: null,
   alerts_team: false,
   created_at: at(86_400),
   decision: 'up',
