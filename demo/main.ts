@@ -52,7 +52,7 @@ function greet({ state, regions, statusUrl }: Started): void {
     Restore it        ${dataDirPrefix}${commands.mend}
 
   When two locations confirm an outage, the SMS alert appears there and here. Ctrl-C stops everything.
-  To get it as a push message too, add an ntfy method under Alerting > Contacts > Night shift.
+  To get it as a push message too, add an ntfy destination under Alerts > Contacts > Night shift.
 
   To monitor your own mail, stop the demo and run: ${commands.serve}
 `)

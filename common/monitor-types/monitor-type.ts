@@ -33,7 +33,7 @@ export type MonitorType = {
   /** The URL schemes of `mailscout check`, with their TLS modes. */
   schemes: Record<string, TlsMode>
   form: {
-    /** The fields shown first. The others are under "Advanced settings". */
+    /** The fields shown first. The others are folded away. */
     first: readonly string[]
     /** Default: Test address. */
     addressLabel?: string

@@ -7,20 +7,7 @@ import { mayOpen } from './navigation/sections.ts'
 import { lazy } from './parts/lazy.tsx'
 import { LoadingPage } from './parts/loading-page.tsx'
 import { Page } from './parts/page.tsx'
-import { apiKeys } from './setup/api-keys.tsx'
-import { type Collection, CollectionPages } from './setup/collection.tsx'
-import { contacts } from './setup/contacts.tsx'
 import { FirstRun } from './setup/first-run.tsx'
-import { mailSystems } from './setup/mail-systems.tsx'
-import { maintenanceWindows } from './setup/maintenance-windows.tsx'
-import { Finish } from './setup/monitors/finish.tsx'
-import { MonitorSettings } from './setup/monitors/monitor-settings.tsx'
-import { WhoIsAlerted } from './setup/monitors/who-is-alerted.tsx'
-import { policies } from './setup/policies.tsx'
-import { schedules } from './setup/schedules/schedules.tsx'
-import { serviceLevels } from './setup/service-levels.tsx'
-import { statusPages } from './setup/status/status-pages.tsx'
-import { TeamPage } from './setup/team.tsx'
 import { useMonitor } from './state/monitors.ts'
 import { useSession } from './state/session.tsx'
 import { AuditLog } from './views/audit-log.tsx'
@@ -61,21 +48,40 @@ const PeoplePage = lazy('the page', async () => (await import('./account/people-
 const Deleted = lazy('the page', async () => (await import('./customers/deleted.tsx')).DeletedPage)
 const Drills = lazy('the page', async () => (await import('./drills/pages.tsx')).DrillPages)
 
-const ofCollection = <T extends { id: string }>(of: Collection<T>) =>
-  [of.path, () => <CollectionPages of={of} />] as const
+const SetupPages = lazy('the page', async () => (await import('./setup/pages.tsx')).SetupPages)
+const Finish = lazy('the page', async () => (await import('./setup/monitors/finish.tsx')).Finish)
+const MonitorSettings = lazy(
+  'the form',
+  async () => (await import('./setup/monitors/monitor-settings.tsx')).MonitorSettings,
+)
+const WhoIsAlerted = lazy(
+  'the page',
+  async () => (await import('./setup/monitors/who-is-alerted.tsx')).WhoIsAlerted,
+)
+
+const setupPaths = [
+  'mail-systems',
+  'maintenance-windows',
+  'server-windows',
+  'status-pages',
+  'contacts',
+  'schedules',
+  'escalation-policies',
+  'team',
+  'service-levels',
+  'api-keys',
+]
 
 const views = new Map<string, ComponentType>([
   ['', Overview],
   ['domains', DomainList],
   ['dmarc', ReportDomains],
   ['reporters', Reporters],
-  ['server-windows', () => <CollectionPages of={maintenanceWindows} />],
   ['customers', Customers],
   ['incidents', IncidentList],
   ['warnings', WarningList],
   ['notifications', NotificationsPage],
   ['reports', MonthlyReportsPage],
-  ['team', TeamPage],
   ['drills', Drills],
   ['import', ImportPage],
   ['settings', SettingsPages],
@@ -85,14 +91,7 @@ const views = new Map<string, ComponentType>([
   ['account', AccountPage],
   ['probes', ProbePages],
   ['more', MoreFeatures],
-  ofCollection(mailSystems),
-  ofCollection(maintenanceWindows),
-  ofCollection(statusPages),
-  ofCollection(contacts),
-  ofCollection(schedules),
-  ofCollection(policies),
-  ofCollection(serviceLevels),
-  ofCollection(apiKeys),
+  ...setupPaths.map((path) => [path, SetupPages] as const),
 ])
 
 export function CurrentPage() {

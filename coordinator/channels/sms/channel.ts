@@ -1,4 +1,5 @@
 /** SMS, through the gateways in their order. The text is in core/sms, the providers are in `gateways`. */
+import { withGateway } from '../../core/notifications/failed-attempts.ts'
 import { usableGateways } from '../../core/notifications/receipts.ts'
 import { hasTooManyDoubts } from '../../core/notifications/retries.ts'
 import { composeSms } from '../../core/sms/alert-text.ts'
@@ -75,7 +76,7 @@ export const sms: Channel = {
     const before = queued_by.map((name) => `${name}: queued there by an earlier attempt, but not sent`)
     const said = [
       ...before,
-      ...attempts.map(({ gateway, error, outcome }) => `${gateway}: ${error ?? outcome}`),
+      ...attempts.map(({ gateway, error, outcome }) => withGateway(gateway, error ?? outcome)),
     ]
     // Retry even after a rejection. The cause may be lack of credit or a wrong password, which can be fixed
     // during the outage, and not all gateways distinguish these from a nonexistent number.

@@ -5,7 +5,7 @@ export type PolicyReach = { has_other_channels: boolean; domains: string[]; moni
 
 export function emailOnlyNotice({ has_other_channels, domains, monitored }: PolicyReach): string | null {
   if (has_other_channels || domains.length === 0) return null
-  const advice = 'Add a method on another channel.'
+  const advice = 'Add a destination on another channel.'
   return monitored.length === domains.length
     ? `Alerts go only by e-mail to ${monitored.join(', ')}, which is monitored: they will not arrive while ` +
         `it is down. ${advice}`

@@ -16,5 +16,10 @@ export function nextFailure(logged: readonly LoggedFailure[], to: string): Logge
 
 /** The errors of the gateways that were tried before one accepted. Null if there were none. */
 export const coveredFailure = (attempts: readonly { gateway: string; error?: string }[]): string | null =>
-  attempts.flatMap(({ gateway, error }) => (error === undefined ? [] : `${gateway}: ${error}`)).join('; ') ||
-  null
+  attempts
+    .flatMap(({ gateway, error }) => (error === undefined ? [] : withGateway(gateway, error)))
+    .join('; ') || null
+
+/** Most of a gateway's errors begin with its name already. */
+export const withGateway = (gateway: string, text: string): string =>
+  text.startsWith(`${gateway} `) ? text : `${gateway}: ${text}`

@@ -80,7 +80,7 @@ export function destinations({
     `Alerts go only by e-mail in ${some(text, emailOnly.count)}.`,
     {
       consequence: 'An e-mail outage may also stop the alert about it.',
-      steps: [step('Add a method on another channel, such as ntfy, to one of the contacts.')],
+      steps: [step('Add a destination on another channel, such as ntfy, to one of the contacts.')],
       concerns: {
         count: emailOnly.count,
         first: emailOnly.first.map(({ id, name }) => ({ kind: 'policy', id, name })),

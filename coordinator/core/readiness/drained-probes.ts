@@ -16,7 +16,7 @@ export function excusingDrains(
   if (found === null || drained.length === 0) return found
   const status = evaluate(afterService(facts))?.status ?? 'ok'
   if (severity[status] >= severity[found.status]) return found
-  const finding = `${found.finding} Drained for service: ${names(drained)}.`
+  const finding = `${found.finding} Out of service: ${names(drained)}.`
   return status === 'ok'
     ? { ...found, status, finding, suggestion: true, steps: [] }
     : { ...found, status, finding }

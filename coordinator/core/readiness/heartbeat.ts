@@ -11,7 +11,7 @@ export function heartbeat({ has_heartbeat, isDemo }: ReadinessFacts): ReadinessI
     consequence: 'If this host stops or loses its network, Mailscout cannot tell you.',
     steps: [
       step('Create a check that expects a request every minute, for example in Healthchecks or Uptime Kuma.'),
-      step('Enter its URL under Settings > Heartbeat.'),
+      step('Enter its URL under Settings > Alerts about Mailscout.'),
     ],
   })
 }

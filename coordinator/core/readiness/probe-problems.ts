@@ -82,7 +82,7 @@ export function itemOfProblems(
   )
   const causes = causesOf(found, facts)
   const first = causes.slice(0, shown)
-  const more = causes.length > shown ? [`${causes.length - shown} more are listed under Locations.`] : []
+  const more = causes.length > shown ? [`${causes.length - shown} more are listed under Probes.`] : []
   const finding = [...first.map(({ text }) => text.replace(/\.?$/, '.')), ...more].join(' ')
   return item(id, title, fails ? 'failing' : 'warning', finding, {
     consequence: [...new Set(found.map(({ problem }) => problem.consequence))].join(' '),
@@ -122,7 +122,7 @@ export const hasInbox = ({ return_domain }: ProbeFact): boolean => return_domain
 
 const connections = listing('offline_probes', 'Probe connections', (facts) => {
   const drained = facts.probes.filter((probe) => probe.drained)
-  if (drained.length > 0) return `Drained: ${names(drained)}. No other probe is offline.`
+  if (drained.length > 0) return `Out of service: ${names(drained)}. No other probe is offline.`
   const lost = facts.probes.filter(({ state }) => state === 'lost')
   return apartFromFaulty('No probe is offline.', lost, facts)
 })

@@ -65,7 +65,7 @@ export function independentProbes(facts: ReadinessFacts): ReadinessItem {
   const steps =
     missing > 0
       ? [...reconnectSteps(facts), ...newProbe(facts, missing)]
-      : [step('Bring back the probes that are not connected. Locations says what is wrong with each.')]
+      : [step('Bring back the probes that are not connected. The page Probes says what is wrong with each.')]
   if (groups === 1 && facts.monitors.quorum_max <= 1)
     return suggestion('independent_probes', title, `${probesWarning(facts, online, groups)} ${oneWorks}`, {
       consequence:

@@ -43,7 +43,7 @@ export function smsGateways(facts: ReadinessFacts): ReadinessItem {
     return item('sms_gateways', title, others ? 'warning' : 'failing', warning, {
       consequence: others ? 'Contacts who have only SMS get no alerts.' : 'No alert can reach a phone.',
       steps: [
-        step('Give your contacts a method that needs no gateway, such as ntfy, Teams or a webhook.'),
+        step('Give your contacts a destination that needs no gateway, such as ntfy, Teams or a webhook.'),
         setting('Or add an SMS gateway under Settings, or configure one', gatewayExample),
         step('Then send a test from here or from the contact.'),
       ],

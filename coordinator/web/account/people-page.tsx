@@ -63,10 +63,14 @@ function List() {
     </a>
   )
   return (
-    <Page title="People" about="Who can sign in to this dashboard." tools={mayAct && invite}>
+    <Page
+      title="Users"
+      about="Who can sign in to this dashboard. To get alerts, a person needs a contact."
+      tools={mayAct && invite}
+    >
       <div class="filters">{hasCustomers && <CustomerFilter customers={customers} />}</div>
       <PagedList key={path} path={path} empty="Nobody has an account yet.">
-        {(people) => <Table label="People" columns={columns} rows={people} keyOf={byId} />}
+        {(people) => <Table label="Users" columns={columns} rows={people} keyOf={byId} />}
       </PagedList>
       {me.customer_id === null && <Rules />}
     </Page>
@@ -94,7 +98,7 @@ function Rules() {
                   title="Make the second factor optional?"
                   act={() => save(false)}
                 >
-                  <p>People keep their second factor until they switch it off.</p>
+                  <p>Users keep their second factor until they switch it off.</p>
                 </Confirm>
               ) : (
                 <Confirm button="Require" title="Require a second factor?" act={() => save(true)}>

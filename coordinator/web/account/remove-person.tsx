@@ -115,7 +115,6 @@ function Replacement({ id, customer_id }: { id: string; customer_id: string }) {
               label="Takes over"
               none="Only where nobody would be left"
               options={[{ id: 'true', name: 'All their places' }]}
-              hint=""
             />
           )}
         </>

@@ -29,7 +29,7 @@ export function MailboxPanel({ onRead }: { onRead: () => void }) {
     setKnown(finished ?? known ?? reading.reports)
   }, [finished, reading === null])
   return (
-    <Panel title="Report mailbox" tools={mailbox && <a href={reportMailboxHref}>{mailbox.address}</a>}>
+    <Panel title="DMARC mailbox" tools={mailbox && <a href={reportMailboxHref}>{mailbox.address}</a>}>
       <Loaded of={[loading, reload]} what="the mailbox">
         {({ reading }) =>
           reading ? (

@@ -1,9 +1,10 @@
-/** The fields of a contact method or an operator's destination. /forms.json lists them per channel. */
+/** The fields of a destination, for a contact or for the operator. /forms.json lists them per channel. */
 import type { ChannelKind } from '../../core/notifications/channels.ts'
 import type { Destination, FieldOfChannel } from '../api/resources.ts'
 import { useSession } from '../state/session.tsx'
 import { AllowAddress } from './allow-address.tsx'
-import { Entries, Field } from './fields.tsx'
+import { Entries } from './entries.tsx'
+import { Field, Switch } from './fields.tsx'
 import { useForm } from './form.tsx'
 import { valueAt } from './values.ts'
 
@@ -12,19 +13,21 @@ export const blankDestination = (hasSmsGateway: boolean): { kind: ChannelKind } 
   kind: hasSmsGateway ? 'sms' : 'ntfy',
 })
 
-/** `one` is the singular noun for an entry of the list. */
-export function DestinationList({ name, one }: { name: string; one: string }) {
+export function DestinationList({ name }: { name: string }) {
+  const { values } = useForm()
   return (
-    <Entries name={name} one={one} blank={blankDestination(useSession().hasSmsGateway)}>
+    <Entries name={name} one="destination" blank={blankDestination(useSession().hasSmsGateway)}>
       {(entry) => (
         <>
           <DestinationFields name={entry} />
-          <Field
+          <Switch
             name={`${entry}.monthly_test`}
-            label="Monthly test alert"
-            none="Off"
-            options={[{ id: 'true', name: 'On' }]}
-            hint="Finds a dead destination early, and keeps a Teams workflow active"
+            label="Send a test alert every month"
+            hint={
+              valueAt(values, `${entry}.kind`) === 'teams'
+                ? 'Teams switches off a workflow that is not used'
+                : ''
+            }
           />
         </>
       )}

@@ -1,12 +1,13 @@
-/** The fields of a form. Kind, choices, hint and example come from the schema, unless they are given. */
+/** The fields of a form. Kind, choices and example come from the schema. Hints are written for the screen. */
 import type { ComponentChildren } from 'preact'
 import { useId, useState } from 'preact/hooks'
 import { type Node, withoutNull } from '../../contract/expectation.ts'
 import { useIsPartlyListed } from '../parts/finder.tsx'
 import { type Option, Options, unlisted } from '../parts/select.tsx'
+import { Toggle } from '../parts/toggle.tsx'
 import { clockTimeUtc, timeOf, zoneName } from '../text/time.ts'
 import { useForm } from './form.tsx'
-import { choiceLabel, fieldErrorSentence, hintOf, isDuration, labelOf } from './labels.ts'
+import { choiceLabel, fieldErrorSentence, isDuration, labelOf } from './labels.ts'
 import { asn, count, dateAndTime, duration, type Notation, plain } from './typed.ts'
 import { nodeAt, valueAt } from './values.ts'
 
@@ -17,9 +18,18 @@ export type FieldProps = {
   hint?: string
   options?: readonly Option[]
   node?: Node
+  /** Replaces the schema's example in an empty field, for instance to say what the default is. */
+  placeholder?: string
 }
 
-export function useField({ name, label = labelOf(name), hint, options, node: given }: FieldProps) {
+export function useField({
+  name,
+  label = labelOf(name),
+  hint,
+  options,
+  node: given,
+  placeholder,
+}: FieldProps) {
   const { schema, values, errors, set } = useForm()
   const id = useId()
   const whole = given ?? nodeAt(schema, name)
@@ -29,27 +39,21 @@ export function useField({ name, label = labelOf(name), hint, options, node: giv
     id,
     label,
     node,
+    placeholder,
     options: options ?? optionsOf(node.items ?? node),
     value: valueAt(values, name),
     set: (value: unknown) => set(name, value),
     attributes: { name, 'aria-invalid': error !== undefined, 'aria-describedby': `${id}-note` },
     note: (
       <p id={`${id}-note`} class={error ? 'field-error' : 'field-hint'}>
-        {error
-          ? fieldErrorSentence(error, label.replace(' (optional)', ''))
-          : (hint ?? hintOf(whole.description))}
+        {error ? fieldErrorSentence(error, label.replace(' (optional)', '')) : hint}
       </p>
     ),
   }
 }
 
 const optionsOf = (node: Node): readonly Option[] | undefined =>
-  node.type === 'boolean'
-    ? [
-        { id: 'true', name: 'Yes' },
-        { id: 'false', name: 'No' },
-      ]
-    : node.enum?.map((one) => ({ id: String(one), name: choiceLabel(String(one)) }))
+  node.enum?.map((one) => ({ id: String(one), name: choiceLabel(String(one)) }))
 
 type ChoiceProps = {
   /** The label of the empty option, if there is one. */
@@ -99,7 +103,7 @@ function InUtc({ timeMs }: { timeMs: number }) {
   )
 }
 
-function Input({ id, node, value, set, attributes }: ReturnType<typeof useField>) {
+function Input({ id, node, placeholder, value, set, attributes }: ReturnType<typeof useField>) {
   const isTime = node.format === 'date-time'
   const isSecret = node.verbatim || node.writeOnly
   const number = isDuration(attributes.name) ? duration : attributes.name === 'asn' ? asn : count
@@ -117,7 +121,7 @@ function Input({ id, node, value, set, attributes }: ReturnType<typeof useField>
       autoComplete={isSecret ? 'new-password' : 'off'}
       autoCapitalize="off"
       spellcheck={false}
-      placeholder={isSecret || !node.examples ? '' : `e.g. ${write(node.examples[0])}`}
+      placeholder={placeholder ?? (isSecret || !node.examples ? '' : `e.g. ${write(node.examples[0])}`)}
       value={read(typed) === value ? typed : write(value)}
       onInput={({ currentTarget }) => {
         setTyped(currentTarget.value)
@@ -128,7 +132,11 @@ function Input({ id, node, value, set, attributes }: ReturnType<typeof useField>
 }
 
 /** A checkbox group. With `partly`, `options` is incomplete, so selected values outside it are kept. */
-export function Choices({ partly = false, ...props }: FieldProps & { partly?: boolean }) {
+export function Choices({
+  partly = false,
+  children,
+  ...props
+}: FieldProps & { partly?: boolean; children?: ComponentChildren }) {
   const { label, node, options = [], value = [], set, attributes, note } = useField(props)
   const keepsOthers = useIsPartlyListed() || partly
   const chosen = (value as string[]).filter((one) => keepsOthers || options.some(({ id }) => id === one))
@@ -153,66 +161,32 @@ export function Choices({ partly = false, ...props }: FieldProps & { partly?: bo
             {name}
           </label>
         ))}
+        {children}
       </div>
       {note}
     </fieldset>
   )
 }
 
-export function Group({ title, children }: { title: string; children: ComponentChildren }) {
-  return (
-    <fieldset class="fields group">
-      <legend>{title}</legend>
-      {children}
-    </fieldset>
-  )
+type SwitchProps = FieldProps & {
+  /** What applies while the field is left out. */
+  byDefault?: boolean
 }
 
-type ListProps = {
-  name: string
-  one: string
-  blank: object
-  /** The order matters, so entries can be moved. */
-  ordered?: boolean
-  children: (name: string) => ComponentChildren
-}
-
-export function Entries({ name, one, blank, ordered = false, children }: ListProps) {
-  const { node, value = [], set } = useField({ name })
-  const entries = value as unknown[]
-  const moveUp = (index: number) => set(entries.toSpliced(index - 1, 2, entries[index], entries[index - 1]))
+/** A setting that is on or off. */
+export function Switch({ byDefault = false, ...props }: SwitchProps) {
+  const { label, value, set, attributes, note } = useField(props)
+  // Switching there and back is no change.
+  const [wasLeftOut] = useState(value === undefined)
+  const isOn = (value as boolean | undefined) ?? byDefault
   return (
-    <>
-      {entries.map((_, index) => (
-        <Group key={index} title={`${labelOf(one)} ${index + 1}`}>
-          {children(`${name}.${index}`)}
-          {entries.length > (node.minItems ?? 0) && (
-            <p class="field-wide actions">
-              {ordered && index > 0 && (
-                <button type="button" class="button button-small" onClick={() => moveUp(index)}>
-                  Move {one} {index + 1} up
-                </button>
-              )}
-              <button
-                type="button"
-                class="button button-small"
-                onClick={() => set(entries.toSpliced(index, 1))}
-              >
-                Remove {one} {index + 1}
-              </button>
-            </p>
-          )}
-        </Group>
-      ))}
-      {entries.length >= (node.maxItems ?? Number.POSITIVE_INFINITY) ? (
-        <p class="field-wide field-hint">There can be no more than {node.maxItems}.</p>
-      ) : (
-        <p class="field-wide">
-          <button type="button" class="button" onClick={() => set([...entries, blank])}>
-            Add {one}
-          </button>
-        </p>
-      )}
-    </>
+    <Toggle
+      label={label}
+      isOn={isOn}
+      onChange={(on) => set(wasLeftOut && on === byDefault ? undefined : on)}
+      {...attributes}
+    >
+      {note}
+    </Toggle>
   )
 }

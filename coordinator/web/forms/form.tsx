@@ -8,6 +8,9 @@ import { ApiError, errorSentence } from '../api/problem.ts'
 import type { Forms } from '../api/resources.ts'
 import type { AnswerTo, ApiRequest, BodyOf } from '../api/routes.ts'
 import { browser } from '../browser.ts'
+import type { Cost } from '../costs/cost.ts'
+import { CostList } from '../costs/cost-list.tsx'
+import { ConfirmButtons, Modal } from '../parts/dialog.tsx'
 import { Loaded } from '../parts/panel.tsx'
 import { useLoad } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
@@ -23,6 +26,8 @@ type FormState = {
   set(field: string, value: unknown): void
   /** Omits a field that no longer applies. It is not sent at all, not even as cleared. */
   drop(field: string): void
+  /** Shows a `Modal` beside the form, because it may hold a form of its own. Null removes it. */
+  showModal(modal: ComponentChildren): void
 }
 
 const FormContext = createContext<FormState | null>(null)
@@ -42,6 +47,10 @@ type Props<R, T> = {
   draft?: Values
   /** Additional validation that the schema cannot express. */
   check?: ((values: Values, forms: Forms) => FieldError[]) | undefined
+  /** What saving would make worse for alerts. The form shows that, and asks first. */
+  costs?: ((body: Values) => Promise<Cost[]> | Cost[]) | undefined
+  /** Creates what the request depends on, and returns the body to send. */
+  prepare?: ((body: Values, values: Values) => Promise<Values>) | undefined
   /** Called instead of sending the request directly. */
   send?: (body: BodyOf<R>) => Promise<T>
   submit: string
@@ -66,6 +75,8 @@ function Ready<R extends ApiRequest, T>({
   initial,
   draft,
   check,
+  costs,
+  prepare,
   send: sendInstead,
   submit,
   onDone,
@@ -78,6 +89,7 @@ function Ready<R extends ApiRequest, T>({
   const [before, setBefore] = useState(() => settable(schema, initial) as Values)
   const [values, setValues] = useState({ ...before, ...draft })
   const [busy, setBusy] = useState(false)
+  const [modal, showModal] = useState<ComponentChildren>(null)
   const seen = useRef<Version>(initial)
   const [conflicts, setConflicts] = useState(0)
   const { element, errors, sentence, showErrors, clearErrors } = useFormErrors()
@@ -108,21 +120,34 @@ function Ready<R extends ApiRequest, T>({
     setConflicts(conflicts + 1)
     return showErrors([], conflictSentence(Object.keys(theirs)))
   }
+  const [method = '', path = ''] = request.replace(':id', id).split(' ')
+  const save = async (typed: Values) => {
+    const body = (await prepare?.(typed, values)) ?? typed
+    if (method === 'PATCH' && !sendInstead) await patch(path, body)
+    else
+      await onDone(
+        await (sendInstead?.(body as BodyOf<R>) ?? api.send<T>(method, path, body, idempotencyKey)),
+      )
+  }
   const send = async (event: Event) => {
     event.preventDefault()
     if (busy) return
-    const [method = '', path = ''] = request.replace(':id', id).split(' ')
     const body = method === 'PATCH' ? changes(before, values) : values
     const found = [...errorsOf(schema, body), ...(check?.(body, forms) ?? [])]
     showErrors(found)
     if (found.length > 0) return
+    await attempt(async () => {
+      const worse = (await costs?.(body)) ?? []
+      if (worse.length === 0) return await save(body)
+      showModal(
+        <AskFirst costs={worse} onSave={() => attempt(() => save(body))} onClose={() => showModal(null)} />,
+      )
+    })
+  }
+  const attempt = async (work: () => Promise<void>) => {
     setBusy(true)
     try {
-      if (method === 'PATCH' && !sendInstead) await patch(path, body)
-      else
-        await onDone(
-          await (sendInstead?.(body as BodyOf<R>) ?? api.send<T>(method, path, body, idempotencyKey)),
-        )
+      await work()
     } catch (error) {
       const ofFields =
         error instanceof ApiError ? error.errors.filter(({ code }) => code !== 'request_refused') : []
@@ -133,10 +158,10 @@ function Ready<R extends ApiRequest, T>({
     }
     setBusy(false)
   }
-  return (
+  const form = (
     <form class="form" ref={element} onSubmit={send}>
       <fieldset key={conflicts} class="fields" disabled={!mayAct}>
-        <FormContext value={{ forms, schema, values, errors, set, drop }}>{children}</FormContext>
+        <FormContext value={{ forms, schema, values, errors, set, drop, showModal }}>{children}</FormContext>
       </fieldset>
       {sentence !== '' && (
         <p class="failure" role="alert">
@@ -152,6 +177,36 @@ function Ready<R extends ApiRequest, T>({
         {beside}
       </div>
     </form>
+  )
+  return (
+    <>
+      {form}
+      {modal}
+    </>
+  )
+}
+
+type AskProps = { costs: readonly Cost[]; onSave: () => Promise<void>; onClose: () => void }
+
+function AskFirst({ costs, onSave, onClose }: AskProps) {
+  return (
+    <Modal title="Save this change?" onClose={onClose}>
+      {(close) => (
+        <>
+          <CostList costs={costs} />
+          <ConfirmButtons
+            yes="Save anyway"
+            no="Keep editing"
+            close={close}
+            act={() => {
+              // Errors appear in the form, behind the dialog.
+              close()
+              return onSave()
+            }}
+          />
+        </>
+      )}
+    </Modal>
   )
 }
 
@@ -177,7 +232,8 @@ function useFormErrors() {
   })
   useEffect(() => {
     const faulty = element.current?.querySelectorAll<HTMLElement>('[aria-invalid=true]') ?? []
-    for (const field of faulty) field.closest('details')?.setAttribute('open', '')
+    for (const fold of element.current?.querySelectorAll('details:has([aria-invalid=true])') ?? [])
+      fold.setAttribute('open', '')
     faulty[0]?.focus()
   }, [errorState.count])
   return {

@@ -1,19 +1,15 @@
 /** The external ID and labels of a customer or monitor. They are folded away until they are used. */
-import { useState } from 'preact/hooks'
 import { Field } from './fields.tsx'
 import { useForm } from './form.tsx'
 import { LabelsField } from './labels-field.tsx'
+import { Folded } from './layout.tsx'
 
 export function IdentifierFields() {
-  const { external_id, labels = {} } = useForm().values
-  const [isOpen] = useState(external_id !== undefined || Object.keys(labels as object).length > 0)
+  const labels = Object.keys(useForm().values.labels ?? {})
   return (
-    <details class="disclose field-wide" open={isOpen}>
-      <summary>Labels and external ID</summary>
-      <div class="fields">
-        <LabelsField hint="NAME=VALUE, separated by commas" />
-        <Field name="external_id" hint="Its ID in another system, such as billing" />
-      </div>
-    </details>
+    <Folded title="Labels and external ID" openIfSet={labels.length > 0 ? ['labels'] : ['external_id']}>
+      <LabelsField hint="NAME=VALUE, separated by commas" />
+      <Field name="external_id" hint="Its ID in another system, such as billing" />
+    </Folded>
   )
 }

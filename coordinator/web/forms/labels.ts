@@ -14,6 +14,10 @@ const labels: Record<string, string> = {
   hard_confirm_s: 'Alert delay after a rejection',
   open_period_s: 'Interval during an incident',
   vantages: 'Locations',
+  quorum: 'Locations that must fail',
+  mode: 'Confirmation',
+  region: 'Location',
+  methods: 'Destinations',
   period_min_s: 'Minimum interval',
   sms_per_day: 'SMS per day',
   monitors_max: 'Monitor limit',
@@ -31,7 +35,7 @@ const labels: Record<string, string> = {
   ends_at: 'End',
   daily_budget: 'Daily budget',
   follow_up: 'Follow-up tests',
-  accept_echo: 'Accept plain forwards',
+  accept_echo: 'Accept a plain forward as the reply',
   escalation_policy_id: 'Escalation policy',
   team_policy_id: 'Team policy',
   mail_system_id: 'Mail system',
@@ -78,9 +82,6 @@ const withLabels = (text: string): string =>
       return label === undefined ? name : `“${label}”`
     })
     .replace(/\bnull\b( or left out)?/, 'empty')
-
-/** Drops "in seconds", because the API uses seconds but a form accepts any unit. */
-export const hintOf = (description = ''): string => withLabels(description).replace(', in seconds', '')
 
 export function fieldErrorSentence(error: FieldError, label = labelOf(error.field)): string {
   const message = isLimit(error) ? limitMessage(error, duration.write) : error.message

@@ -2,12 +2,12 @@
 import { Page } from '../parts/page.tsx'
 
 const features = [
-  ['probes', 'Locations', 'Add a probe elsewhere, so that a network problem at one location alerts nobody.'],
-  ['reporters', 'Reporters', 'Watch the queue of a Postfix or Exim server, and learn where mail is stuck.'],
+  ['probes', 'Probes', 'Add a probe elsewhere, so that a network problem at one location alerts nobody.'],
+  ['reporters', 'Mail queues', 'Watch the queue of a Postfix or Exim server, and learn where mail is stuck.'],
   ['dmarc', 'DMARC and TLS reports', 'See who sends as your domains, and what other providers reject.'],
   ['customers', 'Customers', 'Monitor mail for others, each with their own contacts, reports and sign-in.'],
   ['service-levels', 'Service levels', 'Limit the interval, locations and SMS of each customer.'],
-  ['team', 'Team', 'Alert your own staff for the monitors of all customers.'],
+  ['team', 'On-call team', 'Alert your own staff for the monitors of all customers.'],
 ]
 
 export function MoreFeatures() {

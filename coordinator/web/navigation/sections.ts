@@ -28,7 +28,7 @@ const sections: Section[] = [
       { path: 'domains', title: 'Domains' },
       { path: 'dmarc', title: 'DMARC and TLS reports', under: 'domains' },
       { path: 'mail-systems', title: 'Mail systems', under: 'domains' },
-      { path: 'reporters', title: 'Reporters', under: 'domains' },
+      { path: 'reporters', title: 'Mail queues', under: 'domains' },
       { path: 'maintenance-windows', title: 'Maintenance' },
       { path: 'server-windows', title: 'Server maintenance', ...ofCustomers, under: 'maintenance-windows' },
       { path: 'status-pages', title: 'Status pages' },
@@ -40,33 +40,33 @@ const sections: Section[] = [
     pages: [
       { path: 'incidents', title: 'Incidents' },
       { path: 'warnings', title: 'Warnings' },
-      { path: 'notifications', title: 'Notifications' },
     ],
   },
   {
-    name: 'Alerting',
+    name: 'Alerts',
     icon: 'bell',
     pages: [
+      { path: 'escalation-policies', title: 'Escalation policies' },
       { path: 'contacts', title: 'Contacts' },
       { path: 'schedules', title: 'Schedules' },
-      { path: 'escalation-policies', title: 'Escalation policies' },
       { path: 'drills', title: 'Drills', under: 'escalation-policies' },
-      { path: 'team', title: 'Team', isFor: operators, isListed: ({ team }) => team },
+      { path: 'team', title: 'On-call team', isFor: operators, isListed: ({ team }) => team },
+      { path: 'notifications', title: 'Sent alerts' },
     ],
   },
   {
-    name: 'Locations',
+    name: 'Probes',
     icon: 'globe',
     pages: [
       {
         path: 'probes',
-        title: 'Locations and probes',
+        title: 'Probes and locations',
         isFor: operators,
         isListed: ({ locations }) => locations,
       },
     ],
   },
-  { name: 'Reports', icon: 'chart', pages: [{ path: 'reports', title: 'Monthly reports' }] },
+  { name: 'Monthly reports', icon: 'chart', pages: [{ path: 'reports', title: 'Monthly reports' }] },
   {
     name: 'Customers',
     icon: 'people',
@@ -81,7 +81,7 @@ const sections: Section[] = [
     icon: 'sliders',
     pages: [
       { path: 'settings', title: 'General', isFor: operators },
-      { path: 'people', title: 'People', isFor: admins },
+      { path: 'people', title: 'Users', isFor: admins },
       { path: 'api-keys', title: 'API keys', isFor: admins },
       { path: 'audit-log', title: 'Audit log', isFor: admins },
       { path: 'deleted', title: 'Deleted', isFor: operators },

@@ -7,15 +7,25 @@ import { ActionError } from './panel.tsx'
 
 type Text = { button: string; title: string }
 
-export function Dialog({
-  button,
-  title,
-  children,
-}: Text & { children: (close: () => void) => ComponentChildren }) {
+type Content = { children: (close: () => void) => ComponentChildren }
+
+/** Open for as long as it is rendered. */
+export function Modal({ title, onClose, children }: Content & { title: string; onClose: () => void }) {
   const id = useId()
   const dialog = useRef<HTMLDialogElement>(null)
+  useLayoutEffect(() => dialog.current?.showModal(), [])
+  return (
+    <dialog ref={dialog} class="dialog" aria-labelledby={id} onClose={onClose}>
+      <div class="stack">
+        <h2 id={id}>{title}</h2>
+        {children(() => dialog.current?.close())}
+      </div>
+    </dialog>
+  )
+}
+
+export function Dialog({ button, title, children }: Text & Content) {
   const [open, setOpen] = useState(false)
-  useLayoutEffect(() => dialog.current?.showModal(), [open])
   if (!useSession().mayAct) return null
   return (
     <>
@@ -23,12 +33,9 @@ export function Dialog({
         {button}
       </button>
       {open && (
-        <dialog ref={dialog} class="dialog" aria-labelledby={id} onClose={() => setOpen(false)}>
-          <div class="stack">
-            <h2 id={id}>{title}</h2>
-            {children(() => dialog.current?.close())}
-          </div>
-        </dialog>
+        <Modal title={title} onClose={() => setOpen(false)}>
+          {children}
+        </Modal>
       )}
     </>
   )
@@ -50,7 +57,7 @@ export function Confirm({ act, no = 'Cancel', children, ...text }: ConfirmProps)
   )
 }
 
-function ConfirmButtons({
+export function ConfirmButtons({
   yes,
   no,
   act,

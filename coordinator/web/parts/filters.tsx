@@ -13,7 +13,10 @@ export function CustomerFilter({
   none?: string
 }) {
   const { route, setParams } = useSession()
-  if (customers.length < 2 && !route.params.customer) return null
+  const chosen = route.params.customer
+  // A link may name the only customer, which leaves nothing to choose.
+  if (customers.length < 2 && (!chosen || (chosen !== teamId && (customers[0]?.id ?? chosen) === chosen)))
+    return null
   const menu = (
     <Select
       label="Customer"

@@ -79,9 +79,9 @@ function LinkState() {
   }
   const word = link.state === 'connecting' && !state.loaded ? 'Connecting' : 'Reconnecting'
   return (
-    <span class="link tone-warn" role="status">
+    <span class="link link-waiting tone-warn" role="status" title={word}>
       <StateShape shape="clock" />
-      {word}
+      <span>{word}</span>
     </span>
   )
 }

@@ -79,9 +79,16 @@ export function Who({ to: { name, address, channel } }: { to: Recipient }) {
   )
 }
 
-type RungProps = { look: Look; title: string; at?: string; class?: string; children?: ComponentChildren }
+type RungProps = {
+  look: Look
+  title: string
+  at?: string
+  class?: string
+  tools?: ComponentChildren
+  children?: ComponentChildren
+}
 
-export function Rung({ look, title, at, class: extra, children }: RungProps) {
+export function Rung({ look, title, at, class: extra, tools, children }: RungProps) {
   return (
     <li class={extra}>
       <span class={`ladder-node tone-${look.tone}`}>
@@ -89,6 +96,7 @@ export function Rung({ look, title, at, class: extra, children }: RungProps) {
       </span>
       <p class="ladder-head">
         <strong class="num">{title}</strong> {at !== undefined && <Moment time={at} seconds />}
+        {tools}
       </p>
       {children}
     </li>

@@ -24,16 +24,31 @@ export function Options({ options, none, chosen }: Offer & { chosen?: string }) 
   ))
 }
 
-type Props = Offer & { label: string; value: string | undefined; onChange: (value: string) => void }
+type Props = Offer & {
+  label: string
+  hint?: string
+  value: string | undefined
+  onChange: (value: string) => void
+}
 
-export function Select({ label, value = '', onChange, ...offer }: Props) {
+export function Select({ label, hint, value = '', onChange, ...offer }: Props) {
   const id = useId()
   return (
     <div class="field">
       <label for={id}>{label}</label>
-      <select id={id} value={value} onChange={(event) => onChange(event.currentTarget.value)}>
+      <select
+        id={id}
+        aria-describedby={hint && `${id}-note`}
+        value={value}
+        onChange={(event) => onChange(event.currentTarget.value)}
+      >
         <Options {...offer} chosen={value} />
       </select>
+      {hint && (
+        <p id={`${id}-note`} class="field-hint">
+          {hint}
+        </p>
+      )}
     </div>
   )
 }

@@ -34,7 +34,7 @@ const marks: Record<StepState, Omit<Mark, 'meaning'>> = {
   suspect: { tone: 'unsure', shape: 'question', word: 'May be here' },
   working: { tone: 'good', shape: 'check', word: 'Passed' },
   unreached: { tone: 'idle', shape: 'dash', word: 'Not reached' },
-  unseen: { tone: 'idle', shape: 'dots', word: 'Not seen' },
+  unseen: { tone: 'idle', shape: 'dots', word: 'Cannot tell' },
   awaited: { tone: 'warn', shape: 'clock', word: 'Overdue' },
   unknown: { tone: 'idle', shape: 'dots', word: 'No result' },
   paused: { tone: 'idle', shape: 'pause', word: 'Paused' },

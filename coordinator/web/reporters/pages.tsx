@@ -11,9 +11,10 @@ import { LastReport, ReporterPage, RevokeWarning } from './reporter-page.tsx'
 
 const reporters: Collection<CreatedReporter> = {
   path: 'reporters',
-  title: 'Reporters',
-  one: 'reporter',
-  about: 'A reporter on a Postfix or Exim server watches its queue, and says where test messages are stuck.',
+  title: 'Mail queues',
+  one: 'queue reporter',
+  about:
+    'A small script on a Postfix or Exim server watches its queue, and says where test messages are stuck.',
   owned: 'maybe',
   blank: ({ customer }) => ({ customer_id: customer }),
   Fields,
@@ -38,7 +39,7 @@ function Fields() {
   const customers = useCustomers()
   return (
     <>
-      <Field name="name" />
+      <Field name="name" placeholder="e.g. mx1.acme.example" hint="The server that it runs on" />
       {me.customer_id === null && !hasOneCustomer && (
         <Field
           name="customer_id"

@@ -12,12 +12,12 @@ export const apiKeys: Collection<ApiKey> = {
   path: 'api-keys',
   title: 'API keys',
   one: 'API key',
-  about: 'Keys give programs and wall displays access. Invite colleagues under People.',
+  about: 'Keys give programs and wall displays access. Invite colleagues under Users.',
   owned: 'maybe',
   blank: ({ customer }) => ({ scope: 'read', customer_id: customer }),
   Fields: ({ isNew }) => (
     <>
-      <Field name="name" />
+      <Field name="name" hint="Who or what uses the key. The audit log shows it" />
       {isNew && <Role />}
     </>
   ),

@@ -5,7 +5,9 @@ import { useRef, useState } from 'preact/hooks'
 import { teamId } from '../../core/access/team.ts'
 import type { Destination } from '../api/resources.ts'
 import { type ApiRequest, apiUrl, type ListUrl } from '../api/routes.ts'
+import type { Cost } from '../costs/cost.ts'
 import { Form } from '../forms/form.tsx'
+import type { FieldError, Values } from '../forms/values.ts'
 import { type Params, withQuery } from '../links.ts'
 import { Confirm } from '../parts/dialog.tsx'
 import { CustomerFilter } from '../parts/filters.tsx'
@@ -39,17 +41,25 @@ export type Collection<T extends Item> = {
   /** An item's destinations. Saving them may generate secrets and change whether alerts can be sent. */
   destinationsOf?: (item: T) => readonly Destination[]
   Fields: ComponentType<FieldsProps>
+  /** Validation that the schema cannot express. */
+  check?: (values: Values) => FieldError[]
+  /** What an edit makes worse for alerts. `after` is the item as it would be saved. */
+  costs?: (before: T, after: T, session: Session) => Promise<Cost[]> | Cost[]
+  /** Creates what the request depends on, and returns the body to send. */
+  prepare?: (body: Values, values: Values, customerId: string, session: Session) => Promise<Values>
   Summary: ComponentType<{ item: T }>
   /** Asks for what creating an item depends on, and then shows the form. */
   BeforeNew?: ComponentType<{ children: ComponentChildren }>
   /** Shown beside the button that deletes the item. */
   Actions?: ComponentType<{ item: T }>
   /** Shown above the edit form. */
-  Lead?: ComponentType<{ item: T }>
+  Lead?: ComponentType<{ item: T; reload: () => void }>
   /** Shown below the edit form. If set, saving leads to the item's page instead of the list. */
   Extra?: ComponentType<{ item: T; reload: () => void }>
   /** Shown last. Unlike with `Extra`, saving still leads to the list. */
   Related?: ComponentType<{ item: T }>
+  /** Places the edit form among other content. Saving stays on the page. */
+  Layout?: ComponentType<{ item: T; form: ComponentChildren }>
   AboveList?: ComponentType
   /** The item has a page of its own, to which its edit form returns. */
   hasHome?: true
@@ -147,13 +157,16 @@ function New<T extends Item>({ of }: Of<T>) {
     // A second customer changes the navigation.
     if (of.destinationsOf || of.path === 'customers') session.reload()
     if (of.Created) setCreated(item)
-    else location.replace(href(of.Extra || of.hasHome ? item.id : ''))
+    else location.replace(href(of.Extra || of.Layout || of.hasHome ? item.id : ''))
   }
+  const { prepare } = of
   const form = (customer_id?: string) => (
     <div class="panel" key={customer_id}>
       <Form<`POST /${CollectionPath}`, T>
         request={`POST /${of.path}`}
         initial={{ customer_id, ...of.blank(session.route.params, now, session) }}
+        check={of.check}
+        prepare={prepare && ((body, values) => prepare(body, values, customer_id ?? '', session))}
         submit={`Add ${of.one}`}
         onDone={onDone}
         beside={
@@ -201,7 +214,8 @@ function ForCustomer({ children }: { children: (customerId: string) => Component
 }
 
 function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
-  const { api, dispatch, reload: reloadAll } = useSession()
+  const session = useSession()
+  const { api, dispatch, reload: reloadAll } = session
   const showSecrets = useShowSecrets()
   const href = useHref(of)
   const path = apiUrl<`/${CollectionPath}/:id`>(`/${of.path}/:id`, { id })
@@ -242,12 +256,38 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
   const onSaved = (changed: T) => {
     showSecrets(of.destinationsOf?.(changed) ?? [])
     reloadAll()
-    if (!of.Extra) return location.assign(backHref)
+    if (!of.Extra && !of.Layout) return location.assign(backHref)
     setSaved(true)
     // The form is remounted, which would otherwise lose the focus.
     status.current?.focus()
     reload()
   }
+  const { check, costs, prepare } = of
+  const form = (
+    <div class="panel stack" onInput={() => setSaved(false)}>
+      <Form<ApiRequest, T>
+        key={JSON.stringify(item)}
+        request={`PATCH /${of.path}/:id` as ApiRequest}
+        id={id}
+        initial={item}
+        check={check && ((body) => check({ ...item, ...body }))}
+        costs={costs && ((body) => costs(item, { ...item, ...body }, session))}
+        prepare={prepare && ((body, values) => prepare(body, values, item.customer_id ?? '', session))}
+        submit="Save"
+        onDone={onSaved}
+        beside={
+          <a class="button" href={backHref}>
+            {of.hasHome ? 'Cancel' : 'Back to list'}
+          </a>
+        }
+      >
+        <of.Fields customerId={item.customer_id ?? undefined} isNew={false} />
+      </Form>
+      <p class={saved ? 'tone-good strong' : 'hidden'} role="status" ref={status} tabIndex={-1}>
+        {saved && 'Saved.'}
+      </p>
+    </div>
+  )
   return (
     <Page
       title={nameOf(item)}
@@ -263,27 +303,8 @@ function One<T extends Item>({ of, id }: Of<T> & { id: string }) {
         )
       }
     >
-      {of.Lead && <of.Lead item={item} />}
-      <div class="panel stack" onInput={() => setSaved(false)}>
-        <Form<ApiRequest, T>
-          key={JSON.stringify(item)}
-          request={`PATCH /${of.path}/:id` as ApiRequest}
-          id={id}
-          initial={item}
-          submit="Save"
-          onDone={onSaved}
-          beside={
-            <a class="button" href={backHref}>
-              {of.hasHome ? 'Cancel' : 'Back to list'}
-            </a>
-          }
-        >
-          <of.Fields customerId={item.customer_id ?? undefined} isNew={false} />
-        </Form>
-        <p class={saved ? 'tone-good strong' : 'hidden'} role="status" ref={status} tabIndex={-1}>
-          {saved && 'Saved.'}
-        </p>
-      </div>
+      {of.Lead && <of.Lead item={item} reload={reload} />}
+      {of.Layout ? <of.Layout item={item} form={form} /> : form}
       {of.Extra && <of.Extra item={item} reload={reload} />}
       {of.Related && <of.Related item={item} />}
     </Page>

@@ -1,7 +1,9 @@
 import type { Contact } from '../api/resources.ts'
 import { apiUrl } from '../api/routes.ts'
+import { destinationCosts } from '../costs/alerting.ts'
 import { blankDestination, DestinationList } from '../forms/destination-fields.tsx'
 import { Field } from '../forms/fields.tsx'
+import { Ask } from '../forms/layout.tsx'
 import { Methods, testsRead } from '../parts/destinations.tsx'
 import { Loaded, Panel } from '../parts/panel.tsx'
 import { useLoad } from '../state/hooks.ts'
@@ -9,23 +11,29 @@ import { useSession } from '../state/session.tsx'
 import { channelTitle } from '../text/destinations.ts'
 import type { Collection } from './collection.tsx'
 import { ContactAlerts } from './contact-alerts.tsx'
+import { UnusedNotice } from './policies/unused-notice.tsx'
 
 export const contacts: Collection<Contact> = {
   path: 'contacts',
   title: 'Contacts',
   one: 'contact',
-  about:
-    'People and systems that receive alerts, on all of their methods at once. Escalation policies decide ' +
-    'who is alerted and when.',
+  about: 'The people and systems that get alerts. An escalation policy decides who is alerted, and when.',
   owned: 'always',
   blank: (_params, _nowMs, { hasSmsGateway }) => ({ methods: [blankDestination(hasSmsGateway)] }),
   destinationsOf: ({ methods }) => methods,
   Fields: () => (
     <>
-      <Field name="name" />
-      <DestinationList name="methods" one="method" />
+      <Ask title="Who is it?">
+        <Field name="name" hint="Others see it when this contact acknowledges" />
+      </Ask>
+      <Ask title="Where do their alerts go?" about="Each alert goes to all destinations at once.">
+        <DestinationList name="methods" />
+      </Ask>
     </>
   ),
+  costs: ({ name, methods }, after, { hasSmsGateway }) =>
+    destinationCosts(`Alerts to ${name}`, methods, after.methods, hasSmsGateway),
+  Lead: UnusedNotice,
   Summary: ({ item }) =>
     item.methods.map(({ id, kind, address, notice, disabled }, index) => (
       <span key={id}>
@@ -57,9 +65,9 @@ export const contacts: Collection<Contact> = {
   Related: ContactAlerts,
   DeleteWarning: () => (
     <p>
-      This deletes the contact and all of its methods. Notifications already sent are kept with their
-      incidents, until the operator erases the contact under <strong>Settings → Deleted</strong>. Remove the
-      contact from all escalation policies first.
+      This deletes the contact and its destinations. Alerts already sent are kept with their incidents, until
+      the operator erases the contact under <strong>Settings → Deleted</strong>. Remove the contact from all
+      escalation policies first.
     </p>
   ),
 }

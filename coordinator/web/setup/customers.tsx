@@ -1,13 +1,14 @@
 import { useMemo } from 'preact/hooks'
 import { withoutNull } from '../../contract/expectation.ts'
 import { several } from '../../core/text/numbers.ts'
-import type { Customer } from '../api/resources.ts'
+import type { Customer, ServiceLevel } from '../api/resources.ts'
 import { apiUrl } from '../api/routes.ts'
 import { Leftovers } from '../customers/leftovers.tsx'
 import { countryOptions } from '../forms/countries.ts'
-import { Field } from '../forms/fields.tsx'
+import { Field, Switch } from '../forms/fields.tsx'
 import { useForm } from '../forms/form.tsx'
 import { IdentifierFields } from '../forms/identifier-fields.tsx'
+import { Ask } from '../forms/layout.tsx'
 import { ListField } from '../forms/list-field.tsx'
 import { nodeAt } from '../forms/values.ts'
 import { LabelLinks } from '../parts/labels.tsx'
@@ -15,8 +16,9 @@ import { Loaded } from '../parts/panel.tsx'
 import { useDebounced, useLoad } from '../state/hooks.ts'
 import { type NamedList, useAll } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
+import { modeNames } from '../text/kinds.ts'
 import type { Collection } from './collection.tsx'
-import { levelText } from './service-levels.tsx'
+import { levelText, teamCosts } from './service-levels.tsx'
 
 export const blankCustomer = {
   service_level: 'standard',
@@ -33,17 +35,49 @@ export const customers: Collection<Customer> = {
   blank: () => blankCustomer,
   Fields: ({ isNew }) => (
     <>
-      <CustomerFields />
-      {!isNew && <Field name="adjust_monitors" none="No" options={[{ id: 'true', name: 'Yes' }]} />}
-      <Field name="time_zone" hint="For reports and status pages" />
-      <ListField
-        name="report_recipients"
-        label="E-mail the monthly report to"
-        hint="Sent on the first day of each month, through the account for alert e-mails"
-      />
-      <IdentifierFields />
+      <Ask title="Who is it?">
+        <CustomerFields />
+        {!isNew && (
+          <Switch
+            name="adjust_monitors"
+            label="Fit existing monitors to the service level"
+            hint="Changes their locations and intervals where the level asks for it. For up to 500 monitors"
+          />
+        )}
+        <IdentifierFields />
+      </Ask>
+      <Ask title="Who gets the monthly report?" about="It is e-mailed on the first day of each month.">
+        <ListField
+          name="report_recipients"
+          label="E-mail the monthly report to"
+          hint="Separate several addresses by commas"
+        />
+        <Field name="time_zone" hint="For reports, alerts and status pages" />
+      </Ask>
     </>
   ),
+  async costs(before, after, { api }) {
+    if (after.service_level === before.service_level) return []
+    const { items } = await api.list('/service-levels', Number.POSITIVE_INFINITY)
+    const [was, will] = [before, after].map((one) => items.find(({ name }) => name === one.service_level))
+    if (was === undefined || will === undefined || before.monitors === 0) return []
+    const isLower =
+      will.period_min_s > was.period_min_s || will.vantages < was.vantages || modeRank(will) < modeRank(was)
+    const isAdjusted = isLower && 'adjust_monitors' in after && after.adjust_monitors === true
+    const limits = (level: ServiceLevel) => `${levelText(level)}, ${modeNames[level.mode]}`
+    return [
+      ...(isAdjusted
+        ? [
+            {
+              what: 'Its monitors may alert later, because they are limited to',
+              before: limits(was),
+              after: limits(will),
+            },
+          ]
+        : []),
+      ...teamCosts(was, will),
+    ]
+  },
   Summary: ({ item }) => (
     <>
       {item.suspension && <strong class="tone-warn">Suspended. </strong>}
@@ -69,6 +103,9 @@ export const customers: Collection<Customer> = {
   ),
 }
 
+/** From the slowest mode to the fastest. */
+const modeRank = ({ mode }: ServiceLevel): number => Object.keys(modeNames).indexOf(mode)
+
 const monitorText = ({ monitors, monitors_paused }: Customer): string =>
   `${several(monitors, 'monitor')}${monitors_paused > 0 ? `, ${monitors_paused} paused` : ''}`
 
@@ -89,7 +126,12 @@ export function CustomerFields() {
     <>
       <Field name="name" label="Customer name" hint="Use your own name if you monitor your own mail" />
       <DuplicateNameWarning />
-      <Field name="country" options={countries} none="None" />
+      <Field
+        name="country"
+        options={countries}
+        none="None"
+        hint="Lets you enter phone numbers without the country code"
+      />
       <Loaded of={useAll('/service-levels')} what="the service levels">
         {(levels) => (
           <Field

@@ -6,10 +6,11 @@ import { Page } from '../parts/page.tsx'
 import { Loaded } from '../parts/panel.tsx'
 import { useLoad } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
+import { browserZone } from '../text/time.ts'
 import { Locked } from './settings/locked.tsx'
 import { MonitoredNetworksField } from './settings/networks.tsx'
 import { browserUrl, PublicUrlField } from './settings/public-url.tsx'
-import { browserZone, loadOnlyCustomer, TimeZoneField } from './settings/time-zone.tsx'
+import { loadOnlyCustomer, TimeZoneField } from './settings/time-zone.tsx'
 
 type Entered = BodyOf<'PATCH /settings'> & { time_zone?: string }
 

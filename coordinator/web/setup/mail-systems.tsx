@@ -14,7 +14,7 @@ export const mailSystems: Collection<MailSystem> = {
   // Each mail system is loaded with all its monitors.
   pageSize: 12,
   blank: () => ({}),
-  Fields: () => <Field name="name" />,
+  Fields: () => <Field name="name" hint="An alert for several of its monitors begins with it" />,
   Summary: ({ item }) => item.monitors.map(({ name }) => name).join(', ') || 'no monitors',
   Extra: ({ item }) =>
     item.monitors.length > 0 ? (

@@ -1,15 +1,16 @@
-import { hourMs, isoTime, minuteMs } from '../../../common/durations.ts'
 import { several } from '../../core/text/numbers.ts'
 import type { MaintenanceWindow } from '../api/resources.ts'
 import { Choices, Field } from '../forms/fields.tsx'
 import { useForm } from '../forms/form.tsx'
+import { Ask } from '../forms/layout.tsx'
 import { lazy } from '../parts/lazy.tsx'
 import { Loaded } from '../parts/panel.tsx'
 import { optionsFrom, Select } from '../parts/select.tsx'
 import { useNow } from '../state/hooks.ts'
 import { useAll } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
-import { dayNames, nextText, scheduleText } from '../text/maintenance.ts'
+import { monitorOption } from '../text/kinds.ts'
+import { comingHour, dayNames, nextText, scheduleText } from '../text/maintenance.ts'
 import type { Collection, FieldsProps } from './collection.tsx'
 
 export const maintenanceWindows: Collection<MaintenanceWindow> = {
@@ -48,11 +49,6 @@ function OfOperator() {
   )
 }
 
-function comingHour(nowMs: number) {
-  const startMs = nowMs - (nowMs % minuteMs)
-  return { starts_at: isoTime(startMs), ends_at: isoTime(startMs + hourMs) }
-}
-
 const monitorsMax = 500
 
 function Fields({ customerId }: FieldsProps) {
@@ -71,33 +67,39 @@ function Fields({ customerId }: FieldsProps) {
   }
   return (
     <>
-      <Field name="name" />
-      <Select
-        label="Repeat"
-        options={optionsFrom({ once: 'Once', weekly: 'Every week' })}
-        value={values.weekly ? 'weekly' : 'once'}
-        onChange={choose}
-      />
-      {values.weekly ? (
-        <>
-          <Choices name="weekly.days" label="Days" options={optionsFrom(dayNames)} />
-          <Field name="weekly.start_time" hint="24-hour format" />
-          <Field name="weekly.time_zone" hint="Daylight saving time is taken into account" />
-          <Field name="weekly.duration_s" />
-        </>
-      ) : (
-        ['starts_at', 'ends_at'].map((name) => <Field key={name} name={name} hint="" />)
-      )}
-      <Loaded of={useAll('/monitors', customerId, monitorsMax)} what="the monitors">
-        {(monitors) => (
-          <Choices
-            name="monitor_ids"
-            options={monitors}
-            partly={monitors.length === monitorsMax}
-            hint={`Leave empty to cover all ${whose}monitors, including new ones`}
+      <Ask title="When is the work?">
+        <div class="field-wide">
+          <Select
+            label="Repeat"
+            options={optionsFrom({ once: 'Once', weekly: 'Every week' })}
+            value={values.weekly ? 'weekly' : 'once'}
+            onChange={choose}
           />
+        </div>
+        {values.weekly ? (
+          <>
+            <Choices name="weekly.days" label="Days" options={optionsFrom(dayNames)} />
+            <Field name="weekly.start_time" />
+            <Field name="weekly.duration_s" />
+            <Field name="weekly.time_zone" hint="Daylight saving time is taken into account" />
+          </>
+        ) : (
+          ['starts_at', 'ends_at'].map((name) => <Field key={name} name={name} />)
         )}
-      </Loaded>
+      </Ask>
+      <Ask title="What does it affect?">
+        <Loaded of={useAll('/monitors', customerId, monitorsMax)} what="the monitors">
+          {(monitors) => (
+            <Choices
+              name="monitor_ids"
+              options={monitors.map(monitorOption)}
+              partly={monitors.length === monitorsMax}
+              hint={`Leave empty to cover all ${whose}monitors, including new ones`}
+            />
+          )}
+        </Loaded>
+        <Field name="name" label="Name" hint="What the work is, such as Postfix upgrade" />
+      </Ask>
     </>
   )
 }

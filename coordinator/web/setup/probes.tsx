@@ -1,21 +1,16 @@
+import { builtInProbeId } from '../../core/operations/built-in.ts'
 import type { Probe } from '../api/resources.ts'
 import { Field } from '../forms/fields.tsx'
-import { lazy } from '../parts/lazy.tsx'
+import { Ask, Folded } from '../forms/layout.tsx'
 import { Mark } from '../parts/mark.tsx'
 import { aboutProbes } from '../text/probe-health.ts'
 import { probeMark } from '../text/verdicts.ts'
 import type { Collection } from './collection.tsx'
 import { useLive } from './probes/live.ts'
+import { ProbePage } from './probes/probe-page.tsx'
 import { PublicUrlFirst } from './probes/public-url-first.tsx'
 import { RolloutPanel } from './probes/rollout.tsx'
-
-const ProbeOverview = lazy(
-  'its health',
-  async () => (await import('../views/locations/probe-overview.tsx')).ProbeOverview,
-)
-const ProbeSetup = lazy('the checks', async () => (await import('./probes/setup.tsx')).ProbeSetup)
-const UpgradePanel = lazy('the commands', async () => (await import('./probes/install.tsx')).UpgradePanel)
-const DrainPanel = lazy('the drain', async () => (await import('./probes/drain.tsx')).DrainPanel)
+import { ProbeSetup } from './probes/setup.tsx'
 
 export const probes: Collection<Probe> = {
   path: 'probes',
@@ -24,12 +19,27 @@ export const probes: Collection<Probe> = {
   about: aboutProbes,
   owned: 'never',
   blank: () => ({}),
-  Fields: () => ['name', 'region', 'provider', 'asn'].map((name) => <Field key={name} name={name} />),
+  Fields: () => (
+    <Ask
+      title="Where does it run?"
+      about="Probes at one location, or in one network, count as one when they confirm an outage."
+    >
+      <Field name="name" placeholder="e.g. frankfurt-1" />
+      <Field
+        name="region"
+        placeholder="e.g. frankfurt"
+        hint="Alerts name it, as in “failing from frankfurt”"
+      />
+      <Folded title="Provider and network" openIfSet={['provider', 'asn']}>
+        <Field name="provider" />
+        <Field name="asn" hint="The AS number of its hosting provider, if you know it" />
+      </Folded>
+    </Ask>
+  ),
   Summary,
   BeforeNew: PublicUrlFirst,
   Created,
-  Lead,
-  Extra,
+  Layout: ProbePage,
   deletion: { verb: 'Retire', isDone: ({ state }) => state === 'retired' },
   DeleteWarning: ({ item }) => (
     <>
@@ -46,23 +56,13 @@ export const probes: Collection<Probe> = {
   ),
 }
 
+/** Its health is on the page itself. */
 function Summary({ item }: { item: Probe }) {
   const { state, version } = useLive(item)
   return (
     <>
-      {item.region} <Mark mark={probeMark(state)} />
-      {version !== null && ` · version ${version}`}
-    </>
-  )
-}
-
-/** Until a probe has enrolled, its command comes first. */
-function Lead({ item }: { item: Probe }) {
-  const { state } = useLive(item)
-  return (
-    <>
-      {state !== 'pending' && <ProbeOverview id={item.id} />}
-      <ProbeSetup item={item} isBelowHealth={state !== 'pending'} />
+      {item.id === builtInProbeId ? 'Runs inside Mailscout' : `Location: ${item.region}`}
+      {version !== null && ` · version ${version}`} {state === 'retired' && <Mark mark={probeMark(state)} />}
     </>
   )
 }
@@ -73,16 +73,6 @@ function Created({ item }: { item: Probe }) {
     <>
       <ProbeSetup item={item} />
       {probe.state === 'connected' && <RolloutPanel key={probe.return_address} />}
-    </>
-  )
-}
-
-function Extra({ item }: { item: Probe }) {
-  const probe = useLive(item)
-  return (
-    <>
-      {(probe.state === 'connected' || probe.state === 'lost') && <DrainPanel probe={probe} />}
-      <UpgradePanel probe={probe} />
     </>
   )
 }

@@ -1,16 +1,30 @@
 import { paidChannels } from '../../core/notifications/channels.ts'
 import { several } from '../../core/text/numbers.ts'
 import type { ServiceLevel } from '../api/resources.ts'
+import type { Cost } from '../costs/cost.ts'
 import { Choices, Field } from '../forms/fields.tsx'
+import { Ask, Folded } from '../forms/layout.tsx'
 import { channelTitle } from '../text/destinations.ts'
-import { modeNames } from '../text/kinds.ts'
 import { seconds } from '../text/time.ts'
 import type { Collection } from './collection.tsx'
-import { TeamPolicyField } from './team-policy-field.tsx'
+import { TeamPolicyField } from './monitors/policy-fields.tsx'
 
 export const levelText = ({ vantages, period_min_s, monitors_max }: ServiceLevel): string =>
   `${several(vantages, 'location')}, interval ≥ ${seconds(period_min_s)}` +
   (monitors_max === null ? '' : `, up to ${several(monitors_max, 'monitor')}`)
+
+type OfTeam = Pick<ServiceLevel, 'team_policy_id'>
+
+export const teamCosts = (before: OfTeam, after: OfTeam): Cost[] =>
+  before.team_policy_id && !after.team_policy_id
+    ? [
+        {
+          what: 'Your on-call team is alerted for',
+          before: 'all of these monitors',
+          after: 'only monitors with their own team policy',
+        },
+      ]
+    : []
 
 export const serviceLevels: Collection<ServiceLevel> = {
   path: 'service-levels',
@@ -28,15 +42,40 @@ export const serviceLevels: Collection<ServiceLevel> = {
   }),
   Fields: () => (
     <>
-      {['name', 'period_min_s', 'vantages', 'quorum', 'mode', 'sms_per_day', 'monitors_max'].map((name) => (
-        <Field key={name} name={name} />
-      ))}
-      <Field name="uptime_target_percent" />
-      <TeamPolicyField none="None" hint="Alerts your team for all monitors of customers on this level." />
-      <Choices name="channels" options={paidChannels.map((id) => ({ id, name: channelTitle(id) }))} />
+      <Ask title="What do its customers get?">
+        <Field name="name" hint="Spreadsheets and the API assign the level by this name" />
+        <Field
+          name="monitors_max"
+          label="Monitors"
+          placeholder="No limit"
+          hint="For each customer, paused ones included"
+        />
+        <Field
+          name="uptime_target_percent"
+          placeholder="None"
+          hint="Monthly reports compare with it, for example 99.9"
+        />
+      </Ask>
+      <Ask title="How soon can they be alerted?">
+        <Field name="period_min_s" hint="With 5 min, a location tests a monitor at most 288 times a day" />
+        <Field name="vantages" hint="The most that a monitor may use" />
+        <Folded title="How an outage is confirmed">
+          <Field name="quorum" hint="For new monitors. With 1, they start with one location" />
+          <Field
+            name="mode"
+            label="Fastest confirmation"
+            hint="Retry first is the slowest, and Confirm early sends the most tests"
+          />
+        </Folded>
+      </Ask>
+      <Ask title="Which alerts do you pay for?" about="Push, chat, e-mail and webhooks are always allowed.">
+        <Choices name="channels" options={paidChannels.map((id) => ({ id, name: channelTitle(id) }))} />
+        <Field name="sms_per_day" hint="Above this, test SMS stop. Alerts are still sent" />
+        <TeamPolicyField none="None" />
+      </Ask>
     </>
   ),
-  Summary: ({ item }) =>
-    `${levelText(item)}, mode “${modeNames[item.mode]}”, ${item.sms_per_day} SMS per day`,
+  costs: teamCosts,
+  Summary: ({ item }) => `${levelText(item)}, ${item.sms_per_day} SMS per day`,
   DeleteWarning: () => <p>Move any customers on this service level to another one first.</p>,
 }

@@ -4,13 +4,13 @@ import { useEffect, useRef } from 'preact/hooks'
 import { StateShape } from '../parts/mark.tsx'
 import { Page } from '../parts/page.tsx'
 
-const byHand = ['Type', 'Target', 'Alerting', 'First test', 'Finish'] as const
+const byHand = ['Type', 'Target', 'Alerts', 'First test', 'Finish'] as const
 const fromDomain = ['Domain', 'Servers', 'Delivery', 'Alerts', 'First tests', 'Finish'] as const
 export type StepName = (typeof byHand)[number] | (typeof fromDomain)[number]
 
 type Props = { at: StepName; isByHand?: boolean; children: ComponentChildren }
 
-export function Step({ at, isByHand = byHand.some((step) => step === at), children }: Props) {
+export function Step({ at, isByHand = !fromDomain.some((step) => step === at), children }: Props) {
   return (
     <Page title={isByHand ? 'Add monitor' : 'Add monitors'}>
       <ol class="stepper">

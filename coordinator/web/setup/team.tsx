@@ -9,13 +9,13 @@ import { type NamedList, useAll } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
 import type { Collection } from './collection.tsx'
 import { contacts } from './contacts.tsx'
-import { policies } from './policies.tsx'
+import { policies } from './policies/policies.tsx'
 import { schedules } from './schedules/schedules.tsx'
 
 export function TeamPage() {
   return (
     <Page
-      title="Team"
+      title="On-call team"
       about="Your own staff, who can be alerted for any customer's monitors. Customers do not see them."
     >
       <OfTeam of={contacts} />

@@ -80,21 +80,19 @@ export const listedMonitors = ({ monitors, listed }: State): Monitor[] =>
     [...monitors.values()].filter((monitor) => !isUp(monitor) || listed.ids.has(monitor.id)),
   ).slice(0, listed.ids.size + troubledShownMax)
 
-/** Customers' names are shown only if there may be several customers. */
+/** An operator sees whose monitor it is, unless all are for the operator's own mail. */
 export const showsCustomers = ({
   me,
   hasOneCustomer,
-  state: { monitors, listed },
+  state,
 }: {
   me: Me
   hasOneCustomer: boolean
   state: State
 }): boolean =>
   me.customer_id === null &&
-  !hasOneCustomer &&
-  (listed.next !== null || new Set([...monitors.values()].map(({ customer_id }) => customer_id)).size > 1)
+  (!hasOneCustomer || (state.monitors.values().next().value?.customer_id ?? ownCustomerId) !== ownCustomerId)
 
-/** Unlike `showsCustomers`, this also counts customers without monitors. */
 export const servesSeveral = ({ me, hasOneCustomer }: { me: Me; hasOneCustomer: boolean }): boolean =>
   me.customer_id === null && !hasOneCustomer
 

@@ -3,17 +3,11 @@ import { followUpTimes } from '../../../common/follow-up.ts'
 import { isService } from '../../../common/monitor-types/kinds.ts'
 import { amount, several } from '../../core/text/numbers.ts'
 import type { Monitor, MonitorCertificate } from '../api/resources.ts'
-import { modeNames, targetName, tlsNote } from './kinds.ts'
+import { modeHints, modeNames, targetName, tlsNote } from './kinds.ts'
 import { locationsNow } from './locations.ts'
 import { seconds, timeOf } from './time.ts'
 
 export type Fact = { term: string; value: string; note: string | null }
-
-const modes: Record<Monitor['mode'], string> = {
-  seed: 'the location that saw the failure must also fail a re-test',
-  fast: 'one failed test per location is enough',
-  hedged: 'the other locations start testing as soon as a test is slow',
-}
 
 export function monitorFacts(monitor: Monitor, nowMs: number): Fact[] {
   const { kind, target } = monitor
@@ -44,7 +38,11 @@ export function monitorFacts(monitor: Monitor, nowMs: number): Fact[] {
       value: `must persist for ${seconds(monitor.hard_confirm_s)}`,
       note: `a rejection${isService(kind) ? '' : ' or bounce'} does not wait for the timeout`,
     },
-    { term: 'Down', value: downRule(monitor), note: `${modeNames[monitor.mode]}: ${modes[monitor.mode]}` },
+    {
+      term: 'Down',
+      value: downRule(monitor),
+      note: `${modeNames[monitor.mode]}: ${modeHints[monitor.mode].toLowerCase()}`,
+    },
     {
       term: 'During an incident',
       value: `tested every ${seconds(monitor.open_period_s)}`,
@@ -55,7 +53,7 @@ export function monitorFacts(monitor: Monitor, nowMs: number): Fact[] {
   ]
 }
 
-export const volumeText = ({ received, sent }: Monitor['messages_per_day']): string =>
+const volumeText = ({ received, sent }: Monitor['messages_per_day']): string =>
   `${amount(received)} received, ${amount(sent)} sent`
 
 const volumeFact = ({ messages_per_day, daily_budget }: Monitor): Fact => ({

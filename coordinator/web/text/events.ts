@@ -55,14 +55,13 @@ const titles: Record<IncidentEventType, (detail: Detail) => KindText> = {
     byChannel(detail, 'sent') ?? `SMS accepted by ${nonEmptyText(detail.gateway) ?? 'the gateway'}`,
   page_attempt_failed: failedAttemptTitle,
   page_failed: (detail) => byChannel(detail, 'not sent') ?? 'No gateway accepted the SMS',
-  page_cancelled: (detail) =>
-    nonEmptyText(detail.channel) === null ? 'SMS cancelled' : 'Notification cancelled',
+  page_cancelled: (detail) => (nonEmptyText(detail.channel) === null ? 'SMS cancelled' : 'Alert cancelled'),
   page_delivered: (detail) =>
     detail.channel === 'voice' ? 'Call answered by a person or voicemail' : 'SMS delivered',
   page_undelivered: (detail) => (detail.channel === 'voice' ? 'Call failed' : 'SMS not delivered'),
   page_unanswered: () => 'Call not answered',
   page_receipt_missing: () => `No delivery receipt within ${howLong(receiptMsMax)}`,
-  all_clear_waits: () => 'Tests are passing again; the recovery notification is delayed',
+  all_clear_waits: () => 'Tests are passing again; the message about the recovery is delayed',
   fails_again: () => 'Tests are failing again',
   acknowledged: (detail) => `Acknowledged${byWhom(detail.by)}`,
   reply_received: ({ by }) => `SMS reply${nonEmptyText(by) === null ? '' : ` from ${names([by])}`}`,
@@ -104,7 +103,7 @@ const texts: Partial<Record<IncidentEventType, (detail: Detail) => string | null
   nobody_to_page: (detail) =>
     detail.recipient === 'operator'
       ? 'The operator has no working destination for alerts about Mailscout.'
-      : 'The contacts in this step have no working destination. Add one under Alerting > Contacts.',
+      : 'The contacts in this step have no working destination. Add one under Alerts > Contacts.',
   no_policy: () => 'The monitor has no escalation policy. Edit the monitor to choose one.',
   all_clear_waits: () => 'The monitor is flapping, so people get it once tests have kept passing.',
   page_accepted: (detail) => toWhom(detail),

@@ -3,7 +3,7 @@ import type { GatewayStatus } from '../../core/sms/delivery.ts'
 import { senderRegistration } from '../../core/sms/gateway-text.ts'
 import { humanise, type Mark } from './verdicts.ts'
 
-type FieldText = { label: string; hint?: string; example?: string; none?: string }
+type FieldText = { label: string; hint?: string; example?: string; none?: string; byDefault?: boolean }
 type Fields = Record<string, Partial<FieldText>>
 
 const common: Fields = {
@@ -14,12 +14,12 @@ const common: Fields = {
   url: { label: 'API server', hint: 'Replaces the provider’s own URL' },
   links: {
     label: 'Links in messages',
-    hint: 'Choose No if a carrier blocks SMS with a link. Domains are then written as acme(.)example',
-    none: 'Default (yes)',
+    hint: 'Switch off if a carrier blocks SMS with a link. Domains are then written as acme(.)example',
+    byDefault: true,
   },
   receipts: {
     label: 'Delivery receipts',
-    hint: 'By default, they are requested if the provider can reach this installation’s public URL',
+    none: 'If the provider can reach the public URL',
   },
   signature_secret: { hint: 'Only if the provider signs receipts and replies with a separate secret' },
 }

@@ -27,6 +27,18 @@ export const modeNames: Record<Monitor['mode'], string> = {
   hedged: 'Confirm early',
 }
 
+export const modeHints: Record<Monitor['mode'], string> = {
+  seed: 'The location that saw the failure must also fail a re-test',
+  fast: 'One failed test from each location is enough',
+  hedged: 'The other locations start testing as soon as a test is slow',
+}
+
+/** A monitor in a list of choices, with its domain unless its name has that already. */
+export function monitorOption({ id, name, group }: Pick<Monitor, 'id' | 'name' | 'group'>) {
+  const domain = inUnicode(group)
+  return { id, name: name.toLowerCase().includes(domain.toLowerCase()) ? name : `${name} (${domain})` }
+}
+
 /** The target of the tests: an address, `mail.acme.example:993`, or `MX of acme.example`. */
 export function targetName({ kind, target }: Pick<Monitor, 'kind' | 'target'>): string {
   const { port } = target

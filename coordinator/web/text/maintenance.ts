@@ -1,5 +1,6 @@
+import { dayMs, hourMs, isoTime, minuteMs } from '../../../common/durations.ts'
 import type { MaintenanceWindow, Monitor } from '../api/resources.ts'
-import { dayStart, moment, seconds, timeOf, zonedTime } from './time.ts'
+import { dayStart, fromShown, moment, seconds, shownDate, timeOf, zonedTime } from './time.ts'
 import type { Mark } from './verdicts.ts'
 
 /** Maintenance ends at its end time, even if the coordinator has not yet sent an update. */
@@ -55,4 +56,18 @@ export function nextText({ next }: MaintenanceWindow, nowMs: number): string | n
   const sameDay = dayStart(timeOf(next.starts_at)) === dayStart(timeOf(next.ends_at))
   const end = sameDay ? zonedTime(next.ends_at) : moment(next.ends_at, nowMs)
   return `next ${moment(next.starts_at, nowMs)} to ${end}`
+}
+
+export function comingHour(nowMs: number) {
+  const startMs = nowMs - (nowMs % minuteMs)
+  return { starts_at: isoTime(startMs), ends_at: isoTime(startMs + hourMs) }
+}
+
+/** From 22:00 to 06:00 in the zone that the page shows, or from now if that night has begun. */
+export function comingNight(nowMs: number) {
+  const eveningDay = shownDate(nowMs - 6 * hourMs).getTime()
+  const at = (dayOffset: number, time: string) =>
+    fromShown(`${new Date(eveningDay + dayOffset * dayMs).toISOString().slice(0, 10)}T${time}`)
+  const startMs = Math.max(at(0, '22:00'), nowMs - (nowMs % minuteMs))
+  return { starts_at: isoTime(startMs), ends_at: isoTime(at(1, '06:00')) }
 }

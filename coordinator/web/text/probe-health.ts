@@ -5,7 +5,7 @@ import type { Probe } from '../api/resources.ts'
 import { timeOf } from './time.ts'
 
 export const aboutProbes =
-  'Probes run the tests. Two in different regions and networks can confirm each other’s failures.'
+  'A probe runs the tests from its location. Two at different locations can confirm each other’s failures.'
 
 /** A drain ends at its time, without an update from the coordinator. */
 export const isDrained = ({ drained_until }: Probe, nowMs: number): boolean => timeOf(drained_until) > nowMs

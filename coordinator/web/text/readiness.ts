@@ -1,6 +1,5 @@
-import { formatDuration } from '../../../common/durations.ts'
 import { several } from '../../core/text/numbers.ts'
-import type { Readiness, ReadinessStatus, SmsTest } from '../api/resources.ts'
+import type { Readiness, ReadinessItem, ReadinessStatus, SmsTest } from '../api/resources.ts'
 import { ago } from './time.ts'
 import type { Mark } from './verdicts.ts'
 
@@ -28,6 +27,14 @@ export function readinessHeadline({ status, items }: Readiness): string {
   if (status === 'ok') return 'Ready to send alerts'
   if (failing === 0) return `Your setup has ${several(others, 'warning')}`
   return `Not ready: ${several(failing, 'problem')} could prevent alerts`
+}
+
+/** The line below the headline. A title alone would not say why it is there, if nothing is wrong. */
+export function readinessLine(open: readonly ReadinessItem[], suggested: readonly ReadinessItem[]): string {
+  const titles = (items: readonly ReadinessItem[]) => items.map(({ title }) => title).join(' · ')
+  if (open.length > 0 || suggested.length === 0) return titles(open)
+  const advice = suggested.length === 1 ? suggested[0]?.steps[0]?.text : undefined
+  return advice === undefined ? `Could be improved: ${titles(suggested)}` : `Suggestion: ${advice}`
 }
 
 /** The outcome of a test SMS. Gateways are not visible to a customer's key. */
@@ -98,10 +105,4 @@ export function phoneMark(tests: readonly SmsTest[], nowMs: number, answeredAt?:
         word: `test SMS sent ${when} was not received`,
         meaning: 'Check the phone number. A carrier may also block the sender.',
       }
-}
-
-/** When a step of an escalation is due, unless somebody has acknowledged by then. */
-export function stepText(index: number, afterMs: number): string {
-  if (index === 0) return afterMs === 0 ? 'Immediately' : `After ${formatDuration(afterMs)}`
-  return afterMs === 0 ? 'At the same time' : `${formatDuration(afterMs)} later, if not acknowledged`
 }

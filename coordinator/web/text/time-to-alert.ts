@@ -18,7 +18,7 @@ export function noAlertsMark(
   return {
     ...warn,
     word: 'No alerts: no working destination in the escalation policy',
-    meaning: 'Outages only appear in the dashboard. Add a working method to a contact in the policy.',
+    meaning: 'Outages only appear in the dashboard. Add a working destination to a contact in the policy.',
   }
 }
 

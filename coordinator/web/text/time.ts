@@ -108,3 +108,9 @@ export function clockOffset(offsetMs: number | null | undefined): string {
 
 /** Formats a configured duration: `20 min`, `30 s`, `6 min 40 s`. */
 export const seconds = (lengthS: number): string => formatDuration(lengthS * secondMs)
+
+export function browserZone(): string {
+  const { timeZone } = Intl.DateTimeFormat().resolvedOptions()
+  // A browser that cannot tell says Etc/Unknown, or gives a bare offset.
+  return /^(?!Etc\/)[A-Z]\w+\//.test(timeZone) ? timeZone : 'UTC'
+}

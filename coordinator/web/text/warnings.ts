@@ -1,10 +1,10 @@
-/** Labels for warning subjects, close reasons and delivery options. */
+/** Labels for warning subjects and close reasons. */
 
-import type { EscalationPolicy, Warning } from '../api/resources.ts'
+import type { Warning } from '../api/resources.ts'
 
 export const subjectNames: Record<Warning['subject'], string> = {
   monitor: 'Monitors',
-  reporter: 'Reporters',
+  reporter: 'Mail queues',
   probe: 'Probes',
   destination: 'Destinations',
   installation: 'Installation',
@@ -21,10 +21,4 @@ export const closedBecause: Record<NonNullable<Warning['close_reason']>, string>
   probe_retired: 'closed when the probe was retired',
   destination_changed: 'closed when its settings were changed',
   destination_removed: 'closed when the destination was removed',
-}
-
-export const warningChannelNames: Record<EscalationPolicy['warnings'], string> = {
-  free_channels: 'Not by SMS or voice',
-  all_channels: 'By every channel',
-  none: 'Never',
 }

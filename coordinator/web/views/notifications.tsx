@@ -8,12 +8,12 @@ export function NotificationsPage() {
   const notifications = notificationsInOrder(useSession().state.notifications.values())
   return (
     <Page
-      title="Notifications"
-      about="The latest alerts and recovery notifications. Each incident lists its own."
+      title="Sent alerts"
+      about="The latest alerts, also those about a recovery. Each incident lists its own."
     >
       <div class="panel">
         {notifications.length === 0 ? (
-          <Empty title="No notifications yet." />
+          <Empty title="No alerts yet." />
         ) : (
           <NotificationList notifications={notifications} />
         )}

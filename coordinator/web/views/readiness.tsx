@@ -8,7 +8,7 @@ import { StateShape } from '../parts/mark.tsx'
 import { TestSms } from '../parts/test-sms.tsx'
 import { useLoad, useRound } from '../state/hooks.ts'
 import { useSession } from '../state/session.tsx'
-import { readinessHeadline, readinessMark, suggestionMark } from '../text/readiness.ts'
+import { readinessHeadline, readinessLine, readinessMark, suggestionMark } from '../text/readiness.ts'
 
 /** Polled, so that a problem fixed elsewhere disappears without a manual reload. */
 const reloadMs = 15_000
@@ -43,9 +43,7 @@ export function ReadinessList({ readiness, onChange }: { readiness: Readiness; o
           <strong>
             {isDemo ? 'Ready for a demo: SMS are printed in the terminal' : readinessHeadline(readiness)}
           </strong>
-          <span class="ready-titles">
-            {(open.length > 0 ? open : listed).map(({ title }) => title).join(' · ')}
-          </span>
+          <span class="ready-titles">{readinessLine(open, listed)}</span>
         </span>
       </summary>
       <ul class="ready-items">
@@ -78,7 +76,7 @@ function PassedItems({ items }: { items: readonly ReadinessItem[] }) {
 const pages: Record<string, { href: string; text: string }> = {
   independent_probes: { href: '#/probes/new', text: 'Add a probe' },
   monitors: { href: '#/monitors/new', text: 'Add a monitor' },
-  offline_probes: { href: '#/probes', text: 'Go to Locations, to replace a host' },
+  offline_probes: { href: '#/probes', text: 'Go to Probes, to replace a host' },
   public_url: { href: settingsHref('public-url'), text: 'Go to the public URL in Settings' },
   policies: { href: '#/escalation-policies', text: 'Go to escalation policies' },
   contacts: { href: '#/contacts', text: 'Go to contacts' },

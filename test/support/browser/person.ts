@@ -11,16 +11,16 @@ import { slowDown } from './slow-network.ts'
 /** The tabs that contain several pages. */
 const tabs = Object.entries({
   Monitors: ['Overview', 'Domains', 'Maintenance'],
-  Incidents: ['Incidents', 'Warnings', 'Notifications'],
-  Alerting: ['Contacts', 'Schedules', 'Escalation policies', 'Team'],
+  Incidents: ['Incidents', 'Warnings'],
+  Alerts: ['Contacts', 'Schedules', 'Escalation policies', 'On-call team', 'Sent alerts'],
   Customers: ['Customers', 'Service levels'],
-  Locations: ['Locations'],
+  Probes: ['Probes'],
   Settings: ['General', 'API keys', 'Audit log'],
 })
 
 /** The navigation adds the numbers of open incidents and unhealthy probes. */
 const nameOf = (name: string) =>
-  ({ Incidents: /^Incidents( \d+ open)?$/, Locations: /^Locations( \d+ unhealthy)?$/ })[name] ?? name
+  ({ Incidents: /^Incidents( \d+ open)?$/, Probes: /^Probes( \d+ unhealthy)?$/ })[name] ?? name
 
 export class Person {
   readonly page: Page
@@ -75,6 +75,10 @@ export class Person {
       await this.#activate(name)
     }
   }
+
+  /** Opens a tab within the page, whose name the navigation may have too. */
+  tab = (name: string) => this.page.locator('.tabs').getByRole('link', { name, exact: true }).press('Enter')
+  pick = (card: string) => this.page.getByRole('radio', { name: new RegExp(`^${card}`) }).check()
 
   async fill(values: Record<string, string>): Promise<void> {
     for (const [label, value] of Object.entries(values)) await this.field(label).fill(value)

@@ -7,7 +7,7 @@ import { monitorSettings } from '../../../coordinator/contract/monitors/monitor-
 import { partial } from '../../../coordinator/contract/schemas.ts'
 import { limitError } from '../../../coordinator/core/text/field-errors.ts'
 import { timeLabels, timeTicks } from '../../../coordinator/web/charts/ticks.ts'
-import { fieldErrorSentence, hintOf } from '../../../coordinator/web/forms/labels.ts'
+import { fieldErrorSentence } from '../../../coordinator/web/forms/labels.ts'
 import { count, dateAndTime, duration } from '../../../coordinator/web/forms/typed.ts'
 import { changes, errorsOf, withValue } from '../../../coordinator/web/forms/values.ts'
 import { whyStillWaiting } from '../../../coordinator/web/text/first-mail.ts'
@@ -38,8 +38,9 @@ test.each([
   ],
   ['The limit; null or left out: unlimited', 'The limit; empty: unlimited'],
   ['Must be seed (Retry first), at most vantages (3)', 'Must be “Retry first”, at most “Locations” (3)'],
-  ['How long it lasts, in seconds', 'How long it lasts'],
-])('the description %j has labels in a form', (description, hint) => expect(hintOf(description)).toBe(hint))
+])('the message %j has labels in a form', (message, shown) =>
+  expect(fieldErrorSentence({ field: 'name', message })).toBe(`Name ${shown}.`),
+)
 
 test('a duration is formatted so that it parses back', () =>
   fc.assert(fc.property(fc.nat(1e7), (s) => duration.read(duration.write(s)) === s)))

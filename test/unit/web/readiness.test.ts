@@ -6,7 +6,6 @@ import {
   awaitsAnswer,
   phoneMark,
   readinessHeadline,
-  stepText,
   testText,
 } from '../../../coordinator/web/text/readiness.ts'
 import { bareFacts, probeFact, readyFacts, sampleNowMs } from '../../support/samples/readiness-samples.ts'
@@ -70,15 +69,6 @@ it("a phone's status comes from the newest test whose receipt was answered", () 
   expect(word([sms({ arrived: false }), sms({ arrived: true })])).toBe(
     'test SMS sent 1 h ago was not received',
   )
-})
-
-it('the steps of an escalation say when they are due', () => {
-  expect([stepText(0, 0), stepText(0, 60_000), stepText(1, 0), stepText(1, 300_000)]).toEqual([
-    'Immediately',
-    'After 1 min',
-    'At the same time',
-    '5 min later, if not acknowledged',
-  ])
 })
 
 it('counts an answered alert as proof of a phone, unless a later test was lost', () => {

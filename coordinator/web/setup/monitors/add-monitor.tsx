@@ -5,8 +5,8 @@
 
 import { isService, type Kind, kinds, monitorTypes } from '../../../../common/monitor-types/kinds.ts'
 import { restartTolerance } from '../../../core/monitors/restart-tolerance.ts'
-import { Field } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
+import { Ask } from '../../forms/layout.tsx'
 import { monitorHref, withQuery } from '../../links.ts'
 import { Select } from '../../parts/select.tsx'
 import { useSession } from '../../state/session.tsx'
@@ -16,8 +16,7 @@ import { Choose } from '../discovery/choose.tsx'
 import { Created } from '../discovery/created.tsx'
 import { Domain } from '../discovery/domain.tsx'
 import { Step } from '../steps.tsx'
-import { PaceFields } from './pace-fields.tsx'
-import { Preview } from './preview.tsx'
+import { SpeedFields } from './speed-fields.tsx'
 import { TargetFields } from './target-fields.tsx'
 
 export function AddMonitor() {
@@ -25,7 +24,8 @@ export function AddMonitor() {
   const kind = kinds.find((one) => one === params.kind) ?? 'roundtrip'
   if (action === 'choose' && params.discovery) return <Choose discoveryId={params.discovery} />
   if (action === 'created' && params.monitors) return <Created ids={params.monitors.split(',')} />
-  if (action === 'address' && params.customer) return <Address kind={kind} customerId={params.customer} />
+  if (action === 'address' && params.customer)
+    return <Address key={kind} kind={kind} customerId={params.customer} />
   return action === 'single' ? <System kind={kind} /> : <Domain />
 }
 
@@ -84,10 +84,10 @@ function Address({ kind, customerId }: { kind: Kind; customerId: string }) {
             </a>
           }
         >
-          <Field name="name" />
-          <TargetFields kind={kind} />
-          <PaceFields kind={kind} customerId={customerId} />
-          <Preview customerId={customerId} />
+          <Ask title="What is tested?">
+            <TargetFields kind={kind} />
+          </Ask>
+          <SpeedFields kind={kind} customerId={customerId} />
         </Form>
       </div>
     </Step>

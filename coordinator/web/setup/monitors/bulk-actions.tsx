@@ -1,28 +1,25 @@
 /** Pausing, maintenance, and a change of policy or preset for the selected monitors. */
 
-import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { isoTime } from '../../../../common/durations.ts'
 import { isService } from '../../../../common/monitor-types/kinds.ts'
 import type { Preset } from '../../../contract/monitors/monitor-settings.ts'
 import { teamId } from '../../../core/access/team.ts'
 import { several } from '../../../core/text/numbers.ts'
-import { errorSentence } from '../../api/problem.ts'
 import type { Monitor } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
 import { browser } from '../../browser.ts'
 import { Dialog } from '../../parts/dialog.tsx'
 import { Loaded } from '../../parts/panel.tsx'
 import { Select } from '../../parts/select.tsx'
-import { useAction } from '../../state/hooks.ts'
 import { useAll } from '../../state/lists.ts'
 import { useSession } from '../../state/session.tsx'
 import { seconds } from '../../text/time.ts'
+import { Run, useChangePreview } from './bulk-run.tsx'
 import { PresetChoice } from './preset-choice.tsx'
+import { figuresOf } from './speeds.ts'
 
 type Selected = { monitors: readonly Monitor[] }
-/** One request, and the name to show if it fails. */
-type Task = { name: string; run: () => Promise<unknown> }
 
 const lengths = [3600, 4 * 3600, 86_400, 7 * 86_400].map((s) => ({ id: String(s), name: seconds(s) }))
 
@@ -153,7 +150,12 @@ function Policy({ monitors, close }: DialogProps) {
           run: () => api.send('PATCH', apiUrl('/monitors/:id', { id }), change),
         }))
   return (
-    <Run submit="Save" tasks={tasks} close={close}>
+    <Run
+      submit="Save"
+      tasks={tasks}
+      preview={useChangePreview(monitors, Object.keys(change).length > 0 ? change : null)}
+      close={close}
+    >
       {owners.length === 1 ? (
         choice('escalation_policy_id', owners[0] ?? '', 'Escalation policy', 'None')
       ) : (
@@ -175,10 +177,21 @@ function Presets({ monitors, close }: DialogProps) {
       name: several(batch.length, 'monitor'),
       run: () => api.send('POST', '/monitors/preset', { preset, monitor_ids: batch.map(({ id }) => id) }),
     }))
-  const note = 'This also sets the interval. Monitors that share a sending limit get the same one.'
+  const previews = {
+    quick: useChangePreview(monitors, { preset: 'quick' }),
+    classic: useChangePreview(monitors, { preset: 'classic' }),
+  }
+  const [quick, classic] = [previews.quick, previews.classic].map((one) =>
+    one?.[0].state === 'ready' ? figuresOf(one[0].value.map(({ after }) => after)) : undefined,
+  )
   return (
-    <Run submit="Switch" tasks={tasks} close={close}>
-      <PresetChoice value={preset} onChange={setPreset} figures={undefined} note={note} />
+    <Run submit="Switch" tasks={tasks} preview={previews[preset]} close={close}>
+      <PresetChoice
+        value={preset}
+        onChange={setPreset}
+        figures={quick && classic && { quick, classic }}
+        note="This sets the interval. Timeouts that you have set yourself stay."
+      />
     </Run>
   )
 }
@@ -205,54 +218,5 @@ function PolicyChoice({ ownerId, label, none, value, onChange }: ChoiceProps) {
         />
       )}
     </Loaded>
-  )
-}
-
-type RunProps = { submit: string; tasks: () => Task[]; close: () => void; children?: ComponentChildren }
-
-/** Runs the requests one at a time. A failure is listed by name and does not stop the rest. */
-function Run({ submit, tasks, close, children }: RunProps) {
-  const { reload } = useSession()
-  const [progress, setProgress] = useState('')
-  const [errors, setErrors] = useState<string[]>([])
-  const [doing, start] = useAction(async () => {
-    const failed: string[] = []
-    const all = tasks()
-    for (const [index, { name, run }] of all.entries()) {
-      setProgress(`${index + 1} of ${all.length}…`)
-      await run().catch((error: unknown) => failed.push(`${name}: ${errorSentence(error)}`))
-    }
-    setProgress(`${all.length - failed.length} of ${all.length} done.`)
-    setErrors(failed)
-    reload()
-    if (failed.length === 0) close()
-  })
-  return (
-    <>
-      {children}
-      <p role="status">{progress}</p>
-      {errors.length > 0 && (
-        <ul class="action-error" role="alert">
-          {errors.map((error) => (
-            <li key={error}>{error}</li>
-          ))}
-        </ul>
-      )}
-      <div class="actions">
-        {errors.length === 0 && (
-          <button
-            type="button"
-            class="button button-primary"
-            aria-disabled={doing.state === 'busy'}
-            onClick={start}
-          >
-            {submit}
-          </button>
-        )}
-        <button type="button" class="button" onClick={close}>
-          {errors.length === 0 ? 'Cancel' : 'Close'}
-        </button>
-      </div>
-    </>
   )
 }

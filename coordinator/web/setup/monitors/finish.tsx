@@ -41,7 +41,7 @@ function Task({ monitor }: { monitor: Monitor }) {
         {monitor.escalation_policy_id === null ? (
           <NoPolicy monitor={monitor} />
         ) : (
-          <Recipients monitor={monitor} onArrived={done('alert')} />
+          <Recipients policyId={monitor.escalation_policy_id ?? ''} onArrived={done('alert')} />
         )}
         <p class="actions">
           <button type="button" class="button button-primary" onClick={() => setParams({ alert: 'skipped' })}>

@@ -1,8 +1,9 @@
 /** The login of a monitor or a mail account, with only the fields of the chosen method. */
 import { useState } from 'preact/hooks'
-import { Field, type FieldProps, Group } from '../../forms/fields.tsx'
+import { Field, type FieldProps } from '../../forms/fields.tsx'
 import { useForm } from '../../forms/form.tsx'
 import { JsonField } from '../../forms/json-field.tsx'
+import { Folded } from '../../forms/layout.tsx'
 import { valueAt } from '../../forms/values.ts'
 import { optionsFrom, Select } from '../../parts/select.tsx'
 
@@ -22,12 +23,24 @@ function methodOf(values: unknown, prefix: string): Method {
 
 const kept = 'When editing, leave both secrets empty to keep them'
 
-export const LoginFields = ({ name }: { name: string }) => (
-  <Group title="Login">
-    <Field name={`${name}.user`} />
-    <LoginMethod prefix={`${name}.`} />
-  </Group>
-)
+export function LoginFields({ name, isOptional }: { name: string; isOptional: boolean }) {
+  const [isSaved] = useState(valueAt(useForm().values, name) !== undefined)
+  const password = isSaved
+    ? { placeholder: 'Unchanged', hint: 'Enter it again if you change the server or the user' }
+    : {}
+  const fields = (
+    <>
+      <Field name={`${name}.user`} hint="An account that is used only for monitoring" />
+      <LoginMethod prefix={`${name}.`} password={password} />
+    </>
+  )
+  if (!isOptional) return fields
+  return (
+    <Folded title="Log in too" openIfSet={[name]}>
+      {fields}
+    </Folded>
+  )
+}
 
 type MethodProps = { prefix: string; password?: Omit<FieldProps, 'name'> }
 
@@ -67,7 +80,7 @@ export function LoginMethod({ prefix, password }: MethodProps) {
           />
         </>
       )}
-      {method === 'oauth' && <Field name={`${oauth}.scope`} label="Scope (optional)" hint="" />}
+      {method === 'oauth' && <Field name={`${oauth}.scope`} label="Scope (optional)" />}
     </>
   )
 }

@@ -1,21 +1,28 @@
+/** The button for a pause. A monitor's also offers maintenance, which is what planned work needs. */
+import { useState } from 'preact/hooks'
+import type { Monitor } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
 import { Field } from '../../forms/fields.tsx'
 import { Form, useForm } from '../../forms/form.tsx'
+import { Cards } from '../../parts/cards.tsx'
 import { Dialog } from '../../parts/dialog.tsx'
 import { ActionError } from '../../parts/panel.tsx'
 import { useAction, useNow } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { seconds } from '../../text/time.ts'
+import { PauseAlerts } from './pause-alerts.tsx'
 
 type Props = {
   of: 'monitors' | 'customers'
   id: string
   name: string
   pause: { until?: string | null } | null
+  monitor?: Monitor
   onChange: () => unknown
 }
 
-export function PauseButtons({ of, id, name, pause, onChange }: Props) {
+export function PauseButtons(props: Props) {
+  const { of, id, name, pause, onChange } = props
   const { api, mayAct } = useSession()
   const [resuming, resume] = useAction(async () => {
     await api.post(apiUrl(`/${of}/:id/resume`, { id }))
@@ -29,43 +36,61 @@ export function PauseButtons({ of, id, name, pause, onChange }: Props) {
         </button>
       )}
       <Dialog button={pause ? 'Edit pause' : 'Pause'} title={`Pause ${name}?`}>
-        {(close) => (
-          <>
-            <p>
-              Pausing stops tests and alerts, and closes any open incident. Paused time is excluded from
-              uptime. To keep testing without alerts, schedule maintenance instead.
-            </p>
-            <Form
-              request={`POST /${of}/:id/pause`}
-              id={id}
-              initial={pause ?? {}}
-              submit="Pause now"
-              onDone={async () => {
-                await onChange()
-                close()
-              }}
-              beside={
-                <button type="button" class="button" onClick={close}>
-                  Cancel
-                </button>
-              }
-            >
-              <Until />
-            </Form>
-          </>
-        )}
+        {(close) => <Pause {...props} close={close} />}
       </Dialog>
       <ActionError of={[resuming]} />
     </>
   )
 }
 
+const whatToPause = [
+  { id: 'alerts', name: 'Only alerts', about: 'For planned work, now or later. Tests keep running.' },
+  { id: 'tests', name: 'Tests and alerts', about: 'From now on. An open incident is closed.' },
+] as const
+
+function Pause({ of, id, pause, monitor, onChange, close }: Props & { close: () => void }) {
+  const offersMaintenance = monitor !== undefined && pause === null
+  const [what, choose] = useState<'alerts' | 'tests'>(offersMaintenance ? 'alerts' : 'tests')
+  const onDone = async () => {
+    await onChange()
+    close()
+  }
+  const cancel = (
+    <button type="button" class="button" onClick={close}>
+      Cancel
+    </button>
+  )
+  return (
+    <>
+      {offersMaintenance ? (
+        <Cards legend="What to pause" cards={whatToPause} value={what} onChange={choose} />
+      ) : (
+        <p>A pause stops tests and alerts, and closes any open incident. It does not count against uptime.</p>
+      )}
+      {monitor && what === 'alerts' ? (
+        <PauseAlerts monitor={monitor} onDone={onDone} beside={cancel} />
+      ) : (
+        <Form
+          request={`POST /${of}/:id/pause`}
+          id={id}
+          initial={pause ?? {}}
+          submit="Pause now"
+          onDone={onDone}
+          beside={cancel}
+        >
+          <Until />
+        </Form>
+      )}
+    </>
+  )
+}
+
 function Until() {
-  const { set } = useForm()
+  const { values, set } = useForm()
   const now = useNow()
   return (
     <>
-      <Field name="until" />
+      <Field name="until" hint={values.until ? '' : 'Empty: until you resume it'} />
       <p class="actions field-wide">
         {[3600, 86_400, 7 * 86_400].map((lengthS) => (
           <button

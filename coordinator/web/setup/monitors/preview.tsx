@@ -1,4 +1,4 @@
-/** Previews the maximum time to alert for the form's settings, and the limits of the service level. */
+/** The preview of a monitor's form: its request, and what it says besides the time to alert. */
 
 import { settable } from '../../../contract/expectation.ts'
 import { amount, several } from '../../../core/text/numbers.ts'
@@ -6,84 +6,63 @@ import type { MonitorPreview } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
 import { useForm } from '../../forms/form.tsx'
 import { choiceLabel, fieldErrorSentence } from '../../forms/labels.ts'
-import { errorsOf, type FieldError } from '../../forms/values.ts'
+import { errorsOf, type Values } from '../../forms/values.ts'
 import type { Params } from '../../links.ts'
-import { Loaded } from '../../parts/panel.tsx'
+import { Failure } from '../../parts/panel.tsx'
 import { SettingWarnings } from '../../parts/setting-warnings.tsx'
 import { useDebounced, useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
-import { volumeText } from '../../text/configuration.ts'
 import { seconds } from '../../text/time.ts'
-import { targetQuery } from './target-query.ts'
 
-type Props = { customerId: string; beforeS?: number; monitorId?: string }
-
-export function Preview({ customerId, beforeS, monitorId }: Props) {
-  const { api, hasOneCustomer } = useSession()
-  const { forms, values, set } = useForm()
-  const schema = forms.requests['GET /monitors/preview'] ?? {}
-  const asked = settable(schema, {
-    ...values,
-    ...targetQuery(values.target),
-    customer_id: customerId,
-    monitor_id: monitorId,
-  })
-  const fieldErrors = errorsOf(schema, asked)
+/** `query` is null if nothing is to be previewed. The answer to an earlier query stays until the next is in. */
+export function usePreview(query: Values | null) {
+  const { api } = useSession()
+  const schema = useForm().forms.requests['GET /monitors/preview'] ?? {}
+  const asked = settable(schema, query ?? {})
+  const errors = query === null ? [] : errorsOf(schema, asked)
   const url = apiUrl('/monitors/preview', asked as Params)
-  const path = useDebounced(fieldErrors.length > 0 ? '' : url, 200)
-  const within = (boundS: number) => seconds(Math.ceil(boundS))
-  const preview = useLoad(() => api.get(path || url), path || null)
-  // Invalid settings are not sent, so there is no response to wait for.
-  if (fieldErrors.length > 0 && preview[0].state !== 'ready')
-    return (
-      <div class="promise field-wide" role="status">
-        <Errors of={fieldErrors} />
-      </div>
-    )
+  const path = useDebounced(query === null || errors.length > 0 ? '' : url, 200)
+  const [loading, reload] = useLoad(async () => ({ path, answer: await api.get(path || url) }), path || null)
+  const loaded = loading.state === 'ready' && query !== null ? loading.value : undefined
+  return {
+    answer: loaded?.answer,
+    isCurrent: loaded?.path === url,
+    errors: errors.length > 0 ? errors : (loaded?.answer.errors ?? []),
+    failure: loading.state === 'failed' ? loading.sentence : null,
+    reload,
+  }
+}
+export type Preview = ReturnType<typeof usePreview>
+
+type Props = { preview: Preview; showsLimits: boolean; onInterval: (periodS: number) => void }
+
+export function PreviewNotes({
+  preview: { answer, errors, failure, reload },
+  showsLimits,
+  onInterval,
+}: Props) {
+  const { hasOneCustomer } = useSession()
   return (
-    <div class="promise field-wide" role="status">
-      <Loaded of={preview} what="the maximum time to alert">
-        {({
-          detection_bound_s: boundS,
-          errors = [],
-          service_level,
-          vantages_max,
-          period_min_s,
-          modes,
-          ...more
-        }) => (
-          <>
-            {boundS === null || fieldErrors.length > 0 ? (
-              <Errors of={fieldErrors.length > 0 ? fieldErrors : errors} />
-            ) : (
-              <p>
-                Maximum time to alert: {within(boundS)}
-                {beforeS !== undefined && beforeS !== boundS && ` (currently ${within(beforeS)})`}.
-              </p>
-            )}
-            <p class="fact-note">
-              Measured from the start of an outage to the alert, with all locations healthy.
-              {!hasOneCustomer &&
-                ` Service level “${service_level}” allows ${several(vantages_max, 'location')}, ` +
-                  `an interval of ${seconds(period_min_s)} or longer, and mode ` +
-                  `${modes.map((mode) => `“${choiceLabel(mode)}”`).join(' or ')}.`}
-            </p>
-            {more.messages_per_day.received > 0 && (
-              <p class="fact-note">Messages a day in the mailbox: {volumeText(more.messages_per_day)}.</p>
-            )}
-            {more.sending && <Sending {...more.sending} periodS={more.settings.period_s} />}
-            <SettingWarnings warnings={more.warnings} onInterval={(periodS) => set('period_s', periodS)} />
-          </>
-        )}
-      </Loaded>
+    <div class="preview-notes field-wide" role="status">
+      {failure !== null && <Failure sentence={failure} onRetry={reload} />}
+      {errors.length > 0 && (
+        <p class="field-error">{errors.map((error) => fieldErrorSentence(error)).join(' ')}</p>
+      )}
+      {answer && showsLimits && !hasOneCustomer && <p class="field-hint">{limitsText(answer)}</p>}
+      {answer?.sending && <Sending {...answer.sending} periodS={answer.settings.period_s} />}
+      {answer && <SettingWarnings warnings={answer.warnings} onInterval={onInterval} />}
     </div>
   )
 }
 
+const limitsText = ({ service_level, vantages_max, period_min_s, modes }: MonitorPreview): string =>
+  `Service level “${service_level}” allows ${several(vantages_max, 'location')}, an interval of ` +
+  `${seconds(period_min_s)} or longer, and ${modes.map((mode) => `“${choiceLabel(mode)}”`).join(' or ')}.`
+
 function Sending({ periodS, ...sending }: NonNullable<MonitorPreview['sending']> & { periodS: number }) {
   const hasBudget = useForm().values.daily_budget !== undefined
   return (
-    <>
+    <div>
       <p>
         Sends {several(sending.per_day, 'message')} a day, {amount(sending.per_month)} a month.
       </p>
@@ -92,10 +71,6 @@ function Sending({ periodS, ...sending }: NonNullable<MonitorPreview['sending']>
         {hasBudget ? 'at most' : 'about'} {amount(sending.incident_per_day)} a day,{' '}
         {amount(sending.incident_per_month)} a month. {sending.quota}
       </p>
-    </>
+    </div>
   )
-}
-
-function Errors({ of }: { of: readonly FieldError[] }) {
-  return <p class="field-error">{of.map((error) => fieldErrorSentence(error)).join(' ')}</p>
 }

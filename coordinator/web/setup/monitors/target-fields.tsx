@@ -1,80 +1,108 @@
-/** The form fields of a target, as its monitor type lists them. */
+/** The name of a monitor and the fields of its target, as its monitor type lists them. */
 
-import { useState } from 'preact/hooks'
 import { type Kind, monitorTypes, tlsModesOf } from '../../../../common/monitor-types/kinds.ts'
-import { Field, Group } from '../../forms/fields.tsx'
+import { Field, Switch } from '../../forms/fields.tsx'
 import { useForm } from '../../forms/form.tsx'
 import { choiceLabel, labelOf } from '../../forms/labels.ts'
+import { Folded, Group } from '../../forms/layout.tsx'
 import { TextArea } from '../../forms/text-area.tsx'
-import { nodeAt, valueAt } from '../../forms/values.ts'
+import { nodeAt, type Values, valueAt } from '../../forms/values.ts'
 import { LoginFields } from './login-fields.tsx'
 
 export function TargetFields({ kind }: { kind: Kind }) {
-  const { values } = useForm()
   const { fields, form } = monitorTypes[kind]
+  const { target } = useForm().values
   const rest = fields.filter((name) => !form.first.includes(name))
-  const [open, setOpen] = useState(rest.some((name) => valueAt(values, `target.${name}`) !== undefined))
-  const renderField = (name: string) => {
-    if (name === 'address')
-      return (
-        <Field
-          key={name}
-          name="target.address"
-          label={form.addressLabel ?? 'Test address'}
-          hint={form.addressHint ?? ''}
-        />
-      )
-    if (name === 'tls')
-      return (
-        <Field
-          key={name}
-          name="target.tls"
-          none="Default"
-          hint=""
-          options={tlsModesOf(kind).map((id) => ({ id, name: choiceLabel(id) }))}
-        />
-      )
-    return <TargetField key={name} name={`target.${name}`} />
-  }
+  const renderField = (name: string) => <TargetField key={name} kind={kind} name={`target.${name}`} />
   return (
     <>
+      <Field name="name" hint="Each alert begins with it" />
       {form.first.map(renderField)}
-      <details
-        class="disclose field-wide"
-        open={open}
-        onToggle={(event) => setOpen(event.currentTarget.open)}
-      >
-        <summary>Advanced settings</summary>
-        <div class="fields">{rest.map(renderField)}</div>
-      </details>
+      <Folded title={foldTitle(kind, rest, (target ?? {}) as Values)}>
+        {rest.map(renderField)}
+        {kind === 'roundtrip' && (
+          <Switch
+            name="accept_echo"
+            hint="Without a responder. A monitor of the type Forward is easier to set up"
+          />
+        )}
+      </Folded>
     </>
   )
 }
 
-/** Few servers need these, so they are collapsed within a group too. */
-const rare = ['verify_tls', 'ca', 'legacy_tls']
+/** It names a fixed server, which would otherwise be hidden. */
+function foldTitle(kind: Kind, rest: readonly string[], { host }: Values): string {
+  if (!rest.includes('host')) return 'Port, TLS and more'
+  const title = kind === 'mailbox' ? 'Server that accepts the test message' : 'Server, port and TLS'
+  return `${title}${typeof host === 'string' ? ` (${host.replace(/^.*@/s, '')})` : ''}`
+}
 
-function TargetField({ name }: { name: string }) {
+/** By the field's name within the target. */
+const hints: Record<string, string> = {
+  domain: 'Instead of a host: checks the servers in its MX records',
+  dns_only: 'Looks up the domain’s MX records without connecting, for a probe whose port 25 is blocked',
+  implicit_mx: 'For a domain that receives mail at its own IP address',
+  verify_tls: 'Fail if the certificate has expired, has another name or is not trusted',
+  legacy_tls: 'TLS 1.0 and 1.1 are insecure. Only for a server that cannot be upgraded',
+  ca: 'Paste its certificate, or the server’s self-signed one, from -----BEGIN CERTIFICATE-----',
+  protocol: 'IMAP sees new mail at once',
+}
+const groupTitles: Record<string, string> = { messages: 'Number of messages in the mailbox' }
+/** Few servers need these, so they are folded within a group too. */
+const rare = ['port', 'tls', 'folder', 'verify_tls', 'ca', 'legacy_tls']
+
+function TargetField({ kind, name }: { kind: Kind; name: string }) {
   const { schema, values } = useForm()
-  const { properties } = nodeAt(schema, name)
-  const [wasSet] = useState(rare.some((inner) => valueAt(values, `${name}.${inner}`) !== undefined))
-  if (name.endsWith('.auth')) return <LoginFields name={name} />
-  if (name.endsWith('.ca')) return <TextArea name={name} />
-  if (properties === undefined)
-    return name.endsWith('tls') ? <Field name={name} none="Default" /> : <Field name={name} />
+  const { properties, type } = nodeAt(schema, name)
+  const { form } = monitorTypes[kind]
+  const member = name.slice(name.lastIndexOf('.') + 1)
+  const isOfTarget = name === `target.${member}`
+  // Mail to an address goes to its MX on port 25, unless the user says otherwise.
+  const isDelivery = isOfTarget && !form.first.includes('host')
+  const field = { name, hint: hints[member] ?? '' }
+  if (member === 'address')
+    return <Field name={name} label={form.addressLabel ?? 'Test address'} hint={form.addressHint ?? ''} />
+  if (member === 'host' && isDelivery) return <Field name={name} placeholder="The MX of the address" />
+  if (member === 'host' && isOfTarget && kind !== 'smtp')
+    return <Field name={name} placeholder="e.g. mail.acme.example" />
+  if (member === 'port')
+    return <Field name={name} placeholder={isDelivery ? '25' : 'The usual one for the TLS mode'} />
+  if (member === 'folder') return <Field name={name} placeholder="INBOX" />
+  if (member === 'auth') return <LoginFields name={name} isOptional={isOfTarget && kind !== 'outgoing'} />
+  if (member === 'ca') return <TextArea {...field} />
+  if (member === 'tls') {
+    const options = isOfTarget ? tlsModesOf(kind).map((id) => ({ id, name: choiceLabel(id) })) : undefined
+    return (
+      <Field
+        name={name}
+        none={isDelivery ? 'Default (STARTTLS if offered)' : 'The usual one for the port'}
+        {...(options && { options })}
+      />
+    )
+  }
+  if (member === 'verify_tls')
+    return <Switch {...field} byDefault={!isOfTarget || verifiesByDefault(kind, values)} />
+  if (type === 'boolean') return <Switch {...field} />
+  if (properties === undefined) return <Field {...field} />
   const renderFields = (isRare: boolean) =>
     Object.keys(properties)
       .filter((inner) => rare.includes(inner) === isRare)
-      .map((inner) => <TargetField key={inner} name={`${name}.${inner}`} />)
+      .map((inner) => <TargetField key={inner} kind={kind} name={`${name}.${inner}`} />)
   return (
-    <Group title={labelOf(name)}>
+    <Group title={groupTitles[member] ?? labelOf(name)}>
       {renderFields(false)}
       {'ca' in properties && (
-        <details class="disclose field-wide" open={wasSet}>
-          <summary>Certificate and TLS options</summary>
-          <div class="fields">{renderFields(true)}</div>
-        </details>
+        <Folded title={`Port and TLS of the ${member === 'mailbox' ? 'mailbox' : 'outgoing server'}`}>
+          {renderFields(true)}
+        </Folded>
       )}
     </Group>
   )
+}
+
+/** Senders do not verify an MX on port 25, and neither does an SMTP check without a login. */
+function verifiesByDefault(kind: Kind, values: Values): boolean {
+  const { port, tls = 'starttls', auth } = (valueAt(values, 'target') ?? {}) as Values
+  return !(kind === 'smtp' && tls === 'starttls' && (port ?? 25) === 25 && auth === undefined)
 }

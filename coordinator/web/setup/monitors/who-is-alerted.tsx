@@ -27,7 +27,7 @@ export function WhoIsAlerted({ monitor: { id, customer_id, escalation_policy_id 
     location.assign(withQuery(`${monitorHref(id)}/install`, route.params))
   }
   return (
-    <Step at="Alerting">
+    <Step at="Alerts" isByHand>
       <div class="panel stack">
         <ChooseAlerting
           customerId={customer_id}

@@ -5,8 +5,9 @@ import { minuteMs } from '../../../../common/durations.ts'
 import type { ProbeChecks } from '../../../contract/fleet/probe-checks.ts'
 import type { Probe } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
+import { probeHref, withQuery } from '../../links.ts'
 import { Mark, StateShape } from '../../parts/mark.tsx'
-import { ActionError } from '../../parts/panel.tsx'
+import { ActionError, Panel } from '../../parts/panel.tsx'
 import { Age } from '../../parts/time.tsx'
 import { useAction, useNow } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
@@ -52,38 +53,53 @@ export function Checks({ probe, setup, reload, isBelowHealth }: Props) {
   const isRunning = setup.running || starting.state === 'busy'
   const { word, tone, shape } = headings[status]
   const faults = checks.filter((check) => check.status === 'fault')
-  const pointsUp = isBelowHealth && faults.length > 0
+  const nextStep = next !== null && (
+    <p>
+      {next.text} <strong>{next.remedy}</strong>
+    </p>
+  )
+  const content = (
+    <>
+      {!(isBelowHealth && faults.length > 0) && nextStep}
+      {!isBelowHealth && faults.length > 1 && <CheckList checks={faults.slice(1)} />}
+      {isBelowHealth && status !== 'ready' && probe.abilities?.return_mail === false && (
+        <p>
+          <a href={withQuery(probeHref(probe.id), { tab: 'mail' })}>Set up its test messages</a>
+        </p>
+      )}
+      {checks.length > 1 && (
+        <details class="disclose">
+          <summary>All {checks.length} checks</summary>
+          <CheckList checks={checks} />
+        </details>
+      )}
+      {probe.state === 'connected' && mayAct && (
+        <p class="actions">
+          <button type="button" class="button" aria-disabled={isRunning} onClick={start}>
+            {isRunning ? 'Checking…' : 'Run the checks'}
+          </button>
+          {checked_at !== null && !isRunning && (
+            <span class="quiet small action-note">
+              Last run <Age time={checked_at} />
+            </span>
+          )}
+        </p>
+      )}
+      <ActionError of={[starting]} />
+    </>
+  )
+  if (isBelowHealth)
+    return (
+      <Panel title="Checks" tools={faults.length === 0 && <Mark mark={{ word, tone, shape, meaning: '' }} />}>
+        <div class="stack probe-checks">{content}</div>
+      </Panel>
+    )
   return (
     <section class={`status progress probe-checks tone-${tone}`} aria-label="Checks">
       <StateShape shape={shape} />
       <div class="stack">
         <h2 aria-live="polite">{word}</h2>
-        {pointsUp && <p>Repair what is listed at the top of this page.</p>}
-        {!pointsUp && next !== null && (
-          <p>
-            {next.text} <strong>{next.remedy}</strong>
-          </p>
-        )}
-        {!pointsUp && faults.length > 1 && <CheckList checks={faults.slice(1)} />}
-        {checks.length > 1 && (
-          <details class="disclose">
-            <summary>All {checks.length} checks</summary>
-            <CheckList checks={checks} />
-          </details>
-        )}
-        {probe.state === 'connected' && mayAct && (
-          <p class="actions">
-            <button type="button" class="button" aria-disabled={isRunning} onClick={start}>
-              {isRunning ? 'Checking…' : 'Run the checks'}
-            </button>
-            {checked_at !== null && !isRunning && (
-              <span class="quiet small action-note">
-                Last run <Age time={checked_at} />
-              </span>
-            )}
-          </p>
-        )}
-        <ActionError of={[starting]} />
+        {content}
       </div>
     </section>
   )

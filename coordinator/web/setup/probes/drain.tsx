@@ -26,36 +26,37 @@ export function DrainPanel({ probe }: { probe: Probe }) {
   const tools = (
     <div class="actions">
       <FormDialog
-        button={drained ? 'Change end' : 'Drain'}
-        title={`Drain ${probe.name}`}
+        button={drained ? 'Change end' : 'Take out of service'}
+        title={`Take ${probe.name} out of service`}
         intro={!drained && <Effect probe={probe} />}
         request="POST /probes/:id/drain"
         id={probe.id}
         initial={{ duration_s: 3600 }}
-        submit={drained ? 'Save' : 'Drain now'}
+        submit={drained ? 'Save' : 'Take out now'}
       >
         <Field name="duration_s" hint="From now. After that, an offline probe is reported as usual" />
       </FormDialog>
       {drained && mayAct && (
         <button type="button" class="button" aria-disabled={ending.state === 'busy'} onClick={end}>
-          End drain
+          Put back in service
         </button>
       )}
     </div>
   )
   return (
-    <Panel title="Service" tools={tools}>
+    <Panel title="Planned work" tools={tools}>
       {drained ? (
         <div class="stack">
           <p>
-            Drained until <Moment time={probe.drained_until} />. Its absence is not reported until then.
+            Out of service until <Moment time={probe.drained_until} />. Its absence is not reported until
+            then.
           </p>
           <Effect probe={probe} />
         </div>
       ) : (
         <p class="quiet">
-          Drain the probe before you restart or upgrade it. Its monitors move to other probes, and you are not
-          alerted while it is offline.
+          Take the probe out of service before you restart or upgrade it. Its monitors move to other probes,
+          and you are not alerted while it is offline.
         </p>
       )}
       <ActionError of={[ending]} />
@@ -74,7 +75,7 @@ function Effect({ probe }: { probe: Probe }) {
           <dl class="probe-facts">
             <Count of="To move" count={moving} />
             <Count of="Nowhere else to go" count={staying} />
-            <Count of="Without quorum" count={count} />
+            <Count of="Left with too few locations" count={count} />
           </dl>
           {untested > 0 && (
             <p class="quiet">
@@ -91,7 +92,7 @@ function Effect({ probe }: { probe: Probe }) {
           {count > 0 && (
             <>
               <p class="tone-warn strong">
-                While the drained probes are offline, {several(count, 'monitor')} cannot confirm an outage.
+                While these probes are out of service, {several(count, 'monitor')} cannot confirm an outage.
                 Such monitors report an outage only as “maybe down”.
               </p>
               <ul class="rows">

@@ -51,7 +51,7 @@ export function MailPanel({ probe, recommended, suggestedDomain }: Props) {
         <Loaded of={loading} what="the mail settings">
           {(shown) => (
             <div class="stack">
-              {shown.source !== 'unknown' && <InEffect mail={shown} probe={probe} />}
+              {shown.source !== 'unknown' && <InEffect mail={shown} />}
               {shown.address_to_accept && <Accept id={probe.id} address={shown.address_to_accept} />}
               <Source source={shown.source} />
               {showsForm && (
@@ -81,9 +81,7 @@ export function MailPanel({ probe, recommended, suggestedDomain }: Props) {
 const ownDomainOf = ({ in_effect: { method, address, relay }, address_to_accept }: ProbeMail) =>
   method === 'inbox' || relay === null ? (address_to_accept ?? address)?.split('@')[1] : undefined
 
-function InEffect({ mail: { in_effect, is_pending, problem }, probe }: { mail: ProbeMail; probe: Probe }) {
-  // The top of the page lists a failing relay among the probe's problems.
-  const isListed = problem === probe.abilities?.relay_problem
+function InEffect({ mail: { in_effect, is_pending, problem } }: { mail: ProbeMail }) {
   const { method, address, relay } = in_effect
   const facts = {
     'In use': methodNames[method],
@@ -103,7 +101,7 @@ function InEffect({ mail: { in_effect, is_pending, problem }, probe }: { mail: P
         ))}
       </dl>
       {is_pending && <p class="waiting">Waiting for the probe to switch to its new settings…</p>}
-      {problem && !isListed && <p class="tone-bad strong">{problem}</p>}
+      {problem && <p class="tone-bad strong">{problem}</p>}
     </>
   )
 }

@@ -3,14 +3,32 @@ import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { isLocal } from '../../../core/readiness/commands.ts'
 import { Form } from '../../forms/form.tsx'
+import { Waiting } from '../../parts/panel.tsx'
+import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { browserUrl, PublicUrlField } from '../settings/public-url.tsx'
 import { Question } from '../steps.tsx'
 
 export function PublicUrlFirst({ children }: { children: ComponentChildren }) {
-  const { publicUrl, reload } = useSession()
+  const { api, publicUrl, reload } = useSession()
   const [isOnThisHost, setOnThisHost] = useState(false)
-  if (!isLocal(publicUrl) || isOnThisHost) return <>{children}</>
+  const isAsked = isLocal(publicUrl) && !isOnThisHost
+  const [settings] = useLoad(() => api.get('/settings'), isAsked ? '' : null)
+  if (!isAsked) return <>{children}</>
+  if (settings.state === 'loading') return <Waiting what="the settings" />
+  const variable = settings.state === 'ready' ? settings.value.locked.public_url : null
+  if (variable)
+    return (
+      <>
+        <p class="notice tone-idle" role="note">
+          <span>
+            Only a probe on this host can reach {publicUrl}. For other hosts, set <code>{variable}</code> to
+            the address of your HTTPS proxy, and restart Mailscout.
+          </span>
+        </p>
+        {children}
+      </>
+    )
   return (
     <Question
       title="Where can the probe reach Mailscout?"

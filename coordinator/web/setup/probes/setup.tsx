@@ -8,7 +8,6 @@ import { useSession } from '../../state/session.tsx'
 import { Checks } from './checks.tsx'
 import { ReEnroll } from './enroll-again.tsx'
 import { useEnrollment } from './enrollment.ts'
-import { ProbeFacts } from './facts.tsx'
 import { InstallCommand } from './install.tsx'
 import { useLive } from './live.ts'
 import { MailPanel } from './mail.tsx'
@@ -16,8 +15,8 @@ import { recommendedWay } from './mail-fields.tsx'
 
 const reloadMs = 2000
 
-/** `item` has the command if the probe has just been created. */
-export function ProbeSetup({ item, isBelowHealth = false }: { item: Probe; isBelowHealth?: boolean }) {
+/** `item` has the command if the probe has just been created. A tab of its page shows `only` one part. */
+export function ProbeSetup({ item, only }: { item: Probe; only?: 'checks' | 'mail' }) {
   const { api } = useSession()
   const probe = useLive(item)
   const enrollment = useEnrollment(item)
@@ -26,11 +25,10 @@ export function ProbeSetup({ item, isBelowHealth = false }: { item: Probe; isBel
   const [loading, reload] = useLoad(() => api.get(path), key, useRound(reloadMs))
   if (probe.state === 'retired') return null
   const setup = loading.state === 'ready' ? loading.value : undefined
-  const reEnroll = <ReEnroll probe={probe} />
   return (
     <>
       {probe.state === 'pending' && (
-        <Panel title="Install" tools={reEnroll}>
+        <Panel title="Install" tools={<ReEnroll probe={probe} />}>
           {enrollment === undefined ? (
             <p class="quiet">The command is shown only once. Re-enroll the probe to get a new one.</p>
           ) : (
@@ -38,20 +36,19 @@ export function ProbeSetup({ item, isBelowHealth = false }: { item: Probe; isBel
           )}
         </Panel>
       )}
-      <Loaded of={[loading, reload]} what="the checks">
-        {(shown) => <Checks probe={probe} setup={shown} reload={reload} isBelowHealth={isBelowHealth} />}
-      </Loaded>
-      {probe.state !== 'pending' && (
-        <>
-          <MailPanel
-            probe={probe}
-            recommended={setup && recommendedWay(setup)}
-            suggestedDomain={setup?.suggested_domain ?? undefined}
-          />
-          <Panel title="Status" tools={reEnroll}>
-            <ProbeFacts probe={probe} />
-          </Panel>
-        </>
+      {only !== 'mail' && (
+        <Loaded of={[loading, reload]} what="the checks">
+          {(shown) => (
+            <Checks probe={probe} setup={shown} reload={reload} isBelowHealth={only === 'checks'} />
+          )}
+        </Loaded>
+      )}
+      {probe.state !== 'pending' && only !== 'checks' && (
+        <MailPanel
+          probe={probe}
+          recommended={setup && recommendedWay(setup)}
+          suggestedDomain={setup?.suggested_domain ?? undefined}
+        />
       )}
     </>
   )

@@ -43,9 +43,9 @@ export function Overrides({ schedule, onChange }: { schedule: Schedule; onChange
             </button>
           }
         >
-          <Field name="contact_id" label="Contact" options={contacts} hint="" />
-          <Field name="starts_at" hint="" />
-          <Field name="ends_at" hint="" />
+          <Field name="contact_id" label="Contact" options={contacts} />
+          <Field name="starts_at" />
+          <Field name="ends_at" />
         </Form>
       )}
     </Dialog>

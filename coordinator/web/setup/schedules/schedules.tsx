@@ -1,9 +1,11 @@
-import { useLayoutEffect, useRef } from 'preact/hooks'
+import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { currentStartDate } from '../../../core/on-call/shifts.ts'
 import { isTimeZone } from '../../../core/time/local-time.ts'
 import type { Contact, Schedule } from '../../api/resources.ts'
-import { Choices, Field } from '../../forms/fields.tsx'
+import { scheduleCosts } from '../../costs/alerting.ts'
+import { Choices, Field, Switch } from '../../forms/fields.tsx'
 import { useForm } from '../../forms/form.tsx'
+import { Ask, Folded } from '../../forms/layout.tsx'
 import { withQuery } from '../../links.ts'
 import { Empty, Loaded } from '../../parts/panel.tsx'
 import { optionsFrom, Select } from '../../parts/select.tsx'
@@ -12,6 +14,7 @@ import { useNow } from '../../state/hooks.ts'
 import { useAll } from '../../state/lists.ts'
 import { dayNames } from '../../text/maintenance.ts'
 import type { Collection, FieldsProps } from '../collection.tsx'
+import { UnusedNotice } from '../policies/unused-notice.tsx'
 import { Calendar } from './calendar.tsx'
 import { Feed } from './feed.tsx'
 import { Overrides } from './overrides.tsx'
@@ -28,10 +31,12 @@ export const schedules: Collection<Schedule> = {
     handover_time: '09:00',
   }),
   Fields,
-  Summary: ({ item: { on_call, next } }) => (
+  costs: scheduleCosts,
+  Lead: UnusedNotice,
+  Summary: ({ item: { on_call, next, hours } }) => (
     <>
       {on_call === null ? (
-        <span class="tone-warn strong">Nobody is on call</span>
+        <span class={hours ? '' : 'tone-warn strong'}>Nobody is on call{hours && ' now'}</span>
       ) : (
         `On call: ${on_call.contact_name}`
       )}
@@ -69,61 +74,95 @@ function useSuggestedStart(isNew: boolean): void {
   }, [date])
 }
 
-const officeHours = { days: ['mon', 'tue', 'wed', 'thu', 'fri'], from: '08:00', to: '18:00' }
+const parts = optionsFrom({
+  all: 'All day',
+  nights: 'Nights',
+  office: 'Office hours',
+  some: 'Only at certain times',
+})
+const office = { days: ['mon', 'tue', 'wed', 'thu', 'fri'], from: '08:00', to: '18:00' }
+const usualHours: Record<string, object> = {
+  nights: { days: Object.keys(dayNames), from: '22:00', to: '07:00' },
+  office,
+  some: office,
+}
 
 function Fields({ customerId, isNew }: FieldsProps) {
   useSuggestedStart(isNew)
   const { values, set } = useForm()
+  const [part, setPart] = useState(values.hours ? 'some' : 'all')
+  const choosePart = (chosen: string) => {
+    setPart(chosen)
+    set('hours', usualHours[chosen] ?? null)
+  }
+  const turns = (
+    <>
+      <Field
+        name="rotation"
+        label="A turn lasts"
+        options={optionsFrom({ weekly: 'A week', daily: 'A day' })}
+      />
+      <Field name="handover_time" />
+      <Field
+        name="start_date"
+        hint="The first contact’s first turn. Weekly handovers are on the same weekday"
+      />
+      <Field name="time_zone" hint="Times stay the same when the clocks change" />
+    </>
+  )
   return (
     <>
-      <Field name="name" />
-      <Field name="time_zone" hint="Handovers keep their local time when the clocks change" />
-      <Field name="rotation" options={optionsFrom({ weekly: 'Weekly', daily: 'Daily' })} hint="" />
-      <Field name="start_date" />
-      <Field name="handover_time" hint="24-hour format" />
-      <Select
-        label="Hours"
-        options={optionsFrom({ all: 'All day', some: 'Only at certain times' })}
-        value={values.hours ? 'some' : 'all'}
-        onChange={(which) => set('hours', which === 'some' ? officeHours : null)}
-      />
-      {values.hours && (
-        <>
-          <Choices name="hours.days" label="Days" options={optionsFrom(dayNames)} />
-          <Field name="hours.from" />
-          <Field name="hours.to" />
-        </>
-      )}
-      <Loaded of={useAll('/contacts', customerId)} what="the contacts">
-        {(contacts) =>
-          contacts.length === 0 ? (
-            <Empty title="No contacts yet.">
-              <a href={withQuery('#/contacts/new', { customer: customerId })}>Add a contact</a>
-            </Empty>
-          ) : (
-            <Choices name="contact_ids" options={contacts} hint={orderHint(values.contact_ids, contacts)} />
-          )
-        }
-      </Loaded>
-      {!isNew && (
-        <Field
-          name="at_once"
-          label="Changes take effect"
-          none="At the next handover"
-          options={optionsFrom({ true: 'At once' })}
-          hint={
-            values.at_once
-              ? 'The first person takes over now, unless you change only times'
-              : 'If you remove the person on call, the next one takes over now'
+      <Ask title="Who is on call?">
+        <Loaded of={useAll('/contacts', customerId)} what="the contacts">
+          {(contacts) =>
+            contacts.length === 0 ? (
+              <Empty title="No contacts yet.">
+                <a href={withQuery('#/contacts/new', { customer: customerId })}>Add a contact</a>
+              </Empty>
+            ) : (
+              <Choices name="contact_ids" options={contacts} hint={orderHint(values.contact_ids, contacts)} />
+            )
           }
-        />
-      )}
+        </Loaded>
+      </Ask>
+      <Ask title="When?">
+        <div class="field-wide">
+          <Select label="Hours" options={parts} value={part} onChange={choosePart} />
+        </div>
+        {values.hours && (
+          <>
+            <Field name="hours.from" />
+            <Field name="hours.to" label="Until" hint="An earlier time is on the next day" />
+            <Choices name="hours.days" label="Days" options={optionsFrom(dayNames)} />
+          </>
+        )}
+        {((values.contact_ids ?? []) as string[]).length > 1 ? (
+          turns
+        ) : (
+          <Folded title={`Time zone (${values.time_zone ?? 'none'}) and turns`}>{turns}</Folded>
+        )}
+        {!isNew && (
+          <Switch
+            name="at_once"
+            label="Apply changes at once"
+            hint={
+              values.at_once
+                ? 'The first person takes over now, unless you change only times'
+                : 'Otherwise they wait for the next handover. If you remove the person on call, the next one takes over now'
+            }
+          />
+        )}
+      </Ask>
+      <Ask title="What is it called?">
+        <Field name="name" />
+      </Ask>
     </>
   )
 }
 
 function orderHint(ids: unknown, contacts: readonly Contact[]): string {
   const names = ((ids ?? []) as string[]).map((id) => contacts.find((contact) => contact.id === id)?.name)
-  const order = names.length > 0 ? `: ${names.join(', ')}` : ''
-  return `They take turns in the order in which you tick them${order}.`
+  return names.length > 1
+    ? `They take turns in this order: ${names.join(', ')}`
+    : 'Several take turns, in the order in which you tick them'
 }

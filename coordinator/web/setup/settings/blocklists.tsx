@@ -1,5 +1,7 @@
-import { Entries, Field, useField } from '../../forms/fields.tsx'
-import type { Section } from './section.ts'
+import { Entries } from '../../forms/entries.tsx'
+import { Field, useField } from '../../forms/fields.tsx'
+import { Folded } from '../../forms/layout.tsx'
+import type { FieldSection } from './section.ts'
 
 const knownLists = {
   'bl.spamcop.net': 'SpamCop',
@@ -35,41 +37,46 @@ function KnownLists() {
   )
 }
 
-export const blocklists: Section = {
+export const blocklists: FieldSection = {
   path: 'blocklists',
   member: 'blocklists',
   title: 'Blocklists',
   about:
     "The DNS blocklists that sending addresses are looked up in. Read a list's " +
     'terms of use before you add it.',
-  blank: () => [{}],
   value: ({ blocklists }) => blocklists.map(({ zone }) => zone).join(', '),
   Fields: () => (
     <>
       <KnownLists />
-      <Entries name="blocklists" one="blocklist" blank={{}}>
-        {(entry) => (
-          <>
-            <Field
-              name={`${entry}.zone`}
-              label="Zone"
-              hint={
-                'For example bl.spamcop.net. zen.spamhaus.org is free only for non-commercial use, and ' +
-                'refuses public resolvers. With a key, use zen.dq.spamhaus.net.'
-              }
-            />
-            <Field name={`${entry}.secret`} label="Access key (optional)" />
-            <Field
-              name={`${entry}.codes`}
-              label="Codes that mean a listing (optional)"
-              hint={
-                'As in Postfix: 127.0.0.[2;4..7]. Those of Spamhaus, Abusix, Hostkarma, Mailspike and ' +
-                'SpamRATS are built in. For other lists the default is 127.0.0.[2..127].'
-              }
-            />
-          </>
-        )}
-      </Entries>
+      <Folded title="Other lists, keys and codes">
+        <Entries name="blocklists" one="blocklist" blank={{}}>
+          {(entry) => (
+            <>
+              <Field
+                name={`${entry}.zone`}
+                label="Zone"
+                hint={
+                  'For example bl.spamcop.net. zen.spamhaus.org is free only for non-commercial use, and ' +
+                  'refuses public resolvers. With a key, use zen.dq.spamhaus.net.'
+                }
+              />
+              <Field
+                name={`${entry}.secret`}
+                label="Access key (optional)"
+                hint="For a list that wants one in front of its zone"
+              />
+              <Field
+                name={`${entry}.codes`}
+                label="Codes that mean a listing (optional)"
+                hint={
+                  'As in Postfix: 127.0.0.[2;4..7]. Those of Spamhaus, Abusix, Hostkarma, Mailspike and ' +
+                  'SpamRATS are built in. For other lists the default is 127.0.0.[2..127].'
+                }
+              />
+            </>
+          )}
+        </Entries>
+      </Folded>
     </>
   ),
 }

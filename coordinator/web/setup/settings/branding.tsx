@@ -20,7 +20,6 @@ export const brandingRow = ({ name, logo }: Branding): Row => ({
   path: brandingPath,
   title,
   value: name ?? (logo === null ? '' : 'A logo'),
-  isForProviders: true,
 })
 
 export function BrandingPage({ branding }: { branding: Branding }) {

@@ -1,3 +1,4 @@
+import { destinationCosts } from '../../costs/alerting.ts'
 import { blankDestination, DestinationList } from '../../forms/destination-fields.tsx'
 import { DestinationRow, testsRead } from '../../parts/destinations.tsx'
 import { Loaded } from '../../parts/panel.tsx'
@@ -5,15 +6,13 @@ import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { channelTitle } from '../../text/destinations.ts'
 import { Locked } from './locked.tsx'
-import type { DetailsProps, Section } from './section.ts'
+import type { DetailsProps, FieldSection } from './section.ts'
 
-export const destinations: Section = {
+export const destinations: FieldSection = {
   path: 'destinations',
   member: 'operator_destinations',
-  title: 'Alerts about Mailscout',
-  about:
-    'Where you are alerted if Mailscout itself has a problem, such as too few healthy probes or a database ' +
-    'outage. Mail outages go to contacts instead.',
+  title: 'Your destinations',
+  about: 'For problems of Mailscout itself, such as an offline probe. Mail outages go to contacts instead.',
   blank: ({ hasSmsGateway }) => [blankDestination(hasSmsGateway)],
   value: ({ operator_phone, operator_destinations }) =>
     [
@@ -27,7 +26,16 @@ export const destinations: Section = {
     return broken && `${broken.address} ${broken.notice}.`
   },
   Details,
-  Fields: () => <DestinationList name="operator_destinations" one="destination" />,
+  Fields: () => <DestinationList name="operator_destinations" />,
+  costs: (before, after, { hasSmsGateway }) =>
+    before.operator_phone !== null && hasSmsGateway
+      ? []
+      : destinationCosts(
+          'Alerts about Mailscout',
+          before.operator_destinations,
+          after.operator_destinations ?? [],
+          hasSmsGateway,
+        ),
 }
 
 function Details({ settings, reload }: DetailsProps) {

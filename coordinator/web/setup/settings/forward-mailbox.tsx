@@ -6,7 +6,7 @@ import type { PlusAddressTest } from '../../../contract/settings/plus-address.ts
 import { hasFailed } from '../../../core/forwards/plus-address.ts'
 import { errorSentence } from '../../api/problem.ts'
 import { apiUrl } from '../../api/routes.ts'
-import { Field } from '../../forms/fields.tsx'
+import { Switch } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
 import { forwardMailboxPath, settingsHref } from '../../links.ts'
 import { Confirm } from '../../parts/dialog.tsx'
@@ -29,7 +29,6 @@ export const forwardMailboxRow = ({ mailbox, address, monitors, problem }: Forwa
   title,
   value: mailbox === null && address !== null ? 'The account for test messages' : (address ?? ''),
   problem: problem ?? (address === null && monitors > 0 ? 'A monitor needs it' : undefined),
-  isForProviders: monitors === 0,
 })
 
 export function ForwardMailboxPage({ status }: { status: ForwardMailboxStatus }) {
@@ -62,7 +61,7 @@ export function ForwardMailboxPage({ status }: { status: ForwardMailboxStatus })
         {address !== null && <TryPlusAddress last={status.plus_address} />}
         <ForwardMailboxForm mailbox={mailbox} onDone={leave} beside={<Cancel />}>
           {address !== null && monitors > 0 && (
-            <Field
+            <Switch
               name="restart_monitors"
               label="Allow a new address"
               hint={`Monitors that use it (${monitors}) then alert nobody until their forwards are changed`}
@@ -129,7 +128,7 @@ export function ForwardMailboxForm({ mailbox, onDone, beside, children }: FormPr
       beside={beside}
     >
       <ImapMailboxFields addressHint="Mail for name+anything@ must arrive there too" />
-      <Field
+      <Switch
         name="require_plus_address"
         label="Require a working plus address"
         hint="Mailscout tries it with one message, if it can send mail. The probes check it later too"

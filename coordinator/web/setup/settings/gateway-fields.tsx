@@ -2,43 +2,61 @@
 import { jsonError } from '../../../../common/json.ts'
 import type { Node } from '../../../contract/expectation.ts'
 import type { Forms } from '../../api/resources.ts'
-import { Field } from '../../forms/fields.tsx'
+import { Field, Switch } from '../../forms/fields.tsx'
 import { useForm } from '../../forms/form.tsx'
 import { JsonField } from '../../forms/json-field.tsx'
+import { Folded } from '../../forms/layout.tsx'
 import { type FieldError, type Values, valueAt } from '../../forms/values.ts'
+import { optionsFrom } from '../../parts/select.tsx'
 import { gatewayFieldText, gatewayTitle } from '../../text/gateways.ts'
 
 const takesObject = ({ type, anyOf = [] }: Node): boolean => type === 'object' || anyOf.some(takesObject)
+
+const rareMembers = ['name', 'url', 'links', 'receipts', 'signature_secret', 'success', 'provider_id']
+const alwaysOrNever = optionsFrom({ true: 'Always', false: 'Never' })
 
 export function GatewayFields({ name }: { name: string }) {
   const { forms, values, set } = useForm()
   const kind = String(valueAt(values, `${name}.kind`))
   const { properties = {}, required = [] } = forms.gateways[kind] ?? {}
+  const members = Object.keys(properties).filter((member) => member !== 'kind')
+  const isUsual = (member: string) =>
+    required.includes(member) || !rareMembers.includes(member) || (member === 'url' && kind === 'kannel')
+  const rare = members.filter((member) => !isUsual(member))
+  const renderField = (member: string) => {
+    const schema = properties[member] ?? {}
+    const { label, hint = '', example, none = 'Default', byDefault } = gatewayFieldText(kind, member)
+    const choices = schema.anyOf?.flatMap((one) => ('const' in one ? [one.const] : [])) ?? []
+    const node: Node = {
+      ...(schema.type === 'boolean' && { type: 'boolean' }),
+      ...(choices.length > 0 && { enum: choices }),
+      ...(example !== undefined && { examples: [example] }),
+      ...(member.includes('secret') && { verbatim: true }),
+    }
+    const field = { key: `${kind} ${member}`, name: `${name}.${member}`, label, hint, node }
+    if (byDefault !== undefined) return <Switch {...field} byDefault={byDefault} />
+    if (schema.type === 'boolean') return <Field {...field} none={none} options={alwaysOrNever} />
+    const titled = { ...field, label: required.includes(member) ? label : `${label} (optional)` }
+    return takesObject(schema) ? <JsonField {...titled} /> : <Field {...titled} none={none} />
+  }
   return (
     <>
       <Field
         name={`${name}.kind`}
         label="Provider"
-        hint=""
         node={{}}
         options={Object.keys(forms.gateways).map((id) => ({ id, name: gatewayTitle(id) }))}
         // One provider's credentials must not be sent to another.
         onChoose={(chosen) => set(name, { kind: chosen })}
       />
-      {Object.entries(properties).map(([member, schema]) => {
-        if (member === 'kind') return null
-        const { label, hint = '', example, none = 'Default' } = gatewayFieldText(kind, member)
-        const choices = schema.anyOf?.flatMap((one) => ('const' in one ? [one.const] : [])) ?? []
-        const node: Node = {
-          ...(schema.type === 'boolean' && { type: 'boolean' }),
-          ...(choices.length > 0 && { enum: choices }),
-          ...(example !== undefined && { examples: [example] }),
-          ...(member.includes('secret') && { verbatim: true }),
-        }
-        const title = required.includes(member) ? label : `${label} (optional)`
-        const field = { key: `${kind} ${member}`, name: `${name}.${member}`, label: title, hint, node }
-        return takesObject(schema) ? <JsonField {...field} /> : <Field {...field} none={none} />
-      })}
+      {members.filter(isUsual).map(renderField)}
+      <Folded
+        key={kind}
+        title="More options"
+        openIfSet={rare.filter((member) => member !== 'name').map((member) => `${name}.${member}`)}
+      >
+        {rare.map(renderField)}
+      </Folded>
     </>
   )
 }

@@ -1,7 +1,8 @@
+import type { Settings } from '../../api/resources.ts'
 import { AllowAddress } from '../../forms/allow-address.tsx'
 import { Field } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
-import type { FormProps, Section } from './section.ts'
+import type { FieldSection, FormProps } from './section.ts'
 
 const name = 'heartbeat_url'
 const hints = {
@@ -9,16 +10,21 @@ const hints = {
   set: 'Hidden. Leave it as it is to keep it, or empty it to stop the heartbeat',
 }
 
-export const heartbeat: Section = {
+export const heartbeat: FieldSection = {
   path: 'heartbeat',
   member: name,
   title: 'Heartbeat',
   about: 'Mailscout requests this URL every minute, so that another service can alert you if it stops.',
   value: ({ heartbeat_url }) => heartbeat_url ?? '',
-  Form: HeartbeatForm,
+  Fields: HeartbeatField,
+  costs: (before, after) =>
+    before.heartbeat_url && !after.heartbeat_url
+      ? [{ what: 'If Mailscout stops', before: 'another service alerts you', after: 'nobody is alerted' }]
+      : [],
 }
 
-export function HeartbeatForm({ settings: { heartbeat_url, etag }, onDone, beside }: FormProps) {
+export function HeartbeatForm({ settings, onDone, beside }: FormProps) {
+  const { heartbeat_url, etag } = settings
   return (
     <Form
       request="PATCH /settings"
@@ -28,10 +34,16 @@ export function HeartbeatForm({ settings: { heartbeat_url, etag }, onDone, besid
       onDone={onDone}
       beside={beside}
     >
-      <div class="field-wide">
-        <Field name={name} label="Heartbeat URL" hint={heartbeat_url ? hints.set : hints.unset} />
-      </div>
-      <AllowAddress name={name} />
+      <HeartbeatField settings={settings} />
     </Form>
+  )
+}
+
+function HeartbeatField({ settings }: { settings: Settings }) {
+  return (
+    <>
+      <Field name={name} label="Heartbeat URL" hint={settings.heartbeat_url ? hints.set : hints.unset} />
+      <AllowAddress name={name} />
+    </>
   )
 }

@@ -1,5 +1,6 @@
 /** The fields of one of the operator's IMAP mailboxes. */
-import { Field, Group } from '../../forms/fields.tsx'
+import { Field } from '../../forms/fields.tsx'
+import { Folded } from '../../forms/layout.tsx'
 import { TextArea } from '../../forms/text-area.tsx'
 import { LoginMethod } from '../monitors/login-fields.tsx'
 
@@ -11,18 +12,18 @@ export function ImapMailboxFields({ addressHint }: { addressHint: string }) {
   return (
     <>
       <Field name="address" label="E-mail address" hint={addressHint} />
-      <Field name="imap.host" label="IMAP server" hint="" />
+      <Field name="imap.host" label="IMAP server" />
       <LoginMethod prefix="" password={{ hint: 'Many providers require an app password' }} />
-      <details class="disclose field-wide">
-        <summary>Port, encryption, user name, folder and CA</summary>
-        <Group title="Optional">
-          <Field name="imap.port" label="IMAP port" hint="Default: 993" />
-          <Field name="imap.tls" label="IMAP encryption" none="Default (by port)" hint="" />
-          <Field name="user" label="User name" hint="Default: the address" />
-          <Field name="folder" hint="Default: INBOX" />
-          <TextArea name="ca" hint="The certificate of a private CA, or a self-signed one (PEM)" />
-        </Group>
-      </details>
+      <Folded title="Port, encryption, user name, folder and CA">
+        <Field name="imap.port" label="IMAP port" placeholder="993" />
+        <Field name="imap.tls" label="IMAP encryption" none="The usual one for the port" />
+        <Field name="user" label="User name" placeholder="The e-mail address" />
+        <Field name="folder" placeholder="INBOX" />
+        <TextArea
+          name="ca"
+          hint="Paste its certificate, or the server’s self-signed one, from -----BEGIN CERTIFICATE-----"
+        />
+      </Folded>
     </>
   )
 }

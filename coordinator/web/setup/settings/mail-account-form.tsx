@@ -5,8 +5,9 @@ import { outcomeOfStep } from '../../../core/fleet/mail-trial.ts'
 import { hasFailed } from '../../../core/forwards/plus-address.ts'
 import type { AccountTest, MailProvider, ProbeMailTest, Settings } from '../../api/resources.ts'
 import { apiUrl, type BodyOf } from '../../api/routes.ts'
-import { Field, Group } from '../../forms/fields.tsx'
+import { Field } from '../../forms/fields.tsx'
 import { Form, useForm } from '../../forms/form.tsx'
+import { Group } from '../../forms/layout.tsx'
 import { TextArea } from '../../forms/text-area.tsx'
 import { type Values, valueAt } from '../../forms/values.ts'
 import { StateShape } from '../../parts/mark.tsx'
@@ -103,9 +104,9 @@ export function AccountFields({ isNew, hasSmtp = true, hasImap = true }: FieldsP
         <summary>Ports, encryption and user name</summary>
         <Group title="Optional">
           {hasSmtp && <Field name="smtp.port" label="SMTP port" hint="Default: 587" />}
-          {hasSmtp && <Field name="smtp.tls" label="SMTP encryption" none="Default (by port)" hint="" />}
+          {hasSmtp && <Field name="smtp.tls" label="SMTP encryption" none="The usual one for the port" />}
           {hasImap && <Field name="imap.port" label="IMAP port" hint="Default: 993" />}
-          {hasImap && <Field name="imap.tls" label="IMAP encryption" none="Default (by port)" hint="" />}
+          {hasImap && <Field name="imap.tls" label="IMAP encryption" none="The usual one for the port" />}
           <Field name="user" label="User name" hint="Default: the address" />
         </Group>
       </details>

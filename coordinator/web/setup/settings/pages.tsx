@@ -39,32 +39,39 @@ import { references } from './references.tsx'
 import { ReportMailboxPage, reportMailboxRow, title as reportMailboxTitle } from './report-mailbox.tsx'
 import { returnDomains } from './return-domains.tsx'
 import { type Row, Rows } from './row.tsx'
-import { lockOf, SectionPage } from './section-page.tsx'
+import type { Section, SharedPage } from './section.ts'
+import { lockOf, SectionPage, SharedSettingsPage } from './section-page.tsx'
 import { smsGateways } from './sms-gateways.tsx'
-import { smsReplies } from './sms-replies.tsx'
 import { smtp } from './smtp.tsx'
 import { loadOnlyCustomer, TimeZonePage, timeZonePath, timeZoneRow } from './time-zone.tsx'
 import { voice } from './voice.tsx'
 
-const sections = [
-  smtp,
-  smsGateways,
-  smsReplies,
-  voice,
-  destinations,
-  heartbeat,
-  publicUrl,
-  monitoredNetworks,
-  destinationNetworks,
-  blocklists,
-  rdap,
-  references,
-  returnDomains,
-]
+const single = [smtp, smsGateways, voice, publicUrl]
+const selfMonitoring = {
+  path: 'self-monitoring',
+  title: 'Alerts about Mailscout',
+  sections: [destinations, heartbeat],
+}
+const domainChecks = { path: 'domain-checks', title: 'Domain checks', sections: [blocklists, rdap] }
+const probeSettings = {
+  path: 'probes',
+  title: 'Settings of all probes',
+  sections: [returnDomains, references],
+}
+const networks = {
+  path: 'networks',
+  title: 'Private networks',
+  sections: [monitoredNetworks, destinationNetworks],
+}
+const shared: SharedPage[] = [selfMonitoring, domainChecks, probeSettings, networks]
+const repliesPath = 'sms-replies'
 
 /** For the search. */
 export const settingsPages = [
-  ...sections,
+  ...single,
+  ...shared,
+  ...shared.flatMap(({ sections }) => sections),
+  { path: repliesPath, title: 'SMS replies' },
   { path: mailAccountPath, title: mailAccountTitle },
   { path: forwardMailboxPath, title: forwardMailboxTitle },
   { path: reportMailboxPath, title: reportMailboxTitle },
@@ -92,8 +99,11 @@ export function SettingsPages() {
   if (route.id === backupsPath) return <BackupsPage />
   if (loading.state === 'ready') {
     const [settings, branding, customer, reports, forwards] = loading.value
-    const section = sections.find(({ path }) => path === route.id)
+    const section = route.id === repliesPath ? smsGateways : single.find(({ path }) => path === route.id)
     if (section !== undefined) return <SectionPage section={section} settings={settings} reload={reload} />
+    const page = shared.find((one) => [one, ...one.sections].some(({ path }) => path === route.id))
+    if (page !== undefined)
+      return <SharedSettingsPage page={inUse(page, settings)} settings={settings} reload={reload} />
     if (route.id === addressChangePath) return <AddressChangePage settings={settings} />
     if (route.id === brandingPath) return <BrandingPage branding={branding} />
     if (route.id === reportMailboxPath) return <ReportMailboxPage status={reports} />
@@ -106,16 +116,34 @@ export function SettingsPages() {
     <Page title="Settings" about="Changes apply at once, without a restart.">
       <Loaded of={[loading, reload]} what="the settings">
         {([settings, branding, customer, reports, forwards, { change }]) => (
-          <List
-            rows={[
-              ...(customer ? [timeZoneRow(customer)] : []),
-              ...rowsOf(settings),
-              forwardMailboxRow(forwards),
-              reportMailboxRow(reports),
-              brandingRow(branding),
-              addressChangeRow(change),
-            ]}
-          />
+          <>
+            <Rows
+              title="Sending alerts"
+              rows={[
+                ...[smsGateways, smtp, voice].map((one) => rowOf(one, settings)),
+                sharedRow(selfMonitoring, settings),
+              ]}
+            />
+            <Rows
+              title="Testing mail"
+              rows={[
+                ...(settings.built_in_probe ? [mailAccountRow(settings)] : []),
+                forwardMailboxRow(forwards),
+                reportMailboxRow(reports),
+                ...[domainChecks, probeSettings].map((one) => sharedRow(one, settings)),
+              ]}
+            />
+            <Rows
+              title="This installation"
+              rows={[
+                ...(customer ? [timeZoneRow(customer)] : []),
+                rowOf(publicUrl, settings),
+                ...(change === null ? [] : [addressChangeRow(change)]),
+                sharedRow(networks, settings),
+                brandingRow(branding),
+              ]}
+            />
+          </>
         )}
       </Loaded>
       <BackupSummary />
@@ -124,37 +152,31 @@ export function SettingsPages() {
   )
 }
 
-const addressChangeRow = (change: ShownAddressChange | null): Row => ({
+const addressChangeRow = ({ url, can_switch_off }: ShownAddressChange): Row => ({
   path: addressChangePath,
   title: addressChangeTitle,
-  value: change?.url ?? '',
-  problem: change === null || change.can_switch_off ? undefined : 'The old address is still in use.',
-  isForProviders: true,
+  value: url,
+  problem: can_switch_off ? undefined : 'The old address is still in use.',
 })
 
-const rowsOf = (settings: Settings): Row[] => [
-  ...(settings.built_in_probe ? [mailAccountRow(settings)] : []),
-  ...sections
-    .filter(({ needsBuiltIn }) => !needsBuiltIn || settings.built_in_probe)
-    .map((section) => ({
-      ...section,
-      value: section.value(settings),
-      problem: section.problem?.(settings),
-      isLocked: lockOf(section, settings) !== null,
-    })),
-]
+const inUse = (page: SharedPage, { built_in_probe }: Settings): SharedPage => ({
+  ...page,
+  sections: page.sections.filter(({ needsBuiltIn }) => !needsBuiltIn || built_in_probe),
+})
 
-function List({ rows }: { rows: readonly Row[] }) {
-  const more = rows.filter(({ isForProviders, value }) => isForProviders && value === '')
-  return (
-    <>
-      <Rows rows={rows.filter((row) => !more.includes(row))} />
-      {more.length > 0 && (
-        <details class="disclose">
-          <summary>More settings</summary>
-          <Rows rows={more} />
-        </details>
-      )}
-    </>
-  )
+const rowOf = (section: Section, settings: Settings): Row => ({
+  ...section,
+  value: section.value(settings),
+  problem: section.problem?.(settings),
+  isLocked: lockOf(section, settings) !== null,
+})
+
+function sharedRow(page: SharedPage, settings: Settings): Row {
+  const rows = inUse(page, settings).sections.map((section) => rowOf(section, settings))
+  return {
+    ...page,
+    value: rows.map(({ title, value }) => `${title}: ${value || 'not set'}`).join('\n'),
+    problem: rows.find(({ problem }) => problem)?.problem,
+    isLocked: rows.every(({ isLocked }) => isLocked),
+  }
 }

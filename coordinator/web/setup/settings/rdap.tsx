@@ -1,40 +1,29 @@
 import { AllowAddress } from '../../forms/allow-address.tsx'
-import { Field } from '../../forms/fields.tsx'
-import { Form } from '../../forms/form.tsx'
+import { Field, Switch } from '../../forms/fields.tsx'
+import { Folded } from '../../forms/layout.tsx'
 import { Locked } from './locked.tsx'
-import type { FormProps, Section } from './section.ts'
+import type { FieldSection } from './section.ts'
 
-export const rdap: Section = {
+export const rdap: FieldSection = {
   path: 'domain-expiry',
   member: 'rdap_enabled',
+  alsoEdits: ['rdap_bootstrap_url'],
   title: 'Domain expiry',
-  about:
-    'Asks registries and registrars by RDAP whether the monitored domains, and those of their MX hosts, ' +
-    'expire or are on hold. They see each domain’s name and this server’s address.',
+  about: 'Warns before a monitored domain, or that of its MX host, expires or is put on hold.',
   value: ({ rdap_enabled }) => (rdap_enabled ? 'Checked daily' : 'Off'),
-  Form: RdapForm,
-}
-
-function RdapForm({
-  settings: { rdap_enabled, rdap_bootstrap_url, locked, etag },
-  onDone,
-  beside,
-}: FormProps) {
-  return (
-    <Form
-      request="PATCH /settings"
-      initial={{ rdap_enabled, rdap_bootstrap_url, etag }}
-      submit="Save"
-      onDone={onDone}
-      beside={beside}
-    >
-      <Field name="rdap_enabled" label="Check domain expiry" hint="Switching it off closes its warnings" />
-      <div class="field-wide">
+  Fields: ({ settings: { rdap_bootstrap_url, locked } }) => (
+    <>
+      <Switch
+        name="rdap_enabled"
+        label="Check domain expiry"
+        hint="Registries and registrars see each domain’s name and this server’s address. Switching it off closes its warnings"
+      />
+      <Folded title="Use another list of registries">
         {locked.rdap_bootstrap_url ? (
-          <>
+          <div class="stack">
             <p class="setting-value">List of registries: {rdap_bootstrap_url}</p>
             <Locked variable={locked.rdap_bootstrap_url} />
-          </>
+          </div>
         ) : (
           <Field
             name="rdap_bootstrap_url"
@@ -42,8 +31,8 @@ function RdapForm({
             hint="IANA’s is https://data.iana.org/rdap/dns.json"
           />
         )}
-      </div>
-      <AllowAddress name="rdap_bootstrap_url" />
-    </Form>
-  )
+        <AllowAddress name="rdap_bootstrap_url" />
+      </Folded>
+    </>
+  ),
 }

@@ -1,7 +1,8 @@
-import { Entries, Field } from '../../forms/fields.tsx'
-import type { Section } from './section.ts'
+import { Entries } from '../../forms/entries.tsx'
+import { Field } from '../../forms/fields.tsx'
+import type { FieldSection } from './section.ts'
 
-export const references: Section = {
+export const references: FieldSection = {
   path: 'references',
   member: 'references',
   title: 'Reference servers',
@@ -9,15 +10,20 @@ export const references: Section = {
     'Mail servers of your own that run the responder. After a failed test, a probe tests one of them to ' +
     'rule out a fault on its own side. Without any, the probes check themselves against each other.',
   blank: () => [{}],
-  isForProviders: true,
   value: ({ references }) => references.map(({ address }) => address).join(', '),
   Fields: () => (
     <Entries name="references" one="server" blank={{}}>
       {(entry) => (
         <>
-          <Field name={`${entry}.address`} label="Test address" />
-          <Field name={`${entry}.host`} label="Host (optional)" />
-          <Field name={`${entry}.port`} label="Port (optional)" hint="Default: 25" />
+          <div class="field-wide">
+            <Field
+              name={`${entry}.address`}
+              label="Test address"
+              hint="An address that its responder answers"
+            />
+          </div>
+          <Field name={`${entry}.host`} label="Host (optional)" placeholder="The MX of the address" />
+          <Field name={`${entry}.port`} label="Port (optional)" placeholder="25" />
         </>
       )}
     </Entries>

@@ -10,7 +10,7 @@ import { ImapMailboxFields, initialMailbox } from './imap-mailbox-fields.tsx'
 import type { Row } from './row.tsx'
 import { Cancel } from './section-page.tsx'
 
-export const title = 'Report mailbox'
+export const title = 'DMARC mailbox'
 const about =
   'Mailscout reads DMARC and TLS reports from this mailbox, and never deletes or marks a message. Each ' +
   "domain's page then shows the records to publish."
@@ -22,7 +22,6 @@ export const reportMailboxRow = ({ mailbox, reading }: ReportMailboxStatus): Row
   title,
   value: mailbox?.address ?? '',
   problem: reading?.problem ? `It cannot be read: ${reading.problem}` : undefined,
-  isForProviders: true,
 })
 
 export function ReportMailboxPage({ status: { mailbox } }: { status: ReportMailboxStatus }) {

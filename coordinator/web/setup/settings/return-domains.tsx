@@ -1,5 +1,5 @@
 import { ListField } from '../../forms/list-field.tsx'
-import type { Section } from './section.ts'
+import type { FieldSection } from './section.ts'
 
 export const ReturnDomainsField = () => (
   <ListField
@@ -9,15 +9,13 @@ export const ReturnDomainsField = () => (
   />
 )
 
-export const returnDomains: Section = {
+export const returnDomains: FieldSection = {
   path: 'return-domains',
   member: 'return_domains',
   title: 'Domains for probes',
   about:
     'Responders that are installed from now on reply to these domains and all below them, so a new probe ' +
     'there needs no visit to the mail servers.',
-  blank: () => [],
-  isForProviders: true,
   value: ({ return_domains }) => return_domains.join(', '),
   Fields: ReturnDomainsField,
 }

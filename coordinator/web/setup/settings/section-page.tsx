@@ -1,13 +1,15 @@
-/** The page on which one section is edited. */
+/** The page on which one section is edited, and that which several share. */
+import type { ComponentChildren } from 'preact'
 import type { Settings } from '../../api/resources.ts'
 import { Form } from '../../forms/form.tsx'
+import { Ask } from '../../forms/layout.tsx'
 import { settingsHref } from '../../links.ts'
 import { Confirm } from '../../parts/dialog.tsx'
 import { useShowSecrets } from '../../parts/new-secrets.tsx'
 import { Page } from '../../parts/page.tsx'
 import { useSession } from '../../state/session.tsx'
 import { Locked } from './locked.tsx'
-import type { DetailsProps, FormProps, MemberFields, Section } from './section.ts'
+import type { DetailsProps, FieldSection, FormProps, Section, SharedPage } from './section.ts'
 
 export const lockOf = ({ member }: Section, { locked }: Settings): string | null =>
   (locked as Record<string, string | null>)[member] ?? null
@@ -20,15 +22,10 @@ export const Cancel = () => (
 
 export function SectionPage({ section, settings, reload }: DetailsProps & { section: Section }) {
   const session = useSession()
-  const showSecrets = useShowSecrets()
+  const onDone = useOnSaved()
   const { title, about, removal, Details } = section
   const value = section.value(settings)
   const variable = lockOf(section, settings)
-  const onDone = (saved: Settings) => {
-    showSecrets(saved.operator_destinations)
-    session.reload()
-    location.assign(settingsHref())
-  }
   const remove = async () => onDone(await session.api.send('PATCH', '/settings', removal?.change))
   const tools = removal && value !== '' && variable === null && session.mayAct && (
     <Confirm button="Remove" title="Remove the account?" act={remove}>
@@ -58,27 +55,85 @@ export function SectionPage({ section, settings, reload }: DetailsProps & { sect
         ) : 'Form' in section ? (
           <section.Form {...form} />
         ) : (
-          <MemberForm section={section} {...form} />
+          <SectionsForm sections={[section]} {...form}>
+            <section.Fields settings={settings} />
+          </SectionsForm>
         )}
       </div>
     </Page>
   )
 }
 
-function MemberForm({ section, settings, ...rest }: FormProps & { section: Section & MemberFields }) {
+export function SharedSettingsPage({ page, settings, reload }: DetailsProps & { page: SharedPage }) {
+  const { route } = useSession()
+  const onDone = useOnSaved()
+  const open = page.sections.filter((section) => lockOf(section, settings) === null)
+  const questions = page.sections.map((section, index) => {
+    const { path, title, about, Details, Fields } = section
+    const variable = lockOf(section, settings)
+    return (
+      <Ask key={path} title={title} about={about} isWanted={index > 0 && path === route.id}>
+        {Details && section.value(settings) !== '' && (
+          <div class="field-wide">
+            <Details settings={settings} reload={reload} />
+          </div>
+        )}
+        {variable === null ? (
+          <Fields settings={settings} />
+        ) : (
+          <div class="stack">
+            <p class="setting-value">{section.value(settings)}</p>
+            <Locked variable={variable} />
+          </div>
+        )}
+      </Ask>
+    )
+  })
+  return (
+    <Page title={page.title}>
+      <div class="panel">
+        {open.length === 0 ? (
+          <div class="fields">{questions}</div>
+        ) : (
+          <SectionsForm sections={open} settings={settings} onDone={onDone} beside={<Cancel />}>
+            {questions}
+          </SectionsForm>
+        )}
+      </div>
+    </Page>
+  )
+}
+
+function useOnSaved() {
+  const { reload } = useSession()
+  const showSecrets = useShowSecrets()
+  return (saved: Settings) => {
+    showSecrets(saved.operator_destinations)
+    reload()
+    location.assign(settingsHref())
+  }
+}
+
+type SectionsProps = FormProps & { sections: FieldSection[]; children: ComponentChildren }
+
+function SectionsForm({ sections, settings, ...rest }: SectionsProps) {
   const session = useSession()
-  const { member, blank, check, Fields } = section
-  const isNew = Object.keys(settings[member] ?? {}).length === 0
+  const members = sections.flatMap(({ member, alsoEdits = [] }) => [member, ...alsoEdits])
+  const wanted = sections.find(({ path }) => path === session.route.id)
+  const isNew = wanted !== undefined && Object.keys(settings[wanted.member] ?? {}).length === 0
   return (
     <Form
       request="PATCH /settings"
-      initial={{ [member]: settings[member], etag: settings.etag }}
-      draft={isNew ? { [member]: blank(session) } : {}}
-      check={check}
+      initial={{
+        ...Object.fromEntries(members.map((member) => [member, settings[member]])),
+        etag: settings.etag,
+      }}
+      draft={isNew && wanted.blank ? { [wanted.member]: wanted.blank(session) } : {}}
+      costs={(body) =>
+        sections.flatMap(({ costs }) => costs?.(settings, { ...settings, ...body }, session) ?? [])
+      }
       submit="Save"
       {...rest}
-    >
-      <Fields />
-    </Form>
+    />
   )
 }

@@ -1,7 +1,7 @@
-/** One part of the settings: a line in the list, and a page of its own. */
+/** One subject of the settings. It has a page of its own, or shares one with those that the same task needs. */
 import type { ComponentChildren, ComponentType } from 'preact'
-import type { Forms, Settings } from '../../api/resources.ts'
-import type { FieldError, Values } from '../../forms/values.ts'
+import type { Settings } from '../../api/resources.ts'
+import type { Cost } from '../../costs/cost.ts'
 import type { Session } from '../../state/session.tsx'
 
 export type DetailsProps = { settings: Settings; reload: () => void }
@@ -11,22 +11,8 @@ export type FormProps = {
   beside?: ComponentChildren
 }
 
-/** The usual form, which edits one member. */
-export type MemberFields = {
-  /** What the form starts with while nothing is set. */
-  blank: (session: Session) => object | string
-  Fields: ComponentType
-  /** Additional validation that the request's schema cannot express. */
-  check?: (values: Values, forms: Forms) => FieldError[]
-}
-
-/** `Body` is all that is below the page's title. */
-export type Section = (
-  | MemberFields
-  | { Form: ComponentType<FormProps> }
-  | { Body: ComponentType<DetailsProps> }
-) & {
-  /** Its page is at `#/settings/PATH`. */
+type Subject = {
+  /** `#/settings/PATH` leads to it. */
   path: string
   member: keyof Settings
   title: string
@@ -36,9 +22,25 @@ export type Section = (
   problem?: (settings: Settings) => string | undefined
   /** Shown only with the built-in probe of `mailscout serve`. */
   needsBuiltIn?: true
-  isForProviders?: true
   /** Shown above the form once something is set, for example to test it. */
   Details?: ComponentType<DetailsProps>
   /** For an account that is removed as a whole. `warning` says what stops working. */
   removal?: { warning: string; change: Partial<Settings> }
 }
+
+/** The usual section: fields in the form of its page. */
+export type FieldSection = Subject & {
+  /** What the form starts with while nothing is set, for a user who came for this section. */
+  blank?: (session: Session) => object | string
+  /** Its members besides `member`. */
+  alsoEdits?: (keyof Settings)[]
+  Fields: ComponentType<{ settings: Settings }>
+  costs?: (before: Settings, after: Settings, session: Session) => Cost[]
+}
+
+/** `Body` is all that is below the page's title. */
+export type Section =
+  | FieldSection
+  | (Subject & ({ Form: ComponentType<FormProps> } | { Body: ComponentType<DetailsProps> }))
+
+export type SharedPage = { path: string; title: string; sections: FieldSection[] }

@@ -2,9 +2,11 @@
 import { useEffect, useId, useRef, useState } from 'preact/hooks'
 import { ApiError } from '../../api/problem.ts'
 import type { Forms, Settings } from '../../api/resources.ts'
-import { Entries } from '../../forms/fields.tsx'
+import type { Cost } from '../../costs/cost.ts'
+import { Entries } from '../../forms/entries.tsx'
 import { Form } from '../../forms/form.tsx'
 import { fieldErrorSentence } from '../../forms/labels.ts'
+import { Ask } from '../../forms/layout.tsx'
 import type { FieldError, Values } from '../../forms/values.ts'
 import { settingsHref } from '../../links.ts'
 import { Loaded, Panel } from '../../parts/panel.tsx'
@@ -14,8 +16,8 @@ import { useSession } from '../../state/session.tsx'
 import { changedGateways, gatewayTitle, gatewayTones } from '../../text/gateways.ts'
 import { GatewayFields, gatewayErrors } from './gateway-fields.tsx'
 import { Locked } from './locked.tsx'
-import { ReplyUrls } from './reply-urls.tsx'
 import type { DetailsProps, Section } from './section.ts'
+import { SmsReplies } from './sms-replies.tsx'
 
 const blank = { kind: 'twilio' }
 
@@ -23,13 +25,25 @@ export const smsGateways: Section = {
   path: 'sms-gateways',
   member: 'sms_gateways',
   title: 'SMS gateways',
-  about: 'Needed only for SMS. If a gateway does not accept a message, the next one is tried.',
+  about: 'Needed only for alerts by SMS.',
   value: ({ sms_gateways }) => sms_gateways.map(({ kind }) => gatewayTitle(String(kind))).join(', '),
   Body,
 }
 
 const ownPhoneOf = ({ operator_phone, operator_destinations }: Settings): string =>
   operator_phone ?? operator_destinations.find(({ kind }) => kind === 'sms')?.address ?? ''
+
+function gatewayCosts(settings: Settings, { sms_gateways: after }: Values): Cost[] {
+  const sends = (gateways: unknown) => ((gateways ?? []) as Values[]).some(({ kind }) => kind !== 'console')
+  if (after === undefined || !sends(settings.sms_gateways) || sends(after)) return []
+  return [
+    {
+      what: 'Alerts by SMS',
+      before: `are sent through ${smsGateways.value(settings)}`,
+      after: 'are not sent',
+    },
+  ]
+}
 
 const noPhone: FieldError = { field: 'address', message: 'is needed to test the gateway' }
 
@@ -94,6 +108,7 @@ function Body({ settings: loaded, reload }: DetailsProps) {
             initial={{ sms_gateways: settings.sms_gateways, etag: settings.etag }}
             draft={settings.sms_gateways.length === 0 ? { sms_gateways: [blank] } : {}}
             check={check}
+            costs={(body) => gatewayCosts(settings, body)}
             submit="Save and test"
             onDone={onSaved}
             beside={
@@ -102,10 +117,15 @@ function Body({ settings: loaded, reload }: DetailsProps) {
               </a>
             }
           >
-            <Entries name="sms_gateways" one="gateway" blank={blank} ordered>
-              {(entry) => <GatewayFields name={entry} />}
-            </Entries>
-            {phoneField}
+            <Ask
+              title="Who sends your SMS?"
+              about="If a gateway does not accept a message, the next one is tried."
+            >
+              <Entries name="sms_gateways" one="gateway" blank={blank} ordered>
+                {(entry) => <GatewayFields name={entry} />}
+              </Entries>
+            </Ask>
+            <Ask title="Where should a test SMS go?">{phoneField}</Ask>
           </Form>
         )}
       </div>
@@ -136,9 +156,9 @@ function Body({ settings: loaded, reload }: DetailsProps) {
               ))
             }
           </Loaded>
-          <ReplyUrls key={saves} />
         </Panel>
       )}
+      <SmsReplies key={saves} settings={settings} />
     </>
   )
 }

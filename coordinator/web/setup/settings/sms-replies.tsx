@@ -1,46 +1,49 @@
-import { Field } from '../../forms/fields.tsx'
-import { Form } from '../../forms/form.tsx'
-import { settingsHref } from '../../links.ts'
+/** Replies to an SMS alert, on the page of the gateways that pass them on. */
+import { useRef, useState } from 'preact/hooks'
+import type { Settings } from '../../api/resources.ts'
+import { ActionError, Panel } from '../../parts/panel.tsx'
+import { Toggle } from '../../parts/toggle.tsx'
+import { useAction } from '../../state/hooks.ts'
+import { useSession } from '../../state/session.tsx'
+import { Locked } from './locked.tsx'
 import { ReplyUrls } from './reply-urls.tsx'
-import type { FormProps, Section } from './section.ts'
 
-export const smsReplies: Section = {
-  path: 'sms-replies',
-  member: 'sms_answers',
-  title: 'SMS replies',
-  about:
-    'A reply with the alert’s code acknowledges it. So does “ack” or “ok”, if it is the only open alert to ' +
-    'that number.',
-  value: ({ sms_answers }) => (sms_answers ? 'Answered with a short SMS' : 'Not answered'),
-  Form: RepliesForm,
-}
-
-function RepliesForm({ settings: { sms_answers, sms_gateways, etag }, onDone, beside }: FormProps) {
+export function SmsReplies({ settings }: { settings: Settings }) {
+  const { api, mayAct } = useSession()
+  const [isOn, setOn] = useState(settings.sms_answers)
+  const wanted = useRef(isOn)
+  const [saving, save] = useAction(async () =>
+    setOn((await api.send('PATCH', '/settings', { sms_answers: wanted.current })).sms_answers),
+  )
+  const variable = (settings.locked as Record<string, string | null>).sms_answers ?? null
   return (
-    <>
-      <Form
-        request="PATCH /settings"
-        initial={{ sms_answers, etag }}
-        submit="Save"
-        onDone={onDone}
-        beside={beside}
-      >
-        <Field
-          name="sms_answers"
-          label="Answer replies"
-          hint={
-            'Yes: a number that was alerted is told what its reply acknowledged, or why nothing was. ' +
-            'Each answer costs one SMS.'
-          }
-        />
-      </Form>
-      {sms_gateways.length > 0 ? (
-        <ReplyUrls />
-      ) : (
-        <p class="quiet">
-          Replies need an <a href={settingsHref('sms-gateways')}>SMS gateway</a>, and there is none yet.
+    <Panel title="SMS replies">
+      <div class="stack">
+        <p>
+          A reply with the alert’s code acknowledges it. So does “ack” or “ok”, if it is the only open alert
+          to that number.
         </p>
-      )}
-    </>
+        <fieldset disabled={!mayAct || variable !== null}>
+          <Toggle
+            label="Answer replies"
+            isOn={isOn}
+            onChange={(on) => {
+              wanted.current = on
+              save()
+            }}
+          >
+            <p class="field-hint">
+              Tells the sender what was acknowledged, or why nothing was. Each answer costs one SMS
+            </p>
+          </Toggle>
+        </fieldset>
+        {variable !== null && <Locked variable={variable} />}
+        <p class={saving.state === 'done' ? 'tone-good strong' : 'hidden'} role="status">
+          {saving.state === 'done' && 'Saved.'}
+        </p>
+        <ActionError of={[saving]} />
+        {settings.sms_gateways.length > 0 && <ReplyUrls />}
+      </div>
+    </Panel>
   )
 }

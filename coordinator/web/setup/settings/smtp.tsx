@@ -2,6 +2,7 @@
 import { useState } from 'preact/hooks'
 import { Field } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
+import { Folded } from '../../forms/layout.tsx'
 import { optionsFrom, Select } from '../../parts/select.tsx'
 import { LoginMethod } from '../monitors/login-fields.tsx'
 import type { FormProps, Section } from './section.ts'
@@ -45,19 +46,17 @@ function AccountForm({ settings: { smtp, mail_account, etag }, ...rest }: FormPr
         </Form>
       ) : (
         <Form key="separate" {...form} initial={{ smtp, etag }} draft={smtp ? {} : { smtp: {} }}>
-          <Field name="smtp.host" />
-          <Field name="smtp.from" label="Sender address" hint="" />
-          <Field
-            name="smtp.port"
-            label="Port (optional)"
-            hint="Default: 587, or the usual port of the TLS mode"
-          />
-          <Field name="smtp.tls" none="Default (by port)" />
+          <Field name="smtp.host" label="Host" hint="The provider’s server for outgoing mail" />
+          <Field name="smtp.from" label="Sender address" />
           <Field name="smtp.user" label="User (optional)" />
           <LoginMethod
             prefix="smtp."
             password={{ label: 'Password (optional)', hint: 'Enter it again if you change the host' }}
           />
+          <Folded title="Port and TLS" openIfSet={['smtp.port']}>
+            <Field name="smtp.port" label="Port (optional)" placeholder="587, or 465 with implicit TLS" />
+            <Field name="smtp.tls" none="The usual one for the port" />
+          </Folded>
         </Form>
       )}
     </>

@@ -6,17 +6,12 @@ import { Form, useForm } from '../../forms/form.tsx'
 import { settingsHref } from '../../links.ts'
 import { Page } from '../../parts/page.tsx'
 import type { Session } from '../../state/session.tsx'
+import { browserZone } from '../../text/time.ts'
 import type { Row } from './row.tsx'
 import { Cancel } from './section-page.tsx'
 
 export const timeZonePath = 'time-zone'
 const title = 'Time zone'
-
-export function browserZone(): string {
-  const { timeZone } = Intl.DateTimeFormat().resolvedOptions()
-  // A browser that cannot tell says Etc/Unknown, or gives a bare offset.
-  return /^(?!Etc\/)[A-Z]\w+\//.test(timeZone) ? timeZone : 'UTC'
-}
 
 export const loadOnlyCustomer = async ({ api, hasOneCustomer }: Session): Promise<Customer | undefined> =>
   hasOneCustomer ? (await api.list('/customers', 1)).items[0] : undefined

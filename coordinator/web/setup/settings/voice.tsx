@@ -2,6 +2,7 @@ import { useMemo, useState } from 'preact/hooks'
 import { countryName, countryOptions } from '../../forms/countries.ts'
 import { Choices, Field } from '../../forms/fields.tsx'
 import { useForm } from '../../forms/form.tsx'
+import { Ask, Folded } from '../../forms/layout.tsx'
 import { nodeAt, valueAt } from '../../forms/values.ts'
 import { Select } from '../../parts/select.tsx'
 import { useSession } from '../../state/session.tsx'
@@ -13,22 +14,27 @@ export const voice: Section = {
   title: 'Phone calls',
   about: 'Needed only for alerts by phone call, which are made through your Twilio account.',
   blank: () => ({}),
-  isForProviders: true,
   value: ({ voice }) =>
     voice ? `${voice.sender} calls numbers in ${voice.countries.map(countryName).join(', ')}` : '',
   Details,
   Fields: () => (
     <>
-      <Field name="voice.account" label="Account SID" hint="" />
-      <Field name="voice.secret" label="Auth token" hint="" />
-      <Field name="voice.sender" label="Caller number" />
-      <Field name="voice.url" label="API server (optional)" />
-      <Field
-        name="voice.signature_secret"
-        label="Signature secret (optional)"
-        hint="Only if a webhook rule of the account signs with a shared key"
-      />
-      <Countries />
+      <Ask title="Which Twilio account calls?">
+        <Field name="voice.account" label="Account SID" />
+        <Field name="voice.secret" label="Auth token" />
+        <Field name="voice.sender" label="Caller number" hint="One of your numbers at Twilio" />
+        <Folded title="API server and signature" openIfSet={['voice.url', 'voice.signature_secret']}>
+          <Field name="voice.url" label="API server (optional)" placeholder="Twilio’s own" />
+          <Field
+            name="voice.signature_secret"
+            label="Signature secret (optional)"
+            hint="Only if a webhook rule of the account signs with a shared key"
+          />
+        </Folded>
+      </Ask>
+      <Ask title="Where may it call?">
+        <Countries />
+      </Ask>
     </>
   ),
   removal: {

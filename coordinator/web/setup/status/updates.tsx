@@ -75,7 +75,7 @@ export function Updates({ page, incident_id }: { page: StatusPage; incident_id?:
 
 const UpdateFields = () => (
   <>
-    <Field name="state" hint="" options={optionsFrom(updateStateNames)} />
+    <Field name="state" options={optionsFrom(updateStateNames)} />
     <TextArea name="text" label="Message" hint="Visitors see this text exactly as you write it" />
   </>
 )

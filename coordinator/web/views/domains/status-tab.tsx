@@ -77,7 +77,7 @@ function Related({ monitors }: { monitors: readonly Monitor[] }) {
           Mail system{systems.size > 1 && ` ${name}`}
         </a>
       ))}
-      <a href="#/reporters">Reporters</a>
+      <a href="#/reporters">Mail queues</a>
     </p>
   )
 }

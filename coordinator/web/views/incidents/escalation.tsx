@@ -1,13 +1,17 @@
 /** Who is alerted for a monitor, in which order, and on which channels. */
-import { secondMs } from '../../../../common/durations.ts'
+import { teamId } from '../../../core/access/team.ts'
 import { asSentence } from '../../api/problem.ts'
 import type { Contact, EscalationPolicy, Monitor, Schedule, SmsTest } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
+import { hoursText } from '../../costs/hours.ts'
+import { RunDrill } from '../../drills/run-drill.tsx'
+import { monitorHref, withQuery } from '../../links.ts'
 import { Methods, testsRead } from '../../parts/destinations.tsx'
 import { Loaded, Panel } from '../../parts/panel.tsx'
+import { looks, Rung } from '../../parts/rungs.tsx'
 import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
-import { stepText } from '../../text/readiness.ts'
+import { stepTitle } from '../../text/policy.ts'
 
 type Escalation = {
   policy: EscalationPolicy
@@ -17,24 +21,48 @@ type Escalation = {
 }
 
 export function EscalationPanel({ monitor }: { monitor: Monitor }) {
-  // The page already says elsewhere that nobody is alerted.
-  if (monitor.escalation_policy_id === null) return null
+  const { me, mayAct } = useSession()
+  const { id, escalation_policy_id: ownId, effective_team_policy_id, alerts_team } = monitor
+  const teamPolicyId = me.customer_id === null ? effective_team_policy_id : null
+  const editHref = ownId === null ? `${monitorHref(id)}/settings` : `#/escalation-policies/${ownId}`
+  const tools = (
+    <div class="actions">
+      {(mayAct || ownId !== null) && (
+        <a class="button" href={editHref}>
+          {ownId === null ? 'Choose a policy' : mayAct ? 'Edit policy' : 'View policy'}
+        </a>
+      )}
+      {(ownId ?? teamPolicyId) !== null && <RunDrill of={{ monitor: id }} />}
+    </div>
+  )
   return (
-    <Panel
-      title="Who is alerted"
-      tools={<a href={`#/escalation-policies/${monitor.escalation_policy_id}`}>View policy</a>}
-    >
-      <Recipients monitor={monitor} />
+    <Panel title="Who is alerted" tools={tools}>
+      <div class="stack">
+        {ownId !== null && <Recipients policyId={ownId} />}
+        {ownId === null && !alerts_team && <p>Nobody. Its incidents appear only in the dashboard.</p>}
+        {teamPolicyId !== null && (
+          <>
+            <h3>
+              <a href={withQuery(`#/escalation-policies/${teamPolicyId}`, { customer: teamId })}>
+                Your on-call team
+              </a>
+            </h3>
+            <Recipients policyId={teamPolicyId} />
+          </>
+        )}
+        {alerts_team && teamPolicyId === null && (
+          <p>Your provider’s on-call team is alerted{ownId !== null && ' too'}.</p>
+        )}
+      </div>
     </Panel>
   )
 }
 
-/** The monitor must have a policy. `onArrived` is called when the user confirms that a test has arrived. */
-export function Recipients({ monitor, onArrived }: { monitor: Monitor; onArrived?: () => void }) {
+/** `onArrived` is called when the user confirms that a test has arrived. */
+export function Recipients({ policyId, onArrived }: { policyId: string; onArrived?: () => void }) {
   const { api } = useSession()
-  const { escalation_policy_id: policyId, customer_id } = monitor
   const [loading, reload] = useLoad(async (): Promise<Escalation> => {
-    const policy = await api.get(apiUrl('/escalation-policies/:id', { id: policyId ?? '' }))
+    const policy = await api.get(apiUrl('/escalation-policies/:id', { id: policyId }))
     const schedules = await Promise.all(
       [...new Set(policy.steps.flatMap((step) => step.schedule_ids ?? []))].map((id) =>
         api.get(apiUrl('/schedules/:id', { id })),
@@ -43,7 +71,7 @@ export function Recipients({ monitor, onArrived }: { monitor: Monitor; onArrived
     const ids = [...new Set(policy.steps.flatMap((step) => step.contact_ids))]
     const [contacts, tests] = await Promise.all([
       Promise.all(ids.map((id) => api.get(apiUrl('/contacts/:id', { id })))),
-      api.list(apiUrl('/sms-tests', { customer_id }), testsRead),
+      api.list(apiUrl('/sms-tests', { customer_id: policy.customer_id }), testsRead),
     ])
     return {
       policy,
@@ -68,17 +96,17 @@ function Steps({
   onArrived: (() => void) | undefined
 }) {
   return (
-    <>
-      {policy.notice && <p class="paged-notice tone-warn strong">{asSentence(policy.notice)}</p>}
-      <ol class="paged">
+    <div class="ladder">
+      {policy.notice && <p class="tone-warn strong">{asSentence(policy.notice)}</p>}
+      <ol>
         {policy.steps.map((step, index) => (
-          <li key={index}>
-            <p class="quiet small">{stepText(index, step.after_s * secondMs)}</p>
+          <Rung key={index} look={looks.planned} title={stepTitle(index, step.after_s)}>
             {schedules
               .filter(({ id }) => step.schedule_ids?.includes(id))
-              .map(({ id, name, on_call }) => (
+              .map(({ id, name, on_call, hours }) => (
                 <p key={id}>
-                  <a href={`#/schedules/${id}`}>{name}</a>: {on_call?.contact_name ?? 'nobody'} is on call
+                  <a href={`#/schedules/${id}`}>{name}</a>
+                  {hours && ` (${hoursText(hours)})`}: {on_call?.contact_name ?? 'nobody'} is on call now
                 </p>
               ))}
             {step.contact_ids
@@ -89,9 +117,9 @@ function Steps({
                   <Methods contact={contact} tests={tests} {...handlers} />
                 </div>
               ))}
-          </li>
+          </Rung>
         ))}
       </ol>
-    </>
+    </div>
   )
 }

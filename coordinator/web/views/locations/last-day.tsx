@@ -13,7 +13,7 @@ type Hour = HourlyProbeSummary['hours'][number]
 /** From the bottom of a bar. Each has its own pattern, so that colour is not the only cue. */
 const parts: { look: string; label: string; of: (hour: Hour) => number }[] = [
   { look: 'hour-passed', label: 'Passed', of: (hour) => hour.passed },
-  { look: 'hour-failed-here', label: 'Failed only here', of: (hour) => hour.failed_here },
+  { look: 'hour-failed-here', label: 'Failed only from this probe', of: (hour) => hour.failed_here },
   { look: 'hour-failed', label: 'Other failures', of: (hour) => hour.failed - hour.failed_here },
   { look: 'hour-not-run', label: 'Not run', of: (hour) => hour.not_run },
 ]

@@ -20,7 +20,7 @@ export function LocationsPage() {
     </a>
   )
   return (
-    <Page title="Locations" about={aboutProbes} tools={add}>
+    <Page title="Probes" about={aboutProbes} tools={add}>
       <div class="panel stack">
         <Loaded of={useProbeSummaries()} what="the probes">
           {(probes) => (
@@ -44,9 +44,8 @@ function InService({ probes }: Props) {
       {probes.length > 1 && <p class="strong">{fleetSentence(probes)}</p>}
       <ProbeTable probes={probes} />
       <p class="quiet small">
-        An outage of a monitored server lowers the pass rate too.{' '}
-        {probes.length > 1 && '“Only here” means that the monitor kept passing from another probe. '}
-        Latency is the median of all its passed tests.
+        An outage of a monitored server lowers the pass rate too. Latency is the median of all its passed
+        tests.
         {countedAt && (
           <>
             {' '}

@@ -1,5 +1,6 @@
-/** The top of a probe's page: its health, its last day, and the monitors that fail only there. */
-import type { FailingMonitor, HourlyProbeSummary } from '../../../contract/fleet/probe-summaries.ts'
+/** The first tab of a probe's page: its health, its last day, and the monitors that fail only there. */
+import type { ComponentChildren } from 'preact'
+import type { FailingMonitor } from '../../../contract/fleet/probe-summaries.ts'
 import { several } from '../../../core/text/numbers.ts'
 import { apiUrl } from '../../api/routes.ts'
 import { monitorHref } from '../../links.ts'
@@ -18,29 +19,22 @@ import { type OfProbe, Reasons, Shared, UpgradeButton } from './facts.tsx'
 import { LastDay } from './last-day.tsx'
 import { healthMarks } from './text.ts'
 
-export function ProbeOverview({ id }: { id: string }) {
-  const { state } = useSession()
+/** `children` follow the health. */
+export function ProbeOverview({ id, children }: { id: string; children: ComponentChildren }) {
+  // The figures of the only probe would repeat those of the monitors.
+  const isCompared = hasSeveralProbes(useSession().state)
   return (
     <Loaded of={useProbeSummary(id)} what="its health">
-      {(probe) => (hasSeveralProbes(state) ? <OneOfSeveral probe={probe} /> : <OnlyProbe probe={probe} />)}
+      {(probe) => (
+        <>
+          <Health probe={probe} />
+          {children}
+          {isCompared && <LastDay probe={probe} />}
+          {isCompared && Boolean(probe.monitors) && <FailingMonitors key={probe.id} probe={probe} />}
+        </>
+      )}
     </Loaded>
   )
-}
-
-const OneOfSeveral = ({ probe }: { probe: HourlyProbeSummary }) => (
-  <>
-    <Health probe={probe} />
-    <LastDay probe={probe} />
-    {Boolean(probe.monitors) && <FailingMonitors key={probe.id} probe={probe} />}
-    <h2 class="probe-setup">Setup</h2>
-  </>
-)
-
-/** Its figures would repeat those of the monitors, so the setup comes first unless something is wrong. */
-function OnlyProbe({ probe }: OfProbe) {
-  const quotas = useSession().state.probes?.get(probe.id)?.warnings ?? []
-  const isFine = probe.status === 'healthy' && !probe.outdated && quotas.length === 0
-  return isFine ? null : <Health probe={probe} />
 }
 
 function Health({ probe }: OfProbe) {
@@ -90,7 +84,7 @@ function FailingMonitors({ probe }: OfProbe) {
     },
     { label: 'Last failed', cell: ({ failed_at }) => <Age time={failed_at} /> },
   ]
-  const title = 'Failing only here'
+  const title = 'Monitors that fail only from this probe'
   return (
     <PagedList
       title={title}
@@ -102,7 +96,7 @@ function FailingMonitors({ probe }: OfProbe) {
           <span class="quiet">{several(probe.failing_monitors, 'monitor')}</span>
         ) : null
       }
-      empty="No monitor fails here while it passes from the other regions."
+      empty="None."
     >
       {(rows) => <Table label={title} columns={columns} rows={rows} keyOf={byId} />}
     </PagedList>

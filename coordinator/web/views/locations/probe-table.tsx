@@ -94,7 +94,7 @@ function Health({ probe }: OfProbe) {
       {probe.status === 'offline' && <ReplaceHost id={probe.id} />}
       {failing > 0 && (
         <p class="tone-warn strong">
-          {amount(failing)} {failing === 1 ? 'monitor fails' : 'monitors fail'} only here.
+          {amount(failing)} {failing === 1 ? 'monitor fails' : 'monitors fail'} only from this probe.
         </p>
       )}
     </>

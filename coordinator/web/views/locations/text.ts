@@ -13,7 +13,7 @@ export const healthMarks: Record<ProbeStatus, Mark> = {
   faulty: { tone: 'bad', shape: 'alert', word: 'Faulty', meaning: 'Connected, but a check fails.' },
   degraded: { tone: 'warn', shape: 'half', word: 'Degraded', meaning: 'It works, with a drawback.' },
   pending: { tone: 'idle', shape: 'ring', word: 'Not enrolled', meaning: '' },
-  drained: { tone: 'idle', shape: 'pause', word: 'Drained', meaning: 'Its absence is not reported.' },
+  drained: { tone: 'idle', shape: 'pause', word: 'Out of service', meaning: 'Its absence is not reported.' },
   healthy: { tone: 'good', shape: 'check', word: 'Healthy', meaning: 'Connected, with no known fault.' },
   retired: { tone: 'idle', shape: 'dash', word: 'Retired', meaning: 'It can never reconnect.' },
 }
@@ -22,7 +22,7 @@ export const sendingWords = { direct: 'Direct', relay: 'Relay', none: 'Service c
 
 export const sharedText = ({ trait, value }: Shared): string =>
   ({
-    region: 'Same region as',
+    region: 'Same location as',
     asn: `Same network (AS${value}) as`,
     return_domain: 'Same return domain as',
     relay: 'Same relay as',
@@ -37,8 +37,8 @@ export function passRateNote(day: Day, isCompared: boolean): string {
   if (day.pass_rate === null) return 'no tests ran'
   if (day.failed === 0) return 'none failed'
   if (!isCompared) return `${amount(day.failed)} failed`
-  const own = day.failed_here === 0 ? 'none' : amount(day.failed_here)
-  return `${amount(day.failed)} failed, ${own}\u00a0only\u00a0here`
+  if (day.failed_here === 0) return `${amount(day.failed)} failed, as at other probes`
+  return `${amount(day.failed)} failed, ${amount(day.failed_here)} only from this probe`
 }
 
 /** `probes` are those that are not retired. */

@@ -15,7 +15,7 @@ export function MaintenanceBadge({ monitor }: { monitor: Monitor }) {
 
 /** Current and future windows, the next one first. */
 export function MaintenancePanel({ monitor }: { monitor: Monitor }) {
-  const { api, mayAct } = useSession()
+  const { api, mayAct, state } = useSession()
   const now = useNow()
   const [loading, reload] = useLoad(
     () =>
@@ -25,6 +25,7 @@ export function MaintenancePanel({ monitor }: { monitor: Monitor }) {
         Number.POSITIVE_INFINITY,
       ),
     `${monitor.id} ${monitor.maintenance?.id ?? ''}`,
+    state.loads,
   )
   if (loading.state === 'loading') return null
   if (loading.state === 'failed') {

@@ -15,7 +15,7 @@ export function MonitorActions({ monitor }: { monitor: Monitor }) {
     <div class="actions">
       {pause === null && <TestNow monitor={monitor} />}
       {!pause?.suspended && (
-        <PauseButtons of="monitors" id={id} name={name} pause={pause} onChange={reload} />
+        <PauseButtons of="monitors" id={id} name={name} pause={pause} monitor={monitor} onChange={reload} />
       )}
       <a class="button" href={`${monitorHref(id)}/settings`}>
         Edit monitor

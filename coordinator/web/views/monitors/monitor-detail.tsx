@@ -1,13 +1,12 @@
 import { minuteMs } from '../../../../common/durations.ts'
 import { labelsOf } from '../../../core/access/identifiers.ts'
-import { inUnicode } from '../../../core/text/international-domains.ts'
 import type { Monitor } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
-import { DrillPanel } from '../../drills/run-drill.tsx'
-import { groupHref, monitorHref } from '../../links.ts'
+import { monitorHref } from '../../links.ts'
 import { LabelLinks } from '../../parts/labels.tsx'
 import { BackLink } from '../../parts/loading-page.tsx'
 import { Badge, MarkNotice, StateShape } from '../../parts/mark.tsx'
+import { MonitorPlace } from '../../parts/monitor-place.tsx'
 import { OverdueNotice } from '../../parts/overdue.tsx'
 import { Empty, Failure, Panel, Waiting } from '../../parts/panel.tsx'
 import { SettingWarnings } from '../../parts/setting-warnings.tsx'
@@ -16,7 +15,7 @@ import { VerdictChips } from '../../parts/votes.tsx'
 import { useLoad, useNow } from '../../state/hooks.ts'
 import { useRunningTests } from '../../state/monitor-tests.ts'
 import { useFetchMonitor } from '../../state/monitors.ts'
-import { incidentsOf, showsCustomers } from '../../state/select.ts'
+import { incidentsOf } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
 import { monitorFacts, relayCaution } from '../../text/configuration.ts'
 import { targetName } from '../../text/kinds.ts'
@@ -45,7 +44,7 @@ import { SendingAddressesPanel } from './sending-addresses.tsx'
 const tabs = [
   { id: '', title: 'Summary', View: SummaryTab },
   { id: 'tests', title: 'Tests', View: TestsTab },
-  { id: 'outages', title: 'Outages', View: OutagesTab },
+  { id: 'outages', title: 'Incidents', View: IncidentsTab },
   { id: 'alerts', title: 'Alerts', View: AlertsTab },
   { id: 'setup', title: 'Setup', View: SetupTab },
 ] as const
@@ -105,20 +104,23 @@ function TestsTab({ monitor }: { monitor: Monitor }) {
 }
 
 function AlertsTab({ monitor }: { monitor: Monitor }) {
+  const { mayAct } = useSession()
   const caution = relayCaution(monitor)
   return (
     <>
-      <Panel title="Time to alert">
-        <p>
-          {timeToAlertSentence(monitor)}
-          {monitor.detection_bound_now_s !== null && <span class="fact-note">{timeToAlertExceptions}</span>}
-          {caution !== null && <span class="fact-note">{caution}</span>}
-        </p>
-        <QuickOffer monitor={monitor} />
-      </Panel>
-      <DrillPanel monitor={monitor} />
+      <EscalationPanel monitor={monitor} />
       <div class="halves">
-        <EscalationPanel monitor={monitor} />
+        <Panel
+          title="Time to alert"
+          tools={mayAct && <a href={`${monitorHref(monitor.id)}/settings?show=speed`}>Change the speed</a>}
+        >
+          <p>
+            {timeToAlertSentence(monitor)}
+            {monitor.detection_bound_now_s !== null && <span class="fact-note">{timeToAlertExceptions}</span>}
+            {caution !== null && <span class="fact-note">{caution}</span>}
+          </p>
+          <QuickOffer monitor={monitor} />
+        </Panel>
         <MaintenancePanel monitor={monitor} />
       </div>
     </>
@@ -150,7 +152,6 @@ function PauseNotice({ monitor: { pause } }: { monitor: Monitor }) {
 }
 
 function MonitorHead({ monitor }: { monitor: Monitor }) {
-  const session = useSession()
   return (
     <header class="page-head">
       <div class="title">
@@ -159,8 +160,7 @@ function MonitorHead({ monitor }: { monitor: Monitor }) {
         <MaintenanceBadge monitor={monitor} />
         <p class="address">
           {monitor.kind !== 'roundtrip' && <span class="kind">{monitor.kind.toUpperCase()}</span>}
-          {targetName(monitor)} · <a href={groupHref(monitor)}>{inUnicode(monitor.group)}</a>
-          {showsCustomers(session) && ` · ${monitor.customer_name}`}
+          {targetName(monitor)} · <MonitorPlace monitor={monitor} />
         </p>
         <LabelLinks labels={labelsOf(monitor)} />
       </div>
@@ -209,13 +209,13 @@ function useIncidents(monitor: Monitor) {
   return { incidents: incidentsOf(state, monitor.id), loading, reload }
 }
 
-function OutagesTab({ monitor }: { monitor: Monitor }) {
+function IncidentsTab({ monitor }: { monitor: Monitor }) {
   const { incidents, loading, reload } = useIncidents(monitor)
   return (
     <Panel title="Incidents" note={incidents.length > 1 ? incidents.length : undefined}>
       {incidents.length === 0 && loading.state === 'ready' && (
         <Empty title="No incidents yet.">
-          <p>Outages will be listed here with their cause and duration.</p>
+          <p>Each will be listed here with their cause and duration.</p>
         </Empty>
       )}
       {incidents.length === 0 && loading.state === 'loading' && <Waiting what="incidents" />}

@@ -49,7 +49,11 @@ export function MonitorTable({ list: { monitors, more } }: { list: Pick<MonitorL
       <table class="monitor-table">
         <thead>
           <tr>
-            <Heading column="customer" label={withCustomer ? 'Customer' : 'Domain'} order={order} />
+            <Heading
+              column="customer"
+              label={withCustomer ? 'Domain and customer' : 'Domain'}
+              order={order}
+            />
             <Heading column="status" label="Status" order={order} />
             <Heading column="name" label="Monitor" order={order} />
             <th scope="col" class="of-tests">

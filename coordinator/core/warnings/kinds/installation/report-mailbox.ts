@@ -28,10 +28,10 @@ function problemOf({
 }
 
 export const reportMailboxFailing = fault<InstallationEvidence>({
-  title: 'DMARC report mailbox',
+  title: 'DMARC mailbox',
   advice: 'Check its login in the settings, its quota, and that it receives mail.',
   find(evidence) {
     const problem = problemOf(evidence)
-    return problem === null ? [] : [{ name: 'Report mailbox', ...problem }]
+    return problem === null ? [] : [{ name: 'DMARC mailbox', ...problem }]
   },
 })

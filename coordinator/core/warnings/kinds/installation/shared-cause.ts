@@ -29,7 +29,7 @@ const isAmong = (members: readonly Member[], { id }: Member): boolean => members
 export const sharedCause: OwnKind<SharedFacts, Evidence> = {
   ...faultWords,
   title: 'Several probes, one cause',
-  advice: 'Locations shows what each probe reports.',
+  advice: 'The page Probes shows what each probe reports.',
   timing: { ...faultTiming, opensAfterMs: 0 },
   isOver: () => true,
   observe(evidence, open = []) {

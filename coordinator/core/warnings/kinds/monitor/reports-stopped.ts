@@ -32,12 +32,12 @@ export const reportsStopped: Kind<Of<Rhythm>> = {
   },
   brief: ({ kind, last_ms }) => ({
     forms: [`no ${kind.toUpperCase()} report since ${calendarDay(last_ms)}`],
-    notes: ['Check the rua address and the report mailbox'],
+    notes: ['Check the rua address and the DMARC mailbox'],
   }),
   describe: (facts) =>
     `No ${facts.kind.toUpperCase()} report for ${facts.domain} has arrived from its usual reporting ` +
     `organizations since ${calendarDay(facts.last_ms)}. Check the rua address at ${recordOf(facts)}, and ` +
-    'that the report mailbox still receives mail.',
+    'that the DMARC mailbox still receives mail.',
   // The mailbox may be read a little after the deadline, or much later.
   changesAt: ({ reports = [], now_ms }) =>
     reports
