@@ -81,7 +81,7 @@ describe.skipIf(chromiumPath === undefined)('a hosting company', () => {
     await page.locator('[name="methods.0.address"]').fill('+61412000001')
     await api.operator('PATCH', `/v1/${path}`, { methods: [sms('+61412345678'), sms('+61412000002')] })
     await press(page, 'Save')
-    await see(page, 'someone else has changed “Methods”')
+    await see(page, 'someone else has changed “Destinations”')
     expect(await page.locator('[name="methods.1.address"]').inputValue()).toBe('+61412000002')
     await api.operator('PATCH', `/v1/${path}`, { external_id: 'other' })
     await press(page, 'Save')

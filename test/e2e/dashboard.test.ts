@@ -209,7 +209,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     await api.admin`update full_results set stamp_at = stamp_at + interval '94 s', detail = detail || '{"clock_error_ms": 2}'`
     await open(`monitors/${own.roundTrip.id}?tab=tests`)
     await see("Your server's clock is 94 s ahead.")
-    await follow('Alerts')
+    await page.locator('.tabs').getByRole('link', { name: 'Alerts' }).press('Enter')
     await see('SMS +61491570156')
     await see('never tested')
     await follow('Setup')
@@ -277,10 +277,10 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     await open('contacts/new')
     await expect
       .poll(() => page.getByRole('navigation').locator('[aria-current]').allInnerTexts())
-      .toEqual(['Alerting'])
+      .toEqual(['Alerts'])
     expect((await page.getByRole('navigation').boundingBox())?.height).toBeLessThan(64)
     await press('Menu')
-    expect(await page.getByRole('link', { name: /Customers|Service levels|Team/ }).count()).toBe(0)
+    expect(await page.getByRole('link', { name: /Customers|Service levels|On-call team/ }).count()).toBe(0)
     await follow('More features')
     await follow('Service levels')
     await headline('Service levels')

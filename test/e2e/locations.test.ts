@@ -56,8 +56,7 @@ async function addFleet(): Promise<void> {
   await countTests(api.database)
 }
 
-const entry = () =>
-  ann.page.getByRole('navigation', { name: 'Main' }).getByRole('link', { name: /^Locations/ })
+const entry = () => ann.page.getByRole('navigation', { name: 'Main' }).getByRole('link', { name: /^Probes/ })
 const rowOf = (name: string) =>
   ann.page.getByRole('row').filter({ has: ann.page.getByRole('rowheader', { name }) })
 
@@ -88,18 +87,18 @@ describe.skipIf(chromiumPath === undefined)('locations', () => {
   test('one probe is not in the navigation, but More features leads to adding another', async () => {
     await ann.see('IMAP mail1.example')
     expect(await entry().count()).toBe(0)
-    await ann.press('Settings', 'More features', 'Locations')
+    await ann.press('Settings', 'More features', 'Probes')
     await ann.see('Add probe')
     await ann.see('Service checks only')
   })
 
-  test("the only probe's page has no figures, and its health only while something is wrong", async () => {
+  test("the only probe's page has no figures, and follows its health", async () => {
     await api.admin`update probes set impairments = '{disk_full}'`
     await ann.page.goto(`/#/probes/${builtInProbeId}`)
     await ann.see(/^Faulty$/)
     await api.admin`update probes set impairments = '{}'`
     expect(await ann.page.locator('main h2').allInnerTexts()).not.toContain('Last 24 hours')
-    await ann.page.getByRole('region', { name: 'Health' }).waitFor({ state: 'detached' })
+    await ann.page.getByRole('heading', { name: 'Faulty' }).waitFor({ state: 'detached' })
   })
 
   describe('of 30 probes', () => {
@@ -112,7 +111,7 @@ describe.skipIf(chromiumPath === undefined)('locations', () => {
         /Faulty\s+Its disk is full.*\(AS64500\) as Frankfurt/s,
       )
       expect(await rowOf('Tokyo').innerText()).toMatch(/Offline.*Last seen.*no tests/s)
-      expect(await rowOf('Frankfurt').innerText()).toMatch(/Healthy.*6 failed, none\sonly\shere/s)
+      expect(await rowOf('Frankfurt').innerText()).toMatch(/Healthy.*6 failed, as at other probes/s)
       await ann.look('locations')
     })
 
@@ -133,7 +132,12 @@ describe.skipIf(chromiumPath === undefined)('locations', () => {
       await ann.page.keyboard.press('Enter')
       await ann.see('550 5.3.0 mail system failure')
       const headings = await ann.page.locator('main h2').allInnerTexts()
-      expect(headings.slice(0, 3)).toEqual(['Faulty', 'Last 24 hours', 'Failing only here'])
+      expect(headings.slice(0, 4)).toEqual([
+        'Faulty',
+        'Checks',
+        'Last 24 hours',
+        'Monitors that fail only from this probe',
+      ])
       await ann.look('probe-faulty')
       await ann.press('Show more')
       await ann.see('IMAP mail1.example')
@@ -152,6 +156,9 @@ describe.skipIf(chromiumPath === undefined)('locations', () => {
         .getByRole('region', { name: 'Health' })
         .getByText('Replace host', { exact: true })
         .waitFor()
+      expect(
+        (await ann.page.locator('main').innerText()).match(/^Offline$|is offline/gm)?.length,
+      ).toBeLessThan(3)
       await ann.look('probe-lost')
       await entry().click()
       await rowOf('Tokyo').getByRole('button', { name: 'Replace host' }).click()

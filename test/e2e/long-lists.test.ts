@@ -79,7 +79,7 @@ describe.skipIf(chromiumPath === undefined)('long lists', () => {
     await addWindow('Tonight', Date.now() + hourMs)
     for (let week = 1; week <= 21; week++) await addWindow(`Week ${week}`, Date.now() + week * 7 * dayMs)
     await page.goto(`/#/monitors/${monitor.id}`)
-    await page.getByRole('link', { name: 'Alerts', exact: true }).click()
+    await page.locator('.tabs').getByRole('link', { name: 'Alerts', exact: true }).click()
     await see('Week 21')
     expect(await page.getByRole('link', { name: 'Tonight' }).count()).toBe(1)
   })

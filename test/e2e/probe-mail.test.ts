@@ -37,6 +37,7 @@ describe.skipIf(chromiumPath === undefined || cannotRun)('a second probe', () =>
     await ann.see('Responders will also reply to future probes below probe.example.')
     expect((await site.served.ask('GET', '/v1/settings')).body.return_domains).toEqual(['probe.example'])
 
+    await ann.tab('Test messages')
     await ann.choose('Receiving', 'Mail account')
     const { address, password, smtp, imap } = site.provider.account('us@provider.example')
     // As preset where the usual ports are blocked. The port that is typed with the server replaces it.

@@ -20,7 +20,8 @@ async function openAlertsTab(timing: object, regions?: string[]) {
   const ann = await Person.atUrl(browser, url, process.env.SCREENSHOTS)
   await ann.page.goto(`/#key=${host.api.operatorKey}`)
   const previewed = ann.page.waitForResponse(/monitors\/preview/)
-  await ann.press('Mail', 'Alerts')
+  await ann.press('Mail')
+  await ann.tab('Alerts')
   await (await previewed).finished()
   return { ann, monitor, offer: ann.page.getByRole('button', { name: /Switch to Quick|Test more often/ }) }
 }

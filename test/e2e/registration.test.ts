@@ -60,7 +60,7 @@ test.skipIf(chromiumPath === undefined)('only the operator can switch it on and 
   }
   await page.goto('/#/settings/domain-expiry')
   await see('settings', 'Switching it off')
-  await page.getByLabel('Check domain expiry').selectOption('No')
+  await page.getByLabel('Check domain expiry').uncheck()
   await page.getByRole('button', { name: 'Save' }).click()
   await expect.poll(() => api.context.settings.rdapBootstrapUrl).toBeNull()
 })

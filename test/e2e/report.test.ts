@@ -33,7 +33,7 @@ test.skipIf(chromiumPath === undefined)(
 
     await dashboard.goto(`${await api.app.listen({ host: '127.0.0.1', port: 0 })}/#key=${api.operatorKey}`)
     await dashboard.getByRole('button', { name: 'Menu' }).click()
-    await dashboard.getByRole('link', { name: 'Reports' }).click()
+    await dashboard.getByRole('link', { name: 'Monthly reports' }).click()
     await dashboard.getByLabel('Period').selectOption(month)
     await dashboard.getByRole('row', { name: `Acme Uptime ${uptime}` }).waitFor()
     await isFit()

@@ -25,9 +25,9 @@ test.skipIf(chromiumPath === undefined)('shows the queue and the counts as text,
 
   await ann.page.goto(`/#key=${api.operatorKey}`)
   await ann.see(/^Live$/)
-  await ann.press('Settings', 'More features', 'Reporters', 'Add reporter')
+  await ann.press('Settings', 'More features', 'Mail queues', 'Add queue reporter')
   await ann.fill({ Name: 'mx1' })
-  await ann.press('Add reporter')
+  await ann.press('Add queue reporter')
   const token = /#(.+)'/.exec(await ann.copy('add the reporter'))?.[1] ?? ''
   const queue = queueOf(deferral(), deferral({ domain: 'b.example', messages: 2, response: '<b>451</b>' }))
   const problems = [{ part: 'milter' as const, text: `connect to ${'x'.repeat(80)}`, age_s: 60 }]
@@ -62,6 +62,6 @@ test.skipIf(chromiumPath === undefined)('shows the queue and the counts as text,
   expect(await ann.copy('command')).toContain('83895134')
   await ann.look('reporter-providers')
   await ann.press('Revoke', 'Revoke now')
-  await ann.see('No reporters yet.')
+  await ann.see('No queue reporters yet.')
   expect(ann.faults).toEqual([])
 })

@@ -92,7 +92,7 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
     expect(await field('Time zone').inputValue()).toBe('Australia/Sydney')
     await field('Time zone').selectOption('Europe/Berlin')
     await button('Save').click()
-    await see('More settings')
+    await see('Changes apply at once')
     expect((await get(`/customers/${customer_id}`)).time_zone).toBe('Europe/Berlin')
   })
 
@@ -113,20 +113,19 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
     await once(service.listen(0, '127.0.0.1'), 'listening')
     onTestFinished(() => void service.close())
     const requested = once(service, 'request')
-    await edit('Heartbeat')
+    await edit('Alerts about Mailscout')
     await field('Heartbeat URL').fill(`http://localhost:${(service.address() as AddressInfo).port}/s3cret`)
-    await button('Save heartbeat').click()
+    await button('Save').click()
     await button('Allow 127.0.0.1').click()
     expect((await requested)[0].url).toBe('/s3cret')
     await see('127.0.0.5, 127.0.0.1')
     expect((await mainText()) + served.output()).not.toContain('s3cret')
   })
 
-  test("sees a provider's settings only on request, and a provider's words nowhere", async () => {
+  test("sees neither the settings for several probes nor a provider's words", async () => {
     await look('settings')
     expect(await mainText()).not.toContain('Reference servers')
     for (const title of await page.locator('.setting-rows strong').allTextContents()) {
-      await page.getByText('More settings').click()
       await page.getByRole('link', { name: `Edit ${title}` }).click()
       await page.locator('form').waitFor()
       if (title === 'Alerts about Mailscout') await see('Send test')
@@ -165,7 +164,7 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
       await edit('Account for alert e-mails')
       await look('alert-account')
       await button('Save').click()
-      await see('More settings')
+      await see('Changes apply at once')
       const methods = [{ kind: 'email', address: account.address }]
       const { body: contact } = await served.ask('POST', '/v1/contacts', { customer_id, name: 'Bo', methods })
       const sent = await served.ask('POST', '/v1/test-messages', {
@@ -174,7 +173,7 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
       })
       expect(sent.body.outcome).toBe('accepted')
       await open(`contacts/${contact.id}`)
-      await field('Monthly test alert').selectOption('On')
+      await field('Send a test alert every month').check()
       await look('monthly-test')
       await button('Save').click()
       await expect

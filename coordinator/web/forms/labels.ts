@@ -20,7 +20,7 @@ const labels: Record<string, string> = {
   methods: 'Destinations',
   period_min_s: 'Minimum interval',
   sms_per_day: 'SMS per day',
-  monitors_max: 'Monitor limit',
+  monitors_max: 'Monitors',
   uptime_target_percent: 'Uptime target (%)',
   after_s: 'Delay',
   remind_after_s: 'Reminder after acknowledgement',

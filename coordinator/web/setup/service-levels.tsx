@@ -44,12 +44,7 @@ export const serviceLevels: Collection<ServiceLevel> = {
     <>
       <Ask title="What do its customers get?">
         <Field name="name" hint="Spreadsheets and the API assign the level by this name" />
-        <Field
-          name="monitors_max"
-          label="Monitors"
-          placeholder="No limit"
-          hint="For each customer, paused ones included"
-        />
+        <Field name="monitors_max" placeholder="No limit" hint="For each customer, paused ones included" />
         <Field
           name="uptime_target_percent"
           placeholder="None"

@@ -23,7 +23,7 @@ const ntfySteps: Steps = {
     await ann.fill({ 'Customer name': 'Solo' })
     await ann.choose('Service level', 'quick: 3 locations, interval ≥ 5 s')
     await ann.press('Next')
-    await ann.open('Advanced settings')
+    await ann.open('Server, port and TLS')
     const host = `127.0.0.1:${site.ports.customer}`
     await ann.fill({ Name: 'Solo mail', 'Test address': 'scout@acme.example', Host: host })
     await ann.press('Next')
@@ -34,6 +34,7 @@ const ntfySteps: Steps = {
     await ann.press('Next: test the alert', 'Send test to Me, ntfy')
     await ann.see('Accepted: 200 published as')
     await ann.press('Next', 'Overview', 'Solo mail', 'Edit monitor')
+    await ann.pick('Custom')
     await ann.fill({
       Interval: '5 s',
       Timeout: '4 s',
@@ -87,7 +88,7 @@ export const channelSteps: Steps = {
     await ann.press('Add contact')
     const secret = await ann.copy('secret')
     await ann.look('webhook-secret')
-    await ann.press('Done', 'Add method')
+    await ann.press('Done', 'Add destination')
     await ann.choose('Channel', 'Webhook')
     await ann.fill({ URL: `${url}/broken` })
     await ann.press('Save')
@@ -145,8 +146,8 @@ export const channelSteps: Steps = {
     await ann.fill({ 'Password (optional)': 'smtp-password' })
     await ann.look('settings-smtp')
     await ann.press('Save', 'General')
-    await ann.open('More settings')
     await ann.press('Edit Phone calls')
+    await ann.open('API server and signature')
     await ann.fill({
       'Account SID': 'AC0123',
       'Auth token': 'twilio-token',
@@ -158,6 +159,7 @@ export const channelSteps: Steps = {
     await ann.look('settings-voice')
     await ann.press('Save', 'Edit Alerts about Mailscout')
     await ann.see('set by MAILSCOUT_OPERATOR_PHONE')
+    await ann.press('Add destination')
     await ann.choose('Channel', 'Slack or Mattermost')
     await ann.page.locator('[name="operator_destinations.0.address"]').fill(`${url}/chat`)
     await ann.press('Save', 'Edit Alerts about Mailscout', 'Send test to yourself, Slack')
@@ -170,13 +172,14 @@ export const channelSteps: Steps = {
   },
 
   async 'a policy warns if it depends on e-mail alone, and can remind'({ ann }) {
-    await ann.press('Contacts', 'Tickets', 'Remove method 2')
+    await ann.press('Contacts', 'Tickets', 'Remove destination 2')
     await ann.choose('Channel', 'E-mail')
     await ann.fill({ 'E-mail address': 'tickets@helpdesk.example' })
     await ann.press('Save')
     await ann.see('This destination gets nothing until')
     await ann.press('Escalation policies', 'Add escalation policy')
     await ann.choose('Customer', 'Helpdesk')
+    await ann.open('Reminders and warnings')
     await ann.fill({ Name: 'By mail', 'Reminder after acknowledgement': '2 h' })
     await ann.field('Tickets').press('Space')
     await ann.press('Add escalation policy', 'By mail')

@@ -46,10 +46,11 @@ export const discoverySteps: Steps = {
     assert.ok(!server.received.some((line) => line.startsWith('AUTH')))
 
     await ann.press('Submission mail.bücher.example', 'Edit monitor')
-    await ann.fill({ Locations: '1', Quorum: '1' })
-    await ann.press('Save')
+    await ann.open('Tested from 3 locations')
+    await ann.fill({ Locations: '1' })
+    await ann.press('Save', 'Save anyway')
     await ann.see('Uptime, 30 d')
-    await ann.press('Locations')
+    await ann.press('Probes')
     await ann.see('Ready for a quorum of two')
     await ann.press('Use a quorum of two')
     await ann.see('Quorum of two set for 1 monitor.')
@@ -72,7 +73,7 @@ export const discoverySteps: Steps = {
     await ann.see('100 outside recipients a day')
     await ann.look('discovery-quota')
     await ann.page.getByRole('button', { name: /^Use an interval of/ }).click()
-    await ann.see('90 messages a day, every 48 min')
+    await ann.see('90 messages a day')
 
     await ann.press('Overview', 'Acme mail', 'Edit monitor')
     await ann.fill({ 'Test address': `scout@${tenant}` })
@@ -83,11 +84,12 @@ export const discoverySteps: Steps = {
   async 'a later location lists the responder that must learn its domain'({ ann, site }) {
     const { id } = await addProbe(site.admin, 'sa', 'sa-1')
     await site.admin`update probes set health = (select health from probes where name = 'eu-1') where id = ${id}`
-    await ann.press('Locations')
+    await ann.press('Probes')
     await ann.see('needs sa.probe.example')
     assert.match(await ann.copy('responder setting'), /^"return_domains": \[.*"sa.probe.example"/)
     await ann.look('probes-rollout')
     await ann.press('sa-1')
+    await ann.tab('Test messages')
     await ann.see('There is no MX record.')
     await ann.press('Retire', 'Retire now')
     await ann.see('Add probe')

@@ -68,7 +68,7 @@ const steps: Steps = {
   async 'three probes connect by the commands of their pages'({ ann, site }) {
     await ann.press('Overview', 'add a probe')
     for (const region of demoRegions) {
-      await ann.fill({ Name: `${region}-1`, Region: region.toUpperCase() })
+      await ann.fill({ Name: `${region}-1`, Location: region.toUpperCase() })
       await ann.press('Add probe')
       await ann.see('Waiting for the probe to connect…')
       await site.startProbe(region, await ann.copy('command'))
@@ -82,8 +82,7 @@ const steps: Steps = {
     await ann.press('General')
     await ann.see('+61400000001')
     await ann.look('settings-empty')
-    await ann.open('More settings')
-    await ann.press('Edit Reference servers')
+    await ann.press('Edit Settings of all probes', 'Add server')
     await ann.fill({
       'Test address': 'scout@reference.example',
       'Host (optional)': '127.0.0.1',
@@ -102,7 +101,7 @@ const steps: Steps = {
     await ann.choose('Country', 'Australia')
     await ann.look('add-monitor-1')
     await ann.press('Next')
-    await ann.open('Advanced settings')
+    await ann.open('Server, port and TLS')
     await ann.fill({ Name: 'Acme mail', 'Test address': 'scout', Host: `127.0.0.1:${site.ports.customer}` })
     await ann.press('Next')
     await ann.isRefused('Test address must be one mail address')
@@ -134,6 +133,7 @@ const steps: Steps = {
   async 'a setting shows what the contract grants, and what it does to the detection time'({ ann }) {
     await ann.whileHolding(/\/monitors\/preview/, async () => {
       await ann.press('Acme mail', 'Edit monitor')
+      await ann.pick('Custom')
       await ann.fill({ Interval: '10' })
       await ann.see('Interval must be a duration with a unit, from 1 s to 1 d, like 20 min.')
     })
@@ -148,6 +148,7 @@ const steps: Steps = {
     await ann.press('Save')
     await ann.see('Service level “quick”')
     await ann.press('Overview', 'Acme mail', 'Edit monitor')
+    await ann.pick('Custom')
     await ann.fill({
       Interval: '10 s',
       Timeout: '8 s',
@@ -156,7 +157,7 @@ const steps: Steps = {
       'Alert delay after a rejection': '3 s',
       'Interval during an incident': '5 s',
     })
-    await ann.see(/Maximum time to alert: \d+ s \(currently 9 min\)/)
+    await ann.see(/Within \d+ s/)
     await ann.look('monitor-settings')
     await ann.press('Save')
     await ann.see('Uptime, 30 d')
@@ -182,7 +183,7 @@ const steps: Steps = {
     await mailSystem?.stop()
     await ann.see(/Acme mail has been down since .*UTC\+1[01]/, 120_000)
     await ann.see('Alerted Night shift by SMS.')
-    await ann.press('Notifications')
+    await ann.press('Sent alerts')
     await ann.see('+61491570157')
     await ann.look('notifications')
     await ann.press('Overview')
@@ -194,7 +195,9 @@ const steps: Steps = {
   },
 
   async 'a pause closes the incident, and ends by hand or at its time'({ ann, site, mailSystem }) {
-    await ann.press('Acme mail', 'Pause', 'For 1 h')
+    await ann.press('Acme mail', 'Pause')
+    await ann.pick('Tests and alerts')
+    await ann.press('For 1 h')
     await ann.look('pause')
     await ann.press('Pause now')
     await ann.see('Paused by Ann Lee')
@@ -216,7 +219,9 @@ const steps: Steps = {
   },
 
   async 'maintenance is announced, and made weekly'({ ann }) {
-    await ann.press('Acme mail', 'Alerts', 'Schedule maintenance')
+    await ann.press('Acme mail')
+    await ann.tab('Alerts')
+    await ann.press('Schedule maintenance')
     await ann.fill({ Name: 'New disks' })
     await ann.press('Add maintenance window')
     await ann.see('now, until')
@@ -261,6 +266,7 @@ const steps: Steps = {
     await ann.press('Overview', 'Add monitor', 'Add a single monitor by hand')
     await ann.choose('Monitor type', 'IMAP service check')
     await ann.press('Next')
+    await ann.open('Log in too')
     await ann.fill({
       Name: '<b>IMAP</b>',
       Host: `127.0.0.1:${site.ports.customer}`,
@@ -273,6 +279,7 @@ const steps: Steps = {
     await ann.see('From ap, eu, us: The TLS handshake failed.')
     await ann.press('Edit monitor')
     await ann.choose('Mail system', 'Head office')
+    await ann.open('Port, TLS and more')
     await ann.fill({ Folder: 'Archive' })
     await ann.look('service-settings')
     await ann.press('Save')
@@ -296,16 +303,20 @@ const steps: Steps = {
       'Mail systems',
       'Customers',
       'Service levels',
-      'Locations',
+      'Probes',
       'API keys',
     ]) {
       const name = title.toLowerCase().replace(' ', '-')
       const openList = () => ann.press(...(title === 'Mail systems' ? ['Domains', title] : [title]))
       await openList()
       await ann.look(name)
-      for (const [page, link] of Object.entries({ new: '.page-head a', one: '.table tbody th a' })) {
+      for (const [page, link] of Object.entries({
+        new: '.page-head a.button-primary',
+        one: '.table tbody th a',
+      })) {
         await ann.page.locator(link).first().press('Enter')
         if (title === 'Customers' && page === 'one') await ann.press('Edit')
+        if (title === 'Probes' && page === 'one') await ann.tab('Host and upgrade')
         await ann.field(title === 'Customers' ? 'Customer name' : 'Name').waitFor()
         await ann.look(`${name}-${page}`)
         await openList()
@@ -323,19 +334,19 @@ const steps: Steps = {
 
   async 'each role has its pages, and is signed out when its key is revoked'({ ann, another }) {
     const common =
-      'Monitors: Overview, Domains, Maintenance, Status pages; Incidents: Incidents, Warnings, Notifications; Alerting: Contacts, Schedules, Escalation policies'
+      'Monitors: Overview, Domains, Maintenance, Status pages; Incidents: Incidents, Warnings; Alerts: Escalation policies, Contacts, Schedules, Sent alerts'
     const roles = [
       [
         'Viewer',
-        `${common}; Locations; Reports; Settings: General, People, API keys, Audit log, Deleted, Your account, More features`,
+        `${common}; Probes; Monthly reports; Settings: General, Users, API keys, Audit log, Deleted, Your account, More features`,
         0,
       ],
       [
         'Editor, without settings',
-        `${common}; Reports; Settings: People, API keys, Audit log, Your account`,
+        `${common}; Monthly reports; Settings: Users, API keys, Audit log, Your account`,
         1,
       ],
-      ['Viewer, without settings', `${common}; Reports; Settings`, 0],
+      ['Viewer, without settings', `${common}; Monthly reports; Settings`, 0],
     ] as const
     for (const [role, pages, adds] of byLevel({ gate: roles.slice(0, 2), all: [...roles] })) {
       const other = await another()
@@ -372,7 +383,7 @@ const steps: Steps = {
   ...channelSteps,
 
   async 'a probe is retired'({ ann }) {
-    await ann.press('Locations', 'eu-1', 'Retire', 'Retire now')
+    await ann.press('Probes', 'eu-1', 'Retire', 'Retire now')
     await ann.see('Add probe')
     await ann.open('retired probe')
     await ann.page.locator('details').getByRole('link', { name: 'eu-1' }).waitFor()

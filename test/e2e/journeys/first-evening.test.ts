@@ -153,12 +153,12 @@ const steps: Steps<Awaited<ReturnType<typeof startHost>>> = {
       ...ofMonitor,
       'Contacts',
       'Escalation policies',
-      'Reports',
+      'Monthly reports',
       'General',
-      'People',
+      'Users',
       'Your account',
     ]) {
-      await ann.press(name)
+      await (name === 'Alerts' ? ann.tab(name) : ann.press(name))
       await look(ann, name.split(' ')[0]?.toLowerCase() ?? '')
     }
   },

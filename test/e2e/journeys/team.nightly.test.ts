@@ -73,7 +73,7 @@ const steps: Steps = {
 
   async 'three probes connect, and get a reference server'({ ann, site }) {
     for (const region of demoRegions) {
-      await ann.fill({ Name: `${region}-1`, Region: region })
+      await ann.fill({ Name: `${region}-1`, Location: region })
       await ann.press('Add probe')
       await ann.see('Waiting for the probe to connect…')
       await site.startProbe(region, await ann.copy('command'))
@@ -83,8 +83,7 @@ const steps: Steps = {
     // Use a host name, so that the self-check also covers the probe's DNS.
     site.dns.zone['mx.reference.example'] = { A: ['127.0.0.1'] }
     await ann.press('General')
-    await ann.open('More settings')
-    await ann.press('Edit Reference servers')
+    await ann.press('Edit Settings of all probes', 'Add server')
     await ann.fill({
       'Test address': 'scout@reference.example',
       'Host (optional)': 'mx.reference.example',
@@ -98,20 +97,20 @@ const steps: Steps = {
     await startServer(site)
     const startedMs = performance.now()
     for (const [name, phone] of Object.entries(staff)) {
-      await ann.press('Team', 'Add contact')
+      await ann.press('On-call team', 'Add contact')
       await ann.choose('Channel', 'SMS')
       await ann.fill({ Name: name, 'Phone number': phone })
       await ann.press('Add contact')
       await ann.see(phone)
     }
-    await ann.press('Team', 'Add schedule')
+    await ann.press('On-call team', 'Add schedule')
     // The default is a past Monday, whose turn may have ended already.
     const firstDay = isoTime(Date.now() - 2 * dayMs).slice(0, 10)
-    await ann.fill({ Name: 'Rota', 'First day': firstDay })
     for (const name of Object.keys(staff)) await ann.field(name).press('Space')
+    await ann.fill({ Name: 'Rota', 'First day': firstDay })
     await ann.press('Add schedule')
     await ann.see('On call: Ann')
-    await ann.press('Team', 'Add escalation policy')
+    await ann.press('On-call team', 'Add escalation policy')
     await ann.fill({ Name: 'On call' })
     await ann.field('Rota').press('Space')
     await ann.press('Add escalation policy')
@@ -140,7 +139,7 @@ const steps: Steps = {
   async 'the overview is compact, and the team has its page and calendar'({ ann }) {
     await ann.look('team-overview')
     assert.ok((await ann.page.evaluate<number>('document.documentElement.scrollHeight')) < 4000)
-    await ann.press('Team')
+    await ann.press('On-call team')
     await ann.look('team')
     await ann.press('Rota')
     await ann.see('Calendar feed')
@@ -183,7 +182,7 @@ const steps: Steps = {
 
   async 'after the handover the next person is alerted'({ ann, site }) {
     await site.admin`update schedules set start_date = start_date::date - 7`
-    await ann.press('Team')
+    await ann.press('On-call team')
     await ann.see('On call: Ben')
     const before = smsTo(site, staff['Ann Lee'])
     await stopServer()

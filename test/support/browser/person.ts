@@ -77,7 +77,12 @@ export class Person {
   }
 
   /** Opens a tab within the page, whose name the navigation may have too. */
-  tab = (name: string) => this.page.locator('.tabs').getByRole('link', { name, exact: true }).press('Enter')
+  async tab(name: string): Promise<void> {
+    await this.page.locator('.tabs').getByRole('link', { name, exact: true }).press('Enter')
+    await drawn(this.page)
+  }
+
+  /** Chooses one of the cards, whose names go on with their figures. */
   pick = (card: string) => this.page.getByRole('radio', { name: new RegExp(`^${card}`) }).check()
 
   async fill(values: Record<string, string>): Promise<void> {

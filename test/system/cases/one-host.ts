@@ -100,7 +100,7 @@ describe('one host without port 25', { skip }, () => {
     await anna.look('first-run')
     await anna.press('Continue')
     await anna.see('Domain or address')
-    await anna.press('General', 'Edit Private networks for alerts')
+    await anna.press('General', 'Edit Private networks')
     await anna.fill({ 'Addresses or networks': world.pushAddress })
     await anna.press('Save')
     await anna.see(world.pushAddress)
@@ -163,6 +163,7 @@ describe('one host without port 25', { skip }, () => {
       await anna.page.goto(`/#/monitors/${(await monitor(name)).id}`)
       await anna.press('Edit monitor')
       const times = role === 'imap' || role === 'submission' ? serviceTimes : mailTimes
+      await anna.pick('Custom')
       await anna.fill({ ...times, 'Re-test delay': '2 s', 'Alert delay after a rejection': '3 s' })
       await anna.press('Save')
       await anna.see('Uptime, 30 d')
@@ -190,7 +191,7 @@ describe('one host without port 25', { skip }, () => {
         async () => Math.min(await notRun(names.roundTrip), await notRun(names.delivery)) >= 2,
         patiently,
       )
-      await anna.press('Locations')
+      await anna.press('Probes')
       await anna.look('relay-down')
       await provider.start()
       await until(
@@ -228,8 +229,8 @@ describe('one host without port 25', { skip }, () => {
         const { anna, remotes } = world
         const oldest = (await results(names.roundTrip)).at(-1)?.id
         for (const { host, domain } of remotes) {
-          await anna.press('Locations', 'Add probe')
-          await anna.fill({ Name: host.name, Region: host.name })
+          await anna.press('Probes', 'Add probe')
+          await anna.fill({ Name: host.name, Location: host.name })
           await anna.press('Add probe')
           const settings = Object.entries({
             ...settingsIn(await anna.copy('command')),
@@ -287,7 +288,7 @@ describe('one host without port 25', { skip }, () => {
       const { anna, remotes } = world
       const { host } = remotes[0] ?? assert.fail()
       const open = lab.network.faults.dropPort(host, 25)
-      await anna.press('Locations', host.name, 'Run the checks')
+      await anna.press('Probes', host.name, 'Run the checks')
       await anna.see('west gets no connection to its incoming port 25', 120_000)
       open()
       await anna.press('Run the checks')

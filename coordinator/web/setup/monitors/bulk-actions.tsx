@@ -190,7 +190,7 @@ function Presets({ monitors, close }: DialogProps) {
         value={preset}
         onChange={setPreset}
         figures={quick && classic && { quick, classic }}
-        note="This sets the interval. Timeouts that you have set yourself stay."
+        note="This sets the interval. Timeouts that you have set stay, unless they are too short for Quick."
       />
     </Run>
   )

@@ -7,6 +7,7 @@ import { forwardMailboxPath, reportMailboxPath } from '../../links.ts'
 import { Page } from '../../parts/page.tsx'
 import { Loaded } from '../../parts/panel.tsx'
 import { useLoad } from '../../state/hooks.ts'
+import { hasOneHost } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
 import { About } from './about.tsx'
 import {
@@ -130,7 +131,11 @@ export function SettingsPages() {
                 ...(settings.built_in_probe ? [mailAccountRow(settings)] : []),
                 forwardMailboxRow(forwards),
                 reportMailboxRow(reports),
-                ...[domainChecks, probeSettings].map((one) => sharedRow(one, settings)),
+                sharedRow(domainChecks, settings),
+                ...(hasOneHost(session.state) &&
+                probeSettings.sections.every(({ value }) => value(settings) === '')
+                  ? []
+                  : [sharedRow(probeSettings, settings)]),
               ]}
             />
             <Rows

@@ -1,6 +1,6 @@
 import type { ProbeSummary } from '../../../contract/fleet/probe-summaries.ts'
 import { several } from '../../../core/text/numbers.ts'
-import { probeHref } from '../../links.ts'
+import { probeHref, settingsHref } from '../../links.ts'
 import { Page } from '../../parts/page.tsx'
 import { Empty, Loaded } from '../../parts/panel.tsx'
 import { Age } from '../../parts/time.tsx'
@@ -20,7 +20,18 @@ export function LocationsPage() {
     </a>
   )
   return (
-    <Page title="Probes" about={aboutProbes} tools={add}>
+    <Page
+      title="Probes"
+      about={aboutProbes}
+      tools={
+        <>
+          <a class="button" href={settingsHref('probes')}>
+            Settings of all probes
+          </a>
+          {add}
+        </>
+      }
+    >
       <div class="panel stack">
         <Loaded of={useProbeSummaries()} what="the probes">
           {(probes) => (

@@ -215,7 +215,7 @@ function IncidentsTab({ monitor }: { monitor: Monitor }) {
     <Panel title="Incidents" note={incidents.length > 1 ? incidents.length : undefined}>
       {incidents.length === 0 && loading.state === 'ready' && (
         <Empty title="No incidents yet.">
-          <p>Each will be listed here with their cause and duration.</p>
+          <p>Each will be listed here with its cause and duration.</p>
         </Empty>
       )}
       {incidents.length === 0 && loading.state === 'loading' && <Waiting what="incidents" />}

@@ -72,7 +72,7 @@ export function followTutorial({ namesDomainsLate, version, timings, withinMs, .
 
   async function addProbe(name: 'east' | 'west'): Promise<void> {
     const { anna, remotes } = world
-    await anna.fill({ Name: name, Region: name })
+    await anna.fill({ Name: name, Location: name })
     await anna.press('Add probe')
     await anna.fill({ 'Private networks (optional)': labNetwork })
     await anna.see(labNetwork)
@@ -142,7 +142,7 @@ export function followTutorial({ namesDomainsLate, version, timings, withinMs, .
       await api('settings', { public_url: null }, 'PATCH')
       await anna.page.reload()
       await anna.see('Live')
-      await anna.press('Locations', 'Add probe')
+      await anna.press('Probes', 'Add probe')
       await heading('Where can the probe reach Mailscout?')
       assert.equal(await anna.field('Public URL').inputValue(), `https://${centerName}`)
       await anna.look('public-url')
@@ -175,21 +175,24 @@ export function followTutorial({ namesDomainsLate, version, timings, withinMs, .
 
     if (isThorough)
       step('a password that the provider has changed is named, and corrected', async ({ anna, second }) => {
-        await anna.press('Locations', 'west')
+        await anna.press('Probes', 'west')
         second.dovecot.setPassword('probe', 'another password')
         await anna.press('Run the checks')
-        await heading('Not ready')
+        await heading('Faulty')
         await anna.see(/Relay mail\.second\.test: .*535/)
         await anna.open('checks')
         await anna.look('west-not-ready')
+        await anna.tab('Test messages')
         await anna.press('Change')
         await anna.fill({ Password: 'another password' })
         await anna.press('Test and save')
-        await heading('Ready')
+        await anna.see('The settings are saved.', namedMs)
+        await anna.tab('Health')
+        await anna.see(/^Ready$/, namedMs)
       })
 
     step('the monitor gets a quorum without a visit to its mail server', async ({ anna, hosts }) => {
-      await anna.press('Locations', 'Test from the new locations')
+      await anna.press('Probes', 'Test from the new locations')
       await anna.page
         .getByText('Not passed from every location yet')
         .waitFor({ state: 'detached', timeout: namedMs })
@@ -208,10 +211,12 @@ export function followTutorial({ namesDomainsLate, version, timings, withinMs, .
       await center.upgrade()
       await anna.page.reload()
       for (const [name, machine] of Object.entries(remotes)) {
-        await anna.press('Locations', name)
+        await anna.press('Probes', name)
+        await anna.tab('Host and upgrade')
         machine.run(await anna.copy('upgrade command'))
         await anna.page.reload()
-        await heading('Ready')
+        await anna.tab('Health')
+        await anna.see(/^Ready$/, namedMs)
       }
       assert.deepEqual(
         (await probes()).map((probe) => [probe.return_address, probe.state, probe.version]),
