@@ -87,6 +87,7 @@ function Screen({ entrance, look, ...entering }: ScreenProps) {
         publicUrl={public_url}
         canSendAlerts={phones_ring}
         hasSmsGateway={has_sms_gateway}
+        unusableChannels={entrance.unusable_channels}
         isFirstRun={first_run}
         hasOneCustomer={has_one_customer}
         zone={zone}

@@ -49,8 +49,8 @@ describe.skipIf(chromiumPath === undefined)('everyday tasks', () => {
 
   test('timings that were set by hand are Custom, with the time that the monitor states', async () => {
     await ann.press('Mail', 'Edit monitor')
-    expect((await scene.monitor()).detection_bound_s).toBe(215)
-    await expect.poll(chosenSpeed).toMatch(/^Custom\s+Within 3 min 35 s\s+4,320 messages a day/)
+    expect((await scene.monitor()).detection_bound_s).toBe(230)
+    await expect.poll(chosenSpeed).toMatch(/^Custom\s+Within 3 min 50 s\s+4,320 messages a day/)
     await ann.look('monitor-custom')
   })
 
@@ -58,7 +58,7 @@ describe.skipIf(chromiumPath === undefined)('everyday tasks', () => {
     await ann.pick('Classic')
     expect(await ann.field('Timeout').count()).toBe(0)
     await ann.press('Save')
-    expect(await dialog().innerText()).toMatch(/Time to alert.*3 min 35 s.*27 min 40 s/s)
+    expect(await dialog().innerText()).toMatch(/Time to alert.*3 min 50 s.*19 min 10 s/s)
     await ann.look('monitor-slower')
     await ann.press('Keep editing')
     expect(await scene.monitor()).toMatchObject(byHand)
@@ -68,7 +68,7 @@ describe.skipIf(chromiumPath === undefined)('everyday tasks', () => {
     await ann.press('Save', 'Save anyway')
     await expect
       .poll(scene.monitor)
-      .toMatchObject({ period_s: 1200, timeout_s: 600, detection_bound_s: 1660 })
+      .toMatchObject({ period_s: 1200, timeout_s: 600, detection_bound_s: 1150 })
   })
 
   test('a monitor alerts sooner without a question, and as soon as its card said', async () => {
@@ -83,6 +83,21 @@ describe.skipIf(chromiumPath === undefined)('everyday tasks', () => {
       .toMatchObject({ follow_up: true, detection_bound_s: 540, messages_per_day: { received: 288 } })
   })
 
+  test('Quick follows a change of locations, also if Save comes at once', async () => {
+    for (const [vantages, period_s] of [
+      [2, 300],
+      [3, 900],
+    ]) {
+      await ann.press('Edit monitor')
+      await expect.poll(chosenSpeed).toMatch(/^Quick/)
+      await ann.open('Tested from')
+      await ann.fill({ Locations: String(vantages) })
+      await ann.field('Locations').press('Enter')
+      if (vantages === 3) await ann.press('Save anyway')
+      await expect.poll(scene.monitor).toMatchObject({ vantages, period_s })
+    }
+  })
+
   test('leaving nobody to alert, or slowing several monitors, asks first', async () => {
     await ann.press('Edit monitor')
     await ann.choose('Escalation policy', 'None (no alerts)')
@@ -93,7 +108,7 @@ describe.skipIf(chromiumPath === undefined)('everyday tasks', () => {
     await ann.press('Quick or Classic')
     await ann.pick('Classic')
     await ann.see('Switch anyway')
-    expect(await dialog().locator('.costs').innerText()).toMatch(/9 min.*27 min 40 s/s)
+    expect(await dialog().locator('.costs').innerText()).toMatch(/9 min.*19 min 10 s/s)
     await ann.look('bulk-slower')
     await ann.press('Cancel')
   })
@@ -113,7 +128,7 @@ describe.skipIf(chromiumPath === undefined)('everyday tasks', () => {
     await openAlerts()
     await ann.see('+61491570157')
     expect(await ann.page.locator('.ladder').innerText()).toMatch(
-      /^At once.*10 min later, if not acknowledged\s+Bob/s,
+      /At once.*10 min later, if not acknowledged\s+Bob/s,
     )
   })
 
@@ -139,7 +154,7 @@ describe.skipIf(chromiumPath === undefined)('everyday tasks', () => {
   test('alerts are paused for tonight, and tests go on', async () => {
     await ann.press('Overview', 'Mail', 'Pause', 'Tonight')
     await ann.look('pause-alerts')
-    await ann.press('Pause alerts')
+    await ann.press('Schedule maintenance')
     await ann.see('Planned work')
     const { id, pause } = await scene.monitor()
     const [window] = (await scene.story.ask('GET', 'maintenance-windows')).data

@@ -28,6 +28,7 @@ describe.skipIf(chromiumPath === undefined || cannotRun)('a second probe', () =>
     }
     await site.served.ask('POST', '/v1/monitors', monitor)
     await ann.page.goto(`/#/probes/${site.id}`)
+    await ann.tab('Test messages')
     await ann.choose('Receiving', 'Own inbox')
     await ann.fill({ 'Return address': 'rt@us.probe.example' })
     await ann.see('us.probe.example MX')
@@ -37,7 +38,6 @@ describe.skipIf(chromiumPath === undefined || cannotRun)('a second probe', () =>
     await ann.see('Responders will also reply to future probes below probe.example.')
     expect((await site.served.ask('GET', '/v1/settings')).body.return_domains).toEqual(['probe.example'])
 
-    await ann.tab('Test messages')
     await ann.choose('Receiving', 'Mail account')
     const { address, password, smtp, imap } = site.provider.account('us@provider.example')
     // As preset where the usual ports are blocked. The port that is typed with the server replaces it.

@@ -36,6 +36,11 @@ export function registerSession(app: ApiServer, context: ApiContext): void {
     me === null
       ? (await backing()).has_other_channels
       : await hasOtherChannels(database.system, channelsWithoutAccount(context.settings))
+  // The demo has no gateway, but its printed SMS count as sent.
+  const unusableChannels = async (hasGateway: boolean) => [
+    ...(hasGateway || (await backing()).sms === 'terminal' ? [] : ['sms']),
+    ...channelsWithoutAccount(context.settings),
+  ]
   const show = async (me: Identity | null) => {
     const has_sms_gateway = !context.settings.gateways.every(isConsole)
     const phones_ring = has_sms_gateway || (await hasOthers(me))
@@ -55,6 +60,7 @@ export function registerSession(app: ApiServer, context: ApiContext): void {
       public_url: setup.publicUrl,
       phones_ring,
       has_sms_gateway,
+      unusable_channels: me === null ? [] : await unusableChannels(has_sms_gateway),
       first_run,
       has_one_customer,
       single_sign_on: context.hasSingleSignOn,

@@ -93,6 +93,10 @@ export const Session = Type.Object({
     true,
   ),
   has_sms_gateway: field(Truth, 'False if SMS are only printed', true),
+  unusable_channels: Type.Array(Type.String(), {
+    description: 'The channels that lack a gateway or an account. Empty before signing in',
+    examples: [['voice']],
+  }),
   first_run: field(Truth, 'True if the operator has yet to confirm the public URL and networks', false),
   has_one_customer: field(Truth, 'True for an operator while there is exactly one customer', false),
   single_sign_on: field(Truth, 'True if a browser can sign in through an identity provider, at /sso', false),

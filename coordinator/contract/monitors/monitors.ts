@@ -263,8 +263,14 @@ export const NewMonitor = query({
   team_policy_id: Type.Optional(team_policy_id),
 })
 export const MonitorChange = partial({ ...monitorSettings, ...identifiers, preset: Preset, team_policy_id })
+const reset_timings = field(
+  Type.Boolean(),
+  'With `preset`: also return the timeouts, delays and mode to their defaults. Default: false',
+  false,
+)
 export const PresetChange = query({
   preset: Preset,
+  reset_timings: Type.Optional(reset_timings),
   monitor_ids: Type.Array(MonitorId, {
     minItems: 1,
     maxItems: 500,
@@ -394,7 +400,7 @@ const {
 } = monitorSettings
 export const ChangeToPreview = query({
   monitor_ids: field(PresetChange.properties.monitor_ids, 'The monitors that would get the change'),
-  ...partial({ ...ofAlerts, preset: Preset, team_policy_id }).properties,
+  ...partial({ ...ofAlerts, preset: Preset, reset_timings, team_policy_id }).properties,
 })
 const Figures = (description: string) =>
   Type.Object(

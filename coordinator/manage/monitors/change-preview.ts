@@ -15,12 +15,12 @@ import { levelOf } from '../access/known-customer.ts'
 import type { Actor, Tx } from '../actor.ts'
 import { found } from '../errors.ts'
 import { beyondLevel, timingErrors } from './monitor-rules.ts'
-import { presetSettings, withPreset } from './presets.ts'
+import { presetSettings, presetWithDefaults, withPreset } from './presets.ts'
 
 export async function previewChange(
   tx: Tx,
   actor: Actor,
-  { monitor_ids, preset, team_policy_id, ...asked }: Static<typeof ChangeToPreview>,
+  { monitor_ids, preset, reset_timings, team_policy_id, ...asked }: Static<typeof ChangeToPreview>,
   installation: Installation,
 ): Promise<Static<typeof ChangePreview>> {
   const { sql } = tx
@@ -35,7 +35,7 @@ export async function previewChange(
     levels.set(customer_id, level)
     drafts.push({ id, customer_id, level, before, settings: { ...before, ...asked } })
   }
-  const filled = preset ? await presetSettings(tx, preset, drafts) : []
+  const filled = preset ? await (reset_timings ? presetWithDefaults : presetSettings)(tx, preset, drafts) : []
   const keepsTeam = team_policy_id === undefined || actor.customer_id !== null
   const edits = drafts.map(({ before, level }, index) => {
     const effective_team_policy_id = keepsTeam

@@ -43,7 +43,7 @@ import {
   type MonitorRequest,
   needsReassignment,
 } from './monitor-rules.ts'
-import { type Draft, presetSettings, withPreset } from './presets.ts'
+import { type Draft, presetSettings, presetWithDefaults, withPreset } from './presets.ts'
 import { isDifferentTarget } from './target-identity.ts'
 
 export async function createMonitor(
@@ -142,14 +142,14 @@ async function saveChange(
 export async function applyPreset(
   tx: Tx,
   actor: Actor,
-  { preset, monitor_ids }: Static<typeof PresetChange>,
+  { preset, reset_timings, monitor_ids }: Static<typeof PresetChange>,
   later?: ExistingLoad['later'],
 ): Promise<{ changed: number }> {
   const drafts: (Draft & ById)[] = []
   // Lock in a fixed order, so that two requests cannot deadlock.
   for (const id of [...new Set(monitor_ids)].toSorted())
     drafts.push(await draftOf(tx.sql, await monitorForChange(tx.sql, actor.customer_id, id)))
-  const filled = await presetSettings(tx, preset, drafts, later)
+  const filled = await (reset_timings ? presetWithDefaults : presetSettings)(tx, preset, drafts, later)
   const changes = drafts
     .map(({ id, settings }, index) => ({ id, settings, change: filled[index] ?? {} }))
     .filter(({ settings, change }) => !isDeepStrictEqual(settings, { ...settings, ...change }))

@@ -69,6 +69,31 @@ export async function presetSettings(
   })
 }
 
+/** Like `presetSettings`, from the defaults of all timings instead of each monitor's own. */
+export async function presetWithDefaults(
+  tx: Tx,
+  preset: Preset,
+  drafts: readonly Draft[],
+  later?: ExistingLoad['later'],
+): Promise<(Filled & Partial<Pick<MonitorSettings, 'retest_wait_s' | 'hard_confirm_s' | 'mode'>>)[]> {
+  const defaults = drafts.map(({ settings: { kind, vantages, daily_budget }, level }) => {
+    if (!sendsMail(kind) || daily_budget) return {}
+    const { timeout_s, slow_s, open_period_s, retest_wait_s, hard_confirm_s, mode } = completeTiming(
+      { kind, ...(vantages && { vantages }) },
+      level,
+    )
+    return { timeout_s, slow_s, open_period_s, retest_wait_s, hard_confirm_s, mode }
+  })
+  const reset = drafts.map((draft, index) => ({
+    ...draft,
+    settings: { ...draft.settings, ...defaults[index] },
+  }))
+  return (await presetSettings(tx, preset, reset, later)).map((filled, index) => ({
+    ...defaults[index],
+    ...filled,
+  }))
+}
+
 /** A change with the settings that its preset has `filled` in, if it has one. What was asked for wins. */
 export function withPreset<Asked extends Filled>(
   before: Pick<MonitorSettings, 'open_period_s'>,

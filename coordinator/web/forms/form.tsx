@@ -26,6 +26,8 @@ type FormState = {
   set(field: string, value: unknown): void
   /** Omits a field that no longer applies. It is not sent at all, not even as cleared. */
   drop(field: string): void
+  /** While values are still being looked up, a click on the form's button takes effect only afterwards. */
+  setWaiting(isWaiting: boolean): void
   /** Shows a `Modal` beside the form, because it may hold a form of its own. Null removes it. */
   showModal(modal: ComponentChildren): void
 }
@@ -90,6 +92,8 @@ function Ready<R extends ApiRequest, T>({
   const [values, setValues] = useState({ ...before, ...draft })
   const [busy, setBusy] = useState(false)
   const [modal, showModal] = useState<ComponentChildren>(null)
+  const [isWaiting, setWaiting] = useState(false)
+  const [isQueued, setQueued] = useState(false)
   const seen = useRef<Version>(initial)
   const [conflicts, setConflicts] = useState(0)
   const { element, errors, sentence, showErrors, clearErrors } = useFormErrors()
@@ -132,6 +136,8 @@ function Ready<R extends ApiRequest, T>({
   const send = async (event: Event) => {
     event.preventDefault()
     if (busy) return
+    setQueued(isWaiting)
+    if (isWaiting) return
     const body = method === 'PATCH' ? changes(before, values) : values
     const found = [...errorsOf(schema, body), ...(check?.(body, forms) ?? [])]
     showErrors(found)
@@ -144,6 +150,9 @@ function Ready<R extends ApiRequest, T>({
       )
     })
   }
+  useEffect(() => {
+    if (isQueued && !isWaiting) element.current?.requestSubmit()
+  }, [isQueued, isWaiting])
   const attempt = async (work: () => Promise<void>) => {
     setBusy(true)
     try {
@@ -161,7 +170,9 @@ function Ready<R extends ApiRequest, T>({
   const form = (
     <form class="form" ref={element} onSubmit={send}>
       <fieldset key={conflicts} class="fields" disabled={!mayAct}>
-        <FormContext value={{ forms, schema, values, errors, set, drop, showModal }}>{children}</FormContext>
+        <FormContext value={{ forms, schema, values, errors, set, drop, setWaiting, showModal }}>
+          {children}
+        </FormContext>
       </fieldset>
       {sentence !== '' && (
         <p class="failure" role="alert">
@@ -170,7 +181,7 @@ function Ready<R extends ApiRequest, T>({
       )}
       <div class="actions">
         {mayAct && (
-          <button type="submit" class="button button-primary" aria-disabled={busy}>
+          <button type="submit" class="button button-primary" aria-disabled={busy || isQueued}>
             {submit}
           </button>
         )}

@@ -31,8 +31,8 @@ export const contacts: Collection<Contact> = {
       </Ask>
     </>
   ),
-  costs: ({ name, methods }, after, { hasSmsGateway }) =>
-    destinationCosts(`Alerts to ${name}`, methods, after.methods, hasSmsGateway),
+  costs: ({ name, methods }, after, { unusableChannels }) =>
+    destinationCosts(`Alerts to ${name}`, methods, after.methods, unusableChannels),
   Lead: UnusedNotice,
   Summary: ({ item }) =>
     item.methods.map(({ id, kind, address, notice, disabled }, index) => (

@@ -1,3 +1,4 @@
+import { useLayoutEffect, useState } from 'preact/hooks'
 import { several } from '../../core/text/numbers.ts'
 import type { MaintenanceWindow } from '../api/resources.ts'
 import { Choices, Field } from '../forms/fields.tsx'
@@ -6,12 +7,14 @@ import { Ask } from '../forms/layout.tsx'
 import { lazy } from '../parts/lazy.tsx'
 import { Loaded } from '../parts/panel.tsx'
 import { optionsFrom, Select } from '../parts/select.tsx'
+import { Toggle } from '../parts/toggle.tsx'
 import { useNow } from '../state/hooks.ts'
 import { useAll } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
 import { monitorOption } from '../text/kinds.ts'
 import { comingHour, dayNames, nextText, scheduleText } from '../text/maintenance.ts'
 import type { Collection, FieldsProps } from './collection.tsx'
+import { MaintenanceTimes } from './maintenance-times.tsx'
 
 export const maintenanceWindows: Collection<MaintenanceWindow> = {
   path: 'maintenance-windows',
@@ -19,9 +22,13 @@ export const maintenanceWindows: Collection<MaintenanceWindow> = {
   one: 'maintenance window',
   about: 'During a maintenance window, tests keep running but no alerts are sent.',
   owned: 'always',
-  blank: ({ monitor }, nowMs) => ({ ...comingHour(nowMs), monitor_ids: monitor && [monitor] }),
+  blank: ({ monitor }, nowMs) => ({ ...comingHour(nowMs), monitor_ids: monitor?.split(',') }),
   AboveList: lazy('the windows', async () => (await import('./server-windows.tsx')).ServerWindows),
   Fields,
+  check: ({ monitor_ids, is_for_some }) =>
+    is_for_some && !monitor_ids ? [{ field: 'monitor_ids', message: 'must not be empty' }] : [],
+  // The form's own value is no setting.
+  prepare: async ({ is_for_some: _, ...body }) => body,
   Summary({ item }) {
     const monitors = item.monitor_ids ? several(item.monitor_ids.length, 'monitor') : 'all monitors'
     return `${scheduleText(item)} · ${nextText(item, useNow()) ?? 'ended'} · ${monitors}`
@@ -55,6 +62,14 @@ function Fields({ customerId }: FieldsProps) {
   const whose = useSession().hasOneCustomer ? '' : 'of this customer’s '
   const { values, set, drop } = useForm()
   const now = useNow()
+  const monitors = useAll('/monitors', customerId, monitorsMax)
+  const [isForAll, setForAll] = useState(values.monitor_ids === undefined)
+  const chooseAll = (isOn: boolean) => {
+    setForAll(isOn)
+    set('monitor_ids', undefined)
+  }
+  // Without this, unticking the last monitor would mute them all.
+  useLayoutEffect(() => set('is_for_some', isForAll ? undefined : true), [isForAll])
   const choose = (how: string) => {
     const weekly = {
       start_time: '02:00',
@@ -84,20 +99,22 @@ function Fields({ customerId }: FieldsProps) {
             <Field name="weekly.time_zone" hint="Daylight saving time is taken into account" />
           </>
         ) : (
-          ['starts_at', 'ends_at'].map((name) => <Field key={name} name={name} />)
+          <MaintenanceTimes />
         )}
       </Ask>
       <Ask title="What does it affect?">
-        <Loaded of={useAll('/monitors', customerId, monitorsMax)} what="the monitors">
-          {(monitors) => (
-            <Choices
-              name="monitor_ids"
-              options={monitors.map(monitorOption)}
-              partly={monitors.length === monitorsMax}
-              hint={`Leave empty to cover all ${whose}monitors, including new ones`}
-            />
-          )}
-        </Loaded>
+        <Toggle label={`All ${whose}monitors, including new ones`} isOn={isForAll} onChange={chooseAll} />
+        {!isForAll && (
+          <Loaded of={monitors} what="the monitors">
+            {(monitors) => (
+              <Choices
+                name="monitor_ids"
+                options={monitors.map(monitorOption)}
+                partly={monitors.length === monitorsMax}
+              />
+            )}
+          </Loaded>
+        )}
         <Field name="name" label="Name" hint="What the work is, such as Postfix upgrade" />
       </Ask>
     </>

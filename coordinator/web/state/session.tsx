@@ -30,6 +30,8 @@ export type SessionOptions = {
   publicUrl: string
   canSendAlerts: boolean
   hasSmsGateway: boolean
+  /** The channels that lack a gateway or an account. */
+  unusableChannels: readonly string[]
   isFirstRun: boolean
   /** If true, the dashboard keeps customers and service levels in the background. */
   hasOneCustomer: boolean

@@ -170,7 +170,7 @@ const steps: Steps = {
     await ann.see('Accepted for +61491570157')
     assert.match(site.printed.join(), /\+61491570157/)
     await ann.press('Escalation policies', 'Night shift', 'Add step', 'Save')
-    await ann.isRefused('Contacts must not be empty.')
+    await ann.isRefused('Contacts to alert must not be empty.')
     await ann.field('Night shift').press('Space')
     await ann.press('Save')
     await ann.see('1 contact in 2 steps')

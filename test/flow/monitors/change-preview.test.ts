@@ -60,6 +60,26 @@ test.each([
   expect(after.detection_bound_s).toBeGreaterThan(before.detection_bound_s)
 })
 
+test('with `reset_timings`, a preset gives the same monitor whatever its timings were', async () => {
+  const [usual, tuned] = [await addMonitor(), await addMonitor(byHand)]
+  const change = { preset: 'classic', reset_timings: true }
+  const [shown] = await preview([tuned], change)
+  await add('monitors/preset', { ...change, monitor_ids: [tuned.id] })
+  const { period_s, open_period_s, timeout_s, slow_s, retest_wait_s, hard_confirm_s, detection_bound_s } =
+    usual
+  const expected = {
+    period_s,
+    open_period_s,
+    timeout_s,
+    slow_s,
+    retest_wait_s,
+    hard_confirm_s,
+    detection_bound_s,
+  }
+  expect((await asOperator('GET', `monitors/${tuned.id}`)).body).toMatchObject(expected)
+  expect(shown.after.detection_bound_s).toBe(detection_bound_s)
+})
+
 test('it says whether anybody is left to alert', async () => {
   const escalation_policy_id = await addPolicy(0)
   const alone = await addMonitor({ escalation_policy_id })

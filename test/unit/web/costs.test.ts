@@ -1,5 +1,6 @@
 /** What the forms say that a change would cost, and the words and times that they offer. */
 import { describe, expect, test } from 'vitest'
+import type { PolicyStep } from '../../../coordinator/core/alerting/escalation.ts'
 import { coveredFailure } from '../../../coordinator/core/notifications/failed-attempts.ts'
 import {
   destinationCosts,
@@ -28,10 +29,11 @@ const known: Recipients = {
     { id: 'Phone', name: 'Phone', methods: [{ kind: 'sms' }] },
   ],
   schedules: [schedule('Days', '07:00', '22:00'), schedule('Nights', '22:00', '07:00')],
-  hasSmsGateway: false,
+  unusable: ['sms', 'email'],
 }
 const step = (after_s: number, ...contact_ids: string[]) => ({ after_s, contact_ids })
 const onCall = (...schedule_ids: string[]) => ({ after_s: 0, contact_ids: [], schedule_ids })
+const policy = (steps: PolicyStep[]) => ({ steps, repeat: 0, repeat_until_acknowledged: true })
 const lines = (costs: { what: string; before: string; after: string }[]) =>
   costs.map(({ what, before, after }) => `${what}: ${before} > ${after}`)
 
@@ -43,11 +45,30 @@ describe('a policy that alerts Ann at once and Bob after 10 min', () => {
     ['alerts Bob sooner', [step(0, 'Ann'), step(60, 'Bob')], []],
     ['gets days and nights', [onCall('Days', 'Nights'), step(600, 'Bob')], []],
     ['alerts Bob later', [step(0, 'Ann'), step(3600, 'Bob')], ['Bob is alerted: after 10 min > after 1 h']],
-    ['loses its first step', [step(600, 'Bob')], ['The first alert is sent: at once > after 10 min']],
+    [
+      'loses its first step',
+      [step(600, 'Bob')],
+      ['The first alert is sent: at once > after 10 min', 'Ann is alerted: at once > never'],
+    ],
     ['starts later', [step(300, 'Ann'), step(300, 'Bob')], ['Ann is alerted: at once > after 5 min']],
-    ['has only nights', [onCall('Nights')], ['Nobody can be alerted: never > 105 hours a week']],
-    ['has only SMS, without a gateway', [step(0, 'Phone')], ['Nobody can be alerted: never > always']],
-  ])('%s', (_, after, expected) => expect(lines(policyCosts(before, after, known))).toEqual(expected))
+    [
+      'has only nights',
+      [onCall('Nights')],
+      ['Time with nobody to alert: none > 105 hours a week', 'Bob is alerted: after 10 min > never'],
+    ],
+    [
+      'has only SMS, without a gateway',
+      [step(0, 'Phone'), step(600, 'Phone')],
+      ['Time with nobody to alert: none > all the time'],
+    ],
+  ])('%s', (_, after, expected) =>
+    expect(lines(policyCosts(policy(before), policy(after), known))).toEqual(expected),
+  )
+
+  test('stops repeating', () =>
+    expect(lines(policyCosts(policy(before), { steps: before, repeat: 2 }, known))).toEqual([
+      'If nobody acknowledges: the alerts go on > the alerts stop',
+    ]))
 
   test('is put into words', () => {
     expect(policyLine({ steps: [...before, step(300, 'Ann', 'Phone')] }, known.contacts)).toBe(
@@ -62,19 +83,36 @@ describe('a policy that alerts Ann at once and Bob after 10 min', () => {
   })
 })
 
-test('a schedule costs something only if it loses hours', () => {
-  const nights = { hours: hours('22:00', '07:00') }
-  expect(scheduleCosts(nights, { hours: hours('21:00', '7:00') })).toEqual([])
-  expect(scheduleCosts(nights, { hours: null })).toEqual([])
-  expect(lines(scheduleCosts({ hours: null }, nights))).toEqual([
-    'This schedule alerts somebody: all day > only 22:00 to 07:00',
-  ])
+test.each([
+  ['gets longer', { hours: hours('21:00', '7:00') }, []],
+  ['lasts all day', { hours: null }, []],
+  [
+    'gets shorter',
+    { hours: hours('23:00', '07:00') },
+    ['This schedule alerts somebody: 22:00 to 07:00 > only 23:00 to 07:00'],
+  ],
+  [
+    'moves to another time zone',
+    { time_zone: 'Asia/Tokyo' },
+    ['This schedule alerts somebody: 22:00 to 07:00, UTC > only 22:00 to 07:00, Asia/Tokyo'],
+  ],
+  [
+    'gets a contact that cannot be alerted',
+    { contact_ids: ['Phone'] },
+    ['Turns for Phone: none > alert nobody, for lack of a working destination'],
+  ],
+])('a schedule for nights %s', (_, change, expected) => {
+  const nights = schedule('Nights', '22:00', '07:00')
+  expect(lines(scheduleCosts(nights, { ...nights, ...change }, known))).toEqual(expected)
 })
 
 test('destinations cost something only if the last working one goes', () => {
-  const costs = (hasSmsGateway: boolean) =>
-    lines(destinationCosts('Alerts', [{ kind: 'ntfy' }], [{ kind: 'sms' }], hasSmsGateway))
-  expect([costs(true), costs(false)]).toEqual([[], ['Alerts: ntfy > None, because there is no SMS gateway']])
+  const costs = (unusable: string[]) =>
+    lines(destinationCosts('Alerts', [{ kind: 'ntfy' }], [{ kind: 'email' }], unusable))
+  expect([costs(['sms']), costs(['email'])]).toEqual([
+    [],
+    ['Alerts: ntfy > None: E-mail is not set up in Settings'],
+  ])
 })
 
 test('of several monitors, the one that loses most is named, and so are those that alert nobody', () => {

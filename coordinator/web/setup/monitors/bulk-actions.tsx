@@ -85,7 +85,10 @@ function Pause({ monitors, close }: DialogProps) {
   }
   return (
     <Run submit="Pause now" tasks={tasks} close={close}>
-      <p>Pausing stops tests and alerts, and closes open incidents.</p>
+      <p>
+        Pausing stops tests and alerts, and closes open incidents. To pause only the alerts, start
+        maintenance.
+      </p>
       <Select
         label="Duration"
         none="Until resumed"
@@ -175,11 +178,16 @@ function Presets({ monitors, close }: DialogProps) {
   const tasks = () =>
     [...Map.groupBy(monitors, (_, index) => Math.floor(index / presetBatch)).values()].map((batch) => ({
       name: several(batch.length, 'monitor'),
-      run: () => api.send('POST', '/monitors/preset', { preset, monitor_ids: batch.map(({ id }) => id) }),
+      run: () =>
+        api.send('POST', '/monitors/preset', {
+          preset,
+          reset_timings: true,
+          monitor_ids: batch.map(({ id }) => id),
+        }),
     }))
   const previews = {
-    quick: useChangePreview(monitors, { preset: 'quick' }),
-    classic: useChangePreview(monitors, { preset: 'classic' }),
+    quick: useChangePreview(monitors, { preset: 'quick', reset_timings: true }),
+    classic: useChangePreview(monitors, { preset: 'classic', reset_timings: true }),
   }
   const [quick, classic] = [previews.quick, previews.classic].map((one) =>
     one?.[0].state === 'ready' ? figuresOf(one[0].value.map(({ after }) => after)) : undefined,
@@ -190,7 +198,7 @@ function Presets({ monitors, close }: DialogProps) {
         value={preset}
         onChange={setPreset}
         figures={quick && classic && { quick, classic }}
-        note="This sets the interval. Timeouts that you have set stay, unless they are too short for Quick."
+        note="This replaces any timings that you have set by hand."
       />
     </Run>
   )

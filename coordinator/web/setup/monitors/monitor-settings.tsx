@@ -31,7 +31,7 @@ export function MonitorSettings({ monitor }: { monitor: Monitor }) {
   const onSaved = (changed: Monitor) => {
     dispatch({ type: 'monitors_loaded', monitors: [changed] })
     location.assign(
-      `${monitorHref(id)}${changed.decision === 'pending' ? withQuery('/install', route.params) : ''}`,
+      `${monitorHref(id)}${changed.decision === 'pending' ? withQuery('/install', route.params) : route.params.show === 'speed' ? '?tab=alerts' : ''}`,
     )
   }
   const costs = async (body: Values) => {

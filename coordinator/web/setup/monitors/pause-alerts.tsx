@@ -1,13 +1,15 @@
 /** A maintenance window for a monitor and its neighbours, in the dialog of "Pause". */
 import type { ComponentChildren } from 'preact'
+import { inUnicode } from '../../../core/text/international-domains.ts'
 import type { Monitor } from '../../api/resources.ts'
-import { Choices, Field } from '../../forms/fields.tsx'
+import { Choices } from '../../forms/fields.tsx'
 import { Form, useForm } from '../../forms/form.tsx'
 import { monitorHref, withQuery } from '../../links.ts'
 import { useNow } from '../../state/hooks.ts'
 import { useGroup } from '../../state/monitors.ts'
 import { useSession } from '../../state/session.tsx'
-import { comingHour, comingNight } from '../../text/maintenance.ts'
+import { comingHour } from '../../text/maintenance.ts'
+import { MaintenanceTimes } from '../maintenance-times.tsx'
 
 type Props = { monitor: Monitor; onDone: () => Promise<void>; beside: ComponentChildren }
 
@@ -23,7 +25,7 @@ export function PauseAlerts({ monitor, onDone, beside }: Props) {
       check={({ monitor_ids }) =>
         monitor_ids ? [] : [{ field: 'monitor_ids', message: 'must not be empty' }]
       }
-      submit="Pause alerts"
+      submit="Schedule maintenance"
       onDone={async () => {
         await onDone()
         reload()
@@ -31,37 +33,28 @@ export function PauseAlerts({ monitor, onDone, beside }: Props) {
       }}
       beside={beside}
     >
-      <Times />
-      {monitors.length > 1 && (
-        <Choices name="monitor_ids" label="Monitors that the work affects" options={monitors} />
-      )}
+      <MaintenanceTimes />
+      {monitors.length > 1 && <Neighbours monitors={monitors} group={monitor.group} />}
     </Form>
   )
 }
 
-function Times() {
+function Neighbours({ monitors, group }: { monitors: readonly Monitor[]; group: string }) {
   const { set } = useForm()
-  const now = useNow()
-  const offer = (label: string, { starts_at, ends_at }: ReturnType<typeof comingHour>) => (
-    <button
-      type="button"
-      class="button button-small"
-      onClick={() => {
-        set('starts_at', starts_at)
-        set('ends_at', ends_at)
-      }}
-    >
-      {label}
-    </button>
-  )
   return (
-    <>
-      <p class="actions field-wide">
-        {offer('The next hour', comingHour(now))}
-        {offer('Tonight', comingNight(now))}
-      </p>
-      <Field name="starts_at" />
-      <Field name="ends_at" />
-    </>
+    <Choices name="monitor_ids" label="Monitors that the work affects" options={monitors}>
+      <button
+        type="button"
+        class="button button-small"
+        onClick={() =>
+          set(
+            'monitor_ids',
+            monitors.map(({ id }) => id),
+          )
+        }
+      >
+        All of {inUnicode(group)}
+      </button>
+    </Choices>
   )
 }

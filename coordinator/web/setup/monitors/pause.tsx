@@ -44,7 +44,7 @@ export function PauseButtons(props: Props) {
 }
 
 const whatToPause = [
-  { id: 'alerts', name: 'Only alerts', about: 'For planned work, now or later. Tests keep running.' },
+  { id: 'alerts', name: 'Only alerts', about: 'Maintenance, now or later. Tests keep running.' },
   { id: 'tests', name: 'Tests and alerts', about: 'From now on. An open incident is closed.' },
 ] as const
 

@@ -27,6 +27,7 @@ export function usePreview(query: Values | null) {
   return {
     answer: loaded?.answer,
     isCurrent: loaded?.path === url,
+    isAwaited: query !== null && errors.length === 0 && loading.state !== 'failed' && loaded?.path !== url,
     errors: errors.length > 0 ? errors : (loaded?.answer.errors ?? []),
     failure: loading.state === 'failed' ? loading.sentence : null,
     reload,
@@ -37,11 +38,13 @@ export type Preview = ReturnType<typeof usePreview>
 type Props = { preview: Preview; showsLimits: boolean; onInterval: (periodS: number) => void }
 
 export function PreviewNotes({
-  preview: { answer, errors, failure, reload },
+  preview: { answer, errors: found, failure, reload },
   showsLimits,
   onInterval,
 }: Props) {
   const { hasOneCustomer } = useSession()
+  const atFields = useForm().errors
+  const errors = found.filter(({ field }) => !atFields.some((one) => one.field === field))
   return (
     <div class="preview-notes field-wide" role="status">
       {failure !== null && <Failure sentence={failure} onRetry={reload} />}

@@ -56,7 +56,7 @@ export function SpeedFields(props: Props) {
 }
 
 function useSpeed({ kind, customerId, monitorId }: Props) {
-  const { values, set } = useForm()
+  const { values, set, setWaiting } = useForm()
   const isNew = monitorId === undefined
   const hasPresets = takesPreset(kind, values)
   const usual: Speed = hasPresets ? 'quick' : 'standard'
@@ -96,6 +96,9 @@ function useSpeed({ kind, customerId, monitorId }: Props) {
     if (isNew) setAll({ ...timingsOf(restartTolerance(kind)), preset: hasPresets ? speed : undefined })
     else if (chosen.answer && chosen.isCurrent) setAll(timingsOf(chosen.answer.settings))
   }, [speed, chosen.answer, chosen.isCurrent])
+
+  const isAwaited = !isNew && speed !== undefined && speed !== 'custom' && chosen.isAwaited
+  useLayoutEffect(() => setWaiting(isAwaited), [isAwaited])
 
   const choose = (next: Speed) => {
     if (next === 'custom' && speed !== 'custom')

@@ -74,8 +74,9 @@ function Ladder({
                 name={`steps.${index}.after_s`}
                 label={index === 0 ? 'Wait after the incident opens' : 'If nobody has acknowledged after'}
                 placeholder={index === 0 ? '0 s' : 'e.g. 10 min'}
+                hint={index === 0 ? '' : `Counted from step ${index}`}
               />
-              <Choices name={`steps.${index}.contact_ids`} label="Alert" options={contacts}>
+              <Choices name={`steps.${index}.contact_ids`} label="Contacts to alert" options={contacts}>
                 <button
                   type="button"
                   class="button button-small"

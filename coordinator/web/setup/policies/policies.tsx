@@ -1,8 +1,8 @@
 import { several } from '../../../core/text/numbers.ts'
 import { asSentence } from '../../api/problem.ts'
 import type { EscalationPolicy } from '../../api/resources.ts'
-import { apiUrl } from '../../api/routes.ts'
 import { policyCosts } from '../../costs/alerting.ts'
+import { loadRecipients } from '../../costs/recipients.ts'
 import { RunDrill } from '../../drills/run-drill.tsx'
 import { Field, Switch } from '../../forms/fields.tsx'
 import { useForm } from '../../forms/form.tsx'
@@ -11,7 +11,7 @@ import { lazy } from '../../parts/lazy.tsx'
 import { optionsFrom, Select } from '../../parts/select.tsx'
 import type { Collection, FieldsProps } from '../collection.tsx'
 import { LadderFields } from './ladder-fields.tsx'
-import { nightErrors, withNightSchedules } from './nights.tsx'
+import { nightErrors, plannedSchedules, withNightSchedules, withSchedules } from './nights.tsx'
 
 const PolicyDrills = lazy('the drills', async () => (await import('../../drills/list.tsx')).PolicyDrills)
 
@@ -32,17 +32,14 @@ export const policies: Collection<EscalationPolicy> = {
   Fields,
   check: nightErrors,
   prepare: withNightSchedules,
-  async costs({ customer_id, steps }, after, { api, hasSmsGateway }) {
-    if (after.steps === steps) return []
-    const [contacts, schedules] = await Promise.all([
-      api.list(apiUrl('/contacts', { customer_id }), Number.POSITIVE_INFINITY),
-      api.list(apiUrl('/schedules', { customer_id }), Number.POSITIVE_INFINITY),
-    ])
-    return policyCosts(steps, after.steps, {
-      contacts: contacts.items,
-      schedules: schedules.items,
-      hasSmsGateway,
-    })
+  async costs(before, after, session) {
+    const known = await loadRecipients(session, before.customer_id)
+    const planned = plannedSchedules(after, known.contacts)
+    const steps = withSchedules(
+      after.steps,
+      planned.map(({ id }) => id),
+    )
+    return policyCosts(before, { ...after, steps }, { ...known, schedules: [...known.schedules, ...planned] })
   },
   Summary({ item: { steps, repeat, repeat_until_acknowledged, notice } }) {
     const people = new Set(steps.flatMap(({ contact_ids }) => contact_ids)).size
@@ -66,7 +63,7 @@ function Fields({ customerId = '' }: FieldsProps) {
     <>
       <Ask
         title="Who is alerted, and when?"
-        about="The steps stop as soon as somebody acknowledges the incident."
+        about="For every monitor that uses this policy. The steps stop as soon as somebody acknowledges."
       >
         <LadderFields customerId={customerId} />
         <Folded title="Reminders and warnings">

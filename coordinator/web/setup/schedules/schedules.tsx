@@ -3,9 +3,11 @@ import { currentStartDate } from '../../../core/on-call/shifts.ts'
 import { isTimeZone } from '../../../core/time/local-time.ts'
 import type { Contact, Schedule } from '../../api/resources.ts'
 import { scheduleCosts } from '../../costs/alerting.ts'
+import { loadRecipients } from '../../costs/recipients.ts'
 import { Choices, Field, Switch } from '../../forms/fields.tsx'
 import { useForm } from '../../forms/form.tsx'
 import { Ask, Folded } from '../../forms/layout.tsx'
+import type { Values } from '../../forms/values.ts'
 import { withQuery } from '../../links.ts'
 import { Empty, Loaded } from '../../parts/panel.tsx'
 import { optionsFrom, Select } from '../../parts/select.tsx'
@@ -31,7 +33,13 @@ export const schedules: Collection<Schedule> = {
     handover_time: '09:00',
   }),
   Fields,
-  costs: scheduleCosts,
+  costs: async (before, after, session) =>
+    scheduleCosts(before, after, await loadRecipients(session, before.customer_id)),
+  // With one person there is no handover to wait for.
+  prepare: async (body, values) =>
+    isOfOne(values) && !('customer_id' in body) && Object.keys(body).length > 0
+      ? { ...body, at_once: true }
+      : body,
   Lead: UnusedNotice,
   Summary: ({ item: { on_call, next, hours } }) => (
     <>
@@ -73,6 +81,8 @@ function useSuggestedStart(isNew: boolean): void {
     set('start_date', date)
   }, [date])
 }
+
+const isOfOne = ({ contact_ids = [] }: Values): boolean => (contact_ids as string[]).length <= 1
 
 const parts = optionsFrom({
   all: 'All day',
@@ -136,12 +146,12 @@ function Fields({ customerId, isNew }: FieldsProps) {
             <Choices name="hours.days" label="Days" options={optionsFrom(dayNames)} />
           </>
         )}
-        {((values.contact_ids ?? []) as string[]).length > 1 ? (
+        {!isOfOne(values) ? (
           turns
         ) : (
           <Folded title={`Time zone (${values.time_zone ?? 'none'}) and turns`}>{turns}</Folded>
         )}
-        {!isNew && (
+        {!isNew && !isOfOne(values) && (
           <Switch
             name="at_once"
             label="Apply changes at once"

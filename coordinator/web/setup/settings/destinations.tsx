@@ -27,14 +27,14 @@ export const destinations: FieldSection = {
   },
   Details,
   Fields: () => <DestinationList name="operator_destinations" />,
-  costs: (before, after, { hasSmsGateway }) =>
-    before.operator_phone !== null && hasSmsGateway
+  costs: (before, after, { unusableChannels }) =>
+    before.operator_phone !== null && !unusableChannels.includes('sms')
       ? []
       : destinationCosts(
           'Alerts about Mailscout',
           before.operator_destinations,
           after.operator_destinations ?? [],
-          hasSmsGateway,
+          unusableChannels,
         ),
 }
 

@@ -120,7 +120,7 @@ function SectionsForm({ sections, settings, ...rest }: SectionsProps) {
   const session = useSession()
   const members = sections.flatMap(({ member, alsoEdits = [] }) => [member, ...alsoEdits])
   const wanted = sections.find(({ path }) => path === session.route.id)
-  const isNew = wanted !== undefined && Object.keys(settings[wanted.member] ?? {}).length === 0
+  const isNew = wanted !== undefined && wanted.value(settings) === ''
   return (
     <Form
       request="PATCH /settings"

@@ -9,8 +9,8 @@ import { BackLink, LoadingPage } from '../../parts/loading-page.tsx'
 import { Badge, Mark } from '../../parts/mark.tsx'
 import { Tabs, useTab } from '../../parts/tabs.tsx'
 import { useLoad, useNow } from '../../state/hooks.ts'
-import { useMonitorsOfDomain } from '../../state/monitors.ts'
-import { type Group, servesSeveral, standingOf } from '../../state/select.ts'
+import { pageRows, useMonitorsOfDomain } from '../../state/monitors.ts'
+import { type Group, servesSeveral, showsCustomers, standingOf } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
 import { authenticationMark, authentications, otherProblems } from '../../text/domains.ts'
 import { standingMark } from '../../text/verdicts.ts'
@@ -73,9 +73,21 @@ function Title({ of, monitors }: { of: Group; monitors: readonly Monitor[] }) {
     <div class="title">
       <h1>{inUnicode(of.group)}</h1>
       <Badge mark={standingMark(standingOf(monitors, useNow()))} />
-      {servesSeveral(session) && owner !== null && (
+      {showsCustomers(session) && owner !== null && (
         <p>
           <a href={customerHref(of.customer_id)}>{owner}</a>
+        </p>
+      )}
+      {session.mayAct && monitors.length > 0 && monitors.length < pageRows && (
+        <p>
+          <a
+            href={withQuery('#/maintenance-windows/new', {
+              customer: of.customer_id,
+              monitor: monitors.map(({ id }) => id).join(),
+            })}
+          >
+            Pause alerts for maintenance
+          </a>
         </p>
       )}
     </div>

@@ -68,7 +68,9 @@ export function Recipients({ policyId, onArrived }: { policyId: string; onArrive
         api.get(apiUrl('/schedules/:id', { id })),
       ),
     )
-    const ids = [...new Set(policy.steps.flatMap((step) => step.contact_ids))]
+    const ids = [
+      ...new Set([...policy.steps.flatMap((step) => step.contact_ids), ...schedules.flatMap(personOf)]),
+    ]
     const [contacts, tests] = await Promise.all([
       Promise.all(ids.map((id) => api.get(apiUrl('/contacts/:id', { id })))),
       api.list(apiUrl('/sms-tests', { customer_id: policy.customer_id }), testsRead),
@@ -87,6 +89,10 @@ export function Recipients({ policyId, onArrived }: { policyId: string; onArrive
   )
 }
 
+/** Whom a schedule alerts: its only contact, or else whoever is on call now. */
+const personOf = ({ contact_ids, on_call }: Schedule): string[] =>
+  on_call ? [on_call.contact_id] : contact_ids.length === 1 ? contact_ids : []
+
 function Steps({
   escalation: { policy, schedules, contacts, tests },
   ...handlers
@@ -95,31 +101,40 @@ function Steps({
   onChange: () => void
   onArrived: (() => void) | undefined
 }) {
+  const methodsOf = (id: string) => {
+    const contact = contacts.get(id)
+    return contact && <Methods key={id} contact={contact} tests={tests} {...handlers} />
+  }
   return (
     <div class="ladder">
+      <p class="quiet">Policy: {policy.name}</p>
       {policy.notice && <p class="tone-warn strong">{asSentence(policy.notice)}</p>}
       <ol>
         {policy.steps.map((step, index) => (
           <Rung key={index} look={looks.planned} title={stepTitle(index, step.after_s)}>
             {schedules
               .filter(({ id }) => step.schedule_ids?.includes(id))
-              .map(({ id, name, on_call, hours }) => (
-                <p key={id}>
-                  <a href={`#/schedules/${id}`}>{name}</a>
-                  {hours && ` (${hoursText(hours)})`}: {on_call?.contact_name ?? 'nobody'} is on call now
-                </p>
-              ))}
-            {step.contact_ids
-              .flatMap((id) => contacts.get(id) ?? [])
-              .map((contact) => (
-                <div key={contact.id} class="paged-contact">
-                  <a href={`#/contacts/${contact.id}`}>{contact.name}</a>
-                  <Methods contact={contact} tests={tests} {...handlers} />
+              .map((schedule) => (
+                <div key={schedule.id} class="paged-contact">
+                  <a href={`#/schedules/${schedule.id}`}>{schedule.name}</a>{' '}
+                  <span class="quiet">{dutyText(schedule)}</span>
+                  {personOf(schedule).map(methodsOf)}
                 </div>
               ))}
+            {step.contact_ids.map((id) => (
+              <div key={id} class="paged-contact">
+                <a href={`#/contacts/${id}`}>{contacts.get(id)?.name}</a>
+                {methodsOf(id)}
+              </div>
+            ))}
           </Rung>
         ))}
       </ol>
     </div>
   )
+}
+
+function dutyText({ hours, time_zone, on_call }: Schedule): string {
+  const now = on_call ? `${on_call.contact_name} is on call now` : hours ? 'not now' : 'nobody is on call now'
+  return hours ? `${hoursText(hours)}, ${time_zone} · ${now}` : now
 }
