@@ -176,6 +176,8 @@ export const channelSteps: Steps = {
     await ann.choose('Channel', 'E-mail')
     await ann.fill({ 'E-mail address': 'tickets@helpdesk.example' })
     await ann.press('Save')
+    await ann.see('None: E-mail is not set up in Settings')
+    await ann.press('Save anyway')
     await ann.see('This destination gets nothing until')
     await ann.press('Escalation policies', 'Add escalation policy')
     await ann.choose('Customer', 'Helpdesk')

@@ -11,7 +11,9 @@ async function checkNow({ ann, site }: World, outcome: string | RegExp): Promise
 
 export const domainSteps: Steps = {
   async 'a blocklist is switched on, but not an allow list'({ ann }) {
-    await ann.press('General', 'Edit Blocklists')
+    await ann.press('General', 'Edit Domain checks')
+    await ann.open('Other lists')
+    await ann.press('Add blocklist')
     await ann.fill({ Zone: 'list.dnswl.org' })
     await ann.press('Save')
     await ann.isRefused('Zone is an allow list')
@@ -21,7 +23,7 @@ export const domainSteps: Steps = {
     await ann.page.getByLabel('Mailspike', { exact: true }).check()
     await ann.page.getByLabel('SpamCop').uncheck()
     await ann.press('Save')
-    await ann.see(/^bl\.example, bl\.mailspike\.net$/)
+    await ann.see(/Blocklists: bl\.example, bl\.mailspike\.net\s/)
   },
 
   async 'a second SPF record escalates until it is acknowledged, and clears when it is removed'(world) {
@@ -31,7 +33,8 @@ export const domainSteps: Steps = {
       Object.assign(zone, { 'acme.example': { MX: [mx], TXT }, [mx]: { A: ['127.0.0.1'] } })
     const spf = 'v=spf1 mx -all'
     await ann.press('Escalation policies', 'Night shift')
-    await ann.choose('Escalate severe warnings', 'Yes')
+    await ann.open('Reminders and warnings')
+    await ann.field('Escalate severe warnings').check()
     await ann.press('Save')
     await ann.see('1 contact in 2 steps')
 
