@@ -27,7 +27,7 @@ export const faults = {
   },
   cutOff: {
     subject: demoDomains.cutOff,
-    breaks: 'Cut off one region',
+    breaks: 'Cut off one location',
     repairs: 'Reconnect the region',
     effect: `Only ${regionNames[cutOffRegion]} fails. The dashboard shows that, and nobody is woken for it.`,
   },

@@ -149,7 +149,7 @@ describe.skipIf(chromiumPath === undefined)('the demo', () => {
     await page.getByText('Nobody has acknowledged yet.').waitFor()
     const drillUrl = page.url()
     await page.goBack()
-    for (const name of ['Kill the spam filter', 'Stop the server', 'Cut off one region']) await press(name)
+    for (const name of ['Kill the spam filter', 'Stop the server', 'Cut off one location']) await press(name)
     await message(/Night shift.*DOWN Demo customer mail.*connection refused/s).waitFor()
     // Who is woken next is one click from the overview, and follows the escalation live.
     await page.locator('.incident', { hasText: 'Demo customer mail' }).getByText('Who is next?').click()
