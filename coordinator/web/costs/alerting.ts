@@ -94,7 +94,8 @@ function silentHours(steps: readonly PolicyStep[], known: Recipients): number {
 }
 
 export function policyCosts(before: EscalationPolicy, after: EscalationPolicy, known: Recipients): Cost[] {
-  const [silentBefore, silentAfter] = [silentHours(before.steps, known), silentHours(after.steps, known)]
+  const silentBefore = silentHours(before.steps, known)
+  const silentAfter = silentHours(after.steps, known)
   const silence = (hours: number) =>
     hours === 0 ? 'none' : hours === weekMinutes / 60 ? 'all the time' : `${hours} hours a week`
   const stopsRepeating = before.repeat_until_acknowledged && !after.repeat_until_acknowledged
@@ -110,13 +111,15 @@ export function policyCosts(before: EscalationPolicy, after: EscalationPolicy, k
 }
 
 function delayCosts(before: readonly PolicyStep[], after: readonly PolicyStep[], known: Recipients): Cost[] {
-  const [was, will] = [delaysOf(before), delaysOf(after)]
+  const was = delaysOf(before)
+  const will = delaysOf(after)
   const later = (what: string, beforeS = 0, afterS = 0): Cost[] =>
     afterS > beforeS ? [{ what, before: delayText(beforeS), after: delayText(afterS) }] : []
   const isStillOnCall = (id: string) =>
     known.schedules.some((one) => will.has(one.id) && one.contact_ids.includes(id))
   const ofEach = [...known.contacts, ...known.schedules].flatMap(({ id, name }) => {
-    const [what, beforeS] = [`${name} is alerted`, was.get(id)]
+    const what = `${name} is alerted`
+    const beforeS = was.get(id)
     if (beforeS === undefined) return []
     // Somebody who is merely replaced by somebody else is no loss.
     const isDropped = !will.has(id) && !isStillOnCall(id) && after.length < before.length

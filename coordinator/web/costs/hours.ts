@@ -14,7 +14,8 @@ function minuteOf(time: string): number {
 /** Without hours, the whole week. */
 export function minutesOnCall(hours: Hours | null | undefined): Set<number> {
   if (!hours) return new Set(Array(weekMinutes).keys())
-  const [from, to] = [minuteOf(hours.from ?? ''), minuteOf(hours.to ?? '')]
+  const from = minuteOf(hours.from ?? '')
+  const to = minuteOf(hours.to ?? '')
   const length = to > from ? to - from : to - from + dayMinutes
   return new Set(
     (hours.days ?? []).flatMap((day) =>

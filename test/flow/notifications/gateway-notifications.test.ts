@@ -80,7 +80,7 @@ describe('a gateway that queues an alert but cannot send it', () => {
     expect(next.sent).toEqual(Array(5).fill('(repeat) DOWN'))
     expect(await notification()).toMatchObject({
       state: 'pending',
-      last_error: 'kannel: queued there by an earlier attempt, but not sent; next: next refuses',
+      last_error: 'kannel: queued there by an earlier attempt, but not sent; next refuses',
     })
     next.way = 'takes'
     await send(kannel, next)
@@ -103,7 +103,7 @@ describe('a gateway that queues an alert but cannot send it', () => {
   test('as the only gateway, leaves the alert pending with the reason, and the recovery notification still follows', async () => {
     const kannel = gateway('kannel', 'queues')
     await send(kannel)
-    expect(await notification()).toMatchObject({ state: 'pending', last_error: 'kannel: kannel queues' })
+    expect(await notification()).toMatchObject({ state: 'pending', last_error: 'kannel queues' })
     await monitor.passTime(60)
     await send(kannel)
     expect(kannel.sent).toHaveLength(1)
@@ -156,7 +156,7 @@ describe('a console at the end of the list', () => {
     expect(printed).toHaveLength(1)
     expect(await notification()).toMatchObject({
       state: 'pending',
-      last_error: expect.stringMatching(/^real: real refuses; console: .*cannot reach a phone/),
+      last_error: expect.stringMatching(/^real refuses; console: .*cannot reach a phone/),
     })
     real.way = 'takes'
     await send(real, console)

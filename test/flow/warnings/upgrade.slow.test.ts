@@ -58,7 +58,7 @@ test('what 0.5 has sent is not sent again, and its end goes to the same destinat
     'operator: MAILSCOUT FAULT OVER Read replica',
     'operator: MAILSCOUT FAULT OVER Reference server scout@reference.example',
     'operator: MAILSCOUT FAULT OVER Relay of ap-1',
-    'operator: MAILSCOUT FAULT OVER DMARC mailbox',
+    'operator: MAILSCOUT FAULT OVER Mailbox for DMARC reports',
   ])
   expect(await openKinds(story)).toEqual(['never_passed'])
 })

@@ -30,8 +30,11 @@ export function MonitorSettings({ monitor }: { monitor: Monitor }) {
   const { id, name, kind } = monitor
   const onSaved = (changed: Monitor) => {
     dispatch({ type: 'monitors_loaded', monitors: [changed] })
+    const tab = route.params.show === 'speed' ? 'alerts' : undefined
     location.assign(
-      `${monitorHref(id)}${changed.decision === 'pending' ? withQuery('/install', route.params) : route.params.show === 'speed' ? '?tab=alerts' : ''}`,
+      changed.decision === 'pending'
+        ? withQuery(`${monitorHref(id)}/install`, route.params)
+        : withQuery(monitorHref(id), { tab }),
     )
   }
   const costs = async (body: Values) => {

@@ -14,7 +14,7 @@ import { useDebounced, useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 import { seconds } from '../../text/time.ts'
 
-/** `query` is null if nothing is to be previewed. The answer to an earlier query stays until the next is in. */
+/** `query` is null if nothing is to be previewed. An answer stays until the next one is in. */
 export function usePreview(query: Values | null) {
   const { api } = useSession()
   const schema = useForm().forms.requests['GET /monitors/preview'] ?? {}

@@ -70,12 +70,12 @@ function Fields({ customerId = '' }: FieldsProps) {
           <Field
             name="remind_after_s"
             placeholder="No reminder"
-            hint="For example 1 h: if the incident is still open then, everyone who was alerted is told once more"
+            hint="With 1 h, everyone who was alerted is reminded if the incident is still open then"
           />
           <WarningChannels />
           <Switch
             name="escalate_warnings"
-            hint="A problem that makes providers reject your mail, such as a blocklist entry, takes all the steps"
+            hint="A problem that gets your mail rejected, such as a blocklist entry, takes all the steps"
           />
         </Folded>
       </Ask>
@@ -104,7 +104,7 @@ function WarningChannels() {
   return (
     <Select
       label="Send warnings to step 1 by"
-      hint="An expiring certificate is a warning, and lost mail is a severe one. Push, chat and e-mail are free"
+      hint="An expiring certificate is a warning, and lost mail a severe one. Push and e-mail are free"
       options={warningChannels}
       value={isBySms ? 'severe_by_sms' : String(values.warnings)}
       onChange={choose}

@@ -158,7 +158,7 @@ function Fields({ customerId, isNew }: FieldsProps) {
             hint={
               values.at_once
                 ? 'The first person takes over now, unless you change only times'
-                : 'Otherwise they wait for the next handover. If you remove the person on call, the next one takes over now'
+                : 'Otherwise they wait for the next handover, unless you remove the person on call'
             }
           />
         )}

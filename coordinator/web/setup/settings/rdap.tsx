@@ -16,7 +16,7 @@ export const rdap: FieldSection = {
       <Switch
         name="rdap_enabled"
         label="Check domain expiry"
-        hint="Registries and registrars see each domain’s name and this server’s address. Switching it off closes its warnings"
+        hint="Registries see each domain and this server’s address. Switching it off closes its warnings"
       />
       <Folded title="Use another list of registries">
         {locked.rdap_bootstrap_url ? (

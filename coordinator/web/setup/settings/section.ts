@@ -1,4 +1,4 @@
-/** One subject of the settings. It has a page of its own, or shares one with those that the same task needs. */
+/** One subject of the settings. It has a page of its own, or shares one with related subjects. */
 import type { ComponentChildren, ComponentType } from 'preact'
 import type { Settings } from '../../api/resources.ts'
 import type { Cost } from '../../costs/cost.ts'

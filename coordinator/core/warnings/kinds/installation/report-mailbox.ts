@@ -32,6 +32,6 @@ export const reportMailboxFailing = fault<InstallationEvidence>({
   advice: 'Check its login in the settings, its quota, and that it receives mail.',
   find(evidence) {
     const problem = problemOf(evidence)
-    return problem === null ? [] : [{ name: 'DMARC mailbox', ...problem }]
+    return problem === null ? [] : [{ name: 'Mailbox for DMARC reports', ...problem }]
   },
 })
