@@ -5,7 +5,8 @@
 
 const remedies = {
   allow_destination: {
-    operator: 'it can be allowed under Settings > Private networks, or with MAILSCOUT_ALLOW_TARGETS',
+    operator:
+      'it can be allowed under Settings > Private networks for alerts, or with MAILSCOUT_ALLOW_TARGETS',
     customer: 'ask your provider to allow it',
   },
   allow_target: {

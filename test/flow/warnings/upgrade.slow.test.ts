@@ -54,11 +54,11 @@ test('what 0.5 has sent is not sent again, and its end goes to the same destinat
     'operator: MAILSCOUT FAULT OVER Daily backup',
     'operator: MAILSCOUT FAULT OVER Disk space',
     'operator: MAILSCOUT FAULT OVER Inbox of us-1',
+    'operator: MAILSCOUT FAULT OVER Mailbox for DMARC reports',
     'operator: MAILSCOUT FAULT OVER Probe eu-1',
     'operator: MAILSCOUT FAULT OVER Read replica',
     'operator: MAILSCOUT FAULT OVER Reference server scout@reference.example',
     'operator: MAILSCOUT FAULT OVER Relay of ap-1',
-    'operator: MAILSCOUT FAULT OVER Mailbox for DMARC reports',
   ])
   expect(await openKinds(story)).toEqual(['never_passed'])
 })
