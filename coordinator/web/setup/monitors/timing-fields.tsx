@@ -17,11 +17,13 @@ export function TimingFields({ kind, hasBudget }: { kind: Kind; hasBudget: boole
   return (
     <>
       <Field name="period_s" hint="Between two tests from one location, such as 5 min" />
-      <Field name="timeout_s" hint="A test that takes longer has failed" />
+      <Field name="timeout_s" hint="A test that takes longer has failed. A shorter one alerts sooner" />
       <Field name="retest_wait_s" hint="From a failed test to the next one" />
       <Field name="hard_confirm_s" hint="A 550 or a failed login must last this long" />
       <Field name="slow_s" hint="A test that takes longer shows as slow, without an alert" />
-      {!hasBudget && <Field name="open_period_s" hint="Decides how soon you hear of the recovery" />}
+      {!hasBudget && (
+        <Field name="open_period_s" hint="Decides how soon you hear of the recovery. At most the interval" />
+      )}
       {values.vantages !== 1 && <Field name="mode" hint={modeHints[values.mode as Monitor['mode']]} />}
       {!hasBudget && !isService(kind) && (
         <Switch

@@ -25,7 +25,9 @@ export const schedules: Collection<Schedule> = {
   path: 'schedules',
   title: 'Schedules',
   one: 'schedule',
-  about: 'Who is on call when. A step of an escalation policy can alert whoever that is.',
+  about:
+    'Who is on call when. A step of an escalation policy can alert whoever that is. To hand only the ' +
+    'nights to somebody else, use the switch in the first step of the policy.',
   owned: 'always',
   blank: () => ({
     time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone,
