@@ -1,9 +1,9 @@
 /**
- * Every setting of a monitor, declared once. The API's schemas, the dashboard's form, the configuration file
- * and the database column lists are all derived from this file.
+ * Every setting of a monitor, declared once. The API's schemas, the configuration file and the database
+ * column lists are all derived from this file.
  *
- * A new setting also needs a column, with a default for existing monitors. If probes need it, add it to
- * `PlanRules` in common/wire/assignment.ts.
+ * A new setting also needs a column, with a default for existing monitors, and a field in
+ * web/setup/monitors. If probes need it, add it to `PlanRules` in common/wire/assignment.ts.
  */
 
 import { type Static, Type } from 'typebox'

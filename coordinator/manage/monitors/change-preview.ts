@@ -1,7 +1,7 @@
 /** What a change of saved monitors would do to their alerts. Nothing is written. */
 import type { Static } from 'typebox'
 import { timingAfterEdit } from '../../contract/monitors/monitor-timing.ts'
-import type { ChangePreview, ChangeToPreview } from '../../contract/monitors/monitors.ts'
+import type { ChangePreview, ChangeToPreview } from '../../contract/monitors/previews.ts'
 import { mailboxUseOf } from '../../core/quotas/monitor-quota.ts'
 import { volumeOf } from '../../core/quotas/volume.ts'
 import { type Installation, reachesAnybody } from '../../core/time-to-alert/time-to-alert.ts'

@@ -29,6 +29,7 @@ import type * as discoveries from '../../contract/monitors/discoveries.ts'
 import type * as systems from '../../contract/monitors/mail-systems.ts'
 import type * as windows from '../../contract/monitors/maintenance-windows.ts'
 import type * as monitors from '../../contract/monitors/monitors.ts'
+import type * as previews from '../../contract/monitors/previews.ts'
 import type * as responder from '../../contract/monitors/responder.ts'
 import type * as serverWindows from '../../contract/monitors/server-windows.ts'
 import type * as summary from '../../contract/monitors/summary.ts'
@@ -76,9 +77,9 @@ export type MonitorRoute = Monitor['routes'][number]
 export type MonitorCertificate = Monitor['certificates'][number]
 export type Lack = Monitor['detection_bound_lacks'][number]
 export type Counts = Omit<Static<typeof monitors.Counts>, 'decisions'>
-export type MonitorPreview = Static<typeof monitors.Preview>
-export type MonitorChangeToPreview = Static<typeof monitors.ChangeToPreview>
-export type PreviewedChange = Static<typeof monitors.ChangePreview>['data'][number]
+export type MonitorPreview = Static<typeof previews.Preview>
+export type MonitorChangeToPreview = Static<typeof previews.ChangeToPreview>
+export type PreviewedChange = Static<typeof previews.ChangePreview>['data'][number]
 export type MailSystem = Static<typeof systems.MailSystem>
 export type MaintenanceWindow = Static<typeof windows.MaintenanceWindow>
 export type ServerWindow = serverWindows.ServerWindow

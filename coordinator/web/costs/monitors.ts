@@ -7,15 +7,18 @@ import type { Cost } from './cost.ts'
 
 const monitorsPerRequest = 500
 
+/** Splits monitors into as many as a preset, or its preview, takes at once. */
+export const inBatches = <T>(monitors: readonly T[]): T[][] => [
+  ...Map.groupBy(monitors, (_, index) => Math.floor(index / monitorsPerRequest)).values(),
+]
+
 export async function previewChange(
   api: Api,
   { monitor_ids, ...change }: MonitorChangeToPreview,
 ): Promise<PreviewedChange[]> {
   const previews = []
-  for (let from = 0; from < monitor_ids.length; from += monitorsPerRequest) {
-    const batch = monitor_ids.slice(from, from + monitorsPerRequest)
+  for (const batch of inBatches(monitor_ids))
     previews.push(...(await api.send('POST', '/monitors/preview', { ...change, monitor_ids: batch })).data)
-  }
   return previews
 }
 

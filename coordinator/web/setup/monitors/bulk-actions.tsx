@@ -9,6 +9,7 @@ import { several } from '../../../core/text/numbers.ts'
 import type { Monitor } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
 import { browser } from '../../browser.ts'
+import { inBatches } from '../../costs/monitors.ts'
 import { Dialog } from '../../parts/dialog.tsx'
 import { Loaded } from '../../parts/panel.tsx'
 import { Select } from '../../parts/select.tsx'
@@ -170,13 +171,11 @@ function Policy({ monitors, close }: DialogProps) {
   )
 }
 
-const presetBatch = 500
-
 function Presets({ monitors, close }: DialogProps) {
   const { api } = useSession()
   const [preset, setPreset] = useState<Preset>('quick')
   const tasks = () =>
-    [...Map.groupBy(monitors, (_, index) => Math.floor(index / presetBatch)).values()].map((batch) => ({
+    inBatches(monitors).map((batch) => ({
       name: several(batch.length, 'monitor'),
       run: () =>
         api.send('POST', '/monitors/preset', {

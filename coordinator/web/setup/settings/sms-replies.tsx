@@ -5,7 +5,6 @@ import { ActionError, Panel } from '../../parts/panel.tsx'
 import { Toggle } from '../../parts/toggle.tsx'
 import { useAction } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
-import { Locked } from './locked.tsx'
 import { ReplyUrls } from './reply-urls.tsx'
 
 export function SmsReplies({ settings }: { settings: Settings }) {
@@ -15,7 +14,6 @@ export function SmsReplies({ settings }: { settings: Settings }) {
   const [saving, save] = useAction(async () =>
     setOn((await api.send('PATCH', '/settings', { sms_answers: wanted.current })).sms_answers),
   )
-  const variable = (settings.locked as Record<string, string | null>).sms_answers ?? null
   return (
     <Panel title="SMS replies">
       <div class="stack">
@@ -23,7 +21,7 @@ export function SmsReplies({ settings }: { settings: Settings }) {
           A reply with the alert’s code acknowledges it. So does “ack” or “ok”, if it is the only open alert
           to that number.
         </p>
-        <fieldset disabled={!mayAct || variable !== null}>
+        <fieldset disabled={!mayAct}>
           <Toggle
             label="Answer replies"
             isOn={isOn}
@@ -37,7 +35,6 @@ export function SmsReplies({ settings }: { settings: Settings }) {
             </p>
           </Toggle>
         </fieldset>
-        {variable !== null && <Locked variable={variable} />}
         <p class={saving.state === 'done' ? 'tone-good strong' : 'hidden'} role="status">
           {saving.state === 'done' && 'Saved.'}
         </p>
