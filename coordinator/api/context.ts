@@ -3,8 +3,8 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox'
 import type { FastifyBaseLogger, FastifyInstance, FastifyRequest, RawServerDefault } from 'fastify'
-import type { DailyBackup } from '../backup/daily.ts'
 import type { ProbeHost } from '../built-in/host.ts'
+import type { BackupMaker } from '../core/operations/daily-backups.ts'
 import type { HeavyWork, TaskContext } from '../flow/heavy-work.ts'
 import type { ReadInstallation, SetupFacts } from '../flow/monitors/installation.ts'
 import { customerOf } from '../manage/actor.ts'
@@ -24,7 +24,7 @@ import type { Site } from './status/site.ts'
 /** The setup in the coordinator's main process, which can also control the built-in probe and backups. */
 export type Setup = SetupFacts & {
   builtIn?: { readonly host: ProbeHost; review(): Promise<void> }
-  backupMaker?: DailyBackup
+  backupMaker?: BackupMaker
 }
 
 /** The part of the context that is available in a worker process. */

@@ -24,10 +24,11 @@ import {
   extraName,
   isExtraDue,
   leftovers,
+  type OpenBackup,
   outdated,
 } from '../core/operations/daily-backups.ts'
 import type { BackupSettings } from '../settings/backup.ts'
-import { listFiles, type OpenBackup, openBackup } from './folder.ts'
+import { listFiles, openBackup } from './folder.ts'
 
 type Options = { runtime: Runtime; logger: Logger; environment: NodeJS.ProcessEnv; dataDir?: string }
 

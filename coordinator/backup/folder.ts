@@ -1,13 +1,12 @@
 /** Reads the folder of backups. */
+
 import { constants, type FileHandle, open, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { type BackupFile, isBackupName } from '../core/operations/daily-backups.ts'
+import { type BackupFile, isBackupName, type OpenBackup } from '../core/operations/daily-backups.ts'
 import { passphraseMark } from './encryption.ts'
 
 /** Runs file calls within the limits for a folder that may hang. */
 export type InFolder = <T>(work: (folder: string) => Promise<T>) => Promise<T>
-
-export type OpenBackup = BackupFile & { chunks: AsyncIterable<Buffer>; close(): void }
 
 const chunkBytes = 256 * 1024
 

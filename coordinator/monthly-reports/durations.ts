@@ -2,8 +2,8 @@
 
 import type { Sources } from '../core/history/history.ts'
 import { figuresOf, type Sample, sumOf } from '../core/history/percentiles.ts'
-import { type Days, dateAt, datesOf } from '../core/monthly-reports/period.ts'
-import { middleOf } from '../core/monthly-reports/sources.ts'
+import { middleOf } from '../core/history/sources.ts'
+import { type Days, dateAt, datesOf } from '../core/time/days.ts'
 import { samplesOf, type Tested } from '../store/history/histograms.ts'
 
 export function timesOf(samples: readonly Sample[]) {

@@ -1,7 +1,7 @@
 /** The operator's table of customers: uptime and usage, each in the customer's own time zone. */
 import type { CustomerUsage } from '../contract/history/monthly-reports.ts'
-import { countDays, type Days, monthOf, pastOf } from '../core/monthly-reports/period.ts'
 import { mergedOutages, uptimeOfAll } from '../core/monthly-reports/uptime.ts'
+import { countDays, type Days, monthOf, pastOf } from '../core/time/days.ts'
 import { isCutOff } from '../store/history/past.ts'
 import { type MonthlyReportCustomer, monitorsDuring } from '../store/monthly-reports/customers.ts'
 import { readMails } from '../store/monthly-reports/mails.ts'

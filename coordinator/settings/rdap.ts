@@ -1,4 +1,4 @@
-import { usableUrl } from '../core/registrations/rdap.ts'
+import { usableUrl } from '../core/settings/rdap-url.ts'
 
 export function readBootstrapUrl(text: string): string {
   const url = usableUrl(text)

@@ -2,7 +2,7 @@
  * `report`: one customer's report on 1,000 monitors from a real coordinator, from the request to the complete
  * page. Each monitor is tested from three locations, and the customer's time zone is offset from UTC.
  */
-import { addMonths, monthAt } from '../../coordinator/core/monthly-reports/period.ts'
+import { addMonths, monthAt } from '../../coordinator/core/time/days.ts'
 import { addLargeInstallation } from '../support/samples/large-installation.ts'
 import { addMadeUpYear } from '../support/samples/made-up-year.ts'
 import { startCoordinator } from './coordinator.ts'

@@ -7,8 +7,8 @@ import type { Taken } from '../../flow/aggregate-reports/take.ts'
 import { requireCustomer } from '../../manage/access/known-customer.ts'
 import { audit } from '../../manage/actor.ts'
 import { change } from '../change.ts'
-import { fileRoute } from '../config/file-route.ts'
 import { type ApiServer, type RouteContext, whoseList } from '../context.ts'
+import { fileRoute } from '../file-route.ts'
 
 const { packedBytes } = aggregateLimits
 const tooLarge = `The file is larger than ${inMebibytes(packedBytes)}: compress it, or upload it in parts`

@@ -9,8 +9,8 @@ import {
   removeContact,
   type SavedContact,
 } from '../../manage/alerting/contacts.ts'
-import { shownMethods } from '../../manage/config/compare.ts'
 import type { TypedDestination } from '../../manage/notifications/destinations.ts'
+import { shownMethods } from '../../manage/notifications/destinations.ts'
 import { checkHostNames } from '../../manage/notifications/refused-urls.ts'
 import { findContact, listContacts } from '../../store/alerting/contacts.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'

@@ -14,10 +14,10 @@ import { tryLockConfig } from '../../store/config/snapshot.ts'
 import { dryRun } from '../../store/db/dry-run.ts'
 import { change } from '../change.ts'
 import { type ApiServer, type RouteContext, read } from '../context.ts'
+import { fileRoute } from '../file-route.ts'
 import { forwardNotes } from '../monitors/no-forward-mailbox.ts'
 import { readGatewayNotes, usesSms } from '../notifications/gateway-notes.ts'
 import { validatorCompiler } from '../validation.ts'
-import { fileRoute } from './file-route.ts'
 import { readConfig } from './read-config.ts'
 
 export const showChange = ({ action, list, name, customer, differences }: Change) => ({

@@ -21,7 +21,7 @@ import { withApiNames } from '../../core/config/references.ts'
 import type { FieldError } from '../../core/text/field-errors.ts'
 import { refuseIfMany } from '../../manage/config/many-errors.ts'
 import { fieldError } from '../../manage/errors.ts'
-import { partChecker } from './file-route.ts'
+import { partChecker } from '../file-route.ts'
 
 const checkers = Object.fromEntries(
   Object.entries(entrySchemas).map(([list, schema]) => [list, partChecker<Fields>(schema)]),

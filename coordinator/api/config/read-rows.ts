@@ -24,7 +24,7 @@ import type { Table } from '../../core/imports/table.ts'
 import { countries } from '../../core/sms/phone-numbers.ts'
 import { inUnicode } from '../../core/text/international-domains.ts'
 import type { ImportRow } from '../../store/config/imports.ts'
-import { type Checked, partChecker } from './file-route.ts'
+import { type Checked, partChecker } from '../file-route.ts'
 
 class RowError extends Error {}
 

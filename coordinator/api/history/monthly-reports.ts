@@ -10,15 +10,8 @@ import {
 } from '../../contract/history/monthly-reports.ts'
 import { CustomerId, field, listOf, query } from '../../contract/schemas.ts'
 import { monthlyReportLimits } from '../../core/monthly-reports/limits.ts'
-import {
-  addMonths,
-  countDays,
-  type Days,
-  dateAt,
-  daysOfMonth,
-  monthAt,
-} from '../../core/monthly-reports/period.ts'
 import { periodName } from '../../core/monthly-reports/text.ts'
+import { addMonths, countDays, type Days, dateAt, daysOfMonth, monthAt } from '../../core/time/days.ts'
 import type { TaskContext } from '../../flow/heavy-work.ts'
 import { fieldError, found } from '../../manage/errors.ts'
 import { buildMonthlyReport } from '../../monthly-reports/build.ts'

@@ -1,12 +1,12 @@
 /** The backups that `mailscout serve` makes. */
+
 import { Readable } from 'node:stream'
 import { type Static, Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
-import type { DailyBackup } from '../../backup/daily.ts'
 import { Backups, ByBackupName } from '../../contract/operations/backups.ts'
 import { field, Text } from '../../contract/schemas.ts'
-import { isExtra } from '../../core/operations/daily-backups.ts'
+import { type BackupMaker, isExtra } from '../../core/operations/daily-backups.ts'
 import { audit } from '../../manage/actor.ts'
 import { found } from '../../manage/errors.ts'
 import { requireRights } from '../access/auth.ts'
@@ -16,7 +16,7 @@ import type { ApiContext, ApiServer } from '../context.ts'
 const tags = ['backups']
 const config = { needs: 'operator' } as const
 
-async function show(maker: DailyBackup | undefined): Promise<Static<typeof Backups>> {
+async function show(maker: BackupMaker | undefined): Promise<Static<typeof Backups>> {
   // Read before the folder, so that a backup which has ended is always in the list.
   const is_running = maker?.isRunning ?? false
   const files = (await maker?.backups()) ?? []

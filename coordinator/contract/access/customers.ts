@@ -1,5 +1,4 @@
 import { Type } from 'typebox'
-import { monthlyReportLimits } from '../../core/monthly-reports/limits.ts'
 import { type Country as CountryCode, countries } from '../../core/sms/phone-numbers.ts'
 import { isTimeZone } from '../../core/time/local-time.ts'
 import { externalIdField, Labels, shownIdentifiers } from '../labels.ts'
@@ -37,6 +36,7 @@ export const TimeZone = Type.Refine(
   }),
   isTimeZone,
 )
+const reportRecipientsMax = 10
 const recipientsMeaning = 'Who gets the report by e-mail on the first day of each month'
 const settings = {
   name: field(Name, 'The name of the customer', 'Acme'),
@@ -47,7 +47,7 @@ const settings = {
     // Reject address literals, which would make the operator's mail server connect to an arbitrary IP
     // address.
     Type.Refine(mailbox('A recipient', 'it@acme.example'), (address) => !address.endsWith(']')),
-    { maxItems: monthlyReportLimits.recipients, uniqueItems: true, description: recipientsMeaning },
+    { maxItems: reportRecipientsMax, uniqueItems: true, description: recipientsMeaning },
   ),
   external_id: externalIdField('Its id in another system, such as billing. No two customers have the same'),
   labels: Labels,

@@ -2,16 +2,13 @@ import { type Static, Type } from 'typebox'
 import { skipCodes } from '../../core/aggregate-reports/report.ts'
 import { nameSchemas } from '../names.ts'
 import { at, field, Id, Int, oneOf, orNull, query, Text, Time, Truth } from '../schemas.ts'
-import { MailAccount } from '../settings/mail-account.ts'
+import { imapMailboxFields } from '../settings/imap-mailbox.ts'
 import { line, mailbox } from '../settings/setting-fields.ts'
 
-const { smtp: _, ...login } = MailAccount.properties
-
 export const ReportMailbox = query({
-  ...login,
+  ...imapMailboxFields,
   address: mailbox('The address that reports are sent to', 'reports@example.net'),
   user: Type.Optional(line('The user name. Default: the address', 'reports@example.net')),
-  folder: Type.Optional(line('The folder to read. Default: INBOX', 'INBOX')),
 })
 
 const Reading = Type.Object({

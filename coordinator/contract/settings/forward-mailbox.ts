@@ -1,7 +1,7 @@
 import { type Static, Type } from 'typebox'
-import { ReportMailbox } from '../aggregate-reports/mailbox.ts'
 import { nameSchemas } from '../names.ts'
 import { field, Int, orNull, query, Text, Truth } from '../schemas.ts'
+import { imapMailboxFields } from './imap-mailbox.ts'
 import { PlusAddressTest } from './plus-address.ts'
 import { line, mailbox } from './setting-fields.ts'
 
@@ -17,7 +17,7 @@ export const ForwardMailboxRestart = query({
 })
 
 export const ForwardMailbox = query({
-  ...ReportMailbox.properties,
+  ...imapMailboxFields,
   address: mailbox('Its address. Mail for `name+anything@` must arrive there too', 'forwards@example.net'),
   user: Type.Optional(line('The user name. Default: the address', 'forwards@example.net')),
   ...ForwardMailboxRestart.properties,

@@ -1,8 +1,8 @@
 /** Decides which arriving reports are stored for a domain. Anybody can send one, and send it again. */
 import { dayMs } from '../../../common/durations.ts'
+import { registrantOf } from '../domains/organization.ts'
 import { amount } from '../text/numbers.ts'
 import { aggregateLimits } from './limits.ts'
-import { registrantOf } from './organization.ts'
 import { type AggregateReport, dayOf, type Refusal, type Signed } from './report.ts'
 
 export type Copy = Pick<

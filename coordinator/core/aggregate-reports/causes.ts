@@ -1,7 +1,8 @@
 /** Why a sender's mail fails DMARC, or would fail it after forwarding. */
+
+import { isInOrganization, organizationOf } from '../domains/organization.ts'
 import type { Cause } from './advice.ts'
 import type { Flow } from './day.ts'
-import { isInOrganization, organizationOf } from './organization.ts'
 import { passes } from './report.ts'
 
 export type CountedCause = Cause & { fails_dmarc: boolean; messages: number }

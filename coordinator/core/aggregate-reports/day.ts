@@ -1,5 +1,5 @@
 /** Sums up one domain's reports for one day. Pages and warnings read only these sums. */
-import { isInOrganization, organizationOf } from './organization.ts'
+import { isInOrganization, organizationOf } from '../domains/organization.ts'
 import {
   type AggregateReport,
   type Authentication,

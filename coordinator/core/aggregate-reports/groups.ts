@@ -2,8 +2,9 @@
  * Tells a domain's own mail from forwarded and forged mail. No report says which is which, so this compares
  * each flow with the others of the period.
  */
+
+import { isInOrganization, organizationOf } from '../domains/organization.ts'
 import type { Day, Flow } from './day.ts'
-import { isInOrganization, organizationOf } from './organization.ts'
 import { passes, type SenderGroup, sumOf } from './report.ts'
 import { otherSenders } from './sender.ts'
 import { isService, onlySends, serviceAt } from './services.ts'

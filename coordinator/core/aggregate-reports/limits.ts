@@ -1,9 +1,11 @@
 /** The limits of DMARC and TLS reports: docs/guides/dmarc.md. */
+import { mailboxMessageBytesMax } from '../settings/mailbox.ts'
+
 const mebibyte = 2 ** 20
 
 export const aggregateLimits = {
   /** Of an upload or a message, as it arrives. */
-  packedBytes: 20 * mebibyte,
+  packedBytes: mailboxMessageBytesMax,
   /** Of everything that is unpacked from it. */
   unpackedBytes: 64 * mebibyte,
   files: 10_000,

@@ -4,7 +4,7 @@
  */
 
 import { teamId } from '../access/team.ts'
-import { withParents } from './organization.ts'
+import { withParents } from '../domains/organization.ts'
 
 /** Reports that are not assigned belong to the operator's team, which no customer can see. */
 export const unassigned = teamId

@@ -1,5 +1,5 @@
 /** The DNS records that send a domain's reports to the report mailbox, compared with what is published. */
-import { organizationOf } from './organization.ts'
+import { organizationOf } from '../domains/organization.ts'
 import type { recordPurposes } from './report.ts'
 
 export type ReportRecord = {

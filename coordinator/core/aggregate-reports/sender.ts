@@ -1,5 +1,5 @@
 /** Names the sender of a row. The name must not change when its authentication breaks. */
-import { isInOrganization, organizationOf, registrantOf } from './organization.ts'
+import { isInOrganization, organizationOf, registrantOf } from '../domains/organization.ts'
 import type { DmarcRow } from './report.ts'
 import { serviceAt } from './services.ts'
 

@@ -2,7 +2,7 @@
 
 import { minuteMs, secondMs } from '../../../common/durations.ts'
 import { isService } from '../../../common/monitor-types/kinds.ts'
-import { organizationOf } from '../aggregate-reports/organization.ts'
+import { organizationOf } from '../domains/organization.ts'
 import type { VoteView } from '../evaluation/evidence.ts'
 import { sawFailure } from '../evaluation/votes.ts'
 import { causeFactsOf, withoutDoubt } from '../incidents/cause.ts'

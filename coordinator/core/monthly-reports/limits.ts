@@ -8,5 +8,4 @@ export const monthlyReportLimits = {
   listed: 200,
   /** Those with DMARC and TLS reports. */
   domains: 10,
-  recipients: 10,
 }

@@ -1,6 +1,7 @@
 /** When a monthly report is queued, and its state after an attempt to send it. */
 import { dayMs, minuteMs } from '../../../common/durations.ts'
-import { addMonths, mailDueMs, monthAt } from './period.ts'
+import { addMonths, monthAt } from '../time/days.ts'
+import { instantOf } from '../time/local-time.ts'
 
 /** `unknown`: the mail server may have accepted it. It is not sent again. */
 export const mailStates = ['pending', 'sent', 'unknown', 'failed'] as const
@@ -8,6 +9,12 @@ export type MailState = (typeof mailStates)[number]
 
 export const retryMs = 30 * minuteMs
 const triedForMs = 7 * dayMs
+/** Late enough for the month's last results, and the ends of its last outages, to have arrived. */
+const mailedAtMinute = 6 * 60
+
+/** When the report on this month is sent: early on the first day of the next. */
+export const mailDueMs = (month: string, timeZone: string): number =>
+  instantOf(timeZone, Date.parse(`${addMonths(month, 1)}-01`), mailedAtMinute)
 
 /** `dueMs`: the `due_ms` of the previous call, or null. `month`: the report to queue now, if any. */
 export function nextMail(

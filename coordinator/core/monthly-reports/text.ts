@@ -2,7 +2,7 @@
 import { dateText } from '../text/dates.ts'
 import { several } from '../text/numbers.ts'
 import { outageLength, percent } from '../text/uptime.ts'
-import { type Days, monthOf } from './period.ts'
+import { type Days, monthOf } from '../time/days.ts'
 
 const monthName = (ms: number) =>
   new Date(ms).toLocaleDateString('en', { month: 'long', year: 'numeric', timeZone: 'UTC' })

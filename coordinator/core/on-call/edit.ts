@@ -1,6 +1,6 @@
 /** Applies an edit so that the past stays as it was, and the running turn ends as planned. */
 import { dayMs, isoTime } from '../../../common/durations.ts'
-import { differences } from '../config/differences.ts'
+import { differences } from '../text/differences.ts'
 import {
   type History,
   type KeptTurn,

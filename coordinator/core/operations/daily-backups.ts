@@ -14,6 +14,18 @@ export type DailyBackups = {
   is_on_data_disk?: boolean
 }
 
+export type OpenBackup = BackupFile & { chunks: AsyncIterable<Buffer>; close(): void }
+
+/** What the API can ask of the process that makes the backups. */
+export type BackupMaker = {
+  readonly status: DailyBackups
+  readonly isRunning: boolean
+  readonly hasPassphrase: boolean
+  backups(): Promise<BackupFile[]>
+  open(name: string): Promise<OpenBackup | undefined>
+  request(): void
+}
+
 /** The name of an extra backup also has the time of day. */
 const namePattern = String.raw`mailscout-\d{4}-\d\d-\d\d(T\d{6}Z)?\.backup`
 export const backupNamePattern = `^${namePattern}$`

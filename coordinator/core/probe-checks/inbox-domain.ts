@@ -1,5 +1,5 @@
 import { isWithin } from '../../../common/domains.ts'
-import { withParents } from '../aggregate-reports/organization.ts'
+import { withParents } from '../domains/organization.ts'
 import type { Place } from './facts.ts'
 
 /** A free domain for the probe's inbox, below one that responders know. Null if none is named. */

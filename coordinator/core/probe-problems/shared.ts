@@ -1,6 +1,6 @@
 /** Which problems of different probes have one cause, and the words for that cause. */
 import { minuteMs } from '../../../common/durations.ts'
-import { organizationOf } from '../aggregate-reports/organization.ts'
+import { organizationOf } from '../domains/organization.ts'
 import type { ProbeFact } from '../fleet/probe-fact.ts'
 import { type Brief, briefly } from '../notifications/brief.ts'
 import { clockTime } from '../notifications/short-time.ts'

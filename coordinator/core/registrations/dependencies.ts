@@ -1,5 +1,5 @@
 /** The registered domains that a mail domain depends on. */
-import { organizationOf, registrantOf } from '../aggregate-reports/organization.ts'
+import { organizationOf, registrantOf } from '../domains/organization.ts'
 import type { Dependency } from './registration.ts'
 
 /** As many as the other checks cover. */

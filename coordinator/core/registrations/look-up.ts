@@ -3,8 +3,9 @@
  * the registrar. Each waits for its own server, so a slow registrar does not hold up a registry.
  */
 import { dayMs, hourMs, minuteMs, secondMs } from '../../../common/durations.ts'
+import { usableUrl } from '../settings/rdap-url.ts'
 import { usualTiming } from '../warnings/kind.ts'
-import { type DomainObject, isRedirect, readDomainObject, redirectsMax, usableUrl } from './rdap.ts'
+import { type DomainObject, isRedirect, readDomainObject, redirectsMax } from './rdap.ts'
 import {
   type Answer,
   autoRenewGraceMs,

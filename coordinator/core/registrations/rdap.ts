@@ -1,10 +1,9 @@
 /** Reads RDAP's documents. Whatever has an unexpected shape is treated as missing. */
+import { usableUrl } from '../settings/rdap-url.ts'
 import { type Hold, holds } from './registration.ts'
 
-export const ianaBootstrapUrl = 'https://data.iana.org/rdap/dns.json'
 export const rdapMediaType = 'application/rdap+json'
 export const redirectsMax = 5
-const urlLengthMax = 1000
 /** The standard name, and then those of .is and .kg. */
 const expirationActions = ['expiration', 'soft expiration', 'record expires']
 
@@ -31,14 +30,6 @@ function parse(body: string): Record<string, unknown> {
   } catch {
     return {}
   }
-}
-
-/** Null unless it may be requested. A link `from` an HTTPS address must not give up the encryption. */
-export function usableUrl(text: string, from?: string): string | null {
-  const url = text === '' ? null : URL.parse(text, from)
-  if (url === null || url.username || url.password || url.href.length > urlLengthMax) return null
-  const protocols = from?.startsWith('https:') ? ['https:'] : ['https:', 'http:']
-  return protocols.includes(url.protocol) ? url.href : null
 }
 
 /** RFC 7480 §5.2 */

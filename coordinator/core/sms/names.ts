@@ -1,5 +1,5 @@
 /** How a short message names a monitor: with its domain and, for staff, its customer. */
-import { organizationOf } from '../aggregate-reports/organization.ts'
+import { organizationOf } from '../domains/organization.ts'
 import { inUnicode } from '../text/international-domains.ts'
 import { tidy } from '../text/tidy.ts'
 import { septets, toGsm7 } from './gsm7.ts'

@@ -1,7 +1,7 @@
 /** The uptime of a monitor on a status page: over the whole period, and for each local day. */
 import { dayMs } from '../../../common/durations.ts'
 import { type Past, uptimeIn } from '../history/gaps.ts'
-import { dateAt, datesOf, pastOf } from '../monthly-reports/period.ts'
+import { dateAt, datesOf, pastOf } from '../time/days.ts'
 import type { Span } from '../time/spans.ts'
 
 export const daysShown = 90

@@ -7,9 +7,9 @@
 import { createDnsClient } from '../../../common/dns/client.ts'
 import { type Runtime, uuidv7 } from '../../../common/runtime.ts'
 import { type Admission, admit, refusalOfDate } from '../../core/aggregate-reports/admit.ts'
-import { withParents } from '../../core/aggregate-reports/organization.ts'
 import { type Owner, ownersOf } from '../../core/aggregate-reports/owners.ts'
 import { type AggregateReport, dayOf, type Refusal } from '../../core/aggregate-reports/report.ts'
+import { withParents } from '../../core/domains/organization.ts'
 import {
   type DomainKey,
   findServedDomains,

@@ -7,7 +7,7 @@ import { deleteMessages } from '../../../common/imapflow/delete.ts'
 import { listFolders } from '../../../common/imapflow/folders.ts'
 import type { AccessTokens } from '../../../common/oauth.ts'
 import type { Runtime } from '../../../common/runtime.ts'
-import { aggregateLimits } from '../../core/aggregate-reports/limits.ts'
+import { mailboxMessageBytesMax } from '../../core/settings/mailbox.ts'
 import type { ImapMailbox } from '../../settings/imap-mailbox.ts'
 
 /** `place` counts from 1. */
@@ -40,7 +40,7 @@ export async function withFolder<T>(
     { ...account, requiresTls: true, ...(password && { password }), ...(ca && { ca }) },
     {
       accessToken: (await tokens?.current().catch(fail))?.text,
-      messageBytesMax: aggregateLimits.packedBytes,
+      messageBytesMax: mailboxMessageBytesMax,
     },
   )
   // The running command fails with the same error.
@@ -146,7 +146,7 @@ export class Folder {
   async fetch(uids: readonly number[]): Promise<Map<number, Buffer>> {
     if (uids.length === 0) return new Map()
     // Exchange only estimates sizes. One byte too many shows that a message is too large.
-    const source = { maxLength: aggregateLimits.packedBytes + 1 }
+    const source = { maxLength: mailboxMessageBytesMax + 1 }
     try {
       const found = await this.#ask(this.#client.fetchAll(uids.join(), { source }, { uid: true }))
       return new Map(found.flatMap(({ uid, source }) => (source === undefined ? [] : [[uid, source]])))

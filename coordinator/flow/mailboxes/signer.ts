@@ -4,11 +4,14 @@ import type { DnsClient } from '../../../common/dns/client.ts'
 import { mailauthResolver } from '../../../common/dns/mailauth-resolver.ts'
 import { failed } from '../../../common/dns/records.ts'
 import { domainOf, isMailAddress } from '../../../common/mail/headers.ts'
-import { organizationOf } from '../../core/aggregate-reports/organization.ts'
-import type { Signed } from '../../core/aggregate-reports/report.ts'
+import { organizationOf } from '../../core/domains/organization.ts'
 
-/** `is_undecided`: DNS gave no answer for a key that might have verified. */
-export type Verified = Signed & { is_undecided: boolean }
+export type Verified = {
+  /** The From address, if its domain has signed the message. */
+  signer: string | null
+  /** DNS gave no answer for a key that might have verified. */
+  is_undecided: boolean
+}
 
 /** For one message. */
 const keysMax = 8

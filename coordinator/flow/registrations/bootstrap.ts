@@ -1,11 +1,6 @@
 /** Keeps the list of registries up to date. While it cannot be read, the last copy stays in use. */
-import {
-  isRedirect,
-  readBootstrap,
-  redirectsMax,
-  type Services,
-  usableUrl,
-} from '../../core/registrations/rdap.ts'
+import { isRedirect, readBootstrap, redirectsMax, type Services } from '../../core/registrations/rdap.ts'
+import { usableUrl } from '../../core/settings/rdap-url.ts'
 import { claimBootstrap, saveBootstrap } from '../../store/registrations/bootstrap.ts'
 import { lockRegistrations } from '../../store/registrations/links.ts'
 import { type RdapContext, request } from './request.ts'

@@ -6,7 +6,6 @@ import {
   type MonitorIdentifiers,
 } from '../../core/access/identifiers.ts'
 import { labelLimits } from '../../core/access/labels.ts'
-import { nouns } from '../../core/config/entries.ts'
 import { findCustomer } from '../../store/access/customers.ts'
 import { findByExternalId, type IdentifiedTable } from '../../store/access/external-ids.ts'
 import type { Sql } from '../../store/db/connection.ts'
@@ -64,6 +63,13 @@ export async function takeExternalId(
   if (actor.customer_id !== null) throw setByOperator('external_id')
   await requireFreeExternalId(sql, table, before.customer_id, given)
   return given
+}
+
+const nouns: Record<IdentifiedTable, string> = {
+  customers: 'customer',
+  monitors: 'monitor',
+  contacts: 'contact',
+  escalation_policies: 'escalation policy',
 }
 
 /** `id`: the row that may have it already. */

@@ -2,15 +2,14 @@
  * Completes an entry with the API's defaults, and compares it with what is stored. No I/O. An unchanged entry
  * is not validated again, because the rules may have become stricter since it was stored.
  */
+
 import { isDeepStrictEqual } from 'node:util'
 import { isoTime } from '../../../common/durations.ts'
 import { secretsOf } from '../../../common/wire/assignment.ts'
-import type { ShownDestination } from '../../channels/stored-destination.ts'
-import { numberOf } from '../../channels/voice/account.ts'
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
-import { type Difference, differences } from '../../core/config/differences.ts'
 import type { Fields, List } from '../../core/config/entries.ts'
 import type { Country } from '../../core/sms/phone-numbers.ts'
+import { type Difference, differences } from '../../core/text/differences.ts'
 import { severeBySmsDefault } from '../../core/warnings/notify.ts'
 import type { ServiceLevel } from '../../store/access/service-levels.ts'
 import type { StoredMethod } from '../../store/config/snapshot.ts'
@@ -22,6 +21,7 @@ import type { NewMonitorRequest } from '../monitors/monitors.ts'
 import {
   type KnownDestination,
   readDestinations,
+  shownMethods,
   type TypedDestination,
 } from '../notifications/destinations.ts'
 import type { OpenSecret } from './stored.ts'
@@ -93,12 +93,6 @@ function compareSchedule(
 const withoutPosition = ({ first_turn: _, kept_turns: __, ...fields }: Fields): Fields => fields
 
 const newSecret = (field: string): Difference => ({ field, from: '(secret)', to: '(new secret)' })
-
-/** The methods with their secrets masked. Sending a mask back keeps the secret. */
-export const shownMethods = (methods: readonly ShownDestination[]) =>
-  methods
-    .map(({ kind, address, options }) => ({ kind, address: numberOf(address), ...options }))
-    .toSorted((a, b) => `${a.kind} ${a.address}`.localeCompare(`${b.kind} ${b.address}`, 'en'))
 
 /** Parses a contact's methods. One that is stored already keeps its id. @throws RequestError */
 export function readMethods(fields: Fields, before: Fields | undefined, around: CompareContext) {

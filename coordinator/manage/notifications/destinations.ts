@@ -175,3 +175,9 @@ function checkReach(
   const error = callError(settings.voice, numberOf(destination.address))
   if (error !== null) throw new DestinationError('address', error)
 }
+
+/** The methods with their secrets masked. Sending a mask back keeps the secret. */
+export const shownMethods = (methods: readonly ShownDestination[]) =>
+  methods
+    .map(({ kind, address, options }) => ({ kind, address: numberOf(address), ...options }))
+    .toSorted((a, b) => `${a.kind} ${a.address}`.localeCompare(`${b.kind} ${b.address}`, 'en'))

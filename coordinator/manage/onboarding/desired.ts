@@ -17,10 +17,11 @@ import { digestOf } from '../../core/config/onboarding-record.ts'
 import type { Country } from '../../core/sms/phone-numbers.ts'
 import type { ServiceLevel } from '../../store/access/service-levels.ts'
 import type { StoredMethod } from '../../store/config/snapshot.ts'
-import { type CompareContext, readMethods, shownMethods } from '../config/compare.ts'
+import { type CompareContext, readMethods } from '../config/compare.ts'
 import { ownSettings } from '../config/own-settings.ts'
 import { errorsAt } from '../config/plan.ts'
 import { type FieldError, RequestError } from '../errors.ts'
+import { shownMethods } from '../notifications/destinations.ts'
 import type { Records } from './records.ts'
 
 /** A customer has one policy for onboarding, so the request need not name it. */

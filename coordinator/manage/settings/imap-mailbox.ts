@@ -1,7 +1,7 @@
 /** Reads and tests the settings of one of the operator's mailboxes. */
-import type { Static } from 'typebox'
+import type { Static, TObject } from 'typebox'
 import type { Runtime } from '../../../common/runtime.ts'
-import type { ReportMailbox as Typed } from '../../contract/aggregate-reports/mailbox.ts'
+import type { imapMailboxFields } from '../../contract/settings/imap-mailbox.ts'
 import type { ImapMailbox } from '../../settings/imap-mailbox.ts'
 import type { InstallationSettings } from '../../settings/installation-settings.ts'
 import { readAccountSecret } from '../access/account-login.ts'
@@ -11,7 +11,10 @@ import { completeImap, readAccountCa } from './mail-account.ts'
 const testMsMax = 60_000
 
 /** Fills in the defaults, and the stored secrets that the request keeps. */
-export function readImapMailbox(typed: Static<typeof Typed>, stored: ImapMailbox | null): ImapMailbox {
+export function readImapMailbox(
+  typed: Static<TObject<typeof imapMailboxFields>>,
+  stored: ImapMailbox | null,
+): ImapMailbox {
   const { address, user = address, folder = 'INBOX' } = typed
   const imap = completeImap(typed.imap)
   const ca = typed.ca === undefined ? undefined : readAccountCa(typed.ca)

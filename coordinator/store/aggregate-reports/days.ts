@@ -1,6 +1,6 @@
 /** The sums of each domain's days. */
 import type { Day, DaySum, Flow } from '../../core/aggregate-reports/day.ts'
-import type { Days } from '../../core/monthly-reports/period.ts'
+import type { Days } from '../../core/time/days.ts'
 import type { Sql } from '../db/connection.ts'
 import type { DomainKey } from './domains.ts'
 import type { DayKey } from './reports.ts'

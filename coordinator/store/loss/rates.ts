@@ -2,7 +2,7 @@
 import { type Kind, sendsMail } from '../../../common/monitor-types/kinds.ts'
 import type { MailLoss } from '../../contract/history/history.ts'
 import { passesOf } from '../../core/history/percentiles.ts'
-import { sourcesFor } from '../../core/monthly-reports/sources.ts'
+import { sourcesFor } from '../../core/history/sources.ts'
 import type { Span } from '../../core/time/spans.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'

@@ -2,9 +2,9 @@
 import { dayMs } from '../../../common/durations.ts'
 import type { ReportSummary } from '../../contract/aggregate-reports/summary.ts'
 import { addDays, sumOf } from '../../core/aggregate-reports/report.ts'
-import { countDays } from '../../core/monthly-reports/period.ts'
 import { dateText } from '../../core/text/dates.ts'
 import { amount } from '../../core/text/numbers.ts'
+import { countDays } from '../../core/time/days.ts'
 import { countTicks } from '../charts/ticks.ts'
 import { useWidth } from '../charts/use-width.ts'
 

@@ -1,5 +1,5 @@
-import { addMonths, daysOfMonth, monthAt } from '../../core/monthly-reports/period.ts'
 import { periodText } from '../../core/monthly-reports/text.ts'
+import { addMonths, daysOfMonth, monthAt } from '../../core/time/days.ts'
 
 export const monthOf = (timeMs: number): string =>
   monthAt(Intl.DateTimeFormat().resolvedOptions().timeZone, timeMs)

@@ -1,7 +1,6 @@
 /** The reports page: all customers in one table, or one customer's main figures and downloads. */
 
 import type { ComponentChildren } from 'preact'
-import { addMonths } from '../../core/monthly-reports/period.ts'
 import {
   doubtText,
   lengthText,
@@ -11,6 +10,7 @@ import {
   uptimeText,
 } from '../../core/monthly-reports/text.ts'
 import { amount } from '../../core/text/numbers.ts'
+import { addMonths } from '../../core/time/days.ts'
 import type { CustomerUsage, MonthlyReport } from '../api/resources.ts'
 import { apiUrl } from '../api/routes.ts'
 import { type Params, withQuery } from '../links.ts'

@@ -3,13 +3,9 @@ import { dayMs } from '../../../common/durations.ts'
 import { readCoordinatorConfig } from '../../../coordinator/config.ts'
 import { dependenciesOf } from '../../../coordinator/core/registrations/dependencies.ts'
 import { finish, pauseAfter } from '../../../coordinator/core/registrations/look-up.ts'
-import {
-  queryUrl,
-  readBootstrap,
-  readDomainObject,
-  usableUrl,
-} from '../../../coordinator/core/registrations/rdap.ts'
+import { queryUrl, readBootstrap, readDomainObject } from '../../../coordinator/core/registrations/rdap.ts'
 import { type Answer, stateOf } from '../../../coordinator/core/registrations/registration.ts'
+import { usableUrl } from '../../../coordinator/core/settings/rdap-url.ts'
 import { decideHold } from '../../../coordinator/core/warnings/outage-hold.ts'
 
 const answerOf = (registry: number | null, registrar: number | null = null): Answer => ({

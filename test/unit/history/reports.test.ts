@@ -2,11 +2,11 @@ import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { dayMs, hourMs, isoTime } from '../../../common/durations.ts'
 import { availability } from '../../../coordinator/core/history/availability.ts'
+import { sourcesFor } from '../../../coordinator/core/history/sources.ts'
 import { nextMail, stateAfter } from '../../../coordinator/core/monthly-reports/mail.ts'
-import { daysOfMonth, spanOf } from '../../../coordinator/core/monthly-reports/period.ts'
-import { sourcesFor } from '../../../coordinator/core/monthly-reports/sources.ts'
 import { lengthText, uptimeText } from '../../../coordinator/core/monthly-reports/text.ts'
 import { uptimeOfAll } from '../../../coordinator/core/monthly-reports/uptime.ts'
+import { daysOfMonth, spanOf } from '../../../coordinator/core/time/days.ts'
 
 test.each([
   ['2026-03', 'Europe/Berlin', '2026-02-28T23:00', 743],

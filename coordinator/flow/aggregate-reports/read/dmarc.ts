@@ -1,5 +1,5 @@
 /** Reads DMARC aggregate reports: RFC 7489 appendix C, RFC 9990, and what their senders make of them. */
-import { isInOrganization, organizationOf } from '../../../core/aggregate-reports/organization.ts'
+
 import {
   type AggregateReport,
   type DmarcOutcome,
@@ -7,6 +7,7 @@ import {
   passes,
   sumOf,
 } from '../../../core/aggregate-reports/report.ts'
+import { isInOrganization, organizationOf } from '../../../core/domains/organization.ts'
 import { addressOf, countOf, domainIn, headOf, nameOf, requireDomain, wordOf } from './fields.ts'
 import { readSections, type Section, sectionAt, sectionsIn } from './xml-sections.ts'
 

@@ -1,12 +1,9 @@
-/** The days that a report covers. They are dates of the customer's calendar, written like `2026-11-30`. */
+/** A range of days, as a report covers it. They are dates of the customer's calendar, written like `2026-11-30`. */
 import { dayMs, isoTime } from '../../../common/durations.ts'
-import { instantOf, localDayMs } from '../time/local-time.ts'
-import type { Span } from '../time/spans.ts'
+import { instantOf, localDayMs } from './local-time.ts'
+import type { Span } from './spans.ts'
 
 export type Days = { first_day: string; last_day: string }
-
-/** Late enough for the month's last results, and the ends of its last outages, to have arrived. */
-const mailedAtMinute = 6 * 60
 
 export const dateAt = (timeZone: string, atMs: number): string =>
   isoTime(localDayMs(timeZone, atMs)).slice(0, 10)
@@ -46,7 +43,3 @@ export function pastOf(days: Days, timeZone: string, nowMs: number): Span {
   const { start_ms, end_ms } = spanOf(days, timeZone)
   return { start_ms: Math.min(start_ms, nowMs), end_ms: Math.min(end_ms, nowMs) }
 }
-
-/** When the report on this month is sent: early on the first day of the next. */
-export const mailDueMs = (month: string, timeZone: string): number =>
-  instantOf(timeZone, Date.parse(`${addMonths(month, 1)}-01`), mailedAtMinute)

@@ -1,12 +1,12 @@
 /** Shared code for routes whose body is a whole file. */
 import type { FastifyError, FastifyReply, FastifyRequest } from 'fastify'
 import type { TSchema } from 'typebox'
-import { MailscoutError } from '../../../common/errors.ts'
-import type { FieldError, RequestError } from '../../manage/errors.ts'
-import type { Needs } from '../access/auth.ts'
-import { handleError } from '../problem.ts'
-import { sizeError } from '../request-size.ts'
-import { validatorCompiler } from '../validation.ts'
+import { MailscoutError } from '../../common/errors.ts'
+import type { FieldError, RequestError } from '../manage/errors.ts'
+import type { Needs } from './access/auth.ts'
+import { handleError } from './problem.ts'
+import { sizeError } from './request-size.ts'
+import { validatorCompiler } from './validation.ts'
 
 /** A body whose declared length exceeds `bodyLimit` is rejected with `tooLarge` before it is read. */
 export const fileRoute = (needs: Needs, bodyLimit: number, tooLarge: string) => ({

@@ -3,8 +3,8 @@
  * period from hourly ones, which have 24 times as many rows.
  */
 import { dayMs, hourMs } from '../../../common/durations.ts'
-import { keptMs, type Sources } from '../history/history.ts'
 import type { Span } from '../time/spans.ts'
+import { keptMs, type Sources } from './history.ts'
 
 /** Adjacent periods get the same boundary, so every test is in exactly one report. */
 export function sourcesFor(period: Span, rolledUpUntilMs: number, nowMs: number): Sources {

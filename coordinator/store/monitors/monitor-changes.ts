@@ -4,7 +4,7 @@
  */
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import type { Sql } from '../db/connection.ts'
-import type { MonitorKey } from '../monitors/pauses.ts'
+import type { MonitorKey } from './pauses.ts'
 
 /** Only for a monitor whose target still points to the same destination. */
 export async function writeSettings(
