@@ -3,7 +3,7 @@
  * coordinator converts according to its schemas. So `NO` is Norway, and `0491570156` keeps its zero.
  */
 import { isAlias, isMap, isScalar, LineCounter, type ParsedNode, parseDocument, type YAMLMap } from 'yaml'
-import { configBytesMax } from '../../coordinator/core/config/limits.ts'
+import { configBytesMax } from '../../coordinator/features/configuration/core/limits.ts'
 import { pastingErrors } from './pasted.ts'
 
 export type LineError = { line: number; message: string }

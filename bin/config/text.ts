@@ -1,5 +1,5 @@
 /** What `mailscout apply` prints. */
-import type { Applied } from '../../coordinator/contract/config/config.ts'
+import type { Applied } from '../../coordinator/features/configuration/contract/config.ts'
 import type { LineError } from './read-yaml.ts'
 
 const signs = { create: '+', change: '~', delete: '-' }

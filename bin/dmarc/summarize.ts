@@ -4,24 +4,24 @@ import { readdir, stat } from 'node:fs/promises'
 import { basename, join } from 'node:path'
 import { getSystemErrorMessage } from 'node:util'
 import type { Runtime } from '../../common/runtime.ts'
-import type { ReportSummary } from '../../coordinator/contract/aggregate-reports/summary.ts'
-import { admit } from '../../coordinator/core/aggregate-reports/admit.ts'
+import type { ReportSummary } from '../../coordinator/features/aggregate-reports/contract/summary.ts'
+import { admit } from '../../coordinator/features/aggregate-reports/core/admit.ts'
 import {
   addressesToName,
   type HostOf,
   type ReceivedReport,
   sumDay,
-} from '../../coordinator/core/aggregate-reports/day.ts'
-import { aggregateLimits } from '../../coordinator/core/aggregate-reports/limits.ts'
+} from '../../coordinator/features/aggregate-reports/core/day.ts'
+import { aggregateLimits } from '../../coordinator/features/aggregate-reports/core/limits.ts'
 import {
   type AggregateReport,
   dayOf,
   type Refusal,
   showHead,
-} from '../../coordinator/core/aggregate-reports/report.ts'
-import { summarize } from '../../coordinator/core/aggregate-reports/summary.ts'
-import { lookUpNames } from '../../coordinator/flow/aggregate-reports/names.ts'
-import { findReports } from '../../coordinator/flow/aggregate-reports/read/files.ts'
+} from '../../coordinator/features/aggregate-reports/core/report.ts'
+import { summarize } from '../../coordinator/features/aggregate-reports/core/summary.ts'
+import { lookUpNames } from '../../coordinator/features/aggregate-reports/flow/names.ts'
+import { findReports } from '../../coordinator/features/aggregate-reports/flow/read/files.ts'
 
 type Entry = { name: string; report?: ReceivedReport | undefined; refusal?: Refusal | undefined }
 type Dns = { runtime: Runtime; servers: readonly string[] }

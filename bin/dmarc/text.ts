@@ -1,11 +1,15 @@
 /** The summaries of `mailscout dmarc` for a terminal. */
 import { printable } from '../../common/printable.ts'
-import type { ReportSummary } from '../../coordinator/contract/aggregate-reports/summary.ts'
-import { senderGroups } from '../../coordinator/core/aggregate-reports/report.ts'
-import { groupTexts, rejectionText, shareText } from '../../coordinator/core/aggregate-reports/text.ts'
-import { periodText } from '../../coordinator/core/monthly-reports/text.ts'
 import { inUnicode } from '../../coordinator/core/text/international-domains.ts'
 import { amount, several } from '../../coordinator/core/text/numbers.ts'
+import type { ReportSummary } from '../../coordinator/features/aggregate-reports/contract/summary.ts'
+import { senderGroups } from '../../coordinator/features/aggregate-reports/core/report.ts'
+import {
+  groupTexts,
+  rejectionText,
+  shareText,
+} from '../../coordinator/features/aggregate-reports/core/text.ts'
+import { periodText } from '../../coordinator/features/monthly-reports/core/text.ts'
 import type { Result } from './summarize.ts'
 
 type Sender = ReportSummary['senders'][number]

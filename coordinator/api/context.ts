@@ -5,6 +5,7 @@ import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox'
 import type { FastifyBaseLogger, FastifyInstance, FastifyRequest, RawServerDefault } from 'fastify'
 import type { ProbeHost } from '../built-in/host.ts'
 import type { BackupMaker } from '../core/operations/daily-backups.ts'
+import type { Site } from '../features/status-pages/api/site.ts'
 import type { HeavyWork, TaskContext } from '../flow/heavy-work.ts'
 import type { ReadInstallation, SetupFacts } from '../flow/monitors/installation.ts'
 import { customerOf } from '../manage/actor.ts'
@@ -19,7 +20,6 @@ import { type PageQuery, pageOf, pagingOf } from './cursor.ts'
 import type { LiveHub } from './incidents/live.ts'
 import type { TokenBuckets } from './rate-limit.ts'
 import { readAs } from './read-as.ts'
-import type { Site } from './status/site.ts'
 
 /** The setup in the coordinator's main process, which can also control the built-in probe and backups. */
 export type Setup = SetupFacts & {

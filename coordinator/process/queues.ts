@@ -1,8 +1,12 @@
 /** All background work that is kept in the database. ARCHITECTURE.md says how to add to it. */
+
+import { mailboxQueue } from '../features/aggregate-reports/flow/mailbox/read-mailbox.ts'
+import { reportReviewQueue } from '../features/aggregate-reports/flow/review.ts'
+import { importLookUpQueue, importProposalQueue, importQueue } from '../features/imports/manage/queues.ts'
+import { reportMailQueue, reportScheduleQueue } from '../features/monthly-reports/flow/queues.ts'
+import { registryQueue } from '../features/registrations/flow/queue.ts'
 import { customerActionQueue } from '../flow/access/customer-actions.ts'
 import { erasureQueue } from '../flow/access/erasures.ts'
-import { mailboxQueue } from '../flow/aggregate-reports/mailbox/read-mailbox.ts'
-import { reportReviewQueue } from '../flow/aggregate-reports/review.ts'
 import { alertingQueue } from '../flow/alerting/alerting-queue.ts'
 import { domainQueue } from '../flow/domains/order-checks.ts'
 import { earlyTestQueue, signQueue } from '../flow/early-tests/early-tests.ts'
@@ -21,13 +25,10 @@ import { notificationQueue } from '../flow/notifications/dispatcher.ts'
 import { receiptQueue } from '../flow/notifications/receipts.ts'
 import type { ChannelContext } from '../flow/notifications/send.ts'
 import type { Queue } from '../flow/queues/queue.ts'
-import { registryQueue } from '../flow/registrations/queue.ts'
 import { destinationQueue } from '../flow/warnings/destinations.ts'
 import { warningQueue } from '../flow/warnings/monitors.ts'
 import { reporterQueue } from '../flow/warnings/reporters.ts'
 import { summaryQueue } from '../flow/warnings/summaries.ts'
-import { importLookUpQueue, importProposalQueue, importQueue } from '../manage/imports/queues.ts'
-import { reportMailQueue, reportScheduleQueue } from '../monthly-reports/queues.ts'
 import type { InstallationSettings } from '../settings/installation-settings.ts'
 
 export type QueueContext = ChannelContext &

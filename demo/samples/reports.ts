@@ -1,7 +1,7 @@
 /** A month of made-up DMARC reports, in which an invoicing service has begun to fail. */
 import { dayMs } from '../../common/durations.ts'
-import { type DmarcRow, passes, sumOf } from '../../coordinator/core/aggregate-reports/report.ts'
-import type { Arrival, Item } from '../../coordinator/flow/aggregate-reports/take.ts'
+import { type DmarcRow, passes, sumOf } from '../../coordinator/features/aggregate-reports/core/report.ts'
+import type { Arrival, Item } from '../../coordinator/features/aggregate-reports/flow/take.ts'
 import { demoDomains } from '../setup.ts'
 
 const domain = demoDomains.reported

@@ -9,7 +9,7 @@ import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { stringify } from 'yaml'
-import { movedOrDeletedMax } from '../../coordinator/manage/config/execute.ts'
+import { movedOrDeletedMax } from '../../coordinator/features/configuration/manage/execute.ts'
 import { dnsServer } from '../support/servers/dns-server.ts'
 import { startCoordinator } from './coordinator.ts'
 import {

@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict'
 import { setTimeout as pause } from 'node:timers/promises'
-import type { Onboarded } from '../../coordinator/contract/config/onboarding.ts'
+import type { Onboarded } from '../../coordinator/features/configuration/contract/onboarding.ts'
 import { dnsServer } from '../support/servers/dns-server.ts'
 import { type Coordinator, startCoordinator } from './coordinator.ts'
 import { againstGoal, type Row } from './report.ts'

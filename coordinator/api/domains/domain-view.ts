@@ -8,10 +8,10 @@ import { expectedChecks, whyNotChecked } from '../../core/domains/not-checked.ts
 import { mergeSummaries, overallStatus, statusOf } from '../../core/domains/status.ts'
 import type { Tally } from '../../core/domains/tally.ts'
 import { showHops } from '../../core/history/hops.ts'
+import { showRegistration } from '../../features/registrations/api/registration-view.ts'
 import type { DomainDetail, DomainRow } from '../../store/domains/domains.ts'
 import type { StoredSample } from '../../store/domains/results.ts'
 import { isoOrNull } from '../views.ts'
-import { showRegistration } from './registration-view.ts'
 
 export function showDomain(row: DomainRow): Static<typeof contract.Domain> {
   const { id, customer_id, customer_name, name } = row

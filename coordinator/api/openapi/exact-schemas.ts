@@ -4,14 +4,14 @@
  */
 import { type TSchema, Type } from 'typebox'
 import * as report from '../../../common/wire/server-report.ts'
-import { Config, entrySchemas, NamedContact } from '../../contract/config/config.ts'
 import { nodeOf } from '../../contract/expectation.ts'
 import { Target } from '../../contract/monitors/target.ts'
 import { nameSchemas } from '../../contract/names.ts'
 import { Reporter } from '../../contract/reporters/reporters.ts'
 import { partial, query } from '../../contract/schemas.ts'
-import { type List, nouns, ownedLists, teamLists } from '../../core/config/entries.ts'
 import { pascalCase } from '../../core/text/camel-case.ts'
+import { Config, entrySchemas, NamedContact } from '../../features/configuration/contract/config.ts'
+import { type List, nouns, ownedLists, teamLists } from '../../features/configuration/core/entries.ts'
 
 function exactConfig(): TSchema {
   // The entry has an identical copy of the target, which would be published without its name.

@@ -1,5 +1,7 @@
 /** The operator's name and logo. They are public, because the sign-in page and status pages show them. */
 import { Branding, BrandingChange, type ShownBranding } from '../../contract/settings/branding.ts'
+import type { File } from '../../features/status-pages/api/files.ts'
+import type { Site } from '../../features/status-pages/api/site.ts'
 import { found } from '../../manage/errors.ts'
 import { changeBranding } from '../../manage/settings/branding.ts'
 import type { Sql } from '../../store/db/connection.ts'
@@ -8,8 +10,6 @@ import { readBranding } from '../../store/settings/branding.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { requireMatch, withEtag } from '../etag.ts'
-import type { File } from '../status/files.ts'
-import type { Site } from '../status/site.ts'
 
 const show = async (sql: Sql) => withEtag(BrandingChange, await readBranding(sql))
 

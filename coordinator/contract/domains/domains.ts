@@ -1,6 +1,7 @@
 import { Type } from 'typebox'
 import { checkStatuses, recordKinds, summaryChecks } from '../../../common/deliverability/checks.ts'
 import { statuses } from '../../core/domains/status.ts'
+import { DomainRegistration } from '../../features/registrations/contract/registrations.ts'
 import { Hop } from '../history/hops.ts'
 import { nameSchemas } from '../names.ts'
 import {
@@ -18,7 +19,6 @@ import {
   Time,
   Truth,
 } from '../schemas.ts'
-import { DomainRegistration } from './registrations.ts'
 
 const DomainId = field(Id, 'The domain', '01a10b30-11b9-4c52-8e07-3c9a41d6f2b8')
 const CheckName = field(

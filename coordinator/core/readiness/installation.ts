@@ -1,4 +1,6 @@
 /** The readiness items about the installation's own parts. What is wrong, and the advice, are the fault's. */
+
+import { reportMailboxFailing } from '../../features/aggregate-reports/core/warnings/report-mailbox.ts'
 import { withFacts } from '../operations/partial-facts.ts'
 import type { InstallationEvidence } from '../warnings/evidence.ts'
 import type { Fault } from '../warnings/fault.ts'
@@ -8,7 +10,6 @@ import { certificateExpiring } from '../warnings/kinds/installation/certificate.
 import { diskFilling, freeSpaceText } from '../warnings/kinds/installation/disk.ts'
 import { forwardMailboxFailing, readersOf } from '../warnings/kinds/installation/forward-mailbox.ts'
 import { replicaUnused } from '../warnings/kinds/installation/replica.ts'
-import { reportMailboxFailing } from '../warnings/kinds/installation/report-mailbox.ts'
 import { silentMonitors } from '../warnings/kinds/installation/silence.ts'
 import type { ReadinessFacts } from './facts.ts'
 import { item, type ReadinessItem, step, suggestion } from './item.ts'

@@ -2,7 +2,8 @@
 
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
-import type { Trends } from '../aggregate-reports/trends.ts'
+import type { Trends } from '../../features/aggregate-reports/core/trends.ts'
+import type { Dependency, Registration } from '../../features/registrations/core/registration.ts'
 import type { Location, Tally } from '../domains/tally.ts'
 import type { SeenBlock } from '../evaluation/blocked.ts'
 import type { AwaitedRootKey } from '../evaluation/evidence.ts'
@@ -20,7 +21,6 @@ import type { DailyBackups } from '../operations/daily-backups.ts'
 import type { DiskUse } from '../operations/disk-use.ts'
 import type { FailingWork } from '../operations/failing-work.ts'
 import type { Trace } from '../probe-problems/shared.ts'
-import type { Dependency, Registration } from '../registrations/registration.ts'
 import type { ServerEvidence } from '../reporters/evidence.ts'
 import type { GatewayEvidence } from '../sms/delivery.ts'
 

@@ -1,10 +1,10 @@
 /** Which outages can have the same cause as a warning. outage-hold.ts decides what follows from that. */
 import type { ProblemCode } from '../../../common/deliverability/problems.ts'
 import type { Outcome } from '../../../common/wire/results.ts'
+import { type Answer, stateOf } from '../../features/registrations/core/registration.ts'
 import type { Cause } from '../incidents/cause.ts'
 import type { CauseCode } from '../incidents/cause-facts.ts'
 import type { SeenRoute } from '../monitors/mail-routes.ts'
-import { type Answer, stateOf } from '../registrations/registration.ts'
 import { causeOf, type Pile } from '../reporters/piles.ts'
 import type { FailedTest } from './failed-tests.ts'
 import type { WarningKind } from './kinds.ts'

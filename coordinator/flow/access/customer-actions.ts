@@ -4,6 +4,7 @@
  * locked monitor.
  */
 
+import { deleteSomeReports } from '../../features/aggregate-reports/store/domains.ts'
 import {
   advanceCustomerAction,
   type CustomerAction,
@@ -15,7 +16,6 @@ import {
 } from '../../store/access/customer-actions.ts'
 import { deleteSetup, detachMonitor } from '../../store/access/customers.ts'
 import { readSuspension } from '../../store/access/suspension.ts'
-import { deleteSomeReports } from '../../store/aggregate-reports/domains.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { withRetry } from '../../store/db/retry.ts'
 import { deleteWarnings } from '../../store/warnings/warnings.ts'

@@ -18,6 +18,8 @@ import {
   type Observer,
   withResults,
 } from '../../core/domains/tally.ts'
+import { markUnlinked } from '../../features/registrations/store/links.ts'
+import { expediteLookUps } from '../../features/registrations/store/look-ups.ts'
 import {
   changeSchedule,
   insertChanges,
@@ -29,8 +31,6 @@ import {
   saveLink,
 } from '../../store/domains/results.ts'
 import { noteSigns } from '../../store/early-tests/signs.ts'
-import { markUnlinked } from '../../store/registrations/links.ts'
-import { expediteLookUps } from '../../store/registrations/look-ups.ts'
 import { requestReview } from '../../store/warnings/reviews.ts'
 import type { DatabaseContext } from '../context.ts'
 

@@ -3,7 +3,7 @@
 import { domainOf } from '../../../common/mail/headers.ts'
 import { has } from '../../core/fleet/impairments.ts'
 import type { FleetImpact, InstallationEvidence } from '../../core/warnings/evidence.ts'
-import { readMailboxState } from '../../store/aggregate-reports/mailbox.ts'
+import { readMailboxState } from '../../features/aggregate-reports/store/mailbox.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { readDiskUse } from '../../store/embedded/disk-use.ts'
 import { readMissingResults } from '../../store/fleet/missing-results.ts'

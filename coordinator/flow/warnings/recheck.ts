@@ -1,11 +1,11 @@
 /** Reads and renews the evidence of warnings that were held back (core/warnings/recheck.ts). */
 import { type Rechecked, type Source, sourcesOf } from '../../core/warnings/recheck.ts'
+import { expediteLookUps } from '../../features/registrations/store/look-ups.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { findLink } from '../../store/domains/links.ts'
 import { expediteCheck } from '../../store/domains/schedule.ts'
 import { assignedProbes } from '../../store/monitors/monitors.ts'
 import { expediteRouteCheck } from '../../store/monitors/route-checks.ts'
-import { expediteLookUps } from '../../store/registrations/look-ups.ts'
 import { loadReviewedMonitors } from '../../store/warnings/evidence.ts'
 import type { QueuedRow } from '../../store/warnings/outage-hold.ts'
 import type { OfMonitor } from '../../store/warnings/reviews.ts'

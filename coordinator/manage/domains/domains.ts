@@ -1,6 +1,6 @@
+import { expediteLookUps } from '../../features/registrations/store/look-ups.ts'
 import { type DomainDetail, findDomain } from '../../store/domains/domains.ts'
 import { expediteCheck } from '../../store/domains/schedule.ts'
-import { expediteLookUps } from '../../store/registrations/look-ups.ts'
 import { type Actor, audit, type ById, type Tx } from '../actor.ts'
 import { found } from '../errors.ts'
 

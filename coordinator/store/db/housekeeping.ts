@@ -4,10 +4,10 @@
  */
 
 import { queueHoursMax } from '../../contract/reporters/queue-history.ts'
-import { aggregateLimits } from '../../core/aggregate-reports/limits.ts'
 import { keptMs } from '../../core/history/history.ts'
+import { aggregateLimits } from '../../features/aggregate-reports/core/limits.ts'
+import { isExpiredImport } from '../../features/imports/store/imports.ts'
 import { purgeIdempotencyKeys } from '../access/idempotency.ts'
-import { isExpiredImport } from '../config/imports.ts'
 import { isAbandonedTrial } from '../fleet/probe-mail.ts'
 import { isExpiredDiscovery } from '../monitors/discoveries.ts'
 import { purgeJunk } from '../monitors/junk-returns.ts'

@@ -1,11 +1,11 @@
 /** Domains with the state of their monitors and checks, worst first. */
 import { essentials } from '../../../common/deliverability/gaps.ts'
+import { hasBadRegistration } from '../../features/registrations/store/links.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
 import { readMaintained } from '../monitors/maintenance.ts'
 import type { WorstFirstCursor } from '../monitors/monitor-search.ts'
 import { placeOf, troubledMonitors } from '../monitors/troubled.ts'
-import { hasBadRegistration } from '../registrations/links.ts'
 import { type DomainRow, domainColumns, hasWords } from './domains.ts'
 
 export type DomainSummaryRow = DomainRow & {

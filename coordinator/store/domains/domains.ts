@@ -1,15 +1,15 @@
 import type { KnownRecord } from '../../core/domains/records.ts'
 import type { Summary } from '../../core/domains/status.ts'
 import type { Tally } from '../../core/domains/tally.ts'
-import type { Part, Sql } from '../db/connection.ts'
-import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
-import type { Narrowed } from '../db/narrowed.ts'
 import {
   hasBadRegistration,
   type LinkedRegistration,
   registrationSummary,
   registrationsOfDomain,
-} from '../registrations/links.ts'
+} from '../../features/registrations/store/links.ts'
+import type { Part, Sql } from '../db/connection.ts'
+import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
+import type { Narrowed } from '../db/narrowed.ts'
 import type { Tables } from '../tables.ts'
 import { probesOfDomain } from './locations.ts'
 import type { StoredSample } from './results.ts'

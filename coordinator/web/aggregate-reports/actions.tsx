@@ -1,6 +1,6 @@
 /** Assigning and deleting a domain's reports. */
 import { useState } from 'preact/hooks'
-import type { ReportDomain } from '../../contract/aggregate-reports/domains.ts'
+import type { ReportDomain } from '../../features/aggregate-reports/contract/domains.ts'
 import { apiUrl } from '../api/routes.ts'
 import { reportDomainHref } from '../links.ts'
 import { Confirm, Dialog } from '../parts/dialog.tsx'

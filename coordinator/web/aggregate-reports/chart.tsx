@@ -1,10 +1,10 @@
 /** Messages by day, stacked by what became of them. */
 import { dayMs } from '../../../common/durations.ts'
-import type { ReportSummary } from '../../contract/aggregate-reports/summary.ts'
-import { addDays, sumOf } from '../../core/aggregate-reports/report.ts'
 import { dateText } from '../../core/text/dates.ts'
 import { amount } from '../../core/text/numbers.ts'
 import { countDays } from '../../core/time/days.ts'
+import type { ReportSummary } from '../../features/aggregate-reports/contract/summary.ts'
+import { addDays, sumOf } from '../../features/aggregate-reports/core/report.ts'
 import { countTicks } from '../charts/ticks.ts'
 import { useWidth } from '../charts/use-width.ts'
 

@@ -1,8 +1,8 @@
 /** The list of domains that have DMARC or TLS reports. */
 import { useState } from 'preact/hooks'
-import type { ReportDomain } from '../../contract/aggregate-reports/domains.ts'
 import { dateText } from '../../core/text/dates.ts'
 import { inUnicode } from '../../core/text/international-domains.ts'
+import type { ReportDomain } from '../../features/aggregate-reports/contract/domains.ts'
 import { apiUrl } from '../api/routes.ts'
 import { domainHref, reportDomainHref } from '../links.ts'
 import { CustomerFilter, TextFilter } from '../parts/filters.tsx'

@@ -1,11 +1,12 @@
 /** One domain's reports: what `p=reject` would do, who sends, and whether TLS works. */
-import type { ReportDomain } from '../../contract/aggregate-reports/domains.ts'
-import type { ReportSummary } from '../../contract/aggregate-reports/summary.ts'
-import { addDays, dateOf, sumOf } from '../../core/aggregate-reports/report.ts'
-import { rejectionText, shareText } from '../../core/aggregate-reports/text.ts'
-import { periodText } from '../../core/monthly-reports/text.ts'
+
 import { dateText } from '../../core/text/dates.ts'
 import { amount, several } from '../../core/text/numbers.ts'
+import type { ReportDomain } from '../../features/aggregate-reports/contract/domains.ts'
+import type { ReportSummary } from '../../features/aggregate-reports/contract/summary.ts'
+import { addDays, dateOf, sumOf } from '../../features/aggregate-reports/core/report.ts'
+import { rejectionText, shareText } from '../../features/aggregate-reports/core/text.ts'
+import { periodText } from '../../features/monthly-reports/core/text.ts'
 import { apiUrl } from '../api/routes.ts'
 import { TextFilter } from '../parts/filters.tsx'
 import { Fold } from '../parts/fold.tsx'

@@ -1,8 +1,8 @@
 /** How far the report mailbox has been read, for the operator. */
 
 import { useEffect, useState } from 'preact/hooks'
-import type { ReportMailboxStatus } from '../../contract/aggregate-reports/mailbox.ts'
 import { amount, several } from '../../core/text/numbers.ts'
+import type { ReportMailboxStatus } from '../../features/aggregate-reports/contract/mailbox.ts'
 import { reportMailboxHref } from '../links.ts'
 import { PagedList } from '../parts/page.tsx'
 import { ActionError, Loaded, Panel } from '../parts/panel.tsx'

@@ -1,6 +1,6 @@
 /** The DNS records that ask for a domain's reports. */
 import { useState } from 'preact/hooks'
-import type { ReportRecords } from '../../contract/aggregate-reports/domains.ts'
+import type { ReportRecords } from '../../features/aggregate-reports/contract/domains.ts'
 import { apiUrl } from '../api/routes.ts'
 import { reportMailboxHref } from '../links.ts'
 import { CopyBlock } from '../parts/copy.tsx'

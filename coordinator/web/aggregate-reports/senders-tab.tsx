@@ -1,6 +1,7 @@
 /** Who sends as a domain, by its DMARC and TLS reports, and the records that ask for those. */
-import type { ReportDomain } from '../../contract/aggregate-reports/domains.ts'
+
 import { inUnicode } from '../../core/text/international-domains.ts'
+import type { ReportDomain } from '../../features/aggregate-reports/contract/domains.ts'
 import { apiUrl } from '../api/routes.ts'
 import { domainHref, reportDomainHref, withQuery } from '../links.ts'
 import { Empty, Loaded } from '../parts/panel.tsx'

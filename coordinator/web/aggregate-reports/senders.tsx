@@ -1,9 +1,10 @@
 /** Who sends as a domain. What cannot be fixed is folded. */
-import type { ReportSummary } from '../../contract/aggregate-reports/summary.ts'
-import { senderGroups, sumOf } from '../../core/aggregate-reports/report.ts'
-import { groupTexts, shareText } from '../../core/aggregate-reports/text.ts'
+
 import { dateText } from '../../core/text/dates.ts'
 import { amount, several } from '../../core/text/numbers.ts'
+import type { ReportSummary } from '../../features/aggregate-reports/contract/summary.ts'
+import { senderGroups, sumOf } from '../../features/aggregate-reports/core/report.ts'
+import { groupTexts, shareText } from '../../features/aggregate-reports/core/text.ts'
 import { Fold } from '../parts/fold.tsx'
 import { Mark } from '../parts/mark.tsx'
 import { Panel } from '../parts/panel.tsx'

@@ -1,7 +1,7 @@
 /** Uploads report files, one request for each, and says what became of them. */
 import { useId, useState } from 'preact/hooks'
-import { aggregateLimits, inMebibytes } from '../../core/aggregate-reports/limits.ts'
 import { amount, several } from '../../core/text/numbers.ts'
+import { aggregateLimits, inMebibytes } from '../../features/aggregate-reports/core/limits.ts'
 import { errorSentence } from '../api/problem.ts'
 import { apiUrl } from '../api/routes.ts'
 import { Panel } from '../parts/panel.tsx'

@@ -21,7 +21,6 @@ import type * as probes from '../../contract/fleet/probes.ts'
 import type * as rollout from '../../contract/fleet/rollout.ts'
 import type * as history from '../../contract/history/history.ts'
 import type * as legs from '../../contract/history/legs.ts'
-import type * as reports from '../../contract/history/monthly-reports.ts'
 import type * as results from '../../contract/history/results.ts'
 import type * as incidents from '../../contract/incidents/incidents.ts'
 import type * as quorum from '../../contract/incidents/quorum.ts'
@@ -41,8 +40,9 @@ import type * as readiness from '../../contract/operations/readiness.ts'
 import type * as branding from '../../contract/settings/branding.ts'
 import type * as mailAccount from '../../contract/settings/mail-account.ts'
 import type * as settings from '../../contract/settings/settings.ts'
-import type * as status from '../../contract/status/status-pages.ts'
 import type * as warnings from '../../contract/warnings/warnings.ts'
+import type * as reports from '../../features/monthly-reports/contract/monthly-reports.ts'
+import type * as status from '../../features/status-pages/contract/status-pages.ts'
 
 /** Overrides fields that the schema leaves untyped, or that the dashboard types differently. */
 type With<T, Members> = Omit<T, keyof Members> & Members

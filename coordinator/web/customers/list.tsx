@@ -1,8 +1,8 @@
 /** All customers, worst first. */
 import { minuteMs } from '../../../common/durations.ts'
 import { statuses } from '../../core/monitors/display-status.ts'
-import { uptimeText } from '../../core/monthly-reports/text.ts'
 import { amount } from '../../core/text/numbers.ts'
+import { uptimeText } from '../../features/monthly-reports/core/text.ts'
 import type { CustomerSummary } from '../api/resources.ts'
 import { apiUrl } from '../api/routes.ts'
 import { customerHref, withQuery } from '../links.ts'

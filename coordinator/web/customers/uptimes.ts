@@ -1,7 +1,7 @@
 /** Customers' uptime, which takes longer to compute than their list and so is loaded after it. */
 import { useState } from 'preact/hooks'
-import { addDays, dateOf } from '../../core/aggregate-reports/report.ts'
 import { filterIdsMax } from '../../core/monitors/search-words.ts'
+import { addDays, dateOf } from '../../features/aggregate-reports/core/report.ts'
 import type { CustomerUsage } from '../api/resources.ts'
 import { apiUrl } from '../api/routes.ts'
 import { useLoad, useNow } from '../state/hooks.ts'

@@ -1,5 +1,5 @@
-import { periodText } from '../../core/monthly-reports/text.ts'
 import { addMonths, daysOfMonth, monthAt } from '../../core/time/days.ts'
+import { periodText } from '../../features/monthly-reports/core/text.ts'
 
 export const monthOf = (timeMs: number): string =>
   monthAt(Intl.DateTimeFormat().resolvedOptions().timeZone, timeMs)

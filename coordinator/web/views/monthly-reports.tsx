@@ -1,6 +1,8 @@
 /** The reports page: all customers in one table, or one customer's main figures and downloads. */
 
 import type { ComponentChildren } from 'preact'
+import { amount } from '../../core/text/numbers.ts'
+import { addMonths } from '../../core/time/days.ts'
 import {
   doubtText,
   lengthText,
@@ -8,9 +10,7 @@ import {
   periodText,
   targetText,
   uptimeText,
-} from '../../core/monthly-reports/text.ts'
-import { amount } from '../../core/text/numbers.ts'
-import { addMonths } from '../../core/time/days.ts'
+} from '../../features/monthly-reports/core/text.ts'
 import type { CustomerUsage, MonthlyReport } from '../api/resources.ts'
 import { apiUrl } from '../api/routes.ts'
 import { type Params, withQuery } from '../links.ts'

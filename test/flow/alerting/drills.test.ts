@@ -2,10 +2,10 @@
 
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
 import { MailscoutError } from '../../../common/errors.ts'
+import { readUsage } from '../../../coordinator/features/monthly-reports/store/usage.ts'
 import { takeNotifications } from '../../../coordinator/flow/notifications/dispatcher.ts'
 import { databaseNowMs } from '../../../coordinator/store/db/clock.ts'
 import { tidyUp } from '../../../coordinator/store/db/housekeeping.ts'
-import { readUsage } from '../../../coordinator/store/monthly-reports/usage.ts'
 import { smsLeftForWarnings } from '../../../coordinator/store/notifications/sms-allowance.ts'
 import { readBacklog } from '../../../coordinator/store/operations/backlog.ts'
 import { capFutureTimes } from '../../../coordinator/store/operations/clock-step.ts'

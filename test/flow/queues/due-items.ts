@@ -1,5 +1,5 @@
 /** How to put an item into each queue, for the test that makes one fail in all of them. */
-import { noOutcome } from '../../../coordinator/core/imports/rows.ts'
+import { noOutcome } from '../../../coordinator/features/imports/core/rows.ts'
 import { accountOf, type ImapMailbox } from '../../../coordinator/settings/imap-mailbox.ts'
 import type { SqlPool } from '../../../coordinator/store/db/connection.ts'
 import { newId, type WatchedMonitor } from '../../support/samples/watched-monitor.ts'

@@ -2,9 +2,9 @@
 
 import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
+import { mailboxQueue } from '../../../coordinator/features/aggregate-reports/flow/mailbox/read-mailbox.ts'
+import { reportReviewQueue } from '../../../coordinator/features/aggregate-reports/flow/review.ts'
 import { customerActionQueue } from '../../../coordinator/flow/access/customer-actions.ts'
-import { mailboxQueue } from '../../../coordinator/flow/aggregate-reports/mailbox/read-mailbox.ts'
-import { reportReviewQueue } from '../../../coordinator/flow/aggregate-reports/review.ts'
 import { alertingQueue } from '../../../coordinator/flow/alerting/alerting-queue.ts'
 import type { DatabaseContext } from '../../../coordinator/flow/context.ts'
 import { domainQueue } from '../../../coordinator/flow/domains/order-checks.ts'

@@ -1,7 +1,7 @@
 /** An installation whose list of registries is a stand-in's. The check is still off. */
 import { onTestFinished } from 'vitest'
-import { registryQueue } from '../../../coordinator/flow/registrations/queue.ts'
-import { scheduleLookUps } from '../../../coordinator/flow/registrations/schedule.ts'
+import { registryQueue } from '../../../coordinator/features/registrations/flow/queue.ts'
+import { scheduleLookUps } from '../../../coordinator/features/registrations/flow/schedule.ts'
 import type { TestApi } from '../coordinator/api.ts'
 import { contextOf, reviewWarningsNext, stepsOf } from '../coordinator/queues.ts'
 import { startRdapServer } from '../servers/rdap-server.ts'

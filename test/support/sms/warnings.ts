@@ -4,7 +4,6 @@ import { problems } from '../../../common/deliverability/problems.ts'
 import { dayMs, hourMs } from '../../../common/durations.ts'
 import { linkRefusals } from '../../../coordinator/core/fleet/link-refusal.ts'
 import { builtInProbeId } from '../../../coordinator/core/operations/built-in.ts'
-import { holds } from '../../../coordinator/core/registrations/registration.ts'
 import { alertOf } from '../../../coordinator/core/warnings/alerts.ts'
 import {
   kindOf,
@@ -13,6 +12,7 @@ import {
   warningKinds,
 } from '../../../coordinator/core/warnings/kinds.ts'
 import type { CloseReason, Warning } from '../../../coordinator/core/warnings/warning.ts'
+import { holds } from '../../../coordinator/features/registrations/core/registration.ts'
 import { gatewayEvidence, gatewayFailures, probeFact } from '../samples/readiness-samples.ts'
 import { customer, domain, host, now_ms, type Sample, since_ms } from './scene.ts'
 

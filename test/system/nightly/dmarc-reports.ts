@@ -2,9 +2,12 @@
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
-import type { ReportDomain, ReportRecords } from '../../../coordinator/contract/aggregate-reports/domains.ts'
-import type { ReportMailboxStatus } from '../../../coordinator/contract/aggregate-reports/mailbox.ts'
-import type { ReportSummary } from '../../../coordinator/contract/aggregate-reports/summary.ts'
+import type {
+  ReportDomain,
+  ReportRecords,
+} from '../../../coordinator/features/aggregate-reports/contract/domains.ts'
+import type { ReportMailboxStatus } from '../../../coordinator/features/aggregate-reports/contract/mailbox.ts'
+import type { ReportSummary } from '../../../coordinator/features/aggregate-reports/contract/summary.ts'
 import { useLab, useMailscout } from '../lab/current.ts'
 import { startReporting } from '../lab/dmarc/reporting.ts'
 

@@ -1,8 +1,8 @@
 /** Shows how the chosen table is read, and lets the user correct its sheet, header row and columns. */
-import type { ImportLayout } from '../../../contract/config/imports.ts'
-import { columnLabels } from '../../../core/imports/columns.ts'
-import type { Choice } from '../../../core/imports/layout.ts'
-import { headerRowsMax } from '../../../core/imports/sheet.ts'
+import type { ImportLayout } from '../../../features/imports/contract/imports.ts'
+import { columnLabels } from '../../../features/imports/core/columns.ts'
+import type { Choice } from '../../../features/imports/core/layout.ts'
+import { headerRowsMax } from '../../../features/imports/core/sheet.ts'
 import { optionsFrom, Select } from '../../parts/select.tsx'
 
 type Props = { layout: ImportLayout; choice: Choice; onChange: (choice: Choice) => void }

@@ -1,8 +1,8 @@
 /** An uploaded import: its preview, its progress and its result. It is stored, so a reload loses nothing. */
 
 import { useEffect } from 'preact/hooks'
-import type { Import } from '../../../contract/config/imports.ts'
 import { several } from '../../../core/text/numbers.ts'
+import type { Import } from '../../../features/imports/contract/imports.ts'
 import { apiUrl, type Url } from '../../api/routes.ts'
 import { forwardMailboxPath, settingsHref } from '../../links.ts'
 import { ActionError, Loaded } from '../../parts/panel.tsx'

@@ -1,6 +1,7 @@
 /** The rows of an import, as tables. */
-import type { Import } from '../../../contract/config/imports.ts'
+
 import { stackTitles } from '../../../core/discovery/stacks.ts'
+import type { Import } from '../../../features/imports/contract/imports.ts'
 import { withQuery } from '../../links.ts'
 import { Panel } from '../../parts/panel.tsx'
 import { type Column, Table } from '../../parts/table.tsx'

@@ -2,8 +2,8 @@
 
 import { useId, useState } from 'preact/hooks'
 import type { Preset } from '../../../contract/monitors/monitor-settings.ts'
-import type { Choice } from '../../../core/imports/layout.ts'
-import { type DeliveryChoice, importBytesMax, importRowsMax } from '../../../core/imports/rows.ts'
+import type { Choice } from '../../../features/imports/core/layout.ts'
+import { type DeliveryChoice, importBytesMax, importRowsMax } from '../../../features/imports/core/rows.ts'
 import type { ServiceLevel } from '../../api/resources.ts'
 import { apiUrl, type UrlParams } from '../../api/routes.ts'
 import { ActionError, Loaded } from '../../parts/panel.tsx'

@@ -1,5 +1,5 @@
 /** The mailbox for DMARC and TLS reports: its line in the settings, and its page. */
-import type { ReportMailboxStatus } from '../../../contract/aggregate-reports/mailbox.ts'
+import type { ReportMailboxStatus } from '../../../features/aggregate-reports/contract/mailbox.ts'
 import { mailboxRequest } from '../../aggregate-reports/reading.tsx'
 import { Form } from '../../forms/form.tsx'
 import { reportDomainHref, reportMailboxPath, settingsHref } from '../../links.ts'

@@ -1,6 +1,6 @@
 /** Posts to a status page: notices from the status page's form, updates from an incident's page. */
 import { useState } from 'preact/hooks'
-import { noticesOf, updateStateNames } from '../../../core/status/updates.ts'
+import { noticesOf, updateStateNames } from '../../../features/status-pages/core/updates.ts'
 import type { Incident, StatusPage, StatusUpdate } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
 import { Field } from '../../forms/fields.tsx'

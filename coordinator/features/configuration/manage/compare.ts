@@ -1,0 +1,165 @@
+/**
+ * Completes an entry with the API's defaults, and compares it with what is stored. No I/O. An unchanged entry
+ * is not validated again, because the rules may have become stricter since it was stored.
+ */
+
+import { isDeepStrictEqual } from 'node:util'
+import { isoTime } from '../../../../common/durations.ts'
+import { secretsOf } from '../../../../common/wire/assignment.ts'
+import type { MonitorSettings } from '../../../contract/monitors/monitor-settings.ts'
+import type { Country } from '../../../core/sms/phone-numbers.ts'
+import { type Difference, differences } from '../../../core/text/differences.ts'
+import { severeBySmsDefault } from '../../../core/warnings/notify.ts'
+import type { ManageContext } from '../../../manage/actor.ts'
+import { fieldError, RequestError } from '../../../manage/errors.ts'
+import { showTarget, takeTarget } from '../../../manage/monitors/login.ts'
+import { beyondLevel, completeMonitor, contradictions } from '../../../manage/monitors/monitor-rules.ts'
+import type { NewMonitorRequest } from '../../../manage/monitors/monitors.ts'
+import {
+  type KnownDestination,
+  readDestinations,
+  shownMethods,
+  type TypedDestination,
+} from '../../../manage/notifications/destinations.ts'
+import type { ServiceLevel } from '../../../store/access/service-levels.ts'
+import type { Fields, List } from '../core/entries.ts'
+import type { StoredMethod } from '../store/snapshot.ts'
+import type { OpenSecret } from './stored.ts'
+
+/** `customer`: the entry's owner after the change, or null for the team. */
+export type CompareContext = {
+  context: ManageContext
+  openSecret: OpenSecret
+  customer: { level: ServiceLevel; country: Country | null } | null
+}
+
+/** `fields` may hold secrets. `differences` never does. */
+export type Comparison = { fields: Fields; differences: Difference[] }
+
+export const defaults: Partial<Record<List, Fields>> = {
+  service_levels: { monitors_max: null, uptime_target_percent: null, team_policy_id: null },
+  schedules: { hours: null, overrides: [], first_turn: 0, kept_turns: [] },
+  escalation_policies: {
+    repeat: 0,
+    repeat_until_acknowledged: false,
+    remind_after_s: null,
+    warnings: 'free_channels',
+    escalate_warnings: false,
+  },
+  monitors: { escalation_policy_id: null, mail_system_id: null, team_policy_id: null },
+  maintenance_windows: { monitor_ids: null },
+  status_pages: { published: false, slug: null, host: null },
+}
+
+/** @throws RequestError */
+export function compare(
+  list: List,
+  given: Fields,
+  before: Fields | undefined,
+  around: CompareContext,
+): Comparison {
+  const fields = { ...defaults[list], ...given }
+  if (list === 'contacts') return compareContact(fields, before, around)
+  // Its default differs from what earlier policies have, so a file that omits it keeps the stored value.
+  if (list === 'escalation_policies')
+    fields.severe_warnings_by_sms ??= before?.severe_warnings_by_sms ?? severeBySmsDefault(given)
+  if (list === 'schedules' && before !== undefined) return compareSchedule(given, before)
+  if (list === 'monitors')
+    return compareMonitor(fields as NewMonitorRequest, before as MonitorSettings | undefined, around)
+  for (const name of ['starts_at', 'ends_at']) {
+    const timeMs = Date.parse(String(fields[name]))
+    if (!Number.isNaN(timeMs)) fields[name] = isoTime(timeMs)
+  }
+  return { fields, differences: before === undefined ? [] : differences(before, fields) }
+}
+
+/**
+ * People swap shifts in the dashboard, so a file without `overrides` keeps the stored ones. Overrides are
+ * written only if they differ, which keeps past ones in the calendar.
+ */
+function compareSchedule(
+  { overrides, ...given }: Fields,
+  { overrides: held, ...before }: Fields,
+): Comparison {
+  const fields = { hours: null, ...withoutPosition(given) }
+  const swapped = overrides === undefined ? [] : differences(held, overrides, 'overrides')
+  return {
+    fields: swapped.length === 0 ? fields : { ...fields, overrides },
+    differences: [...differences(withoutPosition(before), fields), ...swapped],
+  }
+}
+
+/** A stored rotation goes on from where it is, however old the file. */
+const withoutPosition = ({ first_turn: _, kept_turns: __, ...fields }: Fields): Fields => fields
+
+const newSecret = (field: string): Difference => ({ field, from: '(secret)', to: '(new secret)' })
+
+/** Parses a contact's methods. One that is stored already keeps its id. @throws RequestError */
+export function readMethods(fields: Fields, before: Fields | undefined, around: CompareContext) {
+  const known = ((before?.methods ?? []) as StoredMethod[]).map((method): KnownDestination => {
+    const text = around.openSecret(method.id)
+    const plain = { kind: method.kind, address: method.address }
+    return { ...method, destination: text === undefined ? plain : text && JSON.parse(text) }
+  })
+  const methods = readDestinations(around.context, fields.methods as TypedDestination[], {
+    list: 'methods',
+    before: known,
+    country: around.customer?.country ?? null,
+    isCustomers: around.customer !== null,
+  })
+  return { known, methods }
+}
+
+function compareContact(fields: Fields, before: Fields | undefined, around: CompareContext): Comparison {
+  const { known, methods } = readMethods(fields, before, around)
+  // The API would generate a secret and show it once, which here would leak it into a CI log.
+  const unsigned = methods.findIndex(({ new_secret }) => new_secret !== undefined)
+  if (unsigned >= 0)
+    throw fieldError(`methods.${unsigned}.secret`, 'is required for a new webhook: give its signing secret')
+  if (before === undefined) return { fields, differences: [] }
+  const shown = differences(
+    { ...before, methods: shownMethods(known) },
+    { ...fields, methods: shownMethods(methods) },
+  )
+  const hasNewSecret = methods.some(({ id, destination }) =>
+    known.some((was) => was.id === id && !isDeepStrictEqual(was.destination, destination)),
+  )
+  return { fields, differences: shown.length === 0 && hasNewSecret ? [newSecret('methods')] : shown }
+}
+
+function compareMonitor(
+  given: NewMonitorRequest,
+  before: MonitorSettings | undefined,
+  { customer, openSecret }: CompareContext,
+): Comparison {
+  if (customer === null) throw new Error('only customers have monitors')
+  const identity = 'external_id' in given && given.external_id !== null ? 'external_id' : 'name'
+  if (before !== undefined && before.kind !== given.kind)
+    throw fieldError(
+      'kind',
+      `cannot be changed from ${before.kind}: give the new monitor another ${identity}`,
+    )
+  const taken = takeTarget(given.kind, given.target, () => 'new', before?.target)
+  const after = completeMonitor({ ...given, target: taken.target }, customer.level)
+  const found: Difference[] = []
+  let written = given.target
+  if (before !== undefined) {
+    // Normalize it like the given target, because older versions stored targets without their defaults.
+    const { target } = takeTarget(before.kind, showTarget(before.target), () => 'new', before.target)
+    found.push(
+      ...differences(
+        { ...before, target: showTarget(target), locked_fields: null },
+        { ...after, target: showTarget(after.target), locked_fields: null },
+      ),
+    )
+    const [held] = secretsOf(before)
+    if (taken.secret !== undefined && taken.secret.text !== (held && openSecret(held)))
+      found.push(newSecret('mailbox' in given.target ? 'target.mailbox.auth' : 'target.auth'))
+    // Omit the secret to keep the stored one, so that probes need not fetch it again.
+    else if (!found.some(({ field }) => field.startsWith('target'))) written = showTarget(target)
+  }
+  const isUnchanged = before !== undefined && found.length === 0
+  const broken = isUnchanged ? [] : [...contradictions(after), ...beyondLevel(after, customer.level)]
+  if (broken.length + taken.errors.length > 0) throw new RequestError([...broken, ...taken.errors])
+  return { fields: { ...after, target: written }, differences: found }
+}

@@ -1,0 +1,70 @@
+/** Parses a CSV file, or cells pasted from a spreadsheet. */
+import { CsvError, parse } from 'csv-parse/sync'
+import { oneLine } from '../../../../common/typed.ts'
+import { knownHeader } from '../core/layout.ts'
+import { columnsMax, headerRowsMax, refusal, type Sheet, sheetRowsMax } from '../core/sheet.ts'
+
+/** Excel saves "CSV" in the Windows code page, and "Unicode Text" in UTF-16. */
+export function decodeTable(bytes: Buffer): string {
+  const [first, second] = bytes
+  if ((first === 0xff && second === 0xfe) || second === 0) return new TextDecoder('utf-16le').decode(bytes)
+  if ((first === 0xfe && second === 0xff) || first === 0) return new TextDecoder('utf-16be').decode(bytes)
+  try {
+    return new TextDecoder('utf-8', { fatal: true }).decode(bytes)
+  } catch {
+    return new TextDecoder('windows-1252').decode(bytes)
+  }
+}
+
+const delimiters = ['\t', ';', ',', '|']
+
+export function readCsv(text: string): Sheet {
+  if (text.trim() === '') throw refusal('The file is empty')
+  if (text.includes('\0')) throw refusal('This is not a text file: save the table as .xlsx or CSV')
+  if (/^\s*<(?:\?xml|!doctype|html|table)/i.test(text))
+    throw refusal('This is an HTML or XML file: save the table as .xlsx or CSV')
+  // Text copied from a chat may have Markdown fences.
+  const lines = text
+    .replace(/^\ufeff/, '')
+    .replace(/^```\w* *$/gm, '')
+    .split(/\r\n|\r|\n/)
+  const top = lines.slice(0, headerRowsMax)
+  const readings = delimiters.map((delimiter) => {
+    const rows = top.map((line) => line.split(delimiter, columnsMax + 1).map(oneLine))
+    return {
+      delimiter,
+      rows,
+      header: knownHeader(rows),
+      split: rows.filter(({ length }) => length > 1).length,
+    }
+  })
+  const { delimiter, rows, header } =
+    readings.find(({ header }) => header >= 0) ??
+    readings.reduce((best, one) => (one.split > best.split ? one : best))
+  // Start parsing at the header, so that an unclosed quote in a title cannot swallow it.
+  const start = Math.max(0, header)
+  return {
+    name: null,
+    rows: [...rows.slice(0, start), ...parseRecords(lines.slice(start).join('\n'), delimiter, start)],
+  }
+}
+
+function parseRecords(text: string, delimiter: string, rowsBefore: number): string[][] {
+  try {
+    const records = parse(text, {
+      delimiter,
+      record_delimiter: '\n',
+      to: sheetRowsMax + 1,
+      relax_column_count: true,
+      relax_quotes: true,
+      trim: true,
+    })
+    return records.map((record) => record.map(oneLine))
+  } catch (error) {
+    if (!(error instanceof CsvError)) throw error
+    const row = rowsBefore + Number(error.records) + 1
+    throw refusal(
+      `Row ${row} has a quotation mark (") that does not enclose a whole cell: close or remove it`,
+    )
+  }
+}

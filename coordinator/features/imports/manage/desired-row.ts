@@ -1,0 +1,126 @@
+/** What a row adds to the stored configuration. An import never changes or deletes anything. Pure. */
+
+import type { MonitorTarget } from '../../../../common/wire/assignment.ts'
+import { completeTarget } from '../../../contract/monitors/complete-target.ts'
+import { restartTolerance } from '../../../core/monitors/restart-tolerance.ts'
+import type { Country } from '../../../core/sms/phone-numbers.ts'
+import { inUnicode } from '../../../core/text/international-domains.ts'
+import { targetKey } from '../../../manage/monitors/target-identity.ts'
+import {
+  type Desired,
+  type Entry,
+  type Fields,
+  type List,
+  nameKey,
+  nouns,
+  type Stored,
+} from '../../configuration/core/entries.ts'
+import { contactExists } from '../core/duplicates.ts'
+import { nameLengthMax, shortened } from '../core/monitor-names.ts'
+import { withDeliveryTest } from '../core/row-monitors.ts'
+import { customerSettings, type RowContact, type RowMonitor, type RowRequest } from '../core/rows.ts'
+import { describeMethods, usableContact } from './row-contact.ts'
+
+export const policyName = ({ name }: RowContact): string => shortened(`Alert ${name}`)
+
+const systemNameLengthMax = 100
+
+export const label = (list: List, name: string): string => `${nouns[list]} ${name}`
+
+const entry = (path: string, fields: Fields & { name: string }): Entry => ({
+  path,
+  name: fields.name,
+  fields,
+})
+
+/** A configuration with only the row's customer, which is enough to load that customer's objects. */
+export const customerOnly = ({ customer: { name } }: RowRequest): Desired => ({
+  customers: [{ ...entry('customer', { name }), lists: {} }],
+})
+
+export function desiredOf(
+  request: RowRequest,
+  serviceLevel: string,
+  stored: readonly Stored[],
+): {
+  desired: Desired
+  existing: string[]
+  left_out: string[]
+  warnings: string[]
+  contact: RowContact | undefined
+  mail_system: string
+  alerts_nobody: boolean
+} {
+  const { customer, domain } = request
+  const monitors = withDeliveryTest(request)
+  // Many customers share a host, so its domain would not say whose mail it is.
+  const mail_system = shortened(domain === undefined ? customer.name : inUnicode(domain), systemNameLengthMax)
+  const isNamed = (name: string) => (one: { name: string }) => nameKey(one.name) === nameKey(name)
+  const known = stored.filter(({ list }) => list === 'customers').find(isNamed(customer.name))
+  const owned = (wanted: List) => stored.filter(({ list, owner }) => list === wanted && owner === known?.id)
+  const existing = known ? [label('customers', known.name)] : []
+  const settings: Fields = known?.fields ?? { service_level: serviceLevel, ...customer }
+  const level = stored
+    .filter(({ list }) => list === 'service_levels')
+    .find(isNamed(`${settings.service_level}`))
+  const { contact, warnings } = usableContact(request, {
+    country: (settings.country ?? null) as Country | null,
+    hasSms: (level?.fields.channels as string[] | undefined)?.includes('sms') ?? true,
+  })
+  const held = contact && (owned('contacts').find(isNamed(contact.name))?.fields as RowContact | undefined)
+  if (held && contact.methods.some(({ address }) => !held.methods.some((one) => one.address === address)))
+    warnings.push(contactExists(describeMethods(contact.methods)))
+  const unlessStored = (list: List, one: Entry): Entry[] => {
+    const same = owned(list).find(isNamed(one.name))
+    if (same !== undefined) existing.push(label(list, same.name))
+    return same === undefined ? [one] : []
+  }
+  const policy = contact && {
+    name: policyName(contact),
+    steps: [{ after_s: 0, contact_ids: [contact.name] }],
+  }
+  const alerting = contact &&
+    policy && {
+      contacts: unlessStored('contacts', entry('contact', contact)),
+      escalation_policies: unlessStored('escalation_policies', entry('contact', policy)),
+    }
+  const taken = owned('monitors').map(({ fields }) => fields as RowMonitor)
+  const added: Entry[] = []
+  const newSystems = unlessStored('mail_systems', entry('domain', { name: mail_system }))
+  for (const monitor of monitors) {
+    const key = monitorKey(monitor)
+    const same = taken.find((other) => other.kind === monitor.kind && monitorKey(other) === key)
+    if (same !== undefined) existing.push(label('monitors', same.name))
+    else {
+      const named = { ...monitor, ...restartTolerance(monitor.kind), name: freeName(monitor.name, taken) }
+      taken.push(named)
+      const references = { escalation_policy_id: policy?.name ?? null, mail_system_id: mail_system }
+      added.push(entry(`monitors.${added.length}`, { ...named, ...references }))
+    }
+  }
+  const left_out = customerSettings
+    .filter((name) => known && customer[name] && nameKey(customer[name]) !== nameKey(`${known.fields[name]}`))
+    .map((name) => `The customer exists, so its ${name.replace('_', ' ')} is not changed.`)
+  if (policy && added.length < monitors.length && alerting?.escalation_policies.length)
+    left_out.push(`Monitors that exist keep their escalation policy, and do not get "${policy.name}".`)
+  const own = known ? { name: known.name } : { service_level: serviceLevel, ...customer }
+  const mail_systems = added.length === 0 ? [] : newSystems
+  const lists = { ...alerting, mail_systems, monitors: added }
+  const desired = { customers: [{ ...entry('customer', own), lists }] }
+  const alerts_nobody = policy === undefined && !level?.fields.team_policy_id
+  return { desired, existing, left_out, warnings, contact, mail_system, alerts_nobody }
+}
+
+/** By target, not by name, so that a monitor is recognized after it was renamed or given a login. */
+export function monitorKey({ kind, target }: RowMonitor): string {
+  const { auth: _, ...place } = target as { auth?: object }
+  return `${kind} ${targetKey(completeTarget(kind, place as MonitorTarget))}`
+}
+
+function freeName(wanted: string, taken: readonly { name: string }[]): string {
+  const names = new Set(taken.map(({ name }) => nameKey(name)))
+  let name = wanted
+  for (let count = 2; names.has(nameKey(name)); count++)
+    name = `${shortened(wanted, nameLengthMax - 10)} (${count})`
+  return name
+}

@@ -1,0 +1,55 @@
+/** Renders reports as CSV. The columns are named after the JSON fields. */
+import { stringify } from 'csv-stringify/sync'
+import { hundredthsOf } from '../../../core/text/uptime.ts'
+import type { CustomerUsage, MonthlyReport } from '../contract/monthly-reports.ts'
+
+export const csvType = 'text/csv; charset=utf-8'
+
+const names = (text: string) => text.split(' ')
+const columns = {
+  monitors: names(
+    'customer_name first_day last_day name kind uptime_percent uptime_target_percent target_met outages ' +
+      'down_s observed_s maintenance_s paused_s pending_s unobserved_s unconfirmed_s unconfirmed_failing_s ' +
+      'tests failed p50_ms p95_ms deleted id lost_messages loss_rate',
+  ),
+  incidents: names(
+    'customer_name monitor_name started_at ended_at duration_s down_s acknowledged_after_s ' +
+      'confirmed cause id closed',
+  ),
+  customers: names(
+    'customer_name first_day last_day time_zone service_level monitors monitors_at_end sms test_sms ' +
+      'team_sms calls uptime_percent uptime_target_percent target_met outages deleted mail_state ' +
+      'customer_id merged_outages merged_down_s',
+  ),
+}
+
+/** Excel needs the BOM to read UTF-8, and would run a cell that starts with `=` as a formula. */
+const write = (rows: object[], table: keyof typeof columns, isStart = true): string =>
+  stringify(rows, {
+    columns: columns[table],
+    header: isStart,
+    bom: isStart,
+    escape_formulas: true,
+    record_delimiter: 'windows',
+    // Where the list separator is a semicolon, an unquoted one would start a new cell.
+    quoted_match: /[;\t\n]/,
+    cast: { boolean: String },
+  })
+
+const withPercent = <Row extends { uptime: number | null }>(row: Row) => ({
+  ...row,
+  uptime_percent: row.uptime === null ? null : hundredthsOf(row.uptime) / 100,
+})
+
+export function reportCsv(report: MonthlyReport, table: 'monitors' | 'incidents'): string {
+  const { customer_name, first_day, last_day, uptime_target_percent } = report
+  const rows = table === 'monitors' ? report.monitors.map(withPercent) : report.incidents
+  const shared = { customer_name, first_day, last_day, uptime_target_percent }
+  return write(
+    rows.map((row) => ({ ...shared, ...row })),
+    table,
+  )
+}
+
+export const usageCsv = (rows: readonly CustomerUsage[], isStart: boolean): string =>
+  write(rows.map(withPercent), 'customers', isStart)
