@@ -1,7 +1,7 @@
 /** What `mailscout serve` prints while it starts, and once it is ready. */
 import type { RunningCoordinator, StartStep } from '../../coordinator/app.ts'
 import type { CoordinatorConfig } from '../../coordinator/config.ts'
-import { isLocal } from '../../coordinator/core/readiness/commands.ts'
+import { isLocal } from '../../coordinator/core/operations/readiness/commands.ts'
 import { signInLinkTerms, signInUrl } from '../../coordinator/manage/access/sign-in-links.ts'
 
 const command = process.env.npm_lifecycle_event === 'serve' ? 'npm run sign-in' : 'mailscout sign-in'

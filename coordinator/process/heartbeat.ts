@@ -4,7 +4,7 @@ import { saveHeartbeat, signOff } from '../store/fleet/probe-link.ts'
 
 /**
  * A coordinator without a heartbeat counts as dead after 5 s (store/notifications/claim.ts) and 10 s
- * (store/incidents/evidence.ts).
+ * (store/evaluation/evidence.ts).
  */
 const beatMs = 1_000
 

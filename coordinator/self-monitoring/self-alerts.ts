@@ -5,13 +5,13 @@ import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { LiveSettings } from '../channels/live-settings.ts'
 import type { SelfAlert } from '../core/notifications/alert.ts'
+import { smsText } from '../core/notifications/sms/alert-text.ts'
 import {
   afterSending,
   decideSelfAlert,
   type Problem,
   type SelfOutage,
 } from '../core/operations/self-monitoring.ts'
-import { smsText } from '../core/sms/alert-text.ts'
 import { DirectAlert } from './direct-alert.ts'
 import { readOutage, type SavedOutage, writeOutage } from './outage-file.ts'
 

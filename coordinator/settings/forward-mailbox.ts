@@ -1,7 +1,7 @@
 /** Which mailbox receives the forwarded test messages. */
 import { createHash } from 'node:crypto'
 import type { ForwardMailbox } from '../../common/wire/assignment.ts'
-import { isAtGoogle } from '../core/quotas/providers.ts'
+import { isAtGoogle } from '../core/monitors/quotas/providers.ts'
 import type { SettingRow } from '../store/settings/settings.ts'
 import type { ImapMailbox } from './imap-mailbox.ts'
 import type { StoredSettings } from './stored.ts'

@@ -10,7 +10,7 @@ const untrue = { file, test: 'the last written message to each person matches th
 const excess = { file, test: 'the number of messages per person is bounded' }
 /** The random histories miss a recovery that is still queued when the next outage begins. */
 const outdated = {
-  file: 'test/flow/alerting/evaluate-notifications.slow.test.ts',
+  file: 'test/flow/alerting/notifications.slow.test.ts',
   test: 'the end of an incident > is not reported to anyone who has since been alerted to a new outage',
 }
 

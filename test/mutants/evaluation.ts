@@ -261,7 +261,7 @@ export const confirmationMutants: Mutant[] = [
     replace: '(',
     why: "Failing locations do not trigger each other's tests again and again.",
     caughtBy: {
-      file: 'test/unit/incidents/core-settling.test.ts',
+      file: 'test/unit/evaluation/settling.test.ts',
       test: 'a requested test > triggers no more requests if its location already failed, which would loop forever',
     },
   },
@@ -302,7 +302,7 @@ export const confirmationMutants: Mutant[] = [
     replace: 'confirmationBy(newFailures, state',
     why: 'Nobody can be asked in the past, so every lost mail counts, even of a test that was asked for.',
     caughtBy: {
-      file: 'test/unit/incidents/core-settling.test.ts',
+      file: 'test/unit/evaluation/settling.test.ts',
       test: 'a requested test > counts in a past outage, although its location failed before',
     },
   },
@@ -417,7 +417,7 @@ export const incidentMutants: Mutant[] = [
     replace: 'nowMs',
     why: 'A recovery settles no failure that was sent after the passes on which it rests.',
     caughtBy: {
-      file: 'test/unit/incidents/core-settling.test.ts',
+      file: 'test/unit/evaluation/settling.test.ts',
       test: 'a recovery settles no failure that was sent after its passing tests',
     },
   },
@@ -428,7 +428,7 @@ export const incidentMutants: Mutant[] = [
     replace: 'tests[0]?.started_ms ?? passMs',
     why: 'The first return settles no failure that was sent after it.',
     caughtBy: {
-      file: 'test/unit/incidents/core-settling.test.ts',
+      file: 'test/unit/evaluation/settling.test.ts',
       test: 'the first pass settles no failure that was sent after it',
     },
   },
@@ -467,7 +467,7 @@ export const incidentMutants: Mutant[] = [
 export const boundMutants: Mutant[] = [
   {
     name: 'bound-gap-of-the-lost',
-    file: 'coordinator/core/time-to-alert/detection-bound.ts',
+    file: 'coordinator/core/monitors/time-to-alert/detection-bound.ts',
     find: "lost || verdict === 'abstain' || verdict === 'no_data' ? []",
     replace: "verdict === 'abstain' || verdict === 'no_data' ? []",
     why: 'An offline location leaves a gap between the starts of the others.',
@@ -478,7 +478,7 @@ export const boundMutants: Mutant[] = [
   },
   {
     name: 'bound-without-quorum',
-    file: 'coordinator/core/time-to-alert/detection-bound.ts',
+    file: 'coordinator/core/monitors/time-to-alert/detection-bound.ts',
     find: 'if (new Set(sorted.map(({ group }) => group)).size < quorum) return null',
     replace: 'if (sorted.length < quorum) return null',
     why: 'Locations in one failure domain count as one, and without a quorum there is no maximum time to alert.',
@@ -489,7 +489,7 @@ export const boundMutants: Mutant[] = [
   },
   {
     name: 'bound-seed',
-    file: 'coordinator/core/time-to-alert/detection-bound.ts',
+    file: 'coordinator/core/monitors/time-to-alert/detection-bound.ts',
     find: "if (mode === 'seed') return wait + timeout",
     replace: "if (mode === 'seed') return timeout",
     why: 'Mode seed adds the wait before the re-test and the re-test.',
@@ -500,7 +500,7 @@ export const boundMutants: Mutant[] = [
   },
   {
     name: 'bound-fast',
-    file: 'coordinator/core/time-to-alert/detection-bound.ts',
+    file: 'coordinator/core/monitors/time-to-alert/detection-bound.ts',
     find: "mode === 'fast' ? Math.min(quorumWaitS, timeout)",
     replace: "mode === 'fast' ? quorumWaitS",
     why: 'In mode fast no peer answers later than a test that it was asked for takes.',
@@ -511,7 +511,7 @@ export const boundMutants: Mutant[] = [
   },
   {
     name: 'bound-hedged',
-    file: 'coordinator/core/time-to-alert/detection-bound.ts',
+    file: 'coordinator/core/monitors/time-to-alert/detection-bound.ts',
     find: ': Math.min(slow, quorumWaitS, timeout)',
     replace: ': Math.min(quorumWaitS, timeout)',
     why: 'In mode hedged the peers start at the slow mark.',

@@ -4,8 +4,8 @@ import type { Mutant } from './mutant.ts'
 const alerts = 'test/flow/alerting/transcripts.slow.test.ts'
 const transcripts = 'test/scenarios/evaluation-transcripts.test.ts'
 const guard = 'test/unit/alerting/core-mass-outage-hold.test.ts'
-const verdict = 'test/unit/incidents/core-verdict.test.ts'
-const fleet = 'test/flow/fleet/evaluate-fleet.slow.test.ts'
+const verdict = 'test/unit/evaluation/verdict.test.ts'
+const fleet = 'test/flow/fleet/fleet.slow.test.ts'
 
 export const noticeMutants: Mutant[] = [
   {
@@ -75,7 +75,7 @@ export const noticeMutants: Mutant[] = [
     replace: 'true',
     why: 'An outage that is reported in several batches is one outage.',
     caughtBy: {
-      file: 'test/flow/incidents/evaluate-past.slow.test.ts',
+      file: 'test/flow/evaluation/past.slow.test.ts',
       test: 'a past outage, reported one result at a time while another region stayed connected > is two outages if one test passed in between',
     },
   },
@@ -86,7 +86,7 @@ export const noticeMutants: Mutant[] = [
     replace: '.failing >= 1000) passingSinceMs = null',
     why: 'One region that gets through does not end the outage of a quorum.',
     caughtBy: {
-      file: 'test/flow/incidents/evaluate-past.slow.test.ts',
+      file: 'test/flow/evaluation/past.slow.test.ts',
       test: 'a past outage, reported one result at a time while another region stayed connected > is one outage with one notification in mode seed',
     },
   },
@@ -273,7 +273,7 @@ export const fleetMutants: Mutant[] = [
     replace: '',
     why: 'Mail that came back elsewhere before an outage began speaks against no probe that sees it first.',
     caughtBy: {
-      file: 'test/unit/incidents/core-contradiction.test.ts',
+      file: 'test/unit/evaluation/contradiction.test.ts',
       test: 'mail that fails for one probe > and returned from elsewhere before is not: the outage may have begun since',
     },
   },

@@ -1,8 +1,8 @@
 /** Mutations of late returns, and of sending. */
 import type { Mutant } from './mutant.ts'
 
-const pages = 'test/flow/alerting/evaluate-notifications.slow.test.ts'
-const lateReturns = 'test/flow/incidents/evaluate-late-returns.test.ts'
+const pages = 'test/flow/alerting/notifications.slow.test.ts'
+const lateReturns = 'test/flow/incidents/late-returns.test.ts'
 
 export const flowMutants: Mutant[] = [
   {

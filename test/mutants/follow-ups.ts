@@ -2,7 +2,7 @@
 import type { Mutant } from './mutant.ts'
 
 const alone = (name: string) => ({ file: 'test/sim/follow-ups.test.ts', test: `from one location > ${name}` })
-const confirmed = (test: string) => ({ file: 'test/flow/incidents/confirmed-outages.slow.test.ts', test })
+const confirmed = (test: string) => ({ file: 'test/flow/evaluation/confirmed-outages.slow.test.ts', test })
 
 export const followUpMutants: Mutant[] = [
   {

@@ -1,8 +1,8 @@
 /** Mutations of the notification flows: commit order, recipients, deduplication and cancellation. */
 import type { Mutant } from './mutant.ts'
 
-const pages = 'test/flow/alerting/evaluate-notifications.slow.test.ts'
-const votes = 'test/flow/incidents/evaluate-votes.test.ts'
+const pages = 'test/flow/alerting/notifications.slow.test.ts'
+const votes = 'test/flow/evaluation/votes.test.ts'
 
 export const commitMutants: Mutant[] = [
   {
@@ -18,7 +18,7 @@ export const commitMutants: Mutant[] = [
   },
   {
     name: 'page-before-commit',
-    file: 'coordinator/flow/incidents/evaluate.ts',
+    file: 'coordinator/flow/evaluation/evaluate.ts',
     find: 'await applyEffects(tx, all)',
     replace: 'await tx.database.system.begin((sql) => applyEffects({ ...tx, sql }, all))',
     why: 'Incident, pages and the new state commit in one transaction.',
@@ -40,12 +40,12 @@ export const commitMutants: Mutant[] = [
   },
   {
     name: 'judged-twice-at-once',
-    file: 'coordinator/store/incidents/evaluation-queue.ts',
+    file: 'coordinator/store/evaluation/evaluation-queue.ts',
     find: 'is true\n    for update skip locked',
     replace: 'is true',
     why: 'An evaluation locks its monitor.',
     caughtBy: {
-      file: 'test/flow/incidents/store-evaluation.test.ts',
+      file: 'test/flow/evaluation/store-evaluation.test.ts',
       test: 'a marked monitor is claimed once, and a concurrent worker finds nothing due',
     },
   },
@@ -92,7 +92,7 @@ export const notificationMutants: Mutant[] = [
     replace: '(inDoubt',
     why: 'An alert about an open incident is retried until somebody acknowledges.',
     caughtBy: {
-      file: 'test/flow/alerting/evaluate-notifications.slow.test.ts',
+      file: 'test/flow/alerting/notifications.slow.test.ts',
       test: 'sending > unresponsive gateways are retried with backoff, then hourly until somebody acknowledges',
     },
   },
@@ -114,7 +114,7 @@ export const notificationMutants: Mutant[] = [
     replace: 'attempts >= doubtsMax : attempts',
     why: 'Attempts in which no gateway was there do not count as doubts.',
     caughtBy: {
-      file: 'test/flow/alerting/evaluate-notifications.slow.test.ts',
+      file: 'test/flow/alerting/notifications.slow.test.ts',
       test: 'sending > a recovery notification that long had no gateway is not abandoned at the first unknown outcome',
     },
   },

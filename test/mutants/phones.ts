@@ -47,7 +47,7 @@ export const phoneMutants: Mutant[] = [
   },
   {
     name: 'ok-acknowledges-everything',
-    file: 'coordinator/core/sms/reply-outcome.ts',
+    file: 'coordinator/core/notifications/sms/reply-outcome.ts',
     find: 'beyond(addressed, waiting).length === 0',
     replace: 'waiting.length > 0',
     why: 'An "ok" to a drill must not acknowledge an outage.',

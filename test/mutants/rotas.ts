@@ -6,7 +6,7 @@ const by = (test: string) => ({ file: 'test/unit/alerting/rota-edit.test.ts', te
 export const rotaMutants: Mutant[] = [
   {
     name: 'rota-forgets-past',
-    file: 'coordinator/core/on-call/edit.ts',
+    file: 'coordinator/core/alerting/on-call/edit.ts',
     find: '[...history.rotations, ended]',
     replace: 'history.rotations',
     why: 'An edit must not change past shifts.',
@@ -16,7 +16,7 @@ export const rotaMutants: Mutant[] = [
   },
   {
     name: 'rota-keeps-who-left',
-    file: 'coordinator/core/on-call/edit.ts',
+    file: 'coordinator/core/alerting/on-call/edit.ts',
     find: '!atOnce && wanted.contact_ids.includes(running.contact_id)',
     replace: '!atOnce',
     why: 'Somebody who is removed is no longer on call.',
@@ -24,7 +24,7 @@ export const rotaMutants: Mutant[] = [
   },
   {
     name: 'rota-repeats-turn',
-    file: 'coordinator/core/on-call/edit.ts',
+    file: 'coordinator/core/alerting/on-call/edit.ts',
     find: 'return own + 1',
     replace: 'return own',
     why: 'The next person follows the one on call.',
@@ -32,7 +32,7 @@ export const rotaMutants: Mutant[] = [
   },
   {
     name: 'rota-starts-a-turn-early',
-    file: 'coordinator/core/on-call/shifts.ts',
+    file: 'coordinator/core/alerting/on-call/shifts.ts',
     find: 'isHandedOver ? today : today - dayMs',
     replace: 'today - 2 * dayMs',
     why: 'A rota made on a Monday or Tuesday starts with the first person too.',

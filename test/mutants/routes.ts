@@ -1,7 +1,7 @@
 /** Mutations of route checks: their exclusion from the quorum, their schedule and their reporting. */
 import type { Mutant } from './mutant.ts'
 
-const flow = 'test/flow/monitors/evaluate-routes.test.ts'
+const flow = 'test/flow/monitors/routes.test.ts'
 
 export const routeMutants: Mutant[] = [
   {

@@ -2,11 +2,11 @@
 import type { Mutant } from './mutant.ts'
 
 const folder = 'coordinator/core/evaluation/self-checks'
-const table = (test: string) => ({ file: 'test/unit/incidents/self-checks.test.ts', test })
+const table = (test: string) => ({ file: 'test/unit/evaluation/self-checks.test.ts', test })
 const around = (test: string) => table(`the self-checks around a test > ${test}`)
 const others = (test: string) => table(`failures at other servers > ${test}`)
 const verdict = (test: string) => ({
-  file: 'test/unit/incidents/core-verdict.test.ts',
+  file: 'test/unit/evaluation/verdict.test.ts',
   test: `a verdict > ${test}`,
 })
 const story = (test: string) => ({ file: 'test/flow/silence/shared-causes.slow.test.ts', test })

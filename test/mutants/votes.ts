@@ -1,10 +1,10 @@
 /** Mutations of the core: how results become votes, and votes a status. */
 import type { Mutant } from './mutant.ts'
 
-const quorum = 'test/unit/incidents/core-quorum.test.ts'
-const verdict = 'test/unit/incidents/core-verdict.test.ts'
+const quorum = 'test/unit/evaluation/quorum.test.ts'
+const verdict = 'test/unit/evaluation/verdict.test.ts'
 const evidence = 'test/scenarios/evaluation-evidence.test.ts'
-const votes = 'test/unit/incidents/core-unconfirmed.test.ts'
+const votes = 'test/unit/evaluation/unconfirmed.test.ts'
 const transcripts = 'test/scenarios/evaluation-transcripts.test.ts'
 
 export const quorumMutants: Mutant[] = [
@@ -73,12 +73,12 @@ export const quorumMutants: Mutant[] = [
 export const verdictMutants: Mutant[] = [
   {
     name: 'overdue-by-a-wrong-clock',
-    file: 'coordinator/store/incidents/evidence.ts',
+    file: 'coordinator/store/evaluation/evidence.ts',
     find: 'where least(o.at + ',
     replace: 'where least(o.at + 0 * ',
     why: 'The age of an overdue report is measured by the corrected clock.',
     caughtBy: {
-      file: 'test/flow/incidents/evidence.test.ts',
+      file: 'test/flow/evaluation/evidence.test.ts',
       test: 'the evidence on PostgreSQL > an overdue message > has its reported send time, corrected for the clock offset',
     },
   },
@@ -95,12 +95,12 @@ export const verdictMutants: Mutant[] = [
   },
   {
     name: 'future-tests-hide-new-ones',
-    file: 'coordinator/store/incidents/tests.ts',
+    file: 'coordinator/store/evaluation/tests.ts',
     find: 'r.started_at <= ',
     replace: 'r.started_at >= ',
     why: 'Where a clock was ahead and has been set right, the tests since are read.',
     caughtBy: {
-      file: 'test/flow/incidents/evaluate-clocks.test.ts',
+      file: 'test/flow/evaluation/clocks.test.ts',
       test: 'after a fast clock is corrected, the newest tests are still found among the old ones',
     },
   },

@@ -5,7 +5,10 @@
 
 import { describe, expect, test } from 'vitest'
 import type { Mode, MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
-import { detectionBoundS, detectionBudgetS } from '../../coordinator/core/time-to-alert/detection-bound.ts'
+import {
+  detectionBoundS,
+  detectionBudgetS,
+} from '../../coordinator/core/monitors/time-to-alert/detection-bound.ts'
 import { defaultRules, type Setting } from '../support/evaluation/setting.ts'
 import { Story } from '../support/evaluation/story.ts'
 import { byLevel } from '../support/thorough.ts'

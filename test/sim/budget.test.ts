@@ -1,8 +1,8 @@
 /** A daily budget holds through days of trouble, and so does the stated time to alert. */
 import { describe, expect, test } from 'vitest'
 import { dayMs, hourMs } from '../../common/durations.ts'
-import { withinBudget } from '../../coordinator/core/quotas/budget.ts'
-import { detectionBoundS } from '../../coordinator/core/time-to-alert/detection-bound.ts'
+import { withinBudget } from '../../coordinator/core/monitors/quotas/budget.ts'
+import { detectionBoundS } from '../../coordinator/core/monitors/time-to-alert/detection-bound.ts'
 import { defaultRules } from '../support/evaluation/setting.ts'
 import { Random } from './random.ts'
 import type { MailFault, Trouble } from './setting.ts'

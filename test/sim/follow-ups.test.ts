@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { hourMs, minuteMs } from '../../common/durations.ts'
 import type { MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
-import { detectionBoundS } from '../../coordinator/core/time-to-alert/detection-bound.ts'
+import { detectionBoundS } from '../../coordinator/core/monitors/time-to-alert/detection-bound.ts'
 import { sampleTimes } from '../support/samples/sample-settings.ts'
 import { Random } from './random.ts'
 import { restMs } from './run.ts'

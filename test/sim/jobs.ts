@@ -3,7 +3,7 @@
 import { dayMs } from '../../common/durations.ts'
 import { jobStartMsMax } from '../../common/limits.ts'
 import { domainOfTarget } from '../../coordinator/core/evaluation/contradiction.ts'
-import { requestsLeft } from '../../coordinator/core/quotas/budget.ts'
+import { requestsLeft } from '../../coordinator/core/monitors/quotas/budget.ts'
 import type { SimJob, Surroundings } from './coordination.ts'
 
 export class Jobs {

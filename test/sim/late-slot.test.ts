@@ -8,7 +8,7 @@ import {
   boundS,
   detectionBoundS,
   detectionBudgetS,
-} from '../../coordinator/core/time-to-alert/detection-bound.ts'
+} from '../../coordinator/core/monitors/time-to-alert/detection-bound.ts'
 import { defaultRules as rules } from '../support/evaluation/setting.ts'
 import { evaluateHistory } from './oracle.ts'
 import { Random } from './random.ts'

@@ -1,6 +1,6 @@
 /**
  * The tests of one location, and which of them an evaluation reads: an in-memory version of the query in
- * coordinator/store/incidents/tests.ts.
+ * coordinator/store/evaluation/tests.ts.
  */
 
 import type { OwnTest } from '../../coordinator/core/evaluation/self-checks/record.ts'

@@ -1,6 +1,6 @@
 /**
  * The stored test results: an in-memory version of coordinator/store/ingest/ingest.ts and the queries of
- * store/incidents/evidence.ts.
+ * store/evaluation/evidence.ts.
  */
 
 import { domainOf } from '../../common/mail/headers.ts'

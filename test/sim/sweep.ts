@@ -8,7 +8,10 @@
 
 import { parseArgs } from 'node:util'
 import type { Mode, MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
-import { detectionBoundS, detectionBudgetS } from '../../coordinator/core/time-to-alert/detection-bound.ts'
+import {
+  detectionBoundS,
+  detectionBudgetS,
+} from '../../coordinator/core/monitors/time-to-alert/detection-bound.ts'
 import { sampleTimes } from '../support/samples/sample-settings.ts'
 import { Random } from './random.ts'
 import type { WorldSetting } from './setting.ts'

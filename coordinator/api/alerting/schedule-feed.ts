@@ -1,7 +1,7 @@
 /** The iCalendar feed of a schedule. Calendar apps cannot send a key, so the feed's URL is the secret. */
 import { dayMs } from '../../../common/durations.ts'
-import { calendarOf } from '../../core/on-call/icalendar.ts'
-import { shiftsIn } from '../../core/on-call/shifts.ts'
+import { calendarOf } from '../../core/alerting/on-call/icalendar.ts'
+import { shiftsIn } from '../../core/alerting/on-call/shifts.ts'
 import { hashToken } from '../../flow/notifications/phone-link.ts'
 import { found } from '../../manage/errors.ts'
 import { findScheduleByFeed, type ListedSchedule } from '../../store/alerting/schedules.ts'

@@ -10,7 +10,7 @@ import {
   ShiftsQuery,
 } from '../../contract/alerting/schedules.ts'
 import { query } from '../../contract/schemas.ts'
-import { nowAndNext, type Shift as OnCallShift, shiftsIn } from '../../core/on-call/shifts.ts'
+import { nowAndNext, type Shift as OnCallShift, shiftsIn } from '../../core/alerting/on-call/shifts.ts'
 import {
   addOverride,
   changeFeed,

@@ -3,13 +3,13 @@ import { domainOf } from '../../../common/mail/headers.ts'
 import { ProbeRecords, RecordsQuery } from '../../contract/fleet/probe-records.ts'
 import { ById } from '../../contract/schemas.ts'
 import { recordAddresses } from '../../core/fleet/probe-addresses.ts'
+import { parentToOffer } from '../../core/fleet/probe-checks/inbox-domain.ts'
 import {
   checkRecords,
   checkWithoutAddress,
   joinRecords,
   showDkimRecord,
 } from '../../core/fleet/probe-records.ts'
-import { parentToOffer } from '../../core/probe-checks/inbox-domain.ts'
 import { lookUpRecords } from '../../flow/fleet/probe-records.ts'
 import { fieldError, found } from '../../manage/errors.ts'
 import { findProbe } from '../../store/fleet/probes.ts'

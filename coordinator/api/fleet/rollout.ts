@@ -7,7 +7,7 @@ import {
   rolloutMonitorsMax,
 } from '../../contract/fleet/rollout.ts'
 import { nextStep } from '../../core/fleet/rollout.ts'
-import { domainsToPin } from '../../core/readiness/return-domains.ts'
+import { domainsToPin } from '../../core/operations/readiness/return-domains.ts'
 import { raiseQuorum, testFromNewLocations } from '../../manage/fleet/rollout.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { returnDomains } from '../../store/fleet/probes.ts'

@@ -6,8 +6,8 @@ import { outageBounds, outageFields, outageOf } from '../../core/history/outage.
 import { publicCause } from '../../core/incidents/cause.ts'
 import { showDiagnosis } from '../../core/incidents/shown-diagnosis.ts'
 import { outageTimesOf, type ReadIncident } from '../../store/incidents/incidents.ts'
+import { showLocation, showQuorum } from '../evaluation/quorum-view.ts'
 import { isoOrNull } from '../views.ts'
-import { showLocation, showQuorum } from './quorum-view.ts'
 
 function showOutage(row: ReadIncident) {
   if (row.kind !== 'down') return null

@@ -1,7 +1,7 @@
 import { isoTime } from '../../../common/durations.ts'
 import type { Monitor } from '../../contract/monitors/monitors.ts'
 import { currentFailureOf } from '../../core/monitors/current-failure.ts'
-import type { Installation } from '../../core/time-to-alert/time-to-alert.ts'
+import type { Installation } from '../../core/monitors/time-to-alert/time-to-alert.ts'
 import { type EvaluatedLocation, timeAfterFailureS } from '../../flow/monitors/time-to-alert.ts'
 import type { MonitorRow } from '../../store/monitors/monitor-rows.ts'
 

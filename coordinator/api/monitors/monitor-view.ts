@@ -4,7 +4,12 @@ import { sendsMail } from '../../../common/monitor-types/kinds.ts'
 import { isRelayable } from '../../../common/wire/abilities.ts'
 import { settingsOf } from '../../contract/monitors/monitor-settings.ts'
 import type { Monitor, Verdict } from '../../contract/monitors/monitors.ts'
-import { forwardAddressOf } from '../../core/forwards/guide.ts'
+import { forwardAddressOf } from '../../core/monitors/forwards/guide.ts'
+import { takesBudget } from '../../core/monitors/quotas/budget.ts'
+import { mailboxExcess, mailboxUseOf } from '../../core/monitors/quotas/monitor-quota.ts'
+import { relayExcess } from '../../core/monitors/quotas/relay-cap.ts'
+import { sendingServiceAt } from '../../core/monitors/quotas/sending-services.ts'
+import { volumeOf } from '../../core/monitors/quotas/volume.ts'
 import {
   allowsLegacyTls,
   legacyTlsWarning,
@@ -12,13 +17,8 @@ import {
   quotaWarnings,
   sendingWarnings,
 } from '../../core/monitors/setting-warnings.ts'
-import { takesBudget } from '../../core/quotas/budget.ts'
-import { mailboxExcess, mailboxUseOf } from '../../core/quotas/monitor-quota.ts'
-import { relayExcess } from '../../core/quotas/relay-cap.ts'
-import { sendingServiceAt } from '../../core/quotas/sending-services.ts'
-import { volumeOf } from '../../core/quotas/volume.ts'
-import { evaluationDelayS } from '../../core/time-to-alert/detection-bound.ts'
-import type { Installation } from '../../core/time-to-alert/time-to-alert.ts'
+import { evaluationDelayS } from '../../core/monitors/time-to-alert/detection-bound.ts'
+import type { Installation } from '../../core/monitors/time-to-alert/time-to-alert.ts'
 import { isMailArriving } from '../../core/warnings/evidence.ts'
 import { type EvaluatedLocation, statedTimeToAlert } from '../../flow/monitors/time-to-alert.ts'
 import { showTarget } from '../../manage/monitors/login.ts'

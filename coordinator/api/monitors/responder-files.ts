@@ -11,7 +11,7 @@ export const shProgramPath = join(import.meta.dirname, '../../../responder/respo
 export const scriptName = 'install.sh'
 export const eventSinkName = 'event-sink.vbs'
 export const eventSinkScriptName = 'install-event-sink.vbs'
-export const downloadPath = (name: string): string => join(import.meta.dirname, '../downloads', name)
+export const downloadPath = (name: string): string => join(import.meta.dirname, './responder-scripts', name)
 /** The build puts the script beside the program. */
 export const scriptBeside = (programPath: string): string => join(dirname(programPath), scriptName)
 

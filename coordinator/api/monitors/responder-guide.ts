@@ -9,11 +9,11 @@ import {
   mailcowGuide,
   mailuGuide,
   microsoft365Guide,
-} from '../guides/agent.ts'
-import { type Guide, type GuideInput, settingsOf } from '../guides/guide.ts'
-import { sinkGuide } from '../guides/sink.ts'
-import { pipeGuide } from '../guides/unix.ts'
-import { eventSinkGuide, imailGuide } from '../guides/windows.ts'
+} from './responder-guides/agent.ts'
+import { type Guide, type GuideInput, settingsOf } from './responder-guides/guide.ts'
+import { sinkGuide } from './responder-guides/sink.ts'
+import { pipeGuide } from './responder-guides/unix.ts'
+import { eventSinkGuide, imailGuide } from './responder-guides/windows.ts'
 
 const guides = {
   postfix: (input) => pipeGuide('postfix', input),

@@ -3,7 +3,7 @@ import { isoTime } from '../../../common/durations.ts'
 import type { Outlets } from '../../channels/channel.ts'
 import { callError, numberOf } from '../../channels/voice/account.ts'
 import type { ShownDestination } from '../../contract/notifications/destinations.ts'
-import { evaluatePhone } from '../../core/sms/phone-numbers.ts'
+import { evaluatePhone } from '../../core/notifications/sms/phone-numbers.ts'
 import type { ContactMethod } from '../../store/alerting/contacts.ts'
 
 export function showDestination(

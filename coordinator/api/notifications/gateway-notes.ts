@@ -1,5 +1,5 @@
 /** What responses say about alerts by SMS while a gateway is untested or failing. */
-import { gatewayNotes } from '../../core/sms/gateway-text.ts'
+import { gatewayNotes } from '../../core/notifications/sms/gateway-text.ts'
 import type { Reader } from '../../core/text/remedies.ts'
 import { readGateways } from '../../flow/notifications/gateway-health.ts'
 import type { RouteContext } from '../context.ts'

@@ -1,8 +1,8 @@
 /** Lists each SMS gateway's status, receipts and replies. Gateways are configured in the settings. */
 
 import { SmsGateways } from '../../contract/notifications/sms-gateways.ts'
-import { gatewayStatus } from '../../core/sms/delivery.ts'
-import { gatewayText } from '../../core/sms/gateway-text.ts'
+import { gatewayStatus } from '../../core/notifications/sms/delivery.ts'
+import { gatewayText } from '../../core/notifications/sms/gateway-text.ts'
 import { readGateways } from '../../flow/notifications/gateway-health.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 

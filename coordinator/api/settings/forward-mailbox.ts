@@ -7,9 +7,9 @@ import {
   ForwardMailboxStatus,
 } from '../../contract/settings/forward-mailbox.ts'
 import { PlusAddressTest } from '../../contract/settings/plus-address.ts'
-import { hasFailed } from '../../core/forwards/plus-address.ts'
+import { hasFailed } from '../../core/monitors/forwards/plus-address.ts'
 import { forwardMailboxProblem } from '../../core/warnings/kinds/installation/forward-mailbox.ts'
-import { tryPlusAddress } from '../../flow/forwards/plus-address.ts'
+import { tryPlusAddress } from '../../flow/monitors/forwards/plus-address.ts'
 import { showMailAccount } from '../../manage/access/account-login.ts'
 import { fieldError } from '../../manage/errors.ts'
 import { saveForwardMailbox } from '../../manage/settings/forward-mailbox.ts'

@@ -1,5 +1,5 @@
 import type { Level } from '../../core/notifications/alert.ts'
-import { shortTitleOf } from '../../core/sms/alert-text.ts'
+import { shortTitleOf } from '../../core/notifications/sms/alert-text.ts'
 import type { OutgoingMessage } from '../channel.ts'
 import { detailsOf, withLink } from '../plain-text.ts'
 

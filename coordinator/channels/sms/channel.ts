@@ -1,11 +1,11 @@
-/** SMS, through the gateways in their order. The text is in core/sms, the providers are in `gateways`. */
+/** SMS, through the gateways in their order. The text is in core/notifications/sms, the providers are in `gateways`. */
 import { withGateway } from '../../core/notifications/failed-attempts.ts'
 import { usableGateways } from '../../core/notifications/receipts.ts'
 import { hasTooManyDoubts } from '../../core/notifications/retries.ts'
-import { composeSms } from '../../core/sms/alert-text.ts'
-import { septets } from '../../core/sms/gsm7.ts'
-import { readPhone } from '../../core/sms/phone-numbers.ts'
-import { linkedTestSmsText } from '../../core/sms/test-sms.ts'
+import { composeSms } from '../../core/notifications/sms/alert-text.ts'
+import { septets } from '../../core/notifications/sms/gsm7.ts'
+import { readPhone } from '../../core/notifications/sms/phone-numbers.ts'
+import { linkedTestSmsText } from '../../core/notifications/sms/test-sms.ts'
 import type { Channel, Field, OutgoingMessage, SendOptions, Sent } from '../channel.ts'
 import { type Attempt, type Delivery, rotateGateways, sendThrough, unknownLast } from './gateways/failover.ts'
 import type { Gateway, Sms } from './gateways/gateway.ts'

@@ -1,7 +1,7 @@
 /** Renders the speech of a call as TwiML. */
 import { detailLabels } from '../../core/notifications/detail-labels.ts'
 import type { Detail } from '../../core/notifications/message.ts'
-import { shortTitleOf } from '../../core/sms/alert-text.ts'
+import { shortTitleOf } from '../../core/notifications/sms/alert-text.ts'
 import { cutTo } from '../../core/text/tidy.ts'
 import type { OutgoingMessage } from '../channel.ts'
 

@@ -1,5 +1,5 @@
 import { Type } from 'typebox'
-import { type Country as CountryCode, countries } from '../../core/sms/phone-numbers.ts'
+import { type Country as CountryCode, countries } from '../../core/notifications/sms/phone-numbers.ts'
 import { isTimeZone } from '../../core/time/local-time.ts'
 import { externalIdField, Labels, shownIdentifiers } from '../labels.ts'
 import { nameSchemas } from '../names.ts'

@@ -1,5 +1,5 @@
 import { type Static, Type } from 'typebox'
-import { setupStatuses } from '../../core/probe-checks/checks.ts'
+import { setupStatuses } from '../../core/fleet/probe-checks/checks.ts'
 import { nameSchemas } from '../names.ts'
 import { at, field, oneOf, orNull, Text, Time, Truth } from '../schemas.ts'
 

@@ -1,5 +1,6 @@
 import { Type } from 'typebox'
 import { endings } from '../../core/notifications/alert.ts'
+import { IncidentLocation, Quorum } from '../evaluation/quorum.ts'
 import { Place } from '../history/results.ts'
 import { nameSchemas } from '../names.ts'
 import {
@@ -18,7 +19,6 @@ import {
   Truth,
 } from '../schemas.ts'
 import { Diagnosis } from './diagnosis.ts'
-import { IncidentLocation, Quorum } from './quorum.ts'
 
 /** The figures that alerts, the dashboard, status pages and reports show. */
 export const outageFigures = {

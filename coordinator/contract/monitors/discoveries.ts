@@ -3,9 +3,14 @@
 import { type Static, Type } from 'typebox'
 import { mailboxError, readMailbox } from '../../../common/typed.ts'
 import { discoverySources } from '../../../common/wire/discovery.ts'
-import { adviceCodes, proposalNeeds, proposalRoles, proposalStatuses } from '../../core/discovery/proposal.ts'
-import { knownSoftware } from '../../core/discovery/software.ts'
-import { stacks } from '../../core/discovery/stacks.ts'
+import {
+  adviceCodes,
+  proposalNeeds,
+  proposalRoles,
+  proposalStatuses,
+} from '../../core/monitors/discovery/proposal.ts'
+import { knownSoftware } from '../../core/monitors/discovery/software.ts'
+import { stacks } from '../../core/monitors/discovery/stacks.ts'
 import { nameSchemas } from '../names.ts'
 import { CustomerId, field, Id, Int, oneOf, orNull, ProbeId, query, Text, Time, Truth } from '../schemas.ts'
 import { monitorSettings } from './monitor-settings.ts'

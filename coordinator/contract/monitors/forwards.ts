@@ -1,5 +1,5 @@
 import { type Static, Type } from 'typebox'
-import { forwardingSystems } from '../../core/forwards/guide.ts'
+import { forwardingSystems } from '../../core/monitors/forwards/guide.ts'
 import { nameSchemas } from '../names.ts'
 import { at, field, oneOf, orNull, Text, Time } from '../schemas.ts'
 

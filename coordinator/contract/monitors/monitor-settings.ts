@@ -9,7 +9,7 @@
 import { type Static, Type } from 'typebox'
 import { kinds, monitorTypes } from '../../../common/monitor-types/kinds.ts'
 import { type MonitorTarget, planFields } from '../../../common/wire/assignment.ts'
-import { budgetMin } from '../../core/quotas/budget.ts'
+import { budgetMin } from '../../core/monitors/quotas/budget.ts'
 import { nameSchemas } from '../names.ts'
 import { field, Mode, Name, oneOf, PolicyId, Seconds, SystemId } from '../schemas.ts'
 import { Target } from './target.ts'

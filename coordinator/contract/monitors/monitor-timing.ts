@@ -1,6 +1,6 @@
 /** The defaults of a monitor's settings that depend on its type, its service level or each other. */
 import { monitorTypes } from '../../../common/monitor-types/kinds.ts'
-import { affordableLocations, budgetPeriodS, withinBudget } from '../../core/quotas/budget.ts'
+import { affordableLocations, budgetPeriodS, withinBudget } from '../../core/monitors/quotas/budget.ts'
 import { type MonitorSettings, monitorDefaults } from './monitor-settings.ts'
 
 export const openPeriodDefaultS = 300

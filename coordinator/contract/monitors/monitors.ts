@@ -1,6 +1,6 @@
 import { type Static, Type } from 'typebox'
 import { statuses } from '../../core/monitors/display-status.ts'
-import { type Lack, lacks } from '../../core/time-to-alert/lacks.ts'
+import { type Lack, lacks } from '../../core/monitors/time-to-alert/lacks.ts'
 import { RunningTest } from '../history/results.ts'
 import { externalIdField, Labels, shownIdentifiers } from '../labels.ts'
 import { nameSchemas } from '../names.ts'

@@ -1,5 +1,5 @@
 import { Type } from 'typebox'
-import { gatewayStatuses } from '../../core/sms/delivery.ts'
+import { gatewayStatuses } from '../../core/notifications/sms/delivery.ts'
 import { nameSchemas } from '../names.ts'
 import { field, Id, oneOf, orNull, Text } from '../schemas.ts'
 

@@ -1,7 +1,7 @@
 import { Type } from 'typebox'
 import { domainCheckLimits } from '../../../common/deliverability/limits.ts'
 import { referencesMax } from '../../../common/limits.ts'
-import { countries } from '../../core/sms/phone-numbers.ts'
+import { countries } from '../../core/notifications/sms/phone-numbers.ts'
 import { oauthLogins } from '../monitors/login.ts'
 import { nameSchemas } from '../names.ts'
 import { NewDestination, ShownDestination } from '../notifications/destinations.ts'

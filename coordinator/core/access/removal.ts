@@ -1,7 +1,7 @@
 /** What becomes of policies and schedules when a contact leaves. Null means that it needs a replacement. */
 import { dayMs, isoTime } from '../../../common/durations.ts'
 import type { PolicyStep } from '../alerting/escalation.ts'
-import type { OnCallSchedule, Override } from '../on-call/shifts.ts'
+import type { OnCallSchedule, Override } from '../alerting/on-call/shifts.ts'
 
 /** Without `everywhere`, the replacement takes only the places in which nobody would be left. */
 export type Departure = { contactId: string; replacementId?: string | undefined; everywhere?: boolean }

@@ -7,9 +7,9 @@ import type { Maintenance, MaintenanceWindow } from '../monitors/maintenance.ts'
 import type { DrillAlert, Ending, NotificationKind, WarningAlert } from '../notifications/alert.ts'
 import type { Brief } from '../notifications/brief.ts'
 import type { ChannelKind } from '../notifications/channels.ts'
-import type { OnCallSchedule } from '../on-call/shifts.ts'
 import type { EscalationPolicy, StepCursor, TakenStep } from './escalation.ts'
 import type { Groupable } from './groups.ts'
+import type { OnCallSchedule } from './on-call/shifts.ts'
 
 export type Policy = EscalationPolicy & { id: string; remind_after_s: number | null }
 

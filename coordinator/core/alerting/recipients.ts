@@ -1,8 +1,8 @@
 /** Resolves policy steps to recipients at one point in time: their contacts and the people on call. */
 
-import { type OnCallSchedule, shiftsIn } from '../on-call/shifts.ts'
 import type { EscalationPolicy, StepTargets } from './escalation.ts'
 import type { Contact, Method, RunInput } from './inputs.ts'
+import { type OnCallSchedule, shiftsIn } from './on-call/shifts.ts'
 
 export class Recipients {
   readonly #contacts: RunInput['contacts']

@@ -19,9 +19,9 @@ import type {
   Unacknowledged,
 } from '../notifications/alert.ts'
 import { startOf, type Timed } from '../notifications/outage-times.ts'
+import { namedOf } from '../notifications/sms/outline.ts'
+import { firstNamesOf } from '../notifications/sms/summary-text.ts'
 import { listOf } from '../notifications/summary.ts'
-import { namedOf } from '../sms/outline.ts'
-import { firstNamesOf } from '../sms/summary-text.ts'
 import { currentDelay } from './delay.ts'
 import { isUnstable, steadyAfterMs } from './flapping.ts'
 import type { Incident, IncidentSubject, RunInput, Subject } from './inputs.ts'

@@ -3,9 +3,9 @@ import { isServerError } from '../../../common/greylisting.ts'
 import { isProviderHost } from '../../../common/mail-providers.ts'
 import type { ServerState } from '../../../common/wire/server-report.ts'
 import type { CauseFacts } from '../incidents/cause-facts.ts'
+import { providerDomains } from '../monitors/quotas/providers.ts'
+import { sendingServiceAt } from '../monitors/quotas/sending-services.ts'
 import type { Server } from '../monitors/servers.ts'
-import { providerDomains } from '../quotas/providers.ts'
-import { sendingServiceAt } from '../quotas/sending-services.ts'
 import { refusesMail } from '../reporters/spool.ts'
 
 /** `id` names what is in trouble. Signs with the same kind and id are one. */

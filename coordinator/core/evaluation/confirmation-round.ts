@@ -4,7 +4,7 @@
  * one location is being confirmed, passes from before a new outage would count against that outage.
  */
 
-import { mayConfirmBySchedule } from '../quotas/budget.ts'
+import { mayConfirmBySchedule } from '../monitors/quotas/budget.ts'
 import { reportGraceMs, resultWaitMs } from './confirmation-jobs.ts'
 import type { Confirmation, Moment, MonitorRules, MonitorState } from './evidence.ts'
 import { settledMs } from './settled.ts'

@@ -17,7 +17,7 @@ export type MonitorRules = {
   vantages: number
   quorum: number
   mode: Mode
-  /** If set, a requested test may be refused (core/quotas/budget.ts). */
+  /** If set, a requested test may be refused (core/monitors/quotas/budget.ts). */
   daily_budget?: number | null
   /** Set if follow-up tests are on (common/follow-up.ts). */
   overdue_s?: number | null

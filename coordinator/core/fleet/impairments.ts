@@ -1,6 +1,6 @@
 /**
  * What can be wrong with a probe. find-impairments.ts decides, can-run.ts derives the tests that it can still
- * run, and core/probe-problems has the words.
+ * run, and core/fleet/probe-problems has the words.
  */
 import { dayMs, secondMs } from '../../../common/durations.ts'
 import type { Health } from '../../../common/wire/results.ts'

@@ -1,8 +1,8 @@
 import type { DoctorReport, Reach as InboxReach } from '../../../common/wire/doctor.ts'
 import type { PeerChecks } from '../../../common/wire/peers.ts'
 import type { Health, Reach } from '../../../common/wire/results.ts'
+import type { ReferenceSelfCheck } from '../monitors/time-to-alert/time-to-alert.ts'
 import type { BuiltInStatus } from '../operations/built-in.ts'
-import type { ReferenceSelfCheck } from '../time-to-alert/time-to-alert.ts'
 import { disabling, has, type Impairment, type ImpairmentsSeen, ofInbox } from './impairments.ts'
 import type { LinkRefusal } from './link-refusal.ts'
 

@@ -1,4 +1,4 @@
-/** The values of a probe's health, which core/probe-checks/status.ts chooses among. */
+/** The values of a probe's health, which core/fleet/probe-checks/status.ts chooses among. */
 
 /** Worst first. */
 export const probeStatuses = [

@@ -3,7 +3,7 @@
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import { knowsPlan } from '../../../common/wire/knows.ts'
 import { type FailureDomain, independentLocations } from '../evaluation/failure-domain.ts'
-import { affordableLocations } from '../quotas/budget.ts'
+import { affordableLocations } from '../monitors/quotas/budget.ts'
 import { canRun, type Fitness } from './can-run.ts'
 
 export type RolloutLocation = FailureDomain &

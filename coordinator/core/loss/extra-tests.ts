@@ -2,7 +2,7 @@
 import { dayMs, hourMs, minuteMs } from '../../../common/durations.ts'
 import { followUpTimes } from '../../../common/follow-up.ts'
 import type { MonitorRules } from '../evaluation/evidence.ts'
-import type { SpareTests } from '../quotas/spare-tests.ts'
+import type { SpareTests } from '../monitors/quotas/spare-tests.ts'
 
 /** `asked_ms`: when those of the last day were requested, oldest first. */
 export type ExtraTests = { left: number; asked_ms: number[] }

@@ -8,7 +8,7 @@ import { deferralOf, greylistingHoldMs } from '../evaluation/greylisting.ts'
 import { isHardFailure, isPass, type TestFact } from '../evaluation/verdict.ts'
 import { causeOfTest } from '../incidents/cause.ts'
 import { serviceOf } from '../incidents/failure-table.ts'
-import type { Timing } from '../time-to-alert/detection-bound.ts'
+import type { Timing } from './time-to-alert/detection-bound.ts'
 
 /** Of a test that is still running. `started_ms`: the start of that test, by its probe's clock. */
 export type FailedAttempt = { probe_id: string; started_ms: number; outcome: Outcome; detail: ResultDetail }

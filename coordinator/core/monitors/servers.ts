@@ -1,7 +1,7 @@
 /** Identifies the server of an outage. Incidents at the same server most likely have the same cause. */
 import { isWithin } from '../../../common/domains.ts'
 import type { ResultDetail } from '../../../common/wire/results.ts'
-import { providerDomains } from '../quotas/providers.ts'
+import { providerDomains } from './quotas/providers.ts'
 
 /** `port`: of the target, if it names one. `domain_mx`: the MX records of its domain, as `10 mx.example`. */
 export type Contacted = Pick<ResultDetail, 'mx' | 'address' | 'relay'> & {

@@ -1,7 +1,7 @@
 /** Warnings about settings that are allowed but have drawbacks. */
 import type { VerdictReason } from '../evaluation/verdict.ts'
-import type { Excess } from '../quotas/monitor-quota.ts'
-import { type SendingUse, sendingRisk } from '../quotas/sending-quota.ts'
+import type { Excess } from './quotas/monitor-quota.ts'
+import { type SendingUse, sendingRisk } from './quotas/sending-quota.ts'
 
 export const settingWarningCodes = [
   'mailbox_quota',

@@ -3,7 +3,6 @@
 import { formatDuration } from '../../../common/durations.ts'
 import { delayText } from '../incidents/delay.ts'
 import { whereText } from '../incidents/where-text.ts'
-import { causeOfProblem, effectOfProblem } from '../sms/self-alert-text.ts'
 import { cutTo, tidy } from '../text/tidy.ts'
 import { outageDuration } from '../text/uptime.ts'
 import { hasKeyword, wordingOf } from '../warnings/alerts.ts'
@@ -20,6 +19,7 @@ import {
 import { type DetailName, detailLabels } from './detail-labels.ts'
 import { endedOutage, startOf, type Timed } from './outage-times.ts'
 import { shortTime } from './short-time.ts'
+import { causeOfProblem, effectOfProblem } from './sms/self-alert-text.ts'
 import { headlineOf, unreachedSubject } from './summary.ts'
 
 export type Detail = readonly [label: string, value: string]

@@ -1,6 +1,6 @@
 import { minuteMs } from '../../../common/durations.ts'
-import { type GatewayName, isConsole } from '../sms/delivery.ts'
 import type { ChannelKind } from './channels.ts'
+import { type GatewayName, isConsole } from './sms/delivery.ts'
 
 /** `unanswered` is for calls only. `cause`: a carrier blocked the sender, and not the number. */
 export type Receipt = { delivery: 'delivered' | 'failed' | 'unanswered'; said: string; cause?: 'sender' }

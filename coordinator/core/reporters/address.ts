@@ -1,5 +1,5 @@
 /** Whether a reporter may post to the public URL. It sends its token in clear only to a private address. */
-import { isLocal } from '../readiness/commands.ts'
+import { isLocal } from '../operations/readiness/commands.ts'
 
 const privateIpv4 =
   /^(10\.\d+|192\.168|172\.(1[6-9]|2\d|3[01])|100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7]))\.\d+\.\d+$/

@@ -1,9 +1,9 @@
 /** A fault is a warning to the operator about a part of the installation that has stopped working. */
 
 import { minuteMs } from '../../../common/durations.ts'
+import type { ProblemCode } from '../fleet/probe-problems/problem.ts'
+import type { Trace } from '../fleet/probe-problems/shared.ts'
 import type { Brief } from '../notifications/brief.ts'
-import type { ProblemCode } from '../probe-problems/problem.ts'
-import type { Trace } from '../probe-problems/shared.ts'
 import { several } from '../text/numbers.ts'
 import { type OwnKind, seenNow, type Timing } from './kind.ts'
 

@@ -2,8 +2,20 @@
 
 import type { Reply } from '../../channels/sms/gateways/gateway.ts'
 import type { ReplyAnswerAlert } from '../../core/notifications/alert.ts'
-import { codesIn, meantCodeOf, type Reading, type ReplyOutcome, readReply } from '../../core/sms/reply.ts'
-import { addressedBy, beyond, decideReply, isAnswerDue, settledOf } from '../../core/sms/reply-outcome.ts'
+import {
+  codesIn,
+  meantCodeOf,
+  type Reading,
+  type ReplyOutcome,
+  readReply,
+} from '../../core/notifications/sms/reply.ts'
+import {
+  addressedBy,
+  beyond,
+  decideReply,
+  isAnswerDue,
+  settledOf,
+} from '../../core/notifications/sms/reply-outcome.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { listMessagesTo, type PhoneMessage } from '../../store/notifications/sent-messages.ts'
 import { hasTestSince, lockNumber, noteReply } from '../../store/notifications/sms-replies.ts'

@@ -1,6 +1,6 @@
 /** Notes the outcome of an SMS reply in the log of incidents, without its number or text. */
 import { teamId } from '../../core/access/team.ts'
-import type { ReplyOutcome } from '../../core/sms/reply.ts'
+import type { ReplyOutcome } from '../../core/notifications/sms/reply.ts'
 import { announceAll } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { SentMessage } from '../../store/notifications/sent-messages.ts'

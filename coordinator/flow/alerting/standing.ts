@@ -3,7 +3,7 @@
 import { statusOfDrill } from '../../core/alerting/drill.ts'
 import { Recipients } from '../../core/alerting/recipients.ts'
 import type { NotificationKind } from '../../core/notifications/alert.ts'
-import type { Settled } from '../../core/sms/reply.ts'
+import type { Settled } from '../../core/notifications/sms/reply.ts'
 import { findDrill } from '../../store/alerting/drills.ts'
 import { listShown, type ShownIncident } from '../../store/alerting/shown.ts'
 import { findPolicies } from '../../store/alerting/subjects.ts'

@@ -26,7 +26,7 @@ import {
   readBusyServers,
   signsToHandle,
 } from '../../store/early-tests/signs.ts'
-import { insertJobs } from '../../store/incidents/evaluation.ts'
+import { insertJobs } from '../../store/evaluation/evaluation.ts'
 import { readMaintenanceOf } from '../../store/monitors/maintenance.ts'
 import type { Transaction } from '../context.ts'
 import type { Queue } from '../queues/queue.ts'

@@ -5,6 +5,7 @@ import { uuidv7 } from '../../../common/runtime.ts'
 import { type MonitorToAssign, succession } from '../../core/fleet/succession.ts'
 import { announce, announceAll } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
+import { insertJobs, type NewJob } from '../../store/evaluation/evaluation.ts'
 import {
   type AssignmentChange,
   claimMonitorsToAssign,
@@ -21,7 +22,6 @@ import {
 import { findIdleRelays } from '../../store/fleet/idle-relays.ts'
 import { findBusyProbes } from '../../store/fleet/probe-link.ts'
 import { readTrackRecords } from '../../store/fleet/track-records.ts'
-import { insertJobs, type NewJob } from '../../store/incidents/evaluation.ts'
 import type { DatabaseContext, Transaction } from '../context.ts'
 import { requestTests } from '../monitors/request-tests.ts'
 import type { Queue } from '../queues/queue.ts'

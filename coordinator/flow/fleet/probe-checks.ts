@@ -1,6 +1,7 @@
-/** Loads what core/probe-checks needs. */
+/** Loads what core/fleet/probe-checks needs. */
+
+import type { CheckFacts, Placed } from '../../core/fleet/probe-checks/facts.ts'
 import type { BuiltInStatus } from '../../core/operations/built-in.ts'
-import type { CheckFacts, Placed } from '../../core/probe-checks/facts.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { listPlaces } from '../../store/fleet/probe-checks.ts'

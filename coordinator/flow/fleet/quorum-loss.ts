@@ -1,7 +1,7 @@
 /** Loads what core/fleet/quorum-loss.ts needs. A fleet with locations to spare reads no monitor. */
 
 import { assuredLocations, isFaultless, quorumLosses, quorumRisks } from '../../core/fleet/quorum-loss.ts'
-import type { ReadinessFacts } from '../../core/readiness/facts.ts'
+import type { ReadinessFacts } from '../../core/operations/readiness/facts.ts'
 import type { FleetImpact } from '../../core/warnings/evidence.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { readCandidates } from '../../store/fleet/assignments.ts'

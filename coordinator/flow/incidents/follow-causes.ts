@@ -8,9 +8,9 @@ import {
   locationFailureKey,
 } from '../../core/incidents/failure-change.ts'
 import type { Key } from '../../store/db/batch.ts'
+import type { ClaimedMonitor } from '../../store/evaluation/evaluation.ts'
 import { readTestEvidence } from '../../store/history/results.ts'
 import { countCauseChanges, replaceCauses } from '../../store/incidents/cause-changes.ts'
-import type { ClaimedMonitor } from '../../store/incidents/evaluation.ts'
 import { readIncidents } from '../../store/incidents/incident-log.ts'
 import type { Transaction } from '../context.ts'
 import { findCauses, testKeysOf } from './cause.ts'

@@ -5,7 +5,7 @@
 
 import { isoTime } from '../../../common/durations.ts'
 import { classify, type TestEvidence } from '../../core/incidents/failure-table.ts'
-import type { ClaimedMonitor } from '../../store/incidents/evaluation.ts'
+import type { ClaimedMonitor } from '../../store/evaluation/evaluation.ts'
 import { setIncidentCause } from '../../store/incidents/incident-log.ts'
 import { type LateReturnRow, listUnloggedReturns } from '../../store/incidents/late-returns.ts'
 import type { Transaction } from '../context.ts'

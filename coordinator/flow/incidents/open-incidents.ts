@@ -11,8 +11,8 @@ import { staleAfterMs } from '../../core/evaluation/verdict.ts'
 import { publicCause } from '../../core/incidents/cause.ts'
 import { codeFrom, codeLength } from '../../core/incidents/code.ts'
 import { openEscalations } from '../../store/alerting/reviews.ts'
+import type { ClaimedMonitor } from '../../store/evaluation/evaluation.ts'
 import { readEarlierOutages } from '../../store/incidents/earlier-outages.ts'
-import type { ClaimedMonitor } from '../../store/incidents/evaluation.ts'
 import {
   confirmIncident,
   findTakenCodes,

@@ -7,11 +7,13 @@ import { isDeepStrictEqual } from 'node:util'
 import { publicCause } from '../../core/incidents/cause.ts'
 import { causeFor, isNews } from '../../core/incidents/explain.ts'
 import { isOtherFault } from '../../core/incidents/failure-change.ts'
-import { evaluationDelayS } from '../../core/time-to-alert/detection-bound.ts'
+import { evaluationDelayS } from '../../core/monitors/time-to-alert/detection-bound.ts'
 import { reviewSubjects } from '../../store/alerting/reviews.ts'
 import { announce } from '../../store/db/announce.ts'
 import { byIndex } from '../../store/db/batch.ts'
 import { only } from '../../store/db/listing.ts'
+import { readMonitor } from '../../store/evaluation/evaluation.ts'
+import { readEvaluationLagS } from '../../store/evaluation/evaluation-queue.ts'
 import {
   type DueIncident,
   diagnosisMsMax,
@@ -20,8 +22,6 @@ import {
   lockOpenIncident,
   takeDueDiagnoses,
 } from '../../store/incidents/diagnoses.ts'
-import { readMonitor } from '../../store/incidents/evaluation.ts'
-import { readEvaluationLagS } from '../../store/incidents/evaluation-queue.ts'
 import { setIncidentCause } from '../../store/incidents/incident-log.ts'
 import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
 import type { Queue } from '../queues/queue.ts'

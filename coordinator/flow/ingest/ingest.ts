@@ -22,11 +22,11 @@ import { announce } from '../../store/db/announce.ts'
 import { preferIndexes } from '../../store/db/batch.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
+import { markForEvaluation } from '../../store/evaluation/evaluation-queue.ts'
 import { recordFailures } from '../../store/fleet/probe-failures.ts'
 import type { AdmittedResult } from '../../store/history/compact-form.ts'
 import { insertResults } from '../../store/history/insert-results.ts'
 import { shortenLostTime } from '../../store/history/lost-time.ts'
-import { markForEvaluation } from '../../store/incidents/evaluation-queue.ts'
 import {
   type Answered,
   findGivenJobs,

@@ -11,7 +11,7 @@ import { saveAttempts } from '../../store/monitors/failed-attempts.ts'
 import { requestReviews } from '../../store/warnings/reviews.ts'
 import type { DatabaseContext } from '../context.ts'
 import { noteRelayCaps } from '../fleet/relay-caps.ts'
-import { noteRefusals } from '../forwards/refusals.ts'
+import { noteRefusals } from '../monitors/forwards/refusals.ts'
 import { noteJunkReturns } from '../monitors/junk-returns.ts'
 import { ingestRouteTests } from '../monitors/route-tests.ts'
 

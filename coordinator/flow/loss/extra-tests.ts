@@ -4,7 +4,7 @@ import { uuidv7 } from '../../../common/runtime.ts'
 import { type ExtraTests, extraGapMs, nextExtraTest, startExtraTests } from '../../core/loss/extra-tests.ts'
 import type { LossReview } from '../../core/loss/review.ts'
 import { announce } from '../../store/db/announce.ts'
-import { type ClaimedMonitor, insertJobs } from '../../store/incidents/evaluation.ts'
+import { type ClaimedMonitor, insertJobs } from '../../store/evaluation/evaluation.ts'
 import { listUsableProbes, readSpareTests } from '../../store/loss/extra-tests.ts'
 import type { Transaction } from '../context.ts'
 

@@ -16,9 +16,9 @@ import {
 } from '../../core/loss/messages.ts'
 import { messagesToRead, reviewLoss } from '../../core/loss/review.ts'
 import { only } from '../../store/db/listing.ts'
+import { type ClaimedMonitor, readMonitor } from '../../store/evaluation/evaluation.ts'
+import { loadEvidence } from '../../store/evaluation/evidence.ts'
 import { readPasts } from '../../store/history/past.ts'
-import { type ClaimedMonitor, readMonitor } from '../../store/incidents/evaluation.ts'
-import { loadEvidence } from '../../store/incidents/evidence.ts'
 import { readSentMessages, type StoredMessage, saveMissingMessages } from '../../store/loss/messages.ts'
 import {
   claimDueLossStates,

@@ -1,7 +1,7 @@
 /** The maximum time to alert of settings that are not saved yet. Both previews of the API use it. */
 import type { Timing } from '../../contract/monitors/monitor-timing.ts'
 import { overdueSOf } from '../../core/monitors/reply-history.ts'
-import { contractS, type Reach } from '../../core/time-to-alert/time-to-alert.ts'
+import { contractS, type Reach } from '../../core/monitors/time-to-alert/time-to-alert.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { canFollowUp, readReplyHistories } from '../../store/monitors/follow-ups.ts'
 import { stepsOfPolicies, stepsOfTeam } from '../../store/monitors/time-to-alert.ts'

@@ -2,7 +2,7 @@
 import { overdueSOf } from '../../core/monitors/reply-history.ts'
 import { announce, announceAll } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import type { ClaimedMonitor } from '../../store/incidents/evaluation.ts'
+import type { ClaimedMonitor } from '../../store/evaluation/evaluation.ts'
 import { readReplyHistories, saveOverdue } from '../../store/monitors/follow-ups.ts'
 
 export async function learnOverdue(sql: Sql, monitors: readonly ClaimedMonitor[]): Promise<void> {

@@ -5,7 +5,7 @@ import { lockSuspended } from '../../store/access/suspension.ts'
 import { announce } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import { lockMonitor } from '../../store/incidents/evaluation.ts'
+import { lockMonitor } from '../../store/evaluation/evaluation.ts'
 import {
   beginPause,
   claimDuePauses,

@@ -7,13 +7,18 @@ import type { Runtime } from '../../../common/runtime.ts'
 import { createResolver, resolveMailHosts } from '../../../common/smtp/mx.ts'
 import { isRelayable } from '../../../common/wire/abilities.ts'
 import type { LiveSettings } from '../../channels/live-settings.ts'
+import { forwardExcess } from '../../core/monitors/quotas/forward-quota.ts'
+import { type MailboxUse, mailboxExcess, mailboxUseOf } from '../../core/monitors/quotas/monitor-quota.ts'
+import { probeExcesses } from '../../core/monitors/quotas/probe-quota.ts'
+import { accountKey, lowestHiddenQuota, quotasOf } from '../../core/monitors/quotas/providers.ts'
+import { relayExcess } from '../../core/monitors/quotas/relay-cap.ts'
+import {
+  reachesReturnAddress,
+  type Traffic,
+  type Volume,
+  volumeOf,
+} from '../../core/monitors/quotas/volume.ts'
 import { quotaWarnings, type SettingWarning } from '../../core/monitors/setting-warnings.ts'
-import { forwardExcess } from '../../core/quotas/forward-quota.ts'
-import { type MailboxUse, mailboxExcess, mailboxUseOf } from '../../core/quotas/monitor-quota.ts'
-import { probeExcesses } from '../../core/quotas/probe-quota.ts'
-import { accountKey, lowestHiddenQuota, quotasOf } from '../../core/quotas/providers.ts'
-import { relayExcess } from '../../core/quotas/relay-cap.ts'
-import { reachesReturnAddress, type Traffic, type Volume, volumeOf } from '../../core/quotas/volume.ts'
 import type { Database } from '../../store/db/database.ts'
 import { listLoadedProbes } from '../../store/fleet/probes.ts'
 import { listRelayLoads } from '../../store/fleet/relay-caps.ts'

@@ -3,7 +3,7 @@ import { type Runtime, uuidv7 } from '../../../common/runtime.ts'
 import type { JobCause } from '../../../common/wire/assignment.ts'
 import { announceAll } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import { insertJobs, type NewJob } from '../../store/incidents/evaluation.ts'
+import { insertJobs, type NewJob } from '../../store/evaluation/evaluation.ts'
 
 /** Asks these locations for a test outside their schedule. */
 export async function requestTests(

@@ -3,7 +3,7 @@ import { jobStartMsMax } from '../../../common/limits.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { nextRouteCheckMs, planRouteCheck } from '../../core/monitors/route-checks.ts'
 import { announceAll } from '../../store/db/announce.ts'
-import { insertJobs } from '../../store/incidents/evaluation.ts'
+import { insertJobs } from '../../store/evaluation/evaluation.ts'
 import {
   claimDueRouteChecks,
   type DueRouteCheck,

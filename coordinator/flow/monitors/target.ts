@@ -4,7 +4,7 @@
  */
 
 import { initialMonitorState, isPaused, paused } from '../../core/evaluation/evaluate.ts'
-import { lockMonitor } from '../../store/incidents/evaluation.ts'
+import { lockMonitor } from '../../store/evaluation/evaluation.ts'
 import type { Transaction } from '../context.ts'
 import { resetMonitorState, resolveIncidents } from '../incidents/incident.ts'
 

@@ -3,14 +3,18 @@ import { domainOfTarget } from '../../core/evaluation/contradiction.ts'
 import { readMoment } from '../../core/evaluation/evaluate.ts'
 import { expectedSteps, makesOwnChecks } from '../../core/evaluation/self-checks/outlook.ts'
 import { isPass, latestVerdict, passVerdict, type TestWithVerdict } from '../../core/evaluation/verdict.ts'
-import { activeLocations, firstTestWaitS, type Timing } from '../../core/time-to-alert/detection-bound.ts'
+import {
+  activeLocations,
+  firstTestWaitS,
+  type Timing,
+} from '../../core/monitors/time-to-alert/detection-bound.ts'
 import {
   type Installation,
   otherSourceOf,
   type TimedLocation,
   type TimeToAlert,
   timeToAlert,
-} from '../../core/time-to-alert/time-to-alert.ts'
+} from '../../core/monitors/time-to-alert/time-to-alert.ts'
 import type { LatestTest } from '../../store/monitors/latest-tests.ts'
 import type { MonitorRow } from '../../store/monitors/monitor-rows.ts'
 

@@ -1,8 +1,8 @@
 /** Records what attempts show about the SMS gateways. `gatewayStatus` draws the conclusion. */
 import type { Outlets, Sent } from '../../channels/channel.ts'
 import type { Gateway } from '../../channels/sms/gateways/gateway.ts'
-import { blameOf } from '../../core/sms/blame.ts'
-import { type GatewayEvidence, isConsole, isGatewaysFault } from '../../core/sms/delivery.ts'
+import { blameOf } from '../../core/notifications/sms/blame.ts'
+import { type GatewayEvidence, isConsole, isGatewaysFault } from '../../core/notifications/sms/delivery.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import {
   type KnownGateway,

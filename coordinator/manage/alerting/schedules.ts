@@ -8,8 +8,8 @@ import {
   overridesMax,
   type ScheduleChange,
 } from '../../contract/alerting/schedules.ts'
-import { afterEdit } from '../../core/on-call/edit.ts'
-import type { KeptTurn } from '../../core/on-call/shifts.ts'
+import { afterEdit } from '../../core/alerting/on-call/edit.ts'
+import type { KeptTurn } from '../../core/alerting/on-call/shifts.ts'
 import { isTimeZone } from '../../core/time/local-time.ts'
 import { hashToken } from '../../flow/notifications/phone-link.ts'
 import { lockContacts } from '../../store/alerting/contacts.ts'

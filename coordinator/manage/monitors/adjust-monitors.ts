@@ -3,7 +3,7 @@
 import { MailscoutError } from '../../../common/errors.ts'
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import { completeTiming, timingAfterEdit } from '../../contract/monitors/monitor-timing.ts'
-import { affordableLocations } from '../../core/quotas/budget.ts'
+import { affordableLocations } from '../../core/monitors/quotas/budget.ts'
 import type { CustomerRow } from '../../store/access/customers.ts'
 import type { ServiceLevel } from '../../store/access/service-levels.ts'
 import { announce } from '../../store/db/announce.ts'

@@ -1,7 +1,7 @@
 /** The coverage of monitors that have just been saved, with the channels that this installation has. */
 import { channelsWithoutAccount } from '../../channels/live-settings.ts'
-import { isConsole } from '../../core/sms/delivery.ts'
-import type { Coverage } from '../../core/time-to-alert/coverage.ts'
+import type { Coverage } from '../../core/monitors/time-to-alert/coverage.ts'
+import { isConsole } from '../../core/notifications/sms/delivery.ts'
 import { readCoverage } from '../../store/monitors/coverage.ts'
 import type { Tx } from '../actor.ts'
 

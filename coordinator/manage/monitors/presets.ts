@@ -7,16 +7,16 @@ import type { MonitorSettings, Preset } from '../../contract/monitors/monitor-se
 import { completeTiming } from '../../contract/monitors/monitor-timing.ts'
 import type { Test } from '../../core/fleet/can-run.ts'
 import { countAble } from '../../core/fleet/succession.ts'
-import { mailboxUseOf, type TargetNames } from '../../core/quotas/monitor-quota.ts'
-import { accountKey } from '../../core/quotas/providers.ts'
+import { mailboxUseOf, type TargetNames } from '../../core/monitors/quotas/monitor-quota.ts'
+import { accountKey } from '../../core/monitors/quotas/providers.ts'
 import {
   type Candidate,
   type ExistingLoad,
   quickPeriodS,
   quickPeriodsS,
-} from '../../core/quotas/quick-interval.ts'
-import { dayS } from '../../core/quotas/volume.ts'
-import { detectionBoundS } from '../../core/time-to-alert/detection-bound.ts'
+} from '../../core/monitors/quotas/quick-interval.ts'
+import { dayS } from '../../core/monitors/quotas/volume.ts'
+import { detectionBoundS } from '../../core/monitors/time-to-alert/detection-bound.ts'
 import { withRoutes } from '../../flow/monitors/preview-warnings.ts'
 import type { ServiceLevel } from '../../store/access/service-levels.ts'
 import { readCandidates } from '../../store/fleet/assignments.ts'

@@ -10,7 +10,7 @@ import { isMasked, type ShownDestination, shownOf, urlOf } from '../../channels/
 import { callError, numberOf } from '../../channels/voice/account.ts'
 import { newSigningSecret } from '../../channels/webhook/channel.ts'
 import type { NewDestination } from '../../contract/notifications/destinations.ts'
-import type { Country } from '../../core/sms/phone-numbers.ts'
+import type { Country } from '../../core/notifications/sms/phone-numbers.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { enableDestination } from '../../store/notifications/destinations.ts'
 import { closeWarningsOf } from '../../store/warnings/warnings.ts'

@@ -1,6 +1,6 @@
 import type { Labels } from '../../core/access/labels.ts'
 import { teamId } from '../../core/access/team.ts'
-import type { Country } from '../../core/sms/phone-numbers.ts'
+import type { Country } from '../../core/notifications/sms/phone-numbers.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, only, type Paging, type Whose } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'

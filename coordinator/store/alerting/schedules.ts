@@ -1,4 +1,4 @@
-import type { OnCallSchedule } from '../../core/on-call/shifts.ts'
+import type { OnCallSchedule } from '../../core/alerting/on-call/shifts.ts'
 import { ofListedOwner } from '../access/team.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'

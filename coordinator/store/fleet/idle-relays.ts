@@ -1,7 +1,7 @@
 /** Only using a relay shows that it works again, and a probe whose relay fails loses its monitors. */
 import { retryUrgentMs } from '../../core/fleet/handover.ts'
 import type { Sql } from '../db/connection.ts'
-import type { NewJob } from '../incidents/evaluation.ts'
+import type { NewJob } from '../evaluation/evaluation.ts'
 import { kindsWith } from '../monitors/mail-kinds.ts'
 import { isConnected } from './probes.ts'
 

@@ -2,7 +2,7 @@
 import type { MonitorGroup } from '../../core/fleet/quorum-loss.ts'
 import type { Sql } from '../db/connection.ts'
 import { olderThan, only, type Paging } from '../db/listing.ts'
-import { isUnanswered } from '../incidents/unanswered.ts'
+import { isUnanswered } from '../evaluation/unanswered.ts'
 import type { Tables } from '../tables.ts'
 import { isInGroups } from './monitor-groups.ts'
 

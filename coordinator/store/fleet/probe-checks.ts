@@ -1,8 +1,8 @@
-/** Where the probes are (core/probe-checks), and whom its doctor can try. */
+/** Where the probes are (core/fleet/probe-checks), and whom its doctor can try. */
 import type { DoctorServer } from '../../../common/wire/doctor.ts'
 import type { Health } from '../../../common/wire/results.ts'
 import { addressesOf } from '../../core/fleet/probe-addresses.ts'
-import type { Place } from '../../core/probe-checks/facts.ts'
+import type { Place } from '../../core/fleet/probe-checks/facts.ts'
 import type { Sql } from '../db/connection.ts'
 import { isConnected, relayOf, returnAddressOf } from './probes.ts'
 

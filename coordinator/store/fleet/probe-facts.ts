@@ -1,4 +1,4 @@
-/** The one reading of what may be wrong with the probes, for core/probe-problems. */
+/** The one reading of what may be wrong with the probes, for core/fleet/probe-problems. */
 import { domainOf } from '../../../common/mail/headers.ts'
 import { isReturnAddress } from '../../../common/wire/abilities.ts'
 import type { Outcome, Reach } from '../../../common/wire/results.ts'

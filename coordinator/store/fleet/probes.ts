@@ -3,7 +3,7 @@
 import { isReturnAddress, noReturnDomain } from '../../../common/wire/abilities.ts'
 import type { Health } from '../../../common/wire/results.ts'
 import type { Impairment } from '../../core/fleet/impairments.ts'
-import type { LoadedProbe, ProbeLoad } from '../../core/quotas/probe-quota.ts'
+import type { LoadedProbe, ProbeLoad } from '../../core/monitors/quotas/probe-quota.ts'
 import { inboxSourceOf, releasedMailboxDetail } from '../../core/text/released-wording.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { olderThan, only, type Paging } from '../db/listing.ts'

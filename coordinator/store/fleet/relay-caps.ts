@@ -1,7 +1,7 @@
 /** What customers send through the relays of probes, and when they last reached the hourly cap. */
 
 import { relayPerHourDefault } from '../../../common/wire/relay-cap.ts'
-import type { RelayLoad } from '../../core/quotas/relay-cap.ts'
+import type { RelayLoad } from '../../core/monitors/quotas/relay-cap.ts'
 import type { Sql } from '../db/connection.ts'
 import { mailKindList } from '../monitors/mail-kinds.ts'
 import { relayOf } from './probes.ts'

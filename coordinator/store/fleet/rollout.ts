@@ -1,8 +1,8 @@
 /** Monitors that may not be using all locations yet, with each connected probe's results for them. */
 import type { RolloutMonitor } from '../../core/fleet/rollout.ts'
 import type { Sql } from '../db/connection.ts'
+import { isCurrent, isUnanswered, lastPassOf } from '../evaluation/unanswered.ts'
 import { locationOf, newestResults } from '../history/result-rows.ts'
-import { isCurrent, isUnanswered, lastPassOf } from '../incidents/unanswered.ts'
 import type { Tables } from '../tables.ts'
 import { fitnessColumns, isConnected, relayOf } from './probes.ts'
 

@@ -4,9 +4,9 @@ import type { TrackRecord } from '../../core/fleet/handover.ts'
 import type { TrackRecords } from '../../core/fleet/succession.ts'
 import { clockCorrection } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
+import { isCurrent } from '../evaluation/unanswered.ts'
 import { locationOf, resultsOf } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
-import { isCurrent } from '../incidents/unanswered.ts'
 
 /** Longer than a pass counts as proof. */
 const recentMs = 8 * dayMs

@@ -3,10 +3,10 @@
 import type { OutageEnd, OutageFacts, TimedTest } from '../../core/history/outage-end.ts'
 import { type Key, rowsFor, tableOf } from '../db/batch.ts'
 import type { Part, Sql } from '../db/connection.ts'
+import { testCorrection } from '../evaluation/tests.ts'
 import { inWeeksSince, newestResults, resultsOf } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
 import { attemptStart } from './failed-sends.ts'
-import { testCorrection } from './tests.ts'
 
 export type EndedOutage = Key & {
   /** The locations that have recovered. If there are none, those that opened the incident are read. */

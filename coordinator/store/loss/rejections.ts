@@ -5,10 +5,10 @@ import { messagesConsidered, runsMin } from '../../core/loss/pattern.ts'
 import { mayBeOwnFault, type OfferedMail, rejectingOutcomes } from '../../core/loss/rejections.ts'
 import { monitorTable, type OfMonitor } from '../db/batch.ts'
 import type { Sql } from '../db/connection.ts'
+import { readMonitors } from '../evaluation/evaluation.ts'
 import { readConditions } from '../fleet/impairments.ts'
 import { readPasts } from '../history/past.ts'
 import { startedSince } from '../history/result-rows.ts'
-import { readMonitors } from '../incidents/evaluation.ts'
 import { readSentMessages } from './messages.ts'
 
 /** With room for those that do not count. */

@@ -1,6 +1,6 @@
-/** Counts requested tests against their monitors' daily budgets (core/quotas/budget.ts). */
+/** Counts requested tests against their monitors' daily budgets (core/monitors/quotas/budget.ts). */
 import type { JobCause } from '../../../common/wire/assignment.ts'
-import { type Budget, requestsLeft } from '../../core/quotas/budget.ts'
+import { type Budget, requestsLeft } from '../../core/monitors/quotas/budget.ts'
 import type { Sql } from '../db/connection.ts'
 
 type Request = { customer_id: string; monitor_id: string }

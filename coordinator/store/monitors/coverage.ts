@@ -1,13 +1,13 @@
 /** Reads the coverage of monitors, with the same few statements for any number of them. */
 
 import { teamId } from '../../core/access/team.ts'
-import type { ChannelKind } from '../../core/notifications/channels.ts'
 import {
   type Coverage,
   type CoveringProbe,
   coverageOf,
   type SavedMonitor,
-} from '../../core/time-to-alert/coverage.ts'
+} from '../../core/monitors/time-to-alert/coverage.ts'
+import type { ChannelKind } from '../../core/notifications/channels.ts'
 import { asTeam, teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { candidates } from '../fleet/assignments.ts'

@@ -5,9 +5,9 @@ import {
   type DiscoveryResult,
   discoveryMsMax,
 } from '../../../common/wire/discovery.ts'
-import type { CustomerLoad, Discoverer } from '../../core/discovery/admission.ts'
-import type { FleetProbe } from '../../core/discovery/fleet.ts'
 import { type Fitness, lacksPort25, runsNothing } from '../../core/fleet/can-run.ts'
+import type { CustomerLoad, Discoverer } from '../../core/monitors/discovery/admission.ts'
+import type { FleetProbe } from '../../core/monitors/discovery/fleet.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, only, type Whose } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'

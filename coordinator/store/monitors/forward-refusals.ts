@@ -1,5 +1,5 @@
-/** The monitors' recent refused forwards (core/forwards/refusals.ts). */
-import { type AlikeRefusals, isMailboxFault, type Refusal } from '../../core/forwards/refusals.ts'
+/** The monitors' recent refused forwards (core/monitors/forwards/refusals.ts). */
+import { type AlikeRefusals, isMailboxFault, type Refusal } from '../../core/monitors/forwards/refusals.ts'
 import type { Sql } from '../db/connection.ts'
 import { domainMxOf } from '../domains/domain-mx.ts'
 import type { OfMonitor } from '../warnings/reviews.ts'

@@ -1,6 +1,6 @@
 /** The monitors whose test messages are forwarded to the forward mailbox. */
 import type { ForwardMailbox } from '../../../common/wire/assignment.ts'
-import { type ForwardLoad, forwardQuotasOf } from '../../core/quotas/forward-quota.ts'
+import { type ForwardLoad, forwardQuotasOf } from '../../core/monitors/quotas/forward-quota.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 import { currentJobsOf } from '../fleet/probe-link.ts'

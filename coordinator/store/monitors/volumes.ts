@@ -1,15 +1,15 @@
-/** The inputs for counting the messages that monitors generate (core/quotas). */
+/** The inputs for counting the messages that monitors generate (core/monitors/quotas). */
 
 import { routeGoneMs } from '../../core/monitors/mail-routes.ts'
-import { type MailboxUse, mailboxUseOf, type TargetNames } from '../../core/quotas/monitor-quota.ts'
-import { lowestHiddenQuota, providerDomains } from '../../core/quotas/providers.ts'
-import type { SendingUse } from '../../core/quotas/sending-quota.ts'
-import type { Traffic } from '../../core/quotas/volume.ts'
-import type { Named } from '../../core/readiness/item.ts'
+import { type MailboxUse, mailboxUseOf, type TargetNames } from '../../core/monitors/quotas/monitor-quota.ts'
+import { lowestHiddenQuota, providerDomains } from '../../core/monitors/quotas/providers.ts'
+import type { SendingUse } from '../../core/monitors/quotas/sending-quota.ts'
+import type { Traffic } from '../../core/monitors/quotas/volume.ts'
+import type { Named } from '../../core/operations/readiness/item.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { kindsWith, mailKindList } from './mail-kinds.ts'
 
-/** `accountKey` of core/quotas/providers.ts, for `monitors m`. */
+/** `accountKey` of core/monitors/quotas/providers.ts, for `monitors m`. */
 const accountKey = (sql: Sql): Part => sql`
   case when m.target->>'address' ilike '%.onmicrosoft.com'
       then lower(split_part(m.target->>'address', '@', 2))

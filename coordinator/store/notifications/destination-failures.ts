@@ -1,6 +1,6 @@
 /** The attempts that have failed since a destination's last success. */
 import type { ChannelKind } from '../../core/notifications/channels.ts'
-import type { FailingDestination } from '../../core/readiness/facts.ts'
+import type { FailingDestination } from '../../core/operations/readiness/facts.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 import { type DestinationKey, isState, withoutFailures } from './destinations.ts'

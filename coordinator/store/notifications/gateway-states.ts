@@ -1,11 +1,11 @@
 /** What is known of each SMS gateway, by the fingerprint of its settings. */
-import type { Blame } from '../../core/sms/blame.ts'
+import type { Blame } from '../../core/notifications/sms/blame.ts'
 import {
   type GatewayEvidence,
   type GatewayFailures,
   type GatewayName,
   rejectedNumbersMin,
-} from '../../core/sms/delivery.ts'
+} from '../../core/notifications/sms/delivery.ts'
 import type { Part, Sql } from '../db/connection.ts'
 
 export type KnownGateway = GatewayName & { fingerprint: string }

@@ -1,6 +1,6 @@
 /** Finds the messages that a person can answer: by a link, by a call, or by the number that replies. */
 import type { ChannelKind } from '../../core/notifications/channels.ts'
-import type { Received } from '../../core/sms/reply-outcome.ts'
+import type { Received } from '../../core/notifications/sms/reply-outcome.ts'
 import { isRunning } from '../alerting/drills.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import type { Tables } from '../tables.ts'

@@ -1,6 +1,6 @@
 /** Evidence of whether this installation can send SMS. */
 
-import type { OperatorSmsTest } from '../../core/readiness/facts.ts'
+import type { OperatorSmsTest } from '../../core/operations/readiness/facts.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import type { Tables } from '../tables.ts'
 import { disabledReason } from './destinations.ts'

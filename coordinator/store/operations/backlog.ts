@@ -2,9 +2,9 @@
 
 import { alertReviews } from '../alerting/reviews.ts'
 import type { Sql } from '../db/connection.ts'
+import { monitorsToEvaluate } from '../evaluation/evaluation-queue.ts'
 import { monitorsToAssign } from '../fleet/assignments.ts'
 import { isConnected, isDrained } from '../fleet/probes.ts'
-import { monitorsToEvaluate } from '../incidents/evaluation-queue.ts'
 import { countBlocked } from '../monitors/blocks.ts'
 import { countJunk } from '../monitors/junk-returns.ts'
 import { countMonitors } from '../monitors/monitor-counts.ts'

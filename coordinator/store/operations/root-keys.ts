@@ -1,7 +1,7 @@
 /** What the database knows about the root key, which itself is only in the coordinators' folders. */
 import { signerOf } from '../../../common/mail/jws.ts'
+import type { Named, Some } from '../../core/operations/readiness/item.ts'
 import type { RootKeyRecord } from '../../core/operations/root-key.ts'
-import type { Named, Some } from '../../core/readiness/item.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 import type { Tables } from '../tables.ts'

@@ -1,6 +1,6 @@
 /** Since when, and why, monitors have been pending. */
 
-import { detectionBoundS, type Timing } from '../../core/time-to-alert/detection-bound.ts'
+import { detectionBoundS, type Timing } from '../../core/monitors/time-to-alert/detection-bound.ts'
 import type { Pending } from '../../core/warnings/evidence.ts'
 import { monitorTable, type OfMonitor } from '../db/batch.ts'
 import { runningSince } from '../db/clock.ts'

@@ -14,6 +14,7 @@ import type * as policies from '../../contract/alerting/escalation-policies.ts'
 import type * as schedules from '../../contract/alerting/schedules.ts'
 import type * as domainSummaries from '../../contract/domains/domain-summaries.ts'
 import type * as domains from '../../contract/domains/domains.ts'
+import type * as quorum from '../../contract/evaluation/quorum.ts'
 import type { Node } from '../../contract/expectation.ts'
 import type * as drains from '../../contract/fleet/drains.ts'
 import type * as probeRecords from '../../contract/fleet/probe-records.ts'
@@ -23,7 +24,6 @@ import type * as history from '../../contract/history/history.ts'
 import type * as legs from '../../contract/history/legs.ts'
 import type * as results from '../../contract/history/results.ts'
 import type * as incidents from '../../contract/incidents/incidents.ts'
-import type * as quorum from '../../contract/incidents/quorum.ts'
 import type * as discoveries from '../../contract/monitors/discoveries.ts'
 import type * as systems from '../../contract/monitors/mail-systems.ts'
 import type * as windows from '../../contract/monitors/maintenance-windows.ts'
@@ -102,7 +102,7 @@ export type Gap = History['gaps'][number]
 
 export type Incident = With<Static<typeof incidents.Incident>, { monitor_kind: Monitor['kind'] }>
 export type IncidentLocation = Static<typeof quorum.IncidentLocation>
-export type { Confirmation, Quorum } from '../../contract/incidents/quorum.ts'
+export type { Confirmation, Quorum } from '../../contract/evaluation/quorum.ts'
 export type IncidentEvent = Static<typeof incidents.IncidentEvent>
 export type Outage = Static<typeof incidents.Outage>
 

@@ -1,6 +1,7 @@
 /** Which minutes of a week have somebody on call, and the words for a schedule's hours. Pure. */
+
+import type { Hours } from '../../core/alerting/on-call/shifts.ts'
 import { weekdays } from '../../core/monitors/maintenance.ts'
-import type { Hours } from '../../core/on-call/shifts.ts'
 import { dayNames } from '../text/maintenance.ts'
 
 const dayMinutes = 24 * 60

@@ -1,7 +1,7 @@
 /** A button that sends a test SMS, shows the gateway's response, and asks whether the SMS arrived. */
 
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { lostSmsAdvice } from '../../core/sms/gateway-text.ts'
+import { lostSmsAdvice } from '../../core/notifications/sms/gateway-text.ts'
 import type { SmsTest, Testable } from '../api/resources.ts'
 import { apiUrl } from '../api/routes.ts'
 import { useAction, usePoll } from '../state/hooks.ts'

@@ -1,6 +1,6 @@
 /** Labels for SMS providers and their settings. Anything missing here keeps its API name. */
-import type { GatewayStatus } from '../../core/sms/delivery.ts'
-import { senderRegistration } from '../../core/sms/gateway-text.ts'
+import type { GatewayStatus } from '../../core/notifications/sms/delivery.ts'
+import { senderRegistration } from '../../core/notifications/sms/gateway-text.ts'
 import { humanise, type Mark } from './verdicts.ts'
 
 type FieldText = { label: string; hint?: string; example?: string; none?: string; byDefault?: boolean }

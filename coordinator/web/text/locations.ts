@@ -1,5 +1,5 @@
 /** Text on a monitor's locations: which fail, and whether too few are working. */
-import { listed } from '../../core/readiness/item.ts'
+import { listed } from '../../core/operations/readiness/item.ts'
 import { asSentence } from '../api/problem.ts'
 import type { Monitor, Verdict } from '../api/resources.ts'
 import { byStart, courseOf, isRunning, type ShownTest } from '../charts/shown-tests.ts'

@@ -1,6 +1,6 @@
 /** The quorum in sentences: what each location saw, what is awaited, and when the alert would leave. */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
-import { listed } from '../../core/readiness/item.ts'
+import { listed } from '../../core/operations/readiness/item.ts'
 import { quorumText } from '../../core/text/quorum.ts'
 import { asSentence } from '../api/problem.ts'
 import type { Confirmation, Monitor, Quorum } from '../api/resources.ts'

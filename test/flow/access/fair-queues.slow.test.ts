@@ -2,9 +2,9 @@
 
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { alertingQueue } from '../../../coordinator/flow/alerting/alerting-queue.ts'
+import { evaluationQueue } from '../../../coordinator/flow/evaluation/evaluation-queue.ts'
+import { monitorsAtOnce } from '../../../coordinator/flow/evaluation/rounds.ts'
 import { assignmentQueue } from '../../../coordinator/flow/fleet/assign.ts'
-import { evaluationQueue } from '../../../coordinator/flow/incidents/evaluation-queue.ts'
-import { monitorsAtOnce } from '../../../coordinator/flow/incidents/rounds.ts'
 import { pauseQueue } from '../../../coordinator/flow/monitors/pause.ts'
 import { notificationQueue, takeNotifications } from '../../../coordinator/flow/notifications/dispatcher.ts'
 import { startWorkers } from '../../../coordinator/process/workers.ts'

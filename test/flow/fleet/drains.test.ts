@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { isoTime } from '../../../common/durations.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
-import type { Readiness } from '../../../coordinator/core/readiness/readiness.ts'
+import type { Readiness } from '../../../coordinator/core/operations/readiness/readiness.ts'
 import { reviewAssignments } from '../../../coordinator/flow/fleet/assign.ts'
 import { createMetrics } from '../../../coordinator/process/metrics.ts'
 import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'

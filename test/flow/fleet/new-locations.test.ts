@@ -1,10 +1,10 @@
 /** An installation with one location gains more: what counts meanwhile, and the steps to a quorum of two. */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest'
+import { readUnanswered } from '../../../coordinator/store/evaluation/unanswered.ts'
 import { loadFailures } from '../../../coordinator/store/fleet/probe-failures.ts'
 import { saveEnrolment } from '../../../coordinator/store/fleet/probe-link.ts'
 import { saveReturnAddress } from '../../../coordinator/store/fleet/probe-mail.ts'
 import { forgetProbeKey } from '../../../coordinator/store/fleet/probes.ts'
-import { readUnanswered } from '../../../coordinator/store/incidents/unanswered.ts'
 import { placeholderAddress } from '../../../probe/link/identify.ts'
 import { type Json, startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
 import { assignNext } from '../../support/coordinator/queues.ts'

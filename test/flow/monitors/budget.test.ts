@@ -1,7 +1,7 @@
 /** The daily budget of an outgoing monitor, and the quotas of sending services. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { JobCause } from '../../../common/wire/assignment.ts'
-import { insertJobs } from '../../../coordinator/store/incidents/evaluation.ts'
+import { insertJobs } from '../../../coordinator/store/evaluation/evaluation.ts'
 import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 

@@ -6,7 +6,7 @@
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
 import { MailscoutError } from '../../../common/errors.ts'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
-import { testSmsText } from '../../../coordinator/core/sms/test-sms.ts'
+import { testSmsText } from '../../../coordinator/core/notifications/sms/test-sms.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { testSettings } from '../../support/coordinator/settings.ts'
 

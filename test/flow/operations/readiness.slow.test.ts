@@ -5,7 +5,7 @@
 import { Registry } from '@prometheus-io/client'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
-import { item } from '../../../coordinator/core/readiness/item.ts'
+import { item } from '../../../coordinator/core/operations/readiness/item.ts'
 import { readReadiness } from '../../../coordinator/flow/operations/readiness.ts'
 import { createMetrics } from '../../../coordinator/process/metrics.ts'
 import { insertSelfChecks } from '../../../coordinator/store/ingest/ingest.ts'

@@ -1,8 +1,8 @@
 /** Forwards that bounce while the mailbox takes the probes' control messages. */
 import { expect, onTestFinished, test } from 'vitest'
 import type { ForwardRefusal } from '../../../common/reason-codes.ts'
-import { isMailboxFault } from '../../../coordinator/core/forwards/refusals.ts'
-import { compareRefusals } from '../../../coordinator/flow/forwards/refusals.ts'
+import { isMailboxFault } from '../../../coordinator/core/monitors/forwards/refusals.ts'
+import { compareRefusals } from '../../../coordinator/flow/monitors/forwards/refusals.ts'
 import { queueContextOf } from '../../support/coordinator/all-queues.ts'
 import { type Json, startTestApi } from '../../support/coordinator/api.ts'
 import { type ResultSpec, WatchedMonitor } from '../../support/samples/watched-monitor.ts'

@@ -16,13 +16,13 @@ import { acknowledge, postponeCustomerAlert } from '../../../coordinator/flow/al
 import { takeReply } from '../../../coordinator/flow/alerting/replies.ts'
 import { reportUnreached } from '../../../coordinator/flow/alerting/unreached.ts'
 import { inTransaction, type Transaction } from '../../../coordinator/flow/context.ts'
-import { applyEffects } from '../../../coordinator/flow/incidents/effects.ts'
+import { applyEffects } from '../../../coordinator/flow/evaluation/effects.ts'
 import { involveTeam } from '../../../coordinator/store/alerting/reviews.ts'
 import {
   type ClaimedMonitor,
   lockMonitor,
   saveEvaluations,
-} from '../../../coordinator/store/incidents/evaluation.ts'
+} from '../../../coordinator/store/evaluation/evaluation.ts'
 import { readIncident } from '../../../coordinator/store/incidents/incident-log.ts'
 import { testKeys, testSettings } from '../coordinator/settings.ts'
 import type { ClockedDatabase } from '../database/clock.ts'

@@ -6,7 +6,7 @@
 import type { Outcome, Overdue, SelfCheck, TestResult } from '../../../common/wire/results.ts'
 import { initialMonitorState } from '../../../coordinator/core/evaluation/evaluate.ts'
 import type { Evidence, MonitorState } from '../../../coordinator/core/evaluation/evidence.ts'
-import { lockMonitor } from '../../../coordinator/store/incidents/evaluation.ts'
+import { lockMonitor } from '../../../coordinator/store/evaluation/evaluation.ts'
 import type { SimJob, Surroundings } from '../../sim/coordination.ts'
 import { MachineClock } from '../../sim/machine-clock.ts'
 import type { SimProbe } from '../../sim/probe.ts'

@@ -2,7 +2,7 @@
 import { createServer, type IncomingHttpHeaders, type Server } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { text as readText } from 'node:stream/consumers'
-import { septets } from '../../../coordinator/core/sms/gsm7.ts'
+import { septets } from '../../../coordinator/core/notifications/sms/gsm7.ts'
 
 export type Asked = {
   path: string

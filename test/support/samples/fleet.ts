@@ -1,4 +1,4 @@
-import type { FleetProbe } from '../../../coordinator/core/discovery/fleet.ts'
+import type { FleetProbe } from '../../../coordinator/core/monitors/discovery/fleet.ts'
 
 /** A current probe that has an inbox, and has not tried port 25 yet. */
 export const fleetProbe = (changes: Partial<FleetProbe> = {}): FleetProbe => ({

@@ -1,8 +1,11 @@
 /** The readiness facts of two installations: one with nothing set up, and one that is complete. */
 
 import type { ProbeFact } from '../../../coordinator/core/fleet/probe-fact.ts'
-import type { ReadinessFacts } from '../../../coordinator/core/readiness/facts.ts'
-import type { GatewayEvidence, GatewayFailures } from '../../../coordinator/core/sms/delivery.ts'
+import type {
+  GatewayEvidence,
+  GatewayFailures,
+} from '../../../coordinator/core/notifications/sms/delivery.ts'
+import type { ReadinessFacts } from '../../../coordinator/core/operations/readiness/facts.ts'
 
 export const sampleNowMs = Date.UTC(2026, 10, 23, 3, 26, 14)
 const hourMs = 3_600_000

@@ -4,7 +4,7 @@ import { checkLimits } from '../../../coordinator/api/access/passwords/checker.t
 import { commonPasswords } from '../../../coordinator/api/access/passwords/common-list.ts'
 import { passwordError } from '../../../coordinator/core/access/passwords.ts'
 import { scheduleAfter, stepsAfter } from '../../../coordinator/core/access/removal.ts'
-import type { OnCallSchedule } from '../../../coordinator/core/on-call/shifts.ts'
+import type { OnCallSchedule } from '../../../coordinator/core/alerting/on-call/shifts.ts'
 
 test.each([
   'eleven char',

@@ -2,14 +2,14 @@ import fc from 'fast-check'
 import ICAL from 'ical.js'
 import { expect, test } from 'vitest'
 import { dayMs, isoTime } from '../../../common/durations.ts'
-import { calendarOf } from '../../../coordinator/core/on-call/icalendar.ts'
+import { calendarOf } from '../../../coordinator/core/alerting/on-call/icalendar.ts'
 import {
   gapsIn,
   nowAndNext,
   type OnCallSchedule,
   shiftsIn,
-} from '../../../coordinator/core/on-call/shifts.ts'
-import { findGaps } from '../../../coordinator/core/readiness/on-call.ts'
+} from '../../../coordinator/core/alerting/on-call/shifts.ts'
+import { findGaps } from '../../../coordinator/core/operations/readiness/on-call.ts'
 
 const onCallAt = (schedule: OnCallSchedule, atMs: number) =>
   shiftsIn(schedule, { start_ms: atMs, end_ms: atMs + 1 })[0]?.contact_id

@@ -1,14 +1,14 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { dayMs, hourMs, isoTime } from '../../../common/durations.ts'
-import { afterEdit } from '../../../coordinator/core/on-call/edit.ts'
+import { afterEdit } from '../../../coordinator/core/alerting/on-call/edit.ts'
 import {
   currentStartDate,
   gapsIn,
   type Hours,
   type OnCallSchedule,
   shiftsIn,
-} from '../../../coordinator/core/on-call/shifts.ts'
+} from '../../../coordinator/core/alerting/on-call/shifts.ts'
 
 type Schedule = Required<OnCallSchedule>
 type Change = Partial<Schedule> & { atOnce?: boolean }

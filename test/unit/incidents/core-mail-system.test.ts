@@ -4,8 +4,8 @@ import { minuteMs } from '../../../common/durations.ts'
 import { causeBrief } from '../../../coordinator/core/incidents/cause-brief.ts'
 import { type Member, systemFacts } from '../../../coordinator/core/monitors/mail-system.ts'
 import type { NotificationFacts } from '../../../coordinator/core/notifications/alert.ts'
-import { smsText } from '../../../coordinator/core/sms/alert-text.ts'
-import { septets } from '../../../coordinator/core/sms/gsm7.ts'
+import { smsText } from '../../../coordinator/core/notifications/sms/alert-text.ts'
+import { septets } from '../../../coordinator/core/notifications/sms/gsm7.ts'
 
 const nowMs = Date.UTC(2026, 10, 24, 3, 14)
 

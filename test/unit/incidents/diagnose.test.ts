@@ -9,7 +9,7 @@ import { type CauseEvidence, causeFor, explainCause } from '../../../coordinator
 import type { TestEvidence } from '../../../coordinator/core/incidents/failure-table.ts'
 import { showDiagnosis } from '../../../coordinator/core/incidents/shown-diagnosis.ts'
 import type { Tested } from '../../../coordinator/core/incidents/steps.ts'
-import { smsText } from '../../../coordinator/core/sms/alert-text.ts'
+import { smsText } from '../../../coordinator/core/notifications/sms/alert-text.ts'
 import { queueOf, roomySpool, serverReport } from '../../support/samples/server-reports.ts'
 
 const now_ms = Date.UTC(2026, 10, 24, 3, 15)

@@ -17,8 +17,8 @@ import {
   type TestEvidence,
 } from '../../../coordinator/core/incidents/failure-table.ts'
 import type { Alert, NotificationFacts } from '../../../coordinator/core/notifications/alert.ts'
-import { smsText } from '../../../coordinator/core/sms/alert-text.ts'
-import { septets } from '../../../coordinator/core/sms/gsm7.ts'
+import { smsText } from '../../../coordinator/core/notifications/sms/alert-text.ts'
+import { septets } from '../../../coordinator/core/notifications/sms/gsm7.ts'
 
 const accepted: ResultDetail = {
   server_words: '250 2.0.0 Ok: queued as 4F1',

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import { succession } from '../../../coordinator/core/fleet/succession.ts'
-import { budgetMin, budgetPeriodS, requestsLeft } from '../../../coordinator/core/quotas/budget.ts'
+import { budgetMin, budgetPeriodS, requestsLeft } from '../../../coordinator/core/monitors/quotas/budget.ts'
 import { testPlan } from '../../support/probe/plans.ts'
 
 test.each([1, 2, 3, 50])(

@@ -14,7 +14,7 @@ import {
   detectionBoundS,
   detectionBudgetS,
   type Timing,
-} from '../../../coordinator/core/time-to-alert/detection-bound.ts'
+} from '../../../coordinator/core/monitors/time-to-alert/detection-bound.ts'
 import { boundMs, independentCount } from '../../sim/oracle.ts'
 import { promptWorld } from '../../sim/sweep.ts'
 import { sampleTimes } from '../../support/samples/sample-settings.ts'

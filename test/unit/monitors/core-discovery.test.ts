@@ -1,9 +1,9 @@
 import { domainToASCII } from 'node:url'
 import { expect, test } from 'vitest'
 import type { DiscoveredService } from '../../../common/wire/discovery.ts'
-import { admitDiscovery, perCustomerHourMax } from '../../../coordinator/core/discovery/admission.ts'
-import type { FleetProbe } from '../../../coordinator/core/discovery/fleet.ts'
-import { propose } from '../../../coordinator/core/discovery/propose.ts'
+import { admitDiscovery, perCustomerHourMax } from '../../../coordinator/core/monitors/discovery/admission.ts'
+import type { FleetProbe } from '../../../coordinator/core/monitors/discovery/fleet.ts'
+import { propose } from '../../../coordinator/core/monitors/discovery/propose.ts'
 import { inUnicode } from '../../../coordinator/core/text/international-domains.ts'
 import { fleetProbe } from '../../support/samples/fleet.ts'
 

@@ -8,7 +8,7 @@ import {
   type Reach,
   type TimedLocation,
   timeToAlert,
-} from '../../../coordinator/core/time-to-alert/time-to-alert.ts'
+} from '../../../coordinator/core/monitors/time-to-alert/time-to-alert.ts'
 import { inbox } from '../../support/evaluation/steps.ts'
 import { sampleRules } from '../../support/samples/sample-settings.ts'
 

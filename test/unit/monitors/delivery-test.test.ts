@@ -2,9 +2,9 @@
 
 import { expect, test } from 'vitest'
 import type { DiscoveredService } from '../../../common/wire/discovery.ts'
-import { deliveryTestOf, propose } from '../../../coordinator/core/discovery/propose.ts'
-import { softwareOf } from '../../../coordinator/core/discovery/software.ts'
-import { stackOf } from '../../../coordinator/core/discovery/stacks.ts'
+import { deliveryTestOf, propose } from '../../../coordinator/core/monitors/discovery/propose.ts'
+import { softwareOf } from '../../../coordinator/core/monitors/discovery/software.ts'
+import { stackOf } from '../../../coordinator/core/monitors/discovery/stacks.ts'
 import { resultFor } from '../../../probe/link/discoveries.ts'
 import { fleetProbe } from '../../support/samples/fleet.ts'
 

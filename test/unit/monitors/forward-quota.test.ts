@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
-import { forwardExcess, forwardQuotasOf } from '../../../coordinator/core/quotas/forward-quota.ts'
-import { mailboxUseOf } from '../../../coordinator/core/quotas/monitor-quota.ts'
-import { quickPeriodsS } from '../../../coordinator/core/quotas/quick-interval.ts'
-import { spareTests } from '../../../coordinator/core/quotas/spare-tests.ts'
+import { forwardExcess, forwardQuotasOf } from '../../../coordinator/core/monitors/quotas/forward-quota.ts'
+import { mailboxUseOf } from '../../../coordinator/core/monitors/quotas/monitor-quota.ts'
+import { quickPeriodsS } from '../../../coordinator/core/monitors/quotas/quick-interval.ts'
+import { spareTests } from '../../../coordinator/core/monitors/quotas/spare-tests.ts'
 
 const [quota = expect.unreachable()] = forwardQuotasOf({
   address: 'forwards@operator.example',

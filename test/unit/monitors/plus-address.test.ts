@@ -2,7 +2,7 @@
 import { Socket } from 'node:net'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
-import { tryPlusAddress } from '../../../coordinator/flow/forwards/plus-address.ts'
+import { tryPlusAddress } from '../../../coordinator/flow/monitors/forwards/plus-address.ts'
 import type { ImapMailbox } from '../../../coordinator/settings/imap-mailbox.ts'
 import type { InstallationSettings } from '../../../coordinator/settings/installation-settings.ts'
 import { dnsServer } from '../../support/servers/dns-server.ts'

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import type { DiscoveredService } from '../../../common/wire/discovery.ts'
-import type { FleetProbe } from '../../../coordinator/core/discovery/fleet.ts'
-import { propose } from '../../../coordinator/core/discovery/propose.ts'
+import type { FleetProbe } from '../../../coordinator/core/monitors/discovery/fleet.ts'
+import { propose } from '../../../coordinator/core/monitors/discovery/propose.ts'
 import { fleetProbe } from '../../support/samples/fleet.ts'
 
 const mx = (state: DiscoveredService['state'], source: 'mx' | 'implicit_mx' = 'mx'): DiscoveredService => ({

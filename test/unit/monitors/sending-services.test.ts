@@ -3,7 +3,7 @@ import { expect, test } from 'vitest'
 import { withLoginAdvice } from '../../../common/dialogue/login-advice.ts'
 import { checkTarget, createAddressPolicy } from '../../../common/smtp/address-policy.ts'
 import { completeTarget } from '../../../coordinator/contract/monitors/complete-target.ts'
-import { mailboxExcess, mailboxUseOf } from '../../../coordinator/core/quotas/monitor-quota.ts'
+import { mailboxExcess, mailboxUseOf } from '../../../coordinator/core/monitors/quotas/monitor-quota.ts'
 
 const address = 'app@acme.example'
 

@@ -3,8 +3,8 @@
 import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Alert, NotificationFacts } from '../../../coordinator/core/notifications/alert.ts'
-import { smsText } from '../../../coordinator/core/sms/alert-text.ts'
-import { contractionsOf, remnantsOf } from '../../../coordinator/core/sms/short-name.ts'
+import { smsText } from '../../../coordinator/core/notifications/sms/alert-text.ts'
+import { contractionsOf, remnantsOf } from '../../../coordinator/core/notifications/sms/short-name.ts'
 
 describe('a shortened name', () => {
   test.each([

@@ -1,8 +1,8 @@
 /** The edges of an SMS. every-sms.txt has the usual texts. */
 import { describe, expect, test } from 'vitest'
 import type { Alert } from '../../../coordinator/core/notifications/alert.ts'
-import { smsText } from '../../../coordinator/core/sms/alert-text.ts'
-import { septets, toGsm7 } from '../../../coordinator/core/sms/gsm7.ts'
+import { smsText } from '../../../coordinator/core/notifications/sms/alert-text.ts'
+import { septets, toGsm7 } from '../../../coordinator/core/notifications/sms/gsm7.ts'
 import { link, now_ms, sentText, since_ms } from '../../support/sms/scene.ts'
 
 const down = {

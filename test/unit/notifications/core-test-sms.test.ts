@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
-import { composeSms } from '../../../coordinator/core/sms/alert-text.ts'
-import { septets } from '../../../coordinator/core/sms/gsm7.ts'
-import { testSmsText } from '../../../coordinator/core/sms/test-sms.ts'
+import { composeSms } from '../../../coordinator/core/notifications/sms/alert-text.ts'
+import { septets } from '../../../coordinator/core/notifications/sms/gsm7.ts'
+import { testSmsText } from '../../../coordinator/core/notifications/sms/test-sms.ts'
 
 test('test texts fit into one SMS, even with long names and a repeat marker', () => {
   expect(septets(testSmsText)).toBeLessThanOrEqual(160)

@@ -1,7 +1,11 @@
 import { expect, test } from 'vitest'
 import { minuteMs } from '../../../common/durations.ts'
 import { causeOf } from '../../../coordinator/channels/sms/gateways/rejection.ts'
-import { type GatewayEvidence, gatewayStatus, smsDelivery } from '../../../coordinator/core/sms/delivery.ts'
+import {
+  type GatewayEvidence,
+  gatewayStatus,
+  smsDelivery,
+} from '../../../coordinator/core/notifications/sms/delivery.ts'
 import { gatewayEvidence, gatewayFailures } from '../../support/samples/readiness-samples.ts'
 
 type Given = Partial<GatewayEvidence>

@@ -6,7 +6,7 @@ import {
   countries,
   evaluatePhone,
   readPhone,
-} from '../../../coordinator/core/sms/phone-numbers.ts'
+} from '../../../coordinator/core/notifications/sms/phone-numbers.ts'
 
 describe('a number is normalised, however it is written', () => {
   test.each([

@@ -1,14 +1,14 @@
 /** What people and their phones send in reply to an alert, and what becomes of it. */
 import { describe, expect, test } from 'vitest'
 import type { ReplyAnswerAlert } from '../../../coordinator/core/notifications/alert.ts'
-import { readReply } from '../../../coordinator/core/sms/reply.ts'
+import { readReply } from '../../../coordinator/core/notifications/sms/reply.ts'
 import {
   addressedBy,
   decideReply,
   isAnswerDue,
   type Received,
   type Standing,
-} from '../../../coordinator/core/sms/reply-outcome.ts'
+} from '../../../coordinator/core/notifications/sms/reply-outcome.ts'
 import { keywordSamples } from '../../support/sms/alerts.ts'
 import { link, sentText } from '../../support/sms/scene.ts'
 

@@ -3,7 +3,7 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Alert } from '../../../coordinator/core/notifications/alert.ts'
-import { septets, toGsm7 } from '../../../coordinator/core/sms/gsm7.ts'
+import { septets, toGsm7 } from '../../../coordinator/core/notifications/sms/gsm7.ts'
 import { tidy } from '../../../coordinator/core/text/tidy.ts'
 import { causeSamples, keywordSamples } from '../../support/sms/alerts.ts'
 import { asksToAcknowledge, link, sentText } from '../../support/sms/scene.ts'

@@ -8,7 +8,7 @@ import {
   leftovers,
   outdated,
 } from '../../../coordinator/core/operations/daily-backups.ts'
-import { dailyBackups } from '../../../coordinator/core/readiness/installation.ts'
+import { dailyBackups } from '../../../coordinator/core/operations/readiness/installation.ts'
 import { readyFacts } from '../../support/samples/readiness-samples.ts'
 
 const at = (minute: number) => Date.parse('2026-11-23T10:00:00Z') + minute * minuteMs

@@ -2,10 +2,10 @@
 
 import { describe, expect, it } from 'vitest'
 import { builtInProbeId } from '../../../coordinator/core/operations/built-in.ts'
-import type { ReadinessFacts } from '../../../coordinator/core/readiness/facts.ts'
-import type { ReadinessItem } from '../../../coordinator/core/readiness/item.ts'
-import { evaluateReadiness } from '../../../coordinator/core/readiness/readiness.ts'
-import { returnDomains } from '../../../coordinator/core/readiness/return-domains.ts'
+import type { ReadinessFacts } from '../../../coordinator/core/operations/readiness/facts.ts'
+import type { ReadinessItem } from '../../../coordinator/core/operations/readiness/item.ts'
+import { evaluateReadiness } from '../../../coordinator/core/operations/readiness/readiness.ts'
+import { returnDomains } from '../../../coordinator/core/operations/readiness/return-domains.ts'
 import { providerWords } from '../../support/browser/provider-words.ts'
 import {
   bareFacts,

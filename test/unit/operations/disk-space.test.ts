@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { dayMs, hourMs } from '../../../common/durations.ts'
 import type { DiskUse } from '../../../coordinator/core/operations/disk-use.ts'
-import { diskSpace } from '../../../coordinator/core/readiness/installation.ts'
+import { diskSpace } from '../../../coordinator/core/operations/readiness/installation.ts'
 import { bareFacts } from '../../support/samples/readiness-samples.ts'
 
 const gb = 1e9

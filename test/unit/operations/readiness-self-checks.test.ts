@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import type { ProbeFact } from '../../../coordinator/core/fleet/probe-fact.ts'
 import type { MonitorGroup } from '../../../coordinator/core/fleet/quorum-loss.ts'
-import { references } from '../../../coordinator/core/readiness/references.ts'
+import { references } from '../../../coordinator/core/operations/readiness/references.ts'
 import { probeFact, readyFacts } from '../../support/samples/readiness-samples.ts'
 
 type Probe = Partial<ProbeFact>

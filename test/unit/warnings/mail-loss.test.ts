@@ -4,8 +4,8 @@ import type { MonitorRules } from '../../../coordinator/core/evaluation/evidence
 import { startExtraTests } from '../../../coordinator/core/loss/extra-tests.ts'
 import { excludedSpans } from '../../../coordinator/core/loss/messages.ts'
 import { type LossState, reviewLoss } from '../../../coordinator/core/loss/review.ts'
-import { mailboxUseOf } from '../../../coordinator/core/quotas/monitor-quota.ts'
-import { spareTests } from '../../../coordinator/core/quotas/spare-tests.ts'
+import { mailboxUseOf } from '../../../coordinator/core/monitors/quotas/monitor-quota.ts'
+import { spareTests } from '../../../coordinator/core/monitors/quotas/spare-tests.ts'
 import { sentMessages } from '../../support/evaluation/sent-messages.ts'
 import { sampleTimes } from '../../support/samples/sample-settings.ts'
 

@@ -56,7 +56,10 @@ describe.each(['light', 'dark'] as const)('in the %s theme', (theme) => {
 })
 
 test('the page for phones has the colours of the dashboard', () => {
-  const style = readFileSync(new URL('../../../coordinator/api/phone/phone.css', import.meta.url), 'utf8')
+  const style = readFileSync(
+    new URL('../../../coordinator/api/alerting/phone/phone.css', import.meta.url),
+    'utf8',
+  )
   const themes = style.split('@media (prefers-color-scheme: dark)')
   for (const [index, theme] of (['light', 'dark'] as const).entries()) {
     const colours = [...(themes[index] ?? '').matchAll(/--([a-z-]+): (#[0-9a-f]{6})/g)]

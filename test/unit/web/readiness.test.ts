@@ -1,6 +1,6 @@
 /** The wording of the readiness list and the test SMS. */
 import { expect, it } from 'vitest'
-import { evaluateReadiness } from '../../../coordinator/core/readiness/readiness.ts'
+import { evaluateReadiness } from '../../../coordinator/core/operations/readiness/readiness.ts'
 import type { SmsTest } from '../../../coordinator/web/api/resources.ts'
 import {
   awaitsAnswer,

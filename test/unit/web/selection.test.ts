@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest'
 import type { DiscoveredService } from '../../../common/wire/discovery.ts'
-import { propose } from '../../../coordinator/core/discovery/propose.ts'
+import { propose } from '../../../coordinator/core/monitors/discovery/propose.ts'
 import type { Proposal } from '../../../coordinator/web/api/resources.ts'
 import {
   deliveryError,

@@ -3,7 +3,7 @@
 import { errorMessage, isMailscoutError } from '../../../../common/errors.ts'
 import type { Runtime } from '../../../../common/runtime.ts'
 import { storable, storableText } from '../../../../common/storable.ts'
-import type { AttemptOutcome, RejectionCause } from '../../../core/sms/blame.ts'
+import type { AttemptOutcome, RejectionCause } from '../../../core/notifications/sms/blame.ts'
 import type { Acceptance } from '../../http/verdict.ts'
 import type { Gateway, Sms } from './gateway.ts'
 import { Rejection } from './rejection.ts'

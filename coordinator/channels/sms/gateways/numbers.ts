@@ -1,5 +1,5 @@
 /** Number formats and text encodings that SMS providers expect. */
-import { septets } from '../../../core/sms/gsm7.ts'
+import { septets } from '../../../core/notifications/sms/gsm7.ts'
 
 /** A number as people write it: `+61 400 000 000`, `0061-400-000-000`. Short codes do not match. */
 export const longNumber = /^(?:\+|00)?[\d\s()./-]{7,}$/

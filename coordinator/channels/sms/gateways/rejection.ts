@@ -1,6 +1,6 @@
 /** Tells from a provider's response whether it rejects this number or every SMS. */
 import { MailscoutError } from '../../../../common/errors.ts'
-import type { RejectionCause } from '../../../core/sms/blame.ts'
+import type { RejectionCause } from '../../../core/notifications/sms/blame.ts'
 
 /** The first pattern that matches the response decides. `null`: it can have several causes. */
 export type Causes = readonly (readonly [RegExp, RejectionCause | null])[]

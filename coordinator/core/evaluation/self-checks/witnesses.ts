@@ -4,7 +4,7 @@
  */
 import { isWithin } from '../../../../common/domains.ts'
 import type { Outcome } from '../../../../common/wire/results.ts'
-import { providerDomains } from '../../quotas/providers.ts'
+import { providerDomains } from '../../monitors/quotas/providers.ts'
 import { mailSystemOf } from '../contradiction.ts'
 import { type Failure, hasStartedSince, type OtherFailure } from './record.ts'
 

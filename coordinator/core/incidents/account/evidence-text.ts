@@ -2,7 +2,7 @@
 import { formatDuration } from '../../../../common/durations.ts'
 import type { QuorumRecord } from '../../evaluation/evidence.ts'
 import { sawFailure } from '../../evaluation/votes.ts'
-import { listed } from '../../readiness/item.ts'
+import { listed } from '../../operations/readiness/item.ts'
 import { amount, several } from '../../text/numbers.ts'
 import { causeFactsOf, withoutDoubt } from '../cause.ts'
 import { causeText } from '../cause-text.ts'

@@ -6,7 +6,7 @@ import { noReturnDomains, prepareGuides } from '../../../api/monitors/responder.
 import { testTokenOf } from '../../../api/monitors/responder-tests.ts'
 import { readGatewayNotes, usesSms } from '../../../api/notifications/gateway-notes.ts'
 import type { ResponderSystem } from '../../../contract/monitors/responder.ts'
-import { forwardAddressOf } from '../../../core/forwards/guide.ts'
+import { forwardAddressOf } from '../../../core/monitors/forwards/guide.ts'
 import { readNeighbors } from '../../../store/monitors/monitors.ts'
 import { Onboarded, Onboarding } from '../contract/onboarding.ts'
 import { onboard } from '../manage/onboarding/onboard.ts'

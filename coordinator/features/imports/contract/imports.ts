@@ -13,7 +13,7 @@ import {
   Text,
   Time,
 } from '../../../contract/schemas.ts'
-import { stacks } from '../../../core/discovery/stacks.ts'
+import { stacks } from '../../../core/monitors/discovery/stacks.ts'
 import { columnNames } from '../core/columns.ts'
 import { obstacleCodes } from '../core/obstacles.ts'
 import { deliveryChoices, importStates, rowStates } from '../core/rows.ts'

@@ -3,9 +3,9 @@
 import { discoveriesPerProbeMax } from '../../../../common/limits.ts'
 import { isService, type ServiceKind } from '../../../../common/monitor-types/kinds.ts'
 import type { DiscoveryResult } from '../../../../common/wire/discovery.ts'
-import type { Discoverer } from '../../../core/discovery/admission.ts'
-import type { Advice, Proposal } from '../../../core/discovery/proposal.ts'
-import { answers } from '../../../core/discovery/services.ts'
+import type { Discoverer } from '../../../core/monitors/discovery/admission.ts'
+import type { Advice, Proposal } from '../../../core/monitors/discovery/proposal.ts'
+import { answers } from '../../../core/monitors/discovery/services.ts'
 import type { ServerCheck } from './monitor-names.ts'
 import type { RowMonitor, RowRequest } from './rows.ts'
 

@@ -2,7 +2,7 @@
 import { sendsMail } from '../../../../common/monitor-types/kinds.ts'
 import type { TestPlan } from '../../../../common/wire/assignment.ts'
 import { knowsPlan } from '../../../../common/wire/knows.ts'
-import { type FleetProbe, whyNoMessages } from '../../../core/discovery/fleet.ts'
+import { type FleetProbe, whyNoMessages } from '../../../core/monitors/discovery/fleet.ts'
 import { several } from '../../../core/text/numbers.ts'
 import type { Planned, RowOutcome } from './rows.ts'
 

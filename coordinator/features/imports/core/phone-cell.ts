@@ -1,6 +1,11 @@
 /** Reads a phone number from a table. A spreadsheet that stores it as a number has dropped its + or its 0. */
 import { getCountryCallingCode } from 'libphonenumber-js/max'
-import { type Country, evaluatePhone, mobileNumber, readPhone } from '../../../core/sms/phone-numbers.ts'
+import {
+  type Country,
+  evaluatePhone,
+  mobileNumber,
+  readPhone,
+} from '../../../core/notifications/sms/phone-numbers.ts'
 
 export type PhoneCell = { address: string; warning: string | null }
 

@@ -1,7 +1,7 @@
 /** The monitors that a row gets without naming them. */
 import { type MailKind, sendsMail } from '../../../../common/monitor-types/kinds.ts'
-import { nameOf } from '../../../core/discovery/services.ts'
-import { recommendedTest } from '../../../core/discovery/stacks.ts'
+import { nameOf } from '../../../core/monitors/discovery/services.ts'
+import { recommendedTest } from '../../../core/monitors/discovery/stacks.ts'
 import type { RowMonitor, RowRequest } from './rows.ts'
 
 type Delivery = Extract<MailKind, 'forward' | 'roundtrip'>

@@ -8,8 +8,8 @@
  */
 
 import type { Kind, ServiceKind } from '../../../../common/monitor-types/kinds.ts'
-import type { Stack } from '../../../core/discovery/stacks.ts'
-import type { Coverage } from '../../../core/time-to-alert/coverage.ts'
+import type { Stack } from '../../../core/monitors/discovery/stacks.ts'
+import type { Coverage } from '../../../core/monitors/time-to-alert/coverage.ts'
 import type { List } from '../../configuration/core/entries.ts'
 
 export const rowStates = ['queued', 'discovering', 'checking', 'ready', 'imported', 'failed'] as const

@@ -3,7 +3,7 @@
 import type { MonitorTarget } from '../../../../common/wire/assignment.ts'
 import { completeTarget } from '../../../contract/monitors/complete-target.ts'
 import { restartTolerance } from '../../../core/monitors/restart-tolerance.ts'
-import type { Country } from '../../../core/sms/phone-numbers.ts'
+import type { Country } from '../../../core/notifications/sms/phone-numbers.ts'
 import { inUnicode } from '../../../core/text/international-domains.ts'
 import { targetKey } from '../../../manage/monitors/target-identity.ts'
 import {

@@ -5,9 +5,9 @@
 
 import { isMailscoutError } from '../../../../common/errors.ts'
 import { uuidv7 } from '../../../../common/runtime.ts'
-import type { Discoverer } from '../../../core/discovery/admission.ts'
-import { propose } from '../../../core/discovery/propose.ts'
-import { stackOf } from '../../../core/discovery/stacks.ts'
+import type { Discoverer } from '../../../core/monitors/discovery/admission.ts'
+import { propose } from '../../../core/monitors/discovery/propose.ts'
+import { stackOf } from '../../../core/monitors/discovery/stacks.ts'
 import { ambiguousName } from '../../../core/text/field-errors.ts'
 import type { DatabaseContext, Transaction } from '../../../flow/context.ts'
 import type { HeavyWork } from '../../../flow/heavy-work.ts'

@@ -1,7 +1,7 @@
 /** Checks a row's contact against its customer's country and service level. Pure. */
 import { errorMessage } from '../../../../common/errors.ts'
 import { channels } from '../../../channels/kinds.ts'
-import type { Country } from '../../../core/sms/phone-numbers.ts'
+import type { Country } from '../../../core/notifications/sms/phone-numbers.ts'
 import { readPhoneCell } from '../core/phone-cell.ts'
 import type { RowContact, RowRequest } from '../core/rows.ts'
 

@@ -3,7 +3,7 @@
 import type { DiscoveryResult } from '../../../../common/wire/discovery.ts'
 import type { Preset } from '../../../contract/monitors/monitor-settings.ts'
 import type { KeyScope } from '../../../core/access/roles.ts'
-import type { Stack } from '../../../core/discovery/stacks.ts'
+import type { Stack } from '../../../core/monitors/discovery/stacks.ts'
 import type { Part, Sql } from '../../../store/db/connection.ts'
 import type { Narrowed } from '../../../store/db/narrowed.ts'
 import type { DueRows, Selection } from '../../../store/queues/due-rows.ts'

@@ -1,7 +1,7 @@
 /** Who manages the mail server, and which delivery test it gets. */
 import type { ComponentChildren } from 'preact'
 import { useId } from 'preact/hooks'
-import { type Stack, stackTitles } from '../../../core/discovery/stacks.ts'
+import { type Stack, stackTitles } from '../../../core/monitors/discovery/stacks.ts'
 import type { Proposal } from '../../api/resources.ts'
 import { optionsFrom, Select } from '../../parts/select.tsx'
 import { Question } from '../steps.tsx'

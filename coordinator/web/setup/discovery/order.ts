@@ -1,5 +1,5 @@
 /** Which questions the wizard asks about a domain, and in which order. Pure. */
-import { recommendedTest, type Stack } from '../../../core/discovery/stacks.ts'
+import { recommendedTest, type Stack } from '../../../core/monitors/discovery/stacks.ts'
 import type { Proposal } from '../../api/resources.ts'
 import { lacksAccount } from './selection.ts'
 

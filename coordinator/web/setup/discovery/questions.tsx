@@ -2,7 +2,7 @@
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import { isService } from '../../../../common/monitor-types/kinds.ts'
-import type { Stack } from '../../../core/discovery/stacks.ts'
+import type { Stack } from '../../../core/monitors/discovery/stacks.ts'
 import { inUnicode } from '../../../core/text/international-domains.ts'
 import type { MailSystem, Proposal } from '../../api/resources.ts'
 import { withQuery } from '../../links.ts'

@@ -1,6 +1,6 @@
 /** The rows of an import, as tables. */
 
-import { stackTitles } from '../../../core/discovery/stacks.ts'
+import { stackTitles } from '../../../core/monitors/discovery/stacks.ts'
 import type { Import } from '../../../features/imports/contract/imports.ts'
 import { withQuery } from '../../links.ts'
 import { Panel } from '../../parts/panel.tsx'

@@ -1,7 +1,7 @@
 /** The daily budget of an outgoing monitor. For a new monitor, the form proposes one. */
 import { useEffect, useRef } from 'preact/hooks'
 import type { Kind } from '../../../../common/monitor-types/kinds.ts'
-import { proposedBudget } from '../../../core/quotas/sending-quota.ts'
+import { proposedBudget } from '../../../core/monitors/quotas/sending-quota.ts'
 import { apiUrl } from '../../api/routes.ts'
 import { Field } from '../../forms/fields.tsx'
 import { useForm } from '../../forms/form.tsx'

@@ -1,8 +1,8 @@
 /** How soon a monitor alerts: one choice, with the single timings under Custom. */
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { Kind } from '../../../../common/monitor-types/kinds.ts'
+import { takesBudget } from '../../../core/monitors/quotas/budget.ts'
 import { restartTolerance } from '../../../core/monitors/restart-tolerance.ts'
-import { takesBudget } from '../../../core/quotas/budget.ts'
 import { useForm } from '../../forms/form.tsx'
 import { Ask } from '../../forms/layout.tsx'
 import type { Values } from '../../forms/values.ts'

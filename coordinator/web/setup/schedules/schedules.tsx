@@ -1,5 +1,5 @@
 import { useLayoutEffect, useRef, useState } from 'preact/hooks'
-import { currentStartDate } from '../../../core/on-call/shifts.ts'
+import { currentStartDate } from '../../../core/alerting/on-call/shifts.ts'
 import { isTimeZone } from '../../../core/time/local-time.ts'
 import type { Contact, Schedule } from '../../api/resources.ts'
 import { scheduleCosts } from '../../costs/alerting.ts'

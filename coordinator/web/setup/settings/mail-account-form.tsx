@@ -2,7 +2,7 @@
 import type { ComponentChildren } from 'preact'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { outcomeOfStep } from '../../../core/fleet/mail-trial.ts'
-import { hasFailed } from '../../../core/forwards/plus-address.ts'
+import { hasFailed } from '../../../core/monitors/forwards/plus-address.ts'
 import type { AccountTest, MailProvider, ProbeMailTest, Settings } from '../../api/resources.ts'
 import { apiUrl, type BodyOf } from '../../api/routes.ts'
 import { Field } from '../../forms/fields.tsx'

@@ -1,4 +1,4 @@
-import { isLocal } from '../../../core/readiness/commands.ts'
+import { isLocal } from '../../../core/operations/readiness/commands.ts'
 import { Field } from '../../forms/fields.tsx'
 import { useForm } from '../../forms/form.tsx'
 import { settingsHref } from '../../links.ts'

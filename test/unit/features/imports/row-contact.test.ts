@@ -1,6 +1,6 @@
 /** A spreadsheet drops the + or 0 from a phone number that it stores as a number. */
 import { expect, test } from 'vitest'
-import type { Country } from '../../../../coordinator/core/sms/phone-numbers.ts'
+import type { Country } from '../../../../coordinator/core/notifications/sms/phone-numbers.ts'
 import { usableContact } from '../../../../coordinator/features/imports/manage/row-contact.ts'
 
 test.each<[string, Country, string, RegExp | null]>([

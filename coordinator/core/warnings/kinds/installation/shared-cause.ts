@@ -10,7 +10,7 @@ import {
   probesAmong,
   sharedWords,
   type Trace,
-} from '../../../probe-problems/shared.ts'
+} from '../../../fleet/probe-problems/shared.ts'
 import type { InstallationEvidence, TracedFault } from '../../evidence.ts'
 import { type FaultFacts, faultTiming, faultWords, lostQuorum } from '../../fault.ts'
 import type { Condition, OwnKind } from '../../kind.ts'

@@ -1,5 +1,5 @@
 /** An SMS gateway fails real notifications. Whoever sends a test sees its failure at once. */
-import { gatewayStatus } from '../../../sms/delivery.ts'
+import { gatewayStatus } from '../../../notifications/sms/delivery.ts'
 import type { InstallationEvidence } from '../../evidence.ts'
 import { fault, type Sighting } from '../../fault.ts'
 

@@ -1,7 +1,7 @@
 /** A forward bounces although the mailbox works. It is no proven outage, but real mail may bounce too. */
 import { isForwardRefusal } from '../../../../../common/reason-codes.ts'
 import { isPass } from '../../../evaluation/verdict.ts'
-import { type Refusal, refusalOf } from '../../../forwards/refusals.ts'
+import { type Refusal, refusalOf } from '../../../monitors/forwards/refusals.ts'
 import type { Location, MonitorEvidence } from '../../evidence.ts'
 import type { Kind } from '../../kind.ts'
 

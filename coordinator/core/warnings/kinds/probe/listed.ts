@@ -1,7 +1,7 @@
 /** A probe's address is on one of the blocklists that the operator has switched on. */
 
+import { problemKinds } from '../../../fleet/probe-problems/problem.ts'
 import type { Brief } from '../../../notifications/brief.ts'
-import { problemKinds } from '../../../probe-problems/problem.ts'
 import type { ProbeEvidence } from '../../evidence.ts'
 import { dailyTiming, type OwnKind, seenNow } from '../../kind.ts'
 

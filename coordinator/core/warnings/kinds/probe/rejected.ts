@@ -1,8 +1,8 @@
 /** Many unrelated mail systems reject a probe as a sender. */
 
+import { hasProblem, rejectedText } from '../../../fleet/probe-problems/list.ts'
+import { problemKinds } from '../../../fleet/probe-problems/problem.ts'
 import type { Brief } from '../../../notifications/brief.ts'
-import { hasProblem, rejectedText } from '../../../probe-problems/list.ts'
-import { problemKinds } from '../../../probe-problems/problem.ts'
 import type { ProbeEvidence } from '../../evidence.ts'
 import { dailyTiming, type OwnKind, seenNow } from '../../kind.ts'
 

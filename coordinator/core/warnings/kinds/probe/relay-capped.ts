@@ -1,9 +1,9 @@
 /** A probe skips tests, because a customer has used up its hourly share of the relay. */
 
 import { hourMs } from '../../../../../common/durations.ts'
+import { cappedText } from '../../../fleet/probe-problems/list.ts'
+import { problemKinds } from '../../../fleet/probe-problems/problem.ts'
 import type { Brief } from '../../../notifications/brief.ts'
-import { cappedText } from '../../../probe-problems/list.ts'
-import { problemKinds } from '../../../probe-problems/problem.ts'
 import type { ProbeEvidence } from '../../evidence.ts'
 import { type OwnKind, seenNow, usualTiming } from '../../kind.ts'
 

@@ -8,7 +8,7 @@ import type { MonitorSettings } from '../../../../contract/monitors/monitor-sett
 import { NewMonitor } from '../../../../contract/monitors/monitors.ts'
 import { type Labels, labelLimits } from '../../../../core/access/labels.ts'
 import type { PolicyStep } from '../../../../core/alerting/escalation.ts'
-import type { Country } from '../../../../core/sms/phone-numbers.ts'
+import type { Country } from '../../../../core/notifications/sms/phone-numbers.ts'
 import { type FieldError, RequestError } from '../../../../manage/errors.ts'
 import { shownMethods } from '../../../../manage/notifications/destinations.ts'
 import type { ServiceLevel } from '../../../../store/access/service-levels.ts'

@@ -1,8 +1,8 @@
 /** Creates or updates one customer with its contacts, policy and monitors, through the code of `apply`. */
 
 import { teamId } from '../../../../core/access/team.ts'
-import type { Coverage } from '../../../../core/time-to-alert/coverage.ts'
-import { coverageNotes } from '../../../../core/time-to-alert/coverage-notes.ts'
+import type { Coverage } from '../../../../core/monitors/time-to-alert/coverage.ts'
+import { coverageNotes } from '../../../../core/monitors/time-to-alert/coverage-notes.ts'
 import { changeCustomer } from '../../../../manage/access/customers.ts'
 import type { Actor, Tx } from '../../../../manage/actor.ts'
 import { found } from '../../../../manage/errors.ts'

@@ -1,0 +1,110 @@
+/** Setup guides for Windows: IMail, the drop folder of an old Exchange server, and the mailbox agent. */
+import { eventSinkName, eventSinkScriptName, programName } from '../responder-files.ts'
+import {
+  configFile,
+  type Guide,
+  type GuideFile,
+  type GuideInput,
+  lastStep,
+  programSource,
+  senderSteps,
+} from './guide.ts'
+
+/** Contains no spaces, so that no path needs quotes. */
+const folder = 'C:\\Mailscout'
+const responder = `${folder}\\node.exe ${folder}\\${programName}`
+const dataFolder = 'C:\\ProgramData\\Mailscout'
+const configPath = `${dataFolder}\\responder.json`
+const accountsPath = `${dataFolder}\\agent.json`
+const journalPath = `${dataFolder}\\state\\responder.log`
+
+const windowsConfig = (input: GuideInput): GuideFile => ({ ...configFile(input), path: configPath })
+
+const programSteps = (where: string, input: GuideInput): string[] => [
+  `${where}, create the folder ${folder}. Copy two files into it: node.exe from the Windows ZIP of ` +
+    `Node.js 18 or later, and ${programSource(input)}.`,
+  `Create ${configPath} as shown. It contains no secrets. The responder only replies to mail for ` +
+    '"addresses", so list any other test addresses there.',
+]
+
+/**
+ * By default, every user can read below ProgramData and modify a folder created in C:\. Administrators and
+ * SYSTEM are given as SIDs, because their names are localized.
+ */
+const protectCommand = (path: string): string =>
+  `icacls ${path} /inheritance:r /grant:r "*S-1-5-32-544:(OI)(CI)F" "*S-1-5-18:(OI)(CI)F"`
+
+/** Scheduling the task every minute restarts it after a boot, a crash, or Windows' 72-hour run time limit. */
+const scheduleCommand = (task: string, args: string): string =>
+  `schtasks /create /tn ${task} /sc minute /ru SYSTEM /tr "${responder} ${args}"`
+
+/** `content` is the text of agent.json, and `fillIn` describes its empty fields. */
+export function windowsAgentGuide(
+  input: GuideInput,
+  { prepare, content, fillIn }: { prepare: string[]; content: string; fillIn: string },
+): Guide {
+  return {
+    install: null,
+    files: [windowsConfig(input), { path: accountsPath, mode: '0600', content }],
+    steps: [
+      ...prepare,
+      ...programSteps('On a computer with Windows Server 2016 or later', input),
+      'As an administrator, close both folders to other users, before you store a secret there:\n' +
+        `${protectCommand(folder)}\n${protectCommand(dataFolder)}`,
+      `In an editor run as administrator, create ${accountsPath} as shown, and fill in: ${fillIn}.`,
+      `Check that the agent can read the mailbox:\n${responder} agent --once`,
+      'Have Windows start the agent within a minute, also after every boot:\n' +
+        scheduleCommand('MailscoutAgent', 'agent'),
+      `If no reply arrives, see ${journalPath} for the reason.`,
+      lastStep,
+    ],
+  }
+}
+
+export function imailGuide(input: GuideInput): Guide {
+  const [user = 'scout', domain = ''] = input.address.split('@')
+  return {
+    install: null,
+    files: [windowsConfig(input)],
+    steps: [
+      ...programSteps('On the mail server', input),
+      `In the IMail administrator, add a "program" alias to the mail host ${domain}. Its name is ` +
+        `${user} and its program is ${responder} imail 127.0.0.1`,
+      'IMail appends the name of the message file. Replies are sent through IMail, so it must relay ' +
+        'mail from 127.0.0.1.',
+      `If no reply arrives, see ${journalPath} for the reason.`,
+      ...senderSteps(input),
+      lastStep,
+    ],
+  }
+}
+
+export function eventSinkGuide(input: GuideInput): Guide {
+  const { from } = input
+  // In cmd, an unquoted ampersand in the address would end the command.
+  const address = /^[\w@.+-]+$/.test(input.address) ? input.address : `"${input.address}"`
+  return {
+    install: null,
+    files: [windowsConfig(input)],
+    steps: [
+      `On the Exchange server, create the folder ${folder} and download two files into it: ` +
+        `${from}/${eventSinkName} and ${from}/${eventSinkScriptName}`,
+      `Run there:\ncscript //nologo ${folder}\\${eventSinkScriptName} ${address} ${folder}\\mails`,
+      `Share ${folder}\\mails as "mailscout" and give a second computer write access. That computer ` +
+        'needs Windows Server 2016 or later, because Node.js does not run on the Windows versions that ' +
+        'Exchange 2003 supports.',
+      ...programSteps('On that computer', input),
+      'In that file, set your Exchange server as the relay for replies (it must allow relaying from ' +
+        'this computer): "submit": {"host": "EXCHANGE"}',
+      'Windows 2000 and 2003 share folders only by SMB1, which Windows Server 2019 and later do not ' +
+        'install. It is insecure, so use a computer that does nothing else. Install it in PowerShell, and ' +
+        'restart:\n' +
+        'Install-WindowsFeature FS-SMB1',
+      `Run there, as an administrator:\n${protectCommand(folder)}\n` +
+        scheduleCommand('Mailscout', 'drop-folder \\\\EXCHANGE\\mailscout'),
+      `If no reply arrives, see ${journalPath} for the reason.`,
+      ...senderSteps(input),
+      lastStep,
+    ],
+  }
+}

@@ -1,0 +1,156 @@
+/** The readiness items about the installation's own parts. What is wrong, and the advice, are the fault's. */
+
+import { reportMailboxFailing } from '../../../features/aggregate-reports/core/warnings/report-mailbox.ts'
+import type { InstallationEvidence } from '../../warnings/evidence.ts'
+import type { Fault } from '../../warnings/fault.ts'
+import { workFailing } from '../../warnings/kinds/installation/background-work.ts'
+import { backupFailing, latestBackupText } from '../../warnings/kinds/installation/backup.ts'
+import { certificateExpiring } from '../../warnings/kinds/installation/certificate.ts'
+import { diskFilling, freeSpaceText } from '../../warnings/kinds/installation/disk.ts'
+import { forwardMailboxFailing, readersOf } from '../../warnings/kinds/installation/forward-mailbox.ts'
+import { replicaUnused } from '../../warnings/kinds/installation/replica.ts'
+import { silentMonitors } from '../../warnings/kinds/installation/silence.ts'
+import { withFacts } from '../partial-facts.ts'
+import type { ReadinessFacts } from './facts.ts'
+import { item, type ReadinessItem, step, suggestion } from './item.ts'
+import { shown } from './probes.ts'
+
+type Part = {
+  id: string
+  title: string
+  status?: 'failing' | 'warning'
+  consequence: string
+  /** For a kind that can have several faults at once. */
+  namesEach?: true
+  /** What to say while it has no fault. Without that, the list has no such item. */
+  whenFine?: string | false | null | undefined
+}
+
+/** It shows the condition at once, whether or not its warning is open yet, or muted. */
+function itemOfFault(kind: Fault<InstallationEvidence>, facts: InstallationEvidence, part: Part) {
+  const { id, title, status = 'warning', consequence, whenFine, namesEach } = part
+  const faults = kind.observe(facts).map((condition) => condition.facts)
+  if (faults.length === 0) return whenFine ? item(id, title, 'ok', whenFine) : null
+  const each = faults.map(({ name, text }) => (namesEach ? `${name}: ${text}` : text))
+  return item(id, title, status, each.map((text) => text.replace(/\.?$/, '.')).join(' '), {
+    consequence,
+    steps: [...new Set(faults.map((fault) => fault.advice ?? kind.advice))].map((advice) => step(advice)),
+  })
+}
+
+export function unreportedOutages(facts: ReadinessFacts): ReadinessItem | null {
+  const all = facts.silent_monitors
+  const first = all.slice(0, shown)
+  const found = itemOfFault(silentMonitors, withFacts(facts, { silent_monitors: first }), {
+    id: 'silent_monitors',
+    title: 'Safety net',
+    namesEach: true,
+    status: 'failing',
+    consequence: 'There may be an outage that nobody has been told of.',
+  })
+  const concerns: ReadinessItem['concerns'] = {
+    count: all.reduce((sum, { count }) => sum + count, 0),
+    first: first.map(({ monitor_id: id, monitor_name: name }) => ({ kind: 'monitor', id, name })),
+  }
+  return found && { ...found, concerns }
+}
+
+export function backgroundWork(facts: ReadinessFacts): ReadinessItem | null {
+  const delaysAlerts = facts.failing_work.some(({ delays_alerts }) => delays_alerts)
+  return itemOfFault(workFailing, facts, {
+    id: 'background_work',
+    title: 'Background work',
+    namesEach: true,
+    status: delaysAlerts ? 'failing' : 'warning',
+    consequence: delaysAlerts
+      ? 'An outage that depends on this work may reach nobody. Other work goes on.'
+      : 'This work stays undone. Other work goes on.',
+  })
+}
+
+export function dailyBackups(facts: ReadinessFacts): ReadinessItem | null {
+  const found = itemOfFault(backupFailing, facts, {
+    id: 'backups',
+    title: 'Daily backups',
+    consequence: 'If the database is lost, you lose everything since the latest backup.',
+    whenFine: facts.backups && latestBackupText(facts.backups),
+  })
+  if (found?.status === 'ok' && facts.backups?.is_on_data_disk)
+    return suggestion(found.id, found.title, `${found.finding} That is on the same disk as the data.`, {
+      consequence: 'If this disk is lost, so are the backups and the root key, unless you have a copy.',
+      steps: [
+        step(
+          'Set MAILSCOUT_BACKUP_DIR to a folder on another disk, or copy the backups to another machine. ' +
+            'Encrypted ones can be downloaded under Settings > All backups.',
+        ),
+      ],
+    })
+  const commands = facts.backups?.commands ?? []
+  if (found?.status !== 'warning' || facts.backups === null) return found
+  const allow = step(
+    'Give Mailscout a folder of its own. To allow this one, run:',
+    'Commands',
+    commands.join('\n'),
+  )
+  const finding = `${found.finding} ${latestBackupText(facts.backups)}`
+  return { ...found, finding, steps: commands.length > 0 ? [allow] : found.steps }
+}
+
+export const readReplica = (facts: ReadinessFacts): ReadinessItem | null =>
+  itemOfFault(replicaUnused, facts, {
+    id: 'read_replica',
+    title: 'Read replica',
+    consequence: 'Charts and reports are read from the primary, which slows it down. Alerts still work.',
+    whenFine: facts.replica && 'Charts and reports are read from it.',
+  })
+
+export const offlineCertificates = (facts: ReadinessFacts): ReadinessItem | null =>
+  itemOfFault(certificateExpiring, facts, {
+    id: 'certificates',
+    title: 'Certificates',
+    namesEach: true,
+    consequence: 'Without a valid certificate, probes get no assignments or no replies.',
+    whenFine: facts.offline_certificates && 'None expires soon.',
+  })
+
+export function forwardMailbox(facts: ReadinessFacts): ReadinessItem | null {
+  const part = { id: 'forward_mailbox', title: 'Forward mailbox' }
+  if (facts.lacks_forward_mailbox)
+    return item(
+      part.id,
+      part.title,
+      'failing',
+      'There is none, but a monitor of the type Forward needs it.',
+      {
+        consequence: 'Such monitors are not tested.',
+        steps: [step('Set one up under Settings > Forward mailbox.')],
+      },
+    )
+  return itemOfFault(forwardMailboxFailing, facts, {
+    ...part,
+    status: 'failing',
+    consequence: 'A customer whose forwards are missing gets no DOWN.',
+    whenFine: readersOf(facts.probes).length > 0 && 'No probe reports a problem with it.',
+  })
+}
+
+export function reportMailbox(facts: ReadinessFacts): ReadinessItem | null {
+  const mailbox = facts.report_mailbox
+  const state = mailbox?.problem
+    ? `It is tried again after a failure: ${mailbox.problem}`
+    : 'Reports are read from it.'
+  return itemOfFault(reportMailboxFailing, facts, {
+    id: 'report_mailbox',
+    title: 'DMARC mailbox',
+    consequence: 'No warnings come from DMARC and TLS reports. Alerts still work.',
+    whenFine: mailbox && state,
+  })
+}
+
+export const diskSpace = (facts: InstallationEvidence): ReadinessItem | null =>
+  itemOfFault(diskFilling, facts, {
+    id: 'disk_space',
+    title: 'Disk space',
+    consequence: 'On a full disk the database stops: no results are stored, and no outage is reported.',
+    whenFine: facts.disk && freeSpaceText(facts.disk),
+  })

@@ -1,0 +1,192 @@
+/**
+ * Loads the inputs of evaluations: each location's tests, and evidence that their probes are healthy. The
+ * number of statements does not depend on the number of monitors, and neither does any monitor's evidence.
+ */
+
+import { dayMs } from '../../../common/durations.ts'
+import { followUpTimes } from '../../../common/follow-up.ts'
+import { setupOf } from '../../../common/monitor-types/kinds.ts'
+import type { Evidence, LocationEvidence } from '../../core/evaluation/evidence.ts'
+import { deferralOf } from '../../core/evaluation/greylisting.ts'
+import { testsNeededSinceMs, troubleSinceMs } from '../../core/evaluation/needed-tests.ts'
+import { type Failure, recordOf } from '../../core/evaluation/self-checks/record.ts'
+import { readSteps } from '../../core/evaluation/self-checks/table.ts'
+import { isPass, type TestFact, verdictOf } from '../../core/evaluation/verdict.ts'
+import { countFor } from '../../core/fleet/system-counts.ts'
+import { monitorTable, rowsFor } from '../db/batch.ts'
+import { clockCorrection, runningSince } from '../db/clock.ts'
+import type { Sql } from '../db/connection.ts'
+import type { ClaimedMonitor } from './evaluation.ts'
+import { type LocationRow, loadLocations, loadPools } from './locations.ts'
+import { readOtherTests } from './self-checks.ts'
+import { loadPasses, loadTests, type TestRow } from './tests.ts'
+import { readUnanswered } from './unanswered.ts'
+
+type Options = { withoutReferences?: boolean; returnDomains?: readonly string[]; testsSinceMs?: number }
+
+export type WithEvidence = { monitor: ClaimedMonitor; evidence: Evidence }
+
+/** Loads everything needed to compute the votes for these monitors. */
+export async function loadEvidence(
+  sql: Sql,
+  monitors: readonly ClaimedMonitor[],
+  { withoutReferences = false, returnDomains = [], testsSinceMs = Number.POSITIVE_INFINITY }: Options = {},
+): Promise<WithEvidence[]> {
+  const [locationsOf, overdueOf, observing_since_ms] = await Promise.all([
+    loadLocations(sql, monitors),
+    loadOverdue(sql, monitors),
+    observingSince(sql),
+  ])
+  const locations = monitors.flatMap(locationsOf)
+  const sinceMsOf = ({ state, rules, now_ms, late_since_ms }: ClaimedMonitor) =>
+    Math.min(testsSinceMs, testsNeededSinceMs(state, rules, now_ms), late_since_ms ?? testsSinceMs)
+  const rowsOf = await loadTests(sql, locations, sinceMsOf)
+  const hasTimeout = (monitor: ClaimedMonitor) =>
+    locationsOf(monitor).some((location) => rowsOf(location).some(({ outcome }) => outcome === 'timeout'))
+  const lastPassOf = (location: LocationRow) => rowsOf(location).find(({ outcome }) => isPass(outcome))
+  // After a change of the return address, it depends on the probe's own clock which of them a test used.
+  const mayBeUnanswered = (location: LocationRow) =>
+    (lastPassOf(location)?.started_ms ?? Number.NEGATIVE_INFINITY) < (location.address_since_ms ?? 0) + dayMs
+  const [otherTestsOf, unansweredList] = await Promise.all([
+    readOtherTests(
+      sql,
+      locations.map((location) => ({ probe_id: location.probe_id, tests: rowsOf(location) })),
+    ),
+    readUnanswered(
+      sql,
+      monitors.filter(hasTimeout).flatMap(locationsOf).filter(mayBeUnanswered),
+      returnDomains,
+    ),
+  ])
+  const unanswered = new Set(unansweredList)
+  const facts = new Map(
+    locations.map((location) => {
+      const { monitor, probe_id } = location
+      const { state, rules, now_ms: nowMs, kind, target, port, target_domain: domain } = monitor
+      const trouble_since_ms = troubleSinceMs(state, rules, { nowMs, sinceMs: sinceMsOf(monitor) })
+      const around = {
+        record: recordOf(otherTestsOf(probe_id, rowsOf(location)), location),
+        monitor: { kind, target, port, domain, trouble_since_ms },
+      }
+      return [location, rowsOf(location).map((row) => factOf(row, around))]
+    }),
+  )
+  const testsOf = (location: LocationRow) => facts.get(location) ?? []
+  const needsPasses = (monitor: ClaimedMonitor) =>
+    locationsOf(monitor).some(
+      (one) => unanswered.has(one) || testsOf(one).some((test) => mayAbstain(test, one)),
+    )
+  const needsPool = (monitor: ClaimedMonitor) => {
+    const [first, ...others] = locationsOf(monitor)
+    const isAloneAndRejected = first && others.length === 0 && testsOf(first)[0]?.outcome === 'blocked'
+    return isAloneAndRejected || locationsOf(monitor).some(({ lost }) => lost)
+  }
+  const withPasses = new Set(monitors.filter(needsPasses).flatMap(locationsOf))
+  const [olderPassesOf, poolOf] = await Promise.all([
+    loadPasses(
+      sql,
+      [...withPasses].filter((location) => lastPassOf(location) === undefined),
+    ),
+    loadPools(sql, monitors.filter(needsPool), locationsOf),
+  ])
+  const passedMsOf = (location: LocationRow) =>
+    withPasses.has(location) ? (lastPassOf(location) ?? olderPassesOf(location)[0])?.started_ms : undefined
+  const evidenceOf = (location: LocationRow): LocationEvidence => ({
+    ...factsOfProbe(location),
+    tests: testsOf(location),
+    overdue: overdueOf(location.monitor)
+      .filter(({ probe_id }) => probe_id === location.probe_id)
+      .map(({ test_id, started_ms }) => ({ test_id, started_ms })),
+    passed_ms: passedMsOf(location) ?? null,
+    ...(unanswered.has(location) && { unanswered: true }),
+    ...(location.address_since_ms !== null &&
+      setupOf(location.monitor.kind) === 'responder' && { answered_since_ms: location.address_since_ms }),
+  })
+  return monitors.map((monitor) => ({
+    monitor,
+    evidence: {
+      locations: locationsOf(monitor).map(evidenceOf),
+      ...(withoutReferences && { without_references: true }),
+      pool: poolOf(monitor),
+      observing_since_ms,
+      late_since_ms: monitor.late_since_ms,
+    },
+  }))
+}
+
+function factsOfProbe(location: LocationRow): Omit<LocationEvidence, 'tests' | 'overdue' | 'passed_ms'> {
+  const { customer_id, region, asn, return_domain, relay, counts_by_customer: counts, rejected_by } = location
+  return {
+    probe_id: location.probe_id,
+    region,
+    domain: { region, asn, return_domain, ...(relay !== null && { relay }) },
+    planned: location.planned,
+    lost: location.lost,
+    assigned_ms: location.assigned_ms,
+    slot_started_ms: location.slot_started_ms,
+    connected_ms: location.connected_ms,
+    ...(location.only_reconnected && { only_reconnected: true }),
+    address_since_ms: location.address_since_ms,
+    monitors_held: location.monitors_held,
+    contradicted: countFor(customer_id, location.contradicted, counts.contradicted),
+    ...(rejected_by > 0 && { rejected_by: countFor(customer_id, rejected_by, counts.rejected_by) }),
+  }
+}
+
+function factOf(row: TestRow, { record, monitor }: Omit<Failure, 'test'>): TestFact {
+  const { login_skipped, login_delay_s } = row
+  // Built field by field, because this runs for every test of every evaluation.
+  const test: TestFact = {
+    id: row.id,
+    cause: row.cause,
+    attempt: row.attempt,
+    first_test_id: row.first_test_id,
+    started_ms: row.started_ms,
+    finished_ms: row.finished_ms,
+    outcome: row.outcome,
+    stage: row.stage,
+    reported_ms: row.reported_ms,
+    steps: readSteps({ test: row, record, monitor }),
+  }
+  if (login_skipped || login_delay_s) Object.assign(test, { login_skipped, login_delay_s })
+  if (row.is_short) test.followed_up = true
+  Object.assign(test, deferralOf(row, row.response, monitor.target))
+  return test
+}
+
+/** Whether the test abstains, now or if no self-check ever passes. Only then does the last pass matter. */
+const mayAbstain = (test: TestFact, location: LocationRow): boolean => {
+  const { address_since_ms, rejected_by, contradicted, monitors_held } = location
+  const context = { address_since_ms, rejected_by, contradicted, monitors_held, passed_ms: null }
+  return (
+    Boolean(test.login_delay_s) || verdictOf(test, context, Number.POSITIVE_INFINITY).verdict === 'abstain'
+  )
+}
+
+/** Messages reported as overdue. Start times are clock-corrected, and capped at the latest possible. */
+function loadOverdue(sql: Sql, monitors: readonly ClaimedMonitor[]) {
+  const clockOffset = clockCorrection(sql, 'p')
+  const asked = monitorTable(sql, monitors, {
+    overdue_s: [
+      'float8',
+      ({ rules }) => Math.min(rules.slow_s, followUpTimes(rules)?.overdueS ?? rules.slow_s),
+    ],
+    timeout_s: ['int', ({ rules }) => rules.timeout_s],
+  })
+  return rowsFor(
+    monitors,
+    () => sql<{ place: number; probe_id: string; test_id: string; started_ms: number }[]>`
+      select w.place, o.probe_id, o.test_id,
+        least(o.started_at + ${clockOffset}, o.ingested_at - w.overdue_s * interval '1 second') as started_ms
+      from ${asked}
+      cross join lateral (
+        select * from overdues where customer_id = w.customer_id and monitor_id = w.monitor_id offset 0) o
+      join probes p on p.id = o.probe_id
+      where least(o.at + ${clockOffset}, o.ingested_at) > now() - (w.timeout_s + 60) * interval '1 second'`,
+  )
+}
+
+async function observingSince(sql: Sql): Promise<number> {
+  const [row] = await sql<{ since: number }[]>`select ${runningSince(sql)} as since`
+  return row?.since ?? 0
+}
