@@ -2,7 +2,7 @@
  * `mailscout COMMAND`: finds the command and hands over to it. Plugins start every minute, so all else is
  * loaded only when it is needed.
  */
-import { version } from '../coordinator/version.ts'
+import { version } from '../coordinator/helpers/version.ts'
 import { type Command, declareCommands, formerNames, plugin } from './commands.ts'
 
 const [typed = '--help', ...args] = process.argv.slice(2)

@@ -1,5 +1,5 @@
 /** What `mailscout --help` and `mailscout COMMAND --help` print. */
-import { version } from '../coordinator/version.ts'
+import { version } from '../coordinator/helpers/version.ts'
 import { type Command, manual } from './commands.ts'
 import { defaultDataDir } from './services/settings.ts'
 

@@ -12,7 +12,7 @@ import {
 } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { gzipSync } from 'node:zlib'
-import { version } from '../coordinator/version.ts'
+import { version } from '../coordinator/helpers/version.ts'
 import { requireLocked, root } from './build-dependencies.ts'
 import { withIncludes } from './includes.ts'
 

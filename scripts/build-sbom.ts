@@ -1,6 +1,6 @@
 /** The bill of materials, in CycloneDX. It follows the imports, so it lists only what is really shipped. */
 import { globSync } from 'node:fs'
-import { version } from '../coordinator/version.ts'
+import { version } from '../coordinator/helpers/version.ts'
 import { locked, packagesOf, root, serverFiles } from './build-dependencies.ts'
 
 export async function billOfMaterials(): Promise<string> {

@@ -1,6 +1,6 @@
 /** What the coordinator and the built-in probe's process can ask of each other. */
 import type { Environment } from '../../common/config.ts'
-import type { AccountTest } from '../../coordinator/built-in/host.ts'
+import type { AccountTest } from '../../coordinator/process/built-in/host.ts'
 
 /** `hasTokens`: the account uses OAuth, and the coordinator provides its access tokens. */
 export type Task = { environment: Environment; hasTokens: boolean }

@@ -2,8 +2,8 @@
 import { isIPv6 } from 'node:net'
 import { join } from 'node:path'
 import type { Environment } from '../../common/config.ts'
-import type { ProbePlan } from '../../coordinator/built-in/host.ts'
 import type { CoordinatorConfig } from '../../coordinator/config.ts'
+import type { ProbePlan } from '../../coordinator/process/built-in/host.ts'
 import type { MailAccount } from '../../coordinator/settings/mail-account.ts'
 
 type Place = Pick<CoordinatorConfig, 'host' | 'port' | 'dataDir'>

@@ -4,12 +4,12 @@ import { join } from 'node:path'
 import { isMailscoutError, MailscoutError } from '../../common/errors.ts'
 import { createKeyPair } from '../../common/wire/keys.ts'
 import { type CoordinatorOptions, openCommandContext } from '../app.ts'
-import type { Stop } from '../background.ts'
 import { responderUpdateCommands } from '../core/warnings/kinds/monitor/responder-outdated.ts'
-import { isRootKeyOffline, readRootKid, writeRootKey } from '../keys/root-key-files.ts'
-import { secretKeysFrom } from '../keys/secret-keys.ts'
+import type { Stop } from '../helpers/background.ts'
 import { systemActor } from '../manage/actor.ts'
 import { type Replacement, replaceRootKey, stillRunning } from '../manage/operations/root-key.ts'
+import { isRootKeyOffline, readRootKid, writeRootKey } from '../settings/keys/root-key-files.ts'
+import { secretKeysFrom } from '../settings/keys/secret-keys.ts'
 
 export async function runRootKeyReplacement(options: CoordinatorOptions): Promise<void> {
   const { config, runtime, write } = options

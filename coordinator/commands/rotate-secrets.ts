@@ -1,8 +1,8 @@
 /** `npm run coordinator -- rotate-secrets`: encrypts the stored passwords with the first of the keys. */
 import { type CoordinatorOptions, openCoordinatorDatabase } from '../app.ts'
-import type { Stop } from '../background.ts'
 import { rotateSecrets } from '../flow/monitors/secrets.ts'
-import { secretKeysFrom } from '../keys/secret-keys.ts'
+import type { Stop } from '../helpers/background.ts'
+import { secretKeysFrom } from '../settings/keys/secret-keys.ts'
 
 export async function runRotation(options: CoordinatorOptions): Promise<void> {
   const { config, runtime, write } = options

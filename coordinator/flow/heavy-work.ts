@@ -3,8 +3,8 @@
  * The alerting process only passes on the input and the result. See worker-pool/.
  */
 
-import type { ReadSecretKeys } from '../keys/secret-keys.ts'
-import type { CoordinatorKeys } from '../keys/signing-keys.ts'
+import type { ReadSecretKeys } from '../settings/keys/secret-keys.ts'
+import type { CoordinatorKeys } from '../settings/keys/signing-keys.ts'
 import type { Replica } from '../store/db/replica.ts'
 import type { DatabaseContext } from './context.ts'
 import type { SetupFacts } from './monitors/installation.ts'

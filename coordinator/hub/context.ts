@@ -4,8 +4,8 @@ import type { CoordinatorFrame } from '../../common/wire/frames.ts'
 import type { Peer } from '../../common/wire/peers.ts'
 import type { DatabaseContext } from '../flow/context.ts'
 import type { MonitorTokens } from '../flow/monitors/access-tokens.ts'
-import type { ReadSecretKeys } from '../keys/secret-keys.ts'
-import type { CoordinatorKeys } from '../keys/signing-keys.ts'
+import type { ReadSecretKeys } from '../settings/keys/secret-keys.ts'
+import type { CoordinatorKeys } from '../settings/keys/signing-keys.ts'
 import type { LinkedProbe } from '../store/fleet/probe-link.ts'
 
 export type HubContext = DatabaseContext & {

@@ -1,7 +1,7 @@
 import { errorMessage } from '../../common/errors.ts'
 import { heartbeatMs, linkSilenceMsMax, manifestRenewMs } from '../../common/limits.ts'
 import { wireVersion } from '../../common/wire/frames.ts'
-import { coordinatorCertificateMs } from '../keys/signing-keys.ts'
+import { coordinatorCertificateMs } from '../settings/keys/signing-keys.ts'
 import { touchSessions } from '../store/fleet/probe-link.ts'
 import { sendChangedPeers, sendManifest } from './assignments.ts'
 import { closeCodes } from './close-codes.ts'

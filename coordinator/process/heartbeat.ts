@@ -1,5 +1,5 @@
-import { repeat, type Stop } from '../background.ts'
 import type { DatabaseContext } from '../flow/context.ts'
+import { repeat, type Stop } from '../helpers/background.ts'
 import { saveHeartbeat, signOff } from '../store/fleet/probe-link.ts'
 
 /**

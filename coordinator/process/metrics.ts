@@ -2,14 +2,14 @@
 import { Counter, Gauge, type Registry } from '@prometheus-io/client'
 import { registryWithProcessMetrics } from '../../common/process-metrics.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import { backgroundFailures } from '../background.ts'
 import { severity } from '../core/operations/readiness/item.ts'
 import type { Readiness } from '../core/operations/readiness/readiness.ts'
+import { backgroundFailures } from '../helpers/background.ts'
 import type { Hub } from '../hub/server.ts'
 import type { Database } from '../store/db/database.ts'
 import { type Backlog, readBacklog } from '../store/operations/backlog.ts'
 import { type DueRows, type QueueState, queueStatesOf } from '../store/queues/due-rows.ts'
-import { heavyTasks } from '../worker-pool/pool.ts'
+import { heavyTasks } from './worker-pool/pool.ts'
 
 type WatchedHub = Pick<Hub, 'sessions' | 'counts'>
 export type Metrics = { registry: Registry; watch(hub: WatchedHub): void }

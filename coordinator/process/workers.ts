@@ -1,8 +1,9 @@
 /** Starts a coordinator's queues and jobs. */
-import type { Stop } from '../background.ts'
+
 import { type Problem, stalledWorker } from '../core/operations/self-monitoring.ts'
 import { SupervisedJob } from '../flow/queues/jobs.ts'
 import { startRunner } from '../flow/queues/runner.ts'
+import type { Stop } from '../helpers/background.ts'
 import type { DueRows } from '../store/queues/due-rows.ts'
 import { declareJobs, type JobContext } from './jobs.ts'
 import { declareQueues, type QueueContext } from './queues.ts'

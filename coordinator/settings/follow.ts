@@ -1,6 +1,6 @@
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import { repeat, reportFailure, type Stop } from '../background.ts'
+import { repeat, reportFailure, type Stop } from '../helpers/background.ts'
 import type { Database } from '../store/db/database.ts'
 import type { InstallationSettings } from './installation-settings.ts'
 

@@ -1,7 +1,7 @@
 /** Encrypts the login of a probe's mail account. */
 import type { AccountSecret } from '../channels/email/account.ts'
-import type { SecretKeys } from '../keys/secret-keys.ts'
 import type { SealedLogin } from '../store/fleet/probe-mail.ts'
+import type { SecretKeys } from './keys/secret-keys.ts'
 
 /** `rotated`: the refresh token with which the provider has replaced the one that was entered. */
 export type MailLogin = AccountSecret & { rotated?: string }

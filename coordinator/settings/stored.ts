@@ -10,9 +10,9 @@ import type { VoiceAccount } from '../channels/voice/account.ts'
 import type { PlusAddressTest } from '../contract/settings/plus-address.ts'
 import type { AddressChange } from '../core/fleet/address-change.ts'
 import { ianaBootstrapUrl } from '../core/settings/rdap-url.ts'
-import type { SecretKeys } from '../keys/secret-keys.ts'
 import type { SettingRow } from '../store/settings/settings.ts'
 import type { ImapMailbox } from './imap-mailbox.ts'
+import type { SecretKeys } from './keys/secret-keys.ts'
 import type { MailAccount } from './mail-account.ts'
 
 export type StoredDestination = ShownDestination & { id: string; destination: Destination }

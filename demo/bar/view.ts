@@ -1,5 +1,5 @@
 /** The demo bar as HTML, in parts that the browser replaces when they change. */
-import { type Html, html } from '../../coordinator/html.ts'
+import { type Html, html } from '../../coordinator/helpers/html.ts'
 import { type Drill, drillWaitS } from './drill.ts'
 import { type FaultName, faults, type Switches } from './faults.ts'
 import type { Incident, Message } from './phone.ts'

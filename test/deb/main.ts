@@ -5,7 +5,7 @@
 import { execFileSync } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
-import { version } from '../../coordinator/version.ts'
+import { version } from '../../coordinator/helpers/version.ts'
 import { buildResponder } from '../../scripts/build-responder.ts'
 import { readCommandLine } from '../support/command-line.ts'
 import { checkOutRelease } from '../support/released.ts'

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { dayMs, hourMs, minuteMs } from '../../common/durations.ts'
 import { silentLogger as logger } from '../../common/log.ts'
-import { backgroundFailures, repeat } from '../../coordinator/background.ts'
+import { backgroundFailures, repeat } from '../../coordinator/helpers/background.ts'
 import { FakeRuntime } from '../support/fake-runtime.ts'
 
 test('a job that throws or rejects is counted and runs again', async () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { queueLimits, WorkerQueue } from '../../coordinator/worker-pool/queue.ts'
+import { queueLimits, WorkerQueue } from '../../coordinator/process/worker-pool/queue.ts'
 import { FakeRuntime } from '../support/fake-runtime.ts'
 
 function setUp(workers: number) {

@@ -1,10 +1,10 @@
 /** Tests and saves the built-in probe's mail account, for the settings and for the probe's own page. */
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { MailscoutError } from '../../../common/errors.ts'
-import type { AccountTest, ProbeHost } from '../../built-in/host.ts'
 import { builtInProbeId } from '../../core/operations/built-in.ts'
 import { RequestError } from '../../manage/errors.ts'
 import { saveMailAccount } from '../../manage/settings/mail-account.ts'
+import type { AccountTest, ProbeHost } from '../../process/built-in/host.ts'
 import { forwardAccountOf } from '../../settings/forward-mailbox.ts'
 import type { MailAccount } from '../../settings/mail-account.ts'
 import { change } from '../change.ts'

@@ -3,11 +3,11 @@
 import { assuredLocations, isFaultless, quorumLosses, quorumRisks } from '../../core/fleet/quorum-loss.ts'
 import type { ReadinessFacts } from '../../core/operations/readiness/facts.ts'
 import type { FleetImpact } from '../../core/warnings/evidence.ts'
+import { version } from '../../helpers/version.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { readCandidates } from '../../store/fleet/assignments.ts'
 import { readMonitorGroups } from '../../store/fleet/monitor-groups.ts'
 import { listReconnecting } from '../../store/fleet/probe-link.ts'
-import { version } from '../../version.ts'
 
 export async function readQuorumLosses(sql: Sql): Promise<FleetImpact['quorum_losses']> {
   const reconnecting = await listReconnecting(sql)

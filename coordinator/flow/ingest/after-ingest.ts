@@ -3,10 +3,11 @@
  * because commits with NOTIFY wait for each other. A probe reports in order, so nothing here may keep the
  * batch from being acknowledged: a step that fails is left to a queue (step-retry-queue.ts).
  */
-import { reportFailure } from '../../background.ts'
+
 import type { BatchSender, Rejection } from '../../core/ingest/admission.ts'
 import { entriesOf, type Records } from '../../core/ingest/step-retries.ts'
 import type { PartFailure } from '../../core/operations/partial-facts.ts'
+import { reportFailure } from '../../helpers/background.ts'
 import { isDatabaseUnavailable } from '../../store/db/errors.ts'
 import { saveStepRetries } from '../../store/ingest/step-retries.ts'
 import type { DatabaseContext } from '../context.ts'

@@ -8,7 +8,7 @@ import { errorMessage, isMailscoutError } from '../../../common/errors.ts'
 import { accessTokenCharsMax } from '../../../common/limits.ts'
 import { requestToken } from '../../../common/oauth.ts'
 import { clientOf, postingForms, type StoredOAuth, withoutSecrets } from '../../channels/http/oauth-client.ts'
-import type { ReadSecretKeys } from '../../keys/secret-keys.ts'
+import type { ReadSecretKeys } from '../../settings/keys/secret-keys.ts'
 import { type EncryptedSecret, replaceSecret } from '../../store/monitors/secrets.ts'
 import type { DatabaseContext } from '../context.ts'
 

@@ -2,7 +2,7 @@
 
 import { isMailscoutError, MailscoutError } from '../../../common/errors.ts'
 import type { Logger } from '../../../common/log.ts'
-import { type ReadSecretKeys, type SecretKeys, whereKeysAre } from '../../keys/secret-keys.ts'
+import { type ReadSecretKeys, type SecretKeys, whereKeysAre } from '../../settings/keys/secret-keys.ts'
 import { openLogin, sealLogin } from '../../settings/probe-mail.ts'
 import { openSetting, sealSetting } from '../../settings/stored.ts'
 import type { Sql } from '../../store/db/connection.ts'

@@ -13,7 +13,7 @@ import { coveredFailure, nextFailure } from '../../core/notifications/failed-att
 import { describeAlert, wholeText } from '../../core/notifications/message.ts'
 import { customerToName, inTimeZone } from '../../core/notifications/reader.ts'
 import { heldForMs, isTooLate, retryInMs } from '../../core/notifications/retries.ts'
-import type { ReadSecretKeys } from '../../keys/secret-keys.ts'
+import type { ReadSecretKeys } from '../../settings/keys/secret-keys.ts'
 import { readDrillUse } from '../../store/alerting/drills.ts'
 import { byIndex } from '../../store/db/batch.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'

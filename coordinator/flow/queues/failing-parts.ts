@@ -1,7 +1,7 @@
 /** Work that goes on although a part of it has thrown. Such a part fails like an item of a queue. */
 import { errorMessage } from '../../../common/errors.ts'
-import { reportFailure } from '../../background.ts'
 import type { PartFailure } from '../../core/operations/partial-facts.ts'
+import { reportFailure } from '../../helpers/background.ts'
 import { forgetFailures, listFailedItems, saveFailure } from '../../store/queues/failures.ts'
 import type { DatabaseContext } from '../context.ts'
 

@@ -1,8 +1,8 @@
 /** Work that runs at an interval, because it has no due rows. It fails like an item of a queue. */
 import { errorMessage } from '../../../common/errors.ts'
-import { repeat, type Stop } from '../../background.ts'
 import { afterJobEvent, hangsAfterMs, type JobEvent, workingJob } from '../../core/operations/job-watch.ts'
 import type { GuardProblem, Problem } from '../../core/operations/self-monitoring.ts'
+import { repeat, type Stop } from '../../helpers/background.ts'
 import { isDatabaseUnavailable } from '../../store/db/errors.ts'
 import { forgetFailures, saveFailure, wholeQueue } from '../../store/queues/failures.ts'
 import type { DatabaseContext } from '../context.ts'

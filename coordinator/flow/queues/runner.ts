@@ -2,7 +2,7 @@
  * Runs the queues. One statement a second asks all of them for due work. A database notification or a known
  * due time only shortens that wait, so a lost notification costs a second at most.
  */
-import { reportFailure, type Stop } from '../../background.ts'
+import { reportFailure, type Stop } from '../../helpers/background.ts'
 import { queueStatesOf, readNextDue } from '../../store/queues/due-rows.ts'
 import type { DatabaseContext } from '../context.ts'
 import { Batches } from './batches.ts'

@@ -5,9 +5,9 @@ import { createLogger, type Logger } from '../../../common/log.ts'
 import { systemRuntime as runtime, sleep } from '../../../common/runtime.ts'
 import { plainLine } from '../../../common/terminal-log.ts'
 import { smsText } from '../../core/notifications/sms/alert-text.ts'
-import { DirectAlert } from '../../self-monitoring/direct-alert.ts'
-import { writeOutage } from '../../self-monitoring/outage-file.ts'
 import { detachedSettings } from '../../settings/detached.ts'
+import { DirectAlert } from '../self-monitoring/direct-alert.ts'
+import { writeOutage } from '../self-monitoring/outage-file.ts'
 import type { HangSetup } from './setup.ts'
 
 const stdout = 1

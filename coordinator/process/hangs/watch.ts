@@ -5,10 +5,10 @@ import { beatMs } from '../../../common/host/hangs.ts'
 import { proxyVariablesOf } from '../../../common/http/proxies.ts'
 import type { Logger } from '../../../common/log.ts'
 import type { Runtime } from '../../../common/runtime.ts'
-import { repeat, reportFailure, type Stop } from '../../background.ts'
 import type { CoordinatorConfig } from '../../config.ts'
-import type { Watchdog } from '../../self-monitoring/watchdog.ts'
+import { repeat, reportFailure, type Stop } from '../../helpers/background.ts'
 import type { InstallationSettings } from '../../settings/installation-settings.ts'
+import type { Watchdog } from '../self-monitoring/watchdog.ts'
 import type { HangSetup } from './setup.ts'
 
 type Options = Pick<HangSetup, 'host' | 'outageFile'> & {

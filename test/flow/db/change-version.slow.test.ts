@@ -11,7 +11,7 @@ import {
   restore,
   upgradeDatabase,
 } from '../../../coordinator/commands/backup.ts'
-import { loadCoordinatorKeys } from '../../../coordinator/keys/signing-keys.ts'
+import { loadCoordinatorKeys } from '../../../coordinator/settings/keys/signing-keys.ts'
 import { asAdministrator, openDatabase } from '../../../coordinator/store/db/database.ts'
 import { everyRow } from '../../support/database/database.ts'
 import { temporaryDirectory } from '../../support/probe/probe-parts.ts'

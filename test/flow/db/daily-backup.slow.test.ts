@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { expect, onTestFinished, test } from 'vitest'
 import { silentLogger as logger } from '../../../common/log.ts'
-import { DailyBackup } from '../../../coordinator/backup/daily.ts'
+import { DailyBackup } from '../../../coordinator/process/backup/daily.ts'
 import { fastRuntime } from '../../support/fast-runtime.ts'
 
 const source = (path: string) => JSON.stringify(join(import.meta.dirname, '../../..', path))
@@ -14,7 +14,7 @@ test('a backup that fails at low priority reports its own error, and the process
   const folder = mkdtempSync(join(tmpdir(), 'mailscout-nice-'))
   onTestFinished(() => rmSync(folder, { recursive: true }))
   const script = `
-    import { DailyBackup } from ${source('coordinator/backup/daily.ts')}
+    import { DailyBackup } from ${source('coordinator/process/backup/daily.ts')}
     import { silentLogger as logger } from ${source('common/log.ts')}
     import { systemRuntime as runtime } from ${source('common/runtime.ts')}
     const folder = process.argv[1]

@@ -2,13 +2,13 @@
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
-import type { ProbeHost } from '../../../coordinator/built-in/host.ts'
-import { BuiltInProbe } from '../../../coordinator/built-in/supervisor.ts'
 import {
   builtInProbeId,
   ownCustomerId as customer_id,
 } from '../../../coordinator/core/operations/built-in.ts'
 import { setUpFirstStart } from '../../../coordinator/manage/access/first-start.ts'
+import type { ProbeHost } from '../../../coordinator/process/built-in/host.ts'
+import { BuiltInProbe } from '../../../coordinator/process/built-in/supervisor.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { testKeys, testSettings } from '../../support/coordinator/settings.ts'
 

@@ -10,7 +10,7 @@ import type { CoordinatorFrame, ProbeFrame } from '../../../common/wire/frames.t
 import { createKeyPair, type KeyPair } from '../../../common/wire/keys.ts'
 import { seal } from '../../../common/wire/seal.ts'
 import { type Connection, receive } from '../../../coordinator/hub/session.ts'
-import { type CoordinatorKeys, loadCoordinatorKeys } from '../../../coordinator/keys/signing-keys.ts'
+import { type CoordinatorKeys, loadCoordinatorKeys } from '../../../coordinator/settings/keys/signing-keys.ts'
 import { saveEnrolment } from '../../../coordinator/store/fleet/probe-link.ts'
 import { findProbe, insertProbe } from '../../../coordinator/store/fleet/probes.ts'
 import { adoptIdentity, type Identity } from '../../../probe/link/identity.ts'

@@ -12,7 +12,7 @@ import type { ProbeChecks } from '../../../coordinator/contract/fleet/probe-chec
 import type { HubContext } from '../../../coordinator/hub/context.ts'
 import { enrol } from '../../../coordinator/hub/enrolment.ts'
 import { startHub } from '../../../coordinator/hub/server.ts'
-import { loadCoordinatorKeys } from '../../../coordinator/keys/signing-keys.ts'
+import { loadCoordinatorKeys } from '../../../coordinator/settings/keys/signing-keys.ts'
 import { listMonitoredServers } from '../../../coordinator/store/fleet/probe-checks.ts'
 import { startProbe } from '../../../probe/app.ts'
 import { readProbeConfig } from '../../../probe/config.ts'

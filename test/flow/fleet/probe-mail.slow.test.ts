@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import { builtInProbeId, ownCustomerId } from '../../../coordinator/core/operations/built-in.ts'
 import { rotateSecrets } from '../../../coordinator/flow/monitors/secrets.ts'
-import { secretKeysFrom } from '../../../coordinator/keys/secret-keys.ts'
+import { secretKeysFrom } from '../../../coordinator/settings/keys/secret-keys.ts'
 import { openLogin } from '../../../coordinator/settings/probe-mail.ts'
 import { connect } from '../../../coordinator/store/db/connection.ts'
 import type { Database } from '../../../coordinator/store/db/database.ts'

@@ -5,12 +5,12 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
-import { DailyBackup } from '../../../coordinator/backup/daily.ts'
-import { readBackup } from '../../../coordinator/backup/file.ts'
 import {
   builtInProbeId,
   ownCustomerId as customer_id,
 } from '../../../coordinator/core/operations/built-in.ts'
+import { DailyBackup } from '../../../coordinator/process/backup/daily.ts'
+import { readBackup } from '../../../coordinator/process/backup/file.ts'
 import { connect } from '../../../coordinator/store/db/connection.ts'
 import { startProbe } from '../../../probe/app.ts'
 import { readProbeConfig } from '../../../probe/config.ts'

@@ -15,7 +15,7 @@ import {
   installationSources,
 } from '../../../coordinator/flow/warnings/installation-sources.ts'
 import { declareJobs, type JobContext } from '../../../coordinator/process/jobs.ts'
-import { SelfAlerts } from '../../../coordinator/self-monitoring/self-alerts.ts'
+import { SelfAlerts } from '../../../coordinator/process/self-monitoring/self-alerts.ts'
 import { type Host, startHost } from '../../support/clocked/host.ts'
 import { Story } from '../../support/clocked/story.ts'
 import { queueContextOf } from '../../support/coordinator/all-queues.ts'

@@ -11,8 +11,8 @@ import { directNetwork, type Network } from '../../../coordinator/channels/http/
 import { createGateways } from '../../../coordinator/channels/sms/gateways/config.ts'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import type { DatabaseContext } from '../../../coordinator/flow/context.ts'
-import { type ReadSecretKeys, secretKeysFrom } from '../../../coordinator/keys/secret-keys.ts'
 import { InstallationSettings } from '../../../coordinator/settings/installation-settings.ts'
+import { type ReadSecretKeys, secretKeysFrom } from '../../../coordinator/settings/keys/secret-keys.ts'
 import type { ClaimedNotification } from '../../../coordinator/store/notifications/outbox.ts'
 
 type Given = {

@@ -1,6 +1,6 @@
 /** The tutorial with short timings. nightly/regions-debian.ts has the defaults and a real upgrade. */
 
-import { version } from '../../../coordinator/version.ts'
+import { version } from '../../../coordinator/helpers/version.ts'
 import { fromNpm } from '../lab/regions/centers.ts'
 import { labServer } from '../lab/regions/mail-servers.ts'
 import { followTutorial } from '../lab/regions/tutorial.ts'

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import { silentLogger as logger } from '../../../common/log.ts'
-import { KeyFollower } from '../../../coordinator/keys/key-follower.ts'
+import { KeyFollower } from '../../../coordinator/settings/keys/key-follower.ts'
 import { fastRuntime } from '../../support/fast-runtime.ts'
 
 const first = 'a'.repeat(32)

@@ -1,6 +1,6 @@
 /** Renders the alert page as a single HTML response, without scripts or external resources. */
 import { join } from 'node:path'
-import { type Html, html, inlineStyle } from '../../../html.ts'
+import { type Html, html, inlineStyle } from '../../../helpers/html.ts'
 import { codeTerm, type Screen } from './text.ts'
 
 const { style, policy } = inlineStyle(

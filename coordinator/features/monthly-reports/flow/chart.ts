@@ -2,7 +2,7 @@
 
 import { dateText } from '../../../core/text/dates.ts'
 import { measured } from '../../../core/text/numbers.ts'
-import { type Html, html } from '../../../html.ts'
+import { type Html, html } from '../../../helpers/html.ts'
 import type { MonthlyReport } from '../contract/monthly-reports.ts'
 
 type Day = MonthlyReport['delivery']['days'][number]

@@ -1,6 +1,6 @@
 /** The status as a small image for other sites. */
 
-import { html } from '../../../html.ts'
+import { html } from '../../../helpers/html.ts'
 import type { PublicStatus } from '../contract/public-status.ts'
 import type { Status } from '../core/current.ts'
 import { fitForXml, statusNames } from './text.ts'

@@ -2,7 +2,7 @@
 
 import { dateText } from '../../../core/text/dates.ts'
 import { isTelling, outageLength, percent } from '../../../core/text/uptime.ts'
-import { type Html, html } from '../../../html.ts'
+import { type Html, html } from '../../../helpers/html.ts'
 import type { PublicDay, PublicMonitor } from '../contract/public-status.ts'
 
 const legendText = {

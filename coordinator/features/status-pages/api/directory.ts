@@ -1,5 +1,5 @@
-import { repeat, reportFailure, type Stop } from '../../../background.ts'
 import type { DatabaseContext } from '../../../flow/context.ts'
+import { repeat, reportFailure, type Stop } from '../../../helpers/background.ts'
 import type { Channels } from '../../../store/db/announce.ts'
 import { type Branding, readBranding } from '../../../store/settings/branding.ts'
 import { keyOf } from '../core/address.ts'

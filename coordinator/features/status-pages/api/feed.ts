@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto'
 import { spanText } from '../../../core/text/dates.ts'
 import { zoneText } from '../../../core/text/time-zones.ts'
-import { html } from '../../../html.ts'
+import { html } from '../../../helpers/html.ts'
 import type { PublicIncident, PublicStatus } from '../contract/public-status.ts'
 import { fileNames } from '../core/address.ts'
 import { updateStateNames } from '../core/updates.ts'

@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { spanText, timeText } from '../../../core/text/dates.ts'
 import { zoneText } from '../../../core/text/time-zones.ts'
-import { type Html, html, inlineStyle } from '../../../html.ts'
+import { type Html, html, inlineStyle } from '../../../helpers/html.ts'
 import type { PublicIncident, PublicMonitor, PublicStatus } from '../contract/public-status.ts'
 import { fileNames } from '../core/address.ts'
 import type { Status } from '../core/current.ts'

@@ -1,0 +1,44 @@
+import type { Problem } from '../../core/operations/self-monitoring.ts'
+import { repeat, type Stop } from '../../helpers/background.ts'
+import type { GatewayReach } from './gateway-reach.ts'
+import { heartbeatTo } from './heartbeat-url.ts'
+import { type SelfAlertOptions, SelfAlerts } from './self-alerts.ts'
+
+export type Watchdog = {
+  alerts: Pick<SelfAlerts, 'isAlerted' | 'adopt'>
+  /** Stops the watchdog before the process exits because of this problem, and sends an alert if due. */
+  stopWith(problem: Problem): Promise<void>
+  stop: Stop
+}
+
+const checkMs = 1_000
+
+/** `findProblem` returns what currently prevents this coordinator from sending alerts. */
+export function startWatchdog(
+  /** The heartbeat is suspended while `reach` considers all gateways unreachable. */
+  options: SelfAlertOptions & { reach: GatewayReach },
+  findProblem: () => Problem | null,
+): Watchdog {
+  const { runtime, logger, settings, reach } = options
+  const alerts = new SelfAlerts(options)
+  const heartbeat = heartbeatTo(settings, runtime, logger)
+  const stopChecking = repeat(options, 'watchdog', checkMs, async () => {
+    const problem = findProblem()
+    if (problem === null && reach.isAnyReachable(settings.gateways)) void heartbeat()
+    await alerts.observe(problem)
+  })
+  let stopping: Promise<void> | undefined
+  return {
+    alerts,
+    stop() {
+      stopping ??= stopChecking().then(() => alerts.saved())
+      return stopping
+    },
+    stopWith(problem) {
+      stopping ??= stopChecking()
+        .then(() => alerts.observeFatal(problem))
+        .then(() => alerts.saved())
+      return stopping
+    },
+  }
+}
