@@ -1,4 +1,4 @@
-# Puts the test programs that Debian 12 lacks on the PATH. test/run/main.ts installs Debian's packages.
+# Puts the test programs that Debian 12 lacks on the PATH. test/tools/run/main.ts installs Debian's packages.
 
 # Usage: from_conda_forge FOLDER PACKAGE PROGRAM
 from_conda_forge() {

@@ -23,7 +23,7 @@ jobs:
   gate:
     uses: ./.github/workflows/test.yml
 
-  # The runs and their time limits come from test/run/parts.ts. The first is the gate with all its variants.
+  # The runs and their time limits come from test/tools/run/parts.ts. The first is the gate with all its variants.
   plan:
     runs-on: ubuntu-24.04
     timeout-minutes: 10

@@ -1,4 +1,4 @@
-/** What test/run needs to know about a run beyond its exit status. */
+/** What test/tools/run needs to know about a run beyond its exit status. */
 import { appendFileSync } from 'node:fs'
 import { relative } from 'node:path'
 import type { Reporter } from 'vitest/node'

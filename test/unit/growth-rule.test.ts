@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest'
-import { keepsGrowing } from '../bench/unattended/growth-rule.ts'
+import { keepsGrowing } from '../tools/bench/unattended/growth-rule.ts'
 
 const over = (value: (minute: number) => number) => Array.from({ length: 60 }, (_, minute) => value(minute))
 

@@ -1,5 +1,5 @@
 /**
- * The errors that a user sees when an installation cannot work. test/system/cases/package.ts installs for
+ * The errors that a user sees when an installation cannot work. test/installations/system/cases/package.ts installs for
  * real.
  */
 import { spawnSync } from 'node:child_process'

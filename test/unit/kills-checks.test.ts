@@ -4,9 +4,16 @@
  */
 
 import { describe, expect, test } from 'vitest'
-import { evaluate } from '../kills/checks.ts'
-import type { History, Hook, IncidentEvent, SeenIncident, SeenNotification, Sms } from '../kills/history.ts'
-import { drawBlows } from '../kills/plan.ts'
+import { evaluate } from '../installations/kills/checks.ts'
+import type {
+  History,
+  Hook,
+  IncidentEvent,
+  SeenIncident,
+  SeenNotification,
+  Sms,
+} from '../installations/kills/history.ts'
+import { drawBlows } from '../installations/kills/plan.ts'
 import { Random } from '../sim/random.ts'
 
 const periodMs = 10_000

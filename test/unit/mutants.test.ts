@@ -2,8 +2,8 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
-import { mutants } from '../mutants/list.ts'
-import { type Mutant, mutated } from '../mutants/mutant.ts'
+import { mutants } from '../tools/mutants/list.ts'
+import { type Mutant, mutated } from '../tools/mutants/mutant.ts'
 
 const inProject = (file: string) => join(import.meta.dirname, '../..', file)
 

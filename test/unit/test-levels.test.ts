@@ -3,13 +3,13 @@ import { globSync } from 'node:fs'
 import { basename, matchesGlob } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { projects } from '../../vitest.config.ts'
-import { affectedBy, isNamedBy, rows } from '../run/affected.ts'
-import { type Ending, notRunStatus, runJob } from '../run/job.ts'
-import { inLanes } from '../run/lanes.ts'
-import { commands, fastProjects, gate, nightly, type Run } from '../run/parts.ts'
-import { Progress } from '../run/progress.ts'
-import { type Outcome, rerunOf, summaryOf } from '../run/verdict.ts'
 import { checkout } from '../support/checkout.ts'
+import { affectedBy, isNamedBy, rows } from '../tools/run/affected.ts'
+import { type Ending, notRunStatus, runJob } from '../tools/run/job.ts'
+import { inLanes } from '../tools/run/lanes.ts'
+import { commands, fastProjects, gate, nightly, type Run } from '../tools/run/parts.ts'
+import { Progress } from '../tools/run/progress.ts'
+import { type Outcome, rerunOf, summaryOf } from '../tools/run/verdict.ts'
 
 describe('the levels', () => {
   test('every test file is in exactly one project', () => {
@@ -32,7 +32,7 @@ describe('the levels', () => {
   })
 
   test('every lab case runs once', () => {
-    const cases = globSync('test/system/{cases,nightly}/*.ts', { cwd: checkout }).map((file) =>
+    const cases = globSync('test/installations/system/{cases,nightly}/*.ts', { cwd: checkout }).map((file) =>
       basename(file, '.ts'),
     )
     const named = [...gate, ...nightly].flatMap(({ part, args }) => (part === 'system' ? args : []))
@@ -43,7 +43,11 @@ describe('the levels', () => {
     const programs = [...gate, ...nightly].flatMap(({ part }): readonly string[] => commands[part])
     const unused = globSync('test/*/main.ts', { cwd: checkout }).filter((file) => !programs.includes(file))
     // These run other commands, or test nothing.
-    expect(unused.toSorted()).toEqual(['test/paused/main.ts', 'test/pictures/main.ts', 'test/run/main.ts'])
+    expect(unused.toSorted()).toEqual([
+      'test/tools/paused/main.ts',
+      'test/tools/pictures/main.ts',
+      'test/tools/run/main.ts',
+    ])
   })
 })
 
@@ -53,11 +57,11 @@ describe('a change', () => {
     affectedBy(files, all).map(({ part, args }) => [part, ...args].join(' '))
 
   test.each([
-    [['test/system/cases/refusals.ts'], ['test', 'system probe-link refusals round-trips']],
-    [['test/system/nightly/regions-debian.ts'], ['test', 'system regions-debian']],
-    [['test/system/cases/regions.ts'], ['test', 'system regions']],
+    [['test/installations/system/cases/refusals.ts'], ['test', 'system probe-link refusals round-trips']],
+    [['test/installations/system/nightly/regions-debian.ts'], ['test', 'system regions-debian']],
+    [['test/installations/system/cases/regions.ts'], ['test', 'system regions']],
     [
-      ['test/e2e/wizard.test.ts', 'test/compose/main.ts'],
+      ['test/e2e/wizard.test.ts', 'test/installations/compose/main.ts'],
       ['test', 'vitest --project=browser --maxWorkers=3', 'vitest --project=nightly', 'compose'],
     ],
   ])('of %s affects only its own runs', (files, names) => {

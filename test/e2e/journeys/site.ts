@@ -8,12 +8,12 @@ import { join } from 'node:path'
 import { type Child, startChild } from '../../../demo/child.ts'
 import { freePort } from '../../../demo/free-port.ts'
 import { type DemoRegion, responderConfig } from '../../../demo/setup.ts'
-import { startCoordinator } from '../../bench/coordinator.ts'
 import { checkout } from '../../support/checkout.ts'
 import { settingsIn } from '../../support/probe/install-command.ts'
 import { dnsServer } from '../../support/servers/dns-server.ts'
 import { ntfyPath, startNtfy } from '../../support/servers/ntfy.ts'
 import { startReceiver } from '../../support/servers/receiver.ts'
+import { startCoordinator } from '../../tools/bench/coordinator.ts'
 
 export type Site = Awaited<ReturnType<typeof startSite>>
 

@@ -17,7 +17,7 @@ const tools = globSync('test/*/main.ts', { cwd: checkout }).filter((file) => !fi
 const run = (...args: string[]) =>
   spawnSync(process.execPath, args, { cwd: checkout, encoding: 'utf8', timeout: patienceMs })
 
-test.each(byLevel({ gate: ['test/bench/main.ts', 'test/run/main.ts'], all: tools }))(
+test.each(byLevel({ gate: ['test/tools/bench/main.ts', 'test/tools/run/main.ts'], all: tools }))(
   '%s refuses an unknown option with its usage',
   (tool) => {
     expect(run(tool, '--tinny')).toMatchObject({
@@ -30,8 +30,8 @@ test.each(byLevel({ gate: ['test/bench/main.ts', 'test/run/main.ts'], all: tools
 
 test('the benchmark only prints its usage for --help, and for a row that it does not have', () => {
   const usage = expect.stringContaining('Usage: npm run bench')
-  expect(run('test/bench/main.ts', 'ingest', '--help')).toMatchObject({ status: 0, stdout: usage })
-  expect(run('test/bench/main.ts', 'ingest', 'ingets')).toMatchObject({
+  expect(run('test/tools/bench/main.ts', 'ingest', '--help')).toMatchObject({ status: 0, stdout: usage })
+  expect(run('test/tools/bench/main.ts', 'ingest', 'ingets')).toMatchObject({
     status: 2,
     stdout: '',
     stderr: usage,
@@ -41,7 +41,7 @@ test('the benchmark only prints its usage for --help, and for a row that it does
 test('an interrupted benchmark stops its database, and removes its files', async () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'mailscout-bench-'))
   chmodSync(folder.path, 0o755)
-  const bench = spawn(process.execPath, ['test/bench/main.ts', 'ingest'], {
+  const bench = spawn(process.execPath, ['test/tools/bench/main.ts', 'ingest'], {
     cwd: checkout,
     env: { PATH: process.env.PATH, NODE_COMPILE_CACHE: process.env.NODE_COMPILE_CACHE, TMPDIR: folder.path },
     stdio: 'ignore',

@@ -3,8 +3,8 @@
  * where a rise comes from.
  */
 import { expect, test } from 'vitest'
-import type { Work } from '../../bench/work-counts.ts'
 import { countOutage } from '../../support/samples/counted-outage.ts'
+import type { Work } from '../../tools/bench/work-counts.ts'
 
 const size = { monitors: 200, customers: 8 }
 

@@ -1,4 +1,4 @@
-/** A real probe follows its coordinator to a new address. A move to another host is in test/system/nightly. */
+/** A real probe follows its coordinator to a new address. A move to another host is in test/installations/system/nightly. */
 import { once } from 'node:events'
 import { createServer, type Server } from 'node:http'
 import { createServer as createTlsServer } from 'node:https'

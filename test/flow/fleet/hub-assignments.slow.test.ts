@@ -20,7 +20,6 @@ import type { SqlPool } from '../../../coordinator/store/db/connection.ts'
 import { insertJobs } from '../../../coordinator/store/evaluation/evaluation.ts'
 import { findProbe, testsNowAtOnce } from '../../../coordinator/store/fleet/probe-link.ts'
 import { saveSetting } from '../../../coordinator/store/settings/settings.ts'
-import { type Enrolled, enrolProbes, SimulatedProbe } from '../../bench/simulated-probe.ts'
 import { secretKeysOf } from '../../support/coordinator/api.ts'
 import { assignNext } from '../../support/coordinator/queues.ts'
 import { testKeys, testSettings } from '../../support/coordinator/settings.ts'
@@ -32,6 +31,7 @@ import { uuidOf } from '../../support/probe/plans.ts'
 import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
 import { addNewMonitors } from '../../support/samples/large-installation.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
+import { type Enrolled, enrolProbes, SimulatedProbe } from '../../tools/bench/simulated-probe.ts'
 
 const many = 600
 let own: TestDatabase

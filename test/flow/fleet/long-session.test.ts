@@ -7,13 +7,13 @@ import { dayMs } from '../../../common/durations.ts'
 import { heartbeatMs } from '../../../common/limits.ts'
 import { startHub } from '../../../coordinator/hub/server.ts'
 import { loadCoordinatorKeys } from '../../../coordinator/settings/keys/signing-keys.ts'
-import { type Enrolled, enrolProbes, SimulatedProbe } from '../../bench/simulated-probe.ts'
 import { secretKeysOf } from '../../support/coordinator/api.ts'
 import { testSettings } from '../../support/coordinator/settings.ts'
 import { freshDatabase } from '../../support/database/database.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
 import { WatchedMonitor } from '../../support/samples/watched-monitor.ts'
+import { type Enrolled, enrolProbes, SimulatedProbe } from '../../tools/bench/simulated-probe.ts'
 
 async function connect() {
   const own = await freshDatabase()

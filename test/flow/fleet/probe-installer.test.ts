@@ -1,4 +1,4 @@
-/** What needs no root. test/deb/cases/probe-installer.ts installs the service. */
+/** What needs no root. test/installations/deb/cases/probe-installer.ts installs the service. */
 import { execFile } from 'node:child_process'
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:http'

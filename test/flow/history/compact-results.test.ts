@@ -13,12 +13,12 @@ import { type AdmittedResult, pack } from '../../../coordinator/store/history/co
 import { insertResults } from '../../../coordinator/store/history/insert-results.ts'
 import { newestResults } from '../../../coordinator/store/history/result-rows.ts'
 import { listResults } from '../../../coordinator/store/history/results.ts'
-import { passedTest } from '../../bench/passed-test.ts'
 import { Random } from '../../sim/random.ts'
 import { freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
 import { randomResult } from '../../support/samples/random-results.ts'
 import { addProbe } from '../../support/samples/records.ts'
+import { passedTest } from '../../tools/bench/passed-test.ts'
 
 let own: TestDatabase
 let probe: { id: string; region: string }

@@ -13,11 +13,11 @@ import { insertResults } from '../../../coordinator/store/history/insert-results
 import { dropOldestWeek } from '../../../coordinator/store/history/result-weeks.ts'
 import { listResults } from '../../../coordinator/store/history/results.ts'
 import { rollUpHour } from '../../../coordinator/store/history/rollups.ts'
-import { passedTest } from '../../bench/passed-test.ts'
 import { emptyDatabase, freshDatabase, type TestDatabase } from '../../support/database/database.ts'
 import { sessionsWaitingForLocks } from '../../support/database/locks.ts'
 import { uuidOf } from '../../support/probe/plans.ts'
 import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
+import { passedTest } from '../../tools/bench/passed-test.ts'
 
 const id = uuidOf(1)
 const probe = { id, region: 'eu' }

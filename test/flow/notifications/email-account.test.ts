@@ -1,4 +1,4 @@
-/** The login of the e-mail channel. Delivery through Postfix is in test/system/cases/smtp-alerts.ts. */
+/** The login of the e-mail channel. Delivery through Postfix is in test/installations/system/cases/smtp-alerts.ts. */
 import { once } from 'node:events'
 import type { AddressInfo } from 'node:net'
 import { text as readText } from 'node:stream/consumers'

@@ -6,9 +6,9 @@ import { createServer } from 'node:tls'
 import { afterAll, expect, onTestFinished, test } from 'vitest'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import { runCheck } from '../../../probe/cli/run.ts'
+import { CertificateAuthority } from '../../installations/system/lab/certificates.ts'
 import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
 import { testResolver } from '../../support/servers/resolver.ts'
-import { CertificateAuthority } from '../../system/lab/certificates.ts'
 
 const host = 'mail.acme.test'
 const directory = temporaryDirectory()

@@ -9,10 +9,10 @@ import type { MailResolver } from '../../../common/smtp/mx.ts'
 import { sortRecords } from '../../../probe/link/batch.ts'
 import { createRouteCheck } from '../../../probe/runner/find-routes.ts'
 import { createRunner } from '../../../probe/runner/runner.ts'
+import { CertificateAuthority } from '../../installations/system/lab/certificates.ts'
 import { loopbackProbe } from '../../support/probe/loopback-probe.ts'
 import { testPlan, uuidOf } from '../../support/probe/plans.ts'
 import { noPassword, temporaryDirectory } from '../../support/probe/probe-parts.ts'
-import { CertificateAuthority } from '../../system/lab/certificates.ts'
 
 const host = 'mail.acme.test'
 const directory = temporaryDirectory()

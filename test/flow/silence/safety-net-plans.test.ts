@@ -6,11 +6,11 @@ import { connect, type SqlPool } from '../../../coordinator/store/db/connection.
 import type { MonitorKey } from '../../../coordinator/store/monitors/pauses.ts'
 import { listQuietMonitors } from '../../../coordinator/store/safety-net/quiet-monitors.ts'
 import { readSuspects } from '../../../coordinator/store/safety-net/suspects.ts'
-import { loadAssignments } from '../../bench/simulated-probe.ts'
 import { adminSession } from '../../support/database/address.ts'
 import { freshDatabase } from '../../support/database/database.ts'
 import { addCustomers, addMonitors } from '../../support/samples/large-installation.ts'
 import { addProbe } from '../../support/samples/records.ts'
+import { loadAssignments } from '../../tools/bench/simulated-probe.ts'
 
 const size = { monitors: 20, customers: 2, resultsPerLocation: 0, pastIncidents: 0 }
 

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { createApi } from '../../../demo/api.ts'
 import type { BarParts } from '../../../demo/bar/view.ts'
 import { freePort } from '../../../demo/free-port.ts'
-import { until } from '../../system/lab/until.ts'
+import { until } from '../../installations/system/lab/until.ts'
 import { patienceMs } from '../patience.ts'
 import { untilRunning } from './running.ts'
 

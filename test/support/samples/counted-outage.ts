@@ -11,10 +11,16 @@ import { connect } from '../../../coordinator/store/db/connection.ts'
 import { openDatabase } from '../../../coordinator/store/db/database.ts'
 import { startEmbeddedPostgres } from '../../../coordinator/store/embedded/embedded.ts'
 import { markJobsTaken, readJobsToSend } from '../../../coordinator/store/fleet/probe-link.ts'
-import { addOutageData } from '../../bench/outage-data.ts'
-import { failedTest, passedSelfCheck, passedTest } from '../../bench/passed-test.ts'
-import { loadAssignments } from '../../bench/simulated-probe.ts'
-import { countingSettings, forEachOf, readWork, startCounting, type Work } from '../../bench/work-counts.ts'
+import { addOutageData } from '../../tools/bench/outage-data.ts'
+import { failedTest, passedSelfCheck, passedTest } from '../../tools/bench/passed-test.ts'
+import { loadAssignments } from '../../tools/bench/simulated-probe.ts'
+import {
+  countingSettings,
+  forEachOf,
+  readWork,
+  startCounting,
+  type Work,
+} from '../../tools/bench/work-counts.ts'
 import { contextOf, evaluateNext, reviewAlertsNext, reviewDiagnoses, stepsOf } from '../coordinator/queues.ts'
 import { testKeys } from '../coordinator/settings.ts'
 import { adminSession } from '../database/address.ts'

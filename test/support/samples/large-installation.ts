@@ -11,7 +11,7 @@ import type { Sql } from '../../../coordinator/store/db/connection.ts'
 import { insertResults } from '../../../coordinator/store/history/insert-results.ts'
 import { recordHealthEvidence } from '../../../coordinator/store/ingest/ingest.ts'
 import { insertMaintenanceWindow } from '../../../coordinator/store/monitors/maintenance.ts'
-import { passedTest } from '../../bench/passed-test.ts'
+import { passedTest } from '../../tools/bench/passed-test.ts'
 import { startUptimeOf } from '../evaluation/uptime.ts'
 import { addProbe } from './records.ts'
 

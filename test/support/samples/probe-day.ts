@@ -8,7 +8,7 @@ import type { Sql } from '../../../coordinator/store/db/connection.ts'
 import type { Database } from '../../../coordinator/store/db/database.ts'
 import { recordFailures } from '../../../coordinator/store/fleet/probe-failures.ts'
 import { insertResults } from '../../../coordinator/store/history/insert-results.ts'
-import { failedTest, passedTest } from '../../bench/passed-test.ts'
+import { failedTest, passedTest } from '../../tools/bench/passed-test.ts'
 import type { RecordedMonitor } from './records.ts'
 
 /** The report of a 0.1 probe, which later ones add to. */

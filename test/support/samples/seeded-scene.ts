@@ -6,7 +6,7 @@ import { announce, announceResults, type LiveKind } from '../../../coordinator/s
 import { insertResults } from '../../../coordinator/store/history/insert-results.ts'
 import { recordHealthEvidence } from '../../../coordinator/store/ingest/ingest.ts'
 import type { Monitor } from '../../../coordinator/web/api/resources.ts'
-import { passedTest } from '../../bench/passed-test.ts'
+import { passedTest } from '../../tools/bench/passed-test.ts'
 import type { Json, TestApi } from '../coordinator/api.ts'
 import { reviewDiagnoses } from '../coordinator/queues.ts'
 import { startUptimeOf, uptimeOf } from '../evaluation/uptime.ts'

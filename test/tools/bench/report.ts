@@ -1,0 +1,70 @@
+/** A benchmark row: our figure and a baseline (`floor`) or peer measured in the same run. */
+import type { Version } from '../../installations/upgrade/install.ts'
+
+export type Row = {
+  row: string
+  ours: number
+  floor: number
+  /** ours / floor */
+  ratio: number
+  /** What the ratio should be, in words. */
+  goal: string
+  met: boolean
+  unit: string
+  runs: number
+}
+
+export const median = (values: readonly number[]): number => {
+  const sorted = values.toSorted((a, b) => a - b)
+  const middle = Math.floor(sorted.length / 2)
+  return sorted.length % 2 === 1
+    ? (sorted[middle] ?? Number.NaN)
+    : ((sorted[middle - 1] ?? 0) + (sorted[middle] ?? 0)) / 2
+}
+
+export function print(rows: readonly Row[], asJson: boolean): void {
+  if (asJson) {
+    for (const row of rows) console.log(JSON.stringify(row))
+    return
+  }
+  for (const { row, ours, floor, ratio, goal, met, unit, runs } of rows) {
+    console.log(
+      `${row.padEnd(24)} ours ${show(ours)} ${unit}, floor ${show(floor)} ${unit}, ` +
+        `ratio ${ratio.toFixed(3)}  goal: ${goal}  ${met ? 'met' : 'NOT met'}  (median of ${runs})`,
+    )
+  }
+}
+
+const show = (value: number): string =>
+  value >= 100 ? Math.round(value).toLocaleString('en') : value.toPrecision(3)
+
+/** For rows without a baseline: compares with the goal instead. */
+export const againstGoal = (row: string, ours: number, most: number, unit: string, how: string): Row => ({
+  row,
+  ours,
+  floor: most,
+  ratio: ours / most,
+  met: ours <= most,
+  goal: `${most} ${unit} ${how}`,
+  unit,
+  runs: 1,
+})
+
+/** For a figure that is to be at most `share` of what a release needs. */
+export const besideRelease = (
+  row: string,
+  ours: number,
+  floor: number,
+  share: number,
+  unit: string,
+  release: Version = '0.5',
+): Row => ({
+  row,
+  ours,
+  floor,
+  ratio: ours / floor,
+  met: ours <= share * floor,
+  goal: `at most ${Math.round(share * 100)} % of ${release}.0`,
+  unit,
+  runs: 1,
+})

@@ -1,0 +1,149 @@
+/**
+ * `mailscout serve`, two more probes and a reference server. Their hosts have no network delay, because the
+ * program that makes it would need as much CPU as Mailscout.
+ */
+import { randomBytes } from 'node:crypto'
+import { join } from 'node:path'
+import { ownCustomerId } from '../../../../coordinator/core/operations/built-in.ts'
+import { Api, type Probe } from '../../../installations/system/lab/api.ts'
+import { HttpClient } from '../../../installations/system/lab/http.ts'
+import type { Lab } from '../../../installations/system/lab/lab.ts'
+import {
+  fetchResponderConfig,
+  operatorPhone,
+  referenceAddress,
+  startReference,
+} from '../../../installations/system/lab/mailscout.ts'
+import type { Host } from '../../../installations/system/lab/network.ts'
+import { until } from '../../../installations/system/lab/until.ts'
+import { checkout } from '../../../support/checkout.ts'
+import { patienceMs } from '../../../support/patience.ts'
+
+export type Installation = Awaited<ReturnType<typeof startInstallation>>
+
+/** `everywhere`: for all programs. `serve`: its own settings, given its host. */
+type Settings = {
+  everywhere?: Record<string, string>
+  serve?: (host: Host) => Promise<Record<string, string>>
+}
+
+const port = 8080
+export const level = {
+  name: 'three',
+  vantages: 3,
+  quorum: 2,
+  period_min_s: 1,
+  mode: 'seed',
+  channels: ['sms'],
+  sms_per_day: 10_000,
+}
+
+export async function startInstallation(lab: Lab, { everywhere = {}, serve }: Settings = {}) {
+  const main = lab.network.addHost({ name: 'first' })
+  const others = ['second', 'third'].map((name) => lab.network.addHost({ name }))
+  const domainOf = ({ name }: Host) => `${name}.probe.test`
+  await lab.dns.add(
+    ...[main, ...others].map((host) => ({ domain: domainOf(host), exchanger: domainOf(host), host })),
+  )
+  const folderOf = ({ name }: Host) => join(lab.directory, `${name}-data`)
+  const start = (host: Host, command: string, env: Record<string, string>) =>
+    lab.programs.start({
+      name: `${command}-${host.name}`,
+      at: host,
+      command: [process.execPath, join(checkout, 'bin/cli.ts'), command],
+      env: {
+        DATA_DIR: folderOf(host),
+        MAILSCOUT_RETURN_ADDRESS: `rt@${domainOf(host)}`,
+        MAILSCOUT_INBOX: 'smtp://0.0.0.0:25',
+        MAILSCOUT_ALLOW_TARGETS: '10.77.0.0/16',
+        MAILSCOUT_NTP: 'off',
+        NODE_EXTRA_CA_CERTS: lab.authority.certificateFile,
+        ...everywhere,
+        ...env,
+      },
+    })
+
+  const key = randomBytes(32).toString('base64url')
+  const url = `http://${main.address}:${port}`
+  const served = start(main, 'serve', {
+    MAILSCOUT_OPERATOR_KEY: key,
+    MAILSCOUT_OPERATOR_PHONE: operatorPhone,
+    MAILSCOUT_REFERENCES: referenceAddress,
+    MAILSCOUT_SMS_GATEWAYS: JSON.stringify([{ name: 'lab', kind: 'http', url: lab.sms.url }]),
+    ...(await serve?.(main)),
+  })
+  await served.awaitLog(/Mailscout is running/)
+  const client = await HttpClient.to(lab.programs, main, port, lab.directory)
+  const api = new Api(client, key)
+  // By API, because that also answers the dashboard's first questions.
+  await api.patch('/v1/settings', { public_url: url })
+  await api.post('/v1/service-levels', level)
+  const probes = await Promise.all(
+    others.map(async (host) => {
+      const body = { name: host.name, region: host.name }
+      const { enrolment_token } = await api.post<{ enrolment_token: string }>('/v1/probes', body)
+      return start(host, 'probe', {
+        MAILSCOUT_COORDINATORS: `ws://${main.address}:${port}/probe`,
+        MAILSCOUT_ENROLMENT_TOKEN: enrolment_token,
+      })
+    }),
+  )
+  const awaitProbes = () =>
+    until(
+      'three probes to be connected',
+      async () =>
+        (await api.list<Probe>('/v1/probes')).filter(({ state }) => state === 'connected').length === 3,
+      { withinMs: patienceMs, everyMs: 500 },
+    )
+  await awaitProbes()
+  const responderConfig = await fetchResponderConfig(api, ownCustomerId)
+  await startReference(lab, responderConfig, everywhere)
+
+  let customerCount = 0
+  return {
+    api,
+    client,
+    key,
+    url,
+    served,
+    probes,
+    awaitProbes,
+    responderConfig,
+    dataFolder: folderOf(main),
+    probeFolders: [join(folderOf(main), 'probe'), ...others.map(folderOf)],
+    toOperator: () => lab.sms.received(operatorPhone).map(({ text }) => text),
+    /** With one phone, which gets the alerts of all its monitors. */
+    async addCustomer(monitors: readonly ({ name: string } & Record<string, unknown>)[]) {
+      customerCount += 1
+      const phone = `+6140005${String(customerCount).padStart(4, '0')}`
+      const made = await api.post<{ customer: { id: string }; monitors: Onboarded[] }>(
+        '/v1/customers/onboard',
+        {
+          external_id: `customer${customerCount}`,
+          name: `Customer ${customerCount}`,
+          service_level: level.name,
+          contacts: [{ external_id: 'admin', name: 'Admin', methods: [{ kind: 'sms', address: phone }] }],
+          monitors: monitors.map((monitor) => ({ external_id: monitor.name, ...monitor })),
+        },
+      )
+      return { id: made.customer.id, monitors: made.monitors, phone, sms: () => lab.sms.received(phone) }
+    },
+  }
+}
+
+type Onboarded = { id: string; forward_address: string | null }
+export type Customer = Awaited<ReturnType<Installation['addCustomer']>>
+
+export const awaitStatus = (api: Api, monitorId: string, wanted: string, withinMs = patienceMs) =>
+  until(
+    `monitor ${monitorId} to be ${wanted}`,
+    async () => (await api.get<{ decision: string }>(`/v1/monitors/${monitorId}`)).decision === wanted,
+    { withinMs, everyMs: 500 },
+  )
+
+/** The first word of each message, such as DOWN. */
+export const keywordsOf = (messages: readonly { text: string }[]): string[] =>
+  messages.map(({ text }) => /^[A-Z]+( [A-Z]{2,}\b)*/.exec(text)?.[0] ?? text)
+
+export const awaitMessages = ({ sms }: Customer, count: number, withinMs = patienceMs) =>
+  until(`SMS number ${count}`, () => sms().length >= count, { withinMs, everyMs: 250 })
