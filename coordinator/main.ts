@@ -8,8 +8,8 @@ import { systemRuntime } from '../common/runtime.ts'
 import { terminalLogger } from '../common/terminal-log.ts'
 import { startCoordinator } from './app.ts'
 import { readCommand } from './commands/commands.ts'
+import { runProcess } from './commands/lifecycle.ts'
 import { readCoordinatorConfig } from './config.ts'
-import { runProcess } from './process/lifecycle.ts'
 import { outageInOneLine } from './process/outage-log.ts'
 
 const args = process.argv.slice(2)

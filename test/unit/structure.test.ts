@@ -101,32 +101,36 @@ test('every top-level folder with TypeScript has its rule', () => {
 
 /** The coordinator's folders and files, from the bottom up. Those on one layer may not import each other. */
 const layers = [
-  ['core', 'background.ts', 'html.ts', 'version.ts'],
+  ['core', 'helpers'],
   ['channels'],
   ['contract'],
   ['store', 'web'],
-  ['keys'],
-  ['settings', 'self-monitoring'],
+  ['settings'],
   ['config.ts', 'flow'],
   ['manage'],
-  ['monthly-reports', 'backup', 'built-in', 'worker-pool'],
   ['api', 'hub'],
   ['process'],
   ['app.ts'],
-  ['commands', 'lifecycle.ts'],
+  ['commands'],
   ['main.ts'],
 ]
 
+/** A feature has the same layers inside its folder. */
+function layerNameOf(file: string): string {
+  const inLayers = file.replace(/^coordinator\/features\/[^/]+\//, 'coordinator/')
+  return /^coordinator\/([^/]+)/.exec(inLayers)?.[1] ?? ''
+}
+const layerOf = (file: string) => layers.findIndex((names) => names.includes(layerNameOf(file)))
+
 test('every folder and file of the coordinator has its layer', () => {
-  expect(readdirSync(join(root, 'coordinator')).toSorted()).toEqual(layers.flat().toSorted())
+  expect(readdirSync(join(root, 'coordinator')).toSorted()).toEqual([...layers.flat(), 'features'].toSorted())
+  expect(sources.filter((file) => folderOf(file) === 'coordinator' && layerOf(file) < 0)).toEqual([])
 })
 
 test('a folder of the coordinator imports only itself and the layers below it', () => {
-  const nameOf = (file: string) => /^coordinator\/([^/]+)/.exec(file)?.[1] ?? ''
-  const layerOf = (file: string) => layers.findIndex((names) => names.includes(nameOf(file)))
   const upwards = imports.filter(
     ({ file, target }) =>
-      layerOf(file) >= 0 && layerOf(target) >= layerOf(file) && nameOf(target) !== nameOf(file),
+      layerOf(file) >= 0 && layerOf(target) >= layerOf(file) && layerNameOf(target) !== layerNameOf(file),
   )
   expect(upwards.map(show)).toEqual([])
 })
@@ -134,7 +138,7 @@ test('a folder of the coordinator imports only itself and the layers below it', 
 test('the dashboard imports only the core and the contract', () => {
   const foreign = imports.filter(
     ({ file, target }) =>
-      file.startsWith('coordinator/web/') && /^coordinator\/(?!(web|core|contract)\/)/.test(target),
+      layerNameOf(file) === 'web' && !['', 'web', 'core', 'contract'].includes(layerNameOf(target)),
   )
   expect(foreign.map(show)).toEqual([])
 })
@@ -176,7 +180,7 @@ test('common/mail is pure: it imports nothing but itself, common/errors and node
 
 test('the core has no I/O: it imports itself, pure parts of common, a hash and tables of names', () => {
   const allowed = (target: string) =>
-    target.startsWith('coordinator/core/') ||
+    layerNameOf(target) === 'core' ||
     /^common\/(certificate-warning|domains|durations|follow-up|limits|reason-codes|timetable|errors)\.ts/.test(
       target,
     ) ||
@@ -199,7 +203,7 @@ test('the core has no I/O: it imports itself, pure parts of common, a hash and t
     target === 'tldts' ||
     target === 'node:crypto'
   expect(
-    imports.filter(({ file, target }) => file.startsWith('coordinator/core/') && !allowed(target)).map(show),
+    imports.filter(({ file, target }) => layerNameOf(file) === 'core' && !allowed(target)).map(show),
   ).toEqual([])
 })
 
@@ -237,9 +241,10 @@ test('objects and declarations are written out, because a spread literal hides e
   expect(linesWith(/\.\.\.\{|\b(const|let) \[.*\] = \[(?!\.\.\.)[^\]]*,.*\]$/, () => false)).toEqual([])
 })
 
-test('SQL appears only in coordinator/store, in the scripts for its schema, and in the sample data', () => {
+test('SQL appears only in the store layer, in the scripts for its schema, and in the sample data', () => {
   const statement = /\bsql(<[^`]*>)?`/
-  const allowed = (file: string) => /^(coordinator\/store|scripts\/schema|demo\/samples)\//.test(file)
+  const allowed = (file: string) =>
+    layerNameOf(file) === 'store' || /^(scripts\/schema|demo\/samples)\//.test(file)
   expect(linesWith(statement, allowed)).toEqual([])
 })
 

@@ -41,7 +41,9 @@ describe('the levels', () => {
 
   test('every suite with a program of its own is run at some level', () => {
     const programs = [...gate, ...nightly].flatMap(({ part }): readonly string[] => commands[part])
-    const unused = globSync('test/*/main.ts', { cwd: checkout }).filter((file) => !programs.includes(file))
+    const unused = globSync('test/{sim,installations/*,tools/*}/main.ts', { cwd: checkout }).filter(
+      (file) => !programs.includes(file),
+    )
     // These run other commands, or test nothing.
     expect(unused.toSorted()).toEqual([
       'test/tools/paused/main.ts',

@@ -1,4 +1,4 @@
-/** SMS, through the gateways in their order. The text is in core/notifications/sms, the providers are in `gateways`. */
+/** SMS, through the `gateways` in their order. core/notifications/sms writes the text. */
 import { withGateway } from '../../core/notifications/failed-attempts.ts'
 import { usableGateways } from '../../core/notifications/receipts.ts'
 import { hasTooManyDoubts } from '../../core/notifications/retries.ts'

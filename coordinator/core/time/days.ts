@@ -1,4 +1,4 @@
-/** A range of days, as a report covers it. They are dates of the customer's calendar, written like `2026-11-30`. */
+/** Ranges of days in the customer's calendar. A day is written like `2026-11-30`. */
 import { dayMs, isoTime } from '../../../common/durations.ts'
 import { instantOf, localDayMs } from './local-time.ts'
 import type { Span } from './spans.ts'

@@ -12,7 +12,9 @@ import { readOrNothing } from '../../support/processes.ts'
 import { byLevel } from '../../support/thorough.ts'
 
 // `paused` passes its arguments on to another command.
-const tools = globSync('test/*/main.ts', { cwd: checkout }).filter((file) => !file.includes('paused'))
+const tools = globSync('test/{sim,installations/*,tools/*}/main.ts', { cwd: checkout }).filter(
+  (file) => !file.includes('paused'),
+)
 
 const run = (...args: string[]) =>
   spawnSync(process.execPath, args, { cwd: checkout, encoding: 'utf8', timeout: patienceMs })

@@ -256,7 +256,7 @@ test('a wrong key does not stop the coordinator: its log and the test show the e
     detail: { reason: expect.stringContaining('cannot decrypt the password') },
   })
 
-  const oldKey = readFileSync(join(folder, 'coordinator/settings/keys/secrets.key'), 'utf8').trim()
+  const oldKey = readFileSync(join(folder, 'coordinator/keys/secrets.key'), 'utf8').trim()
   await runRotation(coordinatorOptions({ MAILSCOUT_SECRET_KEY: `${newKey},${oldKey}` }))
   expect(printed).toContain('Passwords re-encrypted: 1.')
   await probe.stop()

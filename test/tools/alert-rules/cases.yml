@@ -1,5 +1,5 @@
 # Run by `npm run test:all -- alert-rules`. The coordinators are a and b.
-rule_files: [../../deploy/prometheus-rules.yml]
+rule_files: [../../../deploy/prometheus-rules.yml]
 evaluation_interval: 1m
 tests:
   - name: a probe that stays away for two days alerts all that time, once for both coordinators

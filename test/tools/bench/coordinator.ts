@@ -51,7 +51,7 @@ export async function startMeasured(
       '--max-semi-space-size=16',
       '--expose-gc',
       '--import',
-      './test/tools/bench/inside/tell-usage.ts',
+      join(import.meta.dirname, 'inside/tell-usage.ts'),
       main,
     ],
     environment: {

@@ -28,8 +28,8 @@ export const rows: readonly [pattern: string, affects: (file: string) => Name[]]
   ['test/{unit,scenarios,flow}/**', () => ['vitest --project=sim', 'vitest --project=slow', 'mutants']],
   ['test/installations/system/{cases,nightly}/*.ts', (file) => [`system ${basename(file, '.ts')}`]],
   ['test/installations/upgrade/**', () => ['upgrade', 'bench', 'vitest']],
-  ['test/{kills,cluster}/**', () => ['kills', 'cluster', 'vitest --project=sim']],
-  ['test/{alert-rules,compose,mutants}/**', (file) => file.split('/').slice(1, 2)],
+  ['test/installations/{kills,cluster}/**', () => ['kills', 'cluster', 'vitest --project=sim']],
+  ['test/*/{alert-rules,compose,mutants}/**', (file) => file.split('/').slice(2, 3)],
 ]
 
 /** `npm test` has the type check and the linter, so it is always among them. */

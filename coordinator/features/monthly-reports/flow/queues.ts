@@ -2,7 +2,7 @@
  * Sends the monthly reports. They bypass the outbox, which resends a message if its delivery is uncertain,
  * and where a report that takes seconds to compute would delay alerts.
  */
-import { errorMessage } from '../../../../common/errors.ts'
+import { errorMessage, MailscoutError } from '../../../../common/errors.ts'
 import type { Sent } from '../../../channels/channel.ts'
 import { email, noAccount, sendMail } from '../../../channels/email/channel.ts'
 import { fitToStore } from '../../../channels/kinds.ts'
@@ -11,7 +11,6 @@ import { daysOfMonth } from '../../../core/time/days.ts'
 import type { DatabaseContext } from '../../../flow/context.ts'
 import type { HeavyWork, TaskContext } from '../../../flow/heavy-work.ts'
 import { oneByOne, type Queue } from '../../../flow/queues/queue.ts'
-import { found } from '../../../manage/errors.ts'
 import { readBranding } from '../../../store/settings/branding.ts'
 import { nextMail, retryMs, stateAfter } from '../core/mail.ts'
 import { findReportCustomer } from '../store/customers.ts'
@@ -78,7 +77,8 @@ export async function writeMail(
   { database }: TaskContext,
   { customer_id: id, month, from, recipients }: Wanted,
 ) {
-  const customer = found(await findReportCustomer(database.system, id, id), 'customer')
+  const customer = await findReportCustomer(database.system, id, id)
+  if (customer === undefined) throw new MailscoutError('NOT_FOUND', 'No such customer')
   const report = await buildMonthlyReport(
     (work) => database.asCustomer(id, work),
     customer,
