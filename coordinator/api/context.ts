@@ -4,7 +4,6 @@ import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { TypeBoxTypeProvider } from '@fastify/type-provider-typebox'
 import type { FastifyBaseLogger, FastifyInstance, FastifyRequest, RawServerDefault } from 'fastify'
 import type { BackupMaker } from '../core/operations/daily-backups.ts'
-import type { Site } from '../features/status-pages/api/site.ts'
 import type { HeavyWork, TaskContext } from '../flow/heavy-work.ts'
 import type { ReadInstallation, SetupFacts } from '../flow/monitors/installation.ts'
 import { customerOf } from '../manage/actor.ts'
@@ -20,6 +19,7 @@ import { type PageQuery, pageOf, pagingOf } from './cursor.ts'
 import type { LiveHub } from './incidents/live.ts'
 import type { TokenBuckets } from './rate-limit.ts'
 import { readAs } from './read-as.ts'
+import type { CurrentBranding } from './settings/current-branding.ts'
 
 /** The setup in the coordinator's main process, which can also control the built-in probe and backups. */
 export type Setup = SetupFacts & {
@@ -36,7 +36,7 @@ export type ApiContext = RouteContext & {
   passwords: PasswordChecker
   failedSignIns: FailedSignIns
   live: LiveHub
-  site: Site
+  branding: CurrentBranding
   setup: Setup
   settings: InstallationSettings
   hasSingleSignOn: boolean

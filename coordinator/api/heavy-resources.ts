@@ -1,11 +1,6 @@
 /** The modules that have a heavy route. The coordinator and its worker processes both register these. */
 
-import { registerReportDomains } from '../features/aggregate-reports/api/domains.ts'
-import { registerReportUpload } from '../features/aggregate-reports/api/upload.ts'
-import { registerConfig } from '../features/configuration/api/config.ts'
-import { registerImports } from '../features/imports/api/imports.ts'
-import { registerMonitorMetrics } from '../features/monitor-metrics/api/monitor-metrics.ts'
-import { registerMonthlyReports } from '../features/monthly-reports/api/monthly-reports.ts'
+import { features } from '../features/list.ts'
 import { registerAuditLog } from './access/audit-log.ts'
 import { registerRemoval } from './access/removal.ts'
 import { registerEscalationPolicies } from './alerting/escalation-policies.ts'
@@ -21,18 +16,13 @@ import { registerReadiness } from './operations/readiness.ts'
 export function registerHeavyResources(app: ApiServer, context: RouteContext): void {
   registerSchedules(app, context)
   registerEscalationPolicies(app, context)
-  registerImports(app, context)
-  registerConfig(app, context)
   registerMailSystems(app, context)
   registerServerWindows(app, context)
-  registerMonitorMetrics(app, context)
-  registerMonthlyReports(app, context)
-  registerReportUpload(app, context)
-  registerReportDomains(app, context)
   registerDrains(app, context)
   registerReadiness(app, context)
   registerAuditLog(app, context)
   registerRemoval(app, context)
+  for (const register of features.flatMap(({ heavyRoutes = [] }) => heavyRoutes)) register(app, context)
 }
 
 /** These take no API key. */

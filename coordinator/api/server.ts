@@ -8,12 +8,7 @@
  */
 
 import { Histogram, type Registry } from '@prometheus-io/client'
-import { registerReportMailbox } from '../features/aggregate-reports/api/mailbox.ts'
-import { registerReportRecords } from '../features/aggregate-reports/api/records.ts'
-import { registerOnboarding } from '../features/configuration/api/onboarding.ts'
-import { serveStatusPages } from '../features/status-pages/api/serve.ts'
-import { createSite } from '../features/status-pages/api/site.ts'
-import { registerStatusPages } from '../features/status-pages/api/status-pages.ts'
+import { features } from '../features/list.ts'
 import type { DatabaseContext } from '../flow/context.ts'
 import type { HeavyWork } from '../flow/heavy-work.ts'
 import { createInstallation } from '../flow/monitors/installation.ts'
@@ -103,6 +98,7 @@ import { addSecurityHeaders } from './security-headers.ts'
 import { registerAddressChange } from './settings/address-change.ts'
 import { registerBranding, serveLogo } from './settings/branding.ts'
 import { BuiltInAccount } from './settings/built-in-account.ts'
+import { CurrentBranding } from './settings/current-branding.ts'
 import { registerForwardMailbox } from './settings/forward-mailbox.ts'
 import { registerMailAccount } from './settings/mail-account.ts'
 import { registerSettings } from './settings/settings.ts'
@@ -151,7 +147,7 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
     ...options,
     live,
     hasSingleSignOn: Boolean(options.singleSignOn),
-    site: createSite(options),
+    branding: new CurrentBranding(options),
     backing,
     authenticator: createAuthenticator(database, runtime, options.keys.rootKid),
     passwords: new PasswordChecker(database, runtime),
@@ -163,7 +159,8 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
   // connections that send no request.
   app.server.on('request', ({ socket }) => socket.setTimeout(socketIdleMsMax))
   identifyClients(app, options.trustedProxies ?? defaultProxies)
-  await serveStatusPages(app, context)
+  app.addHook('onClose', await context.branding.follow())
+  for (const { serveFirst } of features) await serveFirst?.(app, context)
   refuseUnknownRoutes(app)
   forwardHeavyRoutes(app, options.heavyWork)
   addSecurityHeaders(app)
@@ -213,7 +210,6 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerMonitors(app, context)
   registerMonitorPreview(app, context)
   registerDiscoveries(app, context)
-  registerOnboarding(app, context)
   registerPauses(app, context)
   registerResults(app, context)
   registerJobProgress(app, context)
@@ -233,10 +229,8 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerDomainSummaries(app, context)
   registerSearch(app, context)
   registerDomainChanges(app, context)
-  registerReportRecords(app, context)
   registerNotifications(app, context)
   registerMaintenanceWindows(app, context)
-  registerStatusPages(app, context)
   registerBranding(app, context)
   registerProbeInstaller(app, context)
   registerProbes(app, context)
@@ -255,10 +249,10 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   const builtInAccount = new BuiltInAccount(context)
   registerMailAccount(app, context, builtInAccount)
   registerProbeMail(app, context, builtInAccount)
-  registerReportMailbox(app, context)
   registerForwardMailbox(app, context)
   registerForwards(app, context)
   registerStream(app, context)
+  for (const register of features.flatMap(({ routes = [] }) => routes)) register(app, context)
   registerHeavyResources(app, context)
 }
 

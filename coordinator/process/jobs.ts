@@ -1,18 +1,16 @@
 /** The background work that runs at an interval. */
+
 import { hourMs, minuteMs, secondMs } from '../../common/durations.ts'
 import { checkIntervalMs } from '../core/safety-net/silence.ts'
-import type { RdapContext } from '../features/registrations/flow/request.ts'
-import { scheduleLookUps } from '../features/registrations/flow/schedule.ts'
+import type { WorkContext } from '../features/feature.ts'
+import { features } from '../features/list.ts'
 import { reportUnreached } from '../flow/alerting/unreached.ts'
-import type { DatabaseContext } from '../flow/context.ts'
 import { reviewListedProbes } from '../flow/domains/listed-probes.ts'
 import { reviewAssignments } from '../flow/fleet/assign.ts'
 import { reviewFleet } from '../flow/fleet/fleet.ts'
 import { countProbeTests } from '../flow/fleet/probe-figures.ts'
-import type { HeavyWork } from '../flow/heavy-work.ts'
 import { rotateWeeks } from '../flow/history/history.ts'
 import { compareRefusals } from '../flow/monitors/forwards/refusals.ts'
-import type { SetupFacts } from '../flow/monitors/installation.ts'
 import { queueMonthlyTests } from '../flow/notifications/monthly-tests.ts'
 import { followClock } from '../flow/operations/clock-step.ts'
 import { retryReadiness } from '../flow/operations/readiness.ts'
@@ -24,20 +22,18 @@ import { involveTeam } from '../store/alerting/reviews.ts'
 import { tidyUp } from '../store/db/housekeeping.ts'
 import { expediteChecksForIncidents } from '../store/domains/schedule.ts'
 
-export type JobContext = DatabaseContext &
-  RdapContext &
-  SafetyNetContext & { setup: SetupFacts; retentionDays: number | null; heavyWork: HeavyWork }
+export type JobContext = WorkContext & SafetyNetContext & { retentionDays: number | null }
 
 export function declareJobs(context: JobContext, queues: readonly Queue[]): Job[] {
   const { database, logger, retentionDays } = context
   const review = (name: string, run: Job['run']): Job => ({ name, everyMs: 10 * secondMs, run })
+  const expiredRows = features.flatMap((feature) => feature.expiredRows ?? [])
   return [
     { name: 'following the clock', everyMs: 2 * secondMs, run: () => followClock(context, queues) },
     review('reviewing assignments', () => reviewAssignments(context)),
     review('reviewing the fleet', () => reviewFleet(context)),
     review('reviewing listed probes', () => reviewListedProbes(context)),
     review('checking the domains of incidents', () => expediteChecksForIncidents(database.system)),
-    review('scheduling look-ups of domain registrations', () => scheduleLookUps(context)),
     review('comparing refused forwards', () => compareRefusals(database.system)),
     review('involving the team', () => involveTeam(database.system)),
     review('reporting alerts that reach nobody', () => reportUnreached(context)),
@@ -66,7 +62,8 @@ export function declareJobs(context: JobContext, queues: readonly Queue[]): Job[
     {
       name: 'tidying up',
       everyMs: hourMs,
-      run: async () => logger.debug({ removed: await tidyUp(database.system) }, 'tidied up'),
+      run: async () => logger.debug({ removed: await tidyUp(database.system, expiredRows) }, 'tidied up'),
     },
+    ...features.flatMap(({ jobs = [] }) => jobs.map((declare) => declare(context))),
   ]
 }

@@ -15,7 +15,7 @@ export type Workers = {
   stop: Stop
 }
 
-export async function startWorkers(context: Omit<QueueContext, 'signal'> & JobContext): Promise<Workers> {
+export async function startWorkers(context: Omit<QueueContext & JobContext, 'signal'>): Promise<Workers> {
   const stopping = new AbortController()
   const stoppable = { ...context, signal: stopping.signal }
   const queues = declareQueues(stoppable)

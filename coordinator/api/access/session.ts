@@ -46,7 +46,7 @@ export function registerSession(app: ApiServer, context: ApiContext): void {
     const phones_ring = has_sms_gateway || (await hasOthers(me))
     const first_run = me?.scope === 'operator' && setup.builtIn !== undefined && !context.settings.isConfirmed
     const has_one_customer = me?.customer_id === null && (await hasOneCustomer(database.system))
-    const branding = shownBranding(context.site)
+    const branding = shownBranding(context.branding)
     const isBranded = branding.name !== null || branding.logo_path !== null
     return {
       me: me && {

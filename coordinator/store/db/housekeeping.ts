@@ -5,20 +5,17 @@
 
 import { queueHoursMax } from '../../contract/reporters/queue-history.ts'
 import { keptMs } from '../../core/history/history.ts'
-import { aggregateLimits } from '../../features/aggregate-reports/core/limits.ts'
-import { isExpiredImport } from '../../features/imports/store/imports.ts'
 import { purgeIdempotencyKeys } from '../access/idempotency.ts'
 import { isAbandonedTrial } from '../fleet/probe-mail.ts'
 import { isExpiredDiscovery } from '../monitors/discoveries.ts'
 import { purgeJunk } from '../monitors/junk-returns.ts'
 import type { Part, Sql } from './connection.ts'
 
-/** Counted from when it was stored, so that the old reports of an existing mailbox can be looked at. */
-const isOldReport = (sql: Sql): Part =>
-  sql`stored_at < now() - ${aggregateLimits.keptDays} * interval '1 day'`
+/** By table, the condition under which a row `t` has expired. */
+export type ExpiredRows = (sql: Sql) => Record<string, Part>
 
-/** When rows expire, by table. Results are accepted for 7 days, so rows they depend on last longer. */
-const expiryConditions = (sql: Sql): Record<string, Part> => ({
+/** Results are accepted for 7 days, so rows they depend on last longer. */
+const expiredRows: ExpiredRows = (sql) => ({
   overdues: sql`at < now() - interval '7 days'`,
   step_retries: sql`added_at < now() - interval '7 days'`,
   forward_refusals: sql`until_at < now()`,
@@ -64,17 +61,8 @@ const expiryConditions = (sql: Sql): Record<string, Part> => ({
     and review_at is null and not exists (select from findings where destination_id = t.id)`,
   discoveries: isExpiredDiscovery(sql),
   probe_mail: isAbandonedTrial(sql),
-  imports: isExpiredImport(sql),
   domain_requests: sql`created_at < now() - interval '1 hour'`,
   domain_changes: sql`noticed_at < now() - interval '400 days'`,
-  rdap_bootstrap: sql`due_at < now() - interval '30 days'`,
-  rdap_servers: sql`free_at < now() - interval '30 days'
-    and not exists (select from registrations where origin = t.origin)`,
-  aggregate_reports: isOldReport(sql),
-  report_days: isOldReport(sql),
-  skipped_messages: isOldReport(sql),
-  report_domains: sql`not is_assigned and not exists (select from report_days where domain_id = t.id)`,
-  address_names: sql`expires_at < now() - interval '30 days'`,
   sessions: sql`expires_at < now()`,
   sign_in_attempts: sql`full_at < now()`,
   coordinators: sql`seen_at < now() - interval '1 hour'`,
@@ -88,12 +76,15 @@ const expiryConditions = (sql: Sql): Record<string, Part> => ({
 const rowsAtOnce = 20_000
 
 /** Returns how many rows were removed, by table. */
-export async function tidyUp(sql: Sql): Promise<Record<string, number>> {
+export async function tidyUp(
+  sql: Sql,
+  ofFeatures: readonly ExpiredRows[] = [],
+): Promise<Record<string, number>> {
   const counts: Record<string, number> = {
     idempotency_keys: await purgeIdempotencyKeys(sql),
     junk_returns: await purgeJunk(sql),
   }
-  for (const [table, isExpired] of Object.entries(expiryConditions(sql)))
+  for (const [table, isExpired] of [expiredRows, ...ofFeatures].flatMap((of) => Object.entries(of(sql))))
     counts[table] = await remove(sql, table, isExpired)
   return counts
 }

@@ -1,5 +1,7 @@
 /** The queue of RDAP servers that are free, and for which a request waits. */
+
 import type { Sql } from '../../../store/db/connection.ts'
+import type { ExpiredRows } from '../../../store/db/housekeeping.ts'
 import type { DueRows, Selection } from '../../../store/queues/due-rows.ts'
 
 export const freeServers: DueRows = {
@@ -34,3 +36,9 @@ export async function releaseServer(sql: Sql, origin: string, turn: string, paus
     update rdap_servers set free_at = now() + ${pauseMs} * interval '1 ms', last_turn = ${turn}
     where origin = ${origin}`
 }
+
+export const expiredRdapRows: ExpiredRows = (sql) => ({
+  rdap_bootstrap: sql`due_at < now() - interval '30 days'`,
+  rdap_servers: sql`free_at < now() - interval '30 days'
+    and not exists (select from registrations where origin = t.origin)`,
+})

@@ -1,7 +1,6 @@
 import type { DatabaseContext } from '../../../flow/context.ts'
 import { repeat, reportFailure, type Stop } from '../../../helpers/background.ts'
 import type { Channels } from '../../../store/db/announce.ts'
-import { type Branding, readBranding } from '../../../store/settings/branding.ts'
 import { keyOf } from '../core/address.ts'
 import { type PageAddress, readAddresses } from '../store/pages.ts'
 
@@ -15,7 +14,6 @@ export class Directory {
   readonly byId = new Map<string, PageAddress>()
   readonly byKey = new Map<string, PageAddress>()
   readonly byHost = new Map<string, PageAddress>()
-  branding: Branding = { name: null, logo: null }
   readonly #context: Context
   readonly #onChange: (id: string) => void
   /** The ids of the pages to read next. A null entry means all pages. */
@@ -44,11 +42,6 @@ export class Directory {
     }
   }
 
-  /** Resolves once a change that has been committed is shown, without waiting for its notification. */
-  refresh(): Promise<void> {
-    return this.#reload(null)
-  }
-
   /** One read at a time, so that an older result never replaces a newer one. */
   #reload(id: string | null): Promise<void> {
     if (this.#due.size === 0)
@@ -65,13 +58,10 @@ export class Directory {
     const { system } = this.#context.database
     const named = due.filter((id) => id !== null)
     const isAll = due.includes(null)
-    const branding = isAll ? await readBranding(system) : this.branding
     const pages = new Map((await readAddresses(system, isAll ? null : named)).map((page) => [page.id, page]))
-    const isRebranded = branding.name !== this.branding.name || branding.logo !== this.branding.logo
-    if (isRebranded) this.branding = branding
     const differs = (id: string) => JSON.stringify(pages.get(id)) !== JSON.stringify(this.byId.get(id))
     const others = isAll ? [...this.byId.keys(), ...pages.keys()] : []
-    const changed = new Set([...named, ...others.filter((id) => isRebranded || differs(id))])
+    const changed = new Set([...named, ...others.filter(differs)])
     for (const id of changed) this.#put(id, pages.get(id))
   }
 

@@ -1,9 +1,12 @@
 /** Serves status pages from memory: below `/status`, and on their own hosts, which serve nothing else. */
+
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { ApiContext, ApiServer } from '../../../api/context.ts'
+import type { File } from '../../../api/prepared-file.ts'
 import { hostNameOf, isReservedHost, keyOf, pathOnHost, statusPath } from '../core/address.ts'
 import type { PageAddress } from '../store/pages.ts'
-import { type File, notFound } from './files.ts'
+import { notFound } from './files.ts'
+import { createSite } from './site.ts'
 
 declare module 'fastify' {
   interface FastifyInstance {
@@ -14,7 +17,7 @@ declare module 'fastify' {
 
 /** Must be called before any other hook is added. */
 export async function serveStatusPages(app: ApiServer, context: ApiContext): Promise<void> {
-  const { directory, fileOf } = context.site
+  const { directory, fileOf } = createSite(context)
   app.addHook('onClose', await directory.follow())
 
   const pageOfHost = ({ headers }: IncomingMessage): PageAddress | undefined => {

@@ -1,4 +1,5 @@
 /** Uploads: what is stored, whose it is, and when it goes. */
+
 import { execFile } from 'node:child_process'
 import { mkdirSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -7,6 +8,7 @@ import { gzipSync } from 'node:zlib'
 import { zipSync } from 'fflate'
 import { expect, test } from 'vitest'
 import { isoTime } from '../../../../common/durations.ts'
+import { expiredReports } from '../../../../coordinator/features/aggregate-reports/store/expiry.ts'
 import { tidyUp } from '../../../../coordinator/store/db/housekeeping.ts'
 import { type ReportsApi, startReportsApi, upload } from '../../../support/coordinator/aggregate-reports.ts'
 import type { Json } from '../../../support/coordinator/api.ts'
@@ -285,7 +287,7 @@ test('reports can be exported and deleted, and expire 400 days after they were s
   expect((await ask('DELETE', `/v1/report-domains/${deleted.id}`)).status).toBe(204)
   for (const table of ['aggregate_reports', 'report_days'])
     await api.admin`update ${api.admin(table)} set stored_at = now() - interval '401 days' where domain_id = ${expired.id}`
-  await tidyUp(api.database.system)
+  await tidyUp(api.database.system, [expiredReports])
   expect(await api.domains(ask)).toMatchObject([{ name: 'kept.example' }])
   expect(await api.admin`select from aggregate_reports`).toHaveLength(1)
 })
