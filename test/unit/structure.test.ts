@@ -115,8 +115,12 @@ const layers = [
   ['main.ts'],
 ]
 
-/** A feature has the same layers inside its folder. */
+const featureOf = (file: string) => /^coordinator\/features\/([^/]+)\//.exec(file)?.[1]
+
+/** A feature has the same layers inside its folder. Its entry and the list of entries are read by the API. */
 function layerNameOf(file: string): string {
+  if (file === 'coordinator/features/stored.ts') return 'store'
+  if (/^coordinator\/features\/(list|([^/]+\/)?feature)\.ts$/.test(file)) return 'api'
   const inLayers = file.replace(/^coordinator\/features\/[^/]+\//, 'coordinator/')
   return /^coordinator\/([^/]+)/.exec(inLayers)?.[1] ?? ''
 }
@@ -133,6 +137,41 @@ test('a folder of the coordinator imports only itself and the layers below it', 
       layerOf(file) >= 0 && layerOf(target) >= layerOf(file) && layerNameOf(target) !== layerNameOf(file),
   )
   expect(upwards.map(show)).toEqual([])
+})
+
+/** The files that import a feature besides its lists, because they publish or use a part of it. */
+const featureContracts = {
+  // The API publishes the kinds of warning and the readiness items, each in a fixed order.
+  'core/warnings/kinds.ts': ['aggregate-reports', 'registrations'],
+  'core/warnings/shared-cause.ts': ['registrations'],
+  'core/operations/readiness/readiness.ts': ['aggregate-reports'],
+  // A domain has its registrations as a field.
+  'contract/domains/domains.ts': ['registrations'],
+  'store/domains/registrations.ts': ['registrations'],
+  'api/domains/domain-view.ts': ['registrations'],
+  'api/openapi/exact-schemas.ts': ['configuration'],
+  // Features that build on another.
+  'features/configuration': ['status-pages'],
+  'features/imports': ['configuration'],
+  'features/monthly-reports': ['aggregate-reports'],
+}
+
+test('only the lists of features, the dashboard and the named contracts import a feature', () => {
+  const found: Record<string, string[]> = {}
+  for (const { file, target } of imports) {
+    const [own, feature] = [file, target].map(featureOf)
+    if (feature === undefined || feature === own) continue
+    if (!/^coordinator\/(?!web\/|features\/(list|stored)\.ts)/.test(file)) continue
+    const importer = own === undefined ? file.replace('coordinator/', '') : `features/${own}`
+    found[importer] = [...new Set(found[importer]).add(feature)].toSorted()
+  }
+  expect(found).toEqual(featureContracts)
+})
+
+test('every feature has an entry, which the list imports', () => {
+  const folders = new Set(sources.flatMap((file) => featureOf(file) ?? []))
+  const listed = importsOf.get('coordinator/features/list.ts')?.map(({ target }) => target)
+  for (const name of folders) expect(listed).toContain(`coordinator/features/${name}/feature.ts`)
 })
 
 test('the dashboard imports only the core and the contract', () => {

@@ -2,8 +2,6 @@
 
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
-import type { Trends } from '../../features/aggregate-reports/core/trends.ts'
-import type { Dependency, Registration } from '../../features/registrations/core/registration.ts'
 import type { Location, Tally } from '../domains/tally.ts'
 import type { SeenBlock } from '../evaluation/blocked.ts'
 import type { AwaitedRootKey } from '../evaluation/evidence.ts'
@@ -49,14 +47,6 @@ export type Situation = {
   time_zone?: string
 }
 
-/** `listened_ms`: reports that arrived until then are in `trends`. Null if that is not known. */
-export type AggregateReportEvidence = {
-  domain: string
-  trends: Trends
-  has_mailbox: boolean
-  listened_ms: number | null
-}
-
 /** A monitor whose present target has not passed a test yet. */
 export type Pending = {
   monitor_id: string
@@ -69,8 +59,8 @@ export type Pending = {
   running_ms?: number
 }
 
-/** What is known about one monitor's present target. */
-export type MonitorEvidence = Situation & {
+/** What is known about one monitor's present target. A feature with warnings adds its own fields. */
+export interface MonitorEvidence extends Situation {
   is_service?: boolean
   /** For reading and wording a failed test. */
   settings?: Pick<TestPlan, 'kind' | 'target' | 'timeout_s'>
@@ -92,10 +82,6 @@ export type MonitorEvidence = Situation & {
   awaited_root_key?: AwaitedRootKey | null
   /** The checks of its domain and of its own messages; null if it sends no mail. */
   domain: { name: string; tallies: readonly Tally[] } | null
-  /** The DMARC and TLS reports about that domain and its parents. */
-  reports?: readonly AggregateReportEvidence[]
-  /** The registered domains that its mail depends on. */
-  registrations?: readonly (Registration & Dependency)[]
 }
 
 export const isMailArriving = (decision: string | null): boolean => decision === 'up' || decision === 'slow'
@@ -170,7 +156,7 @@ export type TracedFault = {
 }
 
 /** These take little time to read, whatever the number of monitors. Readiness shows them too. */
-export type InstallationEvidence = {
+export interface InstallationEvidence {
   now_ms: number
   probes: readonly ProbeFact[]
   /** Null: this coordinator has no built-in probe. */
@@ -179,13 +165,6 @@ export type InstallationEvidence = {
   replica: { problem: string | null } | null
   /** Only with an offline root key: when the last certificate ends. Without `probe`, the coordinator's. */
   offline_certificates?: readonly { probe?: { id: string; name: string }; until_ms: number }[] | undefined
-  /** `is_shared`: the installation has several customers. */
-  report_mailbox?:
-    | ({ problem: string | null; is_shared: boolean } & Record<
-        'failing_since' | 'read_at' | 'last_report_at',
-        number | null
-      >)
-    | undefined
   backups: DailyBackups | null
   /** Null: the database is not the embedded one. */
   disk: DiskUse | null

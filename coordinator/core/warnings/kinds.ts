@@ -1,9 +1,6 @@
 /** All kinds of warning, by subject. A new kind is a file in `kinds` and a line here. */
 
-import { reportMailboxFailing } from '../../features/aggregate-reports/core/warnings/report-mailbox.ts'
-import { reportsStopped } from '../../features/aggregate-reports/core/warnings/reports-stopped.ts'
-import { senderFailing } from '../../features/aggregate-reports/core/warnings/sender-failing.ts'
-import { tlsFailing } from '../../features/aggregate-reports/core/warnings/tls-failing.ts'
+import { reportWarnings } from '../../features/aggregate-reports/core/warnings/kinds.ts'
 import { domainRegistration } from '../../features/registrations/core/warning.ts'
 import type { EvidenceBySubject, SubjectType, TestOutcome } from './evidence.ts'
 import { type Kind, type OwnKind, type Timing, usualTiming } from './kind.ts'
@@ -79,9 +76,7 @@ const bySubject = {
     responder_outdated: responderOutdated,
     domain_registration: domainRegistration,
     ...deliverabilityKinds,
-    sender_failing: senderFailing,
-    tls_failing: tlsFailing,
-    reports_stopped: reportsStopped,
+    ...reportWarnings.monitor,
   },
   reporter: {
     queue_piling: queuePiling,
@@ -114,7 +109,7 @@ const bySubject = {
     disk: diskFilling,
     replica: replicaUnused,
     signing_certificate: certificateExpiring,
-    report_mailbox: reportMailboxFailing,
+    ...reportWarnings.installation,
     forward_mailbox: forwardMailboxFailing,
     forwards_refused: forwardsRefused,
     sms_gateway: smsGatewayFailing,

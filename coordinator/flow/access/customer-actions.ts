@@ -4,7 +4,7 @@
  * locked monitor.
  */
 
-import { deleteSomeReports } from '../../features/aggregate-reports/store/domains.ts'
+import { deleteSomeFeatureRows } from '../../features/stored.ts'
 import {
   advanceCustomerAction,
   type CustomerAction,
@@ -76,7 +76,7 @@ async function takeStep(context: DatabaseContext, sql: Sql, pending: CustomerAct
   }
   const last = monitors.at(-1)
   if (last !== undefined && found.length > monitors.length) return await advanceCustomerAction(sql, last)
-  if (action === 'delete' && (await deleteSomeReports(sql, customer_id))) return
+  if (action === 'delete' && (await deleteSomeFeatureRows(sql, customer_id))) return
   if (action === 'delete') await deleteSetup(sql, customer_id)
   await endCustomerAction(sql, customer_id)
 }

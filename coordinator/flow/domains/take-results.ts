@@ -18,8 +18,7 @@ import {
   type Observer,
   withResults,
 } from '../../core/domains/tally.ts'
-import { markUnlinked } from '../../features/registrations/store/links.ts'
-import { expediteLookUps } from '../../features/registrations/store/look-ups.ts'
+import { expediteLookUps, markUnlinked } from '../../store/domains/registrations.ts'
 import {
   changeSchedule,
   insertChanges,

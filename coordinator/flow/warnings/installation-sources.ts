@@ -3,7 +3,7 @@
 import { domainOf } from '../../../common/mail/headers.ts'
 import { has } from '../../core/fleet/impairments.ts'
 import type { FleetImpact, InstallationEvidence } from '../../core/warnings/evidence.ts'
-import { readMailboxState } from '../../features/aggregate-reports/store/mailbox.ts'
+import { featureSources } from '../../features/stored.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { readDiskUse } from '../../store/embedded/disk-use.ts'
 import { readMissingResults } from '../../store/fleet/missing-results.ts'
@@ -45,7 +45,7 @@ export const installationSources: Sources<SourceContext, InstallationFacts> = {
     read: async ({ sql, setup: { certifiedUntilMs: until_ms } }) =>
       until_ms === undefined ? undefined : [{ until_ms }, ...(await listCertificateEnds(sql))],
   },
-  report_mailbox: { what: 'the state of the report mailbox', read: ({ sql }) => readMailboxState(sql) },
+  ...featureSources,
   backups: { what: 'the state of the backups', read: ({ setup }) => setup.backups ?? null },
   disk: {
     what: 'the disk space',

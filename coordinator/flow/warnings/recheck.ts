@@ -1,8 +1,8 @@
 /** Reads and renews the evidence of warnings that were held back (core/warnings/recheck.ts). */
 import { type Rechecked, type Source, sourcesOf } from '../../core/warnings/recheck.ts'
-import { expediteLookUps } from '../../features/registrations/store/look-ups.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { findLink } from '../../store/domains/links.ts'
+import { expediteLookUps } from '../../store/domains/registrations.ts'
 import { expediteCheck } from '../../store/domains/schedule.ts'
 import { assignedProbes } from '../../store/monitors/monitors.ts'
 import { expediteRouteCheck } from '../../store/monitors/route-checks.ts'

@@ -1,5 +1,5 @@
-import { expediteLookUps } from '../../features/registrations/store/look-ups.ts'
 import { type DomainDetail, findDomain } from '../../store/domains/domains.ts'
+import { expediteLookUps } from '../../store/domains/registrations.ts'
 import { expediteCheck } from '../../store/domains/schedule.ts'
 import { type Actor, audit, type ById, type Tx } from '../actor.ts'
 import { found } from '../errors.ts'

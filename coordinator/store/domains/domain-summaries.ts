@@ -1,12 +1,12 @@
 /** Domains with the state of their monitors and checks, worst first. */
 import { essentials } from '../../../common/deliverability/gaps.ts'
-import { hasBadRegistration } from '../../features/registrations/store/links.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
 import { readMaintained } from '../monitors/maintenance.ts'
 import type { WorstFirstCursor } from '../monitors/monitor-search.ts'
 import { placeOf, troubledMonitors } from '../monitors/troubled.ts'
 import { type DomainRow, domainColumns, hasWords } from './domains.ts'
+import { hasBadRegistration } from './registrations.ts'
 
 export type DomainSummaryRow = DomainRow & {
   /** The position of its status, or else of its worst check. It has a problem below `placeOfHealthy`. */

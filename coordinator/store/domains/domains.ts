@@ -1,17 +1,13 @@
 import type { KnownRecord } from '../../core/domains/records.ts'
 import type { Summary } from '../../core/domains/status.ts'
 import type { Tally } from '../../core/domains/tally.ts'
-import {
-  hasBadRegistration,
-  type LinkedRegistration,
-  registrationSummary,
-  registrationsOfDomain,
-} from '../../features/registrations/store/links.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
 import type { Tables } from '../tables.ts'
 import { probesOfDomain } from './locations.ts'
+import type { LinkedRegistration } from './registrations.ts'
+import { hasBadRegistration, registrationSummary, registrationsOfDomain } from './registrations.ts'
 import type { StoredSample } from './results.ts'
 import { hasBadCheck } from './schedule.ts'
 

@@ -12,8 +12,7 @@ import { isMailArriving, type MonitorEvidence } from '../../core/warnings/eviden
 import { faultKinds } from '../../core/warnings/kinds.ts'
 import type { WarningSettings } from '../../core/warnings/notify.ts'
 import { isOpen } from '../../core/warnings/reconcile.ts'
-import { reportsOfMonitors } from '../../features/aggregate-reports/store/reviews.ts'
-import { registrationsOfMonitors } from '../../features/registrations/store/links.ts'
+import { loadFeatureEvidence } from '../../features/stored.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { domainsOfMonitors } from '../domains/links.ts'
@@ -80,7 +79,7 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
     from monitors m left join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
     where m.id = any(${monitorIds}::uuid[])
     order by m.id`
-  const [tests, routes, blocks, junk, maintenanceOf, domains, losses, reports] = await Promise.all([
+  const [tests, routes, blocks, junk, maintenanceOf, domains, losses, ofFeatures] = await Promise.all([
     latestTests(sql, monitorIds),
     routesOfMonitors(sql, monitors),
     blocksOfMonitors(sql, monitors),
@@ -88,19 +87,18 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
     readMaintenanceOf(sql, monitors),
     domainsOfMonitors(sql, monitorIds),
     lossOfMonitors(sql, monitorIds),
-    reportsOfMonitors(sql, monitorIds),
+    loadFeatureEvidence(sql, monitorIds),
   ])
   const tested = monitors.filter(({ is_tested }) => is_tested)
   // Comparing reads all refusals. It must be current where a customer might be warned, and only there.
   const mayWarnOfRefusal = [...tests.values()]
     .flat()
     .some(({ detail: { reason_code } }) => isForwardRefusal(reason_code) && reason_code !== 'mailbox_refused')
-  const [pending, offered, troubled_probes, shared_refusals, registrations] = await Promise.all([
+  const [pending, offered, troubled_probes, shared_refusals] = await Promise.all([
     pendingOfMonitors(sql, tested.filter(isPending)),
     offeredMailOfMonitors(sql, tested.filter(isDeliveringMail)),
     tested.some(({ failing_locations }) => failing_locations !== null) ? listTroubledProbes(sql) : [],
     mayWarnOfRefusal ? listSharedRefusals(sql) : [],
-    registrationsOfMonitors(sql, monitorIds),
   ])
   return monitors.map((monitor) => {
     const { customer_id, monitor_id, name, customer_name, policy, kind, port, is_tested, now_ms } = monitor
@@ -119,8 +117,7 @@ export async function loadReviewedMonitors(sql: Sql, monitorIds: string[]): Prom
       junk: junk.get(monitor_id) ?? [],
       loss: losses.get(monitor_id),
       domain: domains.get(monitor_id) ?? null,
-      reports: reports.get(monitor_id) ?? [],
-      registrations: registrations.get(monitor_id) ?? [],
+      ...ofFeatures(monitor_id),
       awaited_root_key: monitor.awaited_root_key,
       mail_arrives: isMailArriving(monitor.decision),
       now_ms,

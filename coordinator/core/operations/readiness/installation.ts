@@ -1,6 +1,5 @@
 /** The readiness items about the installation's own parts. What is wrong, and the advice, are the fault's. */
 
-import { reportMailboxFailing } from '../../../features/aggregate-reports/core/warnings/report-mailbox.ts'
 import type { InstallationEvidence } from '../../warnings/evidence.ts'
 import type { Fault } from '../../warnings/fault.ts'
 import { workFailing } from '../../warnings/kinds/installation/background-work.ts'
@@ -27,7 +26,7 @@ type Part = {
 }
 
 /** It shows the condition at once, whether or not its warning is open yet, or muted. */
-function itemOfFault(kind: Fault<InstallationEvidence>, facts: InstallationEvidence, part: Part) {
+export function itemOfFault(kind: Fault<InstallationEvidence>, facts: InstallationEvidence, part: Part) {
   const { id, title, status = 'warning', consequence, whenFine, namesEach } = part
   const faults = kind.observe(facts).map((condition) => condition.facts)
   if (faults.length === 0) return whenFine ? item(id, title, 'ok', whenFine) : null
@@ -131,19 +130,6 @@ export function forwardMailbox(facts: ReadinessFacts): ReadinessItem | null {
     status: 'failing',
     consequence: 'A customer whose forwards are missing gets no DOWN.',
     whenFine: readersOf(facts.probes).length > 0 && 'No probe reports a problem with it.',
-  })
-}
-
-export function reportMailbox(facts: ReadinessFacts): ReadinessItem | null {
-  const mailbox = facts.report_mailbox
-  const state = mailbox?.problem
-    ? `It is tried again after a failure: ${mailbox.problem}`
-    : 'Reports are read from it.'
-  return itemOfFault(reportMailboxFailing, facts, {
-    id: 'report_mailbox',
-    title: 'DMARC mailbox',
-    consequence: 'No warnings come from DMARC and TLS reports. Alerts still work.',
-    whenFine: mailbox && state,
   })
 }
 

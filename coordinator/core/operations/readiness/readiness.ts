@@ -3,6 +3,7 @@
  * works through it. An item that is not ok says what is wrong, what that means for an outage, and what to do.
  */
 
+import { reportMailbox } from '../../../features/aggregate-reports/core/readiness.ts'
 import { causesAmong, type PartFailure } from '../partial-facts.ts'
 import { blocklists } from './blocklists.ts'
 import { builtInProbe } from './built-in-probe.ts'
@@ -19,7 +20,6 @@ import {
   forwardMailbox,
   offlineCertificates,
   readReplica,
-  reportMailbox,
   unreportedOutages,
 } from './installation.ts'
 import type { ReadinessItem, Status } from './item.ts'

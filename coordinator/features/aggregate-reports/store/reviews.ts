@@ -1,10 +1,10 @@
 /** The queue of domains with new reports, and what their review leaves for the warnings. */
 
-import type { AggregateReportEvidence } from '../../../core/warnings/evidence.ts'
 import type { Sql } from '../../../store/db/connection.ts'
 import type { DueRows, Selection } from '../../../store/queues/due-rows.ts'
 import { nameIn } from '../../../store/queues/names.ts'
 import type { Trends } from '../core/trends.ts'
+import type { AggregateReportEvidence } from '../core/warnings/evidence.ts'
 import { covers, type DomainKey, isCoveredBy } from './domains.ts'
 import { isShared } from './mailbox.ts'
 

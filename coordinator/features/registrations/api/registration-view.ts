@@ -1,10 +1,10 @@
 import type { Static } from 'typebox'
 import { calendarDay, isoTime } from '../../../../common/durations.ts'
 import { isoOrNull } from '../../../api/views.ts'
+import type { LinkedRegistration } from '../../../store/domains/registrations.ts'
 import type { DomainRegistration } from '../contract/registrations.ts'
 import { expiryOf, isProblem, stateOf } from '../core/registration.ts'
 import { detailOf, failureText, fixOf, impactOf } from '../core/text.ts'
-import type { LinkedRegistration } from '../store/links.ts'
 
 export function showRegistration(row: LinkedRegistration): Static<typeof DomainRegistration> {
   const { name, is_own, answer, failure } = row

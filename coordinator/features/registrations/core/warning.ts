@@ -1,8 +1,16 @@
 /** A registered domain expires or is on hold. A hold is a warning of its own, so that it is sent as news. */
 
 import type { Condition, Kind } from '../../../core/warnings/kind.ts'
+import type { Dependency, Registration } from './registration.ts'
 import { type Answer, isProblem, isUrgent, stateOf } from './registration.ts'
 import { type Answered, briefOf, detailOf, fixOf, impactOf } from './text.ts'
+
+declare module '../../../core/warnings/evidence.ts' {
+  interface MonitorEvidence {
+    /** The registered domains that its mail depends on. */
+    registrations?: readonly (Registration & Dependency)[]
+  }
+}
 
 /** `servers` has the key, so that a team hears once of a domain that many of its customers depend on. */
 type Facts = Answered & { servers: string[] }

@@ -1,9 +1,9 @@
 /** Which registered domains each mail domain depends on. */
 
 import type { Part, Sql } from '../../../store/db/connection.ts'
-import { type Dependency, problemStates, type Registration } from '../core/registration.ts'
+import { isBadRegistration, linkedRegistrations } from '../../../store/domains/registrations.ts'
+import type { Dependency, Registration } from '../core/registration.ts'
 
-export type LinkedRegistration = Registration & Dependency & { checked_ms: number | null; due_ms: number }
 type UnlinkedDomain = { id: string; customer_id: string; name: string; mx: string[] | null }
 
 /** Held while registrations are added or removed. */
@@ -38,10 +38,6 @@ export async function replaceLinks(
   await requestReviews(sql, isOfDomains)
 }
 
-export async function markUnlinked(sql: Sql, domainId: string): Promise<void> {
-  await sql`update domains set has_registrations = false where id = ${domainId}`
-}
-
 export const hasRegistrations = async (sql: Sql): Promise<boolean> =>
   (await sql`select from registrations limit 1`).length > 0
 
@@ -52,18 +48,13 @@ export async function deleteRegistrations(sql: Sql): Promise<void> {
   await sql`delete from rdap_bootstrap`
 }
 
-const linked = (sql: Sql): Part => sql`domain_registrations k join registrations r on r.name = k.name`
-
-const isBad = (sql: Sql): Part => sql`(r.state = any(${problemStates(true)}::text[])
-  and (k.is_own or r.state = any(${problemStates(false)}::text[])))`
-
 /** Of the monitors that have a problem, or a warning that may be over. */
 async function requestReviews(sql: Sql, condition: Part): Promise<void> {
   await sql`
     insert into finding_reviews (customer_id, monitor_id)
     select distinct l.customer_id, l.monitor_id
-    from ${linked(sql)} join domain_monitors l on l.domain_id = k.domain_id
-    where ${condition} and (${isBad(sql)} or exists (
+    from ${linkedRegistrations(sql)} join domain_monitors l on l.domain_id = k.domain_id
+    where ${condition} and (${isBadRegistration(sql)} or exists (
       select from findings
       where monitor_id = l.monitor_id and kind = 'domain_registration' and closed_at is null))`
 }
@@ -71,28 +62,10 @@ async function requestReviews(sql: Sql, condition: Part): Promise<void> {
 export const requestRegistrationReviews = (sql: Sql, names: string[]): Promise<void> =>
   requestReviews(sql, sql`k.name = any(${names}::text[])`)
 
-/** For `domains d`. */
-export const hasBadRegistration = (sql: Sql): Part =>
-  sql`d.id in (select k.domain_id from ${linked(sql)} where ${isBad(sql)})`
-
-/** For `domains d`. It omits `unknown`, or no domain of a registry without RDAP could ever look healthy. */
-export const registrationSummary = (sql: Sql): Part => sql`(
-  select jsonb_strip_nulls(jsonb_build_object('registration', case
-    when bool_or(${isBad(sql)}) then 'bad'
-    when bool_or(k.is_own and r.state = 'registered' and r.failure is null) then 'good' end))
-  from ${linked(sql)} where k.domain_id = d.id)`
-
-export const registrationsOfDomain = (sql: Sql, id: string): Promise<LinkedRegistration[]> => sql<
-  LinkedRegistration[]
->`
-  select r.name, k.is_own, r.answer, r.failure, r.checked_at as checked_ms,
-    greatest(r.due_at, (select free_at from rdap_servers where origin = r.origin)) as due_ms
-  from ${linked(sql)} where k.domain_id = ${id} order by k.is_own desc, r.name`
-
 export async function registrationsOfMonitors(sql: Sql, monitorIds: string[]) {
   const rows = await sql<(Registration & Dependency & { monitor_id: string })[]>`
     select l.monitor_id, r.name, k.is_own, r.answer, r.failure
-    from ${linked(sql)} join domain_monitors l on l.domain_id = k.domain_id
+    from ${linkedRegistrations(sql)} join domain_monitors l on l.domain_id = k.domain_id
     where l.monitor_id = any(${monitorIds}::uuid[])`
   return Map.groupBy(rows, ({ monitor_id }) => monitor_id)
 }

@@ -1,7 +1,7 @@
 /** When registrations are looked up, and how far each look-up has come. */
 
 import type { Sql } from '../../../store/db/connection.ts'
-import { type Finished, lookUpGapMs, registrarWaitMsMax, type Step } from '../core/look-up.ts'
+import { type Finished, registrarWaitMsMax, type Step } from '../core/look-up.ts'
 import { type Answer, problemStates, type Registration } from '../core/registration.ts'
 
 export type Waiting = Registration & { step: Step; turn: string }
@@ -63,15 +63,4 @@ export async function lockWaiting(sql: Sql, { name, step }: Waiting): Promise<nu
     select now() as now_ms from registrations where name = ${name} and step = ${sql.json(step)}
     for no key update`
   return row?.now_ms
-}
-
-/** A provider's healthy domain is left out, or its many customers would have it looked up all day. */
-export async function expediteLookUps(sql: Sql, domainId: string): Promise<void> {
-  await sql`
-    update registrations set is_requested = true,
-      due_at = least(due_at, greatest(now(), checked_at + ${lookUpGapMs} * interval '1 ms'))
-    where name in (
-      select r.name from domain_registrations k join registrations r on r.name = k.name
-      where k.domain_id = ${domainId} and (k.is_own or r.state = any(${problemStates(false)}::text[]))
-      for no key update of r skip locked)`
 }
