@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, test } from 'vitest'
-import type { Mode, MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
+import type { ConfirmationMode, MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
 import {
   detectionBoundS,
   detectionBudgetS,
@@ -13,7 +13,7 @@ import { defaultRules, type Setting } from '../support/evaluation/setting.ts'
 import { Story } from '../support/evaluation/story.ts'
 import { byLevel } from '../support/thorough.ts'
 
-const modes: Mode[] = ['seed', 'fast', 'hedged']
+const modes: ConfirmationMode[] = ['seed', 'fast', 'hedged']
 const courses = byLevel({ gate: [1, 2, 3], all: [1, 2, 3, 4, 8] }).flatMap((vantages) =>
   [2, 3]
     .filter((quorum) => vantages === 1 || quorum <= vantages)

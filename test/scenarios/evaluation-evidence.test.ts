@@ -6,7 +6,7 @@
 import { describe, expect, test } from 'vitest'
 import type { Outcome } from '../../common/wire/results.ts'
 import { newIncident } from '../../coordinator/core/evaluation/confirmation.ts'
-import { evaluate, initialMonitorState } from '../../coordinator/core/evaluation/evaluate.ts'
+import { evaluateMonitor, initialMonitorState } from '../../coordinator/core/evaluation/evaluate.ts'
 import type {
   Evidence,
   LocationEvidence,
@@ -77,7 +77,7 @@ const down = (incident: Partial<OpenIncident> = {}): MonitorState => ({
   incident: { ...newIncident('down', ago(7200), ago(6000)), asked_ms: ago(10), ...incident },
 })
 const effects = (state: MonitorState, of: Evidence, rules = defaultRules) =>
-  evaluate(state, rules, of, nowMs).effects.map((effect) =>
+  evaluateMonitor(state, rules, of, nowMs).effects.map((effect) =>
     effect.kind === 'ask' ? `ask ${effect.probe_id}` : effect.kind,
   )
 
@@ -103,19 +103,23 @@ describe('a confirmation round', () => {
       'ask us',
     ])
     expect(
-      evaluate(since, defaultRules, evidence([location('eu', lostTwice), location('us', [old])]), nowMs).state
-        .decision,
+      evaluateMonitor(
+        since,
+        defaultRules,
+        evidence([location('eu', lostTwice), location('us', [old])]),
+        nowMs,
+      ).state.decision,
     ).toBe('unconfirmed')
     const oldPass = location('us', [ended('ok', 4000, 3990, 'job')])
     expect(
-      evaluate(since, defaultRules, evidence([location('eu', lostTwice), oldPass]), nowMs).votes,
+      evaluateMonitor(since, defaultRules, evidence([location('eu', lostTwice), oldPass]), nowMs).votes,
     ).toContainEqual(expect.objectContaining({ probe_id: 'us', vote: 'missing', reason: 'stale' }))
   })
 
   test('stays open in the evaluation that adds a substitute, whose vote is still missing', () => {
     const passing = location('us', [ended('ok', 100, 96)])
     const lost = location('ap', [], { lost: true })
-    const { state } = evaluate(
+    const { state } = evaluateMonitor(
       up,
       defaultRules,
       evidence([location('eu', lostTwice), passing, lost], { pool }),
@@ -129,16 +133,24 @@ describe('a confirmation round', () => {
     const others = [location('us', [ended('ok', 9, 5)]), location('ap', [], { assigned_ms: nowMs })]
     const old = evidence([location('eu', [ended('timeout', 5000, 4400)]), ...others])
     expect(effects(up, old)).toEqual([])
-    expect(evaluate(up, defaultRules, old, nowMs).state).toMatchObject({ decision: 'up', suspicion: null })
+    expect(evaluateMonitor(up, defaultRules, old, nowMs).state).toMatchObject({
+      decision: 'up',
+      suspicion: null,
+    })
   })
 })
 
 describe('a test that was not run', () => {
   const failing = location('eu', lostTwice)
   const awaited = location('ap', [], { assigned_ms: nowMs })
-  const suspected = evaluate(up, defaultRules, evidence([failing, location('us', []), awaited]), nowMs).state
+  const suspected = evaluateMonitor(
+    up,
+    defaultRules,
+    evidence([failing, location('us', []), awaited]),
+    nowMs,
+  ).state
   const asksUs = (test: TestFact, afterS: number) =>
-    evaluate(
+    evaluateMonitor(
       suspected,
       defaultRules,
       evidence([failing, location('us', [test]), awaited]),
@@ -155,7 +167,7 @@ describe('a test that was not run', () => {
     const asked: number[] = []
     let state = suspected
     for (let afterS = 6; afterS <= 600; afterS += 1) {
-      const evaluation = evaluate(state, defaultRules, news, nowMs + afterS * 1000)
+      const evaluation = evaluateMonitor(state, defaultRules, news, nowMs + afterS * 1000)
       state = evaluation.state
       if (evaluation.effects.some((effect) => effect.kind === 'ask' && effect.probe_id === 'us'))
         asked.push(afterS)
@@ -181,14 +193,14 @@ describe('a test that was not run', () => {
 
 describe('a probe that has reconnected since a test was requested', () => {
   const failing = location('eu', lostTwice)
-  const suspected = evaluate(
+  const suspected = evaluateMonitor(
     up,
     defaultRules,
     evidence([failing, location('us', []), location('ap', [])]),
     nowMs,
   ).state
   const asksUs = (afterS: number, changes: Partial<LocationEvidence>) =>
-    evaluate(
+    evaluateMonitor(
       suspected,
       defaultRules,
       evidence([failing, location('us', [], changes), location('ap', [])]),
@@ -231,7 +243,7 @@ describe('a message reported as overdue while an older failure is being confirme
         ended('ok', 300, 295),
         ...(asked === 0 ? [] : [ended('ok', 4 - seconds, 0 - seconds, 'job')]),
       ])
-      const evaluated = evaluate(state, hedged, evidence([eu, slow, us]), nowMs + seconds * 1000)
+      const evaluated = evaluateMonitor(state, hedged, evidence([eu, slow, us]), nowMs + seconds * 1000)
       state = evaluated.state
       asked += evaluated.effects.filter((effect) => effect.kind === 'ask' && effect.probe_id === 'us').length
     }
@@ -283,7 +295,7 @@ test('failed logins that take minutes to end do not multiply the retries', () =>
   const asked = { ...up, login_retries: { eu: { test_id: 'earlier', asked_ms: ago(200) } } }
   const retriesAfter = (failed: TestFact) => {
     const locations = [location('eu', [failed]), location('us', [ended('ok', 20, 19)])]
-    const { state } = evaluate(asked, defaultRules, evidence(locations), nowMs)
+    const { state } = evaluateMonitor(asked, defaultRules, evidence(locations), nowMs)
     return state.login_retries?.eu?.asked_ms === nowMs
   }
   expect(retriesAfter(ended('auth', 300, 10))).toBe(false)

@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { isFailure, outcomes } from '../../common/outcomes.ts'
 import type { Outcome } from '../../common/wire/results.ts'
-import { evaluate, initialMonitorState } from '../../coordinator/core/evaluation/evaluate.ts'
+import { evaluateMonitor, initialMonitorState } from '../../coordinator/core/evaluation/evaluate.ts'
 import type {
   Evidence,
   LocationEvidence,
@@ -123,7 +123,7 @@ const history = fc.record({
   laterS: fc.integer({ min: 0, max: 900 }),
 })
 const stateAfter = (rules: MonitorRules, before: Evidence, watched: boolean, atMs: number): MonitorState =>
-  evaluate(
+  evaluateMonitor(
     { ...initialMonitorState(atMs - s), watched, decision: watched ? 'up' : 'pending' },
     rules,
     before,
@@ -135,8 +135,8 @@ describe('for any evidence', () => {
     fc.assert(
       fc.property(history, ({ rules, before, evidence, watched, laterS }) => {
         const state = stateAfter(rules, before, watched, nowMs - laterS * s)
-        const first = evaluate(state, rules, evidence, nowMs)
-        const second = evaluate(first.state, rules, evidence, nowMs)
+        const first = evaluateMonitor(state, rules, evidence, nowMs)
+        const second = evaluateMonitor(first.state, rules, evidence, nowMs)
         expect(second.effects).toEqual([])
         expect(second.state).toEqual(first.state)
       }),
@@ -148,7 +148,7 @@ describe('for any evidence', () => {
     fc.assert(
       fc.property(history, ({ rules, before, evidence, watched, laterS }) => {
         const state = stateAfter(rules, before, watched, nowMs - laterS * s)
-        const { state: after, wake_ms } = evaluate(state, rules, evidence, nowMs)
+        const { state: after, wake_ms } = evaluateMonitor(state, rules, evidence, nowMs)
         if (wake_ms !== null) {
           expect(wake_ms).toBeGreaterThan(nowMs)
           expect(wake_ms).toBeLessThan(nowMs + 86_400 * s)
@@ -163,7 +163,7 @@ describe('for any evidence', () => {
     fc.assert(
       fc.property(history, ({ rules, before, evidence, watched, laterS }) => {
         const state = stateAfter(rules, before, watched, nowMs - laterS * s)
-        const { effects } = evaluate(state, rules, evidence, nowMs)
+        const { effects } = evaluateMonitor(state, rules, evidence, nowMs)
         for (const effect of effects) {
           if (
             effect.kind !== 'confirm_incident' &&
@@ -202,7 +202,7 @@ describe('for any evidence', () => {
             tests: location.tests.filter(({ outcome }) => outcome !== 'ok' && outcome !== 'slow'),
           })),
         }
-        const { effects, state } = evaluate(initialMonitorState(nowMs), rules, silent, nowMs)
+        const { effects, state } = evaluateMonitor(initialMonitorState(nowMs), rules, silent, nowMs)
         expect(state.decision).toBe('pending')
         // A warning that a server rejects the probe is useful from the first test on.
         expect(effects.filter(({ kind }) => kind !== 'sender_blocked')).toEqual([])
@@ -217,7 +217,7 @@ describe('for any evidence', () => {
         let state = stateAfter(rules, before, true, nowMs - laterS * s)
         let atMs = nowMs
         for (let wakes = 0; wakes < 300; wakes++) {
-          const evaluation = evaluate(state, rules, evidence, atMs)
+          const evaluation = evaluateMonitor(state, rules, evidence, atMs)
           state = evaluation.state
           if (state.suspicion === null || state.incident !== null) return
           if (evaluation.wake_ms === null) break

@@ -7,7 +7,11 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import type { LocationEvidence, VoteView } from '../../coordinator/core/evaluation/evidence.ts'
-import { type Circumstances, type TestFact, verdictOf } from '../../coordinator/core/evaluation/verdict.ts'
+import {
+  type FailureCircumstances,
+  type TestFact,
+  verdictOf,
+} from '../../coordinator/core/evaluation/verdict.ts'
 import { castVote } from '../../coordinator/core/evaluation/votes.ts'
 import { defaultRules } from '../support/evaluation/setting.ts'
 import { inbox } from '../support/evaluation/steps.ts'
@@ -21,7 +25,7 @@ type Situation = {
   test: TestFact | null
   location: Partial<LocationEvidence>
   suspected: boolean
-} & Circumstances
+} & FailureCircumstances
 const lost: TestFact = {
   id: 'lost',
   cause: 'slot',

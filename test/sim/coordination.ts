@@ -1,7 +1,7 @@
 /** The interface between the simulated world and its coordinator. */
 
 import type { TestPlan } from '../../common/wire/assignment.ts'
-import type { Effect, MonitorRules, VoteView } from '../../coordinator/core/evaluation/evidence.ts'
+import type { EvaluationEffect, MonitorRules, VoteView } from '../../coordinator/core/evaluation/evidence.ts'
 import type { GivenJob } from '../../coordinator/core/ingest/admission.ts'
 import type { Events } from './events.ts'
 import type { SpoolRecord } from './journal.ts'
@@ -34,7 +34,7 @@ export type Surroundings = {
   /** Whether the probe's own side worked at that moment. */
   sideWorks: (probeId: string, atMs: number) => boolean
   evaluationMs: () => number
-  onEffect: (effect: Exclude<Effect, { kind: 'ask' }>, votes: VoteView[], end?: StatedEnd) => void
+  onEffect: (effect: Exclude<EvaluationEffect, { kind: 'ask' }>, votes: VoteView[], end?: StatedEnd) => void
   onJob: (job: SimJob) => void
   onAssignments: (probe: SimProbe) => void
   note: (line: () => string) => void

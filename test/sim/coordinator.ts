@@ -3,8 +3,12 @@
  * survives its crashes. Each evaluation is one transaction.
  */
 
-import { evaluate, initialMonitorState, isSteadilyUp } from '../../coordinator/core/evaluation/evaluate.ts'
-import type { Effect, MonitorState, VoteView } from '../../coordinator/core/evaluation/evidence.ts'
+import {
+  evaluateMonitor,
+  initialMonitorState,
+  isSteadilyUp,
+} from '../../coordinator/core/evaluation/evaluate.ts'
+import type { EvaluationEffect, MonitorState, VoteView } from '../../coordinator/core/evaluation/evidence.ts'
 import { isPass } from '../../coordinator/core/evaluation/verdict.ts'
 import { outageEndOf } from '../../coordinator/core/history/outage-end.ts'
 import { leadingFailures } from '../../coordinator/core/incidents/cause.ts'
@@ -127,7 +131,12 @@ export class SimCoordinator {
     const { events, rules, onEffect, note } = this.#around
     const before = this.#state
     const evidence = this.#results.evidence(before, this.seats, this.#startedMs)
-    const { state, effects, wake_ms, votes, awaiting_proof } = evaluate(before, rules, evidence, events.nowMs)
+    const { state, effects, wake_ms, votes, awaiting_proof } = evaluateMonitor(
+      before,
+      rules,
+      evidence,
+      events.nowMs,
+    )
     this.#state = state
     this.#results.judged(state)
     this.#awaitingSelfCheck = new Set(awaiting_proof)
@@ -143,7 +152,7 @@ export class SimCoordinator {
   }
 
   /** As coordinator/flow/incidents/outage-ends.ts records it. */
-  #endOf(effect: Effect, { incident }: MonitorState): StatedEnd | undefined {
+  #endOf(effect: EvaluationEffect, { incident }: MonitorState): StatedEnd | undefined {
     const { slow_s } = this.#around.rules
     if (effect.kind === 'resolve_incident' && incident?.kind === 'down') {
       const witnesses = effect.votes.flatMap(({ vote, probe_id }) => (vote === 'pass' ? probe_id : []))
@@ -162,7 +171,7 @@ export class SimCoordinator {
   }
 
   /** As coordinator/flow/incidents/follow-causes.ts does, by outcomes alone. */
-  #followCause(effects: readonly Effect[], votes: readonly VoteView[]): void {
+  #followCause(effects: readonly EvaluationEffect[], votes: readonly VoteView[]): void {
     for (const effect of effects)
       if (effect.kind === 'open_incident' || effect.kind === 'confirm_incident')
         this.#causeOutcome = outcomeOfCause(effect.votes)

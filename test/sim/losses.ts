@@ -1,6 +1,6 @@
 /** An in-memory version of coordinator/flow/loss, which runs the production rules. */
 import { applyVerdicts } from '../../coordinator/core/evaluation/counting.ts'
-import type { Effect, Evidence, MonitorState } from '../../coordinator/core/evaluation/evidence.ts'
+import type { EvaluationEffect, Evidence, MonitorState } from '../../coordinator/core/evaluation/evidence.ts'
 import { isPass, type TestFact } from '../../coordinator/core/evaluation/verdict.ts'
 import { type ExtraTests, nextExtraTest, startExtraTests } from '../../coordinator/core/loss/extra-tests.ts'
 import { type SentMessage, statusOfTimeout } from '../../coordinator/core/loss/messages.ts'
@@ -65,7 +65,7 @@ export class Losses {
     }
   }
 
-  noteEffect(effect: Effect): void {
+  noteEffect(effect: EvaluationEffect): void {
     const { nowMs } = this.#around.events
     if (effect.kind === 'resolve_incident')
       for (const span of this.#incidents) span.end_ms = Math.min(span.end_ms, nowMs)

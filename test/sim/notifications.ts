@@ -1,6 +1,6 @@
 /** The notifications that were sent, in the form that the oracle reads. */
 
-import type { Effect, VoteView } from '../../coordinator/core/evaluation/evidence.ts'
+import type { EvaluationEffect, VoteView } from '../../coordinator/core/evaluation/evidence.ts'
 import { sawFailure } from '../../coordinator/core/evaluation/votes.ts'
 import type { OutageEnd } from '../../coordinator/core/history/outage-end.ts'
 
@@ -25,7 +25,7 @@ export type Notification = {
 }
 
 /** The effects of an evaluation, other than test requests. */
-export type EvaluatedEffect = Exclude<Effect, { kind: 'ask' }>
+export type EvaluatedEffect = Exclude<EvaluationEffect, { kind: 'ask' }>
 /** A blocked sender is shown as a warning and alerts nobody. */
 type AlertingEffect = Exclude<EvaluatedEffect, { kind: 'sender_blocked' | 'block_ended' }>
 

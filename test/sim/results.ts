@@ -22,7 +22,7 @@ import { isPass } from '../../coordinator/core/evaluation/verdict.ts'
 import { estimateOffsetMs } from '../../coordinator/core/fleet/probe-clock.ts'
 import type { TimedTest } from '../../coordinator/core/history/outage-end.ts'
 import type { TestEvidence } from '../../coordinator/core/incidents/failure-table.ts'
-import { admit } from '../../coordinator/core/ingest/admission.ts'
+import { admitResult } from '../../coordinator/core/ingest/admission.ts'
 import { referenceStateAfter } from '../../coordinator/core/ingest/reference-state.ts'
 import type { LateReturnRow } from '../../coordinator/store/incidents/late-returns.ts'
 import type { SimBatch, SimJob, Surroundings } from './coordination.ts'
@@ -306,7 +306,7 @@ export class Results {
   ): void {
     const known = this.#knownOf(probe.id)
     if (known.ids.has(result.id)) return
-    const admission = admit(result, seats.holdingsOf(probe.id), jobs, this.#around.events.nowMs)
+    const admission = admitResult(result, seats.holdingsOf(probe.id), jobs, this.#around.events.nowMs)
     if ('code' in admission) {
       this.#around.note(() => `refused ${result.id} of ${probe.id}: ${admission.code}`)
       return

@@ -7,7 +7,7 @@
  */
 
 import { parseArgs } from 'node:util'
-import type { Mode, MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
+import type { ConfirmationMode, MonitorRules } from '../../coordinator/core/evaluation/evidence.ts'
 import {
   detectionBoundS,
   detectionBudgetS,
@@ -20,7 +20,7 @@ import { firstSlotMs, World } from './world.ts'
 export type Course = Pick<MonitorRules, 'vantages' | 'quorum' | 'mode'> & Partial<MonitorRules>
 export type Measured = Course & { formulaS: number; worstS: number; meanS: number; starts: number }
 
-const modes: Mode[] = ['seed', 'fast', 'hedged']
+const modes: ConfirmationMode[] = ['seed', 'fast', 'hedged']
 /** One configuration for a single location, otherwise one for each quorum and mode. */
 export const courses: Course[] = [1, 2, 3, 4, 8].flatMap((vantages): Course[] => {
   if (vantages === 1) return [{ vantages, quorum: 1, mode: 'seed' }]

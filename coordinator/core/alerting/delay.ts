@@ -1,11 +1,14 @@
 /** A recovery while mail is still delayed reads SLOW. People get UP when the delay is over too. */
 import type { Delay } from '../incidents/delay.ts'
-import type { Entry, Subject } from './inputs.ts'
-import { countsAsSent, followUpMsMax, has } from './notified.ts'
+import type { AlertSubject, NotificationEntry } from './inputs.ts'
+import { countsAsSent, followUpMsMax, hasNotification } from './notified.ts'
 import type { RunOutput } from './run-output.ts'
 
-/** Keeps the subject active until its delay is over. A later outage of the monitor has its own recovery. */
-export function followDelay(out: RunOutput, subject: Subject, ofMonitor: readonly Subject[]): void {
+/**
+ * Keeps the subject active until mail is no longer delayed. A later outage of the monitor has its own
+ * recovery.
+ */
+export function followDelay(out: RunOutput, subject: AlertSubject, ofMonitor: readonly AlertSubject[]): void {
   const { end, incident, progress, log } = subject
   if (end === null || currentDelay(subject)?.state !== 'ongoing') return
   const isSuperseded = ofMonitor.some((one) => one.opened_ms >= end.at_ms && one.incident?.status === 'down')
@@ -17,7 +20,7 @@ export function followDelay(out: RunOutput, subject: Subject, ofMonitor: readonl
   else if (log.length > 0) out.keep(subject)
 }
 
-export function currentDelay({ end, progress }: Subject): Delay | null {
+export function currentDelay({ end, progress }: AlertSubject): Delay | null {
   const delay = end?.delay ?? null
   return delay?.state === 'ongoing' && progress.delay_over_ms !== undefined
     ? { ...delay, state: 'over' }
@@ -26,9 +29,9 @@ export function currentDelay({ end, progress }: Subject): Delay | null {
 
 /** The destination's last message is SLOW, and the delay is over. */
 export const awaitsEndOfDelay = (
-  { progress: { delay_over_ms } }: Subject,
-  entries: readonly Entry[],
+  { progress: { delay_over_ms } }: AlertSubject,
+  entries: readonly NotificationEntry[],
 ): boolean =>
   delay_over_ms !== undefined &&
-  has(entries, 'resolved') &&
-  !has(entries, 'resolved', (entry) => countsAsSent(entry) && entry.written_ms >= delay_over_ms)
+  hasNotification(entries, 'resolved') &&
+  !hasNotification(entries, 'resolved', (entry) => countsAsSent(entry) && entry.written_ms >= delay_over_ms)

@@ -5,7 +5,7 @@
 import { minuteMs, secondMs } from '../../../common/durations.ts'
 import { roundGapS } from './escalation.ts'
 import { forecast } from './forecast.ts'
-import type { Policy, RunInput, Subject } from './inputs.ts'
+import type { AlertSubject, Policy, RunInput } from './inputs.ts'
 import type { LadderAlert } from './ladder.ts'
 
 export type Drill = {
@@ -47,7 +47,7 @@ export function drillLengthMs(policy: Policy, maxWaitS: number | null): number {
 }
 
 /** `policy` is null if it has been deleted, or its customer is suspended. */
-export function drillSubject(drill: Drill, policy: Policy | null, nowMs: number): Subject {
+export function drillSubject(drill: Drill, policy: Policy | null, nowMs: number): AlertSubject {
   const { id, name, code, started_ms, ends_ms } = drill
   const isOver = statusOfDrill(drill, nowMs) !== 'running'
   return {
@@ -86,7 +86,7 @@ const forecastRunsMax = 60
 
 /** The messages that are still to come if nobody acknowledges. */
 export function plannedMessages(
-  subject: Subject,
+  subject: AlertSubject,
   facts: Pick<RunInput, 'now_ms' | 'is_team' | 'contacts' | 'schedules'>,
 ): LadderAlert[] {
   const operator = { wait_ms: 0, reachable_until_ms: 0, unevaluated_systems: 0 }

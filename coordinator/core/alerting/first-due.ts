@@ -1,21 +1,21 @@
 /** When a notification was first due. That is before it is written if the engine is late, or replaces one. */
 import { secondMs } from '../../../common/durations.ts'
-import type { Entry } from './inputs.ts'
+import type { NotificationEntry } from './inputs.ts'
 import { alertKindOf } from './notified.ts'
-import type { Plan } from './plan.ts'
-import type { Line } from './run-output.ts'
+import type { AlertPlan } from './plan.ts'
+import type { MessageLine } from './run-output.ts'
 
 /** `due_ms`: when the run should have taken place. */
-type Run = Pick<Plan, 'cancelled' | 'stepsDue'> & { due_ms: number; now_ms: number }
+type Run = Pick<AlertPlan, 'cancelled' | 'stepsDue'> & { due_ms: number; now_ms: number }
 
-export function firstDueMs(line: Line, address: string, run: Run): number {
+export function firstDueMs(line: MessageLine, address: string, run: Run): number {
   // WAS DOWN stands in for an alert that did not get through.
   const kinds = line.kind === 'past' ? ['past', 'down'] : [line.kind]
   const entries = line.subject.log.filter((entry) => entry.address === address && kinds.includes(entry.kind))
   return Math.min(run.now_ms, ownDueMs(line, address, run), ...replacedDueMs(entries, run.cancelled))
 }
 
-function ownDueMs(line: Line, address: string, run: Run): number {
+function ownDueMs(line: MessageLine, address: string, run: Run): number {
   const step =
     line.kind === alertKindOf(line.subject) ? run.stepsDue.get(line.subject.id)?.get(address) : undefined
   if (step?.is_held) return step.due_ms
@@ -24,7 +24,7 @@ function ownDueMs(line: Line, address: string, run: Run): number {
 }
 
 /** The time of what it reports. */
-function eventMs({ kind, subject }: Line): number | undefined {
+function eventMs({ kind, subject }: MessageLine): number | undefined {
   const { end, acknowledged, incident, policy, progress } = subject
   switch (kind) {
     case 'resolved':
@@ -42,7 +42,7 @@ function eventMs({ kind, subject }: Line): number | undefined {
 }
 
 /** The destination has been waiting for this news since the messages that did not get through. */
-function replacedDueMs(entries: readonly Entry[], cancelled: ReadonlySet<string>): number[] {
+function replacedDueMs(entries: readonly NotificationEntry[], cancelled: ReadonlySet<string>): number[] {
   const sentMs = Math.max(...entries.flatMap(({ state, written_ms }) => (state === 'sent' ? written_ms : [])))
   return entries
     .filter(({ state, message_id }) => state === 'failed' || cancelled.has(message_id))

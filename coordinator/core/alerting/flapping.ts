@@ -4,7 +4,7 @@
  */
 import { hourMs, minuteMs } from '../../../common/durations.ts'
 import { isSystem } from '../notifications/channels.ts'
-import type { Entry, Subject } from './inputs.ts'
+import type { AlertSubject, NotificationEntry } from './inputs.ts'
 
 /** How many outages an hour are not flapping. */
 export const ordinaryOutagesMax = 2
@@ -22,18 +22,22 @@ export const isFlapping = (earlier: readonly EarlierOutage[], nowMs: number): bo
   earlier.some(({ flapping, ended_ms }) => flapping && nowMs < ended_ms + steadyAfterMs)
 
 /** When a flap becomes an ordinary outage. Infinity if it is no flap, or has ended before. */
-export function flapUntilMs({ incident, since_ms, opened_ms, end }: Subject): number {
+export function flapUntilMs({ incident, since_ms, opened_ms, end }: AlertSubject): number {
   const untilMs = since_ms + flapMsMax
   // One that was over before its results arrived has kept nobody waiting, however long ago it began.
   const hasEnded = end !== null && (end.at_ms < untilMs || end.at_ms === opened_ms)
   return incident?.flapping && !hasEnded ? untilMs : Number.POSITIVE_INFINITY
 }
 
-export const isUnstable = (subject: Subject, nowMs: number): boolean =>
+export const isUnstable = (subject: AlertSubject, nowMs: number): boolean =>
   subject.incident?.flapping === true && nowMs < flapUntilMs(subject)
 
 /** What a person was sent during a flap does not stand for the ordinary outage that it has become. */
-export function isOutlasted(subject: Subject, { channel, written_ms }: Entry, nowMs: number): boolean {
+export function isOutlasted(
+  subject: AlertSubject,
+  { channel, written_ms }: NotificationEntry,
+  nowMs: number,
+): boolean {
   const untilMs = flapUntilMs(subject)
   // MAYBE DOWN reads the same during a flap, so only one for an earlier flap is out of date.
   const currentFromMs = subject.incident?.status === 'down' ? untilMs : subject.opened_ms
@@ -44,7 +48,7 @@ export function isOutlasted(subject: Subject, { channel, written_ms }: Entry, no
  * From when people may get the subject's recovery notification: 0 if it does not wait, and Infinity while the
  * monitor fails. `ofMonitor`: the monitor's subjects.
  */
-export function steadyMs(subject: Subject, ofMonitor: readonly Subject[]): number {
+export function recoveryAllowedMs(subject: AlertSubject, ofMonitor: readonly AlertSubject[]): number {
   if (!subject.incident?.flapping) return 0
   const flaps = ofMonitor.filter(({ incident }) => incident?.flapping)
   const endedMs = Math.max(...flaps.map(({ end }) => end?.at_ms ?? Number.POSITIVE_INFINITY))

@@ -5,21 +5,21 @@
 import { dayMs } from '../../../common/durations.ts'
 import { nextOccurrence } from '../monitors/maintenance.ts'
 import { maintenanceStatus } from './holds.ts'
-import type { Entry, RunInput, Subject } from './inputs.ts'
+import type { AlertSubject, NotificationEntry, RunInput } from './inputs.ts'
 import { isLadderKind, type LadderAlert, type LadderState } from './ladder.ts'
 import { isQueued } from './notified.ts'
 import { phaseOf } from './phase.ts'
-import { type Plan, planAlerts } from './plan.ts'
+import { type AlertPlan, planAlerts } from './plan.ts'
 import { Recipients } from './recipients.ts'
 
-/** `continues`: the escalation may go on after these alerts. */
+/** The alerts that are still to come. `continues`: the escalation may go on after them. */
 export type Forecast = { state: LadderState; alerts: LadderAlert[]; continues: boolean }
 
 /** Beyond the longest wait that a policy can have, which is that of its reminder. */
 const horizonMs = 8 * dayMs
 
-/** It ends with the first alert of the next round, because the rest repeats. */
-export function forecast(start: RunInput, subject: Subject, runs = runsMax(start)): Forecast {
+/** Predicts the alerts up to the first alert of the next round, because the rest repeats. */
+export function forecast(start: RunInput, subject: AlertSubject, runs = runsMax(start)): Forecast {
   const state = stateOf(start, subject)
   const round = subject.progress.last?.round ?? 0
   const untilMs = start.now_ms + horizonMs
@@ -39,7 +39,7 @@ export function forecast(start: RunInput, subject: Subject, runs = runsMax(start
   return { state, alerts, continues: true }
 }
 
-function stateOf(input: RunInput, subject: Subject): LadderState {
+function stateOf(input: RunInput, subject: AlertSubject): LadderState {
   if (subject.policy === null) return 'no_policy'
   const phase = phaseOf({ input, recipients: new Recipients(input) }, subject)
   if (phase.name === 'held') return phase.hold.kind
@@ -60,7 +60,7 @@ function runsMax({ subjects, contacts, schedules }: RunInput): number {
   return Math.min(Math.max(Math.floor(workMax / size), 8), 60)
 }
 
-function alertsIn({ messages }: Plan, { contacts, now_ms }: RunInput, id: string): LadderAlert[] {
+function alertsIn({ messages }: AlertPlan, { contacts, now_ms }: RunInput, id: string): LadderAlert[] {
   const methods = [...contacts.values()].flatMap((contact) => contact.methods)
   const names = new Map(methods.map(({ recipient, contact_name }) => [recipient, contact_name]))
   return messages.flatMap(({ to: { recipient, channel, address }, lines }) =>
@@ -74,7 +74,7 @@ function alertsIn({ messages }: Plan, { contacts, now_ms }: RunInput, id: string
 }
 
 /** The real engine notices the start of maintenance by its rechecks, which a forecast skips. */
-function nextRunMs({ nextRuns, subjects }: Plan, nowMs: number): number {
+function nextRunMs({ nextRuns, subjects }: AlertPlan, nowMs: number): number {
   const waiting = subjects.filter(
     ({ progress }) => progress.last === undefined && progress.next !== undefined,
   )
@@ -83,13 +83,13 @@ function nextRunMs({ nextRuns, subjects }: Plan, nowMs: number): number {
   return Math.min(...nextRuns.values(), ...starts.filter((ms) => ms > nowMs))
 }
 
-const withQueueSent = (subject: Subject, sent_ms: number): Subject => ({
+const withQueueSent = (subject: AlertSubject, sent_ms: number): AlertSubject => ({
   ...subject,
   log: subject.log.map((entry) => (isQueued(entry) ? { ...entry, state: 'sent', sent_ms } : entry)),
 })
 
 /** The input of the run at `now_ms`, once `plan` has been carried out. */
-function advanced(input: RunInput, plan: Plan, now_ms: number): RunInput {
+function advanced(input: RunInput, plan: AlertPlan, now_ms: number): RunInput {
   const { mass_outage } = input
   const subjects = plan.subjects.map((subject) => ({
     ...subject,
@@ -106,7 +106,7 @@ function advanced(input: RunInput, plan: Plan, now_ms: number): RunInput {
   }
 }
 
-const entriesOf = ({ messages }: Plan, { id }: Subject, atMs: number): Entry[] =>
+const entriesOf = ({ messages }: AlertPlan, { id }: AlertSubject, atMs: number): NotificationEntry[] =>
   messages.flatMap(({ to, lines, is_update = false }, index) =>
     lines
       .filter(({ subject }) => subject.id === id)

@@ -35,7 +35,7 @@ export function linksOf(subjects: readonly (Groupable & { customer_id: string })
 
 export type Links = ReturnType<typeof linksOf>
 
-/** Links are transitive, so a mail system that spans two servers joins them. */
+/** Divides subjects into groups. Links are transitive, so a mail system that spans two servers joins them. */
 export const groupsOf = <T extends Groupable>(subjects: readonly T[]): T[][] => connected(subjects, keysOf)
 
 /**

@@ -1,3 +1,4 @@
+/** The input of the alerting engine, as plain data. Times are UTC ms. */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import type { MonitorStatus, VoteView } from '../evaluation/evidence.ts'
 import type { Outage } from '../history/outage.ts'
@@ -13,7 +14,10 @@ import type { OnCallSchedule } from './on-call/shifts.ts'
 
 export type Policy = EscalationPolicy & { id: string; remind_after_s: number | null }
 
-/** `recipient`: the contact method's id, or `operator`. Equal addresses are the same destination. */
+/**
+ * An address on a channel. `recipient`: the contact method's id, or `operator`. Equal addresses are the same
+ * destination.
+ */
 export type Destination = {
   recipient: string
   contact_method_id: string | null
@@ -24,7 +28,7 @@ export type Method = Destination & { contact_name: string; is_disabled: boolean 
 export type Contact = { id: string; name: string; methods: Method[] }
 
 /** An entry of the notification log: what one message told one destination about one subject. */
-export type Entry = Destination & {
+export type NotificationEntry = Destination & {
   message_id: string
   kind: NotificationKind
   /** `failed` includes a message that was accepted and then reported as not delivered. */
@@ -39,10 +43,11 @@ export type Entry = Destination & {
   error: string | null
 }
 
+/** Since when and why the alerts about a subject have not reached their recipients (unreached.ts). */
 export type Unreached = { since_ms: number; reason: string; brief?: Brief | null; is_nobody: boolean }
 
 /** What a flapping outage takes over from the one before it (series.ts). */
-export type Series = Pick<Progress, 'last' | 'asked'> & {
+export type FlappingSeries = Pick<EscalationProgress, 'last' | 'asked'> & {
   /** If no step has been taken: the time from which the first step's delay counts. */
   since_ms?: number
   /** The addresses that were alerted to an acknowledged outage. They do not wait for their step. */
@@ -53,7 +58,7 @@ export type Series = Pick<Progress, 'last' | 'asked'> & {
 export type ShownMaintenance = { window_id?: string; until?: string }
 
 /** The engine's state for one subject and owner. It is stored as JSON, and starts empty. */
-export type Progress = {
+export type EscalationProgress = {
   last?: TakenStep | undefined
   /** Derived from `last` and the policy, and stored for display. */
   next?: StepCursor | undefined
@@ -71,7 +76,7 @@ export type Progress = {
   past?: 'waiting' | 'due' | 'due_to_webhooks' | 'dropped'
   /** The incident of the same mail system whose escalation this one follows. */
   joined?: string | undefined
-  series?: Series
+  series?: FlappingSeries
   /** The log says that the recovery notification waits because of flapping. */
   recovery_waits?: true
   /** If mail was still delayed at the recovery: when that was found to be over. */
@@ -94,7 +99,8 @@ export type Acknowledger = {
 }
 export type Acknowledgement = Acknowledger & { at_ms: number }
 
-export type Incident = {
+/** What the engine knows about an incident. */
+export type AlertedIncident = {
   status: 'down' | 'unconfirmed'
   code: string
   cause: Cause
@@ -112,8 +118,11 @@ export type Incident = {
   monitor_status: MonitorStatus | null
 }
 
-/** An incident, escalating warning or drill, with one owner's escalation (the customer's or the team's). */
-export type Subject = Groupable & {
+/**
+ * What people are alerted about: an incident, an escalating warning or a drill. It has the escalation of one
+ * owner, which is the customer or the operator's on-call team.
+ */
+export type AlertSubject = Groupable & {
   customer: { id: string; name: string }
   monitor_name: string
   /** Its mail domain, or else its host. */
@@ -140,24 +149,27 @@ export type Subject = Groupable & {
   is_new: boolean
   /** Its owner has edited policies, contacts, schedules or monitors since the last run. */
   is_edited: boolean
-  progress: Progress
-  log: Entry[]
+  progress: EscalationProgress
+  log: NotificationEntry[]
   drill?: DrillFacts
 } & (
-    | { incident: Incident; warning: null }
+    | { incident: AlertedIncident; warning: null }
     | { incident: null; warning: WarningAlert }
     | { incident: null; warning: null; drill: DrillFacts }
   )
 
 type DrillFacts = { alert: DrillAlert; ends_ms: number }
 
-export type IncidentSubject = Subject & { incident: Incident }
+export type IncidentSubject = AlertSubject & { incident: AlertedIncident }
 
-/** The input of one run of the engine: some of an owner's subjects, always in whole groups. */
+/**
+ * The input of one run of the engine: some subjects of one customer or of the on-call team, always in whole
+ * groups.
+ */
 export type RunInput = {
   now_ms: number
   is_team: boolean
-  subjects: Subject[]
+  subjects: AlertSubject[]
   contacts: ReadonlyMap<string, Contact>
   schedules: ReadonlyMap<string, OnCallSchedule>
   /** The hold that applies now. With `customer_id`, it is for that customer only. */

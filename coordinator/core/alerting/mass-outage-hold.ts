@@ -30,7 +30,7 @@ export function outageCountsOf(
 /** Outages that opened within this window count as simultaneous. */
 export const massOutageWindowMs = 5 * 60_000
 /** Alerts are held until this long after the mass outage began. */
-export const holdMs = 3 * 60_000
+export const massOutageHoldMs = 3 * 60_000
 /** A new hold can begin only after this long without a mass outage. */
 const apartMs = 30 * 60_000
 const failingShare = 0.1
@@ -57,10 +57,10 @@ export function reviewMassOutageHold(
     hold.seen_ms === null ||
     nowMs > hold.seen_ms + apartMs ||
     // One customer's bad half hour must not use up the hold of all others.
-    (spreads && nowMs >= hold.since_ms + holdMs)
+    (spreads && nowMs >= hold.since_ms + massOutageHoldMs)
   if (isOver && !isMass) return { hold: { since_ms: null, seen_ms: null }, holdUntilMs: null, begins: false }
   const sinceMs = isOver ? nowMs : (hold.since_ms ?? nowMs)
-  const untilMs = sinceMs + holdMs
+  const untilMs = sinceMs + massOutageHoldMs
   return {
     hold: {
       since_ms: sinceMs,
@@ -77,7 +77,7 @@ export const holdsCustomer = (hold: Pick<MassOutageHold, 'customer_id'>, custome
 
 /** In a mass outage, counting for each of thousands of incidents would only delay their alerts. */
 const recountMsMax = 10_000
-/** So would counting as many at one server, which is no mass outage. */
+/** From this many outages on, the count is repeated less often, even if they are all at one server. */
 export const manyOutages = 500
 const recountMsPerOutage = 0.2
 

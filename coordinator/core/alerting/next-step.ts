@@ -1,13 +1,16 @@
 /** Which step of its policy a subject takes next, and when. */
 import { postponementMs } from '../evaluation/unconfirmed.ts'
-import type { Situation } from './context.ts'
+import type { RunFacts } from './context.ts'
 import { firstStep, type StepCursor, stepAfter, type TakenStep } from './escalation.ts'
-import { startMs } from './holds.ts'
-import type { Method, Policy, Subject } from './inputs.ts'
-import { alertKindOf, countsAsSent, has, retryMs } from './notified.ts'
+import { escalationStartMs } from './holds.ts'
+import type { AlertSubject, Method, Policy } from './inputs.ts'
+import { alertKindOf, countsAsSent, hasNotification, retryMs } from './notified.ts'
 
-/** Null if the policy is exhausted, or the subject does not currently escalate. */
-export function nextStep(situation: Situation, subject: Subject, policy: Policy): StepCursor | null {
+/**
+ * The next step of the subject's policy. Null if the policy is exhausted, or the subject does not currently
+ * escalate.
+ */
+export function nextStep(situation: RunFacts, subject: AlertSubject, policy: Policy): StepCursor | null {
   const { now_ms } = situation.input
   const { last, hastened } = subject.progress
   if (last === undefined) return openingStep(situation, subject, policy)
@@ -22,9 +25,9 @@ export function nextStep(situation: Situation, subject: Subject, policy: Policy)
   return isGap && next.round === last.round ? { ...next, due_ms: now_ms } : next
 }
 
-function openingStep({ input }: Situation, subject: Subject, policy: Policy): StepCursor | null {
+function openingStep({ input }: RunFacts, subject: AlertSubject, policy: Policy): StepCursor | null {
   const { series } = subject.progress
-  const fromMs = startMs(subject, input)
+  const fromMs = escalationStartMs(subject, input)
   if (fromMs === null) return null
   // The first step's delay has passed once in this series.
   const hasWaited = series?.last !== undefined || (series?.alerted ?? []).length > 0
@@ -32,8 +35,8 @@ function openingStep({ input }: Situation, subject: Subject, policy: Policy): St
 }
 
 function reachesNobody(
-  { input, recipients }: Situation,
-  subject: Subject,
+  { input, recipients }: RunFacts,
+  subject: AlertSubject,
   policy: Policy,
   taken: TakenStep,
 ): boolean {
@@ -42,7 +45,7 @@ function reachesNobody(
     const entries = subject.log.filter((entry) => entry.address === address)
     return retryMs(subject, entries, kind) <= input.now_ms
   }
-  const hasReached = has(
+  const hasReached = hasNotification(
     subject.log,
     kind,
     (entry) => countsAsSent(entry) && entry.written_ms >= taken.taken_ms,

@@ -1,41 +1,46 @@
 /** Queries on the notification log entries of one destination and subject. */
 import { dayMs, hourMs, minuteMs } from '../../../common/durations.ts'
 import type { NotificationKind } from '../notifications/alert.ts'
-import type { Entry, Subject } from './inputs.ts'
+import type { AlertSubject, NotificationEntry } from './inputs.ts'
 
 const retryMsMin = 2 * minuteMs
 const retryMsMax = hourMs
 /** Notifications about an outage that has ended are abandoned after this long. */
 export const followUpMsMax = dayMs
 
-export const alertKindOf = ({ warning, drill }: Subject): NotificationKind =>
+export const alertKindOf = ({ warning, drill }: AlertSubject): NotificationKind =>
   drill ? 'drill' : warning === null ? 'down' : 'warning'
 
-export const isQueued = ({ state }: Entry): boolean => state === 'pending' || state === 'sending'
+export const isQueued = ({ state }: NotificationEntry): boolean => state === 'pending' || state === 'sending'
 
 /** The message was sent, is queued, or was retried until more attempts would only cause duplicates. */
-export const countsAsSent = (entry: Entry): boolean =>
+export const countsAsSent = (entry: NotificationEntry): boolean =>
   isQueued(entry) || entry.state === 'sent' || (entry.state === 'failed' && entry.in_doubt)
 
-export const mayHaveArrived = (entry: Entry): boolean => countsAsSent(entry) || entry.in_doubt
+export const mayHaveArrived = (entry: NotificationEntry): boolean => countsAsSent(entry) || entry.in_doubt
 
-export const has = (
-  entries: readonly Entry[],
+export const hasNotification = (
+  entries: readonly NotificationEntry[],
   kind: NotificationKind,
-  test: (entry: Entry) => boolean = countsAsSent,
+  test: (entry: NotificationEntry) => boolean = countsAsSent,
 ) => entries.some((entry) => entry.kind === kind && test(entry))
 
 /** The destination may believe that the incident is still open. */
-export const believesDown = (entries: readonly Entry[]): boolean =>
-  (has(entries, 'down', mayHaveArrived) || has(entries, 'reminder', mayHaveArrived)) &&
-  !has(entries, 'resolved') &&
-  !has(entries, 'past')
+export const believesDown = (entries: readonly NotificationEntry[]): boolean =>
+  (hasNotification(entries, 'down', mayHaveArrived) ||
+    hasNotification(entries, 'reminder', mayHaveArrived)) &&
+  !hasNotification(entries, 'resolved') &&
+  !hasNotification(entries, 'past')
 
 /**
  * The earliest time to queue a message of this kind again after one has failed, or 0 if none has. The pause
  * equals the age of the event, so it doubles each time.
  */
-export function retryMs(subject: Subject, entries: readonly Entry[], kind: NotificationKind): number {
+export function retryMs(
+  subject: AlertSubject,
+  entries: readonly NotificationEntry[],
+  kind: NotificationKind,
+): number {
   const failedMs = Math.max(
     ...entries.flatMap((entry) => (entry.kind === kind && entry.state === 'failed' ? entry.written_ms : [])),
   )

@@ -2,16 +2,16 @@
 
 import { maintenanceOver } from '../monitors/maintenance.ts'
 import { isSystem } from '../notifications/channels.ts'
-import type { Context } from './context.ts'
+import type { RunContext } from './context.ts'
 import { hasEndedInHold } from './holds.ts'
-import type { Entry, IncidentSubject, Method, Subject } from './inputs.ts'
-import { followUpMsMax, has } from './notified.ts'
+import type { AlertSubject, IncidentSubject, Method, NotificationEntry } from './inputs.ts'
+import { followUpMsMax, hasNotification } from './notified.ts'
 import { enterPhase } from './phase.ts'
 import { namesOf } from './recipients.ts'
-import type { Escalated } from './steps.ts'
+import type { DueRecipients } from './steps.ts'
 
 /** The outage was over before its escalation could start, although it outlasted the first step's delay. */
-export function isPast(subject: Subject): boolean {
+export function isPastOutage(subject: AlertSubject): boolean {
   const { incident, end, opened_ms, is_new, policy, progress, acknowledged } = subject
   if (progress.past !== undefined) return true
   if (incident?.status !== 'down' || end?.by !== 'resolved') return false
@@ -23,32 +23,32 @@ export function isPast(subject: Subject): boolean {
   return progress.next !== undefined && progress.next.due_ms < end.at_ms
 }
 
-export const wasInMaintenance = ({ windows, since_ms, end }: Subject) =>
+export const wasInMaintenance = ({ windows, since_ms, end }: AlertSubject) =>
   end === null ? null : maintenanceOver(windows, { start_ms: since_ms, end_ms: end.recovered_ms })
 
-/** A past outage goes to the first step that reaches anybody. */
-export function reportPast(context: Context, subject: IncidentSubject): Escalated {
+/** Sends the report of a past outage to the first step that reaches anybody. */
+export function notifyOfPastOutage(context: RunContext, subject: IncidentSubject): DueRecipients {
   const { out, recipients } = context
   const { progress, policy, log } = subject
   if (progress.past === undefined || progress.past === 'waiting') decideReport(context, subject)
   const methods = readersOf(context, subject)
   const untilMs = (progress.from_ms ?? subject.opened_ms) + followUpMsMax
   const isDue = methods !== null && policy !== null && out.nowMs < untilMs
-  if (isDue && !has(log, 'past'))
+  if (isDue && !hasNotification(log, 'past'))
     out.scheduleRun(subject, Math.min(untilMs, recipients.nextHandoverMs(policy)))
   const phase = progress.past === 'waiting' ? 'held' : 'ended'
   return { subject, phase, due: byAddress(isDue ? methods : []), contacts: [] }
 }
 
 /** Null if the report is not due. */
-function readersOf({ recipients }: Context, { policy, progress }: Subject): Method[] | null {
+function readersOf({ recipients }: RunContext, { policy, progress }: AlertSubject): Method[] | null {
   if (progress.past === 'due') return recipients.first(policy)
   if (progress.past !== 'due_to_webhooks') return null
   return recipients.first(policy).filter(({ channel }) => channel === 'webhook')
 }
 
 /** The report is dropped if maintenance covered the outage, and otherwise waits until nothing holds it. */
-function decideReport(context: Context, subject: IncidentSubject): void {
+function decideReport(context: RunContext, subject: IncidentSubject): void {
   const { out, input } = context
   const { progress } = subject
   progress.next = undefined
@@ -68,11 +68,11 @@ function decideReport(context: Context, subject: IncidentSubject): void {
     out.log(subject, to.length === 0 ? 'nobody_to_page' : 'paged', { kind: 'past', to })
 }
 
-const byAddress = (methods: readonly Method[]): Escalated['due'] =>
+const byAddress = (methods: readonly Method[]): DueRecipients['due'] =>
   new Map(methods.map((method) => [method.address, { ...method, step: 0, round: 0 }]))
 
 /** Finds who was due while the outage lasted, and by the notification log never heard of it. */
-export function reportUndelivered({ out, recipients }: Context, escalated: Escalated): Escalated {
+export function reportUndelivered({ out, recipients }: RunContext, escalated: DueRecipients): DueRecipients {
   const { subject, contacts } = escalated
   const { incident, end, acknowledged, policy, progress } = subject
   if (incident === null || end === null) return escalated
@@ -105,5 +105,5 @@ export function reportUndelivered({ out, recipients }: Context, escalated: Escal
   return { ...escalated, due: byAddress(missed) }
 }
 
-const hasArrived = ({ kind, state, in_doubt }: Entry): boolean =>
+const hasArrived = ({ kind, state, in_doubt }: NotificationEntry): boolean =>
   ['down', 'resolved', 'past'].includes(kind) && (state === 'sent' || state === 'sending' || in_doubt)

@@ -1,22 +1,22 @@
 /** The phase of an escalation. Each run derives it from the subject's state, so it cannot become stale. */
 import { isoTime } from '../../../common/durations.ts'
-import type { Context, Situation } from './context.ts'
-import { type Hold, maintenanceHold, massOutageHold } from './holds.ts'
-import type { Policy, RunInput, Subject } from './inputs.ts'
+import type { RunContext, RunFacts } from './context.ts'
+import { type AlertHold, maintenanceHold, massOutageHold } from './holds.ts'
+import type { AlertSubject, Policy, RunInput } from './inputs.ts'
 import { nextStep } from './next-step.ts'
 import type { RunOutput } from './run-output.ts'
 
-export type Phase =
+export type EscalationPhase =
   /** There is no policy, the tests do not show the problem, or the first step is not due yet. */
   | { name: 'waiting'; until_ms: number }
-  | { name: 'held'; hold: Hold }
+  | { name: 'held'; hold: AlertHold }
   | { name: 'escalating'; policy: Policy }
   | { name: 'acknowledged' }
   | { name: 'ended' }
 
 const never = Number.POSITIVE_INFINITY
 
-export function phaseOf(situation: Situation, subject: Subject): Phase {
+export function phaseOf(situation: RunFacts, subject: AlertSubject): EscalationPhase {
   const { input } = situation
   const { end, acknowledged, policy, progress } = subject
   // The report of a past outage is held like an alert.
@@ -24,7 +24,7 @@ export function phaseOf(situation: Situation, subject: Subject): Phase {
   if (acknowledged !== null) return { name: 'acknowledged' }
   const maintenance = maintenanceHold(subject, input.now_ms)
   if (maintenance !== null) return { name: 'held', hold: maintenance }
-  const unlessMassOutage = (phase: Phase): Phase => {
+  const unlessMassOutage = (phase: EscalationPhase): EscalationPhase => {
     const hold = massOutageHold(subject, input)
     return hold === null ? phase : { name: 'held', hold }
   }
@@ -37,13 +37,13 @@ export function phaseOf(situation: Situation, subject: Subject): Phase {
 }
 
 /** An unconfirmed incident stops waiting for an operator who cannot be reached. */
-const operatorLostMs = ({ incident }: Subject, { operator, now_ms }: RunInput): number =>
+const operatorLostMs = ({ incident }: AlertSubject, { operator, now_ms }: RunInput): number =>
   incident?.status === 'unconfirmed' && operator.reachable_until_ms > now_ms
     ? operator.reachable_until_ms
     : never
 
 /** Moves the subject into its current phase: updates its state, logs why it waits, and schedules a run. */
-export function enterPhase(context: Context, subject: Subject): Phase {
+export function enterPhase(context: RunContext, subject: AlertSubject): EscalationPhase {
   const { out } = context
   if (isAcknowledgedTooEarly(subject)) subject.acknowledged = null
   if (hasLeftMaintenance(subject, out.nowMs)) {
@@ -59,18 +59,18 @@ export function enterPhase(context: Context, subject: Subject): Phase {
 }
 
 /** An acknowledgement from before the outage was detected counts only if the escalation had started. */
-function isAcknowledgedTooEarly({ acknowledged, incident, progress }: Subject): boolean {
+function isAcknowledgedTooEarly({ acknowledged, incident, progress }: AlertSubject): boolean {
   const detectedMs = incident?.down_ms ?? incident?.corroborated_ms ?? 0
   return acknowledged !== null && progress.last === undefined && acknowledged.at_ms < detectedMs
 }
 
-const hasLeftMaintenance = (subject: Subject, nowMs: number): boolean =>
+const hasLeftMaintenance = (subject: AlertSubject, nowMs: number): boolean =>
   subject.progress.logged_hold?.kind === 'maintenance' &&
   subject.acknowledged === null &&
   (subject.end === null || subject.progress.past === 'waiting') &&
   maintenanceHold(subject, nowMs) === null
 
-function applyHold(out: RunOutput, subject: Subject, hold: Hold): void {
+function applyHold(out: RunOutput, subject: AlertSubject, hold: AlertHold): void {
   const { progress } = subject
   out.scheduleRun(subject, hold.until_ms)
   if (!isAlertWaiting(subject, out.nowMs) || isLogged(hold, subject)) return
@@ -84,16 +84,16 @@ function applyHold(out: RunOutput, subject: Subject, hold: Hold): void {
 }
 
 /** A hold is worth a log entry only if an alert would otherwise go out now. */
-const isAlertWaiting = ({ progress, is_edited }: Subject, nowMs: number): boolean =>
+const isAlertWaiting = ({ progress, is_edited }: AlertSubject, nowMs: number): boolean =>
   progress.last === undefined || (progress.next?.due_ms ?? never) <= nowMs || is_edited
 
-function isLogged(hold: Hold, { progress: { logged_hold: logged } }: Subject): boolean {
+function isLogged(hold: AlertHold, { progress: { logged_hold: logged } }: AlertSubject): boolean {
   if (hold.kind === 'maintenance' && logged?.kind === 'maintenance')
     return logged.window_id === hold.shown.window_id && logged.until === hold.shown.until
   return logged?.kind === hold.kind
 }
 
-function logMissingPolicy(out: RunOutput, subject: Subject): void {
+function logMissingPolicy(out: RunOutput, subject: AlertSubject): void {
   const lacks = subject.policy === null && !subject.has_team
   if (lacks && !subject.progress.lacks_policy) out.log(subject, 'no_policy')
   subject.progress.lacks_policy = lacks || undefined

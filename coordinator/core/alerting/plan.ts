@@ -8,36 +8,39 @@
  */
 import { minuteMs } from '../../../common/durations.ts'
 import { isSystem } from '../notifications/channels.ts'
-import type { Context } from './context.ts'
+import type { RunContext } from './context.ts'
 import { followDelay } from './delay.ts'
-import { type Addressee, owedNotifications, takeDue } from './due.ts'
-import { steadyAfterMs, steadyMs } from './flapping.ts'
+import { type Addressee, owedNotifications, takeDueNotifications } from './due.ts'
+import { recoveryAllowedMs, steadyAfterMs } from './flapping.ts'
 import { byAge, groupsOf } from './groups.ts'
-import type { Entry, IncidentSubject, RunInput, Subject } from './inputs.ts'
-import { alertKindOf, has, isQueued } from './notified.ts'
-import { isPast, reportPast, reportUndelivered } from './past.ts'
+import type { AlertSubject, IncidentSubject, NotificationEntry, RunInput } from './inputs.ts'
+import { alertKindOf, hasNotification, isQueued } from './notified.ts'
+import { isPastOutage, notifyOfPastOutage, reportUndelivered } from './past.ts'
 import { Recipients } from './recipients.ts'
 import { RunOutput } from './run-output.ts'
 import { continueSeries } from './series.ts'
-import { type Escalated, escalate } from './steps.ts'
+import { type DueRecipients, takeDueSteps } from './steps.ts'
 import { followUpUnconfirmed } from './unconfirmed.ts'
 import { deadlinesOf, lateMs, unreachedOf } from './unreached.ts'
-import { type Member, updatePerson } from './updates.ts'
+import { type GroupMember, updatePerson } from './updates.ts'
 import { eventAbout } from './wording.ts'
 
 /** Active subjects are rechecked this often, in case an input has changed without triggering a run. */
 export const recheckMs = 5 * minuteMs
 
-/** `subjects`: copies, with their new progress. */
-export type Plan = Pick<
+/** What a run has decided. `subjects` are copies, with their new progress. */
+export type AlertPlan = Pick<
   RunOutput,
   'messages' | 'cancelled' | 'carried' | 'events' | 'nextRuns' | 'stepsDue'
 > & {
-  subjects: Subject[]
+  subjects: AlertSubject[]
 }
 
-/** `latestMs`: when the next run is, if nothing is due before. */
-export function planAlerts(input: RunInput, latestMs = input.now_ms + recheckMs): Plan {
+/**
+ * Decides which messages are due for the subjects. `latestMs`: when the next run is, if nothing is due
+ * before.
+ */
+export function planAlerts(input: RunInput, latestMs = input.now_ms + recheckMs): AlertPlan {
   const { now_ms } = input
   const out = new RunOutput(now_ms, input.is_team, latestMs)
   const context = { input, out, recipients: new Recipients(input, latestMs) }
@@ -60,30 +63,30 @@ export function planAlerts(input: RunInput, latestMs = input.now_ms + recheckMs)
   // Check later whether the newly queued messages were delivered in time.
   for (const { subject } of lines) out.scheduleRun(subject, now_ms + lateMs)
   for (const subject of new Set(lines.flatMap((line) => (line.kind === 'reminder' ? [line.subject] : []))))
-    if (!has(subject.log, 'reminder', () => true)) out.log(subject, 'reminded')
+    if (!hasNotification(subject.log, 'reminder', () => true)) out.log(subject, 'reminded')
   return { ...out, subjects }
 }
 
-const isIncident = (subject: Subject): subject is IncidentSubject => subject.incident !== null
+const isIncident = (subject: AlertSubject): subject is IncidentSubject => subject.incident !== null
 
 /** `contactIds`: the contact of each enabled destination, by address. */
 function planGroup(
-  context: Context,
-  group: readonly Subject[],
+  context: RunContext,
+  group: readonly AlertSubject[],
   contactIds: ReadonlyMap<string, string>,
 ): void {
   const { out } = context
   const byMonitor = Map.groupBy(group.toSorted(byAge), ({ monitor_id }) => monitor_id)
   continueSeries(out, [...byMonitor.values()])
-  const leaders = new Map<string, Subject>()
+  const leaders = new Map<string, AlertSubject>()
   const members = group.map((subject) => {
     const ofMonitor = byMonitor.get(subject.monitor_id) ?? []
     followDelay(out, subject, ofMonitor)
     const escalated =
-      isIncident(subject) && isPast(subject)
-        ? reportPast(context, subject)
-        : reportUndelivered(context, escalate(context, subject, leaders))
-    return { ...escalated, steady_ms: steadyMs(subject, ofMonitor) }
+      isIncident(subject) && isPastOutage(subject)
+        ? notifyOfPastOutage(context, subject)
+        : reportUndelivered(context, takeDueSteps(context, subject, leaders))
+    return { ...escalated, steady_ms: recoveryAllowedMs(subject, ofMonitor) }
   })
   notifyGroup(context, members, contactIds)
   const open = new Map(group.flatMap((one) => (one.end === null ? [[one.id, one] as const] : [])))
@@ -96,8 +99,8 @@ function planGroup(
 }
 
 function notifyGroup(
-  context: Context,
-  members: readonly Omit<Member, 'entries'>[],
+  context: RunContext,
+  members: readonly Omit<GroupMember, 'entries'>[],
   contactIds: ReadonlyMap<string, string>,
 ): void {
   const addressees = new Map<string, Addressee>()
@@ -126,21 +129,21 @@ function notifyGroup(
 }
 
 /** A program keeps its own record of each incident, so it gets every event, and none is canceled. */
-function updateProgram({ input, out }: Context, to: Addressee, members: readonly Member[]): void {
+function updateProgram({ input, out }: RunContext, to: Addressee, members: readonly GroupMember[]): void {
   const owed = members.flatMap((member) => owedNotifications(input, member, to, member.entries))
-  for (const line of takeDue(out, owed))
+  for (const line of takeDueNotifications(out, owed))
     out.messages.push({ to, lines: [line], alert: eventAbout(input, line) })
 }
 
 /** Updates the rest of the subject's progress, and schedules another run unless the subject is finished. */
 function updateProgress(
-  { out, input }: Context,
-  member: Escalated,
-  open: ReadonlyMap<string, Subject>,
+  { out, input }: RunContext,
+  member: DueRecipients,
+  open: ReadonlyMap<string, AlertSubject>,
 ): void {
   const { subject } = member
   const { progress, log, end } = subject
-  const isAlert = ({ kind, recipient }: Entry) =>
+  const isAlert = ({ kind, recipient }: NotificationEntry) =>
     (kind === alertKindOf(subject) || kind === 'past') && recipient !== 'operator'
   const sentMs = log.flatMap((entry) =>
     isAlert(entry) && entry.state === 'sent' ? (entry.sent_ms ?? []) : [],

@@ -1,15 +1,15 @@
 /** Collects the results of one run of the alerting engine. */
 import type { Alert, NotificationKind } from '../notifications/alert.ts'
-import type { Destination, Subject } from './inputs.ts'
+import type { AlertSubject, Destination } from './inputs.ts'
 
 /** What a message says about one subject. It becomes an entry of the notification log. */
-export type Line = { subject: Subject; kind: NotificationKind; step?: number; round?: number }
+export type MessageLine = { subject: AlertSubject; kind: NotificationKind; step?: number; round?: number }
 
-export type Message = {
+export type PlannedMessage = {
   to: Destination
   alert: Alert
   /** The message is stored under the subject of the first line. */
-  lines: [Line, ...Line[]]
+  lines: [MessageLine, ...MessageLine[]]
   /** The incidents that the message lists as down. Acknowledging the message acknowledges all of them. */
   listed?: string[]
   is_update?: boolean
@@ -40,12 +40,12 @@ const teamEventTypes: Partial<Record<LogEventType, LogEventType>> = {
 
 export class RunOutput {
   readonly nowMs: number
-  readonly messages: Message[] = []
+  readonly messages: PlannedMessage[] = []
   /** Queued messages that must not be sent any more. */
   readonly cancelled = new Set<string>()
   /** Messages that were sent earlier, and now stand for this subject too. */
-  readonly carried: { subject: Subject; message_id: string }[] = []
-  readonly events: { subject: Subject; type: LogEventType; detail: Record<string, unknown> }[] = []
+  readonly carried: { subject: AlertSubject; message_id: string }[] = []
+  readonly events: { subject: AlertSubject; type: LogEventType; detail: Record<string, unknown> }[] = []
   /** The time of the next run, by subject id. A subject without an entry is finished. */
   readonly nextRuns = new Map<string, number>()
   /** By subject id and address, for the steps of this run. `is_held`: by the mass-outage hold. */
@@ -60,17 +60,17 @@ export class RunOutput {
   }
 
   /** Keeps the earliest future time. Infinity means never. */
-  scheduleRun({ id }: Subject, atMs: number): void {
+  scheduleRun({ id }: AlertSubject, atMs: number): void {
     if (atMs > this.nowMs && Number.isFinite(atMs))
       this.nextRuns.set(id, Math.min(atMs, this.nextRuns.get(id) ?? this.#latestMs))
   }
 
   /** Keeps the subject active although nothing is due at a known time. */
-  keep(subject: Subject): void {
+  keep(subject: AlertSubject): void {
     this.scheduleRun(subject, this.#latestMs)
   }
 
-  log(subject: Subject, given: LogEventType, detail: Record<string, unknown> = {}): void {
+  log(subject: AlertSubject, given: LogEventType, detail: Record<string, unknown> = {}): void {
     const type = this.#isTeam ? teamEventTypes[given] : given
     const { to: _, ...anonymous } = detail
     if (type !== undefined && subject.incident !== null)

@@ -4,12 +4,12 @@
  */
 import { isSystem } from '../notifications/channels.ts'
 import { isUnstable, steadyAfterMs } from './flapping.ts'
-import type { Entry, Series, Subject } from './inputs.ts'
-import { believesDown, has, mayHaveArrived } from './notified.ts'
+import type { AlertSubject, FlappingSeries, NotificationEntry } from './inputs.ts'
+import { believesDown, hasNotification, mayHaveArrived } from './notified.ts'
 import type { RunOutput } from './run-output.ts'
 
 /** `byMonitor`: the subjects of one group, oldest first for each monitor. */
-export function continueSeries(out: RunOutput, byMonitor: readonly (readonly Subject[])[]): void {
+export function continueSeries(out: RunOutput, byMonitor: readonly (readonly AlertSubject[])[]): void {
   const recoveries = lastRecoveries(byMonitor.flat())
   for (const subjects of byMonitor) {
     const outages = subjects.filter(isOutage)
@@ -24,20 +24,20 @@ export function continueSeries(out: RunOutput, byMonitor: readonly (readonly Sub
 }
 
 /** Leaves out past outages, and incidents that only say that the status was unknown. */
-const isOutage = ({ incident, progress, opened_ms, end }: Subject): boolean =>
+const isOutage = ({ incident, progress, opened_ms, end }: AlertSubject): boolean =>
   incident !== null &&
   end?.at_ms !== opened_ms &&
   (incident.status === 'down' || incident.flapping || progress.last !== undefined)
 
-const detectedMs = ({ incident, opened_ms }: Subject): number =>
+const detectedMs = ({ incident, opened_ms }: AlertSubject): number =>
   incident?.down_ms ?? incident?.corroborated_ms ?? opened_ms
 
-const follows = (subject: Subject, { end }: Subject): boolean =>
+const follows = (subject: AlertSubject, { end }: AlertSubject): boolean =>
   subject.incident?.flapping === true &&
   end?.by === 'resolved' &&
   detectedMs(subject) < end.at_ms + steadyAfterMs
 
-function handedOn(previous: Subject): Series {
+function handedOn(previous: AlertSubject): FlappingSeries {
   const { last, asked = {}, series, from_ms = 0 } = previous.progress
   if (previous.acknowledged !== null) return { alerted: Object.keys(asked) }
   if (last !== undefined) return { ...series, last, asked }
@@ -45,7 +45,7 @@ function handedOn(previous: Subject): Series {
 }
 
 /** By address, when it was last sent that an outage of the group is over. */
-function lastRecoveries(group: readonly Subject[]): Map<string, number> {
+function lastRecoveries(group: readonly AlertSubject[]): Map<string, number> {
   const times = new Map<string, number>()
   for (const entry of group.flatMap(({ log }) => log))
     if ((entry.kind === 'resolved' || entry.kind === 'past') && mayHaveArrived(entry))
@@ -59,19 +59,23 @@ function lastRecoveries(group: readonly Subject[]): Map<string, number> {
  */
 function carryAlerts(
   out: RunOutput,
-  previous: Subject,
-  subject: Subject,
+  previous: AlertSubject,
+  subject: AlertSubject,
   recoveries: ReadonlyMap<string, number>,
 ): void {
   const own = Map.groupBy(subject.log, ({ address }) => address)
-  const alerts: Entry[] = []
+  const alerts: NotificationEntry[] = []
   for (const [address, entries] of Map.groupBy(previous.log, ({ address }) => address)) {
     const [alert] = entries
       .filter(({ kind, state, channel }) => kind === 'down' && state === 'sent' && !isSystem(channel))
       .toSorted((a, b) => b.written_ms - a.written_ms)
     const hasReadRecovery =
       !believesDown(entries) || (recoveries.get(address) ?? 0) >= (previous.end?.at_ms ?? 0)
-    if (alert !== undefined && !hasReadRecovery && !has(own.get(address) ?? [], 'down', () => true))
+    if (
+      alert !== undefined &&
+      !hasReadRecovery &&
+      !hasNotification(own.get(address) ?? [], 'down', () => true)
+    )
       alerts.push(alert)
   }
   if (alerts.length === 0) return

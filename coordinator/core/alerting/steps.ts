@@ -1,19 +1,22 @@
 /** Takes a subject's due escalation steps, and finds everybody who should have been alerted by now. */
 import { hourMs } from '../../../common/durations.ts'
-import type { Context, Situation } from './context.ts'
+import type { RunContext, RunFacts } from './context.ts'
 import { type StepCursor, takenSteps } from './escalation.ts'
 import { flapUntilMs } from './flapping.ts'
-import type { Contact, Method, Policy, Subject } from './inputs.ts'
+import type { AlertSubject, Contact, Method, Policy } from './inputs.ts'
 import { nextStep } from './next-step.ts'
-import { enterPhase, type Phase } from './phase.ts'
+import { type EscalationPhase, enterPhase } from './phase.ts'
 import { namesOf } from './recipients.ts'
 
 export type DueMethod = Method & { step: number; round: number }
 
-/** `due` is keyed by address. Once the subject is over, it has only those who are owed a report (past.ts). */
-export type Escalated = {
-  subject: Subject
-  phase: Phase['name']
+/**
+ * Who should have been alerted by now. `due` is keyed by address. Once the subject is over, it has only the
+ * people who are owed a report (past.ts).
+ */
+export type DueRecipients = {
+  subject: AlertSubject
+  phase: EscalationPhase['name']
   due: Map<string, DueMethod>
   contacts: Contact[]
 }
@@ -21,8 +24,15 @@ export type Escalated = {
 /** Other subjects can join an escalation for this long after its last step. */
 const joinableMs = hourMs
 
-/** `leaders`: by policy id, the subject whose escalation is running in this group. */
-export function escalate(context: Context, subject: Subject, leaders: Map<string, Subject>): Escalated {
+/**
+ * Takes the subject's escalation steps that are due. `leaders`: by policy id, the subject whose escalation is
+ * running in this group.
+ */
+export function takeDueSteps(
+  context: RunContext,
+  subject: AlertSubject,
+  leaders: Map<string, AlertSubject>,
+): DueRecipients {
   const { out, recipients } = context
   const { policy, progress } = subject
   const phase = enterPhase(context, subject)
@@ -39,7 +49,12 @@ export function escalate(context: Context, subject: Subject, leaders: Map<string
 }
 
 /** Takes every step that is due, and schedules a run for the next one. */
-function advance(context: Context, subject: Subject, policy: Policy, leaders: Map<string, Subject>): void {
+function advance(
+  context: RunContext,
+  subject: AlertSubject,
+  policy: Policy,
+  leaders: Map<string, AlertSubject>,
+): void {
   const { out } = context
   const { progress } = subject
   const isFirstRun = progress.last === undefined
@@ -67,8 +82,8 @@ function advance(context: Context, subject: Subject, policy: Policy, leaders: Ma
 
 /** Of several steps with one destination, the first counts. */
 function noteDue(
-  { out }: Context,
-  { id }: Subject,
+  { out }: RunContext,
+  { id }: AlertSubject,
   methods: readonly Method[],
   due: { due_ms: number; is_held: boolean },
 ): void {
@@ -76,11 +91,16 @@ function noteDue(
   out.stepsDue.set(id, new Map([...added, ...(out.stepsDue.get(id) ?? [])]))
 }
 
-const isJoinable = ({ incident, progress: { next, last } }: Subject, nowMs: number): boolean =>
+const isJoinable = ({ incident, progress: { next, last } }: AlertSubject, nowMs: number): boolean =>
   incident?.status === 'down' && (next !== undefined || (last?.taken_ms ?? 0) > nowMs - joinableMs)
 
 /** One outage has one escalation, so a subject adopts the steps that its series or group has taken. */
-function start(context: Context, subject: Subject, policy: Policy, leader: Subject | undefined): void {
+function start(
+  context: RunContext,
+  subject: AlertSubject,
+  policy: Policy,
+  leader: AlertSubject | undefined,
+): void {
   const { out } = context
   const { series } = subject.progress
   if (series?.last !== undefined) {
@@ -103,8 +123,8 @@ function start(context: Context, subject: Subject, policy: Policy, leader: Subje
 }
 
 function takeStep(
-  { out, recipients }: Context,
-  subject: Subject,
+  { out, recipients }: RunContext,
+  subject: AlertSubject,
   policy: Policy,
   { step, round }: Pick<StepCursor, 'step' | 'round'>,
 ): void {
@@ -121,7 +141,7 @@ function takeStep(
 }
 
 /** Adds recipients who became due between steps: by an edit, a handover, or joining another escalation. */
-function catchUp(context: Context, subject: Subject, policy: Policy, isEdited: boolean): void {
+function catchUp(context: RunContext, subject: AlertSubject, policy: Policy, isEdited: boolean): void {
   const { progress } = subject
   const added = [...dueMethods(context, subject, policy).values()].filter(
     ({ address }) => !Object.hasOwn(progress.asked ?? {}, address),
@@ -136,8 +156,8 @@ function catchUp(context: Context, subject: Subject, policy: Policy, isEdited: b
 
 /** The methods of all steps taken so far, by address, each with the latest step that includes it. */
 function dueMethods(
-  { recipients }: Situation,
-  { progress }: Subject,
+  { recipients }: RunFacts,
+  { progress }: AlertSubject,
   policy: Policy,
 ): Map<string, DueMethod> {
   const passed = progress.last === undefined ? [] : takenSteps(policy, progress.last)

@@ -7,7 +7,7 @@ import type { Cause } from '../incidents/cause.ts'
 import type { Delay } from '../incidents/delay.ts'
 import { maintenanceGraceMs } from '../monitors/maintenance.ts'
 import type { Ending } from '../notifications/alert.ts'
-import type { Acknowledgement, Incident, IncidentSubject, Subject } from './inputs.ts'
+import type { Acknowledgement, AlertedIncident, AlertSubject, IncidentSubject } from './inputs.ts'
 
 export type StoredAcknowledgement = {
   acknowledged_ms: number | null
@@ -16,7 +16,7 @@ export type StoredAcknowledgement = {
 }
 
 export type StoredIncident = OutageTimes & {
-  status: Incident['status']
+  status: AlertedIncident['status']
   code: string
   cause: Cause
   votes: VoteView[]
@@ -87,7 +87,7 @@ function endOf({
   closed,
   ending,
   ending_detail,
-}: StoredIncident): Subject['end'] {
+}: StoredIncident): AlertSubject['end'] {
   if (resolved_ms === null) return null
   const { votes = [], delay = null } = ending_detail ?? {}
   const passedMs = closed ? null : first_pass_ms

@@ -4,29 +4,36 @@
  */
 import { supportsAlert } from '../notifications/carries.ts'
 import { isSystem } from '../notifications/channels.ts'
-import type { Context } from './context.ts'
+import type { RunContext } from './context.ts'
 import { maintenanceHold, unconfirmedNotification } from './holds.ts'
-import type { Entry, IncidentSubject } from './inputs.ts'
-import { has, mayHaveArrived } from './notified.ts'
+import type { IncidentSubject, NotificationEntry } from './inputs.ts'
+import { hasNotification, mayHaveArrived } from './notified.ts'
 import { namesOf } from './recipients.ts'
 import type { RunOutput } from './run-output.ts'
-import { factsOf, unconfirmedEnd } from './wording.ts'
+import { notificationFactsOf, unconfirmedEnd } from './wording.ts'
 
-const isToOperator = ({ recipient }: Entry): boolean => recipient === 'operator'
+const isToOperator = ({ recipient }: NotificationEntry): boolean => recipient === 'operator'
 
 /** The destinations notified that the status is unknown but not that this has ended, with their entries. */
-function awaitingEnd(out: RunOutput, { log }: IncidentSubject, ofOperator: boolean): [Entry, Entry[]][] {
+function awaitingEnd(
+  out: RunOutput,
+  { log }: IncidentSubject,
+  ofOperator: boolean,
+): [NotificationEntry, NotificationEntry[]][] {
   const entries = log.filter(
     (entry) => isToOperator(entry) === ofOperator && !out.cancelled.has(entry.message_id),
   )
   return [...Map.groupBy(entries, ({ address }) => address).values()].flatMap((theirs) => {
     const notified = theirs.find((entry) => entry.kind === 'unconfirmed' && mayHaveArrived(entry))
-    const hasEnd = has(theirs, 'unconfirmed_resolved', () => true) || has(theirs, 'resolved')
-    return notified === undefined || hasEnd ? [] : [[notified, theirs] satisfies [Entry, Entry[]]]
+    const hasEnd =
+      hasNotification(theirs, 'unconfirmed_resolved', () => true) || hasNotification(theirs, 'resolved')
+    return notified === undefined || hasEnd
+      ? []
+      : [[notified, theirs] satisfies [NotificationEntry, NotificationEntry[]]]
   })
 }
 
-export function followUpUnconfirmed(context: Context, subjects: readonly IncidentSubject[]): void {
+export function followUpUnconfirmed(context: RunContext, subjects: readonly IncidentSubject[]): void {
   const { out } = context
   const unknown = subjects.filter(
     (one) =>
@@ -41,9 +48,13 @@ export function followUpUnconfirmed(context: Context, subjects: readonly Inciden
       if ((end !== null || isAnswered) && !entry.in_doubt) out.cancelled.add(entry.message_id)
     }
     // A destination that was alerted to the outage gets the recovery notification instead.
-    const sendEnd = (to: Entry) => {
+    const sendEnd = (to: NotificationEntry) => {
       const alert = unconfirmedEnd(subject)
-      const isAlerted = has(log, 'down', (entry) => entry.address === to.address && mayHaveArrived(entry))
+      const isAlerted = hasNotification(
+        log,
+        'down',
+        (entry) => entry.address === to.address && mayHaveArrived(entry),
+      )
       if (!isAlerted && supportsAlert(to.channel, alert))
         out.messages.push({ to, alert, lines: [{ subject, kind: 'unconfirmed_resolved' }] })
     }
@@ -51,12 +62,12 @@ export function followUpUnconfirmed(context: Context, subjects: readonly Inciden
       const { put_off } = incident
       if (
         put_off !== null &&
-        !has(theirs, 'acknowledged', () => true) &&
+        !hasNotification(theirs, 'acknowledged', () => true) &&
         supportsAlert(to.channel, { type: 'acknowledged' })
       ) {
         const alert = {
           type: 'acknowledged',
-          ...factsOf(subject),
+          ...notificationFactsOf(subject),
           by: put_off.by,
           acknowledged_ms: put_off.at_ms,
         } as const
@@ -76,7 +87,7 @@ export function followUpUnconfirmed(context: Context, subjects: readonly Inciden
 }
 
 function notifyNotWatched(
-  { input, out, recipients }: Context,
+  { input, out, recipients }: RunContext,
   subject: IncidentSubject,
   others: number,
   notified: Set<string>,
@@ -90,9 +101,9 @@ function notifyNotWatched(
     return
   out.scheduleRun(subject, notification.at_ms)
   if (notification.at_ms > out.nowMs) return
-  const alert = { type: 'not_watched', ...factsOf(subject, []), others } as const
+  const alert = { type: 'not_watched', ...notificationFactsOf(subject, []), others } as const
   const hasFailed = (address: string) =>
-    has(subject.log, 'unconfirmed', (entry) => entry.address === address && !isToOperator(entry))
+    hasNotification(subject.log, 'unconfirmed', (entry) => entry.address === address && !isToOperator(entry))
   const methods = recipients.first(subject.policy).filter(({ channel, address }) => {
     const isNew = supportsAlert(channel, alert) && !notified.has(address)
     if (isNew) notified.add(address)

@@ -4,8 +4,8 @@ import type { UnreachedAlert } from '../notifications/alert.ts'
 import { type Brief, briefly } from '../notifications/brief.ts'
 import { channelNames } from '../notifications/channels.ts'
 import { isOutlasted } from './flapping.ts'
-import type { Contact, Entry, Method, Subject, Unreached } from './inputs.ts'
-import type { Escalated } from './steps.ts'
+import type { AlertSubject, Contact, Method, NotificationEntry, Unreached } from './inputs.ts'
+import type { DueRecipients } from './steps.ts'
 import { updateEveryMs } from './updates.ts'
 
 /** Long enough for a gateway to restart, and for all other gateways to be tried. */
@@ -14,7 +14,7 @@ const reasonLengthMax = 300
 const namedMax = 5
 
 /** When a queued alert would become late, for each destination that has not been reached. */
-export function deadlinesOf(escalated: Escalated, nowMs: number): number[] {
+export function deadlinesOf(escalated: DueRecipients, nowMs: number): number[] {
   if (!needsDelivery(escalated)) return []
   const subject = withCurrentLog(escalated.subject, nowMs)
   return escalated.contacts
@@ -23,28 +23,30 @@ export function deadlinesOf(escalated: Escalated, nowMs: number): number[] {
     .map(({ address }) => lateFromMs(subject, address))
 }
 
-const needsDelivery = ({ phase, subject }: Escalated): boolean =>
+const needsDelivery = ({ phase, subject }: DueRecipients): boolean =>
   phase === 'escalating' && subject.incident !== null
 
-const withCurrentLog = (subject: Subject, nowMs: number): Subject => ({
+const withCurrentLog = (subject: AlertSubject, nowMs: number): AlertSubject => ({
   ...subject,
   log: subject.log.filter((entry) => !isOutlasted(subject, entry, nowMs)),
 })
 
-const isSent = ({ kind, state }: Entry): boolean => kind === 'down' && state === 'sent'
+const isSent = ({ kind, state }: NotificationEntry): boolean => kind === 'down' && state === 'sent'
 
-const alertsTo = ({ log }: Subject, address: string): Entry[] =>
+const alertsTo = ({ log }: AlertSubject, address: string): NotificationEntry[] =>
   log.filter((entry) => entry.kind === 'down' && entry.address === address)
 
-function lateFromMs(subject: Subject, address: string): number {
+function lateFromMs(subject: AlertSubject, address: string): number {
   // Once reported as unreached, the subject stays so until a delivery succeeds.
   if (subject.progress.unreached !== undefined) return 0
   const alerts = alertsTo(subject, address)
   return Math.min(...alerts.map(({ state, written_ms }) => (state === 'failed' ? 0 : written_ms + lateMs)))
 }
 
-/** A contact counts as reached if any of its methods was. */
-export function unreachedOf(escalated: Escalated, nowMs: number): Unreached | undefined {
+/**
+ * Whether the subject's alerts have missed somebody. A contact counts as reached if any of its methods was.
+ */
+export function unreachedOf(escalated: DueRecipients, nowMs: number): Unreached | undefined {
   if (!needsDelivery(escalated)) return undefined
   const { contacts } = escalated
   const subject = withCurrentLog(escalated.subject, nowMs)
@@ -69,7 +71,7 @@ export function unreachedOf(escalated: Escalated, nowMs: number): Unreached | un
   return { since_ms, is_nobody, reason, brief: briefOf(subject, missed, is_nobody) }
 }
 
-function briefOf(subject: Subject, [first, ...others]: readonly Contact[], isNobody: boolean): Brief {
+function briefOf(subject: AlertSubject, [first, ...others]: readonly Contact[], isNobody: boolean): Brief {
   if (first === undefined) return briefly('nobody is on call')
   const who = first.name + (others.length === 0 ? '' : ` and ${others.length} more`)
   const usable = first.methods.filter(({ is_disabled }) => !is_disabled)

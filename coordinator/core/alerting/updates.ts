@@ -4,13 +4,13 @@
  */
 import { minuteMs } from '../../../common/durations.ts'
 import type { NotificationKind } from '../notifications/alert.ts'
-import type { Context } from './context.ts'
+import type { RunContext } from './context.ts'
 import { awaitsEndOfDelay, currentDelay } from './delay.ts'
-import { type Addressee, owedNotifications, takeDue } from './due.ts'
-import type { Entry, Subject } from './inputs.ts'
-import { alertKindOf, believesDown, has, mayHaveArrived } from './notified.ts'
-import type { Line, Message, RunOutput } from './run-output.ts'
-import type { Escalated } from './steps.ts'
+import { type Addressee, owedNotifications, takeDueNotifications } from './due.ts'
+import type { AlertSubject, NotificationEntry } from './inputs.ts'
+import { alertKindOf, believesDown, hasNotification, mayHaveArrived } from './notified.ts'
+import type { MessageLine, PlannedMessage, RunOutput } from './run-output.ts'
+import type { DueRecipients } from './steps.ts'
 import { alertAbout } from './wording.ts'
 
 const firstUpdateMs = 2 * minuteMs
@@ -19,10 +19,10 @@ export const gatherMs = 4000
 /** Equal to the default test interval during an incident, so most recoveries fit into one update. */
 export const updateEveryMs = 5 * minuteMs
 
-/** `entries`: the subject's log entries for this person. `steady_ms`: see flapping.ts. */
-export type Member = Escalated & { entries: Entry[]; steady_ms: number }
+/** A subject of the group. `entries`: its log entries for this person. `steady_ms`: see flapping.ts. */
+export type GroupMember = DueRecipients & { entries: NotificationEntry[]; steady_ms: number }
 
-export function updatePerson(context: Context, to: Addressee, members: readonly Member[]): void {
+export function updatePerson(context: RunContext, to: Addressee, members: readonly GroupMember[]): void {
   const { out } = context
   const entries = members.flatMap((member) => member.entries)
   // The end of a warning is not the engine's message, and nothing would write it again.
@@ -35,7 +35,7 @@ export function updatePerson(context: Context, to: Addressee, members: readonly 
       message !== null && !['diagnosis', 'acknowledged', 'reminder', 'past'].includes(message.lines[0].kind)
     if (!isSuperseded && !isOutdated(to, members)) return
     for (const { message_id } of queued) out.cancelled.add(message_id)
-    const cancel = (entry: Entry): Entry =>
+    const cancel = (entry: NotificationEntry): NotificationEntry =>
       entry.state === 'pending' ? { ...entry, state: 'cancelled' } : entry
     const without = members.map((member) => ({ ...member, entries: member.entries.map(cancel) }))
     message = nextMessage(context, to, without, isSuperseded)
@@ -43,13 +43,13 @@ export function updatePerson(context: Context, to: Addressee, members: readonly 
   if (message !== null) out.messages.push(message)
 }
 
-const isDown = ({ subject: { incident, end, is_failing, progress }, entries }: Member): boolean =>
+const isDown = ({ subject: { incident, end, is_failing, progress }, entries }: GroupMember): boolean =>
   incident !== null &&
   end === null &&
   ((is_failing && (incident.status === 'down' || progress.last !== undefined)) || believesDown(entries))
 
 /** Whether the queued message has become untrue or unwanted. */
-function isOutdated(to: Addressee, members: readonly Member[]): boolean {
+function isOutdated(to: Addressee, members: readonly GroupMember[]): boolean {
   const withPending = (...kinds: NotificationKind[]) =>
     members.filter(({ entries }) =>
       entries.some(({ kind, state }) => state === 'pending' && kinds.includes(kind)),
@@ -60,31 +60,31 @@ function isOutdated(to: Addressee, members: readonly Member[]): boolean {
     return members.some((one) => isDown(one) && !believesDown(one.entries))
   const alerts = withPending('down', 'warning')
   // A handover or a changed number cancels a message only if its delivery is failing.
-  const isStuck = ({ state, error }: Entry) => state === 'pending' && error !== null
-  const isWanted = ({ subject, due, entries }: Member) =>
+  const isStuck = ({ state, error }: NotificationEntry) => state === 'pending' && error !== null
+  const isWanted = ({ subject, due, entries }: GroupMember) =>
     subject.acknowledged === null && (due.has(to.address) || !entries.some(isStuck))
   return alerts.length > 0 && !alerts.some(isWanted)
 }
 
 function nextMessage(
-  context: Context,
+  context: RunContext,
   to: Addressee,
-  members: readonly Member[],
+  members: readonly GroupMember[],
   replacesQueued: boolean,
-): Message | null {
+): PlannedMessage | null {
   const { out, input } = context
   const current = withoutSuperseded(members)
   const unsteady = unsteadyMembers(to, current, out.nowMs)
   for (const [{ subject }, untilMs] of unsteady) delayRecovery(out, subject, untilMs)
   // The outages of a group have one cause, which a reporter shows for one monitor after the other.
   const hasDiagnosis = members.some(
-    ({ subject, entries }) => subject.end === null && has(entries, 'diagnosis'),
+    ({ subject, entries }) => subject.end === null && hasNotification(entries, 'diagnosis'),
   )
   const owed = current
     .filter((member) => !unsteady.has(member))
     .flatMap((member) => owedNotifications(input, member, to, member.entries))
     .filter(({ line }) => line.kind !== 'diagnosis' || !hasDiagnosis)
-  const dueByKind = Map.groupBy(takeDue(out, owed), ({ subject, kind }) =>
+  const dueByKind = Map.groupBy(takeDueNotifications(out, owed), ({ subject, kind }) =>
     kind === alertKindOf(subject) ? 'down' : kind,
   )
   if (dueByKind.size === 0) return null
@@ -121,16 +121,16 @@ function nextMessage(
     const isNamed = new Set(named)
     const systemId = first.subject.mail_system_id
     // An alert omits outages that other people are responsible for. A recovery must list all that remain.
-    const concerns = ({ subject, entries }: Member) =>
+    const concerns = ({ subject, entries }: GroupMember) =>
       kind !== 'down' || believesDown(entries) || (systemId !== null && subject.mail_system_id === systemId)
     const listed = down.filter((one) => isNamed.has(one.subject) || concerns(one))
     const others = listed.filter(({ subject }) => !isNamed.has(subject))
     const ended = kind === 'down' ? recoveries : []
     // Log every outage that the message lists, so that its recovery is reported too.
-    const mentioned = others.flatMap(({ subject, entries }): Line[] =>
+    const mentioned = others.flatMap(({ subject, entries }): MessageLine[] =>
       believesDown(entries) ? [] : [{ subject, kind: 'down' }],
     )
-    const subjectsOf = (list: readonly { subject: Subject }[]) => list.map(({ subject }) => subject)
+    const subjectsOf = (list: readonly { subject: AlertSubject }[]) => list.map(({ subject }) => subject)
     return {
       to,
       is_update,
@@ -143,7 +143,7 @@ function nextMessage(
 }
 
 /** A backlog clears for one domain after another, so the UP that follows a SLOW waits for the others. */
-function delaysSettledMs(members: readonly Member[]): number {
+function delaysSettledMs(members: readonly GroupMember[]): number {
   const recovered = members.filter(({ subject }) => subject.end !== null)
   const isDelayed = recovered.some(({ subject }) => currentDelay(subject)?.state === 'ongoing')
   if (!isDelayed || recovered.some(({ entries }) => believesDown(entries))) return 0
@@ -154,7 +154,7 @@ function delaysSettledMs(members: readonly Member[]): number {
 }
 
 /** Unreported failures from the time of a reported outage are named in its recovery, to save a message. */
-function missedDuring(recoveries: readonly Line[], past: readonly Line[]): Line[] {
+function missedDuring(recoveries: readonly MessageLine[], past: readonly MessageLine[]): MessageLine[] {
   const fromMs = recoveries.reduce(
     (ms, { subject }) => Math.min(ms, subject.opened_ms),
     Number.POSITIVE_INFINITY,
@@ -170,7 +170,11 @@ function missedDuring(recoveries: readonly Line[], past: readonly Line[]): Line[
  * The flapping monitors whose UP or WAS DOWN must wait, and until when. Those that become steady within one
  * update's time share a message.
  */
-function unsteadyMembers(to: Addressee, members: readonly Member[], nowMs: number): Map<Member, number> {
+function unsteadyMembers(
+  to: Addressee,
+  members: readonly GroupMember[],
+  nowMs: number,
+): Map<GroupMember, number> {
   const recovered = members.filter(
     ({ subject, entries, due, steady_ms }) =>
       steady_ms > 0 && subject.end !== null && (believesDown(entries) || due.has(to.address)),
@@ -181,7 +185,7 @@ function unsteadyMembers(to: Addressee, members: readonly Member[], nowMs: numbe
   return new Map(waits.filter(([, untilMs]) => untilMs > nowMs))
 }
 
-function delayRecovery(out: RunOutput, subject: Subject, untilMs: number): void {
+function delayRecovery(out: RunOutput, subject: AlertSubject, untilMs: number): void {
   out.keep(subject)
   out.scheduleRun(subject, untilMs)
   if (!subject.progress.recovery_waits) out.log(subject, 'all_clear_waits')
@@ -189,10 +193,10 @@ function delayRecovery(out: RunOutput, subject: Subject, untilMs: number): void 
 }
 
 /** If the person was alerted to a later outage of the same monitor, only that one's recovery is reported. */
-function withoutSuperseded(members: readonly Member[]): Member[] {
+function withoutSuperseded(members: readonly GroupMember[]): GroupMember[] {
   const newestMs = new Map<string, number>()
   for (const { subject, entries } of members)
-    if (has(entries, 'down', ({ state, in_doubt }) => state === 'sent' || in_doubt))
+    if (hasNotification(entries, 'down', ({ state, in_doubt }) => state === 'sent' || in_doubt))
       newestMs.set(subject.monitor_id, Math.max(subject.opened_ms, newestMs.get(subject.monitor_id) ?? 0))
   return members.filter(
     ({ subject, entries }) =>
@@ -202,7 +206,7 @@ function withoutSuperseded(members: readonly Member[]): Member[] {
 }
 
 /** If early tests are under way, the first update follows their results, so that it is the only one. */
-function nextUpdateMs(members: readonly Member[], earlyTestsMs: number): number {
+function nextUpdateMs(members: readonly GroupMember[], earlyTestsMs: number): number {
   let dueMs = 0
   for (const entry of members.flatMap(({ entries }) => entries)) {
     if (entry.kind === 'acknowledged' || entry.kind === 'diagnosis' || !mayHaveArrived(entry)) continue

@@ -24,12 +24,12 @@ import { firstNamesOf } from '../notifications/sms/summary-text.ts'
 import { listOf } from '../notifications/summary.ts'
 import { currentDelay } from './delay.ts'
 import { isUnstable, steadyAfterMs } from './flapping.ts'
-import type { Incident, IncidentSubject, RunInput, Subject } from './inputs.ts'
-import type { Line } from './run-output.ts'
+import type { AlertedIncident, AlertSubject, IncidentSubject, RunInput } from './inputs.ts'
+import type { MessageLine } from './run-output.ts'
 
 const regionsOf = (votes: readonly VoteView[]): string[] => [...new Set(votes.map(({ region }) => region))]
 
-function agreementOf(incident: Incident, votes = incident.votes): Agreement {
+function agreementOf(incident: AlertedIncident, votes = incident.votes): Agreement {
   const location_count = regionsOf([...incident.votes, ...votes]).length
   return {
     failing_regions: regionsOf(votes.filter(({ vote }) => vote === 'fail')),
@@ -39,7 +39,7 @@ function agreementOf(incident: Incident, votes = incident.votes): Agreement {
   }
 }
 
-export function factsOf(
+export function notificationFactsOf(
   { incident, monitor_name, domain, since_ms }: IncidentSubject,
   votes = incident.votes,
 ): NotificationFacts {
@@ -64,7 +64,7 @@ function endOf(subject: IncidentSubject, type: 'resolved' | 'confirmed_ok'): Inc
   const { by = 'resolved', recovered_ms = 0, votes = [] } = subject.end ?? {}
   const delay = currentDelay(subject)
   const resolved_ms = subject.progress.delay_over_ms ?? recovered_ms
-  const facts = { ...factsOf(subject, votes), resolved_ms, ...(delay && { delay }) }
+  const facts = { ...notificationFactsOf(subject, votes), resolved_ms, ...(delay && { delay }) }
   return by === 'resolved' ? { type, ...facts } : { type: 'closed', ...facts, by }
 }
 
@@ -75,9 +75,9 @@ export function unconfirmedEnd(subject: IncidentSubject): IncidentAlert {
   return { ...endOf(subject, 'confirmed_ok'), ...(isPartial && { is_partial: true, failing_regions }) }
 }
 
-function incidentAlert(subject: IncidentSubject, kind: Line['kind'], nowMs: number): IncidentAlert {
+function incidentAlert(subject: IncidentSubject, kind: MessageLine['kind'], nowMs: number): IncidentAlert {
   const { incident, acknowledged, end } = subject
-  const facts = factsOf(subject)
+  const facts = notificationFactsOf(subject)
   if (kind === 'resolved') return endOf(subject, 'resolved')
   if (kind === 'diagnosis') return { type: kind, ...facts }
   if (kind === 'past') return { type: 'past', ...facts, ended_ms: end?.recovered_ms ?? nowMs }
@@ -99,7 +99,7 @@ function incidentAlert(subject: IncidentSubject, kind: Line['kind'], nowMs: numb
 }
 
 /** Flapping delays nothing for a program, so its events are ordinary ones. */
-export function eventAbout(input: RunInput, line: Line): Alert {
+export function eventAbout(input: RunInput, line: MessageLine): Alert {
   // A program could open a ticket or wake somebody for any other event.
   if (line.subject.drill) return { type: 'test' }
   const alert = alertAbout(input, line)
@@ -107,10 +107,10 @@ export function eventAbout(input: RunInput, line: Line): Alert {
 }
 
 /** `named`: subjects with the first line's notification kind. `stillDown`, `ended`: the others. */
-type Contents = { named: Subject[]; stillDown?: Subject[]; ended?: Subject[] }
+type Contents = { named: AlertSubject[]; stillDown?: AlertSubject[]; ended?: AlertSubject[] }
 
 /** A later step says how long the first alert has gone unanswered. */
-function waitOf({ subject, kind, step = 0, round = 0 }: Line, nowMs: number): Unacknowledged {
+function waitOf({ subject, kind, step = 0, round = 0 }: MessageLine, nowMs: number): Unacknowledged {
   if (step + round === 0) return {}
   const { progress, log } = subject
   const alerts = log.filter((entry) => entry.kind === kind && entry.recipient !== 'operator')
@@ -124,7 +124,7 @@ function waitOf({ subject, kind, step = 0, round = 0 }: Line, nowMs: number): Un
 }
 
 /** Only what holds for all of them. */
-function sharedAgreement(subjects: readonly Subject[]): { agreement?: Agreement } {
+function sharedAgreement(subjects: readonly AlertSubject[]): { agreement?: Agreement } {
   const all = subjects.map(({ incident }) =>
     incident?.status === 'down' ? agreementOf(incident) : undefined,
   )
@@ -135,12 +135,12 @@ function sharedAgreement(subjects: readonly Subject[]): { agreement?: Agreement 
 }
 
 /** A mail system's monitors have different hosts, and the first one's may be the one that works. */
-function sharedDomain(subjects: readonly Subject[]): string | undefined {
+function sharedDomain(subjects: readonly AlertSubject[]): string | undefined {
   const domains = subjects.flatMap(({ domain }) => domain ?? [])
   return [domains, domains.map(organizationOf)].find((names) => new Set(names).size === 1)?.[0]
 }
 
-export function alertAbout(input: RunInput, line: Line, contents?: Contents): Alert {
+export function alertAbout(input: RunInput, line: MessageLine, contents?: Contents): Alert {
   const { subject, kind } = line
   const wait = waitOf(line, input.now_ms)
   const ofCustomer = input.is_team ? { customer: subject.customer } : {}
@@ -154,7 +154,7 @@ export function alertAbout(input: RunInput, line: Line, contents?: Contents): Al
   )
   const over = (kind === 'resolved' ? named : ended).filter(({ monitor_id }) => !downAgain.has(monitor_id))
   // A customer's alert about one monitor already lists the other monitors of its mail system.
-  const isListed = ({ mail_system_id: id, incident }: Subject) =>
+  const isListed = ({ mail_system_id: id, incident }: AlertSubject) =>
     alone.type === 'down' &&
     !input.is_team &&
     id !== null &&
@@ -168,7 +168,7 @@ export function alertAbout(input: RunInput, line: Line, contents?: Contents): Al
   const system = isShared('mail_system_id') ? subject.mail_system_name : null
   const title = system ?? (isShared('monitor_id') ? subject.monitor_name : null)
   const place = title ?? commonest(all.map((one) => one.server_name ?? one.server ?? one.mail_system_name))
-  const list = (subjects: Subject[]) => {
+  const list = (subjects: AlertSubject[]) => {
     const monitors = subjects.map(({ monitor_name: name, customer, domain }) => ({
       monitor_name: system === null ? name : nameWithin(system, name),
       ...(title === null && domain !== place && { domain }),
@@ -207,12 +207,12 @@ export function alertAbout(input: RunInput, line: Line, contents?: Contents): Al
   }
 }
 
-const timesOf = ({ incident, since_ms }: Subject): Timed => ({
+const timesOf = ({ incident, since_ms }: AlertSubject): Timed => ({
   since_ms,
   ...(incident?.outage && { outage: incident.outage }),
 })
 
-const oncePerMonitor = (subjects: readonly Subject[]): Subject[] => [
+const oncePerMonitor = (subjects: readonly AlertSubject[]): AlertSubject[] => [
   ...new Map(subjects.map((subject) => [subject.monitor_id, subject])).values(),
 ]
 

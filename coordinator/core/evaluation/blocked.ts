@@ -3,12 +3,16 @@
  * another location passes, this is not an outage (counting.ts), and their tests do not count. A warning is
  * shown from the first rejection until a test from that location passes.
  */
-import type { Effect, Evidence, LocationEvidence, MonitorState } from './evidence.ts'
+import type { EvaluationEffect, Evidence, LocationEvidence, MonitorState } from './evidence.ts'
 import { isPass } from './verdict.ts'
 
 type Blocked = MonitorState['blocked']
 
-export function findBlocked(before: Blocked, evidence: Evidence): { blocked: Blocked; effects: Effect[] } {
+/** Updates the list of locations that the target rejects, from their newest tests. */
+export function findBlocked(
+  before: Blocked,
+  evidence: Evidence,
+): { blocked: Blocked; effects: EvaluationEffect[] } {
   const found = evidence.locations.flatMap(({ planned, probe_id, tests }) => {
     const block = planned ? blockOf(tests, before[probe_id]) : undefined
     if (block === undefined) return []
@@ -23,8 +27,10 @@ export function findBlocked(before: Blocked, evidence: Evidence): { blocked: Blo
   return {
     blocked,
     effects: [
-      ...begun.map(([probe_id, { test_id }]): Effect => ({ kind: 'sender_blocked', probe_id, test_id })),
-      ...ended.map((probe_id): Effect => ({ kind: 'block_ended', probe_id })),
+      ...begun.map(
+        ([probe_id, { test_id }]): EvaluationEffect => ({ kind: 'sender_blocked', probe_id, test_id }),
+      ),
+      ...ended.map((probe_id): EvaluationEffect => ({ kind: 'block_ended', probe_id })),
     ],
   }
 }

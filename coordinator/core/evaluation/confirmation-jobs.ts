@@ -1,9 +1,9 @@
 /** Decides which locations get an unscheduled test during a confirmation, and when to evaluate again. */
 
 import { undetectedSkewMs } from '../fleet/probe-clock.ts'
-import type { Confirmation, Effect, Location, Moment, MonitorRules } from './evidence.ts'
-import { isExtra, selfCheckWaitMs, type TestFact } from './verdict.ts'
-import { beganToFail, type CastVote, isGone, retestsOnItsOwn, testsSince } from './votes.ts'
+import type { Confirmation, EvaluationEffect, Moment, MonitorRules, VotingLocation } from './evidence.ts'
+import { isUnscheduledTest, selfCheckWaitMs, type TestFact } from './verdict.ts'
+import { beganToFail, type CastVote, isLocationGone, retestsOnItsOwn, testsSince } from './votes.ts'
 
 /** The time allowed for a result to arrive after the test's timeout. */
 export const reportGraceMs = 15_000
@@ -15,7 +15,8 @@ const neverMs = Number.POSITIVE_INFINITY
 /** The longest time from requesting a test until its result arrives. */
 export const resultWaitMs = (rules: MonitorRules): number => rules.timeout_s * 1000 + reportGraceMs
 
-export type Waiting = {
+/** The times and the state that decide when a confirmation asks a location to test again. */
+export type ConfirmationTiming = {
   deadlineMs: number
   /** When the hard failures will have lasted long enough, or null if nothing waits for that. */
   holdEndsMs: number | null
@@ -23,7 +24,7 @@ export type Waiting = {
   incidentOpen: boolean
 }
 
-type RoundContext = Waiting & {
+type RoundContext = ConfirmationTiming & {
   confirmation: Confirmation
   /** When each newly failing location began to fail. */
   failingMs: number[]
@@ -35,9 +36,9 @@ type RoundContext = Waiting & {
 export function requestMissingVotes(
   confirmation: Confirmation,
   votes: readonly CastVote[],
-  waiting: Waiting,
+  waiting: ConfirmationTiming,
   moment: Moment,
-): { confirmation: Confirmation; effects: Effect[]; wakeMs: number } {
+): { confirmation: Confirmation; effects: EvaluationEffect[]; wakeMs: number } {
   const { rules, nowMs } = moment
   const failingMs = votes.flatMap(
     ({ location }) => beganToFail(location, confirmation.since_ms)?.started_ms ?? [],
@@ -92,7 +93,7 @@ function askAtMs(cast: CastVote, askedMs: number | undefined, round: RoundContex
 function requestedFirstFailure(cast: CastVote, { first_test_id }: Confirmation): TestFact | null {
   if (cast.reason !== 'retest_awaited' || cast.outcome === 'auth') return null
   const first = cast.location.tests.find(({ id }) => id === first_test_id)
-  return first?.verdict === 'fail' && isExtra(first) ? first : null
+  return first?.verdict === 'fail' && isUnscheduledTest(first) ? first : null
 }
 
 /** Lets the probe's own retry go first, so that the password is not tried twice. */
@@ -137,7 +138,7 @@ function missingVoteAskMs(cast: CastVote, askedMs: number | undefined, round: Ro
  * as overdue, the job is running, and the result will arrive however often the link drops.
  */
 function mayHaveLostJob(
-  location: Location,
+  location: VotingLocation,
   askedMs: number,
   sinceMs: number,
   rules: MonitorRules,
@@ -182,7 +183,7 @@ function voteMayChangeMs(cast: CastVote, { incidentOpen, nowMs }: RoundContext, 
   const { vote, reason, test } = cast
   const selfCheckMs =
     reason === 'awaiting_proof' && test !== null ? test.finished_ms + selfCheckWaitMs : neverMs
-  const isAwaited = vote === 'missing' && !(incidentOpen && isGone(cast, moment))
+  const isAwaited = vote === 'missing' && !(incidentOpen && isLocationGone(cast, moment))
   const offlineMs = isAwaited ? nowMs + probeRecheckMs : neverMs
   return Math.min(selfCheckMs, offlineMs)
 }
@@ -192,7 +193,7 @@ function voteMayChangeMs(cast: CastVote, { incidentOpen, nowMs }: RoundContext, 
  * probe that was disconnected at the scheduled time may have missed the test, so it is not waited for.
  */
 export function slotResultDueMs(
-  location: Location,
+  location: VotingLocation,
   sinceMs: number,
   rules: MonitorRules,
   nowMs: number,

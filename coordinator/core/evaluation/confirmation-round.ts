@@ -8,7 +8,7 @@ import { mayConfirmBySchedule } from '../monitors/quotas/budget.ts'
 import { reportGraceMs, resultWaitMs } from './confirmation-jobs.ts'
 import type { Confirmation, Moment, MonitorRules, MonitorState } from './evidence.ts'
 import { settledMs } from './settled.ts'
-import { isExtra, isHardFailure, type TestFact } from './verdict.ts'
+import { isHardFailure, isUnscheduledTest, type TestFact } from './verdict.ts'
 import { beganToFail, failingRun, isStale } from './votes.ts'
 
 /** The confirmation that the evidence starts, or null. Only new failures start one. */
@@ -37,7 +37,7 @@ function newFailures(
   const known = failures.findLast((test) => test.started_ms > settled_all_ms && !isStale(test, rules, nowMs))
   const first = failures.at(-1)
   return failures.filter(
-    (test) => test === first || test === known || (!isExtra(test) && test.cause !== 'open'),
+    (test) => test === first || test === known || (!isUnscheduledTest(test) && test.cause !== 'open'),
   )
 }
 

@@ -4,17 +4,17 @@ import { otherRounds, roundMs } from './confirmation-round.ts'
 import { isBeyondConfirmation, isSeenByQuorum, stillFails } from './corroboration.ts'
 import type {
   Confirmation,
-  Effect,
   Evaluation,
+  EvaluationEffect,
   Moment,
   MonitorRules,
   MonitorState,
   OpenIncident,
 } from './evidence.ts'
 import { greylistingHoldMs } from './greylisting.ts'
-import { hedge } from './hedge.ts'
-import { openEffect, outageAsKnown, withCorroboration } from './incident-opening.ts'
-import { decide, type Quorum } from './quorum.ts'
+import { confirmEarly } from './hedge.ts'
+import { openIncidentEffect, outageAsKnown, withCorroboration } from './incident-opening.ts'
+import { decideQuorum, type QuorumDecision } from './quorum.ts'
 import { awaitingSecondPass, requestSecondPass } from './second-pass.ts'
 import { lastPassMs, settleUpTo } from './settled.ts'
 import { assignSubstitutes } from './substitutes.ts'
@@ -23,14 +23,15 @@ import {
   confirmationVotes,
   decideWithoutAbsent,
   decisiveVotes,
+  hardFailureHoldMs,
   hardFailureLasted,
-  holdMs,
   rejectionsInsufficient,
-  remainingOf,
+  remainingVotes,
+  showVote,
   tallyVotes,
-  viewOf,
 } from './votes.ts'
 
+/** One evaluation step while a confirmation is open. It opens an incident once the quorum fails. */
 export function evaluateConfirmation(
   state: MonitorState,
   confirmation: Confirmation,
@@ -41,8 +42,8 @@ export function evaluateConfirmation(
   const down = [first, ...others].find(({ isDown }) => isDown)
   if (down !== undefined) return declareDown(state, down, moment)
   const awaited = state.incident === null ? [] : awaitingSecondPass(first.votes, first.round.since_ms, rules)
-  if (isSettled(first.result) && awaited.length === 0) {
-    const open = others.findLast(({ result }) => !isSettled(result))
+  if (endsWithoutOutage(first.result) && awaited.length === 0) {
+    const open = others.findLast(({ result }) => !endsWithoutOutage(result))
     if (open === undefined) return settle(state, first.votes, first.result, moment)
     // The first round is decided. Continue with the one about failures that began later.
     const next = evaluateConfirmation(state, open.round, moment)
@@ -54,7 +55,7 @@ export function evaluateConfirmation(
     (cast): CastVote => (isFinal && cast.vote === 'fail' ? { ...cast, final: true } : cast),
   )
   const unconfirmed = (nowMs >= deadlineMs || isFinal) && state.incident === null && !mayBeProbeFault(votes)
-  const recovering = requestSecondPass(state.incident, isSettled(first.result) ? awaited : [], nowMs)
+  const recovering = requestSecondPass(state.incident, endsWithoutOutage(first.result) ? awaited : [], nowMs)
   const open = unconfirmed ? newIncident('unconfirmed', round.since_ms, nowMs) : recovering.incident
   // Even if an incident is already open, wait for the round's deadline: a first failure must not alert.
   const isSeen = nowMs >= deadlineMs && isSeenByQuorum(votes, rules.quorum)
@@ -65,11 +66,11 @@ export function evaluateConfirmation(
     ...since,
   })
   // Another round may cover failures that began earlier, whose hold ends sooner.
-  const holdEndsMs = held ? Math.min(...[first, ...others].flatMap(holdEndsOf(rules))) : null
+  const holdEndsMs = held ? Math.min(...[first, ...others].flatMap(failureHoldEndsMs(rules))) : null
   const waiting = { deadlineMs, holdEndsMs, incidentOpen: incident !== null }
   const asking = requestMissingVotes(round, votes, waiting, substituted.moment)
-  const hedging = hedge(asking.confirmation.asked, moment)
-  const opening = unconfirmed ? [openEffect('unconfirmed', round, moment, votes, witnessed)] : []
+  const hedging = confirmEarly(asking.confirmation.asked, moment)
+  const opening = unconfirmed ? [openIncidentEffect('unconfirmed', round, moment, votes, witnessed)] : []
   const next = {
     ...state,
     suspicion: { ...asking.confirmation, asked: hedging.asked },
@@ -84,7 +85,7 @@ export function evaluateConfirmation(
       ...[substituted, recovering, asking, hedging].flatMap(({ effects }) => effects),
     ],
     wake_ms: asking.wakeMs,
-    votes: votes.map(viewOf),
+    votes: votes.map(showVote),
   }
 }
 
@@ -94,13 +95,14 @@ function mayBeProbeFault(votes: readonly CastVote[]): boolean {
   return passing > 0 && failing === 0 && votes.some(({ reason }) => reason === 'awaiting_proof')
 }
 
-export const isSettled = (result: Quorum): result is 'up' | 'partial' =>
+/** Every location has voted and one has passed, so the confirmation is over. */
+export const endsWithoutOutage = (result: QuorumDecision): result is 'up' | 'partial' =>
   result === 'up' || result === 'partial'
 
 export type RoundResult = {
   round: Confirmation
   votes: CastVote[]
-  result: Quorum
+  result: QuorumDecision
   deadlineMs: number
   /** A quorum fails, but its hard failures have not lasted long enough yet. */
   held: boolean
@@ -126,8 +128,8 @@ export function evaluateRound(round: Confirmation, moment: Moment): RoundResult 
     round.since_ms + roundMs(rules) + greylistingMs,
     evidence.observing_since_ms + resultWaitMs(rules),
   )
-  const inTime = decide(tallyVotes(votes), rules.quorum)
-  const remaining = remainingOf(votes, moment)
+  const inTime = decideQuorum(tallyVotes(votes), rules.quorum)
+  const remaining = remainingVotes(votes, moment)
   const allHaveVoted = remaining.length > 0 && remaining.every(({ vote }) => vote !== 'missing')
   const isOver = allHaveVoted || nowMs >= deadlineMs
   const result = inTime === 'open' && isOver ? decideWithoutAbsent(votes, rules.quorum) : inTime
@@ -141,11 +143,11 @@ export function evaluateRound(round: Confirmation, moment: Moment): RoundResult 
 }
 
 /** When each held failure will have lasted long enough. */
-export const holdEndsOf =
+export const failureHoldEndsMs =
   (rules: MonitorRules) =>
   ({ held, round, votes }: RoundResult): number[] =>
     decisiveVotes(votes, rules.quorum).flatMap(({ vote, test }) =>
-      held && vote === 'fail' && test !== null ? round.since_ms + holdMs(test, rules) : [],
+      held && vote === 'fail' && test !== null ? round.since_ms + hardFailureHoldMs(test, rules) : [],
     )
 
 /** Even if the others fail, nobody is alerted until the location that failed first has failed its re-test. */
@@ -171,9 +173,9 @@ function interimStatus(
 
 function declareDown(state: MonitorState, { round, votes }: RoundResult, moment: Moment): Evaluation {
   const { nowMs } = moment
-  const effect: Effect =
+  const effect: EvaluationEffect =
     state.incident === null
-      ? openEffect('down', round, moment, votes, false)
+      ? openIncidentEffect('down', round, moment, votes, false)
       : { kind: 'confirm_incident', ...outageAsKnown(round, moment, votes) }
   const incident = newIncident('down', round.since_ms, nowMs)
   const down = { ...state, suspicion: null, hedge: null, incident }
@@ -182,7 +184,7 @@ function declareDown(state: MonitorState, { round, votes }: RoundResult, moment:
     effects: [effect],
     // Evaluate the new incident at once. It then has its own schedule.
     wake_ms: nowMs,
-    votes: votes.map(viewOf),
+    votes: votes.map(showVote),
   }
 }
 
@@ -193,8 +195,8 @@ function settle(
   { evidence, nowMs }: Moment,
 ): Evaluation {
   const reason = result === 'up' ? 'nothing_fails' : 'some_vantages_pass'
-  const effects: Effect[] =
-    state.incident === null ? [] : [{ kind: 'resolve_incident', votes: votes.map(viewOf) }]
+  const effects: EvaluationEffect[] =
+    state.incident === null ? [] : [{ kind: 'resolve_incident', votes: votes.map(showVote) }]
   return {
     state: withStatus(
       { ...settleUpTo(lastPassMs(votes), state, evidence), suspicion: null, hedge: null, incident: null },
@@ -204,7 +206,7 @@ function settle(
     ),
     effects,
     wake_ms: nowMs,
-    votes: votes.map(viewOf),
+    votes: votes.map(showVote),
   }
 }
 

@@ -1,6 +1,6 @@
 /** Decides when an unconfirmed outage has enough evidence to send the customer MAYBE DOWN. */
 import type { Moment } from './evidence.ts'
-import { type Ballot, tally } from './quorum.ts'
+import { type Ballot, tallyBallots } from './quorum.ts'
 import {
   type CastVote,
   failingRun,
@@ -8,7 +8,7 @@ import {
   isAbsent,
   isRejection,
   isRetestOf,
-  remainingOf,
+  remainingVotes,
   sawFailure,
   testsSince,
   tooFewRemain,
@@ -22,7 +22,7 @@ export function isSeenByQuorum(votes: readonly CastVote[], quorum: number): bool
       vote: cast.vote === 'pass' ? 'pass' : sawFailure(cast) ? 'fail' : 'missing',
     }),
   )
-  const { failing, passing } = tally(seen)
+  const { failing, passing } = tallyBallots(seen)
   return failing >= quorum && passing === 0
 }
 
@@ -36,7 +36,7 @@ export const stillFails = (votes: readonly CastVote[]): boolean =>
  */
 export function isBeyondConfirmation(votes: readonly CastVote[], sinceMs: number, moment: Moment): boolean {
   const { rules } = moment
-  const usable = remainingOf(votes, moment).filter(
+  const usable = remainingVotes(votes, moment).filter(
     (cast) => !isAbsent(cast) && (cast.vote !== 'abstain' || sawFailure(cast)),
   )
   const isLoneRejection = usable.length === 1 && usable.every(isRejection) && rules.quorum === 1

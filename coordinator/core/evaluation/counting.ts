@@ -12,28 +12,37 @@
 import type { Outcome } from '../../../common/wire/results.ts'
 import type { Span } from '../time/spans.ts'
 import { firstPassSince } from './blocked.ts'
-import type { Evidence, Location, LocationEvidence, Moment, MonitorRules, MonitorState } from './evidence.ts'
+import type {
+  Evidence,
+  LocationEvidence,
+  Moment,
+  MonitorRules,
+  MonitorState,
+  VotingLocation,
+} from './evidence.ts'
 import { independentCount } from './failure-domain.ts'
 import { isOffline } from './presence.ts'
 import { allWork } from './self-checks/rule.ts'
-import type { Circumstances, TestFact } from './verdict.ts'
+import type { FailureCircumstances, TestFact } from './verdict.ts'
 import { isKnownSender, isPass, isRejectedWidely, verdictOf } from './verdict.ts'
-import { castVote, isGone, plannedOf, sawFailure } from './votes.ts'
+import { assignedLocations, castVote, isLocationGone, sawFailure } from './votes.ts'
 
 type Known = Pick<MonitorState, 'blocked' | 'incident'>
 
 /** Without a reference server, a re-test replaces missing evidence if no other location has to agree. */
 const mayRepeatInstead = ({ quorum }: MonitorRules, evidence: Evidence): boolean =>
-  evidence.without_references === true && (quorum === 1 || independentCount(plannedOf(evidence)) < quorum)
+  evidence.without_references === true &&
+  (quorum === 1 || independentCount(assignedLocations(evidence)) < quorum)
 
+/** Gives every test of every location its verdict. This is where a failure counts or does not. */
 export function applyVerdicts(state: Known, rules: MonitorRules, evidence: Evidence, nowMs: number): Moment {
   const isWaived = mayRepeatInstead(rules, evidence)
   return withAllVerdicts(state, rules, evidence, nowMs, () => isWaived)
 }
 
 /**
- * The last location that remains has no peer to check itself against, so its re-test must do too. That is
- * enough for MAYBE DOWN, but not for a past outage or a warning about lost mail.
+ * Lets a re-test replace the self-check at the last remaining location, which has no peer to check itself
+ * against. That is enough for MAYBE DOWN, but not for a past outage or a warning about lost mail.
  */
 export function waiveForLastLocation(state: Known, moment: Moment): Moment {
   const { rules, evidence, nowMs } = moment
@@ -47,9 +56,9 @@ export function waiveForLastLocation(state: Known, moment: Moment): Moment {
 type Waiver = (location: LocationEvidence) => boolean
 
 /** Includes a location that left after it had failed, so that no waived self-check completes a quorum. */
-function mayVoteFail(location: Location, moment: Moment): boolean {
+function mayVoteFail(location: VotingLocation, moment: Moment): boolean {
   const cast = castVote(location, 0, moment)
-  return cast.vote === 'pass' ? !isOffline(location, moment) : !isGone(cast, moment)
+  return cast.vote === 'pass' ? !isOffline(location, moment) : !isLocationGone(cast, moment)
 }
 
 function withAllVerdicts(
@@ -63,8 +72,8 @@ function withAllVerdicts(
   const agreed = agreedOutcomes(evidence)
   const withVerdicts = (
     location: LocationEvidence,
-    more = (_: TestFact): Circumstances => ({}),
-  ): Location => ({
+    more = (_: TestFact): FailureCircumstances => ({}),
+  ): VotingLocation => ({
     ...location,
     tests: location.tests.map((test) => {
       const rejects_all = rejections.some(
@@ -138,8 +147,11 @@ function wasCutOff({ connected_ms }: LocationEvidence, test: TestFact, evidence:
  * works. Its timeout counts only if all locations known to the responder fail too, and only as much as
  * theirs.
  */
-function newLocationCircumstances({ started_ms }: TestFact, answered: readonly Location[]): Circumstances {
-  const newestUpTo = (atMs: number, { tests }: Location) =>
+function newLocationCircumstances(
+  { started_ms }: TestFact,
+  answered: readonly VotingLocation[],
+): FailureCircumstances {
+  const newestUpTo = (atMs: number, { tests }: VotingLocation) =>
     tests.find((test) => test.started_ms <= atMs && (isPass(test.outcome) || sawFailure(test)))
   const latest = answered.flatMap((location) => {
     const test = newestUpTo(Number.POSITIVE_INFINITY, location)

@@ -28,17 +28,16 @@ import {
   reportPastOutages,
   withDelayedResults,
 } from './past-outage.ts'
-import { withAbsences } from './presence.ts'
-import { rewound } from './rewind.ts'
-import { withStalled } from './stalled.ts'
+import { withAbsences, withStalledProbes } from './presence.ts'
+import { afterClockSetBack } from './rewind.ts'
 import { evaluateSteadyState } from './steady-state.ts'
 import { isPass } from './verdict.ts'
 
 export type {
-  Effect,
+  ConfirmationMode as Mode,
   Evaluation,
+  EvaluationEffect as Effect,
   Evidence,
-  Mode,
   MonitorRules,
   MonitorState,
   MonitorStatus,
@@ -58,7 +57,7 @@ export const initialMonitorState = (nowMs: number): MonitorState => ({
   late: null,
 })
 
-/** The monitor is up with nothing in progress, so another passing result needs no evaluation. */
+/** Whether the monitor is up with nothing in progress, so that another passing result needs no evaluation. */
 export const isSteadilyUp = ({
   decision,
   suspicion,
@@ -82,13 +81,13 @@ export const isSteadilyUp = ({
 const stepsMax = 5
 
 /** Repeats evaluation steps until the state is stable, and returns the effects of all steps in order. */
-export function evaluate(
+export function evaluateMonitor(
   stored: MonitorState,
   rules: MonitorRules,
   evidence: Evidence,
   nowMs: number,
 ): Evaluation & { awaiting_proof: string[] } {
-  const state = rewound(stored, nowMs)
+  const state = afterClockSetBack(stored, nowMs)
   if (isPaused(state)) return { state, effects: [], wake_ms: null, votes: [], awaiting_proof: [] }
   const { moment, real, blocked, effects } = readMoment(state, rules, evidence, nowMs)
   const [first, ...others] = evaluateSteps(state, moment)
@@ -102,7 +101,7 @@ export function evaluate(
   )
   const all = {
     ...evaluation,
-    state: withStalled(withAbsences({ ...evaluation.state, blocked }, moment), moment),
+    state: withStalledProbes(withAbsences({ ...evaluation.state, blocked }, moment), moment),
     effects: [...evaluation.effects, ...effects],
   }
   const awaiting_proof = moment.evidence.locations.flatMap(({ probe_id, tests }) =>
@@ -202,14 +201,14 @@ const earliest = (...times: (number | null)[]): number | null => {
   return known.length === 0 ? null : Math.min(...known)
 }
 
-/** A person resolved the incident. Results known so far cannot open a new one. */
+/** The state after a person has resolved the incident. Results known so far cannot open a new incident. */
 export function resolveByHand(state: MonitorState, nowMs: number): MonitorState {
   const ended = { ...state, incident: null, suspicion: null, hedge: null, late: null, settled_all_ms: nowMs }
   return withStatus(ended, 'up', 'resolved_by_hand', nowMs)
 }
 
-/** A paused monitor is not evaluated, even if results still arrive. */
-export const paused = (
+/** The state of a paused monitor. It is not evaluated, even if results still arrive. */
+export const pausedState = (
   { unusable: _, stalled: __, ...state }: MonitorState,
   nowMs: number,
 ): MonitorState => ({
@@ -220,8 +219,11 @@ export const paused = (
 
 export const isPaused = ({ reason }: MonitorState): boolean => reason === 'paused'
 
-/** Earlier failures are ignored. The monitor does not return to `pending`, so a continuing outage alerts. */
-export const resumed = (state: MonitorState, nowMs: number): MonitorState => ({
+/**
+ * The state of a monitor after a pause. Earlier failures are ignored. The monitor does not return to
+ * `pending`, so a continuing outage alerts.
+ */
+export const resumedState = (state: MonitorState, nowMs: number): MonitorState => ({
   ...state,
   settled_all_ms: nowMs,
   decision_since_ms: nowMs,
@@ -231,8 +233,8 @@ export const resumed = (state: MonitorState, nowMs: number): MonitorState => ({
 const pendingReason = ({ awaited_root_key }: MonitorState): MonitorState['reason'] =>
   awaited_root_key === undefined ? 'no_return_yet' : 'root_key_replaced'
 
-/** A round trip after the root key was replaced by `key`. Rejected probes stay rejected. */
-export const awaitingResponder = (state: MonitorState, key: string, nowMs: number): MonitorState => ({
+/** The state of a round trip after the root key was replaced by `key`. Rejected probes stay rejected. */
+export const stateAwaitingResponder = (state: MonitorState, key: string, nowMs: number): MonitorState => ({
   ...initialMonitorState(nowMs),
   reason: isPaused(state) ? 'paused' : 'root_key_replaced',
   blocked: state.blocked,

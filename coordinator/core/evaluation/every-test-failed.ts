@@ -17,7 +17,7 @@ const inconclusiveReasons: ReadonlySet<VoteView['reason']> = new Set([
   'fails_widely',
 ])
 
-/** Such a period is not known to be downtime, but must never be reported as up. */
+/** Whether every conclusive test failed. That is not known to be downtime, but must never count as up. */
 export function everyTestFailed(votes: readonly Pick<VoteView, 'outcome' | 'reason'>[]): boolean {
   const outcomes = votes.flatMap(({ outcome, reason }) =>
     outcome === null || inconclusiveReasons.has(reason) ? [] : [outcome],

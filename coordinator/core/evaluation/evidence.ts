@@ -4,9 +4,14 @@ import type { FailureDomain } from './failure-domain.ts'
 import type { Vote } from './quorum.ts'
 import type { TestFact, TestWithVerdict, VerdictReason } from './verdict.ts'
 
-export type Mode = 'seed' | 'fast' | 'hedged'
+/** How a first failure is confirmed. `seed` is "Retry first": the location that failed first re-tests. */
+export type ConfirmationMode = 'seed' | 'fast' | 'hedged'
 export type MonitorStatus = 'pending' | 'up' | 'slow' | 'suspected' | 'partial' | 'down' | 'unconfirmed'
 
+/**
+ * The monitor's settings that evaluation uses. `period_s` is the interval, and `vantages` the number of
+ * locations.
+ */
 export type MonitorRules = {
   period_s: number
   timeout_s: number
@@ -16,13 +21,14 @@ export type MonitorRules = {
   open_period_s: number
   vantages: number
   quorum: number
-  mode: Mode
+  mode: ConfirmationMode
   /** If set, a requested test may be refused (core/monitors/quotas/budget.ts). */
   daily_budget?: number | null
   /** Set if follow-up tests are on (common/follow-up.ts). */
   overdue_s?: number | null
 }
 
+/** One probe that tests the monitor, with its recent tests. */
 export type LocationEvidence<Test = TestFact> = {
   probe_id: string
   region: string
@@ -53,8 +59,10 @@ export type LocationEvidence<Test = TestFact> = {
   monitors_held: number
 }
 
-export type Location = LocationEvidence<TestWithVerdict>
+/** A location whose tests have their verdicts. */
+export type VotingLocation = LocationEvidence<TestWithVerdict>
 
+/** The recent tests of all of a monitor's locations, and the probes that could replace them. */
 export type Evidence<Test = TestFact> = {
   locations: LocationEvidence<Test>[]
   /** Healthy, connected probes that are not assigned to this monitor. */
@@ -72,6 +80,7 @@ export type Evidence<Test = TestFact> = {
  */
 export type Moment = { rules: MonitorRules; evidence: Evidence<TestWithVerdict>; nowMs: number }
 
+/** A suspected outage, while the locations are asked to vote on it. */
 export type Confirmation = {
   first_test_id: string
   first_probe_id: string
@@ -96,6 +105,10 @@ export type OpenIncident = {
   witnessed?: boolean
 }
 
+/**
+ * What evaluation remembers about a monitor. It is stored as JSON, so the fields keep their released names:
+ * `decision` is the status, `suspicion` the open confirmation, and `hedge` an early confirmation.
+ */
 export type MonitorState = {
   decision: MonitorStatus
   reason: EvaluationReason
@@ -122,7 +135,7 @@ export type MonitorState = {
   absent?: number
   /** The connected probes that leave it without a quorum, for the operator's fault (presence.ts). */
   unusable?: string[]
-  /** The connected probes without usable results, whether or not it has a quorum (stalled.ts). */
+  /** The connected probes without usable results, whether or not it has a quorum (presence.ts). */
   stalled?: string[]
   /** Set when failures have arrived late and more may follow (past-outage.ts). */
   late: DelayedResults | null
@@ -194,7 +207,7 @@ export type RecordedVote = Pick<VoteView, 'probe_id' | 'region' | 'vote' | 'reas
   tested_ms: number | null
 }
 
-/** The figures count independent locations. */
+/** How the locations voted, as an incident keeps it. The figures count independent locations. */
 export type QuorumRecord = {
   needed: number
   locations: number
@@ -203,7 +216,8 @@ export type QuorumRecord = {
   votes: RecordedVote[]
 }
 
-export type Effect =
+/** What an evaluation asks its caller to do, such as requesting a test or opening an incident. */
+export type EvaluationEffect =
   | { kind: 'ask'; probe_id: string; cause: 'confirm' | 'open'; retry_login?: true }
   | {
       kind: 'open_incident'
@@ -252,7 +266,7 @@ export type Effect =
 
 export type Evaluation = {
   state: MonitorState
-  effects: Effect[]
+  effects: EvaluationEffect[]
   /** When to evaluate again if no result arrives first, or null for never. */
   wake_ms: number | null
   votes: VoteView[]

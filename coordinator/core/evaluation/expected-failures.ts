@@ -21,7 +21,10 @@ export function expectedFailures({ state, votes }: Evaluation, { locations }: Ev
   )
 }
 
-/** Failed logins and tests with a short timeout have rules of their own. */
+/**
+ * Whether a requested test has failed in the ordinary way. Failed logins and tests with a short timeout have
+ * rules of their own.
+ */
 export const isRequestedFailure = ({
   cause,
   outcome,

@@ -35,6 +35,6 @@ export function independentLocations(domains: readonly FailureDomain[]): number[
 export const independentCount = (locations: readonly { domain: FailureDomain }[]): number =>
   new Set(independentLocations(locations.map(({ domain }) => domain))).size
 
-/** Sorted, and each once. */
+/** The locations' regions, sorted and without duplicates. */
 export const regionsOf = (locations: readonly { region: string }[]): string[] =>
   [...new Set(locations.map(({ region }) => region))].sort()

@@ -5,20 +5,23 @@
 import { followUpTimes } from '../../../common/follow-up.ts'
 import { undetectedSkewMs } from '../fleet/probe-clock.ts'
 import { resultWaitMs, slotResultDueMs } from './confirmation-jobs.ts'
-import type { Effect, Location, Moment, MonitorRules } from './evidence.ts'
+import type { EvaluationEffect, Moment, MonitorRules, VotingLocation } from './evidence.ts'
 import { effectiveMode, testsSince } from './votes.ts'
 
 /** A scheduled test starts up to 3 s late, plus up to 30 s after a restart (probe/schedule/timetable.ts). */
 const slotStartSpreadMs = 33_000
 
 /** `asked`: by probe, when it was asked. `wake_ms`: when the first overdue test times out, or null. */
-type Hedging = { asked: Record<string, number>; effects: Effect[]; wake_ms: number | null }
+type Hedging = { asked: Record<string, number>; effects: EvaluationEffect[]; wake_ms: number | null }
 
 /**
  * Asks every location that has not run a test since an overdue message was sent. `askedBefore`: by probe,
  * when it was last asked.
  */
-export function hedge(askedBefore: Record<string, number>, { rules, evidence, nowMs }: Moment): Hedging {
+export function confirmEarly(
+  askedBefore: Record<string, number>,
+  { rules, evidence, nowMs }: Moment,
+): Hedging {
   const noHedge = { asked: askedBefore, effects: [], wake_ms: null }
   if (effectiveMode(rules) !== 'hedged' && followUpTimes(rules) === null) return noHedge
   const late = evidence.locations
@@ -32,7 +35,7 @@ export function hedge(askedBefore: Record<string, number>, { rules, evidence, no
   const [first] = late
   if (first === undefined) return noHedge
   const asked = { ...askedBefore }
-  const effects: Effect[] = []
+  const effects: EvaluationEffect[] = []
   for (const { started_ms, location } of late) {
     for (const other of evidence.locations) {
       const isAvailable = other.planned && !other.lost && other !== location
@@ -46,10 +49,14 @@ export function hedge(askedBefore: Record<string, number>, { rules, evidence, no
   return { asked, effects, wake_ms: first.started_ms + resultWaitMs(rules) }
 }
 
-const hasRunSince = (location: Location, sinceMs: number): boolean =>
+const hasRunSince = (location: VotingLocation, sinceMs: number): boolean =>
   testsSince(location, sinceMs).some(({ outcome }) => outcome !== 'not_run')
 
-function isSlotStart(startedMs: number, { slot_started_ms }: Location, { period_s }: MonitorRules): boolean {
+function isSlotStart(
+  startedMs: number,
+  { slot_started_ms }: VotingLocation,
+  { period_s }: MonitorRules,
+): boolean {
   if (slot_started_ms === null) return false
   const periodMs = period_s * 1000
   const earlyMs = Math.min(undetectedSkewMs, periodMs / 4)

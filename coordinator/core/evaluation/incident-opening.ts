@@ -1,9 +1,9 @@
 /** Builds the effects that open an incident and that report whether it is corroborated. */
 
-import type { Confirmation, Effect, Moment, OpenIncident } from './evidence.ts'
+import type { Confirmation, EvaluationEffect, Moment, OpenIncident } from './evidence.ts'
 import { recordQuorum } from './quorum-record.ts'
 import { isPass, staleAfterMs, type TestFact } from './verdict.ts'
-import { type CastVote, viewOf } from './votes.ts'
+import { type CastVote, showVote } from './votes.ts'
 
 /**
  * The start of the last passing test that was over by `beforeMs`. One that ended later may have waited out
@@ -16,13 +16,13 @@ export function lastGoodMs({ rules, evidence }: Moment, beforeMs: number): numbe
   return good.length === 0 ? null : Math.max(...good)
 }
 
-export function openEffect(
+export function openIncidentEffect(
   kind: OpenIncident['kind'],
   confirmation: Confirmation,
   moment: Moment,
   votes: CastVote[],
   witnessed: boolean,
-): Effect {
+): EvaluationEffect {
   return {
     kind: 'open_incident',
     incident_kind: kind,
@@ -31,11 +31,12 @@ export function openEffect(
   }
 }
 
+/** The outage's start and votes, as far as they are known when its incident opens. */
 export const outageAsKnown = (round: Confirmation, moment: Moment, votes: CastVote[]) => ({
   since_ms: round.since_ms,
   last_good_ms: lastGoodMs(moment, round.since_ms),
   quorum: recordQuorum(round, votes, moment.rules),
-  votes: votes.map(viewOf),
+  votes: votes.map(showVote),
 })
 
 /**
@@ -47,13 +48,13 @@ export function withCorroboration(
   isNew: boolean,
   votes: readonly CastVote[],
   { witnessed, ...since }: { witnessed: boolean; since_ms?: number },
-): { incident: OpenIncident | null; effects: Effect[] } {
+): { incident: OpenIncident | null; effects: EvaluationEffect[] } {
   if (incident === null) return { incident, effects: [] }
   const isReported = isNew || witnessed === (incident.witnessed ?? false)
   return {
     incident: { ...incident, witnessed },
     effects: isReported
       ? []
-      : [{ kind: 'corroborate_incident', witnessed, votes: votes.map(viewOf), ...since }],
+      : [{ kind: 'corroborate_incident', witnessed, votes: votes.map(showVote), ...since }],
   }
 }

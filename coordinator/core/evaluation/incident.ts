@@ -1,24 +1,32 @@
 /** Evaluates an open incident: which locations get unscheduled tests, and when it is over. */
 
 import { withStatus } from './confirmation.ts'
-import type { Effect, Evaluation, Moment, MonitorRules, MonitorState, OpenIncident } from './evidence.ts'
+import type {
+  Evaluation,
+  EvaluationEffect,
+  Moment,
+  MonitorRules,
+  MonitorState,
+  OpenIncident,
+} from './evidence.ts'
 import { independentCount } from './failure-domain.ts'
-import { isOffline, isWorking } from './presence.ts'
+import { isOffline, isStillTesting } from './presence.ts'
 import { hasPassedTwice } from './second-pass.ts'
 import { lastPassMs, settleUpTo } from './settled.ts'
 import { isPass } from './verdict.ts'
-import { type CastVote, retestsOnItsOwn, tallyVotes, testsSince, viewOf, votesSince } from './votes.ts'
+import { type CastVote, retestsOnItsOwn, showVote, tallyVotes, testsSince, votesSince } from './votes.ts'
 
 /** On a sign of recovery the other locations are asked at once, but not more often than this. */
 const recoveryAskMs = 10_000
 
+/** One evaluation step while an incident is open. */
 export function evaluateIncident(state: MonitorState, incident: OpenIncident, moment: Moment): Evaluation {
   const { rules, evidence, nowMs } = moment
   const votes = votesSince(incident.opened_ms, moment)
-  const views = votes.map(viewOf)
+  const views = votes.map(showVote)
   const relevant = votes.filter((vote) => !isUnavailable(vote, moment))
   const wellSinceMs = incident.well_since_ms ?? null
-  if (wellSinceMs !== null || recovered(relevant, incident.opened_ms, rules)) {
+  if (wellSinceMs !== null || hasRecovered(relevant, incident.opened_ms, rules)) {
     const ended = {
       ...settleUpTo(Math.max(lastPassMs(votes), wellSinceMs ?? 0), state, evidence),
       incident: null,
@@ -50,14 +58,14 @@ function isUnavailable(vote: CastVote, moment: Moment): boolean {
   // The responder may ignore this location, so its tests would still time out after the outage.
   if (vote.location.unanswered) return true
   if (vote.vote === 'pass') return false
-  return vote.vote === 'fail' ? isOffline(vote.location, moment) : !isWorking(vote.location, moment)
+  return vote.vote === 'fail' ? isOffline(vote.location, moment) : !isStillTesting(vote.location, moment)
 }
 
 /**
- * Two independent locations pass in tests started after the incident opened, and no quorum fails. If there is
- * only one independent location, a probe must pass twice in a row.
+ * Whether the outage is over: two independent locations pass in tests started after the incident opened, and
+ * no quorum fails. If there is only one independent location, a probe must pass twice in a row.
  */
-export function recovered(votes: CastVote[], openedMs: number, rules: MonitorRules): boolean {
+export function hasRecovered(votes: CastVote[], openedMs: number, rules: MonitorRules): boolean {
   const { failing, passing } = tallyVotes(votes.map(withEarlierFailure))
   if (passing === 0 || failing >= rules.quorum) return false
   if (independentVoteCount(votes) > 1) return passing >= 2
@@ -113,7 +121,9 @@ function requestTests(
     if (!signOfRecovery) return vote.vote !== 'fail' || !retestsOnItsOwn(vote.location)
     return vote.reason !== 'sender_blocked' && (vote.vote !== 'pass' || independentCount === 1)
   })
-  const effects = asked.map((vote): Effect => ({ kind: 'ask', probe_id: vote.probe_id, cause: 'open' }))
+  const effects = asked.map(
+    (vote): EvaluationEffect => ({ kind: 'ask', probe_id: vote.probe_id, cause: 'open' }),
+  )
   return {
     incident: { ...incident, asked_ms: nowMs },
     effects,

@@ -8,7 +8,7 @@
  */
 import { isFailure } from '../../../common/outcomes.ts'
 import { undetectedSkewMs } from '../fleet/probe-clock.ts'
-import type { Effect, Evaluation, Evidence, LoginRetry, MonitorRules } from './evidence.ts'
+import type { Evaluation, EvaluationEffect, Evidence, LoginRetry, MonitorRules } from './evidence.ts'
 import { isPass, staleAfterMs, type TestFact } from './verdict.ts'
 
 /** For a server that does not state its delay. The value is the example in RFC 2449 §6.5. */
@@ -63,10 +63,10 @@ export function withLoginRetries(evaluation: Evaluation, { locations }: Evidence
   const due = cleared.filter(({ probe_id, test }) => isAfterRetry(test, before[probe_id]))
   const isAsked = (probeId: string) =>
     evaluation.effects.some((effect) => effect.kind === 'ask' && effect.probe_id === probeId)
-  const asks = due.flatMap(({ probe_id }): Effect[] =>
+  const asks = due.flatMap(({ probe_id }): EvaluationEffect[] =>
     isAsked(probe_id) ? [] : [{ kind: 'ask', probe_id, cause: 'open' }],
   )
-  const effects = [...evaluation.effects, ...asks].map((effect): Effect => {
+  const effects = [...evaluation.effects, ...asks].map((effect): EvaluationEffect => {
     if (effect.kind !== 'ask') return effect
     const mayRetry = effect.cause === 'confirm' && state.incident === null ? failed : cleared
     return mayRetry.some(({ probe_id }) => probe_id === effect.probe_id)

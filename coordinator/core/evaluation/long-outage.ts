@@ -29,6 +29,9 @@ export function steadilyDownUntilMs(
   return staleMs.length > 0 && Math.min(...staleMs) > nowMs ? Math.min(...staleMs) : null
 }
 
-/** A failure during a server's login delay may count as a pass (logins.ts). */
+/**
+ * Whether a result only repeats the failure. During a server's login delay, a failure may count as a pass
+ * (logins.ts).
+ */
 export const repeatsFailure = ({ outcome, detail }: Pick<TestResult, 'outcome' | 'detail'>): boolean =>
   isFailure(outcome) ? !detail.login_delay_s : outcome === 'not_run' && detail.login_skipped === 'backoff'

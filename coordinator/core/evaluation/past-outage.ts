@@ -6,26 +6,26 @@
 
 import { dayMs, hourMs } from '../../../common/durations.ts'
 import { isPossibleFailure } from '../../../common/outcomes.ts'
-import { evaluateRound, isSettled } from './confirmation.ts'
+import { endsWithoutOutage, evaluateRound } from './confirmation.ts'
 import { probeRecheckMs, resultWaitMs } from './confirmation-jobs.ts'
 import { pastConfirmation } from './confirmation-round.ts'
 import type {
   Confirmation,
   DelayedResults,
-  Effect,
+  EvaluationEffect,
   Evidence,
   LocationEvidence,
   Moment,
   MonitorRules,
   MonitorState,
 } from './evidence.ts'
-import { recovered } from './incident.ts'
+import { hasRecovered } from './incident.ts'
 import { lastGoodMs } from './incident-opening.ts'
 import { recordQuorum } from './quorum-record.ts'
 import { lookbackMs, replay } from './replay.ts'
 import { lastPassMs, settledMs, settleKnown, settleUpTo } from './settled.ts'
 import { isPass, type TestFact } from './verdict.ts'
-import { type CastVote, isStale, plannedOf, tallyVotes, viewOf, votesSince } from './votes.ts'
+import { assignedLocations, type CastVote, isStale, showVote, tallyVotes, votesSince } from './votes.ts'
 
 /** A result counts as delayed if it is reported this long after its test ended. */
 export const delayedAfterMs = 60_000
@@ -97,7 +97,7 @@ export const mayReportMore = ({ late }: MonitorState, moment: Moment): boolean =
 
 /** A probe that has been silent for a day may never return, so it gets only an hour more than the others. */
 const awaitedLocations = ({ seen_ms }: DelayedResults, { evidence, nowMs }: Moment): LocationEvidence[] =>
-  plannedOf(evidence).filter(
+  assignedLocations(evidence).filter(
     ({ tests: [newest], assigned_ms }) =>
       nowMs < Math.max(seen_ms + hourMs, (newest?.finished_ms ?? assigned_ms) + dayMs),
   )
@@ -127,7 +127,7 @@ export function findPastOutage(
     if (isDown)
       return { since_ms: confirmation.since_ms, decided_ms: moment.nowMs, votes, round: confirmation }
     // Settle as a live evaluation would have. Failures after the pass belong to another confirmation.
-    if (isSettled(result)) replayed = settleUpTo(lastPassMs(votes), replayed, moment.evidence)
+    if (endsWithoutOutage(result)) replayed = settleUpTo(lastPassMs(votes), replayed, moment.evidence)
   }
   return null
 }
@@ -145,8 +145,8 @@ export function reportPastOutages(
   state: MonitorState,
   moment: Moment,
   shouldReport: (past: PastOutage, endedMs: number) => boolean,
-): { state: MonitorState; effects: Effect[] } {
-  const reported = { state, effects: [] as Effect[] }
+): { state: MonitorState; effects: EvaluationEffect[] } {
+  const reported = { state, effects: [] as EvaluationEffect[] }
   for (let fromMs = 0; ; ) {
     const past = findPastOutage(reported.state, moment.rules, moment.evidence, fromMs)
     if (past === null) return reported
@@ -178,7 +178,7 @@ function pastIncident(
   { since_ms, decided_ms, votes, round }: PastOutage,
   nextSinceMs: number,
   moment: Moment,
-): Extract<Effect, { kind: 'past_incident' }> {
+): Extract<EvaluationEffect, { kind: 'past_incident' }> {
   const { evidence, nowMs } = moment
   const sentBefore = withTests(({ started_ms }) => started_ms < nextSinceMs, evidence)
   const first_pass_ms = firstPassMs(decided_ms, { ...moment, evidence: sentBefore })
@@ -193,7 +193,7 @@ function pastIncident(
     first_pass_ms,
     ended_ms,
     ...(first_pass_ms !== null && { back_ms: backMs(first_pass_ms, sentBefore) }),
-    votes: votes.map(viewOf),
+    votes: votes.map(showVote),
     quorum: recordQuorum(round, votes, moment.rules),
   }
 }
@@ -219,7 +219,7 @@ function firstPassMs(decidedMs: number, { rules, evidence }: Moment): number | n
     if (isPass(outcome)) passingSinceMs = Math.min(passingSinceMs ?? started_ms, started_ms)
     if (passingSinceMs === null) continue
     if (tallyVotes(votesSince(passingSinceMs, moment)).failing >= rules.quorum) passingSinceMs = null
-    else if (recovered(votesSince(decidedMs, moment), decidedMs, rules)) break
+    else if (hasRecovered(votesSince(decidedMs, moment), decidedMs, rules)) break
   }
   return passingSinceMs
 }
@@ -250,7 +250,7 @@ function lastFailMs(sinceMs: number, endedMs: number, { locations }: Moment['evi
 export function evaluateDelayedResults(
   state: MonitorState,
   moment: Moment,
-): { state: MonitorState; effects: Effect[]; wake_ms: number | null } {
+): { state: MonitorState; effects: EvaluationEffect[]; wake_ms: number | null } {
   const { rules, evidence, nowMs } = moment
   const { late, incident } = state
   if (late === null) return { state, effects: [], wake_ms: null }

@@ -1,6 +1,6 @@
 /** What keeps a failure from being confirmed right now, read from the rounds that evaluation decides by. */
 
-import { evaluateRounds, holdEndsOf, isSettled, type RoundResult } from './confirmation.ts'
+import { endsWithoutOutage, evaluateRounds, failureHoldEndsMs, type RoundResult } from './confirmation.ts'
 import { loginRetryMs } from './confirmation-jobs.ts'
 import { openConfirmation } from './confirmation-round.ts'
 import { isPaused, readMoment } from './evaluate.ts'
@@ -9,11 +9,11 @@ import { regionsOf } from './failure-domain.ts'
 import { lastGoodMs } from './incident-opening.ts'
 import { quorumFails } from './quorum.ts'
 import { recordQuorum } from './quorum-record.ts'
-import { rewound } from './rewind.ts'
+import { afterClockSetBack } from './rewind.ts'
 import {
   type CastVote,
   decideWithoutAbsent,
-  isGone,
+  isLocationGone,
   sawFailure,
   tallyVotes,
   testsSince,
@@ -40,14 +40,14 @@ export type QuorumProgress = {
   round: { since_ms: number; last_good_ms: number | null; deadline_ms: number } | null
 }
 
-/** Null if nothing fails, or the outage is confirmed. */
+/** What a failure's confirmation is waiting for. Null if nothing fails, or the outage is confirmed. */
 export function quorumProgress(
   stored: MonitorState,
   rules: MonitorRules,
   evidence: Evidence,
   nowMs: number,
 ): QuorumProgress | null {
-  const state = rewound(stored, nowMs)
+  const state = afterClockSetBack(stored, nowMs)
   if (!state.watched || isPaused(state) || state.decision === 'down') return null
   const { moment } = readMoment(state, rules, evidence, nowMs)
   const confirmation = state.suspicion ?? openConfirmation(state, moment)
@@ -55,7 +55,8 @@ export function quorumProgress(
     const { substituted, first, others } = evaluateRounds(state, confirmation, moment)
     // Of the open rounds, evaluation continues with the first or else the latest.
     const rounds = [first, ...others.toReversed()]
-    const shown = rounds.find(({ isDown }) => isDown) ?? rounds.find(({ result }) => !isSettled(result))
+    const shown =
+      rounds.find(({ isDown }) => isDown) ?? rounds.find(({ result }) => !endsWithoutOutage(result))
     if (shown !== undefined)
       return {
         record: recordQuorum(shown.round, shown.votes, rules),
@@ -84,7 +85,7 @@ function awaitedIn(
   if (isDown) return []
   const { rules } = moment
   const missing = votes.filter(
-    (cast) => cast.vote === 'missing' && !cast.location.lost && !isGone(cast, moment),
+    (cast) => cast.vote === 'missing' && !cast.location.lost && !isLocationGone(cast, moment),
   )
   const awaited = [...Map.groupBy(missing, ({ reason }) => kindByReason[reason] ?? 'result')].map(
     ([kind, casts]): Awaited => ({
@@ -93,7 +94,7 @@ function awaitedIn(
       due_ms: kind === 'retest' ? Math.min(...casts.map((cast) => retestMs(cast, round, moment))) : null,
     }),
   )
-  const holdEndsMs = Math.min(...rounds.flatMap(holdEndsOf(rules)))
+  const holdEndsMs = Math.min(...rounds.flatMap(failureHoldEndsMs(rules)))
   // A re-test at the end of the hold also shows that the failure has lasted.
   if (held && !awaited.some(({ due_ms }) => (due_ms ?? 0) >= holdEndsMs))
     awaited.push({ kind: 'lasting_failure', regions: [], due_ms: holdEndsMs })
@@ -125,6 +126,6 @@ function passesAmong(votes: readonly CastVote[]): Awaited | null {
 }
 
 function unusableAmong(votes: readonly CastVote[], moment: Moment): Awaited {
-  const unusable = votes.filter((cast) => cast.vote === 'abstain' || isGone(cast, moment))
+  const unusable = votes.filter((cast) => cast.vote === 'abstain' || isLocationGone(cast, moment))
   return { kind: 'more_locations', regions: regionsOf(unusable), due_ms: null }
 }

@@ -3,7 +3,10 @@ import type { Confirmation, MonitorRules, QuorumRecord, RecordedVote } from './e
 import { independentLocations } from './failure-domain.ts'
 import { type CastVote, failingRun, isRetestOf, sawFailure, tallyVotes, testsSince } from './votes.ts'
 
-/** Without a round, the votes are the latest ones, and nobody was first. */
+/**
+ * The votes of a confirmation round, for the incident. Without a round, they are the latest votes, and no
+ * location was first.
+ */
 export function recordQuorum(
   round: Confirmation | null,
   votes: readonly CastVote[],

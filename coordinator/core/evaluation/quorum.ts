@@ -4,17 +4,20 @@ import { type FailureDomain, independentLocations } from './failure-domain.ts'
 export type Vote = 'fail' | 'pass' | 'abstain' | 'missing'
 export type Ballot = { domain: FailureDomain; vote: Vote }
 
-export type Tally = {
+export type VoteTally = {
   failing: number
   passing: number
   /** Probes that have not voted yet. */
   missing: number
 }
 
-export type Quorum = 'down' | 'partial' | 'up' | 'open'
+export type QuorumDecision = 'down' | 'partial' | 'up' | 'open'
 
-/** An independent location with both passing and failing probes counts as passing. */
-export function tally(ballots: readonly Ballot[]): Tally {
+/**
+ * Counts the votes by independent location. A location with both passing and failing probes counts as
+ * passing.
+ */
+export function tallyBallots(ballots: readonly Ballot[]): VoteTally {
   const group = independentLocations(ballots.map((ballot) => ballot.domain))
   const groupsWith = (vote: Vote) => new Set(group.filter((_, index) => ballots[index]?.vote === vote))
   const passing = groupsWith('pass')
@@ -25,14 +28,15 @@ export function tally(ballots: readonly Ballot[]): Tally {
   }
 }
 
-export const quorumFails = ({ failing, passing }: Tally, quorum: number): boolean =>
+export const quorumFails = ({ failing, passing }: VoteTally, quorum: number): boolean =>
   failing >= quorum && failing > passing
 
 /**
- * `down` needs `quorum` failing independent locations, and more failing than passing ones. It does not wait
- * for missing votes. `partial` and `up` need every vote and a pass. Anything else stays open.
+ * Decides the quorum. `down` needs `quorum` failing independent locations, and more failing than passing
+ * ones. It does not wait for missing votes. `partial` and `up` need every vote and a pass. Anything else
+ * stays open.
  */
-export function decide(tally: Tally, quorum: number): Quorum {
+export function decideQuorum(tally: VoteTally, quorum: number): QuorumDecision {
   const { failing, passing, missing } = tally
   if (quorumFails(tally, quorum)) return 'down'
   if (missing > 0 || passing === 0) return 'open'

@@ -1,11 +1,12 @@
+/** Repairs a monitor's state after the coordinator's clock was set back. */
 import { clockStepMsMin, withoutFutureTimes } from '../time/clock-step.ts'
 import type { MonitorState } from './evidence.ts'
 
 /**
- * After the clock was set back, new tests seem older than the state. They would count as settled, and could
- * neither confirm an outage nor end one.
+ * Removes future times from the state after the clock was set back. New tests would otherwise seem older than
+ * the state and count as settled, so they could neither confirm an outage nor end one.
  */
-export function rewound(state: MonitorState, nowMs: number): MonitorState {
+export function afterClockSetBack(state: MonitorState, nowMs: number): MonitorState {
   const latestMs = Math.max(
     state.decision_since_ms,
     state.settled_all_ms,

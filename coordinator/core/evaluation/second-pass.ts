@@ -1,5 +1,5 @@
 /** Where no other location can confirm a recovery, a second pass at the same one does. */
-import type { Effect, MonitorRules, OpenIncident } from './evidence.ts'
+import type { EvaluationEffect, MonitorRules, OpenIncident } from './evidence.ts'
 import { isPass } from './verdict.ts'
 import { type CastVote, tallyVotes, testsSince } from './votes.ts'
 
@@ -19,12 +19,14 @@ export function awaitingSecondPass(
   return votes.filter(({ vote }) => vote === 'pass')
 }
 
-/** Asks once for each first pass, so that the recovery does not wait for the schedule. */
+/**
+ * Asks a location to test again after its first pass, so that the recovery does not wait for the schedule.
+ */
 export function requestSecondPass(
   incident: OpenIncident | null,
   awaited: readonly CastVote[],
   nowMs: number,
-): { incident: OpenIncident | null; effects: Effect[] } {
+): { incident: OpenIncident | null; effects: EvaluationEffect[] } {
   if (incident === null) return { incident, effects: [] }
   const due = awaited.filter(
     ({ location, test }) => !location.lost && Math.min(test?.finished_ms ?? 0, nowMs) > incident.asked_ms,

@@ -5,26 +5,26 @@
 import { newIncident, withStatus } from './confirmation.ts'
 import { isSeenByQuorum } from './corroboration.ts'
 import type {
-  Effect,
   Evaluation,
-  Location,
+  EvaluationEffect,
   Moment,
   MonitorState,
   OpenIncident,
   VoteView,
+  VotingLocation,
 } from './evidence.ts'
 import { independentLocations } from './failure-domain.ts'
-import { hedge } from './hedge.ts'
+import { confirmEarly } from './hedge.ts'
 import { lastGoodMs, withCorroboration } from './incident-opening.ts'
 import { evaluateDelayedResults } from './past-outage.ts'
 import { abstains, freshUntilMs, isOffline, lastUsableResultMs } from './presence.ts'
 import { awaitingSecondPass, requestSecondPass } from './second-pass.ts'
 import { latestVerdict, staleAfterMs, type Verdict } from './verdict.ts'
-import { castVote, plannedOf, viewOf, votesSince } from './votes.ts'
+import { assignedLocations, castVote, showVote, votesSince } from './votes.ts'
 
 export function evaluateSteadyState(state: MonitorState, moment: Moment): Evaluation {
   const { rules, evidence, nowMs } = moment
-  const hedging = hedge(state.hedge?.asked ?? {}, moment)
+  const hedging = confirmEarly(state.hedge?.asked ?? {}, moment)
   const next = { ...state, hedge: hedging.wake_ms === null ? null : { asked: hedging.asked } }
   // A new location gets a grace period before missing results are reported, and so do all locations after a
   // person has resolved such an incident. An open incident ends only when results arrive again.
@@ -68,7 +68,7 @@ export function evaluateSteadyState(state: MonitorState, moment: Moment): Evalua
 function awaitSecondPass(
   state: MonitorState,
   open: OpenIncident,
-  asking: Effect[],
+  asking: EvaluationEffect[],
   moment: Moment,
 ): Evaluation | null {
   const { rules, nowMs } = moment
@@ -81,7 +81,7 @@ function awaitSecondPass(
 
 type IndependentLocation = { verdicts: Set<Verdict>; freshUntilMs: number }
 
-function byIndependentLocation(planned: readonly Location[]): Location[][] {
+function byIndependentLocation(planned: readonly VotingLocation[]): VotingLocation[][] {
   const group = independentLocations(planned.map((location) => location.domain))
   return [...Map.groupBy(planned, (location) => group[planned.indexOf(location)]).values()]
 }
@@ -93,13 +93,13 @@ function currentIndependentLocations(
   moment: Moment,
 ): IndependentLocation[] {
   const { rules, evidence, nowMs } = moment
-  const verdictOf = (location: Location): Verdict => {
+  const verdictOf = (location: VotingLocation): Verdict => {
     const { verdict } = latestVerdict(location.tests[0] ?? null, rules, nowMs)
     if (verdict === 'fail' && abstains(location)) return 'abstain'
     // An offline probe cannot report that its failure has ended, so that makes no monitor `partial`.
     return verdict === 'fail' && decision !== 'partial' && isOffline(location, moment) ? 'no_data' : verdict
   }
-  return byIndependentLocation(plannedOf(evidence)).map((locations) => ({
+  return byIndependentLocation(assignedLocations(evidence)).map((locations) => ({
     verdicts: new Set(locations.map(verdictOf)),
     freshUntilMs: Math.max(...locations.map((location) => freshUntilMs(location, graceFromMs, moment))),
   }))
@@ -109,14 +109,14 @@ function currentIndependentLocations(
 function evaluateMissingResults(
   state: MonitorState,
   independentCount: number,
-  asking: Effect[],
+  asking: EvaluationEffect[],
   moment: Moment,
 ): Evaluation {
   const { rules, evidence, nowMs } = moment
-  const planned = plannedOf(evidence)
+  const planned = assignedLocations(evidence)
   const tooFew = independentCount < rules.quorum
   const cast = planned.map((location) => castVote(location, 0, moment))
-  const votes = cast.map((vote) => (abstains(vote.location) ? viewOf(vote) : silentVote(vote.location)))
+  const votes = cast.map((vote) => (abstains(vote.location) ? showVote(vote) : silentVote(vote.location)))
   const wake_ms = nowMs + rules.open_period_s * 1000
   const reason = planned.some(abstains) ? 'tests_say_nothing' : 'no_fresh_results'
   const unconfirmed = withStatus(state, 'unconfirmed', tooFew ? 'too_few_witnesses' : reason, nowMs)
@@ -136,7 +136,7 @@ function evaluateMissingResults(
   }
 }
 
-const silentVote = ({ probe_id, region, tests }: Location): VoteView => ({
+const silentVote = ({ probe_id, region, tests }: VotingLocation): VoteView => ({
   probe_id,
   region,
   vote: 'missing',
@@ -146,7 +146,7 @@ const silentVote = ({ probe_id, region, tests }: Location): VoteView => ({
 })
 
 /** The time of the last usable result. A location without any counts from its assignment. */
-function missingSinceMs(planned: readonly Location[], nowMs: number): number {
+function missingSinceMs(planned: readonly VotingLocation[], nowMs: number): number {
   const reportedMs = planned.map((location) => lastUsableResultMs(location) ?? location.assigned_ms)
   return planned.length === 0 ? nowMs : Math.min(Math.max(...reportedMs), nowMs)
 }

@@ -2,7 +2,7 @@
  * Probes from the pool that vote in one confirmation: in place of an offline location whose vote is missing,
  * or as a spare when the only location is rejected.
  */
-import type { Confirmation, Effect, Evidence, Location, Moment } from './evidence.ts'
+import type { Confirmation, EvaluationEffect, Evidence, Moment, VotingLocation } from './evidence.ts'
 import { shareFailureDomain } from './failure-domain.ts'
 import { confirmationVotes, isAbsent, sawFailure } from './votes.ts'
 
@@ -13,11 +13,11 @@ const spare = 'spare'
 export function assignSubstitutes(
   confirmation: Confirmation,
   moment: Moment,
-): { confirmation: Confirmation; effects: Effect[]; moment: Moment } {
+): { confirmation: Confirmation; effects: EvaluationEffect[]; moment: Moment } {
   const { evidence, nowMs } = moment
   const substitutes = { ...confirmation.substitutes }
   const asked = { ...confirmation.asked }
-  const effects: Effect[] = []
+  const effects: EvaluationEffect[] = []
   const assigned = evidence.pool.filter(({ probe_id }) => Object.values(substitutes).includes(probe_id))
   const newcomers = assigned.map((probe) => newcomer(probe, nowMs))
   const votes = confirmationVotes(confirmation, joinedBy(newcomers, moment))
@@ -47,12 +47,12 @@ export function assignSubstitutes(
   }
 }
 
-const joinedBy = (newcomers: Location[], moment: Moment): Moment => ({
+const joinedBy = (newcomers: VotingLocation[], moment: Moment): Moment => ({
   ...moment,
   evidence: { ...moment.evidence, locations: [...moment.evidence.locations, ...newcomers] },
 })
 
-const newcomer = ({ probe_id, domain }: Evidence['pool'][number], nowMs: number): Location => ({
+const newcomer = ({ probe_id, domain }: Evidence['pool'][number], nowMs: number): VotingLocation => ({
   probe_id,
   region: domain.region,
   domain,

@@ -2,9 +2,10 @@
 
 import { dayMs } from '../../../common/durations.ts'
 import type { Outcome, TestCause } from '../../../common/wire/results.ts'
-import { type Leeway, weigh } from './self-checks/rule.ts'
+import { type Leeway, weighFailure } from './self-checks/rule.ts'
 import type { StepState } from './self-checks/steps.ts'
 
+/** What one test says about the monitor. `abstain`: it failed, but the failure may be the probe's. */
 export type Verdict = 'pass' | 'slow' | 'fail' | 'abstain' | 'no_data'
 
 export type VerdictReason =
@@ -50,7 +51,7 @@ export type TestFact = {
 }
 
 /** Context for a failure from the monitor's other locations. counting.ts explains each flag. */
-export type Circumstances = Omit<Leeway, 'passed_ms'> &
+export type FailureCircumstances = Omit<Leeway, 'passed_ms'> &
   Partial<Record<'rejects_all' | 'maybe_ignored' | 'unsupported', boolean>>
 
 /** `needs_retest`: the failure counts only together with a second one. */
@@ -79,7 +80,7 @@ export const selfCheckWaitMs = 60_000
 const hardFailures: ReadonlySet<Outcome> = new Set(['bounced', 'refused', 'blocked', 'dns', 'tls', 'auth'])
 
 /** The test ran outside the probe's own schedule and re-tests, and does not affect them. */
-export const isExtra = ({ cause }: TestFact): boolean => cause === 'job' || cause === 'follow_up'
+export const isUnscheduledTest = ({ cause }: TestFact): boolean => cause === 'job' || cause === 'follow_up'
 
 export const isPass = (outcome: Outcome): boolean => outcome === 'ok' || outcome === 'slow'
 
@@ -89,11 +90,12 @@ export const isHardFailure = (outcome: Outcome): boolean => hardFailures.has(out
 export const passVerdict = (outcome: Outcome): TestVerdict =>
   outcome === 'slow' ? { verdict: 'slow', reason: 'returned_slow' } : { verdict: 'pass', reason: 'returned' }
 
+/** The verdict on one test, with its reason. */
 export function verdictOf(
   test: TestFact,
   context: LocationContext,
   nowMs: number,
-  circumstances: Circumstances = {},
+  circumstances: FailureCircumstances = {},
 ): TestVerdict {
   const {
     rejects_all,
@@ -105,7 +107,7 @@ export function verdictOf(
   if (isPass(test.outcome)) return passVerdict(test.outcome)
   if (test.outcome === 'not_run') return { verdict: 'abstain', reason: 'not_run' }
   const passed_ms = (context.passed_ms ?? 0) < test.started_ms ? context.passed_ms : null
-  const weight = weigh(test.steps, { locations_agree, may_repeat, passed_ms })
+  const weight = weighFailure(test.steps, { locations_agree, may_repeat, passed_ms })
   if (weight === 'void') return { verdict: 'abstain', reason: 'probe_broken' }
   if (test.outcome === 'blocked' && (!rejects_all || isRejectedWidely(context)))
     return { verdict: 'abstain', reason: 'sender_blocked' }

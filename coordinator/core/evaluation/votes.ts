@@ -6,33 +6,41 @@ import { followUpTimes } from '../../../common/follow-up.ts'
 import type {
   Confirmation,
   Evidence,
-  Location,
   LocationEvidence,
   Moment,
   MonitorRules,
   VoteView,
+  VotingLocation,
 } from './evidence.ts'
 import { independentCount } from './failure-domain.ts'
 import { greylistingHoldMs } from './greylisting.ts'
-import { abstains, isOffline, isWorking } from './presence.ts'
-import { type Ballot, decide, type Quorum, quorumFails, type Tally, tally } from './quorum.ts'
+import { abstains, isOffline, isStillTesting } from './presence.ts'
+import {
+  type Ballot,
+  decideQuorum,
+  type QuorumDecision,
+  quorumFails,
+  tallyBallots,
+  type VoteTally,
+} from './quorum.ts'
 import {
   currentUntilMs,
-  isExtra,
   isHardFailure,
   isPass,
+  isUnscheduledTest,
   staleAfterMs,
   type TestFact,
   type TestWithVerdict,
 } from './verdict.ts'
 
-export type CastVote = VoteView & { location: Location; test: TestWithVerdict | null }
+/** A location's vote, with the test that it rests on. */
+export type CastVote = VoteView & { location: VotingLocation; test: TestWithVerdict | null }
 
 /** A monitor with one location always uses Retry first (`seed`). */
 export const effectiveMode = (rules: Pick<MonitorRules, 'vantages' | 'mode'>): MonitorRules['mode'] =>
   rules.vantages === 1 ? 'seed' : rules.mode
 
-export const testsSince = (location: Location, sinceMs: number): TestWithVerdict[] =>
+export const testsSince = (location: VotingLocation, sinceMs: number): TestWithVerdict[] =>
   location.tests.filter((test) => test.started_ms >= sinceMs)
 
 /** A vote lasts as long as a verdict, plus the time that a hard failure must last. */
@@ -43,7 +51,7 @@ export const isStale = (test: TestFact, rules: MonitorRules, nowMs: number): boo
 
 /** Votes by the tests started since `sinceMs`. `needsRetest`: whether a failure counts only if repeated. */
 export function castVote(
-  location: Location,
+  location: VotingLocation,
   sinceMs: number,
   { rules, nowMs }: Omit<Moment, 'evidence'>,
   needsRetest = (_: TestWithVerdict): boolean => false,
@@ -101,7 +109,7 @@ export const isRetestOf = (test: TestFact, earlier: TestFact, rules: MonitorRule
 export function confirmationVotes(confirmation: Confirmation, moment: Moment): CastVote[] {
   const { rules, evidence } = moment
   const substitutes = new Set(Object.values(confirmation.substitutes))
-  const cast = (location: Location, isAlone: boolean): CastVote => {
+  const cast = (location: VotingLocation, isAlone: boolean): CastVote => {
     const isFirst = effectiveMode(rules) === 'seed' && location.probe_id === confirmation.first_probe_id
     return castVote(
       location,
@@ -118,41 +126,41 @@ export function confirmationVotes(confirmation: Confirmation, moment: Moment): C
 }
 
 /** The locations that are assigned to the monitor, without substitutes. */
-export const plannedOf = <T>({ locations }: Evidence<T>): LocationEvidence<T>[] =>
+export const assignedLocations = <T>({ locations }: Evidence<T>): LocationEvidence<T>[] =>
   locations.filter(({ planned }) => planned)
 
 /** The votes of the assigned locations by their tests since `sinceMs`. Failures need no re-test. */
 export const votesSince = (sinceMs: number, moment: Moment): CastVote[] =>
-  plannedOf(moment.evidence).map((location) => castVote(location, sinceMs, moment))
+  assignedLocations(moment.evidence).map((location) => castVote(location, sinceMs, moment))
 
 /**
- * The location has no vote, and none can be expected. One whose failures only lack a self-check is not gone:
- * the same fault of ours may affect all probes, and must not leave the decision to the last of them.
+ * The location has no vote, and none can be expected. A location whose failures only lack a self-check is not
+ * gone: the same fault of ours may affect all probes, and must not leave the decision to the last of them.
  */
-export function isGone({ vote, location }: CastVote, moment: Moment): boolean {
-  if (vote === 'pass' || vote === 'fail' || isWorking(location, moment)) return false
+export function isLocationGone({ vote, location }: CastVote, moment: Moment): boolean {
+  if (vote === 'pass' || vote === 'fail' || isStillTesting(location, moment)) return false
   const [newest] = location.tests
   const isUnproven =
     newest !== undefined && sawFailure(newest) && !isStale(newest, moment.rules, moment.nowMs)
   return !isUnproven || isOffline(location, moment)
 }
 
-export const remainingOf = (votes: readonly CastVote[], moment: Moment): CastVote[] =>
-  votes.filter((vote) => !isGone(vote, moment))
+export const remainingVotes = (votes: readonly CastVote[], moment: Moment): CastVote[] =>
+  votes.filter((vote) => !isLocationGone(vote, moment))
 
 /** No quorum can come about, because too few locations are assigned or too many are gone. */
 export const tooFewRemain = (votes: readonly CastVote[], moment: Moment): boolean =>
-  independentCount(remainingOf(votes, moment).map(({ location }) => location)) < moment.rules.quorum
+  independentCount(remainingVotes(votes, moment).map(({ location }) => location)) < moment.rules.quorum
 
 /** A location's failures since its last pass, newest first, and that pass if it is known. */
-export function failingRun({ tests }: Location): { failures: TestFact[]; passBefore: TestFact | null } {
+export function failingRun({ tests }: VotingLocation): { failures: TestFact[]; passBefore: TestFact | null } {
   const passBefore = tests.find(({ outcome }) => isPass(outcome)) ?? null
   const since = passBefore === null ? tests : tests.slice(0, tests.indexOf(passBefore))
   return { failures: since.filter(({ verdict }) => verdict !== 'abstain'), passBefore }
 }
 
 /** The first failure of a location that went from passing to failing since `sinceMs`, or null. */
-export function beganToFail(location: Location, sinceMs: number): TestFact | null {
+export function beganToFail(location: VotingLocation, sinceMs: number): TestFact | null {
   const { failures, passBefore } = failingRun(location)
   const first = failures.at(-1)
   return first !== undefined && passBefore !== null && first.started_ms >= sinceMs ? first : null
@@ -165,35 +173,37 @@ export const isAbsent = ({ vote, location }: CastVote): boolean => vote === 'mis
  * the incident interval until one of its own tests passes (probe/schedule/retest.ts). Requested tests do not
  * affect this. An interval test that was already running at that pass may still fail, and no test follows it.
  */
-export function retestsOnItsOwn(location: Location): boolean {
+export function retestsOnItsOwn(location: VotingLocation): boolean {
   const { failures, passBefore } = failingRun(location)
   // The probe does not treat a policy rejection as a failure, so it does not re-test.
-  if (failures.find((test) => !isExtra(test))?.outcome === 'blocked') return false
+  if (failures.find((test) => !isUnscheduledTest(test))?.outcome === 'blocked') return false
   if (failures.some(({ cause }) => cause === 'slot' || cause === 'retest')) return true
-  return failures.some(({ cause }) => cause === 'open') && (passBefore === null || isExtra(passBefore))
+  return (
+    failures.some(({ cause }) => cause === 'open') && (passBefore === null || isUnscheduledTest(passBefore))
+  )
 }
 
 /** The location saw a failure, even if its vote does not count for lack of a self-check or a re-test. */
 export const sawFailure = ({ reason }: Pick<VoteView, 'reason'>): boolean =>
   ['failed', 'probe_unproven', 'awaiting_proof', 'retest_awaited'].includes(reason)
 
-export const tallyVotes = (votes: readonly CastVote[]): Tally =>
-  tally(votes.map((vote): Ballot => ({ domain: vote.location.domain, vote: vote.vote })))
+export const tallyVotes = (votes: readonly CastVote[]): VoteTally =>
+  tallyBallots(votes.map((vote): Ballot => ({ domain: vote.location.domain, vote: vote.vote })))
 
 /** Its failure awaits a re-test, or a self-check that its probe has not already failed. */
 const isAboutToFail = (cast: CastVote): boolean =>
   !cast.location.lost && sawFailure(cast) && !abstains(cast.location)
 
 /**
- * The decision without the votes that have stayed out. The others decide if none of them fails, or if the
- * missing votes could not make the result `down`. Otherwise it stays open.
+ * The quorum decision without the votes that are still missing. The others decide if none of them fails, or
+ * if the missing votes could not make the result `down`. Otherwise it stays open.
  */
-export function decideWithoutAbsent(votes: readonly CastVote[], quorum: number): Quorum {
+export function decideWithoutAbsent(votes: readonly CastVote[], quorum: number): QuorumDecision {
   const staysOut = (cast: CastVote) => cast.vote === 'missing' && !isAboutToFail(cast)
   const present = tallyVotes(votes.filter((vote) => !staysOut(vote)))
   const atWorst = tallyVotes(votes.map((vote) => (staysOut(vote) ? { ...vote, vote: 'fail' } : vote)))
-  if (present.failing > 0 && decide(atWorst, quorum) === 'down') return 'open'
-  return decide(present, quorum)
+  if (present.failing > 0 && decideQuorum(atWorst, quorum) === 'down') return 'open'
+  return decideQuorum(present, quorum)
 }
 
 /** A service check fails at once with these outcomes, whereas a test message is retried until its timeout. */
@@ -203,7 +213,7 @@ const quickFailures: ReadonlySet<TestFact['outcome']> = new Set(['unreachable', 
  * How long an immediate failure must last before it counts. Otherwise confirmations from the first seconds
  * would outvote a re-test that passes.
  */
-export function holdMs(test: TestFact, rules: MonitorRules): number {
+export function hardFailureHoldMs(test: TestFact, rules: MonitorRules): number {
   const isHard = isHardFailure(test.outcome)
   if (!isHard && !quickFailures.has(test.outcome)) return 0
   const retestS = effectiveMode(rules) === 'seed' ? rules.retest_wait_s : 0
@@ -213,9 +223,9 @@ export function holdMs(test: TestFact, rules: MonitorRules): number {
   return Math.max(neededS * 1000, greylistingHoldMs(test))
 }
 
-/** The test was still failing `holdMs` after the first failing test started. */
+/** The test was still failing `hardFailureHoldMs` after the first failing test started. */
 export const hasLasted = (test: TestFact, sinceMs: number, rules: MonitorRules): boolean =>
-  test.followed_up || failedUntilMs(test) >= sinceMs + holdMs(test, rules)
+  test.followed_up || failedUntilMs(test) >= sinceMs + hardFailureHoldMs(test, rules)
 
 export const hardFailureLasted = (
   votes: readonly CastVote[],
@@ -247,4 +257,4 @@ export const rejectionsInsufficient = (votes: readonly CastVote[], quorum: numbe
   (votes.some(({ vote, location }) => vote === 'pass' || (vote === 'missing' && !location.lost)) ||
     votes.filter(sawFailure).length < 2)
 
-export const viewOf = ({ location: _, test: __, ...view }: CastVote): VoteView => view
+export const showVote = ({ location: _, test: __, ...view }: CastVote): VoteView => view

@@ -5,7 +5,7 @@
 
 import { dayMs, minuteMs } from '../../../common/durations.ts'
 import type { PeerMx } from '../../../common/wire/peers.ts'
-import { byWitness } from '../evaluation/self-checks/witnesses.ts'
+import { groupByMailSystem } from '../evaluation/self-checks/witnesses.ts'
 import { inboxSourceOf } from '../text/released-wording.ts'
 import type { ProbeCondition } from './impairments.ts'
 
@@ -61,7 +61,9 @@ export function isPort25Blocked(probe: ProbeCondition, view: FleetView): boolean
   if (probe.health?.traffic === undefined || reachesPeers(probe)) return false
   const { peer_checks, abilities } = probe.health
   const hasStopped = peer_checks?.port_25 === 'stopped'
-  const servers = byWitness(probe.unconnected.filter(({ started_ms }) => started_ms > lastAnswerMs(probe)))
+  const servers = groupByMailSystem(
+    probe.unconnected.filter(({ started_ms }) => started_ms > lastAnswerMs(probe)),
+  )
   // The provider of a peer's account may be the very one that a customer uses, which makes one witness.
   const failsElsewhere = ({ to }: Session) =>
     servers.length > (hasOwnInbox(to) || probe.contradicted > 0 ? 0 : 1)

@@ -39,7 +39,7 @@ export type MonitorToAssign = {
   daily_budget?: number | null
   /** A test of its present target has passed. */
   is_watched: boolean
-  /** The probes that have no usable results for it (evaluation/stalled.ts). */
+  /** The probes that have no usable results for it (evaluation/presence.ts). */
   stalled?: readonly string[] | null
   /** No probe should test the monitor. */
   idle: boolean

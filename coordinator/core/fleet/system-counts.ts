@@ -3,7 +3,7 @@
  * its own systems counts, and all systems of another customer count as one. Otherwise a customer whose
  * firewall blocks a probe would disqualify that probe for everybody.
  */
-import { byWitness } from '../evaluation/self-checks/witnesses.ts'
+import { groupByMailSystem } from '../evaluation/self-checks/witnesses.ts'
 
 /** Mail systems by customer. A system that several customers share is counted for the first. */
 export type ByCustomer = Readonly<Record<string, number>>
@@ -13,7 +13,7 @@ type SystemFailure = { probe_id: string; customer_id: string; domain: string; ad
 
 export function countByProbe(failures: readonly SystemFailure[]): Map<string, ByCustomer> {
   const counts = [...Map.groupBy(failures, ({ probe_id }) => probe_id)].map(([probeId, ofProbe]) => {
-    const systems = byWitness(ofProbe)
+    const systems = groupByMailSystem(ofProbe)
     const owners = systems.map((found) => found.map(({ customer_id }) => customer_id).sort()[0] ?? '')
     const byOwner = [...Map.groupBy(owners, (owner) => owner)].map(([owner, { length }]) => [owner, length])
     return [probeId, Object.fromEntries(byOwner)] as const

@@ -37,7 +37,7 @@ export type GivenJob = {
   port: ServicePort
 }
 
-/** The generation and the mail domain are those at the time of the test. */
+/** An accepted result's monitor as it was at the time of the test, or why the result is rejected. */
 export type Admission =
   | Pick<GivenJob, 'customer_id' | 'target_domain' | 'port' | 'generation'>
   | { code: ErrorCode; detail: string }
@@ -45,8 +45,11 @@ export type Admission =
 /** How far ahead a probe's clock may run before its results are rejected. */
 const futureMsMax = 10 * 60_000
 
-/** `assignments`: this probe's current and past assignments of the result's monitor. */
-export function admit(
+/**
+ * Accepts or rejects one result. `assignments`: this probe's current and past assignments of the result's
+ * monitor.
+ */
+export function admitResult(
   result: TestResult,
   assignments: readonly HeldAssignment[],
   jobs: ReadonlyMap<string, GivenJob>,

@@ -4,7 +4,7 @@ import type { BatchSender } from './admission.ts'
 
 type Owned = { customer_id: string }
 
-export type Records = {
+export type BatchRecords = {
   /** `target_domain` is null for a result of an earlier target. */
   results: readonly (TestResult & Owned & { target_domain: string | null; isTrial: boolean })[]
   lates: readonly (LateReturn & Owned)[]
@@ -13,12 +13,12 @@ export type Records = {
   routes: readonly RouteTest[]
 }
 
-export type RecordKind = keyof Records
+export type RecordKind = keyof BatchRecords
 
-export type Entry = {
+export type StepRetryEntry = {
   probe: BatchSender
   kind: RecordKind
-  record: Records[RecordKind][number]
+  record: BatchRecords[RecordKind][number]
   /** A passed test, which a later one replaces. */
   is_routine: boolean
 }
@@ -31,9 +31,9 @@ export const spamFolderStep = 'spam folder'
 
 export const entriesOf = (
   { id, region }: BatchSender,
-  records: Records,
+  records: BatchRecords,
   kinds: readonly RecordKind[],
-): Entry[] =>
+): StepRetryEntry[] =>
   kinds.flatMap((kind) =>
     records[kind].map((record) => ({
       probe: { id, region },
@@ -44,7 +44,9 @@ export const entriesOf = (
   )
 
 /** One batch for each probe. */
-export function batchesOf(entries: readonly Entry[]): { probe: BatchSender; records: Records }[] {
+export function batchesOf(
+  entries: readonly StepRetryEntry[],
+): { probe: BatchSender; records: BatchRecords }[] {
   const probes = new Map(entries.map(({ probe }) => [probe.id, probe]))
   return [...probes.values()].map((probe) => {
     const of = (kind: RecordKind) =>
@@ -58,6 +60,6 @@ export function batchesOf(entries: readonly Entry[]): { probe: BatchSender; reco
       attempts: of('attempts'),
       routes: of('routes'),
     }
-    return { probe, records: records as Records }
+    return { probe, records: records as BatchRecords }
   })
 }

@@ -6,13 +6,13 @@
 import { hourMs } from '../../../common/durations.ts'
 import { applyVerdicts } from '../evaluation/counting.ts'
 import { isPaused } from '../evaluation/evaluate.ts'
-import type { Evidence, Location, Moment, MonitorRules, MonitorState } from '../evaluation/evidence.ts'
+import type { Evidence, Moment, MonitorRules, MonitorState, VotingLocation } from '../evaluation/evidence.ts'
 import { regionsOf } from '../evaluation/failure-domain.ts'
 import { withoutSkippedLogins } from '../evaluation/logins.ts'
 import { isOffline } from '../evaluation/presence.ts'
 import { pointsToProbe } from '../evaluation/self-checks/rule.ts'
 import { isPass } from '../evaluation/verdict.ts'
-import { isStale, plannedOf, sawFailure } from '../evaluation/votes.ts'
+import { assignedLocations, isStale, sawFailure } from '../evaluation/votes.ts'
 
 /** `is_proven`: its probe has passed the self-check. Otherwise nothing speaks for or against the probe. */
 export type FailingLocation = { probe_id: string; is_proven: boolean }
@@ -40,9 +40,9 @@ export function followFailingLocations(
   nowMs: number,
 ): FailingLocations | null {
   if (!state.watched || isPaused(state) || state.decision === 'down') return null
-  if (plannedOf(evidence).every(passes)) return null
+  if (assignedLocations(evidence).every(passes)) return null
   const moment = applyVerdicts(state, rules, withoutSkippedLogins(rules, evidence), nowMs)
-  const locations = plannedOf(moment.evidence).filter((location) => !isOffline(location, moment))
+  const locations = assignedLocations(moment.evidence).filter((location) => !isOffline(location, moment))
   const failing = locations.flatMap((location) => failureOf(location, moment) ?? [])
   if (failing.length === 0) return null
   const regions = regionsOf(locations.filter((one) => failureOf(one, moment)))
@@ -54,7 +54,7 @@ export function followFailingLocations(
 }
 
 /** Null if the location passes, or if something points to its probe. */
-function failureOf({ probe_id, tests }: Location, { rules, nowMs }: Moment): FailingLocation | null {
+function failureOf({ probe_id, tests }: VotingLocation, { rules, nowMs }: Moment): FailingLocation | null {
   const ran = tests.filter(({ outcome }) => outcome !== 'not_run')
   const [newest] = ran
   if (newest === undefined || isStale(newest, rules, nowMs)) return null

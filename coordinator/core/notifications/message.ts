@@ -32,7 +32,7 @@ const valueLengthMax = 500
 /** A warning ends with what to change, which must not be cut off. */
 const warningLengthMax = 1000
 
-/** `customer` is null if the alert is not about a customer. */
+/** The title and details of an alert. `customer` is null if the alert is not about a customer. */
 export function describeAlert(alert: Alert, customer: string | null): Message {
   const [level, title, facts] = draftOf(alert)
   const waitedMs = 'unacknowledged_ms' in alert ? alert.unacknowledged_ms : undefined

@@ -12,8 +12,8 @@ import { planOnce, preferIndexes } from '../../store/db/batch.ts'
 import type { DatabaseContext } from '../context.ts'
 import type { HeavyWork } from '../heavy-work.ts'
 import { HandOff, type Queue } from '../queues/queue.ts'
-import { type LargeRun, reviewOwner, reviewTask, runEngine } from './engine.ts'
-import { ReviewTooLarge } from './read-inputs.ts'
+import { engineTask, type LargeRun, runEngine, runEngineInWorker } from './engine.ts'
+import { RunTooLarge } from './read-inputs.ts'
 
 /** A run of this size takes some tens of milliseconds. */
 const sizeMax = 2000
@@ -26,7 +26,7 @@ type Claimed = Review & { now_ms: number; waited_ms: number; isIsolated: boolean
 
 const ownersOf = (reviews: readonly Review[]): string[] => [...new Set(reviews.map((one) => one.owner_id))]
 
-/** A batch is one owner's. */
+/** Each batch is the due requests of one customer, or of the on-call team. */
 export function alertingQueue(context: DatabaseContext & { heavyWork: HeavyWork }): Queue<Claimed> {
   const { database, runtime, precedence } = context
   const foundLargeMs = new Map<string, number>()
@@ -70,7 +70,7 @@ export function alertingQueue(context: DatabaseContext & { heavyWork: HeavyWork 
           return
         }
       } catch (error) {
-        if (!(error instanceof ReviewTooLarge)) throw error
+        if (!(error instanceof RunTooLarge)) throw error
         foundLargeMs.set(owner_id, runtime.monotonicMs())
       }
       throw new HandOff((only, isIsolated) => reviewInWorker(context, { owner_id, only, isIsolated }))
@@ -83,9 +83,9 @@ async function reviewInWorker(
   run: LargeRun,
 ): Promise<void> {
   try {
-    await context.heavyWork.run({ owner: run.owner_id, name: 'alerting' }, reviewTask, () => run)
+    await context.heavyWork.run({ owner: run.owner_id, name: 'alerting' }, engineTask, () => run)
   } catch (error) {
     if (!isMailscoutError(error, 'RESOURCE_LIMIT')) throw error
-    await reviewOwner(context, { ...run, size: fallbackSizeMax })
+    await runEngineInWorker(context, { ...run, size: fallbackSizeMax })
   }
 }

@@ -15,7 +15,14 @@ import { logIncidentEvent } from '../incidents/incident-log.ts'
 import { acknowledgeFault } from '../warnings/cover.ts'
 import { postponeCustomerAlert, stopEscalations } from './acknowledge.ts'
 import { endDrill } from './drills.ts'
-import { itemOf, type OpenItem, onlyItemOf, readShown, readStanding, subjectOf } from './standing.ts'
+import {
+  itemOf,
+  type OpenItem,
+  onlyItemOf,
+  readAcknowledgementScope,
+  readShown,
+  subjectOf,
+} from './standing.ts'
 
 /**
  * Returns what it has changed. `by`: how the person answered, for the audit log. `pageCodes`: the incidents
@@ -93,7 +100,7 @@ async function acknowledgeAsOperator(
   }
   // The operator is investigating a fault in the monitoring itself. The incident stays unacknowledged,
   // because its customer must still be alerted.
-  if ((await readStanding(sql, message)).open.length === 0) return false
+  if ((await readAcknowledgementScope(sql, message)).open.length === 0) return false
   await logIncidentEvent(tx, key, await databaseNowMs(sql), 'fleet_acknowledged', { by: 'operator' })
   await announce(sql, 'live', { kind: 'incident', ...key })
   return true

@@ -10,7 +10,7 @@ import {
 } from '../../store/alerting/drills.ts'
 import { reviewSubjects } from '../../store/alerting/reviews.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import { ReviewTooLarge, readInputs } from './read-inputs.ts'
+import { RunTooLarge, readInputs } from './read-inputs.ts'
 
 /** False if it has ended already. */
 export async function endDrill(sql: Sql, id: string, ending: 'acknowledged' | 'stopped', by: string) {
@@ -49,7 +49,7 @@ async function readPlanned(sql: Sql, { id, customer_id, now_ms }: DrillRow): Pro
     const facts = { ...people, now_ms, is_team: customer_id === teamId }
     return subjects.flatMap((subject) => plannedMessages(subject, facts))
   } catch (error) {
-    if (error instanceof ReviewTooLarge) return []
+    if (error instanceof RunTooLarge) return []
     throw error
   }
 }

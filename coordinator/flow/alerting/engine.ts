@@ -11,8 +11,8 @@ import { mapInTurns } from '../../../common/in-turns.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { teamId } from '../../core/access/team.ts'
 import { firstDueMs } from '../../core/alerting/first-due.ts'
-import { type Plan, planAlerts } from '../../core/alerting/plan.ts'
-import type { Message } from '../../core/alerting/run-output.ts'
+import { type AlertPlan, planAlerts } from '../../core/alerting/plan.ts'
+import type { PlannedMessage } from '../../core/alerting/run-output.ts'
 import { type SystemFacts, systemFacts } from '../../core/monitors/mail-system.ts'
 import { clearAcknowledgements, saveEscalations } from '../../store/alerting/escalations.ts'
 import { alertReviews, lockOwner, takeDueReviews } from '../../store/alerting/reviews.ts'
@@ -29,13 +29,7 @@ import {
 import { selectionOf } from '../../store/queues/due-rows.ts'
 import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
 import { buildNotification } from '../notifications/write-notifications.ts'
-import {
-  type DueReviews,
-  type LoadedReview,
-  loadReview,
-  type ReviewLimits,
-  subjectsIn,
-} from './load-review.ts'
+import { type LoadedRun, loadRun, type RunLimits, type RunRequests, subjectsPerRun } from './load-review.ts'
 import { applySafeguards } from './safeguards.ts'
 
 /** A run of this size takes a few seconds and fits into a worker's memory. Larger groups are split. */
@@ -43,10 +37,10 @@ const workerSizeMax = 100_000
 
 /**
  * The owner must be locked. Returns whether somebody gets a first alert about an outage.
- * @throws ReviewTooLarge if the run exceeds `limits`
+ * @throws RunTooLarge if the run exceeds `limits`
  */
-export async function runEngine(tx: Transaction, due: DueReviews, limits: ReviewLimits): Promise<boolean> {
-  const loaded = await loadReview(tx, due, limits)
+export async function runEngine(tx: Transaction, due: RunRequests, limits: RunLimits): Promise<boolean> {
+  const loaded = await loadRun(tx, due, limits)
   const review = { ...loaded, ...(await applySafeguards(tx, due.owner_id, loaded)) }
   const plan = planAlerts(review)
   await save(tx, due, review, plan)
@@ -56,14 +50,14 @@ export async function runEngine(tx: Transaction, due: DueReviews, limits: Review
 /** `only`: the keys of the requests to handle, instead of all that are due. */
 export type LargeRun = { owner_id: string; only?: readonly string[]; isIsolated?: boolean; size?: number }
 
-export const reviewOwner = (
+export const runEngineInWorker = (
   context: DatabaseContext,
   { owner_id, only, isIsolated = false, size = workerSizeMax }: LargeRun,
 ): Promise<void> =>
   inTransaction(context, async (tx) => {
     const { sql } = tx
     await Promise.all([preferIndexes(sql), lockOwner(sql, owner_id)])
-    const subjectsMax = await subjectsIn(sql, owner_id, size)
+    const subjectsMax = await subjectsPerRun(sql, owner_id, size)
     const now_ms = await databaseNowMs(sql)
     const reviews = await takeDueReviews(
       sql,
@@ -73,9 +67,9 @@ export const reviewOwner = (
     await runEngine(tx, { owner_id, now_ms, reviews, isIsolated }, { subjectsMax })
   })
 
-export const reviewTask = { module: import.meta.url, run: reviewOwner }
+export const engineTask = { module: import.meta.url, run: runEngineInWorker }
 
-async function save(tx: Transaction, due: DueReviews, review: LoadedReview, plan: Plan): Promise<void> {
+async function save(tx: Transaction, due: RunRequests, review: LoadedRun, plan: AlertPlan): Promise<void> {
   const { sql, runtime } = tx
   const { owner_id: ownerId, now_ms } = due
   const run = { ...plan, now_ms, due_ms: due.reviews[0]?.due_ms ?? now_ms }
@@ -192,10 +186,10 @@ async function save(tx: Transaction, due: DueReviews, review: LoadedReview, plan
 /** Adds the status of the rest of the mail system to a customer's message about one monitor. */
 async function withMailSystems(
   { sql }: Transaction,
-  { is_team }: LoadedReview,
-  messages: Message[],
-): Promise<Message[]> {
-  const systemOf = ({ alert, lines }: Message) => {
+  { is_team }: LoadedRun,
+  messages: PlannedMessage[],
+): Promise<PlannedMessage[]> {
+  const systemOf = ({ alert, lines }: PlannedMessage) => {
     const { mail_system_id: id, mail_system_name: name, incident } = lines[0].subject
     if (alert.type !== 'down' && alert.type !== 'resolved') return null
     return is_team || incident === null || id === null || name === null ? null : { id, name, alert, incident }

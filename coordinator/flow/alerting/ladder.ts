@@ -11,7 +11,7 @@ import type { ReadIncident } from '../../store/incidents/incidents.ts'
 import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
 import type { HeavyWork } from '../heavy-work.ts'
 import { massOutageHold } from './mass-outage-hold.ts'
-import { ReviewTooLarge, readInputs } from './read-inputs.ts'
+import { RunTooLarge, readInputs } from './read-inputs.ts'
 import { readOperatorFacts } from './safeguards.ts'
 
 /** `incident` must have been found with the reader's own rights. */
@@ -30,7 +30,7 @@ export async function readLadders(
   try {
     return await readLaddersHere(context, { ...request, sizeMax: mainSizeMax })
   } catch (error) {
-    if (!(error instanceof ReviewTooLarge)) throw error
+    if (!(error instanceof RunTooLarge)) throw error
   }
   const owner = request.rights === 'operator' ? 'operator' : request.incident.customer_id
   const task = { module: import.meta.url, run: readLaddersHere }

@@ -1,3 +1,7 @@
+/**
+ * Loads the input of one run of the alerting engine. A request for a run is a row of `alert_reviews`, and its
+ * owner is a customer or the operator's on-call team.
+ */
 import { teamId } from '../../core/access/team.ts'
 import { withoutSuspects } from '../../core/alerting/failed-runs.ts'
 import { withTheirGroups } from '../../core/alerting/groups.ts'
@@ -7,34 +11,44 @@ import { countDestinationsMax, listLive } from '../../store/alerting/subjects.ts
 import type { Sql } from '../../store/db/connection.ts'
 import type { Transaction } from '../context.ts'
 import { findGroups } from './find-groups.ts'
-import { readInputs, refuseAt, subjectSize } from './read-inputs.ts'
+import { readInputs, refuseLargeRun, subjectSize } from './read-inputs.ts'
 import type { Safeguards } from './safeguards.ts'
 
-export type DueReviews = { owner_id: string; now_ms: number; reviews: readonly Review[]; isIsolated: boolean }
+/** The due requests of one owner. `isIsolated`: the last run threw (core/alerting/failed-runs.ts). */
+export type RunRequests = {
+  owner_id: string
+  now_ms: number
+  reviews: readonly Review[]
+  isIsolated: boolean
+}
 
-export type LoadedReview = Omit<RunInput, keyof Safeguards> & {
+export type LoadedRun = Omit<RunInput, keyof Safeguards> & {
   /** The customer's incidents that show an acknowledgement. */
   shownAcknowledged: Set<string>
   /** By subject, whether maintenance held it in the last run. */
   wasHeld: Map<string, boolean | null>
 }
 
-/** A run that reaches `sizeMax` throws. Subjects beyond `subjectsMax` are left for later runs. */
-export type ReviewLimits = { sizeMax?: number; subjectsMax?: number }
+/**
+ * Limits on one run. Its size estimates its cost: the length of the longest list that it reads, or its
+ * subjects times their destinations and maintenance windows. A run that reaches `sizeMax` throws. Subjects
+ * beyond `subjectsMax` are left for later runs.
+ */
+export type RunLimits = { sizeMax?: number; subjectsMax?: number }
 
 /** How many of the owner's subjects fit into a run of this size, assuming that every step is executed. */
-export const subjectsIn = async (sql: Sql, ownerId: string, size: number): Promise<number> =>
+export const subjectsPerRun = async (sql: Sql, ownerId: string, size: number): Promise<number> =>
   Math.ceil(size / (subjectSize + (await countDestinationsMax(sql, ownerId))))
 
 /**
- * The size of a run is the length of its longest list, or its subjects times their destinations and windows.
- * @throws ReviewTooLarge
+ * Reads the subjects that the requests concern, with their groups, and removes those requests.
+ * @throws RunTooLarge
  */
-export async function loadReview(
+export async function loadRun(
   tx: Transaction,
-  { owner_id: ownerId, now_ms, reviews, isIsolated }: DueReviews,
-  limits: ReviewLimits,
-): Promise<LoadedReview> {
+  { owner_id: ownerId, now_ms, reviews, isIsolated }: RunRequests,
+  limits: RunLimits,
+): Promise<LoadedRun> {
   const { sql } = tx
   const { sizeMax = null, subjectsMax } = limits
   const is_team = ownerId === teamId
@@ -49,7 +63,7 @@ export async function loadReview(
     [...marked, ...editedIds],
     subjectsMax,
   )
-  refuseAt(Math.max(live.length, due.length * subjectSize), sizeMax)
+  refuseLargeRun(Math.max(live.length, due.length * subjectSize), sizeMax)
   const ids = due.map(({ id }) => id)
   const deleted = marked.difference(new Set(live.map(({ id }) => id)))
   const [, , { rows, subjects, people }] = await Promise.all([

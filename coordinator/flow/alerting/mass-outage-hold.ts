@@ -2,8 +2,8 @@
 import { isoTime } from '../../../common/durations.ts'
 import type { IncidentSubject, RunInput } from '../../core/alerting/inputs.ts'
 import {
-  holdMs,
   isCountCurrent,
+  massOutageHoldMs,
   massOutageWindowMs,
   recountTimeMs,
   reviewMassOutageHold,
@@ -31,7 +31,7 @@ export async function massOutageHold(
   const newest = fresh.at(-1)
   const customerIds = fresh.map(({ customer }) => customer.id)
   if (newest === undefined || isCountCurrent(known, nowMs, customerIds)) {
-    const until_ms = (known.since_ms ?? 0) + holdMs
+    const until_ms = (known.since_ms ?? 0) + massOutageHoldMs
     return until_ms > nowMs ? { until_ms, ...known.fleet, customer_id: known.customer_id } : null
   }
   const { hold, fleet, outages, largest } = await lockMassOutageHold(tx.sql, massOutageWindowMs)
@@ -66,9 +66,9 @@ export async function hasMassOutagePassed(
   nowMs: number,
 ): Promise<boolean> {
   const { since_ms, has_passed, fleet } = await readMassOutageHold(tx.sql)
-  if (since_ms === null || nowMs < since_ms + holdMs) return false
+  if (since_ms === null || nowMs < since_ms + massOutageHoldMs) return false
   if (has_passed !== null) return has_passed
-  const span = { start_ms: since_ms - massOutageWindowMs, end_ms: since_ms + holdMs }
+  const span = { start_ms: since_ms - massOutageWindowMs, end_ms: since_ms + massOutageHoldMs }
   const hasPassed = await recordWhetherPassed(tx.sql, span)
   if (hasPassed === null) return (await readMassOutageHold(tx.sql)).has_passed === true
   if (hasPassed)

@@ -5,7 +5,7 @@ import { drillSubject } from '../../core/alerting/drill.ts'
 import { targetIdsOf } from '../../core/alerting/escalation.ts'
 import type { Groupable } from '../../core/alerting/groups.ts'
 import { maintenanceLookbackMs, maintenanceStatus } from '../../core/alerting/holds.ts'
-import type { Subject } from '../../core/alerting/inputs.ts'
+import type { AlertSubject } from '../../core/alerting/inputs.ts'
 import { acknowledgementOf, incidentFactsOf } from '../../core/alerting/stored-subject.ts'
 import { byCoverage } from '../../core/monitors/maintenance-coverage.ts'
 import { warningAlertOf } from '../../core/warnings/alerts.ts'
@@ -29,16 +29,16 @@ export const subjectSize = 4
 /** Reading a schedule with its overrides costs as much as this many notifications. */
 const scheduleSize = 50
 
-export class ReviewTooLarge extends Error {}
+export class RunTooLarge extends Error {}
 
-export function refuseAt(size: number, sizeMax: number | null): void {
-  if (sizeMax !== null && size >= sizeMax) throw new ReviewTooLarge()
+export function refuseLargeRun(size: number, sizeMax: number | null): void {
+  if (sizeMax !== null && size >= sizeMax) throw new RunTooLarge()
 }
 
 /** `edited`: the customers whose settings have changed since the last run. */
 type Options = { now_ms: number; edited?: ReadonlySet<string>; sizeMax?: number | null }
 
-/** @throws ReviewTooLarge */
+/** @throws RunTooLarge */
 export async function readInputs(
   sql: Sql,
   ownerId: string,
@@ -69,20 +69,20 @@ export async function readInputs(
   )
   const steps = policies.flatMap((policy) => policy.steps)
   const scheduleIds = new Set(steps.flatMap(({ schedule_ids = [] }) => schedule_ids))
-  refuseAt(Math.max(size, steps.flatMap(targetIdsOf).length + scheduleIds.size * scheduleSize), sizeMax)
+  refuseLargeRun(Math.max(size, steps.flatMap(targetIdsOf).length + scheduleIds.size * scheduleSize), sizeMax)
   const [versions, people] = await Promise.all([
     windowsBetween(sql, rows.map(monitorOf), { start_ms: fromMs, end_ms: Number.POSITIVE_INFINITY }, sizeMax),
     readPeople(sql, ownerId, policies, methodIds),
   ])
   const methods = [...people.contacts.values()].flatMap((contact) => contact.methods)
-  refuseAt(chosen.length * (subjectSize + methods.length + versions.length), sizeMax)
+  refuseLargeRun(chosen.length * (subjectSize + methods.length + versions.length), sizeMax)
   const maintenanceOf = byCoverage(versions, (windows) => ({
     windows,
     maintenance: maintenanceStatus(windows, now_ms),
   }))
   const policyOf = new Map(policies.map((policy) => [policy.id, policy]))
   const warningOf = new Map(warnings.map((warning) => [warning.id, warning]))
-  const subjects = rows.flatMap((row): Subject[] => {
+  const subjects = rows.flatMap((row): AlertSubject[] => {
     const { id, progress } = row
     const common = {
       id,

@@ -23,9 +23,9 @@ import type { Transaction } from '../context.ts'
 import { writeNotifications } from '../notifications/write-notifications.ts'
 import { acknowledgeMessage, noteAnswered } from './answer.ts'
 import { logReply, logStranger } from './reply-log.ts'
-import { nameOf, type OpenItem, readStanding, type Standing } from './standing.ts'
+import { type AcknowledgementScope, nameOf, type OpenItem, readAcknowledgementScope } from './standing.ts'
 
-type Known = PhoneMessage & Standing
+type Known = PhoneMessage & AcknowledgementScope
 
 /** What became of a reply. `about`: the messages that it answers. `waiting`: those that it leaves open. */
 type Handled = { outcome: ReplyOutcome; acknowledged: OpenItem[]; about: readonly Known[]; waiting: Known[] }
@@ -72,7 +72,7 @@ async function withStandings(
   const ids = new Set(addressed.map(({ id }) => id))
   const known: Known[] = []
   for (const message of messages.filter(({ id, is_waiting }) => is_waiting || ids.has(id)))
-    known.push({ ...message, ...(await readStanding(sql, message)) })
+    known.push({ ...message, ...(await readAcknowledgementScope(sql, message)) })
   return {
     addressed: known.filter(({ id }) => ids.has(id)),
     waiting: known.filter(({ is_waiting, is_lost, open }) => is_waiting && !is_lost && open.length > 0),

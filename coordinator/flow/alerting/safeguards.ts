@@ -3,8 +3,8 @@
 import { teamId } from '../../core/access/team.ts'
 import { byAge } from '../../core/alerting/groups.ts'
 import { hasEndedInHold, maintenanceHold } from '../../core/alerting/holds.ts'
-import type { IncidentSubject, RunInput, Subject } from '../../core/alerting/inputs.ts'
-import { isPast, wasInMaintenance } from '../../core/alerting/past.ts'
+import type { AlertSubject, IncidentSubject, RunInput } from '../../core/alerting/inputs.ts'
+import { isPastOutage, wasInMaintenance } from '../../core/alerting/past.ts'
 import { isRelayCap } from '../../core/incidents/cause.ts'
 import { saveHeld } from '../../store/alerting/escalations.ts'
 import { countUnevaluatedSystems, readOperatorNotification } from '../../store/incidents/unconfirmed.ts'
@@ -39,7 +39,7 @@ export async function applySafeguards(
     holds.flatMap(({ subject: { id }, held }) => (held === wasHeld.get(id) ? [] : { id, held })),
   )
   const free = holds
-    .flatMap(({ subject, held }) => (held || (subject.end !== null && !isPast(subject)) ? [] : subject))
+    .flatMap(({ subject, held }) => (held || (subject.end !== null && !isPastOutage(subject)) ? [] : subject))
     .filter((subject): subject is IncidentSubject => subject.incident !== null)
     .toSorted(byAge)
   const fresh = Map.groupBy(
@@ -73,7 +73,7 @@ export async function applySafeguards(
 export async function readOperatorFacts(
   tx: Transaction,
   ownerId: string,
-  waiting: readonly Subject[],
+  waiting: readonly AlertSubject[],
 ): Promise<RunInput['operator']> {
   const { sql, settings } = tx
   const operator = { wait_ms: tx.operatorWaitMs, reachable_until_ms: 0, unevaluated_systems: 0 }

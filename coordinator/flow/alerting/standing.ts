@@ -17,7 +17,7 @@ import { readPeople } from './people.ts'
 
 /** `incident_id` is null for a fault or a drill. */
 export type OpenItem = { key: string; name: string } & Pick<SentMessage, 'incident_id' | 'domain' | 'code'>
-export type Standing = { open: OpenItem[]; settled: Settled }
+export type AcknowledgementScope = { open: OpenItem[]; settled: Settled }
 
 /** The messages to contacts that can say that a monitor is down. A recovery lists what still is. */
 const listingKinds: readonly NotificationKind[] = ['down', 'reminder', 'resolved', 'past']
@@ -80,7 +80,10 @@ export function onlyItemOf(message: SentMessage): OpenItem {
   return { key, incident_id, name: nameOf(message), domain, code }
 }
 
-export async function readStanding(sql: Sql, message: SentMessage): Promise<Standing> {
+export async function readAcknowledgementScope(
+  sql: Sql,
+  message: SentMessage,
+): Promise<AcknowledgementScope> {
   const subject = subjectOf(message)
   if (subject === null)
     return { open: [], settled: message.kind === 'warning' ? 'in_dashboard' : 'nothing_open' }

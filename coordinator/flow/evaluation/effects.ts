@@ -1,5 +1,5 @@
 /** Carries out the effects of many evaluations, those of one kind together. */
-import type { Effect } from '../../core/evaluation/evidence.ts'
+import type { EvaluationEffect } from '../../core/evaluation/evidence.ts'
 import { announceAll } from '../../store/db/announce.ts'
 import type { ClaimedMonitor } from '../../store/evaluation/evaluation.ts'
 import { readTestEvidence } from '../../store/history/results.ts'
@@ -8,18 +8,21 @@ import { resolveIncidents } from '../incidents/incident.ts'
 import { confirmIncidents, noteCorroborations, openIncidents } from '../incidents/open-incidents.ts'
 import { requestTests } from '../monitors/request-tests.ts'
 
-type Todo<Kind extends Effect['kind'] = Effect['kind']> = {
+type Todo<Kind extends EvaluationEffect['kind'] = EvaluationEffect['kind']> = {
   monitor: ClaimedMonitor
-  effect: Extract<Effect, { kind: Kind }>
+  effect: Extract<EvaluationEffect, { kind: Kind }>
 }
 
-const ofKind = <Kind extends Effect['kind']>(all: readonly Todo[], ...kinds: Kind[]): Todo<Kind>[] =>
+const ofKind = <Kind extends EvaluationEffect['kind']>(
+  all: readonly Todo[],
+  ...kinds: Kind[]
+): Todo<Kind>[] =>
   all.filter((todo): todo is Todo & Todo<Kind> => kinds.some((kind) => kind === todo.effect.kind))
 
 /** Returns a way to get the id of a monitor's incident that is open afterwards. */
 export async function applyEffects(
   tx: Transaction,
-  evaluated: readonly { monitor: ClaimedMonitor; effects: readonly Effect[] }[],
+  evaluated: readonly { monitor: ClaimedMonitor; effects: readonly EvaluationEffect[] }[],
 ): Promise<(monitor: ClaimedMonitor) => string | null> {
   const todos = evaluated.map(({ monitor, effects }) => effects.map((effect): Todo => ({ monitor, effect })))
   const open = new Map(evaluated.map(({ monitor }) => [monitor, monitor.incident_id]))
@@ -53,7 +56,7 @@ async function changeIncidents(
   todos: readonly Todo[],
   open: Map<ClaimedMonitor, string | null>,
 ): Promise<void> {
-  const ofOpen = <Kind extends Effect['kind']>(kind: Kind) =>
+  const ofOpen = <Kind extends EvaluationEffect['kind']>(kind: Kind) =>
     ofKind(todos, kind).flatMap((todo) => {
       const id = open.get(todo.monitor)
       return id ? { ...todo, id } : []

@@ -6,7 +6,7 @@
 
 import { sendsMail } from '../../../common/monitor-types/kinds.ts'
 import { type Sign, signOfOutage } from '../../core/early-tests/signs.ts'
-import { evaluate, isSteadilyUp } from '../../core/evaluation/evaluate.ts'
+import { evaluateMonitor, isSteadilyUp } from '../../core/evaluation/evaluate.ts'
 import type { Evaluation, MonitorState, VoteView } from '../../core/evaluation/evidence.ts'
 import { expectedFailures } from '../../core/evaluation/expected-failures.ts'
 import { steadilyDownUntilMs } from '../../core/evaluation/long-outage.ts'
@@ -26,7 +26,8 @@ import { noteLateReturns } from '../incidents/late-returns.ts'
 import { learnOverdue } from '../monitors/follow-ups.ts'
 import { applyEffects } from './effects.ts'
 
-type Evaluated = WithEvidence & ReturnType<typeof evaluate> & { failingLocations: FailingLocations | null }
+type Evaluated = WithEvidence &
+  ReturnType<typeof evaluateMonitor> & { failingLocations: FailingLocations | null }
 
 export const readEvidence = async (
   { sql, settings }: Pick<Transaction, 'sql' | 'settings'>,
@@ -42,7 +43,7 @@ export async function evaluateMonitors(tx: Transaction, claimed: readonly OfMoni
   const loaded = await readEvidence(tx, claimed)
   const all = loaded.map(({ monitor, evidence }): Evaluated => {
     const { rules, now_ms, failing_locations: before } = monitor
-    const evaluation = evaluate(monitor.state, rules, evidence, now_ms)
+    const evaluation = evaluateMonitor(monitor.state, rules, evidence, now_ms)
     const failingLocations = followFailingLocations(before, evaluation.state, rules, evidence, now_ms)
     return { monitor, evidence, ...evaluation, failingLocations }
   })

@@ -1,3 +1,4 @@
+/** The queue of monitors that are due for evaluation. */
 import { announceAll } from '../../store/db/announce.ts'
 import { type OfMonitor, planOnce, preferIndexes } from '../../store/db/batch.ts'
 import {
@@ -9,11 +10,11 @@ import {
 import type { DatabaseContext } from '../context.ts'
 import type { Queue } from '../queues/queue.ts'
 import { evaluateMonitors } from './evaluate.ts'
-import { Rounds } from './rounds.ts'
+import { EvaluationRounds } from './rounds.ts'
 
-/** It has no share, because its rounds give every customer a turn. */
+/** The queue declares no `share`, because its rounds give every customer a turn. */
 export function evaluationQueue({ database: { system }, precedence }: DatabaseContext): Queue<OfMonitor> {
-  const rounds = new Rounds()
+  const rounds = new EvaluationRounds()
   return {
     rows: monitorsToEvaluate,
     title: 'Evaluation',

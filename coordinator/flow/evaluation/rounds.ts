@@ -9,10 +9,10 @@ import { listRound, markRequested } from '../../store/evaluation/evaluation-queu
 
 /** Large enough to amortize the statements, and small enough to hold locks and the thread only briefly. */
 export const monitorsAtOnce = 100
-/** So that first failures and recoveries are never starved. */
+/** A batch keeps this many places for other monitors, so that first failures and recoveries never starve. */
 export const othersMin = 20
 
-export class Rounds {
+export class EvaluationRounds {
   #confirming: OfMonitor[] = []
   #others: OfMonitor[] = []
   #refilling: Promise<void> | null = null

@@ -5,7 +5,7 @@
 
 import { secondMs } from '../../../common/durations.ts'
 import { unevaluatedMonitorsMin } from '../../core/alerting/many-at-once.ts'
-import { factsOf } from '../../core/alerting/wording.ts'
+import { notificationFactsOf } from '../../core/alerting/wording.ts'
 import { isRelayCap } from '../../core/incidents/cause.ts'
 import type { Alert } from '../../core/notifications/alert.ts'
 import { isSystem } from '../../core/notifications/channels.ts'
@@ -139,5 +139,5 @@ async function unconfirmedAlertOf(
   const live = await listLive(sql, customer_id, [id], 1, 0)
   const [subject] = (await readInputs(sql, customer_id, live, { now_ms })).subjects
   if (subject?.incident == null || isRelayCap(subject.incident.cause)) return undefined
-  return { type: 'unconfirmed', ...factsOf(subject) }
+  return { type: 'unconfirmed', ...notificationFactsOf(subject) }
 }

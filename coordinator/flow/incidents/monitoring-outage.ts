@@ -1,6 +1,6 @@
 /** Alerts the operator about monitors that cannot be evaluated: singly, or once per monitoring outage. */
 import type { IncidentSubject } from '../../core/alerting/inputs.ts'
-import { factsOf } from '../../core/alerting/wording.ts'
+import { notificationFactsOf } from '../../core/alerting/wording.ts'
 import { isMonitoringOutageOver, reportUnevaluated } from '../../core/incidents/monitoring-outage.ts'
 import { lockMonitoringOutage, saveMonitoringOutage } from '../../store/incidents/monitoring-outage.ts'
 import { withdrawMonitoringOutage } from '../../store/notifications/outbox.ts'
@@ -26,7 +26,7 @@ export async function notifyUnevaluated(
     if (mode === 'alone' || next === null) {
       await notifyOperator(tx, incident, nowMs, {
         kind: 'unconfirmed',
-        alert: { type: 'unconfirmed', ...factsOf(subject) },
+        alert: { type: 'unconfirmed', ...notificationFactsOf(subject) },
       })
       continue
     }

@@ -6,7 +6,7 @@
 import { isoTime } from '../../../common/durations.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import { isFlapping } from '../../core/alerting/flapping.ts'
-import type { Effect } from '../../core/evaluation/evidence.ts'
+import type { EvaluationEffect } from '../../core/evaluation/evidence.ts'
 import { staleAfterMs } from '../../core/evaluation/verdict.ts'
 import { publicCause } from '../../core/incidents/cause.ts'
 import { codeFrom, codeLength } from '../../core/incidents/code.ts'
@@ -28,7 +28,7 @@ import { endMonitoringOutage } from './monitoring-outage.ts'
 import { recordOutageEnds } from './outage-ends.ts'
 import { findOutageStarts } from './outage-starts.ts'
 
-type Todo<Kind> = { monitor: ClaimedMonitor; effect: Extract<Effect, { kind: Kind }> }
+type Todo<Kind> = { monitor: ClaimedMonitor; effect: Extract<EvaluationEffect, { kind: Kind }> }
 type Opening = Todo<'open_incident' | 'past_incident'>
 type Change<Kind> = Todo<Kind> & { id: string }
 

@@ -5,7 +5,7 @@
  */
 
 import type { BatchSender, Rejection } from '../../core/ingest/admission.ts'
-import { entriesOf, type Records } from '../../core/ingest/step-retries.ts'
+import { type BatchRecords, entriesOf } from '../../core/ingest/step-retries.ts'
 import type { PartFailure } from '../../core/operations/partial-facts.ts'
 import { reportFailure } from '../../helpers/background.ts'
 import { isDatabaseUnavailable } from '../../store/db/errors.ts'
@@ -21,7 +21,7 @@ const work = 'after ingest'
 export async function afterIngest(
   context: DatabaseContext,
   probe: BatchSender,
-  records: Records,
+  records: BatchRecords,
 ): Promise<Rejection[]> {
   const { database, logger, runtime, stepLimits = new StepLimits(runtime) } = context
   const refused: Rejection[] = []

@@ -12,11 +12,16 @@ import type { SelfCheck, TestResult } from '../../../common/wire/results.ts'
 import { isRequestedFailure } from '../../core/evaluation/expected-failures.ts'
 import { repeatsFailure } from '../../core/evaluation/long-outage.ts'
 import { isDelayedResult } from '../../core/evaluation/past-outage.ts'
-import { systemOf } from '../../core/evaluation/self-checks/witnesses.ts'
+import { mailSystemOfHost } from '../../core/evaluation/self-checks/witnesses.ts'
 import { isPass } from '../../core/evaluation/verdict.ts'
 import { estimateOffsetMs } from '../../core/fleet/probe-clock.ts'
 import { locationFailureKey } from '../../core/incidents/failure-change.ts'
-import { admit, type BatchSender, type Rejection, type ServicePort } from '../../core/ingest/admission.ts'
+import {
+  admitResult,
+  type BatchSender,
+  type Rejection,
+  type ServicePort,
+} from '../../core/ingest/admission.ts'
 import { withReasonCode } from '../../core/text/released-wording.ts'
 import { announce } from '../../store/db/announce.ts'
 import { preferIndexes } from '../../store/db/batch.ts'
@@ -79,7 +84,8 @@ function estimated(result: TestResult, clock_offset_ms: number | null): TestResu
 
 const withMailSystem = (result: Admitted) => ({
   ...result,
-  mail_system: result.target_domain === null ? null : systemOf(result.target_domain, result.detail.mx),
+  mail_system:
+    result.target_domain === null ? null : mailSystemOfHost(result.target_domain, result.detail.mx),
 })
 
 /** Commits the batch and returns the rejected records. All others are durable when it resolves. */
@@ -158,7 +164,7 @@ async function admitResults(
   const holdingsOf = Map.groupBy(holdings, (holding) => holding.monitor_id)
   const admitted: Admitted[] = []
   for (const result of results) {
-    const admission = admit(result, holdingsOf.get(result.monitor_id) ?? [], jobs, nowMs)
+    const admission = admitResult(result, holdingsOf.get(result.monitor_id) ?? [], jobs, nowMs)
     if ('code' in admission) refused.push({ id: result.id, ...admission })
     else {
       const port = result.detail.port ?? admission.port

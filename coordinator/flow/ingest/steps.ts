@@ -1,7 +1,7 @@
 /** What the other features do with a committed batch. Each step may get a record late, or more than once. */
 
 import type { BatchSender, Rejection } from '../../core/ingest/admission.ts'
-import { type RecordKind, type Records, spamFolderStep } from '../../core/ingest/step-retries.ts'
+import { type BatchRecords, type RecordKind, spamFolderStep } from '../../core/ingest/step-retries.ts'
 import { suggestsWarning } from '../../core/warnings/kinds.ts'
 import { announce, announceAll, announceResults } from '../../store/db/announce.ts'
 import { wakeForTrials } from '../../store/fleet/track-records.ts'
@@ -15,7 +15,7 @@ import { noteRefusals } from '../monitors/forwards/refusals.ts'
 import { noteJunkReturns } from '../monitors/junk-returns.ts'
 import { ingestRouteTests } from '../monitors/route-tests.ts'
 
-export type Step = {
+export type StepAfterIngest = {
   /** The operator reads it in a fault. It is stored with waiting work, so a change needs a migration. */
   name: string
   /** The records that it looks at. Only these are kept for a retry. */
@@ -23,13 +23,17 @@ export type Step = {
   /** The review of warnings reads what it stores, so it comes before that step, and a retry asks for one. */
   feedsWarnings?: true
   /** Returns the records that it rejects. */
-  run(context: DatabaseContext, records: Records, probe: BatchSender): Promise<Rejection[]> | Promise<void>
+  run(
+    context: DatabaseContext,
+    records: BatchRecords,
+    probe: BatchSender,
+  ): Promise<Rejection[]> | Promise<void>
 }
 
-const ofPresentTarget = (results: Records['results']) =>
+const ofPresentTarget = (results: BatchRecords['results']) =>
   results.filter(({ target_domain, isTrial }) => target_domain !== null && !isTrial)
 
-export const stepsAfterIngest: readonly Step[] = [
+export const stepsAfterIngest: readonly StepAfterIngest[] = [
   {
     name: 'failed attempts',
     takes: ['attempts'],

@@ -1,6 +1,6 @@
 /** Pauses and resumes a monitor. The caller holds the lock on its row. */
 
-import { paused, resumed } from '../../core/evaluation/evaluate.ts'
+import { pausedState, resumedState } from '../../core/evaluation/evaluate.ts'
 import { lockSuspended } from '../../store/access/suspension.ts'
 import { announce } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
@@ -33,11 +33,11 @@ export async function pauseMonitor(
     pause.by,
   )
   await beginPause(sql, monitor, { ...pause, since_ms: await databaseNowMs(tx.sql) }, untilMs)
-  await changeState(tx, monitor, paused)
+  await changeState(tx, monitor, pausedState)
 }
 
 export async function resumeMonitor(context: DatabaseContext, sql: Sql, monitor: MonitorKey): Promise<void> {
-  if (await endPause(sql, monitor)) await changeState({ ...context, sql }, monitor, resumed)
+  if (await endPause(sql, monitor)) await changeState({ ...context, sql }, monitor, resumedState)
 }
 
 export const suspendMonitor = (context: DatabaseContext, sql: Sql, monitor: MonitorKey): Promise<void> =>
@@ -75,7 +75,7 @@ export const pauseQueue = (): Queue<MonitorKey> => ({
 async function changeState(
   tx: Transaction,
   { customer_id, id }: MonitorKey,
-  next: typeof paused,
+  next: typeof pausedState,
 ): Promise<void> {
   const monitor = await lockMonitor(tx.sql, customer_id, id)
   if (monitor === null) return

@@ -3,7 +3,12 @@
  * pending until they pass again.
  */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
-import { awaitingResponder, initialMonitorState, isPaused, paused } from '../../core/evaluation/evaluate.ts'
+import {
+  initialMonitorState,
+  isPaused,
+  pausedState,
+  stateAwaitingResponder,
+} from '../../core/evaluation/evaluate.ts'
 import type { MonitorState } from '../../core/evaluation/evidence.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import { restartMonitors, savePendingStates } from '../../store/monitors/restart.ts'
@@ -12,12 +17,14 @@ import { resolveIncidents } from '../incidents/incident.ts'
 
 /** A responder ignores messages under a root key that it does not know. Returns the number of round trips. */
 export const awaitResponders = (tx: Transaction, rootKey: string): Promise<number> =>
-  restart(tx, 'roundtrip', 'root_key_replaced', (state, nowMs) => awaitingResponder(state, rootKey, nowMs))
+  restart(tx, 'roundtrip', 'root_key_replaced', (state, nowMs) =>
+    stateAwaitingResponder(state, rootKey, nowMs),
+  )
 
 /** Their rules still name the forward mailbox's old address. */
 export const restartForwards = (tx: Transaction): Promise<number> =>
   restart(tx, 'forward', 'target_changed', (state, nowMs) =>
-    isPaused(state) ? paused(initialMonitorState(nowMs), nowMs) : initialMonitorState(nowMs),
+    isPaused(state) ? pausedState(initialMonitorState(nowMs), nowMs) : initialMonitorState(nowMs),
   )
 
 async function restart(

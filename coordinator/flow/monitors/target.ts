@@ -3,7 +3,7 @@
  * reply has yet proved that we may send to it. So the monitor becomes `pending` again, like a new one.
  */
 
-import { initialMonitorState, isPaused, paused } from '../../core/evaluation/evaluate.ts'
+import { initialMonitorState, isPaused, pausedState } from '../../core/evaluation/evaluate.ts'
 import { lockMonitor } from '../../store/evaluation/evaluation.ts'
 import type { Transaction } from '../context.ts'
 import { resetMonitorState, resolveIncidents } from '../incidents/incident.ts'
@@ -23,7 +23,7 @@ export async function moveTarget(
       'target_changed',
     )
   const state = initialMonitorState(now_ms)
-  await resetMonitorState(tx, monitor, isPaused(monitor.state) ? paused(state, now_ms) : state)
+  await resetMonitorState(tx, monitor, isPaused(monitor.state) ? pausedState(state, now_ms) : state)
   tx.logger.info(
     { monitor: named.monitor_id, incident: incident_id },
     'the target has changed: the monitor is pending again',

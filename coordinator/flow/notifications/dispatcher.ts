@@ -20,7 +20,9 @@ import { attemptNotification, type ChannelContext, type RecordOutcome } from './
 /** Longer than the timeouts of all gateways together. An older claim counts as abandoned. */
 const leaseMs = 120_000
 
-/** `inHand`: the notifications that this process is sending. */
+/**
+ * Claims the notifications that are due. `inHand`: the notifications that this process is already sending.
+ */
 export const takeNotifications = (
   { database, coordinatorId }: DatabaseContext,
   selection: Selection,
@@ -34,7 +36,7 @@ export const takeNotifications = (
     inHand: inHand.map(({ id }) => id),
   })
 
-/** It has one lane, because a process must not make concurrent claims. */
+/** The queue has one worker, because a process must not make concurrent claims. */
 export function notificationQueue(context: ChannelContext): Queue<ClaimedNotification> {
   const { database } = context
   /** If only the recording throws, a retry must not send the notification again. */

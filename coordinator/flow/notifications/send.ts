@@ -235,7 +235,10 @@ async function logFailedAttempt(
   if (failure !== null) await logOutcome(tx, notification, 'page_attempt_failed', { ...detail, ...failure })
 }
 
-/** The customer can read the incident's log, so it has neither the team nor the operator's address. */
+/**
+ * Notes the attempt in the incident's log. The customer can read that log, so it has neither the team nor the
+ * operator's address.
+ */
 export async function logOutcome(
   tx: Transaction,
   notification: Pick<

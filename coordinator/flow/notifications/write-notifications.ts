@@ -43,7 +43,10 @@ export function buildNotification(
   }
 }
 
-/** It writes on every call, so the caller must know under a lock what has been sent. */
+/**
+ * Adds notifications to the outbox. It writes on every call, so the caller must know under a lock what has
+ * been sent.
+ */
 export async function writeNotifications(
   tx: Transaction,
   scope: NotificationScope,
@@ -58,7 +61,7 @@ export async function writeNotifications(
   await insertNotifications(tx.sql, notifications, await databaseNowMs(tx.sql))
 }
 
-/** For problems on our side, or when it is unknown whether a customer's mail works. */
+/** Notifies the operator of a problem on our side, or that it is unknown whether a customer's mail works. */
 export async function notifyOperator(
   tx: Transaction,
   incident: { customer_id: string; id: string; code: string },

@@ -1,6 +1,6 @@
 /** Drills. Their escalation and their messages are where those of any other subject are. */
 import type { CountedDrill } from '../../core/alerting/drill-limits.ts'
-import type { Progress } from '../../core/alerting/inputs.ts'
+import type { EscalationProgress } from '../../core/alerting/inputs.ts'
 import type { LoggedAlert } from '../../core/alerting/ladder.ts'
 import { ofListedOwner, teamPolicyOf } from '../access/team.ts'
 import type { Part, Sql } from '../db/connection.ts'
@@ -57,7 +57,7 @@ export const listRecentDrills = (sql: Sql, ownerId: string) =>
     order by started_at desc`
 
 export const readDrillSubjects = (sql: Sql, ids: readonly string[]) =>
-  sql<(DrillRow & { progress: Progress; is_suspended: boolean })[]>`
+  sql<(DrillRow & { progress: EscalationProgress; is_suspended: boolean })[]>`
     select ${columns(sql)}, e.progress,
       (select suspended_at is not null from customers where id = d.customer_id) as is_suspended
     from drills d join escalations e on e.subject_id = d.id and e.owner_id = d.customer_id

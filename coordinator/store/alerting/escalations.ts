@@ -2,7 +2,7 @@
 
 import { storable } from '../../../common/storable.ts'
 import { teamId } from '../../core/access/team.ts'
-import type { Acknowledger, Progress } from '../../core/alerting/inputs.ts'
+import type { Acknowledger, EscalationProgress } from '../../core/alerting/inputs.ts'
 import type { UnreachedIncident } from '../../core/alerting/unreached.ts'
 import type { UnreachedAlert } from '../../core/notifications/alert.ts'
 import { fullNameOf } from '../../core/notifications/summary.ts'
@@ -12,7 +12,7 @@ import { namedDomain } from '../monitors/monitor-columns.ts'
 import type { Tables } from '../tables.ts'
 
 export type Escalation = Pick<Tables['escalations'], 'held' | 'acknowledged_by_unnamed_key'> & {
-  progress: Progress
+  progress: EscalationProgress
   is_acknowledged: boolean
 }
 
@@ -54,7 +54,7 @@ export async function saveHeld(
 /** `wake_ms` is null if the escalation is finished. `is_withdrawn`: its acknowledgement no longer counts. */
 export type EscalationUpdate = {
   id: string
-  progress: Progress
+  progress: EscalationProgress
   is_withdrawn: boolean
   wake_ms: number | null
 }
@@ -79,7 +79,12 @@ export async function saveEscalations(sql: Sql, ownerId: string, rows: Escalatio
     select customer_id, ${ownerId}, id, to_timestamp(wake_ms / 1000) from looked where wake_ms is not null`
 }
 
-export async function saveProgress(sql: Sql, ownerId: string, id: string, progress: Progress): Promise<void> {
+export async function saveProgress(
+  sql: Sql,
+  ownerId: string,
+  id: string,
+  progress: EscalationProgress,
+): Promise<void> {
   await sql`
     update escalations set progress = ${sql.json(progress)}
     where subject_id = ${id} and owner_id = ${ownerId}`

@@ -3,7 +3,7 @@
 import { teamId } from '../../core/access/team.ts'
 import type { LiveSubject } from '../../core/alerting/failed-runs.ts'
 import type { Groupable, Links } from '../../core/alerting/groups.ts'
-import type { Contact, Entry, Policy, Progress } from '../../core/alerting/inputs.ts'
+import type { Contact, EscalationProgress, NotificationEntry, Policy } from '../../core/alerting/inputs.ts'
 import type { StoredAcknowledgement, StoredIncident } from '../../core/alerting/stored-subject.ts'
 import { endings } from '../../core/notifications/alert.ts'
 import { teamPolicyOf } from '../access/team.ts'
@@ -91,7 +91,7 @@ type EscalationRow = Groupable &
     monitor_name: string
     domain: string | null
     mail_system_name: string | null
-    progress: Progress
+    progress: EscalationProgress
     /** Null until the engine has looked at it. */
     held: boolean | null
     policy_id: string | null
@@ -143,8 +143,8 @@ export async function readLog(
   ownerId: string,
   ids: readonly string[],
   limit: number | null = null,
-): Promise<{ log: Map<string, Entry[]>; size: number }> {
-  const entries = await sql<(Entry & { subject_id: string; size: number })[]>`
+): Promise<{ log: Map<string, NotificationEntry[]>; size: number }> {
+  const entries = await sql<(NotificationEntry & { subject_id: string; size: number })[]>`
     select distinct on (subject_id, recipient = 'operator', address, kind, state, in_doubt,
       case when state = 'pending' then message_id end) *, count(*) over ()::int as size
     from (

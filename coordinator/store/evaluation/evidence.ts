@@ -9,7 +9,7 @@ import { setupOf } from '../../../common/monitor-types/kinds.ts'
 import type { Evidence, LocationEvidence } from '../../core/evaluation/evidence.ts'
 import { deferralOf } from '../../core/evaluation/greylisting.ts'
 import { testsNeededSinceMs, troubleSinceMs } from '../../core/evaluation/needed-tests.ts'
-import { type Failure, recordOf } from '../../core/evaluation/self-checks/record.ts'
+import { type FailedTestContext, probeRecordOf } from '../../core/evaluation/self-checks/record.ts'
 import { readSteps } from '../../core/evaluation/self-checks/table.ts'
 import { isPass, type TestFact, verdictOf } from '../../core/evaluation/verdict.ts'
 import { countFor } from '../../core/fleet/system-counts.ts'
@@ -65,7 +65,7 @@ export async function loadEvidence(
       const { state, rules, now_ms: nowMs, kind, target, port, target_domain: domain } = monitor
       const trouble_since_ms = troubleSinceMs(state, rules, { nowMs, sinceMs: sinceMsOf(monitor) })
       const around = {
-        record: recordOf(otherTestsOf(probe_id, rowsOf(location)), location),
+        record: probeRecordOf(otherTestsOf(probe_id, rowsOf(location)), location),
         monitor: { kind, target, port, domain, trouble_since_ms },
       }
       return [location, rowsOf(location).map((row) => factOf(row, around))]
@@ -133,7 +133,7 @@ function factsOfProbe(location: LocationRow): Omit<LocationEvidence, 'tests' | '
   }
 }
 
-function factOf(row: TestRow, { record, monitor }: Omit<Failure, 'test'>): TestFact {
+function factOf(row: TestRow, { record, monitor }: Omit<FailedTestContext, 'test'>): TestFact {
   const { login_skipped, login_delay_s } = row
   // Built field by field, because this runs for every test of every evaluation.
   const test: TestFact = {

@@ -12,13 +12,13 @@ const isWithin = (sql: Sql, domain: Part, parent: Part): Part =>
   sql`right('.' || ${domain}, length(${parent}) + 1) = '.' || ${parent}`
 
 /** The result `r` is for the current target of `monitors m` and this probe's current return address. */
-export const isCurrent = (sql: Sql, probe: string): Part => sql`
+export const isForCurrentTarget = (sql: Sql, probe: string): Part => sql`
   coalesce(r.generation, 1) >= m.target_generation
   and r.started_at >= coalesce(${sql(probe)}.return_address_since, '-infinity')`
 
 /** When the probe's newest passing test of `monitors m` began; null: none is known. */
 export function lastPassOf(sql: Sql, probe: string): Part {
-  const passed = sql`${isCurrent(sql, probe)} and ${isPassed(sql, 'r')}`
+  const passed = sql`${isForCurrentTarget(sql, probe)} and ${isPassed(sql, 'r')}`
   return sql`(select started_at from ${newestResult(sql, locationOf(sql, 'm', probe), passed)} r)`
 }
 
@@ -59,7 +59,7 @@ export function isUnanswered(sql: Sql, named: readonly string[]): Part {
     select from probes q where q.id = p.id and q.return_address = p.return_address and ${hadPassed(sql)})`
   const isAnswered = sql`exists (
     select from probes q where ${isAbove} and ${lastPassOf(sql, 'q')} is not null)`
-  const lost = sql`${isCurrent(sql, 'p')} and r.outcome = 'timeout'`
+  const lost = sql`${isForCurrentTarget(sql, 'p')} and r.outcome = 'timeout'`
   const oldest = resultsOf(sql, locationOf(sql, 'm', 'p'), lost, { order: sql`started_at`, count: 1 })
   const firstLost = sql`(select started_at from ${oldest} r)`
   return sql`case

@@ -1,7 +1,7 @@
 /** Monitors that may not be using all locations yet, with each connected probe's results for them. */
 import type { RolloutMonitor } from '../../core/fleet/rollout.ts'
 import type { Sql } from '../db/connection.ts'
-import { isCurrent, isUnanswered, lastPassOf } from '../evaluation/unanswered.ts'
+import { isForCurrentTarget, isUnanswered, lastPassOf } from '../evaluation/unanswered.ts'
 import { locationOf, newestResults } from '../history/result-rows.ts'
 import type { Tables } from '../tables.ts'
 import { fitnessColumns, isConnected, relayOf } from './probes.ts'
@@ -25,7 +25,7 @@ export function readRollout(sql: Sql, scope: RolloutScope, named: readonly strin
         select p.id as probe_id, p.name, p.version, p.region, p.asn, ${relayOf(sql)} as relay,
           lower(split_part(p.return_address, '@', 2)) as return_domain, ${fitnessColumns(sql)},
           ${lastPassOf(sql, 'p')} is not null as passed, ${isUnanswered(sql, named)} as unanswered,
-          (select outcome from ${newestResults(sql, locationOf(sql, 'm', 'p'), 1, isCurrent(sql, 'p'))} r)
+          (select outcome from ${newestResults(sql, locationOf(sql, 'm', 'p'), 1, isForCurrentTarget(sql, 'p'))} r)
             as last_outcome
         from probes p where p.retired_at is null and p.health is not null and ${isConnected(sql)}
       ) location), '[]') as locations

@@ -4,7 +4,7 @@ import type { TrackRecord } from '../../core/fleet/handover.ts'
 import type { TrackRecords } from '../../core/fleet/succession.ts'
 import { clockCorrection } from '../db/clock.ts'
 import type { Part, Sql } from '../db/connection.ts'
-import { isCurrent } from '../evaluation/unanswered.ts'
+import { isForCurrentTarget } from '../evaluation/unanswered.ts'
 import { locationOf, resultsOf } from '../history/result-rows.ts'
 import { isPassed } from '../history/results.ts'
 
@@ -36,7 +36,7 @@ function read(sql: Sql, monitors: readonly Asked[], isRecent: boolean) {
     select least(started_at + ${clockCorrection(sql, 'p')}, now()) from ${resultsOf(
       sql,
       locationOf(sql, 'm', 'p'),
-      sql`r.id >= (select first_id_at(${fromMs})) and ${isCurrent(sql, 'p')} and ${where}`,
+      sql`r.id >= (select first_id_at(${fromMs})) and ${isForCurrentTarget(sql, 'p')} and ${where}`,
       { order, count: 1, columns: sql`started_at` },
     )} r), 'epoch')`
   // A test that is not run counts as failed, because a probe refuses targets that it may not contact.

@@ -1,6 +1,6 @@
 /** The steps after ingest that are still to be done: one row for each step and monitor. */
 import { storable } from '../../../common/storable.ts'
-import { type Entry, entriesMax } from '../../core/ingest/step-retries.ts'
+import { entriesMax, type StepRetryEntry } from '../../core/ingest/step-retries.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
 import type { DueRows, Selection } from '../queues/due-rows.ts'
@@ -8,7 +8,7 @@ import { monitorName } from '../queues/names.ts'
 import type { Tables } from '../tables.ts'
 
 export type StepRetry = Pick<Tables['step_retries'], 'customer_id' | 'monitor_id' | 'step' | 'revision'> &
-  Narrowed<Tables['step_retries'], { entries: Entry[] }>
+  Narrowed<Tables['step_retries'], { entries: StepRetryEntry[] }>
 
 const newest = (sql: Sql, entries: Part): Part => sql`(
   select jsonb_agg(entry order by place) from (
@@ -19,7 +19,11 @@ const newest = (sql: Sql, entries: Part): Part => sql`(
     then ${entriesMax.routine}::int else ${entriesMax.other}::int end)`
 
 /** All batches lock their rows in the same order, so that they cannot deadlock. */
-export async function saveStepRetries(sql: Sql, step: string, entries: readonly Entry[]): Promise<void> {
+export async function saveStepRetries(
+  sql: Sql,
+  step: string,
+  entries: readonly StepRetryEntry[],
+): Promise<void> {
   const byMonitor = storable(Object.fromEntries(Map.groupBy(entries, ({ record }) => record.monitor_id)))
   await sql`
     insert into step_retries as f (customer_id, monitor_id, step, entries)

@@ -1,7 +1,7 @@
 /**
  * Detects that the database's clock was set back, and brings forward whatever would wait for the old time.
  */
-import type { Progress } from '../../core/alerting/inputs.ts'
+import type { EscalationProgress } from '../../core/alerting/inputs.ts'
 import { clockStepMsMin, withoutFutureTimes } from '../../core/time/clock-step.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
@@ -89,7 +89,7 @@ export async function capFutureTimes(sql: Sql, nowMs: number): Promise<void> {
     where started_at > ${nowMs}`
   const escalations = await sql<
     (Pick<Tables['escalations'], 'subject_id' | 'owner_id'> &
-      Narrowed<Tables['escalations'], { progress: Progress }>)[]
+      Narrowed<Tables['escalations'], { progress: EscalationProgress }>)[]
   >`
     select subject_id, owner_id, progress from escalations where is_live for update`
   for (const { subject_id, owner_id, progress } of escalations)

@@ -3,7 +3,7 @@
 import { afterAll, assert, beforeAll, beforeEach, expect, onTestFinished, test } from 'vitest'
 import { MailscoutError } from '../../../common/errors.ts'
 import { alertingQueue } from '../../../coordinator/flow/alerting/alerting-queue.ts'
-import { reviewOwner } from '../../../coordinator/flow/alerting/engine.ts'
+import { runEngineInWorker } from '../../../coordinator/flow/alerting/engine.ts'
 import { readLadders } from '../../../coordinator/flow/alerting/ladder.ts'
 import { takeReply } from '../../../coordinator/flow/alerting/replies.ts'
 import { inTransaction } from '../../../coordinator/flow/context.ts'
@@ -70,7 +70,7 @@ const alertsOf = async ({ customerId }: WatchedMonitor) => {
 async function settle({ context, customerId }: WatchedMonitor): Promise<number> {
   const due = () => own.admin`select from alert_reviews where owner_id = ${customerId} and due_at <= now()`
   let looks = 0
-  for (; (await due()).length > 0; looks++) await reviewOwner(context, { owner_id: customerId })
+  for (; (await due()).length > 0; looks++) await runEngineInWorker(context, { owner_id: customerId })
   return looks
 }
 

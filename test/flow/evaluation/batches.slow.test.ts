@@ -1,7 +1,7 @@
 /** Many monitors are due at once: they share statements, and none waits for another. */
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { DatabaseContext } from '../../../coordinator/flow/context.ts'
-import { monitorsAtOnce, othersMin, Rounds } from '../../../coordinator/flow/evaluation/rounds.ts'
+import { EvaluationRounds, monitorsAtOnce, othersMin } from '../../../coordinator/flow/evaluation/rounds.ts'
 import type { Sql, SqlPool } from '../../../coordinator/store/db/connection.ts'
 import { whenSent } from '../../../coordinator/store/db/driver/deadlines.ts'
 import { readMonitors } from '../../../coordinator/store/evaluation/evaluation.ts'
@@ -149,7 +149,7 @@ test('confirmations go before older first failures, which still get a part of ev
   const suspected = new Set(
     copies.flatMap(({ monitor_id, decision }) => (decision === 'up' ? [] : monitor_id)),
   )
-  const rounds = new Rounds()
+  const rounds = new EvaluationRounds()
   await rounds.refill(monitor.sql)
   for (const batch of [rounds.take(), rounds.take()]) {
     expect(batch).toHaveLength(monitorsAtOnce)

@@ -3,7 +3,7 @@ import { expect, onTestFinished, test, vi } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { entriesMax } from '../../../coordinator/core/ingest/step-retries.ts'
 import { restMs, StepLimits, stepMsMax, timeoutsMax } from '../../../coordinator/flow/ingest/step-limits.ts'
-import { type Step, stepsAfterIngest } from '../../../coordinator/flow/ingest/steps.ts'
+import { type StepAfterIngest, stepsAfterIngest } from '../../../coordinator/flow/ingest/steps.ts'
 import {
   claimStepRetries,
   finishStepRetry,
@@ -89,7 +89,7 @@ test('a step that hangs delays only the first batches, and is tried again after 
   const { admin, other } = await begin()
   const runtime = new FakeRuntime()
   other.context.stepLimits = new StepLimits(runtime)
-  const step = stepsAfterIngest.find(({ takes }) => takes.includes('results')) as Step
+  const step = stepsAfterIngest.find(({ takes }) => takes.includes('results')) as StepAfterIngest
   const hanging = vi.spyOn(step, 'run').mockImplementation(() => {
     queueMicrotask(() => runtime.advance(stepMsMax))
     return new Promise<void>(() => {})

@@ -6,9 +6,14 @@ import { isoTime } from '../../../common/durations.ts'
 import { isFlapping } from '../../../coordinator/core/alerting/flapping.ts'
 import { withTheirGroups } from '../../../coordinator/core/alerting/groups.ts'
 import { maintenanceStatus } from '../../../coordinator/core/alerting/holds.ts'
-import type { Entry, Progress, RunInput, Subject } from '../../../coordinator/core/alerting/inputs.ts'
+import type {
+  AlertSubject,
+  EscalationProgress,
+  NotificationEntry,
+  RunInput,
+} from '../../../coordinator/core/alerting/inputs.ts'
 import { planAlerts } from '../../../coordinator/core/alerting/plan.ts'
-import type { Message } from '../../../coordinator/core/alerting/run-output.ts'
+import type { PlannedMessage } from '../../../coordinator/core/alerting/run-output.ts'
 import { unreachedNotification } from '../../../coordinator/core/alerting/unreached.ts'
 import { retryInMs } from '../../../coordinator/core/notifications/retries.ts'
 import {
@@ -30,18 +35,18 @@ const reportMs = 10_000
 type Record = {
   outage: Outage
   owner: string
-  progress: Progress
+  progress: EscalationProgress
   is_new: boolean
   wake_ms: number | undefined
 }
-type Queued = Pick<Entry, 'state' | 'written_ms' | 'sent_ms' | 'error'> & {
-  message: Message
+type Queued = Pick<NotificationEntry, 'state' | 'written_ms' | 'sent_ms' | 'error'> & {
+  message: PlannedMessage
   owner: string
   due_ms: number
   attempts: number
   doubts: number
 }
-export type Arrival = Pick<Message, 'to' | 'alert' | 'listed'> & {
+export type Arrival = Pick<PlannedMessage, 'to' | 'alert' | 'listed'> & {
   at: number
   written_ms: number
   owner: string
@@ -192,7 +197,7 @@ class Player {
     }
   }
 
-  #subjectOf({ outage, owner, progress, is_new }: Record, is_edited: boolean): Subject {
+  #subjectOf({ outage, owner, progress, is_new }: Record, is_edited: boolean): AlertSubject {
     const { id, monitor, from, to, acknowledged } = outage
     const now = this.#now
     const windows = this.#history.maintenance
@@ -246,8 +251,8 @@ class Player {
     }
   }
 
-  #logOf(subjectId: string, owner: string): Entry[] {
-    const log: Entry[] = []
+  #logOf(subjectId: string, owner: string): NotificationEntry[] {
+    const log: NotificationEntry[] = []
     for (const [index, queued] of this.#outbox.entries()) {
       if (queued.owner !== owner) continue
       const { message, state, written_ms, sent_ms, error, doubts } = queued

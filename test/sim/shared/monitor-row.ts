@@ -2,7 +2,11 @@
 import { isPossibleFailure } from '../../../common/outcomes.ts'
 import type { Assignment, JobCause } from '../../../common/wire/assignment.ts'
 import type { Overdue, TestResult } from '../../../common/wire/results.ts'
-import { evaluate, initialMonitorState, isSteadilyUp } from '../../../coordinator/core/evaluation/evaluate.ts'
+import {
+  evaluateMonitor,
+  initialMonitorState,
+  isSteadilyUp,
+} from '../../../coordinator/core/evaluation/evaluate.ts'
 import type {
   Evidence,
   LocationEvidence,
@@ -171,7 +175,7 @@ export class MonitorRow {
   #evaluate(): void {
     const { events, ask, note } = this.#around
     const { monitor, state: before } = this
-    const { state, effects, wake_ms, votes, awaiting_proof } = evaluate(
+    const { state, effects, wake_ms, votes, awaiting_proof } = evaluateMonitor(
       before,
       monitor.rules,
       this.#evidence(),

@@ -7,10 +7,10 @@ import {
   type NewestReturn,
   type OtherFailure,
   type ProbeReport,
-  recordOf,
+  probeRecordOf,
   type SelfCheck,
 } from '../../../coordinator/core/evaluation/self-checks/record.ts'
-import { systemOf } from '../../../coordinator/core/evaluation/self-checks/witnesses.ts'
+import { mailSystemOfHost } from '../../../coordinator/core/evaluation/self-checks/witnesses.ts'
 import { isPass } from '../../../coordinator/core/evaluation/verdict.ts'
 import { findImpairments } from '../../../coordinator/core/fleet/find-impairments.ts'
 import { type ProbeCondition, pastAfter, settle } from '../../../coordinator/core/fleet/impairments.ts'
@@ -52,7 +52,7 @@ export class ProbeRow {
       this.#addReturn({ domain: monitor.domain, boot_id, started_uptime_ms, reached: null })
     const isNewest = started_ms > (this.failures.get(monitor)?.started_ms ?? 0)
     const server = {
-      domain: systemOf(monitor.domain, detail.mx),
+      domain: mailSystemOfHost(monitor.domain, detail.mx),
       address: detail.address ?? null,
       port: null,
     }
@@ -77,7 +77,7 @@ export class ProbeRow {
       greetings: [],
       failures,
     }
-    return recordOf(others, this.report)
+    return probeRecordOf(others, this.report)
   }
 
   candidate(nowMs: number): ProbeCandidate {

@@ -11,7 +11,7 @@ import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import type { Gateway, Sms } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import { newIncident } from '../../../coordinator/core/evaluation/confirmation.ts'
-import type { Effect, VoteView } from '../../../coordinator/core/evaluation/evidence.ts'
+import type { EvaluationEffect, VoteView } from '../../../coordinator/core/evaluation/evidence.ts'
 import { acknowledge, postponeCustomerAlert } from '../../../coordinator/flow/alerting/acknowledge.ts'
 import { takeReply } from '../../../coordinator/flow/alerting/replies.ts'
 import { reportUnreached } from '../../../coordinator/flow/alerting/unreached.ts'
@@ -207,14 +207,14 @@ export class AlertStory {
     const opening = (
       incident_kind: 'down' | 'unconfirmed',
       witnessed = false,
-    ): Extract<Effect, { kind: 'open_incident' }> => ({
+    ): Extract<EvaluationEffect, { kind: 'open_incident' }> => ({
       kind: 'open_incident',
       incident_kind,
       ...known,
       witnessed,
     })
     const { incident_id } = monitor
-    const apply = async (effect: Effect) =>
+    const apply = async (effect: EvaluationEffect) =>
       (await applyEffects(tx, [{ monitor, effects: [effect] }]))(monitor)
     if (what === 'down' || what === 'unconfirmed') return await apply(opening(what))
     if (what === 'witnessed') return await apply(opening('unconfirmed', true))

@@ -1,5 +1,5 @@
 /** Shifts the alerting engine's stored times, for tests on a database with a real clock. */
-import type { Progress } from '../../../coordinator/core/alerting/inputs.ts'
+import type { EscalationProgress } from '../../../coordinator/core/alerting/inputs.ts'
 import type { Sql } from '../../../coordinator/store/db/connection.ts'
 
 /**
@@ -23,7 +23,7 @@ export async function passAlertTime(admin: Sql, seconds: number, customerId?: st
   await admin`update failed_items set ${earlier('retry_at')}`
   await admin`update destination_states set ${earlier('held_until', 'failing_since', 'failed_at')}`
   await admin`update gateway_states set ${earlier('unavailable_since')}`
-  const escalations = await admin<{ subject_id: string; owner_id: string; progress: Progress }[]>`
+  const escalations = await admin<{ subject_id: string; owner_id: string; progress: EscalationProgress }[]>`
     select subject_id, owner_id, progress from escalations where ${whose()}`
   for (const { subject_id, owner_id, progress } of escalations)
     await admin`
@@ -33,7 +33,7 @@ export async function passAlertTime(admin: Sql, seconds: number, customerId?: st
 }
 
 /** Shifts by value, because the keys in `asked` are addresses. A 0 there is not a time. */
-const shifted = (progress: Progress, ms: number): Progress =>
+const shifted = (progress: EscalationProgress, ms: number): EscalationProgress =>
   JSON.parse(JSON.stringify(progress), (name, value) =>
     typeof value === 'number' && value > 0 && name !== 'step' && name !== 'round' ? value - ms : value,
   )

@@ -3,7 +3,7 @@
  * disconnected, dead or unhealthy, coordinators are offline, and people resolve incidents. The histories aim
  * for coverage, not realism.
  */
-import type { Mode } from '../../../coordinator/core/evaluation/evidence.ts'
+import type { ConfirmationMode } from '../../../coordinator/core/evaluation/evidence.ts'
 import { Random } from '../../sim/random.ts'
 import { defaultRules, type Fate, type Setting } from './setting.ts'
 import { Story } from './story.ts'
@@ -40,7 +40,7 @@ export function drawHistory(seed: number): DrawnHistory {
   const times = random.chance(0.75)
     ? { ...defaultRules, ...shortRules, hard_confirm_s: pick([30, 90]) }
     : defaultRules
-  const mode = pick<Mode>(['seed', 'fast', 'hedged'])
+  const mode = pick<ConfirmationMode>(['seed', 'fast', 'hedged'])
   const quorum = Math.min(regions.length, random.whole(1, 3))
   const rules = { ...times, vantages: regions.length, mode, quorum }
   const periodS = times.period_s

@@ -1,6 +1,6 @@
 /** A story's test with the self-checks around it, as the input of the production table. */
 import {
-  type Failure,
+  type FailedTestContext,
   noOtherTests,
   type SelfCheck,
 } from '../../../coordinator/core/evaluation/self-checks/record.ts'
@@ -22,7 +22,7 @@ const monitor = {
 } as const
 
 export class ReportedTest {
-  readonly #failure: Failure
+  readonly #failure: FailedTestContext
   #fact: TestFact
   #hasLaterPass = false
 

@@ -12,14 +12,14 @@
 import { isPossibleFailure } from '../../../common/outcomes.ts'
 import { applyVerdicts } from '../../../coordinator/core/evaluation/counting.ts'
 import {
-  evaluate,
+  evaluateMonitor,
   evaluateSteps,
   initialMonitorState,
   isSteadilyUp,
   resolveByHand,
 } from '../../../coordinator/core/evaluation/evaluate.ts'
 import type {
-  Effect,
+  EvaluationEffect,
   EvaluationReason,
   Evidence,
   MonitorRules,
@@ -151,7 +151,7 @@ export class Story {
     if (!this.#coordinating(this.#nowMs)) return
     const before = this.state
     const evidence = this.evidence()
-    const evaluation = evaluate(before, this.rules, evidence, this.#nowMs)
+    const evaluation = evaluateMonitor(before, this.rules, evidence, this.#nowMs)
     this.state = evaluation.state
     if (this.state.late === null) this.#lateSinceMs = null
     this.#wakeMs = evaluation.wake_ms
@@ -201,7 +201,7 @@ export class Story {
     this.lines.push(`${clock(this.#nowMs)} ${line}`)
   }
 
-  #perform(effect: Effect): void {
+  #perform(effect: EvaluationEffect): void {
     switch (effect.kind) {
       case 'ask':
         this.#giveJob(effect.probe_id, effect.retry_login === true)

@@ -9,7 +9,7 @@ import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
 import type { ResultBatch } from '../../../common/wire/documents.ts'
 import type { Outcome, TestResult } from '../../../common/wire/results.ts'
 import type { MonitorSettings } from '../../../coordinator/contract/monitors/monitor-settings.ts'
-import type { Progress } from '../../../coordinator/core/alerting/inputs.ts'
+import type { EscalationProgress } from '../../../coordinator/core/alerting/inputs.ts'
 import { initialMonitorState } from '../../../coordinator/core/evaluation/evaluate.ts'
 import type { MonitorState } from '../../../coordinator/core/evaluation/evidence.ts'
 import type { Rejection } from '../../../coordinator/core/ingest/admission.ts'
@@ -357,8 +357,8 @@ export class WatchedMonitor {
       (rows) => [...rows],
     )
   /** The customer's own escalations, in the order of the incidents. */
-  escalations = (): Promise<{ held: boolean | null; progress: Progress }[]> =>
-    this.sql<{ held: boolean | null; progress: Progress }[]>`
+  escalations = (): Promise<{ held: boolean | null; progress: EscalationProgress }[]> =>
+    this.sql<{ held: boolean | null; progress: EscalationProgress }[]>`
       select held, progress from escalations where monitor_id = ${this.id} and owner_id = customer_id
         order by subject_id`.then((rows) => [...rows])
   pages = (): Promise<Row[]> =>

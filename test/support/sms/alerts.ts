@@ -2,8 +2,8 @@
 
 import { dayMs, minuteMs } from '../../../common/durations.ts'
 import type { IncidentSubject, RunInput } from '../../../coordinator/core/alerting/inputs.ts'
-import type { Line } from '../../../coordinator/core/alerting/run-output.ts'
-import { alertAbout, factsOf } from '../../../coordinator/core/alerting/wording.ts'
+import type { MessageLine } from '../../../coordinator/core/alerting/run-output.ts'
+import { alertAbout, notificationFactsOf } from '../../../coordinator/core/alerting/wording.ts'
 import type { CauseFacts } from '../../../coordinator/core/incidents/cause-facts.ts'
 import { causeText } from '../../../coordinator/core/incidents/cause-text.ts'
 import type { ReplyAnswerAlert } from '../../../coordinator/core/notifications/alert.ts'
@@ -45,7 +45,7 @@ export function subjectWith(facts = refused, more: Partial<IncidentSubject> = {}
   return { ...names, ...state, incident, ...more } as IncidentSubject
 }
 
-type Options = Partial<Line> & { is_team?: boolean; contents?: Parameters<typeof alertAbout>[2] }
+type Options = Partial<MessageLine> & { is_team?: boolean; contents?: Parameters<typeof alertAbout>[2] }
 
 export const alertOn = (
   subject: IncidentSubject,
@@ -57,7 +57,7 @@ const waiting = subjectWith(refused, {
   log: [],
   progress: { alerted_ms: now_ms - 10 * minuteMs, last: { step: 1, round: 0, taken_ms: now_ms } },
 })
-const facts = factsOf(subject)
+const facts = notificationFactsOf(subject)
 const ended = {
   ...facts,
   resolved_ms: since_ms + 28 * minuteMs,
@@ -220,6 +220,6 @@ export const keywordSamples: Sample[] = Object.entries(byType).flatMap(([type, a
 export const causeSamples: Sample[] = [
   ...outageCauses.map(([label, cause]): Sample => [label, alertOn(subjectWith(cause))]),
   ...ownCauses.map(
-    ([label, cause]): Sample => [label, { type: 'unconfirmed', ...factsOf(subjectWith(cause)) }],
+    ([label, cause]): Sample => [label, { type: 'unconfirmed', ...notificationFactsOf(subjectWith(cause)) }],
   ),
 ]

@@ -3,7 +3,7 @@
  * include the 31 s after which the first location re-tests.
  */
 import { setTimeout as pause } from 'node:timers/promises'
-import { holdMs } from '../../../coordinator/core/alerting/mass-outage-hold.ts'
+import { massOutageHoldMs } from '../../../coordinator/core/alerting/mass-outage-hold.ts'
 import { only } from '../../../coordinator/store/db/listing.ts'
 import { countOpenIncidents, type Scene, until, withScene } from './outage-scene.ts'
 import { againstGoal, besideRelease, median, type Row } from './report.ts'
@@ -48,12 +48,12 @@ async function failAndHold(scene: Scene) {
   const lastAlertMs = await awaitAlerts(scene)
   const { since_at } = only(await scene.admin<{ since_at: number | null }[]>`select since_at from fleet`)
   if (since_at === null) throw new Error('there was no mass-outage hold')
-  const heldCount = [...scene.alertedMs.values()].filter((atMs) => atMs >= since_at + holdMs).length
+  const heldCount = [...scene.alertedMs.values()].filter((atMs) => atMs >= since_at + massOutageHoldMs).length
   const figures = {
     firstS,
     lastS,
     unrelatedDelayS: Math.max(...meanwhileS) - idleS,
-    alertedS: (lastAlertMs - since_at - holdMs) / 1000,
+    alertedS: (lastAlertMs - since_at - massOutageHoldMs) / 1000,
   }
   console.error('mass-outage:', { ...figures, holdBeganS: (since_at - failedMs) / 1000, heldCount })
   await scene.printWork('until all are alerted')
@@ -195,7 +195,7 @@ async function awaitAlertWaits(scene: Scene): Promise<number[]> {
   const customers = await scene.admin<{ address: string; free_ms: number }[]>`
     select address, greatest(
       (select min(down_at) from incidents where customer_id = c.customer_id),
-      (select since_at + ${holdMs} * interval '1 millisecond' from fleet)) as free_ms
+      (select since_at + ${massOutageHoldMs} * interval '1 millisecond' from fleet)) as free_ms
     from contact_methods c`
   return customers.map(
     ({ address, free_ms }) => ((scene.alertedMs.get(address) ?? Number.NaN) - free_ms) / 1000,

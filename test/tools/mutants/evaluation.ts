@@ -85,8 +85,8 @@ export const confirmationMutants: Mutant[] = [
   {
     name: 'hold-by-the-first-question-only',
     file: 'coordinator/core/evaluation/confirmation.ts',
-    find: '[first, ...others].flatMap(holdEndsOf(rules))',
-    replace: '[first].flatMap(holdEndsOf(rules))',
+    find: '[first, ...others].flatMap(failureHoldEndsMs(rules))',
+    replace: '[first].flatMap(failureHoldEndsMs(rules))',
     why: 'A failure that began earlier but was reported later has lasted its three minutes sooner.',
     caughtBy: {
       file: transcripts,
@@ -107,8 +107,8 @@ export const confirmationMutants: Mutant[] = [
   {
     name: 'hedge-only-while-nothing-is-suspected',
     file: 'coordinator/core/evaluation/confirmation.ts',
-    find: 'hedge(asking.confirmation.asked, moment)',
-    replace: "hedge(asking.confirmation.asked, { ...moment, rules: { ...rules, mode: 'fast' } })",
+    find: 'confirmEarly(asking.confirmation.asked, moment)',
+    replace: "confirmEarly(asking.confirmation.asked, { ...moment, rules: { ...rules, mode: 'fast' } })",
     why: 'A slow slot starts the others even while an older trouble is under discussion: the bound relies on it.',
     caughtBy: {
       file: transcripts,
@@ -197,7 +197,7 @@ export const confirmationMutants: Mutant[] = [
   {
     name: 'retest-awaited-that-nobody-makes',
     file: 'coordinator/core/evaluation/votes.ts',
-    find: '(passBefore === null || isExtra(passBefore))',
+    find: '(passBefore === null || isUnscheduledTest(passBefore))',
     replace: 'true',
     why: 'The last tests at the incident interval are not repeated, so no re-test may be awaited for them.',
     caughtBy: {
@@ -257,7 +257,7 @@ export const confirmationMutants: Mutant[] = [
   {
     name: 'answers-ask-in-turn',
     file: 'coordinator/core/evaluation/confirmation-round.ts',
-    find: '(!isExtra(test) && ',
+    find: '(!isUnscheduledTest(test) && ',
     replace: '(',
     why: "Failing locations do not trigger each other's tests again and again.",
     caughtBy: {

@@ -154,7 +154,7 @@ export const noticeMutants: Mutant[] = [
   {
     name: 'past-outage-begins-before-what-passed',
     file: 'coordinator/core/evaluation/past-outage.ts',
-    find: 'if (isSettled(result)) replayed = settleUpTo(lastPassMs(votes), replayed, moment.evidence)',
+    find: 'if (endsWithoutOutage(result)) replayed = settleUpTo(lastPassMs(votes), replayed, moment.evidence)',
     replace: '',
     why: 'A failure that the others answered with passes does not begin a later outage.',
     caughtBy: { file: transcripts, test: 'rare-steps > partial, and one region fails still' },
@@ -196,7 +196,7 @@ export const fleetMutants: Mutant[] = [
     name: 'guard-never-ends',
     file: 'coordinator/core/alerting/mass-outage-hold.ts',
     find: 'holdUntilMs: nowMs < untilMs ? untilMs : null,',
-    replace: 'holdUntilMs: nowMs + holdMs,',
+    replace: 'holdUntilMs: nowMs + massOutageHoldMs,',
     why: 'The mass-outage hold delays alerts for three minutes and ends by itself.',
     caughtBy: {
       file: guard,
@@ -207,7 +207,7 @@ export const fleetMutants: Mutant[] = [
     name: 'guard-begins-again',
     file: 'coordinator/core/alerting/mass-outage-hold.ts',
     find: 'nowMs > hold.seen_ms + apartMs',
-    replace: 'nowMs > hold.since_ms + holdMs',
+    replace: 'nowMs > hold.since_ms + massOutageHoldMs',
     why: 'A mass failure that goes on is guarded once.',
     caughtBy: {
       file: guard,

@@ -72,7 +72,7 @@ export const healthyServerMutants: Mutant[] = [
   {
     name: 'state-stays-in-the-future',
     file: 'coordinator/core/evaluation/evaluate.ts',
-    find: 'rewound(stored, nowMs)',
+    find: 'afterClockSetBack(stored, nowMs)',
     replace: 'stored',
     why: 'After the clock is set back, new tests must count.',
     caughtBy: {

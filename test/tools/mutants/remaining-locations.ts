@@ -27,7 +27,7 @@ export const remainingLocationMutants: Mutant[] = [
   {
     name: 'lost-probe-hides-outage',
     file: fileOf('votes'),
-    find: 'votes.filter((vote) => !isGone(vote, moment))',
+    find: 'votes.filter((vote) => !isLocationGone(vote, moment))',
     replace: '[...votes]',
     why: 'A location that is gone is not waited for.',
     caughtBy: story('two failures there are reported, and two passes end that'),

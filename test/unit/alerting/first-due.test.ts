@@ -1,9 +1,9 @@
 /** From when a notification's delay counts. */
 import { expect, test } from 'vitest'
 import { firstDueMs } from '../../../coordinator/core/alerting/first-due.ts'
-import type { Entry, Subject } from '../../../coordinator/core/alerting/inputs.ts'
+import type { AlertSubject, NotificationEntry } from '../../../coordinator/core/alerting/inputs.ts'
 
-type Case = { step?: [dueMs: number, isHeld: boolean]; runDueMs?: number; log?: Partial<Entry>[] }
+type Case = { step?: [dueMs: number, isHeld: boolean]; runDueMs?: number; log?: Partial<NotificationEntry>[] }
 const failed = { state: 'failed', written_ms: 50, first_due_ms: 10 } as const
 
 test.each<[string, Case, number]>([
@@ -16,7 +16,7 @@ test.each<[string, Case, number]>([
   ['an alert after a failure at another destination', { log: [{ ...failed, address: 'ben' }] }, 100],
 ])('%s', (_, { step, runDueMs = 100, log = [] }, expected) => {
   const entries = log.map((entry) => ({ kind: 'down', address: 'ann', ...entry }))
-  const subject = { id: 'i', warning: null, log: entries } as Subject
+  const subject = { id: 'i', warning: null, log: entries } as AlertSubject
   const steps = new Map(step && [['ann', { due_ms: step[0], is_held: step[1] }]])
   const run = {
     now_ms: 100,
@@ -29,7 +29,7 @@ test.each<[string, Case, number]>([
 
 test('WAS DOWN was due when the DOWN was that never got through', () => {
   const log = [{ kind: 'down', address: 'ann', ...failed }]
-  const subject = { id: 'i', warning: null, log, end: { at_ms: 90 }, progress: {} } as unknown as Subject
+  const subject = { id: 'i', warning: null, log, end: { at_ms: 90 }, progress: {} } as unknown as AlertSubject
   const run = { now_ms: 100, due_ms: 90, cancelled: new Set<string>(), stepsDue: new Map() }
   expect(firstDueMs({ subject, kind: 'past' }, 'ann', run)).toBe(10)
 })

@@ -1,11 +1,16 @@
 import { expect, test } from 'vitest'
 import { minuteMs } from '../../../common/durations.ts'
 import { maintenanceStatus } from '../../../coordinator/core/alerting/holds.ts'
-import type { IncidentSubject, Policy, RunInput, Subject } from '../../../coordinator/core/alerting/inputs.ts'
+import type {
+  AlertSubject,
+  IncidentSubject,
+  Policy,
+  RunInput,
+} from '../../../coordinator/core/alerting/inputs.ts'
 import { phaseOf } from '../../../coordinator/core/alerting/phase.ts'
 import { planAlerts } from '../../../coordinator/core/alerting/plan.ts'
 import { Recipients } from '../../../coordinator/core/alerting/recipients.ts'
-import { factsOf } from '../../../coordinator/core/alerting/wording.ts'
+import { notificationFactsOf } from '../../../coordinator/core/alerting/wording.ts'
 
 const nowMs = Date.UTC(2026, 10, 23, 3, 12)
 const phone = '+61491570156'
@@ -23,7 +28,7 @@ const started = { last: { step: 0, round: 0, taken_ms: nowMs - 1 } }
 const schedule = { kind: 'once', starts_ms: nowMs - minuteMs, ends_ms: nowMs + minuteMs } as const
 const maintenance = maintenanceStatus([{ id: 'w', schedule, valid_from_ms: 0, valid_until_ms: null }], nowMs)
 
-const outage = (changes: Partial<Omit<Subject, 'incident' | 'warning'>>): Subject => ({
+const outage = (changes: Partial<Omit<AlertSubject, 'incident' | 'warning'>>): AlertSubject => ({
   id: 'i',
   monitor_id: 'm',
   monitor_name: 'Mail',
@@ -64,7 +69,7 @@ const outage = (changes: Partial<Omit<Subject, 'incident' | 'warning'>>): Subjec
   ...changes,
 })
 
-function runOf(subject: Subject, changes: Partial<RunInput> = {}): RunInput {
+function runOf(subject: AlertSubject, changes: Partial<RunInput> = {}): RunInput {
   const method = {
     recipient: 'sms',
     contact_method_id: 'sms',
@@ -123,7 +128,7 @@ test.each(['roundtrip', 'forward', 'mailbox', 'outgoing', 'smtp'] as const)(
   'alerts about a monitor of the type %s speak of a service only if it sends no mail',
   (monitor_kind) => {
     const subject = outage({}) as IncidentSubject
-    const facts = factsOf({ ...subject, incident: { ...subject.incident, monitor_kind } })
+    const facts = notificationFactsOf({ ...subject, incident: { ...subject.incident, monitor_kind } })
     expect(facts.is_service).toBe(monitor_kind === 'smtp')
   },
 )

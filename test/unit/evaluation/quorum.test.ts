@@ -6,9 +6,9 @@ import {
 } from '../../../coordinator/core/evaluation/failure-domain.ts'
 import {
   type Ballot,
-  decide,
-  type Quorum,
-  tally,
+  decideQuorum,
+  type QuorumDecision,
+  tallyBallots,
   type Vote,
 } from '../../../coordinator/core/evaluation/quorum.ts'
 
@@ -61,7 +61,7 @@ const ballots = (votes: string): Ballot[] =>
   )
 
 describe('the status', () => {
-  test.each<[votes: string, quorum: number, Quorum, why: string]>([
+  test.each<[votes: string, quorum: number, QuorumDecision, why: string]>([
     ['f', 1, 'down', 'one vantage decides where the contract has one'],
     ['_', 1, 'open', 'and its vote is waited for'],
     ['f f _', 2, 'down', 'a quorum waits for nobody else'],
@@ -90,6 +90,6 @@ describe('the status', () => {
     ['fp f p', 2, 'partial', 'a region that contradicts itself lets mail through'],
     ['ff ff', 2, 'down', 'two regions agree'],
   ])('%s, quorum %i: %s, because %s', (votes, quorum, result) => {
-    expect(decide(tally(ballots(votes)), quorum)).toBe(result)
+    expect(decideQuorum(tallyBallots(ballots(votes)), quorum)).toBe(result)
   })
 })

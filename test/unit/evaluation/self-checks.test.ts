@@ -2,17 +2,17 @@
 import { describe, expect, test } from 'vitest'
 import type { Outcome } from '../../../common/wire/results.ts'
 import {
-  type Failure,
+  type FailedTestContext,
   type NewestReturn,
   noOtherTests,
   type OtherFailure,
   type OwnTest,
   type ProbeRecord,
-  recordOf,
+  probeRecordOf,
   type SelfCheck,
 } from '../../../coordinator/core/evaluation/self-checks/record.ts'
 import { referenceAnswers } from '../../../coordinator/core/evaluation/self-checks/references.ts'
-import { asKnownAtTheTime, weigh } from '../../../coordinator/core/evaluation/self-checks/rule.ts'
+import { asKnownAtTheTime, weighFailure } from '../../../coordinator/core/evaluation/self-checks/rule.ts'
 import { readSteps } from '../../../coordinator/core/evaluation/self-checks/table.ts'
 import { type Impairment, pastAfter } from '../../../coordinator/core/fleet/impairments.ts'
 import { type SelfCheckCase, selfCheckCases } from '../../support/evaluation/self-check-cases.ts'
@@ -21,7 +21,7 @@ import { decidingStep } from '../../support/evaluation/steps.ts'
 const startMs = 7_000_000
 const at = (seconds: number) => ({ boot_id: 'boot', started_uptime_ms: startMs + seconds * 1000 })
 const domain = 'customer.example'
-const roundTrip: Failure['monitor'] = {
+const roundTrip: FailedTestContext['monitor'] = {
   kind: 'roundtrip',
   target: { address: `scout@${domain}` },
   domain,
@@ -33,7 +33,7 @@ const imap = {
   kind: 'imap',
   target: { host: `mx.${domain}`, port: 993 },
   port: 993,
-} as Failure['monitor']
+} as FailedTestContext['monitor']
 
 /** It ran for 600 s. */
 const failed = (outcome: Outcome, changes: Partial<OwnTest> = {}): OwnTest => ({
@@ -49,7 +49,7 @@ const failed = (outcome: Outcome, changes: Partial<OwnTest> = {}): OwnTest => ({
 })
 const stepsOf = (test: OwnTest, record: Partial<ProbeRecord> = {}, monitor = roundTrip) =>
   readSteps({ test, monitor, record: { ...noOtherTests, impaired: [], peer_message_ms: 0, ...record } })
-const weightOf = (...given: Parameters<typeof stepsOf>) => weigh(stepsOf(...given))
+const weightOf = (...given: Parameters<typeof stepsOf>) => weighFailure(stepsOf(...given))
 
 const selfCheck = (outcome: Outcome, changes: Partial<SelfCheck> = {}): SelfCheck => ({
   reference: 'echo@a.example',
@@ -156,14 +156,14 @@ describe('a reply that has arrived since', () => {
   test('is no evidence once the peers have stopped, or for a past outage', () => {
     const returns = [returned(10)]
     expect(weightOf(failed('timeout', { peer_check: 'stopped' }), { returns })).toBe('unproven')
-    expect(weigh(asKnownAtTheTime(stepsOf(failed('timeout'), { returns })))).toBe('unproven')
+    expect(weighFailure(asKnownAtTheTime(stepsOf(failed('timeout'), { returns })))).toBe('unproven')
   })
 })
 
 describe('a dead reference server costs nothing', () => {
-  const mailbox = { ...roundTrip, kind: 'mailbox' } as Failure['monitor']
-  const forward = { ...roundTrip, kind: 'forward' } as Failure['monitor']
-  test.each<[string, OwnTest, Failure['monitor'], string]>([
+  const mailbox = { ...roundTrip, kind: 'mailbox' } as FailedTestContext['monitor']
+  const forward = { ...roundTrip, kind: 'forward' } as FailedTestContext['monitor']
+  test.each<[string, OwnTest, FailedTestContext['monitor'], string]>([
     ['a rejection', failed('refused', { stage: 'rcpt' }), roundTrip, 'sender works none'],
     ['a message without a timestamp', failed('echo'), roundTrip, 'port_25 works answer'],
     ['a session that broke off', failed('unreachable', { stage: 'rcpt' }), roundTrip, 'port_25 works answer'],
@@ -224,21 +224,21 @@ describe('failures at other servers', () => {
 
   test('are ruled out by locations that agree, but never by a second test', () => {
     const steps = stepsOf(failed('refused'), { failures: [refused] })
-    expect([weigh(steps, { locations_agree: true }), weigh(steps, { may_repeat: true })]).toEqual([
-      'counts',
-      'unproven',
-    ])
+    expect([
+      weighFailure(steps, { locations_agree: true }),
+      weighFailure(steps, { may_repeat: true }),
+    ]).toEqual(['counts', 'unproven'])
   })
 
   test('are not ruled out by locations that agree in silence', () => {
     const steps = stepsOf(failed('timeout'), { failures: [otherFailure('timeout')] })
-    expect(weigh(steps, { locations_agree: true, may_repeat: true })).toBe('unproven')
+    expect(weighFailure(steps, { locations_agree: true, may_repeat: true })).toBe('unproven')
   })
 
   test("a service's port is suspect until it answers elsewhere, although mail comes back", () => {
     const record = { failures: [otherFailure('unreachable', { port: 993 })], returns: [returned(5)] }
     const silent = failed('unreachable', { network_ok: true })
-    expect(weigh(stepsOf(silent, record, imap), { may_repeat: true })).toBe('if_repeated')
+    expect(weighFailure(stepsOf(silent, record, imap), { may_repeat: true })).toBe('if_repeated')
     expect(weightOf(silent, { ...record, greetings: [{ ...returned(9), port: 993 }] }, imap)).toBe('counts')
   })
 
@@ -254,7 +254,7 @@ test.each(['stopped', 'unanswered'] as const)(
     const silent = failed('unreachable', { network_ok: true, peer_check })
     const passes = { selfChecks: [selfCheck('ok', { reached: ['lookup', 'ehlo'] })], returns: [returned(9)] }
     const weights = [false, true].map((has_relay) =>
-      weightOf(silent, { ...passes, has_relay }, smtp as Failure['monitor']),
+      weightOf(silent, { ...passes, has_relay }, smtp as FailedTestContext['monitor']),
     )
     expect(weights).toEqual(['counts', 'unproven'])
   },
@@ -275,17 +275,20 @@ describe('an impairment', () => {
     ['runs_twice', failed('timeout', { peer_check: 'passed' }), 'void'],
     ['clock_wrong', failed('tls'), 'void'],
   ])('%s, case %#', (code, ran, weight) => {
-    expect(weigh(stepsOf(ran, during(code)), { may_repeat: true, locations_agree: true })).toBe(weight)
+    expect(weighFailure(stepsOf(ran, during(code)), { may_repeat: true, locations_agree: true })).toBe(weight)
   })
 
   test('of the sender does not concern a server that still took mail an hour later', () => {
     const impaired = [{ code: 'return_domain_missing', noticed_ms: 0, until_ms: null } as const]
     const steps = stepsOf(failed('deferred', { stage: 'rcpt' }), { impaired })
-    expect([3_500_000, 3_700_000].map((passed_ms) => weigh(steps, { passed_ms }))).toEqual(['void', 'counts'])
+    expect([3_500_000, 3_700_000].map((passed_ms) => weighFailure(steps, { passed_ms }))).toEqual([
+      'void',
+      'counts',
+    ])
   })
 
   test('of the sender does not concern a session that named none', () => {
-    const smtp = { ...imap, kind: 'smtp' } as Failure['monitor']
+    const smtp = { ...imap, kind: 'smtp' } as FailedTestContext['monitor']
     const record = during('return_domain_missing')
     expect(weightOf(failed('deferred', { stage: 'ehlo' }), record, smtp)).toBe('counts')
     expect(weightOf(failed('deferred', { stage: 'starttls' }), record)).toBe('counts')
@@ -301,9 +304,9 @@ describe('an impairment', () => {
   ])('that the probe reports with the result, its last mail having come %s it', (_, mail_ago_s, weight) => {
     const health = { return_domain_missing_s: 60, traffic: { mail_ago_s, port_25_ago_s: 5 } }
     const report = { impairments: [], seen: {}, past: [], health, health_ms: startMs + 600_000 }
-    expect(weigh(stepsOf(failed('timeout'), recordOf(noOtherTests, report)), { may_repeat: true })).toBe(
-      weight,
-    )
+    expect(
+      weighFailure(stepsOf(failed('timeout'), probeRecordOf(noOtherTests, report)), { may_repeat: true }),
+    ).toBe(weight)
   })
 
   test.each([
@@ -316,7 +319,7 @@ describe('an impairment', () => {
       [],
       untilMs,
     )
-    const record = recordOf(noOtherTests, { impairments: [], seen: {}, past, health: {}, health_ms: 0 })
-    expect(weigh(stepsOf(failed('timeout'), record), { may_repeat: true })).toBe(weight)
+    const record = probeRecordOf(noOtherTests, { impairments: [], seen: {}, past, health: {}, health_ms: 0 })
+    expect(weighFailure(stepsOf(failed('timeout'), record), { may_repeat: true })).toBe(weight)
   })
 })

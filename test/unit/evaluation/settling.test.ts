@@ -3,7 +3,7 @@
 import { describe, expect, test } from 'vitest'
 import type { Outcome } from '../../../common/wire/results.ts'
 import { newIncident } from '../../../coordinator/core/evaluation/confirmation.ts'
-import { evaluate, initialMonitorState } from '../../../coordinator/core/evaluation/evaluate.ts'
+import { evaluateMonitor, initialMonitorState } from '../../../coordinator/core/evaluation/evaluate.ts'
 import type {
   Evidence,
   LocationEvidence,
@@ -71,14 +71,14 @@ test('a recovery settles no failure that was sent after its passing tests', () =
     location('us', [sent(100, 104, 'ok')]),
     location('ap', [sent(195, 205, 'ok')]),
   ]
-  const { state, effects } = evaluate(down, fastRules, evidence(told), at(205))
+  const { state, effects } = evaluateMonitor(down, fastRules, evidence(told), at(205))
   expect(effects.map(({ kind }) => kind)).toEqual(['resolve_incident', 'ask', 'ask'])
   expect(state.suspicion?.since_ms).toBe(at(200))
 })
 
 test('the first pass settles no failure that was sent after it', () => {
   const told = [location('eu', [sent(200, 201, 'refused')]), location('us', [sent(100, 230, 'slow')])]
-  const { state } = evaluate(
+  const { state } = evaluateMonitor(
     initialMonitorState(at(-9999)),
     { ...fastRules, vantages: 2 },
     evidence(told),
@@ -89,13 +89,13 @@ test('the first pass settles no failure that was sent after it', () => {
 
 test('the first pass settles earlier failures, even from a location that reports later', () => {
   const passes = location('us', [sent(100, 104, 'ok')])
-  const { state } = evaluate(
+  const { state } = evaluateMonitor(
     initialMonitorState(at(-9999)),
     fastRules,
     evidence([location('eu', []), passes]),
     at(104),
   )
-  const { state: later } = evaluate(
+  const { state: later } = evaluateMonitor(
     state,
     fastRules,
     evidence([location('eu', [sent(90, 120, 'refused')]), passes]),
@@ -119,7 +119,7 @@ describe('a requested test', () => {
     let state: MonitorState = { ...up, settled: { eu: at(-300), ap: at(-280) } }
     for (let second = 1; second <= seconds; second += 2) {
       const told = Object.entries(tests).map(([region, facts]) => location(region, facts))
-      const evaluation = evaluate(state, { ...fastRules, quorum: 3 }, evidence(told), at(second))
+      const evaluation = evaluateMonitor(state, { ...fastRules, quorum: 3 }, evidence(told), at(second))
       state = evaluation.state
       for (const effect of evaluation.effects) {
         if (effect.kind !== 'ask') continue
@@ -147,7 +147,7 @@ describe('a requested test', () => {
 
   test('counts as a new failure after a person has closed the earlier ones', () => {
     const failing = [sent(0, 1, 'refused', { cause: 'job' }), sent(-300, -299, 'refused')]
-    const { state } = evaluate(
+    const { state } = evaluateMonitor(
       { ...up, settled_all_ms: at(-10) },
       fastRules,
       evidence([location('eu', failing), location('us', [])]),

@@ -1,7 +1,7 @@
 /** When and how the customer is notified of an unconfirmed outage. */
 import { describe, expect, test } from 'vitest'
 import { isSeenByQuorum } from '../../../coordinator/core/evaluation/corroboration.ts'
-import type { Location, VoteView } from '../../../coordinator/core/evaluation/evidence.ts'
+import type { VoteView, VotingLocation } from '../../../coordinator/core/evaluation/evidence.ts'
 import { customerNotification, type Unconfirmed } from '../../../coordinator/core/evaluation/unconfirmed.ts'
 import type { CastVote } from '../../../coordinator/core/evaluation/votes.ts'
 
@@ -50,7 +50,7 @@ describe('an outage is corroborated', () => {
     outcome: 'timeout',
     test_id: null,
     test: null,
-    location: { domain: { region, asn: null, return_domain: `${region}.example` } } as Location,
+    location: { domain: { region, asn: null, return_domain: `${region}.example` } } as VotingLocation,
   })
   const unproven = (region: string) => cast(region, 'abstain', 'probe_unproven')
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { slotStartMs } from '../../../common/timetable.ts'
 import type { RouteTest, TestResult } from '../../../common/wire/results.ts'
 import {
-  admit,
+  admitResult,
   admitRouteTest,
   type GivenJob,
   type HeldAssignment,
@@ -86,7 +86,7 @@ describe('a result is accepted', () => {
     ['six days old', ofSlot(12, { ...job, job_id: 'job', started_at: nowMs - 6 * 86_400_000 })],
   ])('%s', (_, result) => {
     const generation = result.cause === 'job' ? 2 : 3
-    expect(admit(result, [holding], jobs, nowMs)).toEqual({
+    expect(admitResult(result, [holding], jobs, nowMs)).toEqual({
       customer_id: 'customer',
       target_domain: 'customer.example',
       port: null,
@@ -126,7 +126,7 @@ describe('a result is refused', () => {
     ],
     ['that ended before it began', ofSlot(20, { finished_at: slotStartMs(holding, 20) }), 'RESULT_MALFORMED'],
   ])('%s', (_, result, code) => {
-    expect(admit(result, [holding], jobs, nowMs)).toMatchObject({ code })
+    expect(admitResult(result, [holding], jobs, nowMs)).toMatchObject({ code })
   })
 })
 
@@ -143,7 +143,7 @@ describe('a test of one route', () => {
 
   test('is refused if reported as an ordinary result, because a route check has none', () => {
     const result = ofSlot(20, { ...job, job_id: uuidOf(77) })
-    expect(admit(result, [holding], routeCheck, nowMs)).toMatchObject({ code: 'RESULT_FOREIGN' })
+    expect(admitResult(result, [holding], routeCheck, nowMs)).toMatchObject({ code: 'RESULT_FOREIGN' })
   })
 
   test.each<[string, Partial<RouteTest>, object]>([

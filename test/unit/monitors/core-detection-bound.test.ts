@@ -4,7 +4,7 @@
  */
 
 import { describe, expect, test } from 'vitest'
-import type { Mode } from '../../../coordinator/core/evaluation/evidence.ts'
+import type { ConfirmationMode } from '../../../coordinator/core/evaluation/evidence.ts'
 import type { FailureDomain } from '../../../coordinator/core/evaluation/failure-domain.ts'
 import { phaseMs } from '../../../coordinator/core/fleet/placement.ts'
 import {
@@ -19,7 +19,7 @@ import { boundMs, independentCount } from '../../sim/oracle.ts'
 import { promptWorld } from '../../sim/sweep.ts'
 import { sampleTimes } from '../../support/samples/sample-settings.ts'
 
-const worst = (vantages: number, quorum: number, mode: Mode) =>
+const worst = (vantages: number, quorum: number, mode: ConfirmationMode) =>
   detectionBoundS({ ...sampleTimes, vantages, quorum, mode }) - detectionBudgetS
 
 describe('the maximum time to alert', () => {
@@ -31,7 +31,7 @@ describe('the maximum time to alert', () => {
     [4, 25.5, 20.0, 17.0],
     [8, 23.0, 15.0, 14.5],
   ])('with %i locations is %d min (seed), %d (fast), %d (hedged)', (locations, seed, fast, hedged) => {
-    const minutes = (mode: Mode) =>
+    const minutes = (mode: ConfirmationMode) =>
       Math.round((worst(locations, Math.min(2, locations), mode) / 60) * 10) / 10
     expect([minutes('seed'), minutes('fast'), minutes('hedged')]).toEqual([seed, fast, hedged])
   })
@@ -65,7 +65,7 @@ describe('the maximum time to alert', () => {
   })
 })
 
-const modes: Mode[] = ['seed', 'fast', 'hedged']
+const modes: ConfirmationMode[] = ['seed', 'fast', 'hedged']
 const ownDomain = (index: number): FailureDomain => ({
   region: `region-${index}`,
   asn: 64501 + index,
@@ -87,7 +87,7 @@ const allOf = (timing: Timing, changes: (index: number) => Partial<CurrentLocati
   Array.from({ length: timing.vantages }, (_, index) => locationOf(timing, index, changes(index)))
 
 describe('the maximum time to alert while some locations are offline', () => {
-  const three = (mode: Mode): Timing => ({ ...sampleTimes, vantages: 3, quorum: 2, mode })
+  const three = (mode: ConfirmationMode): Timing => ({ ...sampleTimes, vantages: 3, quorum: 2, mode })
 
   test.each([
     ['seed', 1660, 2060],

@@ -5,7 +5,7 @@ import { directNetwork } from '../../../coordinator/channels/http/network.ts'
 import { sendTo, standaloneMessage } from '../../../coordinator/channels/kinds.ts'
 import type { Gateway } from '../../../coordinator/channels/sms/gateways/gateway.ts'
 import type { Alert } from '../../../coordinator/core/notifications/alert.ts'
-import { compose, part } from '../../../coordinator/core/notifications/sms/compose.ts'
+import { chooseWordings, part } from '../../../coordinator/core/notifications/sms/compose.ts'
 import { septets } from '../../../coordinator/core/notifications/sms/gsm7.ts'
 import { causeSamples, keywordSamples } from '../../support/sms/alerts.ts'
 import { link, now_ms, sentText } from '../../support/sms/scene.ts'
@@ -60,7 +60,7 @@ test.each([
 })
 
 test('a text that has no room for the brackets still fits', () => {
-  const { text } = compose([part('fixed', 'a.bc '.repeat(32))], 'no_links')
+  const { text } = chooseWordings([part('fixed', 'a.bc '.repeat(32))], 'no_links')
   expect([linkLike.test(text), text.length]).toEqual([false, 159])
 })
 

@@ -4,7 +4,14 @@ import type { TestPlan } from '../../../../common/wire/assignment.ts'
 import { checksBesideReferences } from '../../../../common/wire/knows.ts'
 import type { PeerChecks } from '../../../../common/wire/peers.ts'
 import { certainImpairments, type Impairment } from '../../fleet/impairments.ts'
-import { assumedSteps, type Source, type Step, type StepState, stepsBrokenBy, stepsOfPlan } from './steps.ts'
+import {
+  assumedSteps,
+  type ProbeStep,
+  type StepSource,
+  type StepState,
+  stepsBrokenBy,
+  stepsOfPlan,
+} from './steps.ts'
 
 export type ProbeOutlook = {
   impairments: readonly Impairment[]
@@ -16,11 +23,11 @@ export type ProbeOutlook = {
   other_source: 'reference' | 'pass_elsewhere' | null
 }
 
-function currentStateOf(step: Step, probe: ProbeOutlook): StepState {
+function currentStateOf(step: ProbeStep, probe: ProbeOutlook): StepState {
   const { impairments, has_relay, makes_own_checks, peer_checks, other_source } = probe
   const faults = impairments.filter((code) => stepsBrokenBy[code].includes(step))
   const peers = makes_own_checks && (step === 'port_25' || step === 'inbox') ? peer_checks?.[step] : null
-  const works = (source: Source): StepState => ({ step, state: 'works', source })
+  const works = (source: StepSource): StepState => ({ step, state: 'works', source })
   if (peers === 'passed' && !faults.some((code) => certainImpairments.includes(code))) return works('peer')
   if (faults.length > 0) return { step, state: 'broken', source: 'impairment' }
   if (assumedSteps.includes(step)) return works('none')

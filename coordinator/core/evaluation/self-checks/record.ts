@@ -11,10 +11,10 @@ import { type ImpairedSpan, type ImpairmentHistory, impairedSpans } from '../../
 type Detail = 'mx' | 'address' | 'port' | 'relay' | 'direction' | 'reason_code' | 'peer_check' | 'network_ok'
 
 /** `boot_id` is null in reports from older probes. */
-export type Started = { boot_id: string | null; started_uptime_ms: number }
+export type TestStart = { boot_id: string | null; started_uptime_ms: number }
 
 /** A test's result, with the fields of its detail that say how far it got. */
-export type OwnTest = Started & { [Name in Detail]?: ResultDetail[Name] | null | undefined } & {
+export type OwnTest = TestStart & { [Name in Detail]?: ResultDetail[Name] | null | undefined } & {
   outcome: Outcome
   /** The stage of the dialogue that failed, or `expiredCertificate`. */
   stage: string | null
@@ -40,7 +40,7 @@ export type TestedMonitor = Pick<TestPlan, 'kind' | 'target'> & {
  * A round trip to a reference server, or through a relay to the probe itself. `domain`: that of the
  * recipient. `beside`: if it failed, the mail domains whose tests passed at the same moment.
  */
-export type SelfCheck = Started & {
+export type SelfCheck = TestStart & {
   reference: string
   domain: string
   outcome: Outcome
@@ -52,13 +52,13 @@ export type SelfCheck = Started & {
 }
 
 /** The probe's newest message to a mail domain that came back. */
-export type NewestReturn = Started & { domain: string; reached: readonly Reach[] | null }
+export type NewestReturn = TestStart & { domain: string; reached: readonly Reach[] | null }
 
 /** The newest response from a service at a mail domain. */
 export type Greeting = NewestReturn & { port: number }
 
 /** The newest failed test of a monitor that has passed before. `domain` is its mail system (witnesses.ts). */
-export type OtherFailure = Started & {
+export type OtherFailure = TestStart & {
   domain: string
   outcome: Outcome | null
   /** The port of the failed service, or null if the test sent a message. */
@@ -95,7 +95,7 @@ export type ProbeReport = ImpairmentHistory & {
   relay?: string | null
 }
 
-export function recordOf(others: OtherTests, report: ProbeReport): ProbeRecord {
+export function probeRecordOf(others: OtherTests, report: ProbeReport): ProbeRecord {
   const { health, health_ms } = report
   const timeOf = (agoS: number | null = null) => (agoS === null ? 0 : health_ms - (agoS + 1) * 1000)
   const mailMs = timeOf(health.traffic?.mail_ago_s)
@@ -114,7 +114,7 @@ export function recordOf(others: OtherTests, report: ProbeReport): ProbeRecord {
 }
 
 /** A test with the context in which its steps are looked up. */
-export type Failure = { test: OwnTest; record: ProbeRecord; monitor: TestedMonitor }
+export type FailedTestContext = { test: OwnTest; record: ProbeRecord; monitor: TestedMonitor }
 
-export const hasStartedSince = (test: Started, other: Started): boolean =>
+export const hasStartedSince = (test: TestStart, other: TestStart): boolean =>
   test.boot_id !== null && other.boot_id === test.boot_id && other.started_uptime_ms >= test.started_uptime_ms

@@ -3,8 +3,8 @@ import { selfCheckIntervalMsMin } from '../../../../common/limits.ts'
 import type { Outcome } from '../../../../common/wire/results.ts'
 import type { Span } from '../../time/spans.ts'
 import { isPass, selfCheckWaitMs } from '../verdict.ts'
-import { type Failure, hasStartedSince, type OwnTest, type SelfCheck } from './record.ts'
-import type { Finding, Step } from './steps.ts'
+import { type FailedTestContext, hasStartedSince, type OwnTest, type SelfCheck } from './record.ts'
+import type { ProbeStep, StepFinding } from './steps.ts'
 
 type Shown = Pick<SelfCheck, 'outcome' | 'reached'>
 
@@ -17,7 +17,7 @@ export const spanOfSelfChecks = ({ started_uptime_ms, finished_uptime_ms }: OwnT
   end_ms: finished_uptime_ms + selfCheckWaitMs,
 })
 
-export function selfChecksAround({ test, record }: Failure): SelfCheck[] {
+export function selfChecksAround({ test, record }: FailedTestContext): SelfCheck[] {
   const { start_ms, end_ms } = spanOfSelfChecks(test)
   return record.selfChecks.filter(
     ({ boot_id, started_uptime_ms: atMs }) =>
@@ -26,7 +26,7 @@ export function selfChecksAround({ test, record }: Failure): SelfCheck[] {
 }
 
 /** Whether a message took this step. An older probe reports only the outcome. */
-export function tookStep(step: Step, { outcome, reached }: Shown): boolean {
+export function tookStep(step: ProbeStep, { outcome, reached }: Shown): boolean {
   if (step === 'inbox') return cameBack(outcome)
   if (step === 'tls') return reached?.includes('verified_tls') ?? cameBack(outcome)
   if (reached === null) return wasSent(outcome)
@@ -38,7 +38,7 @@ export function tookStep(step: Step, { outcome, reached }: Shown): boolean {
  * server is at fault instead if a simultaneous test elsewhere passed and it also fails the next self-checks,
  * or if it was already not responding to any probe.
  */
-export function byReferences(step: Step, failure: Failure): Finding | undefined {
+export function stepByReferences(step: ProbeStep, failure: FailedTestContext): StepFinding | undefined {
   const { test, monitor } = failure
   const near = selfChecksAround(failure)
   const answered = near.filter((selfCheck) => tookStep(step, selfCheck))

@@ -6,7 +6,7 @@ import type { StepState } from './steps.ts'
  * `if_repeated`: a second failed test stands in for the missing evidence. `unproven`: it does not count, but
  * may be real. `void`: a known fault of the probe explains it.
  */
-export type Weight = 'counts' | 'if_repeated' | 'unproven' | 'void'
+export type FailureWeight = 'counts' | 'if_repeated' | 'unproven' | 'void'
 
 export type Leeway = {
   /** Independent locations get the same answer, so failures at other servers do not speak against a probe. */
@@ -17,7 +17,8 @@ export type Leeway = {
   passed_ms?: number | null
 }
 
-export function weigh(found: readonly StepState[], leeway: Leeway = {}): Weight {
+/** How much a failure counts, given the state of the probe's own steps. */
+export function weighFailure(found: readonly StepState[], leeway: Leeway = {}): FailureWeight {
   const { locations_agree, may_repeat, passed_ms } = leeway
   // A server that still takes mail long after the sender's domain went missing does not check it.
   const steps = found.filter(

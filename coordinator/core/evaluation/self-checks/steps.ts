@@ -9,8 +9,11 @@ import type { OwnTest } from './record.ts'
 
 type Plan = Pick<TestPlan, 'kind' | 'target'>
 
-/** In the order in which a test takes them. `port` is the test's own port, unless that is 25. */
-export type Step =
+/**
+ * The steps on the probe's side, in the order in which a test takes them. `port` is the test's own port,
+ * unless that is 25.
+ */
+export type ProbeStep =
   | 'disk'
   | 'clock'
   | 'relay'
@@ -23,7 +26,7 @@ export type Step =
   | 'forward_mailbox'
   | 'inbox'
 
-export type Source =
+export type StepSource =
   | 'impairment'
   | 'peer'
   | 'control_message'
@@ -33,25 +36,28 @@ export type Source =
   | 'pass_elsewhere'
   | 'none'
 
-export type Finding = {
+export type StepFinding = {
   state: 'works' | 'broken' | 'unknown'
-  source: Source
+  source: StepSource
   /** The evidence is from after the test, so it may only show that the probe has been repaired. */
   is_later?: true
   /** For an impairment: when it was noticed. */
   since_ms?: number
 }
 
-export type StepState = Finding & {
-  step: Step
+export type StepState = StepFinding & {
+  step: ProbeStep
   /** Other servers fail alike at this step. This is then its state, unless locations agree (rule.ts). */
-  if_alone?: Finding['state']
+  if_alone?: StepFinding['state']
 }
 
-/** These work until they are shown to be broken, because nothing checks them for each test. */
-export const assumedSteps: readonly Step[] = ['disk', 'clock', 'relay', 'sender']
+/**
+ * The steps that count as working until they are shown to be broken, because nothing checks them for each
+ * test.
+ */
+export const assumedSteps: readonly ProbeStep[] = ['disk', 'clock', 'relay', 'sender']
 
-export const stepsBrokenBy: Readonly<Record<Impairment, readonly Step[]>> = {
+export const stepsBrokenBy: Readonly<Record<Impairment, readonly ProbeStep[]>> = {
   clock_wrong: ['clock'],
   disk_full: ['disk'],
   disk_failing: ['disk'],
@@ -64,7 +70,7 @@ export const stepsBrokenBy: Readonly<Record<Impairment, readonly Step[]>> = {
   port_25_blocked: ['port_25'],
 }
 
-const arrivalSteps: Record<Arrival, Step> = {
+const arrivalSteps: Record<Arrival, ProbeStep> = {
   inbox: 'inbox',
   mailbox: 'mailbox',
   forward_mailbox: 'forward_mailbox',
@@ -78,15 +84,15 @@ const beforeSender: readonly (string | null)[] = ['connect', 'banner', 'starttls
 /** A result has a `port` if the customer's mailbox or submission server failed, which no relay contacts. */
 export const wasRelayed = ({ relay, port }: OwnTest): boolean => Boolean(relay) && !port
 
-export const portStepOf = (test: OwnTest, plan: Plan): Step =>
+export const portStepOf = (test: OwnTest, plan: Plan): ProbeStep =>
   (test.port ?? firstPortOf(plan)) === 25 ? 'port_25' : 'port'
 
 /** The steps up to the one at which the test failed. */
-export function stepsOfFailure(test: OwnTest, plan: Plan): Step[] {
+export function stepsOfFailure(test: OwnTest, plan: Plan): ProbeStep[] {
   const { outcome, stage, port, direction } = test
   const isAtMailbox = plan.kind === 'mailbox' && Boolean(port) && direction !== 'outgoing'
   const namesSender = plan.kind === 'smtp' ? 'address' in plan.target : sendsMail(plan.kind) && !isAtMailbox
-  const taken: Step[] = ['disk', 'clock', wasRelayed(test) ? 'relay' : 'resolving']
+  const taken: ProbeStep[] = ['disk', 'clock', wasRelayed(test) ? 'relay' : 'resolving']
   if (outcome === 'dns') return taken
   if (!wasRelayed(test)) taken.push(portStepOf(test, plan))
   if (outcome === 'tls') taken.push('tls')
@@ -97,10 +103,10 @@ export function stepsOfFailure(test: OwnTest, plan: Plan): Step[] {
 }
 
 /** The steps that a failure of this test may depend on. The sender is left out, because a pass clears it. */
-export function stepsOfPlan(plan: Plan, hasRelay: boolean): Step[] {
+export function stepsOfPlan(plan: Plan, hasRelay: boolean): ProbeStep[] {
   const isRelayed = usesRelay(plan, hasRelay)
   const port = usesPort25(plan, hasRelay) ? 'port_25' : 'port'
-  const taken: Step[] = [
+  const taken: ProbeStep[] = [
     'disk',
     'clock',
     ...(isRelayed ? (['relay'] as const) : (['resolving', port] as const)),

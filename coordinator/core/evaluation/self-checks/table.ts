@@ -12,18 +12,18 @@ import {
 } from '../../fleet/impairments.ts'
 import {
   expiredCertificate,
-  type Failure,
+  type FailedTestContext,
   hasStartedSince,
   type NewestReturn,
   type OwnTest,
 } from './record.ts'
-import { byReferences, selfChecksAround, tookStep } from './references.ts'
+import { selfChecksAround, stepByReferences, tookStep } from './references.ts'
 import {
   assumedSteps,
-  type Finding,
+  type ProbeStep,
   portStepOf,
-  type Source,
-  type Step,
+  type StepFinding,
+  type StepSource,
   type StepState,
   stepsBrokenBy,
   stepsOfFailure,
@@ -31,12 +31,12 @@ import {
 } from './steps.ts'
 import { failsAlike } from './witnesses.ts'
 
-type Look = (step: Step, failure: Failure) => Finding | false | undefined
+type Look = (step: ProbeStep, failure: FailedTestContext) => StepFinding | false | undefined
 
-const works = (source: Source): Finding => ({ state: 'works', source })
+const works = (source: StepSource): StepFinding => ({ state: 'works', source })
 
 /** The steps that need another server to show that they work. */
-const networkSteps: readonly Step[] = ['resolving', 'port_25', 'port', 'tls', 'inbox']
+const networkSteps: readonly ProbeStep[] = ['resolving', 'port_25', 'port', 'tls', 'inbox']
 
 const impairedBy =
   (codes: readonly Impairment[]): Look =>
@@ -60,7 +60,7 @@ const ownDomainMissing: Look = (step, { test }) =>
   test.reason_code === 'own_domain_missing' &&
   stepsBrokenBy.return_domain_missing.includes(step) && { state: 'broken', source: 'impairment' }
 
-const peerSteps: readonly Step[] = ['resolving', 'port_25', 'inbox']
+const peerSteps: readonly ProbeStep[] = ['resolving', 'port_25', 'inbox']
 
 const peerAnswered: Look = (step, { test }) =>
   test.peer_check === 'passed' && peerSteps.includes(step) && works('peer')
@@ -84,7 +84,7 @@ const wasSilent = ({ outcome, stage }: OwnTest): boolean =>
 const serverAnswered: Look = (step, failure) => {
   const { test } = failure
   const hasFoundServer = test.outcome !== 'dns' && (!wasSilent(test) || Boolean(test.mx))
-  const isProven: Partial<Record<Step, boolean>> = {
+  const isProven: Partial<Record<ProbeStep, boolean>> = {
     resolving: hasFoundServer || test.reason_code === 'no_such_server',
     port_25: !wasSilent(test),
     port: !wasSilent(test),
@@ -95,18 +95,22 @@ const serverAnswered: Look = (step, failure) => {
 }
 
 /** The probe does not trust the reference servers either, so its list of authorities may be at fault. */
-const distrustsReferences = (failure: Failure): boolean => {
+const distrustsReferences = (failure: FailedTestContext): boolean => {
   const reached = selfChecksAround(failure).filter((selfCheck) => tookStep('port_25', selfCheck))
   return reached.length > 0 && !reached.some((selfCheck) => tookStep('tls', selfCheck))
 }
 
-const isSinceElsewhere = (other: NewestReturn, { test, monitor }: Failure): boolean =>
+const isSinceElsewhere = (other: NewestReturn, { test, monitor }: FailedTestContext): boolean =>
   other.domain !== monitor.domain && hasStartedSince(test, other)
 
-const tookStepSince = (step: Step, others: readonly NewestReturn[], failure: Failure): boolean =>
+const tookStepSince = (
+  step: ProbeStep,
+  others: readonly NewestReturn[],
+  failure: FailedTestContext,
+): boolean =>
   others.some((other) => isSinceElsewhere(other, failure) && tookStep(step, { ...other, outcome: 'ok' }))
 
-const greetingsOnPort = ({ test, record, monitor }: Failure) =>
+const greetingsOnPort = ({ test, record, monitor }: FailedTestContext) =>
   record.greetings.filter(({ port }) => port === (test.port ?? monitor.port))
 
 /** Reference servers use port 25, so for another port this is the better evidence. */
@@ -118,11 +122,11 @@ const serviceAnsweredElsewhere: Look = (step, failure) =>
   works('pass_elsewhere')
 
 /** Relayed messages do not use port 25. They stand in for it only at a probe that has asked no peer. */
-const ignoresMessages = (step: Step, { test, record }: Failure): boolean =>
+const ignoresMessages = (step: ProbeStep, { test, record }: FailedTestContext): boolean =>
   step === 'port_25' && record.has_relay === true && Boolean(test.peer_check)
 
 const references: Look = (step, failure) =>
-  networkSteps.includes(step) && !ignoresMessages(step, failure) && byReferences(step, failure)
+  networkSteps.includes(step) && !ignoresMessages(step, failure) && stepByReferences(step, failure)
 
 /** Peers may have stopped themselves, but a later pass may only show that the probe has been repaired. */
 const peersStopped: Look = (step, { test }) =>
@@ -160,7 +164,7 @@ const looks: readonly Look[] = [
   passedElsewhere,
 ]
 
-function findingOf(step: Step, failure: Failure): Finding {
+function findingOf(step: ProbeStep, failure: FailedTestContext): StepFinding {
   for (const look of looks) {
     const finding = look(step, failure)
     if (finding) return finding
@@ -169,7 +173,7 @@ function findingOf(step: Step, failure: Failure): Finding {
 }
 
 /** The step that would explain it if other servers fail alike. None if something has got through it since. */
-function suspectStepOf(failure: Failure): Step | undefined {
+function suspectStepOf(failure: FailedTestContext): ProbeStep | undefined {
   const { test, record, monitor } = failure
   const isForwardLost = monitor.kind === 'forward' && test.outcome === 'timeout'
   if (test.peer_check === 'passed' || wasRelayed(test) || isForwardLost) return undefined
@@ -178,7 +182,7 @@ function suspectStepOf(failure: Failure): Step | undefined {
   const hasReturned =
     record.peer_message_ms >= test.started_ms ||
     record.returns.some((back) => isSinceElsewhere(back, failure))
-  const wasGreeted = (step: Step) => tookStepSince(step, greetingsOnPort(failure), failure)
+  const wasGreeted = (step: ProbeStep) => tookStepSince(step, greetingsOnPort(failure), failure)
   if (test.outcome === 'dns')
     return test.network_ok || hasReturned || wasGreeted('resolving') ? undefined : 'resolving'
   if (test.outcome === 'tls' && test.stage !== expiredCertificate)
@@ -192,8 +196,8 @@ function suspectStepOf(failure: Failure): Step | undefined {
 
 export const needsSteps = ({ outcome }: Pick<OwnTest, 'outcome'>): boolean => isPossibleFailure(outcome)
 
-/** Empty unless the test failed. */
-export function readSteps(failure: Failure): StepState[] {
+/** The state of each step that the test depended on. Empty unless the test failed. */
+export function readSteps(failure: FailedTestContext): StepState[] {
   const { test, monitor } = failure
   if (!needsSteps(test)) return []
   const suspect = failsAlike(failure) ? suspectStepOf(failure) : undefined

@@ -1,22 +1,22 @@
 /**
- * When a probe's failures at other servers speak against it. One address or one provider is one witness,
+ * When a probe's failures at other servers speak against it. One address or one provider counts once,
  * however many domains it serves: otherwise a full disk there would look like a fault of ours.
  */
 import { isWithin } from '../../../../common/domains.ts'
 import type { Outcome } from '../../../../common/wire/results.ts'
 import { providerDomains } from '../../monitors/quotas/providers.ts'
 import { mailSystemOf } from '../contradiction.ts'
-import { type Failure, hasStartedSince, type OtherFailure } from './record.ts'
+import { type FailedTestContext, hasStartedSince, type OtherFailure } from './record.ts'
 
 /** The provider behind an MX name, or else the name's parent domain. */
-export const systemOf = (domain: string, mx: string | null | undefined): string =>
+export const mailSystemOfHost = (domain: string, mx: string | null | undefined): string =>
   (mx && providerDomains.find((provider) => isWithin(mx.toLowerCase(), [provider]))) ||
   mailSystemOf(domain, mx ?? undefined)
 
 type AtServer = Pick<OtherFailure, 'domain' | 'address'>
 
 /** Groups failures that share a mail system or an address, also through others. */
-export function byWitness<T extends AtServer>(failures: readonly T[]): T[][] {
+export function groupByMailSystem<T extends AtServer>(failures: readonly T[]): T[][] {
   return failures.reduce<T[][]>((groups, failure) => {
     const joined = groups.filter((group) => group.some((other) => isSameWitness(other, failure)))
     return [...groups.filter((group) => !joined.includes(group)), [...joined.flat(), failure]]
@@ -44,9 +44,9 @@ const isAlike = (a: Outcome | null, b: Outcome): boolean =>
  * The probe has since tried other servers on the same port, and all failed in the same way. A monitor whose
  * incident began while this one still worked is no witness, because that outage has another cause.
  */
-export function failsAlike({ test, record, monitor }: Failure): boolean {
+export function failsAlike({ test, record, monitor }: FailedTestContext): boolean {
   const port = test.port ?? monitor.port
-  const tested = { domain: systemOf(monitor.domain, test.mx), address: test.address ?? null }
+  const tested = { domain: mailSystemOfHost(monitor.domain, test.mx), address: test.address ?? null }
   const isWitness = (other: OtherFailure) =>
     other.port === port &&
     !isSameWitness(other, tested) &&

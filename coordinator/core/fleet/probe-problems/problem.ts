@@ -1,5 +1,5 @@
 /** What can be wrong with a probe, what that means, and what to do. list.ts finds which of these it has. */
-import { type Step, stepsBrokenBy } from '../../evaluation/self-checks/steps.ts'
+import { type ProbeStep, stepsBrokenBy } from '../../evaluation/self-checks/steps.ts'
 import type { Brief } from '../../notifications/brief.ts'
 import type { Impairment } from '../impairments.ts'
 
@@ -29,7 +29,7 @@ const noResults = 'Its results do not arrive.'
 const noReplies = 'It sees no replies, so its round trips do not count.'
 const notCounted = 'Rejected tests do not count, so an outage may go unconfirmed.'
 
-const consequences: Partial<Record<Step, string>> = {
+const consequences: Partial<Record<ProbeStep, string>> = {
   disk: noTests,
   clock: 'The coordinator rejects everything that it sends.',
   relay: 'Its round trips and mailbox checks do not count.',

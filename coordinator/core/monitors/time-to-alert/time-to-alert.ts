@@ -4,7 +4,7 @@
  */
 
 import type { ProbeOutlook } from '../../evaluation/self-checks/outlook.ts'
-import { weigh } from '../../evaluation/self-checks/rule.ts'
+import { weighFailure } from '../../evaluation/self-checks/rule.ts'
 import type { StepState } from '../../evaluation/self-checks/steps.ts'
 import { failsWidely } from '../../evaluation/verdict.ts'
 import type { ChannelKind } from '../../notifications/channels.ts'
@@ -73,7 +73,7 @@ export function timeToAlert(
   const activeBoundS = boundS(monitor, activeLocations(assumed))
   const may_repeat = monitor.quorum === 1 && installation.references.length === 0
   const weightOf = (location: TimedLocation) =>
-    failsWidely(location) ? 'void' : weigh(location.steps, { may_repeat })
+    failsWidely(location) ? 'void' : weighFailure(location.steps, { may_repeat })
   const counting = assumed.map((location) =>
     ['counts', 'if_repeated'].includes(weightOf(location)) ? location : { ...location, lost: true },
   )

@@ -7,7 +7,7 @@ import { andMore } from '../../warnings/summary.ts'
 import type { Alert, DrillAlert, FaultAlert, UnreachedAlert, WarningAlert } from '../alert.ts'
 import { type Brief, briefly, shortestOf } from '../brief.ts'
 import { answerOutline } from './answer-text.ts'
-import { compose, type LinkRoom, part, type SmsText } from './compose.ts'
+import { chooseWordings, type LinkRoom, part, type SmsText } from './compose.ts'
 import { incidentOutline } from './incident-text.ts'
 import { installationOutline } from './installation-text.ts'
 import { impliedDomainOf, type Named, namesOf, wholeNameOf } from './names.ts'
@@ -17,7 +17,7 @@ import {
   codeToAcknowledge,
   escalationOf,
   namedOf,
-  type Outline,
+  type SmsOutline,
   storedBrief,
 } from './outline.ts'
 import { beginningsOf } from './quote.ts'
@@ -29,8 +29,8 @@ import { monthlyTestSmsText, testSmsText } from './test-sms.ts'
 export const smsText = (alert: Alert, linkRoom = 0): string => composeSms(alert, linkRoom).text
 
 /**
- * `linkRoom`: how much to leave free for a link. `isRepeat`: it may have been delivered before. A duplicate
- * is better than a lost alert.
+ * Words an alert as an SMS. `linkRoom`: how much to leave free for a link. `isRepeat`: it may have been
+ * delivered before. A duplicate is better than a lost alert.
  */
 export function composeSms(alert: Alert, linkRoom: LinkRoom = 0, isRepeat = false): SmsText {
   const { keyword, before = '', named, more = '', parts } = outlineOf(alert)
@@ -38,14 +38,14 @@ export function composeSms(alert: Alert, linkRoom: LinkRoom = 0, isRepeat = fals
   const isDrill = alert.type === 'drill' || (alert.type === 'reply_answer' && alert.is_drill)
   const repeated = isDrill ? `${keyword} (repeat)` : `(repeat) ${keyword}`
   const start = isRepeat ? repeated : keyword
-  if (named === undefined) return compose([part('fixed', start), ...parts], linkRoom)
+  if (named === undefined) return chooseWordings([part('fixed', start), ...parts], linkRoom)
   const head = [
     part('fixed', `${start} ${before}`),
     part('name', ...namesOf(named)),
     part('extra', impliedDomainOf(named)),
     part('fixed', more),
   ]
-  return compose([...head, ...parts], linkRoom, () => remnantsOf(wholeNameOf(named)))
+  return chooseWordings([...head, ...parts], linkRoom, () => remnantsOf(wholeNameOf(named)))
 }
 
 /**
@@ -61,7 +61,7 @@ export function shortTitleOf(alert: Alert): { title: string; why: string | null 
   }
 }
 
-function outlineOf(alert: Alert): Outline {
+function outlineOf(alert: Alert): SmsOutline {
   if (hasKeyword(alert)) {
     const { keyword, before, name, brief, code } = wordingOf(alert).sms
     return {
@@ -116,9 +116,9 @@ const explained = (
   keyword: string,
   named: Named,
   { brief, text }: { brief?: Brief | undefined; text: string },
-): Outline => ({ keyword, named, why: brief, parts: causeParts(brief ?? storedBrief(text)) })
+): SmsOutline => ({ keyword, named, why: brief, parts: causeParts(brief ?? storedBrief(text)) })
 
-function faultOutline(alert: FaultAlert): Outline {
+function faultOutline(alert: FaultAlert): SmsOutline {
   const { name, brief, code, fault_kind } = alert
   const outline = explained('MAILSCOUT FAULT', { name }, alert)
   // The name of a shared fault is the subject of its sentence.
@@ -126,13 +126,13 @@ function faultOutline(alert: FaultAlert): Outline {
   return { ...outline, parts: code === undefined ? cause : [...cause, codeToAcknowledge({ code })] }
 }
 
-const faultOverOutline = ({ name, was, code }: FaultAlert): Outline => ({
+const faultOverOutline = ({ name, was, code }: FaultAlert): SmsOutline => ({
   keyword: 'MAILSCOUT FAULT OVER',
   named: { name },
   parts: was ? [...causeParts(was, '. Was: '), ...(code ? [codeOf({ code })] : [])] : [],
 })
 
-function warningOutline(alert: WarningAlert): Outline {
+function warningOutline(alert: WarningAlert): SmsOutline {
   const outline = explained(alert.type === 'warning' ? 'WARNING' : 'CLEARED', namedOf(alert), alert)
   // A warning has no code.
   const toStop = part('escalation', '. Acknowledge it in the dashboard', '. Ack in dashboard')
@@ -141,13 +141,13 @@ function warningOutline(alert: WarningAlert): Outline {
 }
 
 /** It does not say that all is well, because a real outage may have begun. */
-function drillOutline(alert: DrillAlert): Outline {
+function drillOutline(alert: DrillAlert): SmsOutline {
   const why = briefly('this is only a drill', 'only a drill')
   const parts = [...causeParts(why), escalationOf(alert), codeToAcknowledge(alert)]
   return { keyword: 'TEST', before: 'alert for ', named: { name: alert.name }, why, parts }
 }
 
-function unreachedOutline({ count, incidents: [first] }: UnreachedAlert): Outline {
+function unreachedOutline({ count, incidents: [first] }: UnreachedAlert): SmsOutline {
   const { name = '', domain, brief, reason = '' } = first ?? {}
   const more = count > 1 ? ` and ${count - 1} more` : ''
   return { ...explained('NOT REACHED', { name, domain }, { brief: brief ?? undefined, text: reason }), more }

@@ -1,7 +1,7 @@
 /** The SMS that answers a reply. None of these reads as an acknowledgement if a machine sends it back. */
 import type { ReplyAnswerAlert } from '../alert.ts'
-import { type Part, part } from './compose.ts'
-import type { Outline } from './outline.ts'
+import { part, type SmsPart } from './compose.ts'
+import type { SmsOutline } from './outline.ts'
 import type { ReplyOutcome } from './reply.ts'
 
 /** These follow the name of what the reply was about. */
@@ -19,7 +19,7 @@ function reasonOf({ outcome, code }: ReplyAnswerAlert): string {
   return 'that message needs no answer'
 }
 
-export function answerOutline(alert: ReplyAnswerAlert): Outline {
+export function answerOutline(alert: ReplyAnswerAlert): SmsOutline {
   const { outcome, about, code, is_drill } = alert
   const test = is_drill ? 'TEST ' : ''
   const named = { name: about?.name ?? 'the alert', domain: about?.domain }
@@ -43,7 +43,7 @@ export function answerOutline(alert: ReplyAnswerAlert): Outline {
 }
 
 /** `. Open: Mail. Send ACK K7QX`, or `. Open: K7QX, 5M2P (test). Send ACK and a code`. */
-function waitingParts({ waiting, waiting_count, is_drill }: ReplyAnswerAlert, usual: string): Part[] {
+function waitingParts({ waiting, waiting_count, is_drill }: ReplyAnswerAlert, usual: string): SmsPart[] {
   const [first] = waiting
   if (first === undefined) return []
   const label = is_drill && !first.is_drill ? 'Open, and not a test' : usual

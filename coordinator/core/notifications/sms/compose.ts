@@ -12,12 +12,12 @@ const required = ['fixed', 'name', 'cause', 'monitors', 'escalation'] as const
 type Role = (typeof required)[number] | 'others' | 'locations' | 'time' | 'quote' | 'note' | 'host' | 'extra'
 
 /**
- * `forms` has the fullest first, each with the punctuation that leads up to it. `spare` has still fuller
- * ones, which must not push out another part.
+ * A piece of an SMS. `forms` has its wordings, the fullest first, each with the punctuation that leads up to
+ * it. `spare` has still fuller ones, which must not push out another part.
  */
-export type Part = { role: Role; forms: readonly string[]; spare?: readonly string[] }
+export type SmsPart = { role: Role; forms: readonly string[]; spare?: readonly string[] }
 
-export const part = (role: Role, ...forms: string[]): Part => ({ role, forms })
+export const part = (role: Role, ...forms: string[]): SmsPart => ({ role, forms })
 
 /** Who gets the room that is left, in this order, and for which of their forms. */
 const turns: readonly [Role, 'shortest' | 'any' | 'spare'][] = [
@@ -49,9 +49,12 @@ type Fits = (texts: readonly string[]) => boolean
 /** How much to leave free for a link. With `no_links`, nothing in the text may even look like one. */
 export type LinkRoom = number | 'no_links'
 
-/** A name is shortened to keep the link, but `lastNames` are too mangled for that. */
-export function compose(
-  parts: readonly Part[],
+/**
+ * Chooses a wording for each part, so that the SMS fits. A name is shortened to keep the link, but
+ * `lastNames` are too mangled for that.
+ */
+export function chooseWordings(
+  parts: readonly SmsPart[],
   linkRoom: LinkRoom = 0,
   lastNames: () => readonly string[] = () => [],
 ): SmsText {
@@ -70,7 +73,7 @@ export function compose(
   return leavingRoom(0, true)([clearest.text]) ? clearest : writtenWith('_')
 }
 
-function choose(parts: readonly Part[], linkRoom: number, lastNames: () => readonly string[]): SmsText {
+function choose(parts: readonly SmsPart[], linkRoom: number, lastNames: () => readonly string[]): SmsText {
   const names = parts.find(({ role }) => role === 'name')?.forms ?? ['']
   // Only the recipient's own names are worth three segments, not a server's emoji.
   const allowsUnicode = parts.some(
@@ -88,13 +91,13 @@ function choose(parts: readonly Part[], linkRoom: number, lastNames: () => reado
   return { text, hasRoomForLink: false }
 }
 
-const leastOf = (parts: readonly Part[], name: string): string[] =>
+const leastOf = (parts: readonly SmsPart[], name: string): string[] =>
   parts.map(({ role, forms }) => {
     if (role === 'name') return name
     return required.some((one) => one === role) ? (forms.at(-1) ?? '') : ''
   })
 
-function fill(parts: readonly Part[], least: readonly string[], fits: Fits): string[] {
+function fill(parts: readonly SmsPart[], least: readonly string[], fits: Fits): string[] {
   const texts = [...least]
   for (const [turn, which] of turns) {
     for (const [index, { role, forms, spare = [] }] of parts.entries()) {

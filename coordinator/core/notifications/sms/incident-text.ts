@@ -6,7 +6,7 @@ import { closings, type IncidentAlert, type NotificationFacts } from '../alert.t
 import { briefly } from '../brief.ts'
 import { endedOutage, startOf } from '../outage-times.ts'
 import { clockTime } from '../short-time.ts'
-import { type Part, part } from './compose.ts'
+import { part, type SmsPart } from './compose.ts'
 import { mentions } from './names.ts'
 import {
   agreementOf,
@@ -15,7 +15,7 @@ import {
   codeToAcknowledge,
   escalationOf,
   namedOf,
-  type Outline,
+  type SmsOutline,
   sentence,
   since,
   storedBrief,
@@ -24,7 +24,8 @@ import {
 
 type Ended = NotificationFacts & { resolved_ms: number }
 
-export function incidentOutline(alert: IncidentAlert): Outline {
+/** The parts of an SMS such as DOWN or UP. compose.ts fits them into one message. */
+export function incidentOutline(alert: IncidentAlert): SmsOutline {
   switch (alert.type) {
     case 'down':
       return down(alert)
@@ -74,14 +75,14 @@ export function incidentOutline(alert: IncidentAlert): Outline {
   }
 }
 
-const withCause = (keyword: string, facts: NotificationFacts, rest: Part[]): Outline => ({
+const withCause = (keyword: string, facts: NotificationFacts, rest: SmsPart[]): SmsOutline => ({
   keyword,
   named: namedOf(facts),
   why: facts.brief,
   parts: [...causeParts(facts.brief ?? storedBrief(facts.brief_cause ?? facts.cause)), ...rest],
 })
 
-const ending = (keyword: string, facts: NotificationFacts, parts: Part[]): Outline => ({
+const ending = (keyword: string, facts: NotificationFacts, parts: SmsPart[]): SmsOutline => ({
   keyword,
   named: namedOf(facts),
   parts: [...parts, codeOf(facts)],
@@ -89,7 +90,7 @@ const ending = (keyword: string, facts: NotificationFacts, parts: Part[]): Outli
 
 const lasted = (facts: NotificationFacts, endMs: number): string => outageDuration(endedOutage(facts, endMs))
 
-function down(facts: NotificationFacts): Outline {
+function down(facts: NotificationFacts): SmsOutline {
   const { system, flapping, up_from_ms, time_zone = 'UTC' } = facts
   // The recovery notification of a flapping monitor waits.
   const upFrom = flapping && up_from_ms !== undefined ? clockTime(up_from_ms, time_zone) : null
@@ -115,7 +116,7 @@ const statusOf = (names: readonly string[], how: string): string[] =>
   names.length === 0 ? [] : [`; ${names.join(', ')} ${how}`]
 
 /** `; IMAP down; round trip unknown` */
-const othersOf = ({ others: { down, unclear } }: SystemFacts, how: string): Part[] => [
+const othersOf = ({ others: { down, unclear } }: SystemFacts, how: string): SmsPart[] => [
   ...(down.length === 0 ? [] : [part('monitors', ...statusOf(down, how), `; ${down.length} more ${how}`)]),
   part('note', ...statusOf(unclear, 'unknown')),
 ]
@@ -123,7 +124,7 @@ const othersOf = ({ others: { down, unclear } }: SystemFacts, how: string): Part
 const areOthersUp = ({ others: { down, unclear }, has_slow }: SystemFacts): boolean =>
   down.length + unclear.length === 0 && !has_slow
 
-function resolved(facts: Ended): Outline {
+function resolved(facts: Ended): SmsOutline {
   const { system, passing_regions: passing, delay } = facts
   if (delay?.state === 'ongoing')
     return ending('SLOW', facts, [part('cause', `: ${delayText(delay)}`), since(facts)])
@@ -139,13 +140,13 @@ function resolved(facts: Ended): Outline {
 }
 
 /** To the customer, about the first monitor that cannot be evaluated. `others`: how many more there are. */
-function notWatched(facts: NotificationFacts, others: number): Outline {
+function notWatched(facts: NotificationFacts, others: number): SmsOutline {
   const why = briefly('we cannot tell whether mail works')
   const parts = [...causeParts(why), since(facts), part('note', '. We are working on it')]
   return { ...ending('NOT WATCHED', facts, parts), why, more: others > 0 ? ` and ${others} more` : '' }
 }
 
-function confirmedOk(facts: Ended): Outline {
+function confirmedOk(facts: Ended): SmsOutline {
   const works = facts.is_service ? 'the service is up' : 'mail is working'
   const forms = facts.is_partial
     ? [facts.failing_regions.join(', '), 'some locations']

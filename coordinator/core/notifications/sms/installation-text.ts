@@ -2,9 +2,9 @@
 import { formatDuration } from '../../../../common/durations.ts'
 import type { InstallationAlert, Zoned } from '../alert.ts'
 import { part } from './compose.ts'
-import { codeOf, codeToAcknowledge, type Outline, timeOf, timesOf } from './outline.ts'
+import { codeOf, codeToAcknowledge, type SmsOutline, timeOf, timesOf } from './outline.ts'
 
-export function installationOutline(alert: InstallationAlert & Zoned): Outline {
+export function installationOutline(alert: InstallationAlert & Zoned): SmsOutline {
   switch (alert.type) {
     case 'fleet': {
       const { failing, watched, until_ms } = alert

@@ -6,18 +6,18 @@ import { type Brief, briefly } from '../brief.ts'
 import { startOf, type Timed } from '../outage-times.ts'
 import { customerToName } from '../reader.ts'
 import { clockTime, isSameDay, shortTime } from '../short-time.ts'
-import { type Part, part } from './compose.ts'
+import { part, type SmsPart } from './compose.ts'
 import type { Named } from './names.ts'
 import { beginningsOf, quotesOf } from './quote.ts'
 
-/** An SMS has these in this order. `why` is among the `parts`, and is repeated for titles. */
-export type Outline = {
+/** What an SMS has to say, in this order. `why` is among the `parts`, and is repeated for titles. */
+export type SmsOutline = {
   keyword: string
   before?: string | undefined
   named?: Named
   more?: string
   why?: Brief | undefined
-  parts: Part[]
+  parts: SmsPart[]
 }
 
 export const namedOf = (alert: {
@@ -32,7 +32,7 @@ export const namedOf = (alert: {
 
 export const sentence = (text: string): string => `. ${text.trim().replace(/\.$/, '')}`
 
-export const causeParts = ({ forms, quote, host, notes = [] }: Brief, lead = ': '): Part[] => [
+export const causeParts = ({ forms, quote, host, notes = [] }: Brief, lead = ': '): SmsPart[] => [
   part('cause', ...forms.map((form) => lead + form)),
   part('quote', ...quotesOf(quote ?? '').map((words) => `: "${words}"`)),
   ...(host ? [part('host', ` (${host})`)] : []),
@@ -47,9 +47,9 @@ export function storedBrief(text: string): Brief {
   return briefly(...forms, ...(/^[ -~]{0,50}$/.test(forms.at(-1) ?? '') ? [] : ['see the dashboard']))
 }
 
-export const codeOf = ({ code }: { code: string }): Part => part('fixed', `. Code ${code}`)
+export const codeOf = ({ code }: { code: string }): SmsPart => part('fixed', `. Code ${code}`)
 /** In an alert that the recipient should acknowledge. */
-export const codeToAcknowledge = ({ code }: { code: string }): Part => part('fixed', `. Ack Code ${code}`)
+export const codeToAcknowledge = ({ code }: { code: string }): SmsPart => part('fixed', `. Ack Code ${code}`)
 
 /** The date is left out for today, and may be left out for last night. */
 export function timesOf(wallMs: number, { time_zone = 'UTC', now_ms }: Zoned): string[] {
@@ -60,14 +60,14 @@ export function timesOf(wallMs: number, { time_zone = 'UTC', now_ms }: Zoned): s
   return Math.abs(now_ms - wallMs) < 12 * hourMs ? [dated, plain] : [dated]
 }
 
-export const timeOf = (lead: string, wallMs: number, zoned: Zoned): Part =>
+export const timeOf = (lead: string, wallMs: number, zoned: Zoned): SmsPart =>
   part('time', ...timesOf(wallMs, zoned).map((time) => lead + time))
 
 /** `Since 03:12 UTC`, or `Last OK 03:07 UTC` if the outage may have begun then. */
-export const since = (facts: Timed & Zoned): Part =>
+export const since = (facts: Timed & Zoned): SmsPart =>
   timeOf(facts.outage?.is_upper_bound ? '. Last OK ' : '. Since ', startOf(facts), facts)
 
-export function agreementOf(facts: Agreement): Part {
+export function agreementOf(facts: Agreement): SmsPart {
   const { failing_regions: failing, passing_regions: passing, has_one_location } = facts
   if (has_one_location || failing.length === 0) return part('locations')
   const share = `${failing.length} of ${facts.location_count ?? failing.length + passing.length} locations`
@@ -75,7 +75,7 @@ export function agreementOf(facts: Agreement): Part {
   return part('locations', `. Seen by ${share} (${names})`, `. Seen by ${share}`, `. ${share}`)
 }
 
-export function escalationOf({ unacknowledged_ms }: Unacknowledged): Part {
+export function escalationOf({ unacknowledged_ms }: Unacknowledged): SmsPart {
   if (unacknowledged_ms === undefined) return part('escalation')
   const time = formatDuration(unacknowledged_ms)
   return part('escalation', `. Still unacknowledged after ${time}`, `. Unacknowledged ${time}`)

@@ -3,7 +3,7 @@ import { formatDuration } from '../../../../common/durations.ts'
 import { guardProblems, type Problem } from '../../operations/self-monitoring.ts'
 import type { SelfAlert, Zoned } from '../alert.ts'
 import { part } from './compose.ts'
-import { type Outline, timeOf } from './outline.ts'
+import { type SmsOutline, timeOf } from './outline.ts'
 
 const causes: Record<Exclude<Problem['kind'], 'stalled'>, string> = {
   unavailable: 'its database is unavailable',
@@ -23,7 +23,7 @@ export const causeOfProblem = (problem: Problem): string =>
 export const effectOfProblem = ({ kind }: Problem): string =>
   guardProblems.some((one) => one === kind) ? 'An outage may go unreported' : 'It cannot send alerts'
 
-export function selfOutline(alert: SelfAlert & Zoned): Outline {
+export function selfOutline(alert: SelfAlert & Zoned): SmsOutline {
   const named = { name: alert.host }
   if (alert.type === 'self_up') {
     const after = `, after ${formatDuration(alert.until_ms - alert.since_ms)}: it can send alerts again`

@@ -4,7 +4,7 @@ import { delayText } from '../../incidents/delay.ts'
 import { releasedCauseFacts } from '../../text/released-wording.ts'
 import type { Monitors, SummaryAlert, Zoned } from '../alert.ts'
 import { headlineOf } from '../summary.ts'
-import { type Part, part } from './compose.ts'
+import { part, type SmsPart } from './compose.ts'
 import { type Named, wholeNameOf } from './names.ts'
 import {
   agreementOf,
@@ -13,7 +13,7 @@ import {
   codeToAcknowledge,
   escalationOf,
   namedOf,
-  type Outline,
+  type SmsOutline,
   sentence,
   since,
   storedBrief,
@@ -49,16 +49,16 @@ function listsOf({ count, text, first }: Monitors): string[] {
 }
 
 /** `unnamed`: the form without any name. */
-const listPart = (role: Part['role'], lists: string[], unnamed: string): Part => ({
+const listPart = (role: SmsPart['role'], lists: string[], unnamed: string): SmsPart => ({
   role,
   forms: [...lists.slice(-preferredMax), unnamed],
   spare: lists.slice(0, -preferredMax),
 })
 
-function listParts({ named, still_down, up, closed, delay, is_server }: SummaryAlert): Part[] {
+function listParts({ named, still_down, up, closed, delay, is_server }: SummaryAlert): SmsPart[] {
   const [main, ...rest] = [named, still_down, up, closed].filter(({ count }) => count > 0)
   if (main === undefined) return []
-  const beside = (list: Monitors, how: string): Part[] => {
+  const beside = (list: Monitors, how: string): SmsPart[] => {
     if (!rest.includes(list)) return []
     const forms = listsOf(list).map((names) => `; ${names} ${how}`)
     return [listPart('others', forms, `; ${list.count} more ${how}`)]
@@ -74,7 +74,7 @@ function listParts({ named, still_down, up, closed, delay, is_server }: SummaryA
   ]
 }
 
-export function summaryOutline(alert: SummaryAlert & Zoned): Outline {
+export function summaryOutline(alert: SummaryAlert & Zoned): SmsOutline {
   const { of, place, is_server, domain, customer, named, still_down, reason, delay, agreement } = alert
   const { word: keyword, counted } = headlineOf(alert)
   const head = is_server

@@ -1,6 +1,6 @@
 /** Records refused forwards, so that those of different customers can be compared. */
 
-import type { Records } from '../../../core/ingest/step-retries.ts'
+import type { BatchRecords } from '../../../core/ingest/step-retries.ts'
 import { refusalOf } from '../../../core/monitors/forwards/refusals.ts'
 import type { Sql } from '../../../store/db/connection.ts'
 import {
@@ -9,7 +9,7 @@ import {
   saveRefusals,
 } from '../../../store/monitors/forward-refusals.ts'
 
-export async function noteRefusals(sql: Sql, results: Records['results']): Promise<void> {
+export async function noteRefusals(sql: Sql, results: BatchRecords['results']): Promise<void> {
   const refusals = results.flatMap(({ customer_id, monitor_id, detail }) => {
     const refusal = refusalOf(detail)
     return refusal === undefined ? [] : { ...refusal, customer_id, monitor_id }
