@@ -2,6 +2,7 @@
 import { requestMissingVotes, resultWaitMs } from './confirmation-jobs.ts'
 import { otherRounds, roundMs } from './confirmation-round.ts'
 import { isBeyondConfirmation, isSeenByQuorum, stillFails } from './corroboration.ts'
+import { confirmEarly } from './early-confirmation.ts'
 import type {
   Confirmation,
   Evaluation,
@@ -12,7 +13,6 @@ import type {
   OpenIncident,
 } from './evidence.ts'
 import { greylistingHoldMs } from './greylisting.ts'
-import { confirmEarly } from './hedge.ts'
 import { openIncidentEffect, outageAsKnown, withCorroboration } from './incident-opening.ts'
 import { decideQuorum, type QuorumDecision } from './quorum.ts'
 import { awaitingSecondPass, requestSecondPass } from './second-pass.ts'

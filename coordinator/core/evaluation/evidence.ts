@@ -117,7 +117,7 @@ export type MonitorState = {
   watched: boolean
   suspicion: Confirmation | null
   incident: OpenIncident | null
-  /** Set during early confirmation (hedge.ts): which probes were asked about an overdue message, and when. */
+  /** Set during early confirmation: which probes were asked about an overdue message, and when. */
   hedge: { asked: Record<string, number> } | null
   /** By probe: tests that started up to this time have been evaluated, and start no new confirmation. */
   settled: Record<string, number>

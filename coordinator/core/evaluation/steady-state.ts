@@ -4,6 +4,7 @@
  */
 import { newIncident, withStatus } from './confirmation.ts'
 import { isSeenByQuorum } from './corroboration.ts'
+import { confirmEarly } from './early-confirmation.ts'
 import type {
   Evaluation,
   EvaluationEffect,
@@ -14,7 +15,6 @@ import type {
   VotingLocation,
 } from './evidence.ts'
 import { independentLocations } from './failure-domain.ts'
-import { confirmEarly } from './hedge.ts'
 import { lastGoodMs, withCorroboration } from './incident-opening.ts'
 import { evaluateDelayedResults } from './past-outage.ts'
 import { abstains, freshUntilMs, isOffline, lastUsableResultMs } from './presence.ts'

@@ -14,7 +14,6 @@ import type { Transaction } from '../context.ts'
 import { logIncidentEvent } from '../incidents/incident-log.ts'
 import { acknowledgeFault } from '../warnings/cover.ts'
 import { postponeCustomerAlert, stopEscalations } from './acknowledge.ts'
-import { endDrill } from './drills.ts'
 import {
   itemOf,
   type OpenItem,
@@ -22,7 +21,8 @@ import {
   readAcknowledgementScope,
   readShown,
   subjectOf,
-} from './standing.ts'
+} from './acknowledgement-scope.ts'
+import { endDrill } from './drills.ts'
 
 /**
  * Returns what it has changed. `by`: how the person answered, for the audit log. `pageCodes`: the incidents

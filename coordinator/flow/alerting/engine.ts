@@ -29,7 +29,7 @@ import {
 import { selectionOf } from '../../store/queues/due-rows.ts'
 import { type DatabaseContext, inTransaction, type Transaction } from '../context.ts'
 import { buildNotification } from '../notifications/write-notifications.ts'
-import { type LoadedRun, loadRun, type RunLimits, type RunRequests, subjectsPerRun } from './load-review.ts'
+import { type LoadedRun, loadRun, type RunLimits, type RunRequests, subjectsPerRun } from './load-run.ts'
 import { applySafeguards } from './safeguards.ts'
 
 /** A run of this size takes a few seconds and fits into a worker's memory. Larger groups are split. */

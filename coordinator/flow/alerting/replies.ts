@@ -21,9 +21,14 @@ import { listMessagesTo, type PhoneMessage } from '../../store/notifications/sen
 import { hasTestSince, lockNumber, noteReply } from '../../store/notifications/sms-replies.ts'
 import type { Transaction } from '../context.ts'
 import { writeNotifications } from '../notifications/write-notifications.ts'
+import {
+  type AcknowledgementScope,
+  nameOf,
+  type OpenItem,
+  readAcknowledgementScope,
+} from './acknowledgement-scope.ts'
 import { acknowledgeMessage, noteAnswered } from './answer.ts'
 import { logReply, logStranger } from './reply-log.ts'
-import { type AcknowledgementScope, nameOf, type OpenItem, readAcknowledgementScope } from './standing.ts'
 
 type Known = PhoneMessage & AcknowledgementScope
 

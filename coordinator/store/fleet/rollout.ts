@@ -25,7 +25,8 @@ export function readRollout(sql: Sql, scope: RolloutScope, named: readonly strin
         select p.id as probe_id, p.name, p.version, p.region, p.asn, ${relayOf(sql)} as relay,
           lower(split_part(p.return_address, '@', 2)) as return_domain, ${fitnessColumns(sql)},
           ${lastPassOf(sql, 'p')} is not null as passed, ${isUnanswered(sql, named)} as unanswered,
-          (select outcome from ${newestResults(sql, locationOf(sql, 'm', 'p'), 1, isForCurrentTarget(sql, 'p'))} r)
+          (select outcome
+            from ${newestResults(sql, locationOf(sql, 'm', 'p'), 1, isForCurrentTarget(sql, 'p'))} r)
             as last_outcome
         from probes p where p.retired_at is null and p.health is not null and ${isConnected(sql)}
       ) location), '[]') as locations

@@ -76,7 +76,7 @@ export const confirmationMutants: Mutant[] = [
   },
   {
     name: 'late-slot-mail-of-a-clock-ahead-starts-nobody',
-    file: 'coordinator/core/evaluation/hedge.ts',
+    file: 'coordinator/core/evaluation/early-confirmation.ts',
     find: 'const earlyMs = Math.min(undetectedSkewMs, periodMs / 4)',
     replace: 'const earlyMs = Math.min(undetectedSkewMs, 0)',
     why: 'A clock that is ahead sends the mail of a slot before the slot is due by ours.',
@@ -95,7 +95,7 @@ export const confirmationMutants: Mutant[] = [
   },
   {
     name: 'future-asked-about-again-and-again',
-    file: 'coordinator/core/evaluation/hedge.ts',
+    file: 'coordinator/core/evaluation/early-confirmation.ts',
     find: 'started_ms <= nowMs && nowMs < started_ms',
     replace: 'nowMs < started_ms',
     why: 'A clock that was set does not flood the customer with mail.',
@@ -128,7 +128,7 @@ export const confirmationMutants: Mutant[] = [
   },
   {
     name: 'not-run-taken-for-an-answer',
-    file: 'coordinator/core/evaluation/hedge.ts',
+    file: 'coordinator/core/evaluation/early-confirmation.ts',
     find: "outcome !== 'not_run'",
     replace: "outcome !== 'blocked'",
     why: 'A test that was not run answers nothing.',

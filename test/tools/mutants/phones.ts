@@ -36,7 +36,7 @@ export const phoneMutants: Mutant[] = [
   },
   {
     name: 'reply-stops-other-people',
-    file: 'coordinator/flow/alerting/standing.ts',
+    file: 'coordinator/flow/alerting/acknowledgement-scope.ts',
     find: 'if (recipients.includes(policy, contact.id, address))',
     replace: 'if (recipients)',
     why: 'An escalation that does not include the person goes on, although their message lists its incident.',
