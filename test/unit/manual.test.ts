@@ -1,4 +1,4 @@
-import { existsSync, globSync, readFileSync } from 'node:fs'
+import { existsSync, globSync, readdirSync, readFileSync } from 'node:fs'
 import { join, posix } from 'node:path'
 import { Marked } from 'marked'
 import { gfmHeadingId } from 'marked-gfm-heading-id'
@@ -30,6 +30,16 @@ test('every link in the manual leads to a file, and to a heading in it', () => {
     links.filter(isBroken).map((to) => `${page}: ${to}`),
   )
   expect(broken).toEqual([])
+})
+
+test.each(['ARCHITECTURE.md', 'CONTRIBUTING.md'])('every path in %s exists', (page) => {
+  const roots = ['', 'coordinator']
+  const folders = roots.flatMap((root) => readdirSync(join(checkout, root)))
+  const paths = valuesIn(readFileSync(join(checkout, page), 'utf8'), /`([a-z]+\/[a-z\d/.-]+)`/g)
+    .filter((path) => folders.includes(path.split('/')[0] ?? ''))
+    .filter((path) => !/^(data|dist)\//.test(path))
+  expect(paths.length).toBeGreaterThan(50)
+  expect(paths.filter((path) => !roots.some((root) => existsSync(join(checkout, root, path))))).toEqual([])
 })
 
 test('the contents list every page', () => {
