@@ -1,7 +1,7 @@
 /** Mutations of the rules for lost mail. */
 import type { Mutant } from './mutant.ts'
 
-const by = (test: string) => ({ file: 'test/unit/warnings/mail-loss.test.ts', test })
+const by = (test: string) => ({ file: 'test/unit/loss/mail-loss.test.ts', test })
 
 export const mailLossMutants: Mutant[] = [
   {

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type Host, startHost } from '../../support/clocked/host.ts'
 import { Story } from '../../support/clocked/story.ts'
 import type { Json } from '../../support/coordinator/api.ts'
-import { begin } from './safety-net-story.ts'
+import { begin } from './story.ts'
 
 let host: Host
 beforeAll(async () => {

@@ -7,7 +7,7 @@ import { inTransaction } from '../../../coordinator/flow/context.ts'
 import { awaitResponders } from '../../../coordinator/flow/monitors/restart.ts'
 import { type Host, startHost, startMs } from '../../support/clocked/host.ts'
 import { Story } from '../../support/clocked/story.ts'
-import { type Begun, begin } from './safety-net-story.ts'
+import { type Begun, begin } from './story.ts'
 
 let host: Host
 beforeAll(async () => {
