@@ -3,7 +3,11 @@
  *
  *   flow/mailbox ─► flow/read ─► flow/take.ts ─► flow/review.ts ─► core/warnings, api/domains.ts
  *
- * A new dialect goes into flow/read. Senders and trends are in core. core/warnings/kinds.ts has the warnings.
+ * A new dialect goes into flow/read. Senders and trends are in core. The warnings are declared in
+ * ./core/warnings/kinds.ts, and the readiness item in ./core/readiness.ts.
+ *
+ * Outside this folder, the mailbox's login is one of the stored settings, and the search, the list of domains
+ * and the monthly report show the results. bin/dmarc summarizes files without a coordinator.
  */
 import type { Feature } from '../feature.ts'
 import { registerReportDomains } from './api/domains.ts'

@@ -1,8 +1,10 @@
 /**
  * Domain expiry, by RDAP. The job starts the look-ups that are due, and the queue makes their requests.
- * core/warning.ts has the warning. The domain's resource shows the result (store/domains/registrations.ts).
+ * The warning is declared in ./core/warning.ts.
+ *
+ * Outside this folder, the settings switch it on, and a domain shows and renews its registrations
+ * (coordinator/store/domains/registrations.ts).
  */
-
 import { secondMs } from '../../../common/durations.ts'
 import type { Feature } from '../feature.ts'
 import { registryQueue } from './flow/queue.ts'
