@@ -1,7 +1,7 @@
 /**
  * Wires up all communication with the coordinators: assignments and jobs come in, records go out.
  *
- *   link ─► frames ─► assignments, jobs, secrets, discoveries          spool ─► reporter ─► link
+ *   link ─► frames ─► assignments, jobs, secrets, requests             spool ─► reporter ─► link
  */
 
 import type { Proxies } from '../../common/http/proxies.ts'
@@ -13,6 +13,7 @@ import type { MessageSample } from '../../common/wire/deliverability.ts'
 import { wireVersion } from '../../common/wire/frames.ts'
 import { knowsFieldsOf02 } from '../../common/wire/knows.ts'
 import type { Health, Progress } from '../../common/wire/results.ts'
+import { seal } from '../../common/wire/seal.ts'
 import type { SecretOf } from '../mail/central.ts'
 import { createStorageCheck, type StorageCheck } from '../storage-check.ts'
 import type { Store } from '../store.ts'
@@ -22,26 +23,22 @@ import { type AddressConfig, admitFor } from './addresses/policy.ts'
 import { AssignmentBook, type AssignmentSet } from './assignments.ts'
 import { withDetailFor } from './batch.ts'
 import { createCoordinatorKeys } from './coordinator-keys.ts'
-import { type Discover, Discoveries } from './discoveries.ts'
-import { type CheckDomain, createDomainChecks } from './domain-checks.ts'
 import type { LinkState } from './ends.ts'
 import { createFrameHandler } from './handle-frames.ts'
 import type { Identity } from './identity.ts'
 import { JobIntake } from './job-intake.ts'
 import { createJobs } from './jobs.ts'
 import { Link } from './link.ts'
-import { type RequestHandlers, Requests } from './requests.ts'
+import { toCoordinator } from './parties.ts'
+import { createRequestRunners, type RequestHandlers } from './requests.ts'
 import { Secrets } from './secrets.ts'
 import { Reporter } from './send-results.ts'
 import { createSpool, type Spool } from './spool.ts'
 
-type Parts = {
+type Parts = RequestHandlers & {
   health: () => Health
   /** Called once per job, after it has been recorded. The job must start before `startBeforeMs` (UTC). */
   onJob: (job: Job, startBeforeMs: number) => void
-  discover: Discover
-  checkDomain: CheckDomain
-  requests?: RequestHandlers
 }
 
 export type Coordination = {
@@ -121,34 +118,11 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     logger,
   })
   const tokens = new AccessTokens({ runtime, identity, keys, send: (request) => link.send(request) })
-  const discoveries = new Discoveries({
-    runtime,
-    identity,
-    keys,
-    discover: (request, signal) => started().discover(request, signal),
-    // By the time a discovery ends, the session may be one with an older coordinator.
-    send: (report) => shared.includes('discovery') && link.send(report),
-    capabilities: () => shared,
-    logger,
-  })
+  const requests = createRequestRunners(
+    { runtime, identity, keys, send: (answer) => link.send(answer), capabilities: () => shared, logger },
+    started,
+  )
   const takesSamples = () => link.isOpen() && shared.includes('deliverability')
-  const domainChecks = createDomainChecks({
-    runtime,
-    identity,
-    keys,
-    checkDomain: (request) => started().checkDomain(request),
-    send: (answer) => takesSamples() && link.send(answer),
-    capabilities: () => shared,
-    logger,
-  })
-  const requests = new Requests({
-    runtime,
-    identity,
-    keys,
-    handlers: () => started().requests ?? {},
-    send: (response) => shared.includes('requests') && link.send(response),
-    logger,
-  })
   const passwordOf: Coordination['passwordOf'] = (secret, waitMs) =>
     // Wait longer for a token, which may have to be fetched from the provider first.
     secrets.isOAuth(secret) ? tokens.tokenOf(secret, 2 * waitMs) : secrets.passwordOf(secret, waitMs)
@@ -168,8 +142,6 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     reporter,
     secrets,
     tokens,
-    discoveries,
-    domainChecks,
     requests,
     send: (answer) => link.send(answer),
     logger,
@@ -220,7 +192,10 @@ export async function createCoordination(options: CoordinationOptions): Promise<
       if (acceptsProgress) link.send({ v: wireVersion, type: 'job_progress', job_id, progress })
     },
     takesSamples,
-    reportSample: domainChecks.reportSample,
+    async reportSample(body) {
+      const sample = await seal('message_sample', body, toCoordinator(identity, runtime.wallMs()))
+      if (takesSamples()) link.send({ v: wireVersion, type: 'sample', sample })
+    },
     start(given) {
       parts = given
       link.start()
@@ -239,8 +214,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
       follower.stop()
       await link.stop()
       assignments.stop()
-      discoveries.stop()
-      requests.stop()
+      for (const runner of Object.values(requests)) runner.stop()
     },
   }
 }

@@ -4,11 +4,9 @@ import type { Runtime } from '../../common/runtime.ts'
 import type { ProbeFrame } from '../../common/wire/frames.ts'
 import type { AccessTokens } from './access-tokens.ts'
 import type { AssignmentBook } from './assignments.ts'
-import type { Discoveries } from './discoveries.ts'
-import type { DomainChecks } from './domain-checks.ts'
 import type { Identity } from './identity.ts'
 import type { JobIntake } from './job-intake.ts'
-import type { Requests } from './requests.ts'
+import type { RequestRunners } from './requests.ts'
 import type { Secrets } from './secrets.ts'
 import type { Reporter } from './send-results.ts'
 import type { Delivery } from './session.ts'
@@ -24,16 +22,14 @@ export type FrameHandlerOptions = {
   reporter: Reporter
   secrets: Secrets
   tokens: AccessTokens
-  discoveries: Discoveries
-  domainChecks: DomainChecks
-  requests: Requests
+  requests: RequestRunners
   send: (frame: ProbeFrame) => void
   logger: Logger
 }
 
 /** If the handler throws a coded error, the coordinator is sent an error frame. */
 export function createFrameHandler(options: FrameHandlerOptions): (frame: Delivery) => Promise<void> {
-  const { runtime, identity, assignments, jobs, reporter, secrets, discoveries, send, logger } = options
+  const { runtime, identity, assignments, jobs, reporter, secrets, requests, send, logger } = options
 
   const renew = (certificate: string): void => {
     if (identity.renew(certificate))
@@ -72,11 +68,9 @@ export function createFrameHandler(options: FrameHandlerOptions): (frame: Delive
       case 'token':
         return await options.tokens.accept(frame.token)
       case 'discover':
-        return await discoveries.accept(frame.request)
       case 'check_domain':
-        return await options.domainChecks.accept(frame.request)
       case 'request':
-        return await options.requests.accept(frame.request)
+        return await requests[frame.type].accept(frame.request)
       case 'ack':
         return reporter.acknowledged(frame)
       case 'error':

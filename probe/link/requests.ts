@@ -1,87 +1,114 @@
-/** Verifies the operator's requests (common/wire/requests.ts), runs them and responds. */
+/** What a coordinator can ask for besides tests: discoveries, domain checks and the operator's requests. */
 import { errorMessage } from '../../common/errors.ts'
-import type { Logger } from '../../common/log.ts'
-import type { Runtime } from '../../common/runtime.ts'
-import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
+import { discoveriesPerProbeMax } from '../../common/limits.ts'
+import type { Capabilities } from '../../common/wire/capabilities.ts'
+import type { DomainCheckRequest, DomainCheckResults } from '../../common/wire/deliverability.ts'
+import { type DiscoveryRequest, type DiscoveryResult, discoveryMsMax } from '../../common/wire/discovery.ts'
+import { wireVersion } from '../../common/wire/frames.ts'
 import {
   errorLengthMax,
   isRequestKind,
   type ParamsOf,
-  type ProbeRequest,
-  type ProbeResponse,
   type RequestKind,
   type ResultOf,
   readParams,
   readResult,
   requestKinds,
 } from '../../common/wire/requests.ts'
-import { open, seal } from '../../common/wire/seal.ts'
-import type { CoordinatorKeys } from './coordinator-keys.ts'
-import type { Identity } from './identity.ts'
-import { fromCoordinator, toCoordinator } from './parties.ts'
+import { createRunner, type RunnerOptions } from './request-runner.ts'
 
 export type RequestHandlers = {
-  [K in RequestKind]?: (params: ParamsOf<K>, signal: AbortSignal) => Promise<ResultOf<K>>
+  discover: (request: DiscoveryRequest, signal: AbortSignal) => Promise<DiscoveryResult>
+  /** Limits its own work. Resolves with undefined if there is nothing to report. */
+  checkDomain: (request: DomainCheckRequest) => Promise<DomainCheckResults | undefined>
+  requests?: { [K in RequestKind]?: (params: ParamsOf<K>, signal: AbortSignal) => Promise<ResultOf<K>> }
 }
 
-type Options = {
-  runtime: Runtime
-  identity: Pick<Identity, 'probeId' | 'installation' | 'keyPair'>
-  keys: Pick<CoordinatorKeys, 'trustedAt'>
-  handlers: () => RequestHandlers
-  send: (frame: ProbeFrame) => void
-  logger: Logger
-}
+export type RequestRunners = ReturnType<typeof createRequestRunners>
 
-const runningMax = 4
+const requestsRunningMax = 4
 const unknownKind = 'The probe does not know this request: upgrade it'
 
-export class Requests {
-  readonly #options: Options
-  readonly #running = new Map<string, AbortController>()
+/** A runner for each type of frame. */
+export const createRequestRunners = (options: RunnerOptions, handlers: () => RequestHandlers) => ({
+  discover: createRunner(options, {
+    capability: 'discovery',
+    request: 'discovery_request',
+    answer: 'discovery_report',
+    frameOf: (report) => ({ v: wireVersion, type: 'discovered', report }),
+    limitsOf: ({ id }) => ({
+      id,
+      msMax: discoveryMsMax,
+      runningMax: discoveriesPerProbeMax,
+      busy: refused(id, 'The probe is busy with other discoveries. Try again shortly.'),
+    }),
+    async run(request, signal) {
+      try {
+        const report = await handlers().discover(request, signal)
+        return resultFor(options.capabilities(), report)
+      } catch (error) {
+        return refused(request.id, `The discovery failed: ${errorMessage(error).slice(0, 200)}`)
+      }
+    },
+  }),
+  check_domain: createRunner(options, {
+    capability: 'deliverability',
+    request: 'domain_check_request',
+    answer: 'domain_check_report',
+    frameOf: (report) => ({ v: wireVersion, type: 'domain_checked', report }),
+    async run(request) {
+      const report = await handlers().checkDomain(request)
+      return report && (options.capabilities().includes('tls_rpt') ? report : withoutTlsRpt(report))
+    },
+  }),
+  request: createRunner(options, {
+    capability: 'requests',
+    request: 'request',
+    answer: 'response',
+    frameOf: (response) => ({ v: wireVersion, type: 'response', response }),
+    limitsOf({ id, kind }) {
+      if (!isRequestKind(kind)) return undefined
+      const busy = { id, error: 'The probe is busy with other requests: try again shortly' }
+      return { id, msMax: requestKinds[kind].msMax, runningMax: requestsRunningMax, busy }
+    },
+    async run({ id, kind, params }, signal) {
+      if (!isRequestKind(kind)) return { id, error: unknownKind }
+      try {
+        return { id, result: await runRequest(handlers(), kind, params, signal) }
+      } catch (error) {
+        return { id, error: errorMessage(error).slice(0, errorLengthMax) }
+      }
+    },
+  }),
+})
 
-  constructor(options: Options) {
-    this.#options = options
-  }
-
-  /** Resolves once the work has started. Throws a coded error for a request that is not authentic. */
-  async accept(jws: string): Promise<void> {
-    const { runtime, identity, keys, logger } = this.#options
-    const { body } = await open('request', jws, fromCoordinator(identity, keys, runtime.wallMs()))
-    if (this.#running.has(body.id)) return
-    this.#answer(body).catch((error: unknown) => logger.error({ err: error }, 'a request was not answered'))
-  }
-
-  stop(): void {
-    for (const running of this.#running.values()) running.abort()
-  }
-
-  async #answer({ id, kind, params }: ProbeRequest): Promise<void> {
-    if (!isRequestKind(kind)) return await this.#send({ id, error: unknownKind })
-    if (this.#running.size >= runningMax)
-      return await this.#send({ id, error: 'The probe is busy with other requests: try again shortly' })
-    const running = new AbortController()
-    this.#running.set(id, running)
-    const cancel = this.#options.runtime.setTimer(requestKinds[kind].msMax, () => running.abort())
-    const response = await this.#run(kind, params, running.signal).then(
-      (result) => ({ id, result }),
-      (error: unknown) => ({ id, error: errorMessage(error).slice(0, errorLengthMax) }),
-    )
-    cancel()
-    this.#running.delete(id)
-    // Checks that were cut off would look like servers that are down.
-    if (!running.signal.aborted) await this.#send(response)
-  }
-
-  async #run<K extends RequestKind>(kind: K, params: unknown, signal: AbortSignal): Promise<ResultOf<K>> {
-    const handler: RequestHandlers[K] = this.#options.handlers()[kind]
-    if (handler === undefined) throw new Error(unknownKind)
-    return readResult(kind, await handler(readParams(kind, params), signal))
-  }
-
-  async #send(body: ProbeResponse): Promise<void> {
-    const { runtime, identity, send } = this.#options
-    const response = await seal('response', body, toCoordinator(identity, runtime.wallMs()))
-    send({ v: wireVersion, type: 'response', response })
-  }
+async function runRequest<K extends RequestKind>(
+  { requests }: RequestHandlers,
+  kind: K,
+  params: unknown,
+  signal: AbortSignal,
+): Promise<ResultOf<K>> {
+  const handler = requests?.[kind]
+  if (handler === undefined) throw new Error(unknownKind)
+  return readResult(kind, await handler(readParams(kind, params), signal))
 }
+
+/** An older coordinator rejects a report with fields that it does not know. */
+export const resultFor = (capabilities: Capabilities, report: DiscoveryResult): DiscoveryResult =>
+  capabilities.includes('greetings')
+    ? report
+    : { ...report, services: report.services.map(({ greeting: _, ...service }) => service) }
+
+const withoutTlsRpt = ({ domain_id, results, records }: DomainCheckResults): DomainCheckResults => ({
+  domain_id,
+  results: results.filter(({ check }) => check !== 'tls_rpt'),
+  records: records.filter(({ kind }) => kind !== 'tls_rpt'),
+})
+
+const refused = (id: string, refusal: string): DiscoveryResult => ({
+  id,
+  refusal,
+  services: [],
+  private_addresses: [],
+  notes: [],
+})

@@ -5,7 +5,7 @@ import type { DiscoveredService } from '../../../common/wire/discovery.ts'
 import { deliveryTestOf, propose } from '../../../coordinator/core/monitors/discovery/propose.ts'
 import { softwareOf } from '../../../coordinator/core/monitors/discovery/software.ts'
 import { stackOf } from '../../../coordinator/core/monitors/discovery/stacks.ts'
-import { resultFor } from '../../../probe/link/discoveries.ts'
+import { resultFor } from '../../../probe/link/requests.ts'
 import { fleetProbe } from '../../support/samples/fleet.ts'
 
 const ports = { mx: 25, submission: 465, imap: 993 }
