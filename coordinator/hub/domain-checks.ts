@@ -1,11 +1,11 @@
-/** Sends a probe the domain checks that wait for it, and takes its reports and message samples. */
+/** Prepares the domain checks that wait for a probe, and takes its reports and message samples. */
 
 import { blocklistOf } from '../../common/deliverability/blocklists.ts'
 import { minuteMs } from '../../common/durations.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { KeyedLimiter } from '../../common/keyed-limiter.ts'
-import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
-import { open, seal } from '../../common/wire/seal.ts'
+import type { ProbeFrame } from '../../common/wire/frames.ts'
+import { open } from '../../common/wire/seal.ts'
 import { withoutFalseListing } from '../core/text/released-wording.ts'
 import { takeDomainResults, takeSample } from '../flow/domains/take-results.ts'
 import { takeRequests } from '../store/domains/schedule.ts'
@@ -16,26 +16,13 @@ const requestValidMs = 5 * minuteMs
 /** A session may have 1,000 reports that are not stored yet. */
 const reports = new KeyedLimiter<Session>({ runningPerKeyMax: 1, waitingPerKeyMax: 999 })
 
-export async function sendDomainChecks(context: HubContext, session: Session): Promise<void> {
-  const { database, keys, runtime, settings } = context
-  if (!session.capabilities.includes('deliverability')) return
+export async function takeDomainChecks({ database, runtime, settings }: HubContext, session: Session) {
   const knowsCodes = session.capabilities.includes('blocklist_codes')
   const blocklists = settings.blocklists.map(({ codes, ...list }) =>
     blocklistOf({ ...list, ...(knowsCodes && codes && { codes }) }),
   )
-  for (const stored of await takeRequests(database.system, session.probe.id)) {
-    const request = await seal(
-      'domain_check_request',
-      { ...stored, blocklists },
-      {
-        key: keys.signing,
-        issuer: keys.installation,
-        audience: session.probe.id,
-        expiresAtMs: runtime.wallMs() + requestValidMs,
-      },
-    )
-    session.socket.sendFrame({ v: wireVersion, type: 'check_domain', request })
-  }
+  const requests = await takeRequests(database.system, session.probe.id)
+  return requests.map((request) => ({ ...request, blocklists, answer_by: runtime.wallMs() + requestValidMs }))
 }
 
 type CheckFrame = Extract<ProbeFrame, { type: 'domain_checked' | 'sample' }>

@@ -18,13 +18,12 @@ import { sendToken } from './access-tokens.ts'
 import { sendChunks } from './assignments.ts'
 import { closeCodes } from './close-codes.ts'
 import type { HubContext, LinkContext, Session } from './context.ts'
-import { receiveDiscovery, sendDiscoveries } from './discoveries.ts'
 import { receiveCheckFrame } from './domain-checks.ts'
 import { enrol } from './enrolment.ts'
 import { type Challenged, challenge, checkProof, currentCertificate, signedBy } from './handshake.ts'
 import { noteJobTaken, sendJobs } from './jobs.ts'
 import { followReturnAddress, takeMailState } from './mail-state.ts'
-import { receiveResponse, sendRequests } from './requests.ts'
+import { receiveAnswer, sendRequests } from './requests.ts'
 import { sendSecrets } from './secrets.ts'
 
 export type Connection = Session['socket'] & {
@@ -63,8 +62,7 @@ export async function receive(
     )
     connection.opened(connection.session)
     await sendJobs(context, connection.session)
-    await sendRequests(context, connection.session)
-    return await sendDiscoveries(context, connection.session)
+    return await sendRequests(context, connection.session, { discoveries: true, requests: true })
   }
   throw new MailscoutError('FRAME_UNEXPECTED', `A frame ${frame.type} must follow hello, challenge and prove`)
 }
@@ -115,9 +113,8 @@ async function receiveResults(context: LinkContext, session: Session, frame: Pro
     case 'want_token':
       return await sendToken(context, session, frame)
     case 'discovered':
-      return await receiveDiscovery(context, session, frame)
     case 'response':
-      return await receiveResponse(context, session, frame)
+      return await receiveAnswer(context, session, frame)
     case 'domain_checked':
     case 'sample':
       return receiveCheckFrame(context, session, frame)

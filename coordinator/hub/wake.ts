@@ -6,8 +6,6 @@ import { findProbe } from '../store/fleet/probe-link.ts'
 import { sendManifest } from './assignments.ts'
 import { closeCodes } from './close-codes.ts'
 import type { HubContext, Session } from './context.ts'
-import { sendDiscoveries } from './discoveries.ts'
-import { sendDomainChecks } from './domain-checks.ts'
 import { sendJobs } from './jobs.ts'
 import { sendRequests } from './requests.ts'
 
@@ -40,9 +38,7 @@ export async function wakeSessions(
     if ((await findProbe(database.system, session.probe.id))?.key_id !== session.probe.key_id)
       return session.socket.close(closeCodes.policy, 'PROBE_UNKNOWN')
     await sendJobs(context, session)
-    if (also.discoveries) await sendDiscoveries(context, session)
-    if (also.domains) await sendDomainChecks(context, session)
-    if (also.requests) await sendRequests(context, session)
+    await sendRequests(context, session, also)
     await updateManifest(session, also.orders !== undefined)
   }
   // Retry on failure, because the notification is not repeated and the manifest is renewed only once an hour.
