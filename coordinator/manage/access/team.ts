@@ -1,7 +1,7 @@
 /** Objects that the operator's team owns, and assigning monitors to the team. */
 import { MailscoutError } from '../../../common/errors.ts'
 import { teamId } from '../../core/access/team.ts'
-import { asTeam, ensureTeamRow, setTeamPolicy } from '../../store/access/team.ts'
+import { asTeam, ensureTeamRow } from '../../store/access/team.ts'
 import { lockEscalationPolicy } from '../../store/alerting/escalation-policies.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Actor } from '../actor.ts'
@@ -17,18 +17,18 @@ export async function requireTeamPolicy(sql: Sql, id: string | null | undefined)
     throw fieldError('team_policy_id', "is not an escalation policy of the operator's team")
 }
 
-/** A customer may send back the value that it read. */
-export async function changeTeamPolicy(
+/** Returns a monitor's new team policy. A customer may send back the value that it read. */
+export async function takeTeamPolicy(
   sql: Sql,
   actor: Actor,
-  monitor: { id: string; team_policy_id: string | null },
+  held: string | null,
   id: string | null | undefined,
-): Promise<void> {
-  if (id === undefined || id === monitor.team_policy_id) return
+): Promise<string | null> {
+  if (id === undefined || id === held) return held
   if (actor.customer_id !== null)
     throw new MailscoutError('FORBIDDEN', 'Only the operator can change team_policy_id', {
       field: 'team_policy_id',
     })
   await requireTeamPolicy(sql, id)
-  await setTeamPolicy(sql, monitor.id, id)
+  return id
 }

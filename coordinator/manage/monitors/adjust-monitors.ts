@@ -6,10 +6,10 @@ import { completeTiming, timingAfterEdit } from '../../contract/monitors/monitor
 import { affordableLocations } from '../../core/monitors/quotas/budget.ts'
 import type { CustomerRow } from '../../store/access/customers.ts'
 import type { ServiceLevel } from '../../store/access/service-levels.ts'
-import { announce } from '../../store/db/announce.ts'
-import { lockMonitorsOfCustomer, replaceMonitor } from '../../store/monitors/monitors.ts'
-import { type Actor, audit, type Tx } from '../actor.ts'
-import { modesGranted, needsReassignment, openPeriodMinS } from './monitor-rules.ts'
+import { lockMonitorsOfCustomer } from '../../store/monitors/monitors.ts'
+import type { Actor, Tx } from '../actor.ts'
+import { modesGranted, openPeriodMinS } from './monitor-rules.ts'
+import { finishWrites, writeChange } from './write.ts'
 
 /** Level and monitors change in one transaction, and results for those monitors wait until it commits. */
 export const adjustableMonitorsMax = 500
@@ -37,14 +37,9 @@ export async function adjustMonitors(
       ([name, value]) => before[name as keyof LevelSettings] !== value,
     )
     if (changes.length === 0) continue
-    await replaceMonitor(tx.sql, after, { reassign: needsReassignment(before, after), moved: false })
-    await announce(tx.sql, 'live', { kind: 'monitor', customer_id: customer.id, id: before.id })
-    await audit(tx, actor, 'monitor.change', before, Object.fromEntries(changes))
+    const logged = Object.fromEntries(changes)
+    await finishWrites(tx, [await writeChange(tx, actor, { before, after, logged })])
     adjusted++
-  }
-  if (adjusted > 0) {
-    await announce(tx.sql, 'assign')
-    await announce(tx.sql, 'judge')
   }
   return adjusted
 }

@@ -4,54 +4,38 @@ import { MailscoutError } from '../../../common/errors.ts'
 import { jobStartMsMax } from '../../../common/limits.ts'
 import { testsForwardMailbox } from '../../../common/monitor-types/forward-target.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
-import { secretsOf } from '../../../common/wire/assignment.ts'
 import type { MonitorSettings, Preset } from '../../contract/monitors/monitor-settings.ts'
 import { timingAfterEdit } from '../../contract/monitors/monitor-timing.ts'
 import type { MonitorChange, NewMonitor, PresetChange } from '../../contract/monitors/monitors.ts'
 import type { ApiTarget } from '../../contract/monitors/target.ts'
 import { noIdentifiers } from '../../core/access/identifiers.ts'
 import type { ExistingLoad } from '../../core/monitors/quotas/quick-interval.ts'
-import { suspendNewMonitors } from '../../flow/monitors/pause.ts'
 import { removeMonitor as removeWithIncident } from '../../flow/monitors/remove-monitor.ts'
-import { moveTarget } from '../../flow/monitors/target.ts'
 import { lockEscalationPolicy } from '../../store/alerting/escalation-policies.ts'
-import { reviewAfterEdit } from '../../store/alerting/reviews.ts'
 import { announce } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { Whose } from '../../store/db/listing.ts'
 import { insertJobs } from '../../store/evaluation/evaluation.ts'
 import { lockMailSystemAgainstDeletion } from '../../store/monitors/mail-systems.ts'
-import { findBareMonitor, findMonitor, type MonitorRow } from '../../store/monitors/monitor-rows.ts'
-import {
-  assignedProbes,
-  insertMonitors,
-  lockMonitorForChange,
-  replaceMonitor,
-} from '../../store/monitors/monitors.ts'
-import { deleteSecrets, insertSecret } from '../../store/monitors/secrets.ts'
+import { findMonitor, type MonitorRow } from '../../store/monitors/monitor-rows.ts'
+import { assignedProbes, lockMonitorForChange } from '../../store/monitors/monitors.ts'
 import { takeMonitorIdentifiers } from '../access/identifiers.ts'
 import { levelOf, requireWithinQuota } from '../access/known-customer.ts'
 import { withinSystemLimit } from '../access/limits.ts'
-import { changeTeamPolicy } from '../access/team.ts'
+import { takeTeamPolicy } from '../access/team.ts'
 import { type Actor, audit, type ById, customerOf, type Tx } from '../actor.ts'
 import { type FieldError, fieldError, found, RequestError } from '../errors.ts'
 import { showTarget, type TakenTarget, takeTarget } from './login.ts'
-import {
-  beyondLevel,
-  completeMonitor,
-  contradictions,
-  type MonitorRequest,
-  needsReassignment,
-} from './monitor-rules.ts'
+import { beyondLevel, completeMonitor, contradictions, type MonitorRequest } from './monitor-rules.ts'
 import { type Draft, presetSettings, presetWithDefaults, withPreset } from './presets.ts'
-import { isDifferentTarget } from './target-identity.ts'
+import { type Attached, auditNew, finishWrites, writeChange, writeNew } from './write.ts'
 
 export async function createMonitor(
   tx: Tx,
   actor: Actor,
   {
     customer_id: named,
-    team_policy_id,
+    team_policy_id: teamPolicy,
     external_id = null,
     labels = {},
     ...given
@@ -62,18 +46,11 @@ export async function createMonitor(
   const prepared = await prepareMonitor(tx, customer_id, settings)
   const blank = { ...noIdentifiers, customer_id }
   const identifiers = await takeMonitorIdentifiers(tx.sql, actor, blank, { external_id, labels })
+  const team_policy_id = await takeTeamPolicy(tx.sql, actor, null, teamPolicy)
   const id = await withinSystemLimit(tx, customer_id, prepared.monitor.mail_system_id, () =>
-    addMonitor(tx, customer_id, prepared, identifiers),
+    addMonitor(tx, customer_id, prepared, { ...identifiers, team_policy_id }),
   )
-  await changeTeamPolicy(tx.sql, actor, { id, team_policy_id: null }, team_policy_id)
-  const detail = {
-    ...prepared.monitor,
-    external_id,
-    labels,
-    ...(team_policy_id && { team_policy_id }),
-    target: showTarget(prepared.monitor.target),
-  }
-  await audit(tx, actor, 'monitor.create', { id, customer_id }, detail)
+  await auditNew(tx, actor, { ...prepared.monitor, id, customer_id, external_id, labels, team_policy_id })
   return await knownMonitor(tx.sql, customer_id, id)
 }
 
@@ -106,36 +83,9 @@ async function saveChange(
   const edited = { ...before, ...change, ...identifiers, target: taken.target }
   const after = timingAfterEdit(before, edited, await levelOf(sql, customer_id), asked)
   await checkMonitor(tx, customer_id, after, taken.errors)
-  await storePassword(tx, customer_id, taken)
-  const reassign = needsReassignment(before, after)
-  const moved = isDifferentTarget(before.target, after.target)
-  if (moved) await moveTarget(tx, { customer_id, monitor_id: id })
-  const joined = after.mail_system_id === before.mail_system_id ? null : after.mail_system_id
-  await withinSystemLimit(tx, customer_id, joined, () => replaceMonitor(sql, after, { reassign, moved }))
-  if (team_policy_id !== undefined)
-    await changeTeamPolicy(
-      sql,
-      actor,
-      found(await findBareMonitor(sql, customer_id, id), 'monitor'),
-      team_policy_id,
-    )
-  const left = secretsOf(before).filter((secret) => !secretsOf(after).includes(secret))
-  await deleteSecrets(sql, customer_id, left)
-  if (
-    team_policy_id !== undefined ||
-    after.escalation_policy_id !== before.escalation_policy_id ||
-    after.mail_system_id !== before.mail_system_id
-  )
-    await reviewAfterEdit(sql, customer_id)
-  if (reassign) await announce(sql, 'assign')
-  await announce(sql, 'judge')
-  await announce(sql, 'live', { kind: 'monitor', customer_id, id })
-  await audit(tx, actor, 'monitor.change', before, {
-    ...change,
-    ...(team_policy_id !== undefined && { team_policy_id }),
-    ...(change.target && { target: showTarget(after.target) }),
-    ...(taken.secret && { password_changed: true }),
-  })
+  after.team_policy_id = await takeTeamPolicy(sql, actor, before.team_policy_id, team_policy_id)
+  const logged = { ...change, ...(team_policy_id !== undefined && { team_policy_id }) }
+  await finishWrites(tx, [await writeChange(tx, actor, { before, after, secret: taken.secret, logged })])
 }
 
 /** Changes the monitors together, so they share their sending limits evenly. Single changes would not. */
@@ -244,22 +194,13 @@ export async function addMonitor(
   tx: Tx,
   customer_id: string,
   { monitor, taken }: PreparedMonitor,
-  identifiers = noIdentifiers,
+  attached: Attached = noIdentifiers,
 ): Promise<string> {
-  const id = uuidv7(tx.runtime)
-  await storePassword(tx, customer_id, taken)
-  await insertMonitors(tx.sql, [{ ...monitor, ...identifiers, id, customer_id }])
+  const key = { id: uuidv7(tx.runtime), customer_id }
+  await writeNew(tx, [{ monitor: { ...monitor, ...attached, ...key }, secret: taken.secret }])
   await requireWithinQuota(tx.sql, customer_id)
-  await suspendNewMonitors(tx, [{ id, customer_id }])
-  await announce(tx.sql, 'assign')
-  await announce(tx.sql, 'live', { kind: 'monitor', customer_id, id })
-  return id
-}
-
-export async function storePassword({ sql, secretKeys }: Tx, customer_id: string, { secret }: TakenTarget) {
-  if (secret === undefined) return
-  const { id, text, is_oauth } = secret
-  await insertSecret(sql, { ...secretKeys().encrypt({ customer_id, id }, text), is_oauth })
+  await finishWrites(tx, [key])
+  return key.id
 }
 
 export const knownMonitor = async (sql: Sql, whose: Whose, id: string): Promise<MonitorRow> =>

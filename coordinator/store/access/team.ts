@@ -46,10 +46,6 @@ export async function asCustomer<T>(sql: Sql, customerId: string, read: () => Pr
   return result
 }
 
-export async function setTeamPolicy(sql: Sql, monitorId: string, policyId: string | null): Promise<void> {
-  await sql`update monitors set team_policy_id = ${policyId} where id = ${monitorId}`
-}
-
 /** The names of the service levels and monitors that use this team policy. */
 export async function usersOfTeamPolicy(sql: Sql, id: string): Promise<string[]> {
   const rows = await sql<{ name: string }[]>`

@@ -1,22 +1,9 @@
 /**
- * `replaceMonitor` split in two, for transactions that change thousands of monitors. Ingestion and evaluation
- * block on a monitor's state row but not on its settings, so the state rows are updated last and all at once.
+ * Schedules the work that follows changes to monitors, of which one transaction can have thousands. Ingestion
+ * and evaluation block on a monitor's state row but not on its settings, so the state rows are updated last.
  */
-import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import type { Sql } from '../db/connection.ts'
 import type { MonitorKey } from './pauses.ts'
-
-/** Only for a monitor whose target still points to the same destination. */
-export async function writeSettings(
-  sql: Sql,
-  { id, customer_id, ...settings }: MonitorSettings & MonitorKey,
-  reassign: boolean,
-): Promise<void> {
-  await sql`
-    update monitors set ${sql(settings)}
-      ${reassign ? sql`, generation = generation + 1, assign_at = now()` : sql``}
-    where customer_id = ${customer_id} and id = ${id}`
-}
 
 /** Well below the rate of evaluation, so that no outage queues behind healthy monitors. */
 const healthyPerSecond = 50
@@ -32,7 +19,7 @@ export async function requestEvaluations(sql: Sql, monitors: readonly MonitorKey
       join monitor_states s using (customer_id, monitor_id)
       order by s.customer_id, s.monitor_id for no key update of s)
     update monitor_states s set judge_at = least(s.judge_at, clock_timestamp() + interval '1 second' *
-      case when s.decision in ('up', 'pending') then l.place::float8 / ${healthyPerSecond} else 0 end)
+      case when s.decision in ('up', 'pending') then (l.place - 1)::float8 / ${healthyPerSecond} else 0 end)
     from locked l where s.customer_id = l.customer_id and s.monitor_id = l.monitor_id`
 }
 

@@ -22,7 +22,7 @@ import { leaveTarget } from './targets.ts'
 
 /** Each setting has the column of its name. */
 type StoredMonitor = MonitorKey & Narrowed<Tables['monitors'], MonitorSettings>
-type IdentifiedMonitor = StoredMonitor & MonitorIdentifiers
+type IdentifiedMonitor = StoredMonitor & MonitorIdentifiers & Pick<Tables['monitors'], 'team_policy_id'>
 
 /** Adds the monitors with their states, and marks them to be assigned. */
 export async function insertMonitors(sql: Sql, monitors: StoredMonitor[]): Promise<void> {
@@ -65,7 +65,7 @@ export async function lockMonitorForChange(
   id: string,
 ): Promise<IdentifiedMonitor | undefined> {
   const [monitor] = await sql<IdentifiedMonitor[]>`
-    select m.id, m.customer_id, ${settingColumns(sql)}, ${identifierColumns(sql)} from monitors m
+    select m.id, m.customer_id, ${settingColumns(sql)}, ${identifierColumns(sql)}, m.team_policy_id from monitors m
     where m.id = ${id} and ${ofCustomer(sql, whose, 'm.customer_id')} and deleted_at is null
     for no key update`
   return monitor
@@ -98,10 +98,6 @@ export async function replaceMonitor(
     await unlinkDomain(sql, id)
     await linkDomains(sql, [{ id, customer_id, ...settings }])
   }
-  // The existing votes may lead to a different status under the new settings.
-  await sql`
-    update monitor_states set judge_at = least(judge_at, now())
-    where customer_id = ${customer_id} and monitor_id = ${id}`
 }
 
 /** Without a state row the monitor is never evaluated again, even if results still arrive. */

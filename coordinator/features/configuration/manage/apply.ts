@@ -4,6 +4,7 @@ import { teamId } from '../../../core/access/team.ts'
 import type { FieldError } from '../../../core/text/field-errors.ts'
 import type { Actor, Tx } from '../../../manage/actor.ts'
 import { RequestError } from '../../../manage/errors.ts'
+import { finishWrites } from '../../../manage/monitors/write.ts'
 import { databaseNowMs } from '../../../store/db/clock.ts'
 import type { Desired, Stored } from '../core/entries.ts'
 import { isPlaceholder, matchEntries } from '../core/match.ts'
@@ -11,7 +12,6 @@ import { execute } from './execute.ts'
 import { refuseIfMany } from './many-errors.ts'
 import { type Plan, type Pruning, planSteps } from './plan.ts'
 import { loadOwned, loadSecrets, loadUnowned } from './stored.ts'
-import { finishMonitors } from './write-monitors.ts'
 
 export type Snapshot = { stored: Stored[]; nowMs: number }
 
@@ -56,5 +56,5 @@ export async function applyConfig(
   refuseIfMany(errors)
   if (errors.length > 0) throw new RequestError(errors)
   const monitorIds = [...moved, ...written].map(({ id }) => id)
-  return { ...plan, monitorIds, finish: () => finishMonitors(tx, written) }
+  return { ...plan, monitorIds, finish: () => finishWrites(tx, written) }
 }

@@ -31,6 +31,7 @@ import {
 } from '../../../manage/monitors/mail-systems.ts'
 import { changeWindow, createWindow, removeWindow } from '../../../manage/monitors/maintenance-windows.ts'
 import { changeMonitor, createMonitor, removeMonitor } from '../../../manage/monitors/monitors.ts'
+import { inGroups, type Written } from '../../../manage/monitors/write.ts'
 import { readExcess } from '../../../store/access/customer-limits.ts'
 import { updateCustomer } from '../../../store/access/customers.ts'
 import { findServiceLevelByName } from '../../../store/access/service-levels.ts'
@@ -45,7 +46,7 @@ import { mapReferences } from '../core/references.ts'
 import { refreshStatistics } from '../store/statistics.ts'
 import { refuseIfMany } from './many-errors.ts'
 import { errorsAt, type Plan, type PlanStep } from './plan.ts'
-import { inGroups, isMoved, paceMonitors, writeChangedMonitor, writeNewMonitors } from './write-monitors.ts'
+import { isMoved, paceMonitors, writeChangedMonitor, writeNewMonitors } from './write-monitors.ts'
 
 /** The input has passed the schema of its list. */
 type Operation<T> = (tx: Tx, actor: Actor, input: never) => Promise<T>
@@ -76,7 +77,7 @@ export async function execute(
   actor: Actor,
   { steps }: Plan,
   known: FieldError[],
-): Promise<{ errors: FieldError[]; written: PlanStep[]; moved: PlanStep[] }> {
+): Promise<{ errors: FieldError[]; written: Written[]; moved: PlanStep[] }> {
   refuseIfMany(known)
   const run = new Run({ ...tx, countsAtEnd: true }, actor, [...known])
   const excessBefore = await run.excess(steps)
@@ -181,13 +182,13 @@ class Run {
     return readExcess(this.#tx.sql, ids, ids.length === 0 ? [] : (Object.keys(customerLimits) as Limited[]))
   }
 
-  async writeMonitors(steps: readonly PlanStep[]): Promise<PlanStep[]> {
+  async writeMonitors(steps: readonly PlanStep[]): Promise<Written[]> {
     const resolved = steps.flatMap((step) => this.#withIds(step) ?? [])
     const { change = [], create = [] } = Object.groupBy(resolved, ({ action }) => action)
-    await inGroups(change, (step) => writeChangedMonitor(this.#tx, this.#actor, step))
+    const changed = await inGroups(change, (step) => writeChangedMonitor(this.#tx, this.#actor, step))
     const created = await writeNewMonitors(this.#tx, this.#actor, create)
     for (const [index, { id }] of create.entries()) this.#createdIds.set(id, created[index]?.id ?? id)
-    return [...change, ...created]
+    return [...changed, ...created]
   }
 
   async #perform({ action, list, id, owner, fields }: PlanStep): Promise<void> {
