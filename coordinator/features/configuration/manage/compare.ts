@@ -155,8 +155,9 @@ function compareMonitor(
     const [held] = secretsOf(before)
     if (taken.secret !== undefined && taken.secret.text !== (held && openSecret(held)))
       found.push(newSecret('mailbox' in given.target ? 'target.mailbox.auth' : 'target.auth'))
-    // Omit the secret to keep the stored one, so that probes need not fetch it again.
-    else if (!found.some(({ field }) => field.startsWith('target'))) written = showTarget(target)
+    // Omit the secret if the stored one may be kept, so that probes need not fetch it again.
+    else if (takeTarget(given.kind, showTarget(after.target), () => 'new', before.target).errors.length === 0)
+      written = showTarget(after.target)
   }
   const isUnchanged = before !== undefined && found.length === 0
   const broken = isUnchanged ? [] : [...contradictions(after), ...beyondLevel(after, customer.level)]

@@ -291,6 +291,25 @@ test('probes get many new monitors in batches, and an unchanged secret is not re
   expect(await storedSecrets()).toEqual(before)
 })
 
+test('a monitor whose target changes keeps its secret, or is assigned at once with the new one', async () => {
+  const change = async (options: object) => {
+    const monitors = Array.from({ length: 51 }, (_, index) => ({
+      name: `M${index}`,
+      kind: 'imap',
+      target: { host: `m${index}.example`, auth: { user: 'ann', password: 'same' }, ...options },
+    }))
+    const customers = [{ name: 'Many', service_level: 'single', monitors }]
+    const before = await storedSecrets()
+    expect(await apply(JSON.stringify({ customers }))).toContain('51 changed')
+    const replaced = (await storedSecrets()).filter(({ id }) => !before.some((old) => old.id === id))
+    const times = await api.admin`select distinct assign_at from monitors where name like 'M%'`
+    return { replaced: replaced.length, isSpread: times.length > 1 }
+  }
+  // A secret must be entered again for less protection, but not for more.
+  expect.soft(await change({ verify_tls: false })).toEqual({ replaced: 51, isSpread: false })
+  expect.soft(await change({ verify_tls: true })).toEqual({ replaced: 0, isSpread: true })
+})
+
 test("a customer's transaction can refresh the planner's statistics", async () => {
   await api.database.asCustomer((await list('customers'))[0].id, refreshStatistics)
   const [monitors] = await api.admin`select reltuples from pg_class where relname = 'monitors'`
