@@ -40,9 +40,10 @@ export function UpdateReporter() {
   return (
     <>
       <p>
-        This reporter is too old to count real mail. After an update, it shows deliveries by provider. It also
-        warns if a provider rejects your mail, an account sends far more than usual, mail passes a dead
-        filter, or a blocklist rejects every sender. Run this as root on the server:
+        This reporter is too old to count real mail, unless its log says that Mailscout has refused its
+        counts. After an update, it shows deliveries by provider. It also warns if a provider rejects your
+        mail, an account sends far more than usual, mail passes a dead filter, or a blocklist rejects every
+        sender. Run this as root on the server:
       </p>
       <CopyBlock text={installer} label="update the reporter" />
       <p class="quiet">

@@ -1,3 +1,4 @@
+import { ianaBootstrapUrl } from '../../../core/settings/rdap-url.ts'
 import { AllowAddress } from '../../forms/allow-address.tsx'
 import { Field, Switch } from '../../forms/fields.tsx'
 import { Folded } from '../../forms/layout.tsx'
@@ -28,7 +29,7 @@ export const rdap: FieldSection = {
           <Field
             name="rdap_bootstrap_url"
             label="List of registries"
-            hint="IANA’s is https://data.iana.org/rdap/dns.json"
+            hint={`IANA’s is ${ianaBootstrapUrl}`}
           />
         )}
         <AllowAddress name="rdap_bootstrap_url" />
