@@ -4,6 +4,7 @@ import type { Health } from '../../../common/wire/results.ts'
 import { addressesOf } from '../../core/fleet/probe-addresses.ts'
 import type { Place } from '../../core/fleet/probe-checks/facts.ts'
 import type { Sql } from '../db/connection.ts'
+import { kindsWith } from '../monitors/mail-kinds.ts'
 import { isConnected, relayOf, returnAddressOf } from './probes.ts'
 
 type PlaceRow = Omit<Place, 'addresses'> & {
@@ -55,7 +56,8 @@ export async function listMonitoredServers(sql: Sql, limit: number): Promise<Doc
       from monitors m left join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
       where deleted_at is null and pause is null and coalesce(decision, 'pending') in ('up', 'pending')
         and target ?| array['address', 'domain', 'host'] and coalesce(target->>'port', '25') = '25'
-        and kind in ('smtp', 'roundtrip', 'mailbox', 'forward') and not target @> '{"dns_only": true}') sample
+        and (kind in ${kindsWith(sql, 'sender', 'probe')} or kind = 'smtp')
+        and not target @> '{"dns_only": true}') sample
     where coalesce(host, domain) not like '[%'
     group by 1, 2 order by bool_and(is_untested), min(turn) limit ${limit}`
   return rows.map(({ host, domain }) => (host === null ? { domain } : { host }))
