@@ -68,6 +68,7 @@ export function systemFacts(
   suspects: readonly PathStep[] = [],
 ): SystemFacts {
   const others = members.filter(({ monitor_id }) => monitor_id !== own.monitor_id)
+  // An alert does not know its monitor's target, which tells a DNS check from an SMTP check.
   const subject = members.find(({ monitor_id }) => monitor_id === own.monitor_id) ?? own
   const byType = Map.groupBy([subject, ...others], typeName)
   // Two of a type are enough to tell that it is not the only one.

@@ -33,6 +33,7 @@ import { logIncidentEvent } from './incident-log.ts'
 export const diagnosisQueue = (context: DatabaseContext): Queue<DueIncident> => ({
   rows: incidentsToDiagnose,
   title: 'Diagnosis',
+  // An outage fills `incidents`, which a plan from a quiet time would scan.
   claim: (_sql, selection) => byIndex(context.database.system, (sql) => takeDueDiagnoses(sql, selection)),
   keyOf: ({ id }) => id,
   leaseMs: diagnosisMsMax,
