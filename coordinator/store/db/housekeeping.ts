@@ -6,6 +6,7 @@
 import { queueHoursMax } from '../../contract/reporters/queue-history.ts'
 import { keptMs } from '../../core/history/history.ts'
 import { purgeIdempotencyKeys } from '../access/idempotency.ts'
+import { isTakenOrNot } from '../fleet/probe-link.ts'
 import { isAbandonedTrial } from '../fleet/probe-mail.ts'
 import { isExpiredDiscovery } from '../monitors/discoveries.ts'
 import { purgeJunk } from '../monitors/junk-returns.ts'
@@ -25,9 +26,8 @@ const expiredRows: ExpiredRows = (sql) => ({
   probe_greetings: sql`started_at < now() - interval '8 days'`,
   probe_failures: sql`started_at < now() - interval '1 day'`,
   probe_hours: sql`start_at < now() - interval '2 days'`,
-  // Jobs that were taken are in another index than the others.
   jobs: sql`probe_id = any(array(select id from probes)) and expires_at < now() - interval '8 days'
-    and (taken_at is null or taken_at is not null)`,
+    and ${isTakenOrNot(sql)}`,
   // A disconnected probe keeps running its old assignments for three more days.
   assignments: sql`withdrawn_at < now() - interval '11 days'`,
   // A passed test of a route is remembered for 30 days (core/evaluation/verdict.ts).

@@ -160,10 +160,15 @@ export const testsNowAtOnce = 100
 const isWaitingFor = (sql: Sql, probeId: string | Part): Part =>
   sql`j.probe_id = ${probeId} and j.taken_at is null and j.expires_at > now()`
 
-/** The jobs that a probe may still start. Those that it has taken are in another index than the others. */
-export const currentJobsOf = (sql: Sql, probeId: string): Part => sql`(
-  select * from jobs j where ${isWaitingFor(sql, probeId)}
-  union all select * from jobs where probe_id = ${probeId} and taken_at is not null and expires_at > now())`
+/**
+ * Always true. Jobs that were taken are in another index on probe and expiry than the others, and the planner
+ * uses the two only if the condition names both. That needs a bitmap scan, which `preferIndexes` turns off.
+ */
+export const isTakenOrNot = (sql: Sql): Part => sql`(taken_at is null or taken_at is not null)`
+
+/** The jobs that a probe may still start. */
+export const currentJobsOf = (sql: Sql, probeId: string): Part =>
+  sql`(select * from jobs where probe_id = ${probeId} and expires_at > now() and ${isTakenOrNot(sql)})`
 
 /**
  * The jobs in `from` that still apply. Jobs for an earlier target are omitted. Monitors are looked up one by
