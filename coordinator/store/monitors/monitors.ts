@@ -65,7 +65,8 @@ export async function lockMonitorForChange(
   id: string,
 ): Promise<IdentifiedMonitor | undefined> {
   const [monitor] = await sql<IdentifiedMonitor[]>`
-    select m.id, m.customer_id, ${settingColumns(sql)}, ${identifierColumns(sql)}, m.team_policy_id from monitors m
+    select m.id, m.customer_id, ${settingColumns(sql)}, ${identifierColumns(sql)}, m.team_policy_id
+    from monitors m
     where m.id = ${id} and ${ofCustomer(sql, whose, 'm.customer_id')} and deleted_at is null
     for no key update`
   return monitor
