@@ -8,7 +8,7 @@ import { type ShownDiagnosis, showDiagnosis } from '../../coordinator/core/incid
 import type { PathStep, Tested } from '../../coordinator/core/incidents/steps.ts'
 import type { Status } from '../../probe/cli/diagnose.ts'
 import type { Delivery } from '../../probe/cli/send-test/deliver.ts'
-import { topicOf } from '../../probe/runner/refusal.ts'
+import { rejectionTopicOf } from '../../probe/runner/refusal.ts'
 import type { Topic } from '../../probe/runner/refusal-rules.ts'
 
 export type Diagnosis = Omit<ShownDiagnosis, 'source'>
@@ -43,7 +43,7 @@ export function diagnoseFailure(
       reason: causeText({ ...facts, code: outcome === 'bounced' ? 'bounced' : 'refused' }),
       advice: 'The server does not know this address. Check its spelling, or create it.',
     })
-  const isAboutSender = curedByFrom.includes(topicOf(detail.dsn_status, facts.response ?? ''))
+  const isAboutSender = curedByFrom.includes(rejectionTopicOf(detail.dsn_status, facts.response ?? ''))
   if (outcome === 'blocked')
     return instead('UNKNOWN', {
       reason: `the server rejects this machine: ${facts.response}`,

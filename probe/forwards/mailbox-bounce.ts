@@ -7,7 +7,7 @@ import { anyOf } from '../../common/patterns.ts'
 import type { ForwardRefusal } from '../../common/reason-codes.ts'
 import type { ResultDetail } from '../../common/wire/results.ts'
 import { isQuotaBounce } from '../relay/quota-bounces.ts'
-import { topicOf } from '../runner/refusal.ts'
+import { rejectionTopicOf } from '../runner/refusal.ts'
 import type { MailboxServers } from './mailbox-servers.ts'
 import { hasNoRoute } from './no-route.ts'
 import { type Refuser, refuserOf } from './refuser.ts'
@@ -59,7 +59,7 @@ function reportText(raw: Uint8Array | string): string {
 function blameOn(refuser: Refuser, detail: ResultDetail): Blame {
   const { dsn_words = '', dsn_status = '' } = detail
   if (isBlockedForward(dsn_words, dsn_status) || hasNoRoute(detail, refuser)) return 'forward_not_sent'
-  const topic = topicOf(dsn_status, dsn_words)
+  const topic = rejectionTopicOf(dsn_status, dsn_words)
   const isOfSmartHost = isQuotaBounce(detail) || (topic !== 'authentication' && noRelaying.test(dsn_words))
   if (refuser !== 'mailbox' && isOfSmartHost) return 'forward_not_sent'
   // A server that we do not know may also stand behind a filter that is the mailbox's MX.

@@ -9,7 +9,7 @@ import { responseCharsMax } from '../../common/limits.ts'
 import type { ReasonCode } from '../../common/reason-codes.ts'
 import type { Tried } from '../../common/smtp/try-hosts.ts'
 import type { Reach, ResultDetail } from '../../common/wire/results.ts'
-import { isAboutUs } from './refusal.ts'
+import { isAboutProbe } from './refusal.ts'
 import type { Failure } from './round-trip-state.ts'
 
 export function failureOf(error: unknown): Failure {
@@ -43,8 +43,8 @@ function evaluationOf(error: DialogueFailure): Pick<Failure, 'outcome' | 'perman
   const aboutUs =
     reply !== undefined &&
     (stage === 'auth'
-      ? isAboutUs(undefined, responseIn(error).replaceAll(securityCode, ''))
-      : isAboutUs(reply.enhanced, responseIn(error)))
+      ? isAboutProbe(undefined, responseIn(error).replaceAll(securityCode, ''))
+      : isAboutProbe(reply.enhanced, responseIn(error)))
   switch (category) {
     case 'permanent':
       // Microsoft may refuse a password only at MAIL, with a code that otherwise means a blocked address.

@@ -4,7 +4,7 @@ import { forwardMailboxStage } from '../../common/outcomes.ts'
 import type { Uncounted } from '../../common/reason-codes.ts'
 import type { ResultDetail } from '../../common/wire/results.ts'
 import { searchMsMax } from '../inbox/searches.ts'
-import { end } from './round-trip-end.ts'
+import { endRoundTrip } from './round-trip-end.ts'
 import type { Instant, RoundTrip, TestEvent, Transition } from './round-trip-state.ts'
 
 /** Another search may have just begun. */
@@ -59,7 +59,7 @@ export function searchFirst(state: RoundTrip, now: Instant): Transition | undefi
   if (search.result === 'finished' || course.kind === 'control') return undefined
   const stage = course.forwarded && { stage: forwardMailboxStage }
   const detail = { ...sent?.detail, ...stage, ...searchDoubts[search.result] }
-  return end(state, { outcome: 'not_run', hard: false, detail }, now)
+  return endRoundTrip(state, { outcome: 'not_run', hard: false, detail }, now)
 }
 
 const uncountedReasons: Record<Uncounted, string> = {

@@ -19,7 +19,7 @@ import { bounceDetail } from './bounce-detail.ts'
 import type { Journal, PastTest } from './journal.ts'
 import type { LateCopies } from './late-copies.ts'
 import { isOwnRecipient } from './own-recipient.ts'
-import { isAboutUs } from './refusal.ts'
+import { isAboutProbe } from './refusal.ts'
 import { rttMs } from './round-trip-end.ts'
 import type { ReceivedReply, RoundTrip, TestEvent } from './round-trip-state.ts'
 import type { RunningTests } from './running-tests.ts'
@@ -75,7 +75,7 @@ export function readArrival(
       const recipient = inbound.finalRecipient?.slice(0, 320)
       const about = { tid: inbound.tid, ...(recipient && { recipient }) }
       if (inbound.kind === 'delayed') return { ...about, event: { kind: 'delayed', detail } }
-      const blocked = isAboutUs(detail.dsn_status, detail.dsn_words ?? '')
+      const blocked = isAboutProbe(detail.dsn_status, detail.dsn_words ?? '')
       return { ...about, event: { kind: 'bounce', blocked, detail } }
     }
     case 'auto_reply':

@@ -37,16 +37,16 @@ function withoutNames(text: string): string {
     .trim()
 }
 
-/** `status`: the enhanced status code, if any. `pattern`: the server's full response. */
-export const isAboutUs = (status: string | undefined, pattern: string): boolean =>
-  !isBlockedForward(pattern, status) && ruleFor(status, pattern)?.isAboutUs === true
+/** Whether the server's response blames the probe. `status`: its enhanced status code, if any. */
+export const isAboutProbe = (status: string | undefined, response: string): boolean =>
+  !isBlockedForward(response, status) && ruleFor(status, response)?.isAboutUs === true
 
-/** Undefined if the wording does not show it. */
-export const topicOf = (status: string | undefined, response: string): Topic | undefined =>
+/** What the rejection is about, or undefined if its wording does not show that. */
+export const rejectionTopicOf = (status: string | undefined, response: string): Topic | undefined =>
   ruleFor(status, response)?.topic
 
-function ruleFor(status: string | undefined, pattern: string): Rule | undefined {
-  const text = withoutNames(pattern)
+function ruleFor(status: string | undefined, response: string): Rule | undefined {
+  const text = withoutNames(response)
   // Prefer the code in the text, because a bounce may give a vaguer one: 5.0.0 with `550 5.7.26 …`.
   const exact = findStatus(text) ?? status ?? ''
   return rules.find(

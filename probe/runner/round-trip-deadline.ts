@@ -2,7 +2,7 @@
 
 import type { ResultDetail } from '../../common/wire/results.ts'
 import { searchFirst, uncountedDetail, withLateFind } from './last-search.ts'
-import { end, endReturned } from './round-trip-end.ts'
+import { endReturned, endRoundTrip } from './round-trip-end.ts'
 import { deadlineOf, wasAcceptedTooLate } from './round-trip-marks.ts'
 import type {
   Failure,
@@ -42,12 +42,16 @@ export function endAtDeadline(state: RoundTrip, now: Instant): Transition {
   if (searching !== undefined) return searching
   if (state.echo !== null && !state.course.bothWays) {
     const reason = "The test message came back without the responder's timestamp."
-    return end(state, { outcome: 'echo', hard: false, detail: { ...state.echo.detail, reason } }, now)
+    return endRoundTrip(
+      state,
+      { outcome: 'echo', hard: false, detail: { ...state.echo.detail, reason } },
+      now,
+    )
   }
   if (state.phase === 'out' && state.resumed !== undefined) {
     // A server that sent the reply during the restart could not connect, and will retry after this test ends.
     const reason = 'The probe restarted during this test and may have missed the reply.'
-    return end(
+    return endRoundTrip(
       state,
       { outcome: 'not_run', hard: false, detail: { reason, ...state.sent?.detail, ...state.notice } },
       now,
@@ -62,7 +66,7 @@ export function endAtDeadline(state: RoundTrip, now: Instant): Transition {
       ...state.sent?.detail,
       ...(bounce?.detail ?? state.notice ?? uncountedDetail(state)),
     }
-    return end(state, { outcome: bounce?.blocked ? 'blocked' : 'timeout', hard: false, detail }, now)
+    return endRoundTrip(state, { outcome: bounce?.blocked ? 'blocked' : 'timeout', hard: false, detail }, now)
   }
   const attempt = state.course.kind === 'check' ? 'session' : 'first delivery attempt'
   const stillSending: ResultDetail = {
@@ -71,7 +75,7 @@ export function endAtDeadline(state: RoundTrip, now: Instant): Transition {
   }
   const { outcome, detail } = state.failure ?? { outcome: 'unreachable', detail: stillSending }
   const silent = state.failure?.silent
-  return end(
+  return endRoundTrip(
     state,
     { outcome, hard: false, detail: { ...detail, ...state.notice }, ...(silent && { silent }) },
     now,

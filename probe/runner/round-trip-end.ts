@@ -17,7 +17,7 @@ import type {
   Transition,
 } from './round-trip-state.ts'
 
-export function end(state: RoundTrip, how: Omit<Ending, 'finishedAt'>, now: Instant): Transition {
+export function endRoundTrip(state: RoundTrip, how: Omit<Ending, 'finishedAt'>, now: Instant): Transition {
   const blamed = withDirection(state, {
     ...how,
     finishedAt: now,
@@ -89,5 +89,5 @@ export function endReturned(state: RoundTrip, back: ReceivedReply, now: Instant)
   const outcome = rttMs(state, back) >= state.course.slowMs ? 'slow' : 'ok'
   // It only explains a failure, and would keep a pass from being stored compactly.
   const { preferred_mx: _, ...sent } = state.sent?.detail ?? {}
-  return end(state, { outcome, hard: false, detail: { ...sent, ...back.detail } }, now)
+  return endRoundTrip(state, { outcome, hard: false, detail: { ...sent, ...back.detail } }, now)
 }

@@ -14,7 +14,7 @@ import { needsLookup } from './network-failure.ts'
 import { withSelfCheck } from './relayed-failure.ts'
 import { retryOffsetsMs } from './retry.ts'
 import { arrivedInTime, endAtDeadline, failureToReport, withLateEvent } from './round-trip-deadline.ts'
-import { end, endReturned, holdOf, whileHeld } from './round-trip-end.ts'
+import { endReturned, endRoundTrip, holdOf, whileHeld } from './round-trip-end.ts'
 import {
   budgetMs,
   deadlineOf,
@@ -41,7 +41,7 @@ import type {
 /** If the reply arrives first, how long to wait for the response to the final dot, for the stage timings. */
 const answerWaitMs = 5000
 
-export function begin(course: RoundTripRules, now: Instant): Transition {
+export function beginRoundTrip(course: RoundTripRules, now: Instant): Transition {
   const state: RoundTrip = {
     course,
     phase: 'waiting',
@@ -64,7 +64,7 @@ export function begin(course: RoundTripRules, now: Instant): Transition {
   return { ...first, effects: [...effects, ...control], reason: 'begun' }
 }
 
-export function step(state: RoundTrip, event: TestEvent, now: Instant): Transition {
+export function advanceRoundTrip(state: RoundTrip, event: TestEvent, now: Instant): Transition {
   if (state.phase === 'over') return { state, effects: [], reason: 'nothing_to_do' }
   if (event.kind === 'mail_changed')
     return { state: { ...state, mailChanged: true }, effects: [], reason: 'nothing_to_do' }
@@ -129,11 +129,15 @@ export function step(state: RoundTrip, event: TestEvent, now: Instant): Transiti
     case 'timer':
       return timer(state, now)
     case 'refuse':
-      return end({ ...state, attempts: 0 }, { outcome: 'not_run', hard: false, detail: event.refusal }, now)
+      return endRoundTrip(
+        { ...state, attempts: 0 },
+        { outcome: 'not_run', hard: false, detail: event.refusal },
+        now,
+      )
   }
 }
 
-/** When `step` next needs a timer event (monotonic), or null once the test has ended. */
+/** When `advanceRoundTrip` next needs a timer event (monotonic), or null once the test has ended. */
 export function nextWakeAt(state: RoundTrip): number | null {
   if (state.phase === 'over') return null
   if (state.held !== undefined) return holdOf(state).endMs(state.held)
@@ -184,7 +188,7 @@ function failed(state: RoundTrip, { failure, isLast }: FailedAttempt, now: Insta
 const softOutcomes: ReadonlySet<Failure['outcome']> = new Set(['unreachable', 'blocked', 'not_run'])
 
 const endFailed = (state: RoundTrip, { outcome, detail, silent }: Failure, now: Instant): Transition =>
-  end(state, { outcome, hard: !softOutcomes.has(outcome), detail, ...(silent && { silent }) }, now)
+  endRoundTrip(state, { outcome, hard: !softOutcomes.has(outcome), detail, ...(silent && { silent }) }, now)
 
 /** For a service check, the server's response counts as the reply. */
 function answered(state: RoundTrip, sent: Sent, now: Instant): Transition {
@@ -207,7 +211,7 @@ function bounced(state: RoundTrip, { blocked, detail }: Bounce, now: Instant): T
   // The coordinator tells by these whether many bounces are those of one server.
   const { preferred_mx, mx, address } = state.sent?.detail ?? {}
   const server = { ...(mx && { mx }), ...(address && { address }), ...(preferred_mx && { preferred_mx }) }
-  return end(
+  return endRoundTrip(
     state,
     { outcome: blocked ? 'blocked' : 'bounced', hard: !blocked, detail: { ...detail, ...server } },
     now,
@@ -239,7 +243,8 @@ function timer(state: RoundTrip, now: Instant): Transition {
  */
 function resume(before: RoundTrip, sameBoot: boolean, now: Instant): Transition {
   const state: RoundTrip = { ...before, resumed: sameBoot ? 'same_boot' : 'new_boot' }
-  const notRun = (reason: string) => end(state, { outcome: 'not_run', hard: false, detail: { reason } }, now)
+  const notRun = (reason: string) =>
+    endRoundTrip(state, { outcome: 'not_run', hard: false, detail: { reason } }, now)
   if (state.back !== null) return endReturned(state, state.back, now)
   if (!sameBoot) return notRun("The probe's host was rebooted during this test.")
   if (state.phase === 'sending') return notRun('The probe stopped while sending the test message.')

@@ -1,5 +1,5 @@
 /**
- * Drives the running tests. Every event goes through `step`, the new state is persisted, and then its effects
+ * Drives the running tests. Every event goes through round-trip.ts, the new state is saved, and its effects
  * are performed.
  *
  *   event ─► step ─► journal and spool, in one transaction ─► effects: send, request a self-check
@@ -20,7 +20,7 @@ import { withAttemptTimes } from './attempt-times.ts'
 import type { Journal } from './journal.ts'
 import type { MailboxSearch } from './mailbox-search.ts'
 import type { OwnChecks } from './own-checks.ts'
-import { begin, nextWakeAt, step } from './round-trip.ts'
+import { advanceRoundTrip, beginRoundTrip, nextWakeAt } from './round-trip.ts'
 import type {
   Instant,
   Refusal,
@@ -159,7 +159,7 @@ export class RunningTests {
   beginAll<T extends Due>(due: readonly T[], refusalOf: (one: T) => Refusal | undefined): number {
     if (due.length === 0) return 0
     const { store, journal, onChange } = this.#options
-    const firsts = due.map((one) => ({ one, first: begin(this.#rulesOf(one.order), this.#now()) }))
+    const firsts = due.map((one) => ({ one, first: beginRoundTrip(this.#rulesOf(one.order), this.#now()) }))
     const began = store.transaction((afterCommit) =>
       firsts.filter(({ one, first }) => {
         const isFree = journal.begin({ order: one.order, state: first.state })
@@ -208,7 +208,7 @@ export class RunningTests {
     if (this.#stopped) throw new MailscoutError('NOT_READY', 'The probe is stopping: try again later')
     const test = this.#tests.get(id)
     if (test === undefined) return
-    const next = step(test.state, event, this.#now())
+    const next = advanceRoundTrip(test.state, event, this.#now())
     const note = attemptNoteOf(test.order, test.state, next.state)
     if (next.state !== test.state) this.#write(test, next, note)
     if (next.state.phase === 'over') this.#remove(test)

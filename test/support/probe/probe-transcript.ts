@@ -3,7 +3,7 @@
  * limits, self-checks alternating between two reference servers, the re-test and the shorter interval.
  */
 
-import { begin, nextWakeAt, step as tripStep } from '../../../probe/runner/round-trip.ts'
+import { beginRoundTrip, nextWakeAt, advanceRoundTrip as tripStep } from '../../../probe/runner/round-trip.ts'
 import type { Instant, RoundTrip, Transition as TripStep } from '../../../probe/runner/round-trip-state.ts'
 import { afterBegin, afterTest, type Sequence } from '../../../probe/schedule/retest.ts'
 import { SelfCheckRounds } from '../../../probe/schedule/self-checks.ts'
@@ -119,7 +119,7 @@ class ProbeStory {
             take(tripStep(state, { kind: 'timer' }, instant(this.#now))),
         )
     }
-    take(begin(course, startedAt))
+    take(beginRoundTrip(course, startedAt))
   }
 
   #send(cause: string, attempt: number, tell: (event: Parameters<typeof tripStep>[1]) => void): void {

@@ -5,8 +5,8 @@ import { minuteMs, secondMs } from '../../../common/durations.ts'
 import { claimOf } from '../../../probe/forwards/claim.ts'
 import { ControlMessages } from '../../../probe/forwards/control-messages.ts'
 import { readArrival } from '../../../probe/runner/match-mail.ts'
-import { isAboutUs } from '../../../probe/runner/refusal.ts'
-import { begin, step } from '../../../probe/runner/round-trip.ts'
+import { isAboutProbe } from '../../../probe/runner/refusal.ts'
+import { advanceRoundTrip, beginRoundTrip } from '../../../probe/runner/round-trip.ts'
 import type { RoundTripRules, TestEvent } from '../../../probe/runner/round-trip-state.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 import { makeKeys, makeTestMail, makeToken, nowMs, nowS, probe, root } from '../../support/responder/mails.ts'
@@ -43,8 +43,8 @@ describe('a test of a forward', () => {
   ]
   const endingOf = (moments: Moment[], course = rules) =>
     moments.reduce(
-      (state, [seconds, event]) => step(state, event, at(seconds)).state,
-      begin(course, at(0)).state,
+      (state, [seconds, event]) => advanceRoundTrip(state, event, at(seconds)).state,
+      beginRoundTrip(course, at(0)).state,
     ).ending
   const outcomeOf = (moments: Moment[], course = rules) => endingOf(moments, course)?.outcome
 
@@ -161,7 +161,7 @@ describe('control messages', () => {
 })
 
 test("a blocked forward is the customer's policy, not a rejection of the probe", () =>
-  expect(isAboutUs('5.7.520', blockedResponse)).toBe(false))
+  expect(isAboutProbe('5.7.520', blockedResponse)).toBe(false))
 
 test("a forward in our spam folder passes, and is no warning about the customer's mail", () => {
   const times = { receivedAtWallMs: nowMs, receivedAtMonotonicMs: 0 }

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { createJournal } from '../../../probe/runner/journal.ts'
-import { begin } from '../../../probe/runner/round-trip.ts'
+import { beginRoundTrip } from '../../../probe/runner/round-trip.ts'
 import { type RunningTest, roundTripRulesOf, slotOrder } from '../../../probe/runner/test-order.ts'
 import type { Sequence } from '../../../probe/schedule/retest.ts'
 import { openStore } from '../../../probe/store.ts'
@@ -14,7 +14,7 @@ const dayMs = 86_400_000
 
 function test(id: number, slot: number, changes: Parameters<typeof assignmentOf>[0] = {}): RunningTest {
   const order = slotOrder(uuidOf(id), assignmentOf(changes), slot, slot * 1_200_000)
-  return { order, state: begin(roundTripRulesOf(order), startedAt).state }
+  return { order, state: beginRoundTrip(roundTripRulesOf(order), startedAt).state }
 }
 
 function journalAt(path = ':memory:', bootId = 'boot-1') {

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { causeOfTest } from '../../../coordinator/core/incidents/cause.ts'
 import { Searches } from '../../../probe/inbox/searches.ts'
-import { begin, nextWakeAt, step } from '../../../probe/runner/round-trip.ts'
+import { advanceRoundTrip, beginRoundTrip, nextWakeAt } from '../../../probe/runner/round-trip.ts'
 import type { RoundTripRules, TestEvent } from '../../../probe/runner/round-trip-state.ts'
 
 type Moment = [seconds: number, event: TestEvent]
@@ -26,8 +26,8 @@ const listedAt = (seconds: number): Moment => [
 ]
 const after = (moments: Moment[], course = rules) =>
   [sent, ...moments].reduce(
-    (state, [seconds, event]) => step(state, event, at(seconds)).state,
-    begin(course, at(0)).state,
+    (state, [seconds, event]) => advanceRoundTrip(state, event, at(seconds)).state,
+    beginRoundTrip(course, at(0)).state,
   )
 
 test.each<[string, Moment, string | undefined]>([

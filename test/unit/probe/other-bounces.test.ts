@@ -1,7 +1,7 @@
 /** The tested address is an alias, and a copy for another member bounces. */
 import { expect, test } from 'vitest'
 import { isOwnRecipient } from '../../../probe/runner/own-recipient.ts'
-import { begin, step } from '../../../probe/runner/round-trip.ts'
+import { advanceRoundTrip, beginRoundTrip } from '../../../probe/runner/round-trip.ts'
 import type { TestEvent } from '../../../probe/runner/round-trip-state.ts'
 
 const at = (seconds: number) => ({ wallMs: seconds * 1000, monotonicMs: seconds * 1000 })
@@ -10,8 +10,12 @@ const detail = { dsn_words: '550 5.1.1 Gone', dsn_recipient: 'bob@other.example'
 function endingAfter(...events: [number, TestEvent][]) {
   const sent = { startedAt: at(0), at: at(1), stages: [], detail: {} }
   const all: typeof events = [[1, { kind: 'sent', attempt: 1, sent }], ...events]
-  const first = begin({ timeoutMs: 600_000, slowMs: 120_000, acceptEcho: false, kind: 'test' }, at(0)).state
-  return all.reduce((state, [seconds, event]) => step(state, event, at(seconds)).state, first).ending
+  const first = beginRoundTrip(
+    { timeoutMs: 600_000, slowMs: 120_000, acceptEcho: false, kind: 'test' },
+    at(0),
+  ).state
+  return all.reduce((state, [seconds, event]) => advanceRoundTrip(state, event, at(seconds)).state, first)
+    .ending
 }
 
 test.each([false, true])('the test passes if the message arrives (policy bounce: %s)', (blocked) => {

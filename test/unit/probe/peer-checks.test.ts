@@ -5,7 +5,7 @@ import type { Peer, PeerCheck } from '../../../common/wire/peers.ts'
 import type { AskPeer } from '../../../probe/peers/ask-peers.ts'
 import { CheckRounds } from '../../../probe/peers/check-rounds.ts'
 import { PeerChecker } from '../../../probe/peers/peer-checks.ts'
-import { begin } from '../../../probe/runner/round-trip.ts'
+import { beginRoundTrip } from '../../../probe/runner/round-trip.ts'
 import { jobOrder, roundTripRulesOf } from '../../../probe/runner/test-order.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 import { testPlan, uuidOf } from '../../support/probe/plans.ts'
@@ -101,7 +101,7 @@ test("a server that stays down costs a provider's MX four sessions an hour", () 
   const checks = new Set<PeerCheck | undefined>()
   for (let minute = 0; minute < 24 * 60; minute++) {
     const now = instantNow(runtime)
-    const { state } = begin(roundTripRulesOf(order), now)
+    const { state } = beginRoundTrip(roundTripRulesOf(order), now)
     checker.connectionFailed(order)
     checker.workedFor({ order, state }, { step: 'port_25', sinceMs: now.monotonicMs }, (one) =>
       checks.add(one),
@@ -143,7 +143,7 @@ test('a rejection is followed by a message to a peer, even through an account', 
   runtime.advance(60_000)
   const order = jobOrder(uuidOf(1), { id: uuidOf(2), cause: 'open', plan: testPlan() })
   const now = instantNow(runtime)
-  const { state } = begin({ ...roundTripRulesOf(order), peerSteps: ['port_25', 'inbox'] }, now)
+  const { state } = beginRoundTrip({ ...roundTripRulesOf(order), peerSteps: ['port_25', 'inbox'] }, now)
   const ending = { outcome: 'refused', finishedAt: now, hard: true, detail: {} } as const
   checker.selfCheckDue({ order, state: { ...state, phase: 'over', ending } }, now.monotonicMs)
   runtime.advance(1000)

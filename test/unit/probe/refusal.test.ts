@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { isAboutUs } from '../../../probe/runner/refusal.ts'
+import { isAboutProbe } from '../../../probe/runner/refusal.ts'
 
 describe('a rejection', () => {
   it.each<[status: string | undefined, words: string]>([
@@ -44,7 +44,7 @@ describe('a rejection', () => {
     ['5.7.1', 'Recipient address rejected: country-block'],
     ['5.5.1', 'Commands out of turn'],
   ])('is about us: %s %s', (status, text) => {
-    expect(isAboutUs(status, text)).toBe(true)
+    expect(isAboutProbe(status, text)).toBe(true)
   })
 
   it.each<[status: string | undefined, words: string]>([
@@ -110,6 +110,6 @@ describe('a rejection', () => {
     [undefined, "<o'spam@customer.example> cannot be delivered to"],
     [undefined, 'Out of order, see https://status.customer.example/abuse/policy'],
   ])('is about the mail system: %s %s', (status, text) => {
-    expect(isAboutUs(status, text)).toBe(false)
+    expect(isAboutProbe(status, text)).toBe(false)
   })
 })

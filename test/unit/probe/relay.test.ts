@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import { hourMs } from '../../../common/durations.ts'
 import { Allowance } from '../../../probe/relay/allowance.ts'
 import { isQuotaBounce } from '../../../probe/relay/quota-bounces.ts'
-import { begin, nextWakeAt, step } from '../../../probe/runner/round-trip.ts'
+import { advanceRoundTrip, beginRoundTrip, nextWakeAt } from '../../../probe/runner/round-trip.ts'
 import type { Instant, RoundTrip, TestEvent } from '../../../probe/runner/round-trip-state.ts'
 
 const at = (seconds: number): Instant => ({
@@ -26,8 +26,8 @@ function play(...events: [seconds: number, event: TestEvent][]): RoundTrip {
     sent: { startedAt: at(0), at: at(1), stages: [], detail },
   }
   return [[1, sent] as const, ...events].reduce(
-    (state, [seconds, event]) => step(state, event, at(seconds)).state,
-    begin(course, at(0)).state,
+    (state, [seconds, event]) => advanceRoundTrip(state, event, at(seconds)).state,
+    beginRoundTrip(course, at(0)).state,
   )
 }
 

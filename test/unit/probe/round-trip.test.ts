@@ -2,7 +2,7 @@ import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { timesFor } from '../../../common/follow-up.ts'
 import { retryOffsetsMs } from '../../../probe/runner/retry.ts'
-import { begin, nextWakeAt, step } from '../../../probe/runner/round-trip.ts'
+import { advanceRoundTrip, beginRoundTrip, nextWakeAt } from '../../../probe/runner/round-trip.ts'
 import type {
   Failure,
   Instant,
@@ -66,7 +66,7 @@ function story(moments: Moment[], changes: Partial<RoundTripRules> = {}): string
     for (const effect of taken.effects) lines.push(`${clock(seconds)} ${said(effect)}`)
     return taken.state
   }
-  let state = take(begin({ ...course, ...changes }, instant(0)), 0)
+  let state = take(beginRoundTrip({ ...course, ...changes }, instant(0)), 0)
   const timersUntil = (seconds: number) => {
     let last = Number.NEGATIVE_INFINITY
     for (
@@ -78,14 +78,18 @@ function story(moments: Moment[], changes: Partial<RoundTripRules> = {}): string
       last = wake
       const at = (wake - 50_000) / 1000
       state = take(
-        step(state, { kind: 'timer' }, { wallMs: wallStartMs + wake - 50_000, monotonicMs: wake }),
+        advanceRoundTrip(
+          state,
+          { kind: 'timer' },
+          { wallMs: wallStartMs + wake - 50_000, monotonicMs: wake },
+        ),
         at,
       )
     }
   }
   for (const [seconds, what] of moments) {
     timersUntil(seconds)
-    state = take(step(state, eventOf(what, state.attempts, seconds), instant(seconds)), seconds)
+    state = take(advanceRoundTrip(state, eventOf(what, state.attempts, seconds), instant(seconds)), seconds)
   }
   timersUntil(Number.POSITIVE_INFINITY)
   return lines
@@ -546,39 +550,43 @@ describe('one round trip', () => {
   })
 
   it('counts as not run if the probe was not running at the deadline', () => {
-    const { state } = step(
-      begin(course, instant(0)).state,
+    const { state } = advanceRoundTrip(
+      beginRoundTrip(course, instant(0)).state,
       { kind: 'sent', attempt: 1, sent: sentAt(1) },
       instant(1),
     )
-    expect(step(state, { kind: 'resume', sameBoot: true }, instant(700)).state.ending).toMatchObject({
+    expect(
+      advanceRoundTrip(state, { kind: 'resume', sameBoot: true }, instant(700)).state.ending,
+    ).toMatchObject({
       outcome: 'not_run',
     })
   })
 
   it('counts a reply that arrived in time although this process read it too late', () => {
-    const { state } = step(
-      begin(course, instant(0)).state,
+    const { state } = advanceRoundTrip(
+      beginRoundTrip(course, instant(0)).state,
       { kind: 'sent', attempt: 1, sent: sentAt(1) },
       instant(1),
     )
-    const inTime = step(state, { kind: 'returned', back: backAt(599.9) }, instant(600.2))
+    const inTime = advanceRoundTrip(state, { kind: 'returned', back: backAt(599.9) }, instant(600.2))
     expect(inTime.state.ending?.outcome).toBe('slow')
-    const tooLate = step(state, { kind: 'returned', back: backAt(600.1) }, instant(600.2))
+    const tooLate = advanceRoundTrip(state, { kind: 'returned', back: backAt(600.1) }, instant(600.2))
     expect(tooLate.state.ending?.outcome).toBe('timeout')
   })
 
   it('ignores the end of an attempt other than the current one', () => {
-    const { state } = step(
-      begin(course, instant(0)).state,
+    const { state } = advanceRoundTrip(
+      beginRoundTrip(course, instant(0)).state,
       { kind: 'failed', attempt: 1, failure: failure('deferred') },
       instant(1),
     )
-    expect(step(state, { kind: 'sent', attempt: 7, sent: sentAt(2) }, instant(2)).state.phase).toBe('waiting')
+    expect(
+      advanceRoundTrip(state, { kind: 'sent', attempt: 7, sent: sentAt(2) }, instant(2)).state.phase,
+    ).toBe('waiting')
   })
 
   it('survives JSON serialisation, as the journal stores it', () => {
-    const { state } = begin(course, instant(0))
+    const { state } = beginRoundTrip(course, instant(0))
     expect(JSON.parse(JSON.stringify(state))).toEqual(state)
   })
 

@@ -1,6 +1,6 @@
 /** The times in a test's result: a wall clock step during the test does not change them. */
 import { describe, expect, test } from 'vitest'
-import { begin, step } from '../../../probe/runner/round-trip.ts'
+import { advanceRoundTrip, beginRoundTrip } from '../../../probe/runner/round-trip.ts'
 import type { Instant, RoundTrip, RoundTripRules } from '../../../probe/runner/round-trip-state.ts'
 import type { MonitorOrder } from '../../../probe/runner/test-order.ts'
 import { resultOf, selfCheckOf } from '../../../probe/runner/test-result.ts'
@@ -25,14 +25,15 @@ const order: MonitorOrder = {
   slot: null,
 }
 const sent = (now: Instant): RoundTrip =>
-  step(
-    begin(course, at(0)).state,
+  advanceRoundTrip(
+    beginRoundTrip(course, at(0)).state,
     { kind: 'sent', attempt: 1, sent: { startedAt: at(0), at: now, stages: [], detail: {} } },
     now,
   ).state
 const returned = (state: RoundTrip, now: Instant): RoundTrip =>
-  step(state, { kind: 'returned', back: { at: now, stampAtMs: null, detail: {} } }, now).state
-const lost = (state: RoundTrip, now: Instant): RoundTrip => step(state, { kind: 'timer' }, now).state
+  advanceRoundTrip(state, { kind: 'returned', back: { at: now, stampAtMs: null, detail: {} } }, now).state
+const lost = (state: RoundTrip, now: Instant): RoundTrip =>
+  advanceRoundTrip(state, { kind: 'timer' }, now).state
 const known = { offsetMs: 5, errorMs: 2 }
 
 describe('if the wall clock is stepped while a test runs', () => {
@@ -86,8 +87,8 @@ describe('if the wall clock is stepped while a test runs', () => {
 
 test('a service check reports the time from the start to the answer', () => {
   const sent = { startedAt: at(0.5), at: at(2), stages: [{ name: 'connect', ms: 900 }], detail: {} }
-  const { state } = step(
-    begin({ ...course, kind: 'check' }, at(0)).state,
+  const { state } = advanceRoundTrip(
+    beginRoundTrip({ ...course, kind: 'check' }, at(0)).state,
     { kind: 'checked', attempt: 1, sent },
     at(3),
   )
@@ -109,7 +110,7 @@ test('the offset of an unstepped clock is reported unchanged, despite rounding',
 })
 
 test('after a reboot the elapsed time is unknown: not run, and never ending before its start', () => {
-  const state = step(
+  const state = advanceRoundTrip(
     sent(at(1)),
     { kind: 'resume', sameBoot: false },
     { wallMs: startMs - 50_000, monotonicMs: 900 },
