@@ -10,7 +10,8 @@ import { readProbePlan } from '../coordinator/commands/probe-plan.ts'
 import { readCoordinatorConfig } from '../coordinator/config.ts'
 import { readProbeConfig } from '../probe/config.ts'
 import { examineProbe, untestedLogin } from '../probe/doctor/doctor.ts'
-import { mailVariableOf, probeEnvironment } from './serve/probe-environment.ts'
+import { withCentralMail } from '../probe/mail/central.ts'
+import { configOf, probeEnvironment } from './serve/probe-environment.ts'
 
 const { MAILSCOUT_COORDINATORS, DATA_DIR = './data' } = process.env
 const defaultPart = MAILSCOUT_COORDINATORS ? 'probe' : 'coordinator'
@@ -31,9 +32,14 @@ async function examineBuiltInProbe(addresses: string[]): Promise<Finding[]> {
   const plan = await readProbePlan(coordinator, systemRuntime).catch(plainMessage)
   if (typeof plan === 'string')
     return [failed(`the built-in probe's settings: ${plan}`, 'Start Mailscout, or run "mailscout doctor".')]
-  const config = readProbeConfig(probeEnvironment(coordinator, process.env, plan))
+  const { mail, password, networks } = plan
+  const ofHost = configOf({ environment: probeEnvironment(coordinator, process.env, networks), mail })
+  if (ofHost.mailSource === 'host') return await examineProbe(ofHost, systemRuntime, addresses)
+  // Unlike on other probes' hosts, the password is at hand here, so it is tested like one that the host sets.
+  const parts = { runtime: systemRuntime, secretOf: async () => password ?? '' }
+  const config = { ...withCentralMail(ofHost, mail, parts), mailSource: 'host' as const }
   // Only the running coordinator may ask for OAuth tokens, because it must save each new refresh token.
-  const skipsLogin = plan.account?.oauth !== undefined && mailVariableOf(process.env) === null
+  const skipsLogin = mail.account?.uses_oauth
   if (skipsLogin) delete config.relay?.login
   return [...(await examineProbe(config, systemRuntime, addresses)), ...(skipsLogin ? [untestedLogin] : [])]
 }

@@ -16,6 +16,7 @@ import { parseAllowedTargets } from '../common/smtp/address-policy.ts'
 import { parseSmtpUrl } from '../common/smtp-url.ts'
 import { mailboxError, readMailbox } from '../common/typed.ts'
 import { readEnrolmentToken } from '../common/wire/enrolment-token.ts'
+import type { MailSetting } from '../common/wire/probe-mail.ts'
 import { relayPerHourDefault } from '../common/wire/relay-cap.ts'
 import { type InboxConfig, parseInbox } from './inbox/setting.ts'
 import type { RelayConfig } from './relay/setting.ts'
@@ -47,6 +48,11 @@ export type ProbeConfig = {
   logLevel: (typeof logLevels)[number]
   /** Where /healthz and /metrics are served. Undefined disables them. */
   status: { host: string; port: number } | undefined
+  /**
+   * Only under `mailscout serve`, whose operator also runs this host. `firstMail` is the central setting that
+   * applies if none is stored, so that an upgrade or a lost folder does not change the return address.
+   */
+  builtIn?: { firstMail: MailSetting }
 }
 
 /** Throws CONFIG_INVALID listing every error. */

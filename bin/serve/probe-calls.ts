@@ -1,23 +1,20 @@
-/** What the coordinator and the built-in probe's process can ask of each other. */
+/** The messages between the coordinator and the built-in probe's process. */
 import type { Environment } from '../../common/config.ts'
-import type { AccountTest } from '../../coordinator/process/built-in/host.ts'
+import type { MailSetting } from '../../common/wire/probe-mail.ts'
 
-/** `hasTokens`: the account uses OAuth, and the coordinator provides its access tokens. */
-export type Task = { environment: Environment; hasTokens: boolean }
+export type Task = { environment: Environment; mail: MailSetting }
 
 export type OfProbe = {
   isEnrolled(environment: Environment, known: { rootX: string; probeX: string }): Promise<boolean>
   /** Resolves once the probe runs tests. With `rootKids`, it drops its identity first. */
   run(task: Task, rootKids: readonly string[] | null): Promise<void>
   stop(): Promise<void>
-  testAccount(task: Task): Promise<AccountTest>
 }
 
-/** The OAuth credentials stay with the coordinator, which stores a rotated refresh token encrypted. */
-export type OfCoordinator = {
-  beat(): Promise<void>
+export type Call = { id: number; name: keyof OfProbe; args: unknown[] }
+
+export type FromProbe =
+  | { type: 'answer'; id: number; value?: unknown; failure?: string }
+  | { type: 'beat' }
   /** An unexpected error has made the process unusable. */
-  fail(reason: string): Promise<void>
-  token(): Promise<{ text: string; renewInMs: number }>
-  forgetToken(): Promise<void>
-}
+  | { type: 'fail'; reason: string }

@@ -3,8 +3,8 @@ import { isIPv6 } from 'node:net'
 import { join } from 'node:path'
 import type { Environment } from '../../common/config.ts'
 import type { CoordinatorConfig } from '../../coordinator/config.ts'
-import type { ProbePlan } from '../../coordinator/process/built-in/host.ts'
-import type { MailAccount } from '../../coordinator/settings/mail-account.ts'
+import { type ProbeConfig, readProbeConfig } from '../../probe/config.ts'
+import type { Task } from './probe-calls.ts'
 
 type Place = Pick<CoordinatorConfig, 'host' | 'port' | 'dataDir'>
 
@@ -14,35 +14,22 @@ const mailVariables = ['MAILSCOUT_INBOX', 'MAILSCOUT_RELAY', 'MAILSCOUT_RETURN_A
 export const mailVariableOf = (environment: Environment): string | null =>
   mailVariables.find((name) => environment[name]?.trim()) ?? null
 
-const probeFolder = ({ dataDir }: Place): string => join(dataDir, 'probe')
-
-export function probeEnvironment(place: Place, given: Environment, plan: ProbePlan): Environment {
+export function probeEnvironment(place: Place, given: Environment, networks: readonly string[]): Environment {
   const host = { '0.0.0.0': '127.0.0.1', '::': '::1' }[place.host] ?? place.host
   return {
     ...given,
-    ...(plan.account !== null && mailVariableOf(given) === null && accountVariables(plan.account)),
-    DATA_DIR: probeFolder(place),
+    DATA_DIR: join(place.dataDir, 'probe'),
     // PORT belongs to the coordinator.
     PORT: undefined,
-    MAILSCOUT_COORDINATORS: `ws://${inUrl(host)}:${place.port}/probe`,
+    MAILSCOUT_COORDINATORS: `ws://${isIPv6(host) ? `[${host}]` : host}:${place.port}/probe`,
     // Bypass any proxy, because the link is local whichever address HOST names.
     no_proxy: `${given.no_proxy?.trim() || given.NO_PROXY || ''},${host}`,
     MAILSCOUT_ENROLMENT_TOKEN: undefined,
-    MAILSCOUT_ALLOW_TARGETS: plan.networks.join(','),
+    MAILSCOUT_ALLOW_TARGETS: networks.join(','),
   }
 }
 
-/** With OAuth the password is a placeholder, which the probe replaces with access tokens. */
-function accountVariables({ address, user, password = 'oauth', smtp, imap, ca }: MailAccount): Environment {
-  const options = ca === undefined ? '' : `?ca=${encodeURIComponent(ca)}`
-  const login = `${encodeURIComponent(user)}:${encodeURIComponent(password)}`
-  const url = (protocol: string, { host, port, tls }: MailAccount['smtp']) =>
-    `${protocol}${tls === 'implicit' ? 's' : ''}://${login}@${inUrl(host)}:${port}`
-  return {
-    MAILSCOUT_RETURN_ADDRESS: address,
-    MAILSCOUT_INBOX: `${url('imap', imap)}/INBOX${options}`,
-    MAILSCOUT_RELAY: url('smtp', smtp) + options,
-  }
+export function configOf({ environment, mail }: Task): ProbeConfig {
+  const config = readProbeConfig(environment)
+  return config.mailSource === 'host' ? config : { ...config, builtIn: { firstMail: mail } }
 }
-
-const inUrl = (host: string): string => (isIPv6(host) ? `[${host}]` : host)

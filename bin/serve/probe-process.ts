@@ -5,21 +5,19 @@ import { join } from 'node:path'
 import { errorMessage } from '../../common/errors.ts'
 import { readCpuWaitMs, watchForHangs } from '../../common/host/hangs.ts'
 import { probeFlags } from '../../common/host/probe-flags.ts'
-import type { AccessTokens } from '../../common/oauth.ts'
 import { systemRuntime as runtime } from '../../common/runtime.ts'
-import { Calls, type Message } from './calls.ts'
-import type { OfCoordinator, OfProbe } from './probe-calls.ts'
+import type { Call, FromProbe, OfProbe } from './probe-calls.ts'
 
 /** Some system calls cannot even be killed. The next process must not wait for that. */
 const exitMsMax = 5_000
 
 export class ProbeProcess {
-  readonly calls: Calls<OfProbe>
   /** Resolves with the reason. */
   readonly ended: Promise<string>
-  tokens: AccessTokens | undefined
   readonly #child: ChildProcess
   readonly #exit = Promise.withResolvers<void>()
+  readonly #waiting = new Map<number, PromiseWithResolvers<unknown>>()
+  #calls = 0
   #reason: string | null = null
   #beats = 0
 
@@ -29,9 +27,7 @@ export class ProbeProcess {
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     })
     this.#child = child
-    // A message to a process that has just ended is lost, and its call fails with the exit.
-    this.calls = new Calls(this.#offered(), (message) => child.send(message, () => {}))
-    child.on('message', (message: Message) => void this.calls.receive(message))
+    child.on('message', (message: FromProbe) => this.#receive(message))
     child.on('error', (error) => this.kill(errorMessage(error)))
     child.on('exit', (_code, signal) => {
       this.#reason ??= signal === null ? 'it ended unexpectedly' : `it was ended by ${signal}`
@@ -45,13 +41,23 @@ export class ProbeProcess {
       const reason = this.#reason ?? ''
       stopWatching()
       process.off('exit', killOnExit)
-      this.calls.end(reason)
+      for (const { reject } of this.#waiting.values()) reject(new Error(reason))
       return reason
     })
   }
 
   get isUsable(): boolean {
     return this.#reason === null
+  }
+
+  /** A call to a process that has just ended is lost, and fails with the exit. */
+  call<Name extends keyof OfProbe>(name: Name, ...args: Parameters<OfProbe[Name]>) {
+    const answer = Promise.withResolvers<unknown>()
+    this.#calls += 1
+    if (this.#reason !== null) answer.reject(new Error(this.#reason))
+    else this.#waiting.set(this.#calls, answer)
+    this.#child.send({ id: this.#calls, name, args } satisfies Call, () => {})
+    return answer.promise as ReturnType<OfProbe[Name]>
   }
 
   kill(reason: string): void {
@@ -61,18 +67,14 @@ export class ProbeProcess {
     void this.ended.then(runtime.setTimer(exitMsMax, this.#exit.resolve))
   }
 
-  #offered(): OfCoordinator {
-    return {
-      beat: async () => {
-        this.#beats += 1
-      },
-      fail: async (reason) => this.kill(reason),
-      token: async () => {
-        if (this.tokens === undefined) throw new Error('The account does not use OAuth')
-        const { text, renewAtMs } = await this.tokens.current()
-        return { text, renewInMs: renewAtMs - runtime.monotonicMs() }
-      },
-      forgetToken: async () => this.tokens?.forget(),
+  #receive(message: FromProbe): void {
+    if (message.type === 'beat') this.#beats += 1
+    else if (message.type === 'fail') this.kill(message.reason)
+    else {
+      const { id, value, failure } = message
+      if (failure === undefined) this.#waiting.get(id)?.resolve(value)
+      else this.#waiting.get(id)?.reject(new Error(failure))
+      this.#waiting.delete(id)
     }
   }
 }

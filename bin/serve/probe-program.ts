@@ -1,24 +1,20 @@
 /**
- * The process of the built-in probe, or of one test of a mail account. Unlike a thread, it can be ended while
- * it hangs in a system call, which also frees its folder and its port.
+ * The process of the built-in probe. Unlike a thread, it can be ended while it hangs in a system call, which
+ * also frees its folder and its port.
  */
 
 import { rmSync } from 'node:fs'
-import { credentialsOf } from '../../common/dialogue/credentials.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { isSystemError } from '../../common/host/failure.ts'
 import { beatMs } from '../../common/host/hangs.ts'
-import type { AccessTokens } from '../../common/oauth.ts'
 import { systemRuntime as runtime } from '../../common/runtime.ts'
 import { terminalLogger } from '../../common/terminal-log.ts'
-import { isReturnAddress } from '../../common/wire/abilities.ts'
-import type { AccountTest } from '../../coordinator/process/built-in/host.ts'
 import type { RunningProbe } from '../../probe/app.ts'
-import { type ProbeConfig, readProbeConfig } from '../../probe/config.ts'
+import { readProbeConfig } from '../../probe/config.ts'
 import { setAsideDamagedIdentity, usableIdentity } from '../../probe/link/damaged-identity.ts'
 import { identityPath } from '../../probe/link/identity.ts'
-import { Calls, type Message } from './calls.ts'
-import type { OfCoordinator, OfProbe, Task } from './probe-calls.ts'
+import type { Call, FromProbe, OfProbe } from './probe-calls.ts'
+import { configOf } from './probe-environment.ts'
 
 const stopping = new AbortController()
 let starting: Promise<RunningProbe> | undefined
@@ -28,7 +24,8 @@ const ofProbe: OfProbe = {
     const { dataDir, returnAddress } = readProbeConfig(environment)
     const identity = usableIdentity(dataDir)
     if (identity?.rootX !== rootX || identity.keyPair.x !== probeX) return false
-    return returnAddress === (isReturnAddress(identity.returnAddress) ? identity.returnAddress : undefined)
+    // An address that the variables set is accepted by enrolling with it.
+    return returnAddress === undefined || returnAddress === identity.returnAddress
   },
   async run(task, rootKids) {
     const config = configOf(task)
@@ -43,47 +40,24 @@ const ofProbe: OfProbe = {
     stopping.abort(new Error('The probe is stopping'))
     await (await starting)?.stop()
   },
-  async testAccount(task) {
-    const { tryMail } = await import('../../probe/mail/trial/try-mail.ts')
-    const config = configOf(task)
-    const login = config.relay?.login
-    // A permission that was granted since the last test is only in a new token.
-    if (task.hasTokens) tokens.forget()
-    const credentials = async () =>
-      login && credentialsOf(login, login.password ?? (await tokens.current()).text)
-    // An account with both servers has no other steps.
-    return (await tryMail(config, { runtime, credentials, signal: stopping.signal })) as AccountTest
-  },
 }
 
-const coordinator = new Calls<OfCoordinator>(ofProbe, (message) => process.send?.(message, () => {}))
-
-const tokens: AccessTokens = {
-  async current() {
-    const { text, renewInMs } = await coordinator.call('token')
-    return { text, renewAtMs: runtime.monotonicMs() + renewInMs }
-  },
-  forget: () => void coordinator.call('forgetToken'),
-}
-
-const fail = (error: unknown) => void coordinator.call('fail', errorMessage(error))
+const send = (message: FromProbe) => process.send?.(message, () => {})
+const fail = (error: unknown) => send({ type: 'fail', reason: errorMessage(error) })
 process.on('uncaughtException', fail)
 process.on('unhandledRejection', fail)
-process.on('message', (message: Message) => void coordinator.receive(message))
+process.on('message', ({ id, name, args }: Call) =>
+  Reflect.apply(ofProbe[name], ofProbe, args).then(
+    (value: unknown) => send({ type: 'answer', id, value }),
+    (error: unknown) => send({ type: 'answer', id, failure: errorMessage(error) }),
+  ),
+)
 // The coordinator was killed. Everything important is on disk, and its successor needs the folder.
 process.on('disconnect', () => process.kill(process.pid, 'SIGKILL'))
 if (!process.connected) process.exit(1)
 // These may reach all processes of a terminal or a service. The coordinator stops this one.
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => {})
-setInterval(() => void coordinator.call('beat'), beatMs)
-
-function configOf({ environment, hasTokens }: Task): ProbeConfig {
-  const given = readProbeConfig(environment)
-  if (!hasTokens || given.inbox?.kind !== 'imap' || given.relay === undefined) return given
-  const { password: _, readPassword: __, ...inbox } = given.inbox
-  const relay = { ...given.relay, login: { user: inbox.user, oauth: tokens } }
-  return { ...given, inbox: { ...inbox, oauth: tokens }, relay }
-}
+setInterval(() => send({ type: 'beat' }), beatMs)
 
 function dropIdentity(folder: string, rootKids: readonly string[], logLevel: string): void {
   try {

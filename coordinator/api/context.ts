@@ -7,7 +7,6 @@ import type { BackupMaker } from '../core/operations/daily-backups.ts'
 import type { HeavyWork, TaskContext } from '../flow/heavy-work.ts'
 import type { ReadInstallation, SetupFacts } from '../flow/monitors/installation.ts'
 import { customerOf } from '../manage/actor.ts'
-import type { ProbeHost } from '../process/built-in/host.ts'
 import type { InstallationSettings } from '../settings/installation-settings.ts'
 import type { Sql } from '../store/db/connection.ts'
 import type { Paging, Whose } from '../store/db/listing.ts'
@@ -23,7 +22,7 @@ import type { CurrentBranding } from './settings/current-branding.ts'
 
 /** The setup in the coordinator's main process, which can also control the built-in probe and backups. */
 export type Setup = SetupFacts & {
-  builtIn?: { readonly host: ProbeHost; review(): Promise<void> }
+  builtIn?: { readonly mailVariable: string | null; review(): Promise<void> }
   backupMaker?: BackupMaker
 }
 

@@ -47,6 +47,7 @@ import { registerDomainChanges } from './domains/changes.ts'
 import { registerDomainSummaries } from './domains/domain-summaries.ts'
 import { registerDomains } from './domains/domains.ts'
 import { registerQuorum } from './evaluation/quorum.ts'
+import { MailChanges } from './fleet/mail-changes.ts'
 import { registerProbeChecks } from './fleet/probe-checks.ts'
 import { registerProbeDownloads } from './fleet/probe-downloads.ts'
 import { registerProbeInstaller } from './fleet/probe-installer.ts'
@@ -97,7 +98,6 @@ import { registerServerReports } from './reporters/server-reports.ts'
 import { addSecurityHeaders } from './security-headers.ts'
 import { registerAddressChange } from './settings/address-change.ts'
 import { registerBranding, serveLogo } from './settings/branding.ts'
-import { BuiltInAccount } from './settings/built-in-account.ts'
 import { CurrentBranding } from './settings/current-branding.ts'
 import { registerForwardMailbox } from './settings/forward-mailbox.ts'
 import { registerMailAccount } from './settings/mail-account.ts'
@@ -246,9 +246,9 @@ export function registerResources(app: ApiServer, context: ApiContext): void {
   registerAddressChange(app, context)
   registerBackups(app, context)
   registerRestores(app, context)
-  const builtInAccount = new BuiltInAccount(context)
-  registerMailAccount(app, context, builtInAccount)
-  registerProbeMail(app, context, builtInAccount)
+  const mailChanges = new MailChanges(context)
+  registerMailAccount(app, context, mailChanges)
+  registerProbeMail(app, context, mailChanges)
   registerForwardMailbox(app, context)
   registerForwards(app, context)
   registerStream(app, context)

@@ -3,9 +3,11 @@
 import type { BlocklistSetting } from '../../common/deliverability/blocklists.ts'
 import type { AccessTokens } from '../../common/oauth.ts'
 import type { ForwardMailbox, Reference } from '../../common/wire/assignment.ts'
+import type { MailSetting } from '../../common/wire/probe-mail.ts'
 import type { AddressChange } from '../core/fleet/address-change.ts'
 import type { ChannelKind } from '../core/notifications/channels.ts'
 import type { Destination, Outlets } from './channel.ts'
+import type { AccountSecret } from './email/account.ts'
 
 /** `address` is safe to display. */
 export type OperatorDestination = {
@@ -28,6 +30,9 @@ export type LiveSettings = Outlets & {
   readonly forwardMailbox: ForwardMailbox | null
   /** Its password, or the source of its access tokens. */
   readonly forwardLogin: string | AccessTokens | undefined
+  /** The built-in probe's central setting, and the account that it is made from. */
+  readonly builtInMail: MailSetting
+  readonly mailAccount: AccountSecret | null
   readonly blocklists: readonly BlocklistSetting[]
   /** Null while domain registrations are not checked. */
   readonly rdapBootstrapUrl: string | null
@@ -35,6 +40,8 @@ export type LiveSettings = Outlets & {
   readonly publicUrl: string | null
   readonly addressChange: AddressChange | null
   readonly heartbeat: Heartbeat | null
+  /** Undefined without OAuth. Everything that uses one account shares its tokens. */
+  tokensOf(account: AccountSecret | null): AccessTokens | undefined
   /** Calls `listener` after each change. Returns a function that unsubscribes. */
   subscribe(listener: () => void): () => void
 }

@@ -9,9 +9,9 @@ import { probeLinkOf } from '../core/fleet/address-change.ts'
 import { builtInProbeId } from '../core/operations/built-in.ts'
 import type { Spots } from '../store/db/announce.ts'
 import { versionManifest } from '../store/fleet/assignment-buckets.ts'
-import { findSavedMail } from '../store/fleet/probe-mail.ts'
 import { chunksOn, currentBuckets, hashesOn } from './assignment-chunks.ts'
 import type { HubContext, Session } from './context.ts'
+import { mailSettingOf } from './mail-logins.ts'
 import { currentPeers } from './peers.ts'
 
 /** A session's manifests are built in order, because each reuses the previous buckets. */
@@ -51,7 +51,7 @@ async function makeManifest(
   const forward_mailbox = session.capabilities.includes('forwards') ? settings.forwardMailbox : null
   const peers = await currentPeers(context, session)
   const takesMail = session.capabilities.includes('central_mail')
-  const mail = takesMail ? (await findSavedMail(database.system, session.probe.id))?.setting : undefined
+  const mail = takesMail ? await mailSettingOf(context, session.probe.id) : undefined
   const address = announcedTo(context, session)
   const hash = sha256(
     JSON.stringify([page_hashes, references, forward_mailbox, ...peers, mail, address].filter(Boolean)),

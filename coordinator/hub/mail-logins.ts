@@ -1,15 +1,31 @@
-/** The logins of the probes' own mail accounts. A probe gets only its own, and never OAuth credentials. */
+/**
+ * The probes' own mail settings and logins. A probe gets only its own, and never OAuth credentials. The
+ * built-in probe's are among the installation's settings, because alerts and forwards may use them too.
+ */
 import type { AccessTokens } from '../../common/oauth.ts'
 import type { StoredOAuth } from '../channels/http/oauth-client.ts'
+import { builtInProbeId } from '../core/operations/built-in.ts'
 import { accountTokens } from '../settings/account-tokens.ts'
-import { openLogin, sealLogin } from '../settings/probe-mail.ts'
-import { readProbeMail, replaceLogin } from '../store/fleet/probe-mail.ts'
+import { type MailLogin, openLogin, sealLogin } from '../settings/probe-mail.ts'
+import { findSavedMail, readProbeMail, replaceLogin } from '../store/fleet/probe-mail.ts'
 import type { HubContext } from './context.ts'
 
+export const mailSettingOf = async ({ database, settings }: HubContext, probeId: string) =>
+  probeId === builtInProbeId ? settings.builtInMail : (await findSavedMail(database.system, probeId))?.setting
+
 /** `login` is null if there is none, or it cannot be decrypted. */
-export async function mailLoginsOf({ database, secretKeys }: HubContext, probeId: string) {
+type HeldLogin = { id: string; isTrial: boolean; login: MailLogin | null }
+
+export async function mailLoginsOf(context: HubContext, probeId: string): Promise<HeldLogin[]> {
+  const { database, secretKeys, settings } = context
   const rows = (await readProbeMail(database.system, probeId)).filter(({ box }) => box !== null)
-  return rows.map((row) => ({ id: row.id, isTrial: row.is_trial, login: openLogin(secretKeys(), row) }))
+  const logins = rows.map((row) => ({
+    id: row.id,
+    isTrial: row.is_trial,
+    login: openLogin(secretKeys(), row),
+  }))
+  if (probeId !== builtInProbeId) return logins
+  return [...logins, { id: settings.builtInMail.id, isTrial: false, login: settings.mailAccount }]
 }
 
 /** `unsaved`: a rotated refresh token waits here while its account is only being tried. */
@@ -30,13 +46,16 @@ export async function mailTokensFor(
   const asked = logins.find(({ id }) => id === secret)
   const oauth = asked?.login?.oauth
   if (oauth === undefined) return undefined
+  // A provider may accept each refresh token only once, so the built-in probe shares the tokens of alerts.
+  const shared = probeId === builtInProbeId ? context.settings.tokensOf({ oauth }) : undefined
+  // A permission that was granted since the last trial is only in a new token.
+  if (asked?.isTrial) (shared ?? grantOf(context, probeId, oauth).tokens).forget()
+  if (shared !== undefined) return shared
   const saved = logins.find(
     ({ isTrial, login }) => !isTrial && login?.oauth?.refresh_token === oauth.refresh_token,
   )
   const grant = grantOf(context, probeId, oauth)
   grant.saved = saved?.login?.rotated
-  // A permission that was granted since the last trial is only in a new token.
-  if (asked?.isTrial) grant.tokens.forget()
   return {
     async current() {
       const token = await grant.tokens.current()

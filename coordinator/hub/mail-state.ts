@@ -6,8 +6,10 @@ import { isReturnAddress } from '../../common/wire/abilities.ts'
 import { wireVersion } from '../../common/wire/frames.ts'
 import type { MailState } from '../../common/wire/probe-mail.ts'
 import { otherUserOf } from '../core/fleet/mail-change.ts'
+import { builtInProbeId } from '../core/operations/built-in.ts'
 import { reconsider } from '../flow/fleet/health.ts'
 import { audit, systemActor } from '../manage/actor.ts'
+import { forgetBuiltInChecks } from '../store/fleet/built-in-probe.ts'
 import { saveCertificate } from '../store/fleet/probe-link.ts'
 import {
   approveAddress,
@@ -18,18 +20,26 @@ import {
 } from '../store/fleet/probe-mail.ts'
 import type { HubContext, Session } from './context.ts'
 
-/** Null unless an operator has chosen the address: a stolen probe must not direct replies at others. */
-async function certify({ keys, database }: HubContext, { probe }: Session, address: string) {
-  if (!(await isApprovedAddress(database.system, probe.id, address))) return null
-  const others = await listMailOfOthers(database.system, probe.id)
-  if (otherUserOf({ return_address: address }, others) !== undefined) return null
-  return keys.certifyProbe({ id: probe.id, x: probe.public_key, returnAddress: address })
+/** Only an address that an operator has chosen: a stolen probe must not direct replies at others. */
+async function mayUse({ database, settings }: HubContext, probeId: string, address: string) {
+  // Earlier releases stored this account without approving its address.
+  if (probeId === builtInProbeId && address === settings.builtInMail.return_address) return true
+  if (!(await isApprovedAddress(database.system, probeId, address))) return false
+  const others = await listMailOfOthers(database.system, probeId)
+  return otherUserOf({ return_address: address }, others) === undefined
+}
+
+async function certify(context: HubContext, { probe }: Session, address: string) {
+  if (!(await mayUse(context, probe.id, address))) return null
+  return context.keys.certifyProbe({ id: probe.id, x: probe.public_key, returnAddress: address })
 }
 
 export async function takeMailState(context: HubContext, session: Session, mail: MailState): Promise<void> {
   await offerCertificate(context, session, mail)
   if (mail.setting_id === null || mail.setting_id === session.mailSettingId) return
   await noteMailApplied(context.database.system, session.probe.id, mail.setting_id)
+  if (session.probe.id === builtInProbeId && session.mailSettingId !== undefined)
+    await forgetBuiltInChecks(context.database.system)
   session.mailSettingId = mail.setting_id
 }
 

@@ -64,7 +64,7 @@ export async function wakeSessions(
     (payload) => void onProbeChanged(payload).catch(fail),
     onListening,
   )
-  // The reference servers, the forward mailbox and an announced address are part of every manifest.
+  // Manifests carry the reference servers, the forward mailbox, an announced address and the mail account.
   const unsubscribe = context.settings.subscribe(() => {
     for (const session of sessions.values()) {
       stale.set(session, stale.get(session) ?? [])

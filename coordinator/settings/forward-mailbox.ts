@@ -1,9 +1,9 @@
 /** Which mailbox receives the forwarded test messages. */
-import { createHash } from 'node:crypto'
 import type { ForwardMailbox } from '../../common/wire/assignment.ts'
 import { isAtGoogle } from '../core/monitors/quotas/providers.ts'
 import type { SettingRow } from '../store/settings/settings.ts'
 import type { ImapMailbox } from './imap-mailbox.ts'
+import { idOfSetting } from './mail-account.ts'
 import type { StoredSettings } from './stored.ts'
 
 type Stored = Pick<StoredSettings, 'forward_mailbox' | 'mail_account'>
@@ -19,15 +19,11 @@ export function forwardAccountOf({ forward_mailbox, mail_account }: Stored): Ima
   return { ...account, folder: 'INBOX' }
 }
 
-/** As probes get it. The id of its secret derives from the ciphertext, so all coordinators agree on it. */
+/** As probes get it. */
 export function forwardMailboxOf(stored: Stored, rows: readonly SettingRow[]): ForwardMailbox | null {
   const account = forwardAccountOf(stored)
   if (account === null) return null
   const { address, imap, ca, folder, user, oauth } = account
-  const source = stored.forward_mailbox === null ? 'mail_account' : 'forward_mailbox'
-  const secret = createHash('sha256')
-    .update(rows.find(({ name }) => name === source)?.box ?? '')
-    .digest('hex')
-    .replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, '$1-$2-$3-$4-$5')
+  const secret = idOfSetting(rows, stored.forward_mailbox === null ? 'mail_account' : 'forward_mailbox')
   return { address, ...imap, ...(ca && { ca }), folder, user, secret, uses_oauth: oauth !== undefined }
 }

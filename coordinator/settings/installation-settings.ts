@@ -6,6 +6,7 @@ import type { AccessTokens } from '../../common/oauth.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { createAddressPolicy } from '../../common/smtp/address-policy.ts'
 import type { ForwardMailbox, Reference } from '../../common/wire/assignment.ts'
+import type { MailSetting } from '../../common/wire/probe-mail.ts'
 import type { AccountSecret, SmtpAccount } from '../channels/email/account.ts'
 import type { Network } from '../channels/http/network.ts'
 import type { Heartbeat, LiveSettings, OperatorDestination } from '../channels/live-settings.ts'
@@ -18,7 +19,7 @@ import { readCache, textOfRows, writeCache } from './cache-file.ts'
 import { forwardAccountOf, forwardMailboxOf } from './forward-mailbox.ts'
 import type { ImapMailbox } from './imap-mailbox.ts'
 import type { ReadSecretKeys } from './keys/secret-keys.ts'
-import type { MailAccount } from './mail-account.ts'
+import { builtInMailOf, type MailAccount } from './mail-account.ts'
 import {
   accountNames,
   alertAccountOf,
@@ -64,6 +65,7 @@ export class InstallationSettings implements LiveSettings {
   #stored: StoredSettings
   #gateways: readonly Gateway[]
   #forwardMailbox: ForwardMailbox | null = null
+  #builtInMail = builtInMailOf(null, [])
   /** The serialized rows that are applied, and those in the cache file. */
   #applied = textOfRows([])
   #cached: string
@@ -121,6 +123,10 @@ export class InstallationSettings implements LiveSettings {
     return this.#stored.mail_account
   }
 
+  get builtInMail(): MailSetting {
+    return this.#builtInMail
+  }
+
   get reportMailbox(): ImapMailbox | null {
     return this.#stored.report_mailbox
   }
@@ -149,7 +155,6 @@ export class InstallationSettings implements LiveSettings {
     return account && { ...account, tokens: this.tokensOf(account) }
   }
 
-  /** Undefined without OAuth. Everything that uses one account shares its tokens. */
   tokensOf(account: AccountSecret | null): AccessTokens | undefined {
     if (account?.oauth === undefined) return undefined
     const key = JSON.stringify(account.oauth)
@@ -247,9 +252,12 @@ export class InstallationSettings implements LiveSettings {
       const next: StoredSettings = { ...noSettings, ...Object.fromEntries(kept), ...opened }
       if (Object.keys(opened).length === rows.length) this.#applied = text
       const forwardMailbox = forwardMailboxOf(next, rows)
-      if (JSON.stringify([next, forwardMailbox]) === JSON.stringify([before, this.#forwardMailbox])) return
+      const builtInMail = builtInMailOf(next.mail_account, rows)
+      const current = [before, this.#forwardMailbox, this.#builtInMail]
+      if (JSON.stringify([next, forwardMailbox, builtInMail]) === JSON.stringify(current)) return
       this.#stored = next
       this.#forwardMailbox = forwardMailbox
+      this.#builtInMail = builtInMail
     } catch (error) {
       this.#options.logger.error({ reason: errorMessage(error) }, 'the stored settings cannot be decrypted')
       return

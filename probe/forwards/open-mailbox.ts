@@ -8,9 +8,11 @@ import type { Runtime } from '../../common/runtime.ts'
 import { type AddressPolicy, checkTarget, type TargetVerdict } from '../../common/smtp/address-policy.ts'
 import type { MailResolver } from '../../common/smtp/mx.ts'
 import type { ForwardMailbox } from '../../common/wire/assignment.ts'
+import type { ProbeConfig } from '../config.ts'
 import { allowedAddress } from '../inbox/allowed-address.ts'
 import { createImapInbox } from '../inbox/imap.ts'
 import type { Inbox, OnMail } from '../inbox/inbox.ts'
+import type { AssignmentSet } from '../link/assignments.ts'
 import { claimOf } from './claim.ts'
 import { controlTag } from './control-messages.ts'
 
@@ -20,6 +22,9 @@ export type MailboxAccess = {
   policy: AddressPolicy
   /** The server of MAILSCOUT_INBOX. Whoever runs the probe has chosen it, so it needs no permission. */
   inbox: { host: string; port: number } | undefined
+  /** For the built-in probe, the same holds for the server of its central account. */
+  config?: Partial<ProbeConfig>
+  assignments?: Pick<AssignmentSet, 'current'>
   trusted: { rootX: string; probeX: string }
   passwordOf: (secret: string, waitMs: number) => Promise<string>
   /** Gets only this probe's messages. */
@@ -72,7 +77,8 @@ export function openForwardMailbox(mailbox: ForwardMailbox, access: MailboxAcces
 }
 
 function addressOf({ host, port }: ForwardMailbox, access: MailboxAccess, turn: number) {
-  const { resolver, policy, inbox } = access
+  const { resolver, policy, config, assignments } = access
+  const inbox = config?.builtIn ? assignments?.current().mail?.account?.imap : access.inbox
   const isInbox = inbox?.host.toLowerCase() === host.toLowerCase() && inbox.port === port
   const admit = (address: string): TargetVerdict =>
     isInbox ? { allowed: true } : checkTarget(address, port, policy)

@@ -37,6 +37,7 @@ export class AccessTokens {
   readonly #options: Options
   readonly #boxKeys = createBoxKeyPair()
   readonly #entries = new Map<string, Entry>()
+  readonly #firstSession = Promise.withResolvers<void>()
   #canAsk = false
 
   constructor(options: Options) {
@@ -45,11 +46,18 @@ export class AccessTokens {
 
   opened(isSupported: boolean): void {
     this.#canAsk = isSupported
+    this.#firstSession.resolve()
   }
 
   closed(): void {
     this.#canAsk = false
     for (const entry of this.#entries.values()) if (entry.answer !== undefined) this.#settle(entry, 0)
+  }
+
+  /** Like `tokenOf`, for a login that is needed at the probe's start, while the link is still connecting. */
+  async tokenOnceConnected(secret: string, waitMs: number): Promise<string> {
+    await this.#waitFor(this.#firstSession.promise, waitMs)
+    return await this.tokenOf(secret, waitMs)
   }
 
   /** Waits up to `waitMs` for a token. Rejects with a human-readable reason. */
@@ -59,12 +67,8 @@ export class AccessTokens {
     if (this.#canAsk && runtime.monotonicMs() >= entry.askAtMs) void this.#ask(secret, entry)
     const usable = () =>
       runtime.monotonicMs() < (entry.token?.endsAtMs ?? 0) ? entry.token?.text : undefined
-    if (usable() === undefined && entry.answer !== undefined) {
-      const late = Promise.withResolvers<void>()
-      const cancel = runtime.setTimer(waitMs, late.resolve)
-      await Promise.race([entry.answer.promise, late.promise])
-      cancel()
-    }
+    if (usable() === undefined && entry.answer !== undefined)
+      await this.#waitFor(entry.answer.promise, waitMs)
     const text = usable()
     if (text !== undefined) return text
     const { reason = this.#noTokenReason(), rejected = false } = entry.refusal ?? {}
@@ -86,6 +90,13 @@ export class AccessTokens {
       entry.token = { text, endsAtMs: runtime.monotonicMs() + lastsMs }
     }
     this.#settle(entry, body.renew_in_ms)
+  }
+
+  async #waitFor(event: Promise<void>, waitMs: number): Promise<void> {
+    const late = Promise.withResolvers<void>()
+    const cancel = this.#options.runtime.setTimer(waitMs, late.resolve)
+    await Promise.race([event, late.promise])
+    cancel()
   }
 
   /** Also drops stale entries, such as those of replaced logins. */

@@ -185,7 +185,7 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     assignments,
     passwordOf,
     mailSecretOf: ({ id, account }, waitMs) =>
-      account?.uses_oauth ? tokens.tokenOf(id, waitMs) : secrets.handOver(id, waitMs),
+      account?.uses_oauth ? tokens.tokenOnceConnected(id, waitMs) : secrets.handOver(id, waitMs),
     reportHealth: () => reporter.reportHealth(),
     reportProgress(job_id, given) {
       const progress = withDetailFor(shared, given)

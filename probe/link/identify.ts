@@ -21,7 +21,8 @@ export async function identify(options: Options): Promise<Identity> {
   const { config } = options
   const { dataDir, enrolmentToken: token } = config
   const keyPair = loadProbeKey(dataDir)
-  const returnAddress = config.returnAddress ?? placeholderAddress(keyPair.kid)
+  const returnAddress =
+    config.returnAddress ?? config.builtIn?.firstMail.return_address ?? placeholderAddress(keyPair.kid)
   const identity = loadIdentity(dataDir, keyPair)
   if (identity === undefined) {
     if (token !== undefined) return await enrolWith(options, token, { keyPair, returnAddress })

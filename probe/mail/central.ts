@@ -1,4 +1,4 @@
-/** Turns a central setting into the probe's configuration. Its servers all obey the host's address policy. */
+/** Turns a central setting into the probe's configuration. */
 import { minuteMs, secondMs } from '../../common/durations.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { checkTarget, createAddressPolicy } from '../../common/smtp/address-policy.ts'
@@ -35,13 +35,15 @@ export function withCentralMail(host: ProbeConfig, setting: MailSetting, parts: 
   if (account === undefined) return { ...host, returnAddress, inbox: listener }
   const { imap, smtp, ca, per_hour = relayPerHourDefault } = account
   const login = loginOf(setting, account.user, parts)
-  const access = { guard: guardOf(host), ...(ca !== undefined && { ca }) }
+  // The built-in probe's account is chosen by whoever runs its host, so it is as free as MAILSCOUT_INBOX.
+  const isLimited = host.builtIn === undefined
+  const access = { ...(isLimited && { guard: guardOf(host) }), ...(ca !== undefined && { ca }) }
   const mailbox: InboxConfig | undefined = imap && {
     kind: 'imap',
     host: imap.host,
     port: imap.port,
     secure: imap.tls === 'implicit',
-    requiresTls: true,
+    ...(isLimited && { requiresTls: true }),
     mailbox: 'INBOX',
     ...access,
     ...login,

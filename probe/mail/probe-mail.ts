@@ -45,7 +45,7 @@ export class ProbeMail {
     this.#options = options
     createSettingTable(store.database)
     const stored = config.mailSource === 'central' ? readStoredSetting(store.database) : undefined
-    this.#active = new MailSetup(options, stored)
+    this.#active = new MailSetup(options, stored ?? config.builtIn?.firstMail)
   }
 
   /** With the mail settings that are in effect. */
@@ -126,10 +126,11 @@ export class ProbeMail {
     }
     this.#updateTester()
     this.#closeFormer()
-    const reported = JSON.stringify([this.#mailState(), this.#obstacle()])
+    const isReceiving = this.#active.isOpen && this.#active.inbox.state().ok
+    const reported = JSON.stringify([this.#mailState(), this.#obstacle(), isReceiving])
     if (reported !== this.#reported) reportHealth()
     this.#reported = reported
-    const isUsable = this.#active.isOpen && identity.returnAddress === this.#addressOf(this.#active)
+    const isUsable = isReceiving && identity.returnAddress === this.#addressOf(this.#active)
     if (!isUsable || this.#next !== undefined || this.#former.size > 0)
       this.#cancelReview = runtime.setTimer(reviewMs, () => this.#review())
   }
@@ -188,7 +189,10 @@ export class ProbeMail {
   #obstacle(): string | undefined {
     const { isOpen, failure, config } = this.#active
     if (config.returnAddress === undefined) return undefined
-    if (!isOpen) return failure ?? "The probe is waiting for its mail account's login from the coordinator."
+    if (!isOpen && failure !== undefined) return failure
+    // The built-in probe's coordinator is certainly running, so a test can wait the moment for the login.
+    if (!isOpen && !config.builtIn)
+      return "The probe is waiting for its mail account's login from the coordinator."
     if (config.returnAddress === this.#options.identity.returnAddress) return undefined
     return `The coordinator has not accepted the address ${config.returnAddress} yet: see the probe's page.`
   }

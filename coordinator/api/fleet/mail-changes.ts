@@ -1,4 +1,5 @@
 /** Tries a probe's mail settings on that probe, and saves them only after a pass. */
+import type { FastifyReply, FastifyRequest } from 'fastify'
 import { MailscoutError } from '../../../common/errors.ts'
 import { sleep } from '../../../common/runtime.ts'
 import type { MailTrial } from '../../../common/wire/probe-mail.ts'
@@ -6,7 +7,7 @@ import type { ProbeMail, ProbeMailSetting, ProbeMailTest } from '../../contract/
 import { withUnclearSteps } from '../../core/fleet/mail-trial.ts'
 import { builtInProbeId } from '../../core/operations/built-in.ts'
 import type { Actor } from '../../manage/actor.ts'
-import { found } from '../../manage/errors.ts'
+import { found, RequestError } from '../../manage/errors.ts'
 import {
   readSavedMail,
   requireUnusedMailbox,
@@ -14,15 +15,20 @@ import {
   startMailTrial,
 } from '../../manage/fleet/probe-mail.ts'
 import { type Mail, noMail, readMail, toBuiltInAccount } from '../../manage/fleet/read-probe-mail.ts'
+import { saveMailAccount } from '../../manage/settings/mail-account.ts'
+import { forwardAccountOf } from '../../settings/forward-mailbox.ts'
 import { deleteMailTrial } from '../../store/fleet/probe-mail.ts'
 import { findProbe, type ProbeRow } from '../../store/fleet/probes.ts'
 import { findRequest } from '../../store/fleet/requests.ts'
 import { change } from '../change.ts'
 import type { ApiContext } from '../context.ts'
 import { RateLimited } from '../problem.ts'
-import { type BuiltInAccount, type Call, requirePass } from '../settings/built-in-account.ts'
+import { testSavedMailbox } from '../settings/forward-mailbox.ts'
 import { RecentPasses } from '../settings/recent-passes.ts'
+import { awaitBuiltInProbe, requireBuiltInProbe } from './built-in-probe.ts'
 import { addressOf, isRootKeyOffline, offlineRootKey, sourceOf } from './probe-mail-view.ts'
+
+type Call = { request: FastifyRequest; reply: FastifyReply }
 
 const pollMs = 200
 const nothingToTry: MailTrial = { ok: true, steps: [] }
@@ -35,53 +41,34 @@ const whyFixed: Partial<Record<ProbeMail['source'], string>> = {
   unknown: 'This probe has not connected yet, or is retired',
 }
 
+const fieldOfStep = {
+  mailbox: 'imap',
+  listener: 'method',
+  mx: 'address',
+  port_25: 'method',
+  relay: 'smtp',
+  delivery: 'address',
+}
+
+function requirePass({ ok, steps }: MailTrial): void {
+  if (ok) return
+  const failed = steps.filter((step) => !step.ok)
+  throw new RequestError(
+    failed.map(({ name, detail }) => ({ field: fieldOfStep[name], message: `failed the test: ${detail}` })),
+  )
+}
+
 export class MailChanges {
   readonly #context: ApiContext
-  readonly #builtIn: BuiltInAccount
   readonly #passes: RecentPasses<MailTrial>
 
-  constructor(context: ApiContext, builtIn: BuiltInAccount) {
+  constructor(context: ApiContext) {
     this.#context = context
-    this.#builtIn = builtIn
     this.#passes = new RecentPasses(context.runtime)
   }
 
-  async test(actor: Actor, probeId: string, typed: ProbeMailSetting): Promise<ProbeMailTest> {
-    const mail = await this.#read(probeId, typed)
-    const account = probeId === builtInProbeId ? toBuiltInAccount(mail) : null
-    if (account !== null) return await this.#builtIn.test(account)
-    const result = await this.#try(actor, probeId, mail)
-    this.#passes.note(probeId, mail, result)
-    return result
-  }
-
-  async save(call: Call, probeId: string, typed: ProbeMailSetting): Promise<ProbeMailTest> {
-    const mail = await this.#read(probeId, typed)
-    const account = probeId === builtInProbeId ? toBuiltInAccount(mail) : null
-    if (account !== null) return await this.#builtIn.save(call, account)
-    const result = this.#passes.take(probeId, mail) ?? (await this.#try(call.request.identity, probeId, mail))
-    requirePass(result)
-    await this.#store(call, probeId, mail)
-    return result
-  }
-
-  /** Also while the host's setting wins, so that an unused password need not stay. */
-  async remove(call: Call, probeId: string): Promise<void> {
-    const probe = await this.#probe(probeId)
-    if (whyFixed[sourceOf(this.#context, probe)] === undefined) this.#requireCertifiable(probe, noMail)
-    await this.#store(call, probeId, noMail)
-  }
-
-  async #store(call: Call, probeId: string, mail: Mail): Promise<void> {
-    if (probeId === builtInProbeId) await this.#builtIn.remove(call)
-    else await change(this.#context, call, (tx) => saveMail(tx, call.request.identity, probeId, mail))
-  }
-
-  async #probe(id: string): Promise<ProbeRow> {
-    return found(await findProbe(this.#context.database.system, id), 'probe')
-  }
-
-  async #read(probeId: string, typed: ProbeMailSetting): Promise<Mail> {
+  /** Throws unless this probe may have these settings. */
+  async read(probeId: string, typed: ProbeMailSetting): Promise<Mail> {
     const reading = { ...this.#context, sql: this.#context.database.system }
     const probe = await this.#probe(probeId)
     const refusal = whyFixed[sourceOf(this.#context, probe)]
@@ -89,7 +76,54 @@ export class MailChanges {
     const mail = readMail(typed, await readSavedMail(reading, probeId))
     this.#requireCertifiable(probe, mail)
     await requireUnusedMailbox(reading, probeId, mail.plan)
+    // Throws for settings that cannot be stored as its account.
+    if (probeId === builtInProbeId) toBuiltInAccount(mail)
     return mail
+  }
+
+  async test(actor: Actor, probeId: string, mail: Mail): Promise<MailTrial> {
+    const result = await this.#try(actor, probeId, mail)
+    this.#passes.note(probeId, mail, result)
+    return result
+  }
+
+  /** Throws unless the settings pass a test. */
+  async save(call: Call, probeId: string, mail: Mail): Promise<ProbeMailTest> {
+    const result = this.#passes.take(probeId, mail) ?? (await this.#try(call.request.identity, probeId, mail))
+    requirePass(result)
+    await this.store(call, probeId, mail)
+    if (probeId !== builtInProbeId) return result
+    // The next request may be a discovery, whose proposals depend on whether the probe can send mail.
+    await awaitBuiltInProbe(this.#context, () => this.#hasBuiltInSwitched())
+    const { stored } = this.#context.settings
+    const mailbox = stored.forward_mailbox === null ? forwardAccountOf(stored) : null
+    if (mailbox === null) return result
+    return { ...result, plus_address: await testSavedMailbox(this.#context, mailbox) }
+  }
+
+  /** Also while the host's setting wins, so that an unused password need not stay. */
+  async remove(call: Call, probeId: string): Promise<void> {
+    const probe = await this.#probe(probeId)
+    if (whyFixed[sourceOf(this.#context, probe)] === undefined) this.#requireCertifiable(probe, noMail)
+    await this.store(call, probeId, noMail)
+  }
+
+  /** Without a test. */
+  async store(call: Call, probeId: string, mail: Mail): Promise<void> {
+    const { identity } = call.request
+    if (probeId !== builtInProbeId)
+      return await change(this.#context, call, (tx) => saveMail(tx, identity, probeId, mail))
+    await change(this.#context, call, (tx) => saveMailAccount(tx, identity, toBuiltInAccount(mail)))
+    await this.#context.settings.load(this.#context.database.system)
+  }
+
+  async #hasBuiltInSwitched(): Promise<boolean> {
+    const { health } = await this.#probe(builtInProbeId)
+    return health?.mail?.setting_id === this.#context.settings.builtInMail.id
+  }
+
+  async #probe(id: string): Promise<ProbeRow> {
+    return found(await findProbe(this.#context.database.system, id), 'probe')
   }
 
   #requireCertifiable(probe: ProbeRow, { plan }: Mail): void {
@@ -102,6 +136,7 @@ export class MailChanges {
 
   async #try(actor: Actor, probeId: string, mail: Mail): Promise<MailTrial> {
     if (mail.plan.return_address === null) return nothingToTry
+    if (probeId === builtInProbeId) await requireBuiltInProbe(this.#context)
     const { system } = this.#context.database
     const started = await system.begin((sql) =>
       startMailTrial({ ...this.#context, sql }, actor, probeId, mail),

@@ -19,7 +19,7 @@ export const addressOf = ({ return_address: address }: ProbeRow): string | null 
 
 export function sourceOf({ setup }: ApiContext, probe: ProbeRow): ProbeMail['source'] {
   if (probe.retired_at !== null) return 'unknown'
-  if (probe.id === builtInProbeId) return setup.builtIn?.host.mailVariable ? 'host' : 'built_in'
+  if (probe.id === builtInProbeId) return setup.builtIn?.mailVariable ? 'host' : 'built_in'
   if (probe.enrolled_at === null || probe.health === null) return 'unknown'
   return probe.health.mail?.source ?? 'needs_upgrade'
 }
@@ -30,10 +30,9 @@ export async function showProbeMail(context: ApiContext, probe: ProbeRow): Promi
   const { mail, abilities } = probe.health ?? {}
   const address = abilities?.return_mail === false ? null : addressOf(probe)
   const hasListener = mail?.has_listener ?? inboxSourceOf(probe.health)?.kind === 'listener'
-  const isBehind =
-    source === 'built_in'
-      ? address !== saved.plan.return_address
-      : source === 'central' && saved.id !== null && saved.id !== mail?.setting_id
+  const savedId = probe.id === builtInProbeId ? context.settings.builtInMail.id : saved.id
+  const isCentral = source === 'central' || source === 'built_in'
+  const isBehind = isCentral && savedId !== null && savedId !== mail?.setting_id
   const wanted = source === 'host' ? mail?.wanted_address : null
   const isWaiting = wanted && !(await isApprovedAddress(context.database.system, probe.id, wanted))
   return {
@@ -45,7 +44,7 @@ export async function showProbeMail(context: ApiContext, probe: ProbeRow): Promi
       relay: abilities?.relay ?? null,
     },
     is_pending: isBehind || Boolean(mail?.wanted_address),
-    problem: source === 'unknown' ? null : await problemOf(context, probe, saved.id),
+    problem: source === 'unknown' ? null : await problemOf(context, probe, savedId),
     address_to_accept: isWaiting ? wanted : null,
     host_per_hour: mail?.host_per_hour ?? null,
   }

@@ -15,16 +15,14 @@ import { findProbe } from '../../store/fleet/probes.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { pageOf, pagingOf } from '../cursor.ts'
-import type { BuiltInAccount } from '../settings/built-in-account.ts'
-import { MailChanges } from './mail-changes.ts'
+import type { MailChanges } from './mail-changes.ts'
 import { showProbeMail } from './probe-mail-view.ts'
 
 const path = '/probes/:id/mail'
 const config = { needs: 'operator' } as const
 const ofProbe = { tags: ['probes'], params: ById }
 
-export function registerProbeMail(app: ApiServer, context: ApiContext, builtIn: BuiltInAccount): void {
-  const changes = new MailChanges(context, builtIn)
+export function registerProbeMail(app: ApiServer, context: ApiContext, changes: MailChanges): void {
   const probeOf = async (id: string) => found(await findProbe(context.database.system, id), 'probe')
 
   app.get(
@@ -81,7 +79,8 @@ export function registerProbeMail(app: ApiServer, context: ApiContext, builtIn: 
         response: { 200: ProbeMailTest },
       },
     },
-    ({ identity, params, body }) => changes.test(identity, params.id, body),
+    async ({ identity, params, body }) =>
+      changes.test(identity, params.id, await changes.read(params.id, body)),
   )
 
   app.put(
@@ -99,7 +98,10 @@ export function registerProbeMail(app: ApiServer, context: ApiContext, builtIn: 
         response: { 200: ProbeMailTest },
       },
     },
-    (request, reply) => changes.save({ request, reply }, request.params.id, request.body),
+    async (request, reply) => {
+      const { id } = request.params
+      return changes.save({ request, reply }, id, await changes.read(id, request.body))
+    },
   )
 
   app.post(

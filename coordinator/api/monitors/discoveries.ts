@@ -1,7 +1,7 @@
 import type { Static } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
-import { sleep, uuidv7 } from '../../../common/runtime.ts'
+import { uuidv7 } from '../../../common/runtime.ts'
 import { Discovery, NewDiscovery } from '../../contract/monitors/discoveries.ts'
 import { ById } from '../../contract/schemas.ts'
 import { admitDiscovery } from '../../core/monitors/discovery/admission.ts'
@@ -26,6 +26,7 @@ import {
 } from '../../store/monitors/discoveries.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
+import { awaitBuiltInProbe } from '../fleet/built-in-probe.ts'
 import { RateLimited } from '../problem.ts'
 
 export function registerDiscoveries(app: ApiServer, context: ApiContext): void {
@@ -46,7 +47,9 @@ export function registerDiscoveries(app: ApiServer, context: ApiContext): void {
     },
     // Use the system connection, because a probe's limit counts the discoveries of all customers.
     async (request, reply) => {
-      await awaitBuiltInProbe(context, request.body.probe_id)
+      const { probe_id: wanted } = request.body
+      if ((wanted ?? builtInProbeId) === builtInProbeId)
+        await awaitBuiltInProbe(context, () => hasDiscoverer(context.database.system, wanted))
       return change(context, { request, reply: reply.code(202), whose: null }, async (tx) =>
         showDiscovery(await startDiscovery(tx, request.identity, request.body), [], {
           reader: request.identity,
@@ -77,24 +80,6 @@ export function registerDiscoveries(app: ApiServer, context: ApiContext): void {
       return showDiscovery(row, fleet, { reader: identity, hasForwardMailbox })
     },
   )
-}
-
-/** The dashboard waits 20 s for a response. */
-const restartMsMax = 18_000
-
-/**
- * The built-in probe restarts when its account or its networks are saved, and users look up a domain next.
- * The review ends its old run, which would still refuse a network that was just allowed.
- */
-async function awaitBuiltInProbe({ setup, database, runtime }: ApiContext, probeId?: string): Promise<void> {
-  if (setup.builtIn === undefined || (probeId ?? builtInProbeId) !== builtInProbeId) return
-  const { builtIn } = setup
-  const untilMs = runtime.monotonicMs() + restartMsMax
-  await builtIn.review()
-  const isComing = async () =>
-    builtIn.status.state === 'starting' ||
-    (builtIn.status.state === 'running' && !(await hasDiscoverer(database.system, probeId)))
-  while (runtime.monotonicMs() < untilMs && (await isComing())) await sleep(runtime, 250)
 }
 
 async function startDiscovery(tx: Tx, actor: Actor, input: Static<typeof NewDiscovery>) {

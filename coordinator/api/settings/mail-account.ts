@@ -1,19 +1,26 @@
-/** The built-in probe's mail account. It is saved only after it has passed a test. */
-import { Type } from 'typebox'
+/** The built-in probe's mail settings in the form of an account, which is older than `/probes/ID/mail`. */
+import { type Static, Type } from 'typebox'
 import { domainOf } from '../../../common/mail/headers.ts'
 import { providerOf } from '../../../common/mail-providers.ts'
 import { createResolver } from '../../../common/smtp/mx.ts'
 import { AccountTest, MailAccount, Provider, ProviderQuery } from '../../contract/settings/mail-account.ts'
+import { builtInProbeId } from '../../core/operations/built-in.ts'
+import { fromBuiltInAccount, noMail } from '../../manage/fleet/read-probe-mail.ts'
 import { readMailAccount } from '../../manage/settings/mail-account.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
-import type { BuiltInAccount } from './built-in-account.ts'
+import type { MailChanges } from '../fleet/mail-changes.ts'
+
+/** The trial of an account with both servers has no other steps. */
+type Tested = Promise<Static<typeof AccountTest>>
 
 const path = '/settings/mail-account'
 
-export function registerMailAccount(app: ApiServer, context: ApiContext, builtIn: BuiltInAccount): void {
+export function registerMailAccount(app: ApiServer, context: ApiContext, changes: MailChanges): void {
   const { settings, setup } = context
   const config = { needs: 'operator' } as const
   const tags = ['settings']
+  const mailOf = (typed: Static<typeof MailAccount>) =>
+    fromBuiltInAccount(readMailAccount(typed, settings.mailAccount))
 
   app.get(
     `${path}/provider`,
@@ -49,7 +56,7 @@ export function registerMailAccount(app: ApiServer, context: ApiContext, builtIn
         response: { 200: AccountTest },
       },
     },
-    async ({ body }) => builtIn.test(readMailAccount(body, settings.mailAccount)),
+    async ({ identity, body }) => changes.test(identity, builtInProbeId, mailOf(body)) as Tested,
   )
 
   app.put(
@@ -70,7 +77,7 @@ export function registerMailAccount(app: ApiServer, context: ApiContext, builtIn
       },
     },
     async (request, reply) =>
-      builtIn.save({ request, reply }, readMailAccount(request.body, settings.mailAccount)),
+      changes.save({ request, reply }, builtInProbeId, mailOf(request.body)) as Tested,
   )
 
   app.delete(
@@ -85,7 +92,7 @@ export function registerMailAccount(app: ApiServer, context: ApiContext, builtIn
       },
     },
     async (request, reply) => {
-      await builtIn.remove({ request, reply })
+      await changes.store({ request, reply }, builtInProbeId, noMail)
       return reply.code(204).send(null)
     },
   )

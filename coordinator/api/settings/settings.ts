@@ -75,7 +75,7 @@ export function registerSettings(app: ApiServer, context: ApiContext): void {
         rdap_enabled: environment.rdap_enabled === null ? null : variables.rdap_enabled,
         rdap_bootstrap_url: environment.rdap_bootstrap_url && variables.rdap_bootstrap_url,
         smtp: environment.smtp && variables.smtp,
-        mail_account: builtIn?.host.mailVariable ?? null,
+        mail_account: builtIn?.mailVariable ?? null,
       },
     }
     const { built_in_probe: _, locked: __, ...editable } = shown

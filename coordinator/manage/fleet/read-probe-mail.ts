@@ -3,7 +3,7 @@ import { isReturnAddress } from '../../../common/wire/abilities.ts'
 import { mask } from '../../channels/stored-destination.ts'
 import type { ProbeMailSetting } from '../../contract/fleet/probe-mail.ts'
 import type { MailPlan } from '../../core/fleet/mail-change.ts'
-import type { MailAccount } from '../../settings/mail-account.ts'
+import { type MailAccount, mailPlanOf } from '../../settings/mail-account.ts'
 import type { MailLogin } from '../../settings/probe-mail.ts'
 import { readAccountSecret, showAccount } from '../access/account-login.ts'
 import { fieldError } from '../errors.ts'
@@ -75,11 +75,8 @@ export function showMail({ plan: { return_address: address, account }, login }: 
 
 export function fromBuiltInAccount(stored: MailAccount | null): Mail {
   if (stored === null) return noMail
-  const { address, password, oauth, ...account } = stored
-  return {
-    plan: { return_address: address, account: { ...account, uses_oauth: oauth !== undefined } },
-    login: { ...(password && { password }), ...(oauth && { oauth }) },
-  }
+  const { password, oauth } = stored
+  return { plan: mailPlanOf(stored), login: { ...(password && { password }), ...(oauth && { oauth }) } }
 }
 
 export function toBuiltInAccount({

@@ -2,8 +2,10 @@
 import type { Static } from 'typebox'
 import { errorMessage } from '../../../common/errors.ts'
 import type { MailAccount as Typed } from '../../contract/settings/mail-account.ts'
+import { builtInProbeId } from '../../core/operations/built-in.ts'
 import type { MailAccount, MailServer } from '../../settings/mail-account.ts'
 import { sealSetting } from '../../settings/stored.ts'
+import { approveAddress } from '../../store/fleet/probe-mail.ts'
 import { saveSetting } from '../../store/settings/settings.ts'
 import { readAccountSecret } from '../access/account-login.ts'
 import type { Actor, Tx } from '../actor.ts'
@@ -63,4 +65,5 @@ export async function saveMailAccount(tx: Tx, actor: Actor, account: MailAccount
   await saveAccount(tx, actor, 'mail_account', account)
   if (account === null)
     await saveSetting(tx.sql, sealSetting(tx.secretKeys(), 'smtp_uses_mail_account', false))
+  else await approveAddress(tx.sql, builtInProbeId, account.address)
 }

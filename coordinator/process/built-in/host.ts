@@ -3,16 +3,11 @@
  * not import the probe.
  */
 
-import type { AccessTokens } from '../../../common/oauth.ts'
+import type { MailSetting } from '../../../common/wire/probe-mail.ts'
 import type { Stop } from '../../helpers/background.ts'
-import type { MailAccount } from '../../settings/mail-account.ts'
 
-export type ProbePlan = { account: MailAccount | null; networks: readonly string[] }
-
-export type AccountTest = {
-  ok: boolean
-  steps: { name: 'mailbox' | 'relay' | 'delivery'; ok: boolean; detail: string; reason_code?: string }[]
-}
+/** `mail` only gives the probe a start. Its changes and its login come over the link, as for any probe. */
+export type ProbePlan = { mail: MailSetting; networks: readonly string[] }
 
 /** `rootKids`: the thumbprints of the installation's root key and of those that it replaced. */
 export type Enrollment = { token: string; rootKids: readonly string[] }
@@ -28,10 +23,8 @@ export type ProbeRun = {
 export type ProbeHost = {
   /** The environment variable that sets the probe's mail account. Null if the stored one is used. */
   readonly mailVariable: string | null
-  /** Whether the probe's folder has an identity for this plan, with the keys that the coordinator knows. */
-  isEnrolled(plan: ProbePlan, known: { rootX: string; probeX: string }): Promise<boolean>
-  /** With a token, the probe drops its identity and enrolls again. `tokens` are for OAuth. */
-  start(plan: ProbePlan, enrollment: Enrollment | null, tokens?: AccessTokens): ProbeRun
-  /** Never rejects. */
-  testAccount(account: MailAccount, tokens?: AccessTokens): Promise<AccountTest>
+  /** Whether the probe's folder has a usable identity, with the keys that the coordinator knows. */
+  isEnrolled(known: { rootX: string; probeX: string }): Promise<boolean>
+  /** With a token, the probe drops its identity and enrolls again. */
+  start(plan: ProbePlan, enrollment: Enrollment | null): ProbeRun
 }

@@ -16,7 +16,7 @@ const retryMs = { first: 2_000, max: 60_000 }
 const steadyMs = 5 * 60_000
 
 export class BuiltInProbe {
-  readonly host: ProbeHost
+  readonly #host: ProbeHost
   readonly #context: Context
   #status: BuiltInStatus = { state: 'starting', problem: null }
   #current: { run: ProbeRun; plan: string; isReady: boolean } | null = null
@@ -25,12 +25,16 @@ export class BuiltInProbe {
   #isActive = false
 
   constructor(host: ProbeHost, context: Context) {
-    this.host = host
+    this.#host = host
     this.#context = context
   }
 
   get status(): BuiltInStatus {
     return this.#status
+  }
+
+  get mailVariable(): string | null {
+    return this.#host.mailVariable
   }
 
   /** Call this once the probe link is listening. */
@@ -61,11 +65,11 @@ export class BuiltInProbe {
     const { database, coordinatorId, keys, runtime, settings } = this.#context
     const row = await readBuiltInProbe(database.system, coordinatorId)
     if (row.is_retired) return await this.#standDown('retired', 'is retired, and is not started again')
-    const plan: ProbePlan = { account: settings.mailAccount, networks: settings.probeNetworks }
-    const text = JSON.stringify(plan)
+    const plan: ProbePlan = { mail: settings.builtInMail, networks: settings.probeNetworks }
+    // Only other networks need a restart.
+    const text = JSON.stringify(plan.networks)
     const isEnrolled =
-      row.public_key !== null &&
-      (await this.host.isEnrolled(plan, { rootX: keys.rootX, probeX: row.public_key }))
+      row.public_key !== null && (await this.#host.isEnrolled({ rootX: keys.rootX, probeX: row.public_key }))
     if (this.#current?.plan === text && (isEnrolled || !this.#current.isReady)) return
     if (row.is_elsewhere && !isEnrolled)
       return await this.#standDown('elsewhere', 'is run by another coordinator on this database')
@@ -74,7 +78,7 @@ export class BuiltInProbe {
     if (this.#failure?.plan !== text) this.#status = { state: 'starting', problem: null }
     await this.#stopRun()
     const enrollment = isEnrolled ? null : await this.#newEnrollment()
-    this.#watch(this.host.start(plan, enrollment, settings.tokensOf(plan.account)), text)
+    this.#watch(this.#host.start(plan, enrollment), text)
   }
 
   /** Re-enrolls the existing row, so that the probe keeps its id and its history. */

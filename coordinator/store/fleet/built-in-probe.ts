@@ -28,3 +28,8 @@ export const readBuiltInProbe = async (sql: Sql, coordinatorId: string): Promise
             and c.seen_at > now() - interval '10 seconds') as is_elsewhere
       from probes p where id = ${builtInProbeId}`,
   )
+
+/** After a change of its account, which has no `probe_mail.applied_at` to mark them as outdated. */
+export async function forgetBuiltInChecks(sql: Sql): Promise<void> {
+  await sql`delete from probe_requests where probe_id = ${builtInProbeId} and kind = 'doctor'`
+}

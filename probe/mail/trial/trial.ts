@@ -15,8 +15,7 @@ export type TrialParts = {
   signal: AbortSignal
   /** For both servers. */
   credentials: ReadCredentials
-  /** Needed for an own inbox. */
-  listener?: SharedListener
+  listener: SharedListener
   /** Needed without a relay. */
   tryPort25?: (deadlineMs: number) => Promise<Port25Evidence>
 }

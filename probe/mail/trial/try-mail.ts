@@ -64,7 +64,6 @@ async function runStep(name: Step['name'], work: () => Promise<Found>): Promise<
 }
 
 async function listen({ listener, address, id }: Trial): Promise<Receiver> {
-  if (listener === undefined) throw new StepError('This probe needs a mailbox.')
   let hasArrived = false
   const inbox = listener.inboxFor(address, async ({ raw }) => {
     if (!raw.includes(id)) return 'not_ours'

@@ -175,6 +175,7 @@ test.each([
   const trial = beginTrial('rt@sa.probe.example', config, {
     runtime,
     signal,
+    listener: new SharedListener({ runtime, logger }),
     credentials: async () => undefined,
   })
   await expect(sendByRelay(config.relay ?? assert.fail(), trial)).rejects.toThrow(advice)

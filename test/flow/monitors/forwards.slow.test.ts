@@ -6,13 +6,16 @@ import { dayMs } from '../../../common/durations.ts'
 import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { createAddressPolicy } from '../../../common/smtp/address-policy.ts'
+import { builtInProbeId } from '../../../coordinator/core/operations/built-in.ts'
 import type { HubContext } from '../../../coordinator/hub/context.ts'
 import { forwardLoginFor } from '../../../coordinator/hub/forward-login.ts'
 import { systemActor } from '../../../coordinator/manage/actor.ts'
 import { saveMailAccount } from '../../../coordinator/manage/settings/mail-account.ts'
 import type { InstallationSettings } from '../../../coordinator/settings/installation-settings.ts'
 import type { MailAccount } from '../../../coordinator/settings/mail-account.ts'
+import { insertBuiltInProbe } from '../../../coordinator/store/fleet/built-in-probe.ts'
 import { openForwardMailbox } from '../../../probe/forwards/open-mailbox.ts'
+import type { AssignmentSet } from '../../../probe/link/assignments.ts'
 import { type Json, startTestApi, testSetup } from '../../support/coordinator/api.ts'
 import { assignNext } from '../../support/coordinator/queues.ts'
 import { everyRow } from '../../support/database/database.ts'
@@ -276,8 +279,14 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('the 
 
   test('saving the account that serves as it tries a plus address too, and keeps the result', async () => {
     const { api, setup } = await start()
-    const host = { mailVariable: null, testAccount: async () => ({ ok: true, steps: [] }) }
-    Object.assign(setup, { builtIn: { host } })
+    Object.assign(setup, { builtIn: { mailVariable: null, status: { state: 'elsewhere' }, review: vi.fn() } })
+    await insertBuiltInProbe(api.admin, 'built-in', 'local')
+    await api.admin`
+      update probes set last_seen_at = now(), capabilities = '{requests}' where id = ${builtInProbeId}`
+    // The test acts as the probe, and passes every trial.
+    const pass = () =>
+      void api.admin`update probe_requests set result = '{"ok": true, "steps": []}'`.execute()
+    onTestFinished(await api.database.listen('probe', pass, () => {}))
     const sender = await mailProvider(certificate ?? expect.unreachable())
     onTestFinished(sender.close)
     const smtp = { host: 'localhost', port: sender.account('').smtp.port }
@@ -328,6 +337,7 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('the 
       maildirOf(dovecot, `${user}/.Quarantine`).deliver(makeTestMail())
 
       const own: string[] = []
+      const mail = { account: { imap: forwardMailbox } }
       const inbox = openForwardMailbox(forwardMailbox ?? expect.unreachable(), {
         runtime: systemRuntime,
         resolver: {
@@ -335,9 +345,15 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('the 
           resolve4: async () => ['127.0.0.1'],
           resolve6: async () => [],
         },
-        // As on one host, it is on the server of the probe's own inbox, and so needs no allowed network.
+        // On the server of MAILSCOUT_INBOX or of the built-in probe's account, it needs no allowed network.
         policy: createAddressPolicy(),
-        inbox: forwardMailbox ?? undefined,
+        ...(user === 'password'
+          ? { inbox: forwardMailbox ?? undefined }
+          : {
+              inbox: undefined,
+              config: { builtIn: { firstMail: context.settings.builtInMail } },
+              assignments: { current: () => ({ mail }) } as unknown as AssignmentSet,
+            }),
         trusted: { rootX: root.x, probeX: probe.x },
         passwordOf: async () =>
           typeof forwardLogin === 'string' ? forwardLogin : (await forwardLogin.current()).text,

@@ -1,6 +1,6 @@
 /** The decisions behind `mailscout serve`: what people type, the probe's settings, and readiness. */
 import { describe, expect, test } from 'vitest'
-import { probeEnvironment } from '../../../bin/serve/probe-environment.ts'
+import { configOf, probeEnvironment } from '../../../bin/serve/probe-environment.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { plainLine } from '../../../common/terminal-log.ts'
 import type { ProbeFact } from '../../../coordinator/core/fleet/probe-fact.ts'
@@ -8,9 +8,11 @@ import { builtInProbeId } from '../../../coordinator/core/operations/built-in.ts
 import type { ReadinessFacts } from '../../../coordinator/core/operations/readiness/facts.ts'
 import { evaluateReadiness } from '../../../coordinator/core/operations/readiness/readiness.ts'
 import { readMailAccount } from '../../../coordinator/manage/settings/mail-account.ts'
+import { builtInMailOf } from '../../../coordinator/settings/mail-account.ts'
 import { readPublicUrl } from '../../../coordinator/settings/public-url.ts'
 import { readProbeConfig } from '../../../probe/config.ts'
 import { selfSigned } from '../../../probe/inbox/self-signed.ts'
+import { withCentralMail } from '../../../probe/mail/central.ts'
 import { probeFact, readyFacts } from '../../support/samples/readiness-samples.ts'
 
 test.each([
@@ -32,22 +34,34 @@ describe('the mail account', () => {
   }
   const account = readMailAccount(typed, null)
   const place = { host: '0.0.0.0', port: 8080, dataDir: '/data' }
+  const mail = builtInMailOf(account, [])
   const configWith = (given: Record<string, string>) =>
-    readProbeConfig(probeEnvironment(place, given, { account, networks: [] }))
+    configOf({ environment: probeEnvironment(place, given, []), mail })
+  const parts = { runtime: systemRuntime, secretOf: async () => typed.password }
 
-  test('reaches the probe with any password, and with the usual ports', () => {
-    const login = { user: typed.address, password: typed.password }
-    expect(configWith({ PORT: '8080' })).toMatchObject({
+  test('reaches the probe without its password, and with the usual ports', () => {
+    expect(JSON.stringify(mail)).not.toContain('p@ss')
+    expect(withCentralMail(configWith({ PORT: '8080' }), mail, parts)).toMatchObject({
       coordinators: ['ws://127.0.0.1:8080/probe'],
       status: undefined,
-      inbox: { host: '2001:db8::1', port: 993, secure: true, ...login },
-      relay: { port: 587, tls: 'starttls', login },
+      inbox: { host: '2001:db8::1', port: 993, secure: true, user: typed.address },
+      relay: { port: 587, tls: 'starttls', login: { user: typed.address } },
     })
+  })
+
+  test('is exempt from the address policy on the built-in probe only', () => {
+    const remote = readProbeConfig(probeEnvironment(place, {}, []))
+    const guarded = { guard: expect.anything() }
+    expect(withCentralMail(remote, mail, parts)).toMatchObject({ inbox: guarded, relay: guarded })
+    const { inbox, relay, allowTargets } = withCentralMail(configWith({}), mail, parts)
+    expect([inbox, relay]).not.toContainEqual(expect.objectContaining(guarded))
+    expect(allowTargets).toEqual([])
   })
 
   test('is overridden as a whole by the environment', () => {
     const given = { MAILSCOUT_INBOX: 'smtp://0.0.0.0:25', MAILSCOUT_RETURN_ADDRESS: 'rt@probe.example' }
-    expect(configWith(given)).toMatchObject({ inbox: { kind: 'smtp' }, relay: undefined })
+    expect(configWith(given)).toMatchObject({ mailSource: 'host', inbox: { kind: 'smtp' }, relay: undefined })
+    expect(configWith(given).builtIn).toBeUndefined()
   })
 
   test('derives its encryption from the port, and refuses a mismatch', () => {
@@ -65,9 +79,9 @@ describe('the mail account', () => {
   test('gives its private CA to both servers, and keeps no password for a new one', () => {
     const { cert } = selfSigned('mail.example', systemRuntime)
     const withCa = readMailAccount({ ...typed, ca: cert }, null)
-    const environment = probeEnvironment(place, {}, { account: withCa, networks: [] })
+    const config = withCentralMail(configWith({}), builtInMailOf(withCa, []), parts)
     const ca = expect.stringContaining('BEGIN CERTIFICATE')
-    expect(readProbeConfig(environment)).toMatchObject({ inbox: { ca }, relay: { ca } })
+    expect(config).toMatchObject({ inbox: { ca }, relay: { ca } })
     const masked = { ...typed, password: '********', ca: cert }
     expect(readMailAccount(masked, withCa).password).toBe(typed.password)
     expect(() => readMailAccount(masked, account)).toThrow('again')

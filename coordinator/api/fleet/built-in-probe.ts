@@ -1,0 +1,53 @@
+/** Requests that need the built-in probe, which restarts when its networks are saved. */
+import { MailscoutError } from '../../../common/errors.ts'
+import { sleep } from '../../../common/runtime.ts'
+import { builtInProbeId } from '../../core/operations/built-in.ts'
+import { readRequestability } from '../../store/fleet/requests.ts'
+import type { ApiContext } from '../context.ts'
+
+/** The dashboard waits 20 s for a response. */
+const waitMsMax = 18_000
+const pollMs = 100
+
+/**
+ * Waits while the probe starts, or runs but is not ready. The review ends its old run, which would still
+ * refuse a network that was just allowed.
+ */
+export async function awaitBuiltInProbe(
+  { setup: { builtIn }, runtime }: ApiContext,
+  isReady: () => Promise<boolean>,
+): Promise<void> {
+  if (builtIn === undefined) return
+  const untilMs = runtime.monotonicMs() + waitMsMax
+  await builtIn.review()
+  const isComing = async () =>
+    builtIn.status.state === 'starting' || (builtIn.status.state === 'running' && !(await isReady()))
+  while (runtime.monotonicMs() < untilMs && (await isComing())) await sleep(runtime, pollMs)
+}
+
+/** Throws with the reason unless the probe can try an account. */
+export async function requireBuiltInProbe(context: ApiContext): Promise<void> {
+  const { builtIn } = context.setup
+  const refusal = (message: string) => new MailscoutError('CONFLICT', message)
+  if (builtIn === undefined)
+    throw refusal(
+      'Only "mailscout serve" has a built-in probe. Give other probes an account on their own pages',
+    )
+  if (builtIn.mailVariable !== null)
+    throw refusal(
+      `The built-in probe's mail is set by ${builtIn.mailVariable}: change it there, or remove that variable`,
+    )
+  await awaitBuiltInProbe(context, async () => {
+    const probe = await readRequestability(context.database.system, builtInProbeId)
+    return probe?.is_connected === true
+  })
+  const { state, problem } = builtIn.status
+  if (state === 'starting')
+    throw refusal('The built-in probe, which tests the account, is still starting: try again')
+  if (state === 'failed')
+    throw refusal(`The built-in probe, which tests the account, has stopped: ${problem}`)
+  if (state === 'retired')
+    throw refusal(
+      'The built-in probe is retired, so it cannot test an account: give alerts and forwards their own',
+    )
+}
