@@ -33,16 +33,6 @@ import { afterClockSetBack } from './rewind.ts'
 import { evaluateSteadyState } from './steady-state.ts'
 import { isPass } from './verdict.ts'
 
-export type {
-  ConfirmationMode as Mode,
-  Evaluation,
-  EvaluationEffect as Effect,
-  Evidence,
-  MonitorRules,
-  MonitorState,
-  MonitorStatus,
-} from './evidence.ts'
-
 export const initialMonitorState = (nowMs: number): MonitorState => ({
   decision: 'pending',
   reason: 'no_return_yet',

@@ -4,7 +4,7 @@ import { sendsMail } from '../../../common/monitor-types/kinds.ts'
 import { completeTarget } from '../../contract/monitors/complete-target.ts'
 import { type MonitorSettings, planSettings } from '../../contract/monitors/monitor-settings.ts'
 import { completeTiming, openPeriodDefaultS, type Timing } from '../../contract/monitors/monitor-timing.ts'
-import type { Mode } from '../../core/evaluation/evaluate.ts'
+import type { ConfirmationMode } from '../../core/evaluation/evidence.ts'
 import { budgetMin, takesBudget } from '../../core/monitors/quotas/budget.ts'
 import { limitError } from '../../core/text/field-errors.ts'
 import type { ServiceLevel } from '../../store/access/service-levels.ts'
@@ -21,9 +21,9 @@ export const openPeriodMinS = (level: Pick<ServiceLevel, 'period_min_s'>): numbe
   Math.min(level.period_min_s, openPeriodDefaultS)
 
 /** From the lightest load on probes and mail systems to the heaviest. A level grants the lighter ones too. */
-const modes: readonly Mode[] = ['seed', 'fast', 'hedged']
+const modes: readonly ConfirmationMode[] = ['seed', 'fast', 'hedged']
 
-export const modesGranted = (level: Pick<ServiceLevel, 'mode'>): Mode[] =>
+export const modesGranted = (level: Pick<ServiceLevel, 'mode'>): ConfirmationMode[] =>
   modes.slice(0, modes.indexOf(level.mode) + 1)
 
 export const completeMonitor = (request: MonitorRequest, level: ServiceLevel): MonitorSettings => ({

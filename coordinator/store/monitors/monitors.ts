@@ -4,7 +4,8 @@ import { dayMs } from '../../../common/durations.ts'
 import { checksRoutes } from '../../../common/monitor-types/kinds.ts'
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
 import type { MonitorIdentifiers } from '../../core/access/identifiers.ts'
-import { initialMonitorState, type Mode } from '../../core/evaluation/evaluate.ts'
+import { initialMonitorState } from '../../core/evaluation/evaluate.ts'
+import type { ConfirmationMode } from '../../core/evaluation/evidence.ts'
 import { setupMsMax } from '../../core/warnings/kinds/monitor/never-passed.ts'
 import { databaseNowMs } from '../db/clock.ts'
 import type { Sql } from '../db/connection.ts'
@@ -150,7 +151,7 @@ export async function assignedProbes(sql: Sql, customerId: string, monitorId: st
 export async function monitorsBeyond(
   sql: Sql,
   customerId: string,
-  granted: { period_min_s: number; open_period_min_s: number; vantages: number; modes: Mode[] },
+  granted: { period_min_s: number; open_period_min_s: number; vantages: number; modes: ConfirmationMode[] },
 ): Promise<string[]> {
   const rows = await sql<Pick<Tables['monitors'], 'name'>[]>`
     select name from monitors
