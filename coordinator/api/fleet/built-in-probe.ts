@@ -25,8 +25,8 @@ export async function awaitBuiltInProbe(
   while (runtime.monotonicMs() < untilMs && (await isComing())) await sleep(runtime, pollMs)
 }
 
-/** Throws with the reason unless the probe can try an account. */
-export async function requireBuiltInProbe(context: ApiContext): Promise<void> {
+/** False if the probe is retired or has stopped. Throws with the reason if it takes no stored account. */
+export async function canBuiltInProbeTest(context: ApiContext): Promise<boolean> {
   const { builtIn } = context.setup
   const refusal = (message: string) => new MailscoutError('CONFLICT', message)
   if (builtIn === undefined)
@@ -41,13 +41,8 @@ export async function requireBuiltInProbe(context: ApiContext): Promise<void> {
     const probe = await readRequestability(context.database.system, builtInProbeId)
     return probe?.is_connected === true
   })
-  const { state, problem } = builtIn.status
+  const { state } = builtIn.status
   if (state === 'starting')
     throw refusal('The built-in probe, which tests the account, is still starting: try again')
-  if (state === 'failed')
-    throw refusal(`The built-in probe, which tests the account, has stopped: ${problem}`)
-  if (state === 'retired')
-    throw refusal(
-      'The built-in probe is retired, so it cannot test an account: give alerts and forwards their own',
-    )
+  return state !== 'failed' && state !== 'retired'
 }

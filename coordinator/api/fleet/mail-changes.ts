@@ -1,4 +1,5 @@
 /** Tries a probe's mail settings on that probe, and saves them only after a pass. */
+
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { MailscoutError } from '../../../common/errors.ts'
 import { sleep } from '../../../common/runtime.ts'
@@ -6,6 +7,7 @@ import type { MailTrial } from '../../../common/wire/probe-mail.ts'
 import type { ProbeMail, ProbeMailSetting, ProbeMailTest } from '../../contract/fleet/probe-mail.ts'
 import { withUnclearSteps } from '../../core/fleet/mail-trial.ts'
 import { builtInProbeId } from '../../core/operations/built-in.ts'
+import { tryAccount } from '../../flow/mailboxes/try-account.ts'
 import type { Actor } from '../../manage/actor.ts'
 import { found, RequestError } from '../../manage/errors.ts'
 import {
@@ -17,6 +19,7 @@ import {
 import { type Mail, noMail, readMail, toBuiltInAccount } from '../../manage/fleet/read-probe-mail.ts'
 import { saveMailAccount } from '../../manage/settings/mail-account.ts'
 import { forwardAccountOf } from '../../settings/forward-mailbox.ts'
+import type { MailAccount } from '../../settings/mail-account.ts'
 import { deleteMailTrial } from '../../store/fleet/probe-mail.ts'
 import { findProbe, type ProbeRow } from '../../store/fleet/probes.ts'
 import { findRequest } from '../../store/fleet/requests.ts'
@@ -25,7 +28,7 @@ import type { ApiContext } from '../context.ts'
 import { RateLimited } from '../problem.ts'
 import { testSavedMailbox } from '../settings/forward-mailbox.ts'
 import { RecentPasses } from '../settings/recent-passes.ts'
-import { awaitBuiltInProbe, requireBuiltInProbe } from './built-in-probe.ts'
+import { awaitBuiltInProbe, canBuiltInProbeTest } from './built-in-probe.ts'
 import { addressOf, isRootKeyOffline, offlineRootKey, sourceOf } from './probe-mail-view.ts'
 
 type Call = { request: FastifyRequest; reply: FastifyReply }
@@ -50,6 +53,8 @@ const fieldOfStep = {
   delivery: 'address',
 }
 
+const stillRunning = () => new RateLimited("Another test of this probe's mail is still running", 10)
+
 function requirePass({ ok, steps }: MailTrial): void {
   if (ok) return
   const failed = steps.filter((step) => !step.ok)
@@ -61,6 +66,7 @@ function requirePass({ ok, steps }: MailTrial): void {
 export class MailChanges {
   readonly #context: ApiContext
   readonly #passes: RecentPasses<MailTrial>
+  #isTryingHere = false
 
   constructor(context: ApiContext) {
     this.#context = context
@@ -136,12 +142,13 @@ export class MailChanges {
 
   async #try(actor: Actor, probeId: string, mail: Mail): Promise<MailTrial> {
     if (mail.plan.return_address === null) return nothingToTry
-    if (probeId === builtInProbeId) await requireBuiltInProbe(this.#context)
+    const account = probeId === builtInProbeId ? toBuiltInAccount(mail) : null
+    if (account !== null && !(await canBuiltInProbeTest(this.#context))) return await this.#tryHere(account)
     const { system } = this.#context.database
     const started = await system.begin((sql) =>
       startMailTrial({ ...this.#context, sql }, actor, probeId, mail),
     )
-    if (started === null) throw new RateLimited("Another test of this probe's mail is still running", 10)
+    if (started === null) throw stillRunning()
     try {
       // Read first, because the port may turn out to be open only after the step was skipped.
       const { version, health } = await this.#probe(probeId)
@@ -150,6 +157,15 @@ export class MailChanges {
     } finally {
       await deleteMailTrial(system, started.settingId)
     }
+  }
+
+  /** One test at a time, because providers lock an account after a few wrong passwords. */
+  async #tryHere(account: MailAccount): Promise<MailTrial> {
+    if (this.#isTryingHere) throw stillRunning()
+    this.#isTryingHere = true
+    return await tryAccount(this.#context, account).finally(() => {
+      this.#isTryingHere = false
+    })
   }
 
   /** Polls, because another coordinator may hold the probe's session. */

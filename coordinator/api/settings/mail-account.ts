@@ -69,7 +69,7 @@ export function registerMailAccount(app: ApiServer, context: ApiContext, changes
         summary: "Set the built-in probe's account for test messages",
         description:
           'The account is tested first, unless it has just passed a test. If a step fails, nothing is ' +
-          'saved and the error names it. The probe restarts with the new account and keeps its history. ' +
+          'saved and the error names it. The probe switches to the new account and keeps its history. ' +
           'If the account also serves as the forward mailbox, `plus_address` says whether a message to a ' +
           'plus address arrived. That never prevents saving.',
         body: MailAccount,

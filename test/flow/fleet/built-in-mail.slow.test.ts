@@ -156,9 +156,17 @@ describe.skipIf(certificate === undefined || whyNoDovecot())("the built-in probe
     await expect.poll(() => get(`${ofProbe}/mail`)).toMatchObject(inUse('scout@oauth.example'))
   })
 
-  test('a retired probe cannot test it, and the error says so', async () => {
+  test('after the probe is retired, alerts and forwards can still get a new login, which is tested', async () => {
     await served.ask('DELETE', ofProbe)
-    expect((await put(provider.account('first@provider.example'))).detail).toContain('probe is retired')
+    const account = provider.account('first@provider.example')
+    expect((await put({ ...account, password: 'wrong' })).errors).toMatchObject([{ field: 'imap' }])
+    const closed = { ...account, smtp: { ...account.smtp, port: 1 } }
+    expect((await put(closed)).errors).toMatchObject([{ field: 'smtp' }])
+    expect(await put(account)).toMatchObject({
+      ok: true,
+      steps: [{ name: 'mailbox' }, { name: 'relay' }, { name: 'delivery' }],
+    })
+    expect((await get('/v1/settings')).mail_account).toMatchObject({ address: account.address })
     expect((await served.ask('DELETE', path)).status).toBe(204)
   })
 })
