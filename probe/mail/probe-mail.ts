@@ -114,7 +114,7 @@ export class ProbeMail {
   }
 
   #review(): void {
-    const { runtime, identity, reportHealth } = this.#options
+    const { runtime, config, identity, reportHealth } = this.#options
     this.#cancelReview()
     this.#followManifest()
     identity.want(this.#addressOf(this.#next ?? this.#active))
@@ -126,7 +126,8 @@ export class ProbeMail {
     }
     this.#updateTester()
     this.#closeFormer()
-    const isReceiving = this.#active.isOpen && this.#active.inbox.state().ok
+    // The built-in probe gets its login just after it has started, so its first report lacks the inbox.
+    const isReceiving = this.#active.isOpen && (!config.builtIn || this.#active.inbox.state().ok)
     const reported = JSON.stringify([this.#mailState(), this.#obstacle(), isReceiving])
     if (reported !== this.#reported) reportHealth()
     this.#reported = reported
