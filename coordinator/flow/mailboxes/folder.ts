@@ -14,7 +14,10 @@ import type { ImapMailbox } from '../../settings/imap-mailbox.ts'
 export type Listed = { uid: number; place: number; size: number; received_ms: number }
 
 /** What the mail server did wrong, as opposed to the database or a worker. */
-export class MailboxError extends Error {}
+export class MailboxError extends Error {
+  /** Set if the server's certificate needs a private CA. */
+  reasonCode?: 'unknown_authority'
+}
 
 const unknownAuthority =
   'its certificate is self-signed or from a private CA: enter that certificate as the CA'
@@ -33,7 +36,8 @@ export async function withFolder<T>(
   const fail = (error: unknown): never => {
     // Node's own message recommends a command-line option.
     const isUnknown = isUnknownAuthority((error as NodeJS.ErrnoException).code)
-    throw new MailboxError(isUnknown ? unknownAuthority : imapMessage(error))
+    if (!isUnknown) throw new MailboxError(imapMessage(error))
+    throw Object.assign(new MailboxError(unknownAuthority), { reasonCode: 'unknown_authority' })
   }
   const account = { host: imap.host, port: imap.port, secure: imap.tls === 'implicit', user }
   const client = createImapClient(

@@ -160,6 +160,9 @@ describe.skipIf(certificate === undefined || whyNoDovecot())("the built-in probe
     await served.ask('DELETE', ofProbe)
     const account = provider.account('first@provider.example')
     expect((await put({ ...account, password: 'wrong' })).errors).toMatchObject([{ field: 'imap' }])
+    expect((await served.ask('POST', `${path}/test`, account)).body.steps).toMatchObject([
+      { name: 'mailbox', ok: false, reason_code: 'unknown_authority' },
+    ])
     const closed = { ...account, smtp: { ...account.smtp, port: 1 } }
     expect((await put(closed)).errors).toMatchObject([{ field: 'smtp' }])
     expect(await put(account)).toMatchObject({
