@@ -6,8 +6,9 @@
  * A new dialect goes into flow/read. Senders and trends are in core. The warnings are declared in
  * ./core/warnings/kinds.ts, and the readiness item in ./core/readiness.ts.
  *
- * Outside this folder, the mailbox's login is one of the stored settings, and the search, the list of domains
- * and the monthly report show the results. bin/dmarc summarizes files without a coordinator.
+ * Outside this folder, coordinator/settings/stored.ts keeps the mailbox's login. The results are also shown
+ * by store/operations/search.ts, store/domains/domain-summaries.ts and the monthly report. bin/dmarc
+ * summarizes files without a coordinator.
  */
 import type { Feature } from '../feature.ts'
 import { registerReportDomains } from './api/domains.ts'
