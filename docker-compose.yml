@@ -9,7 +9,7 @@
 # PUBLIC_URL, MAILSCOUT_OPERATOR_PHONE and MAILSCOUT_SMS_GATEWAYS (without line breaks) can go into .env too.
 # Without a gateway, SMS are printed in the coordinator's log: set MAILSCOUT_TRIAL=on while you watch it.
 # In production, each probe runs on its own host, in a different region and network
-# (docs/guides/probes.md).
+# (docs/operation/probes.md).
 
 x-mailscout: &mailscout
   image: mailscout

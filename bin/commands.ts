@@ -153,7 +153,7 @@ mailscout doctor probe ADDRESS …  also tests other probes' inboxes from here`,
   },
   'replace-root-key': {
     summary: 'replaces a leaked or lost root key; stop the coordinators first',
-    help: `${databaseUrl}\n\nRead ${manual('docs/guides/root-key.md')} first.`,
+    help: `${databaseUrl}\n\nRead ${manual('docs/operation/backups.md')} first.`,
     ...ofCoordinator,
   },
 })

@@ -1,4 +1,4 @@
-# For Zabbix 6.0 and later. docs/guides/other-monitors.md says how to use it.
+# For Zabbix 6.0 and later. docs/providers/other-monitors.md says how to use it.
 zabbix_export:
   version: '6.0'
   groups:

@@ -1,5 +1,5 @@
 # /etc/patroni/config.yml, the same on each database host. Names and passwords are in patroni.env.
-# See docs/guides/database-cluster.md.
+# See docs/operation/sizing.md.
 scope: mailscout
 
 # Not etcd3: with it, Patroni 3.0.2 (Debian 12) renews its leader key without checking that it still owns it.

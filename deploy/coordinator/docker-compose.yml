@@ -1,5 +1,5 @@
 # Two coordinators behind a proxy that gets its own certificate, and their database. Settings are in .env:
-# docs/getting-started/docker.md.
+# docs/start/install.md.
 
 x-coordinator: &coordinator
   image: mailscout

@@ -1,4 +1,4 @@
-# One probe, on a host of its own. Settings are in .env: docs/getting-started/docker.md.
+# One probe, on a host of its own. Settings are in .env: docs/start/install.md.
 
 services:
   probe:

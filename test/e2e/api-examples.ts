@@ -53,7 +53,7 @@ export function testApiExamples(runningDemo: () => Demo): void {
   })
 
   test('of the guide to onboarding give the response that it shows', async () => {
-    const page = 'docs/guides/billing.md'
+    const page = 'docs/providers/billing.md'
     // The README has onboarded the same customer.
     const [onboarding = '', ...others] = examplesOf(page).map((one) => one.replaceAll('C-1042', 'C-1043'))
     const shown = JSON.parse(blocksOf(page, 'json')[0] ?? '')
@@ -73,7 +73,7 @@ export function testApiExamples(runningDemo: () => Demo): void {
       imap: { host: 'localhost', port: dovecot.imapsPort },
       ca: certificate.cert,
     }).slice(1, -1)
-    const [monitor = '', mailbox = '', ...others] = examplesOf('docs/guides/forward.md')
+    const [monitor = '', mailbox = '', ...others] = examplesOf('docs/testing/forward.md')
     const { id } = await demo.api.post<{ id: string }>('/v1/customers', {
       name: 'Forwarding',
       service_level: 'standard',

@@ -164,7 +164,7 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     await open('settings')
     await follow('Manual')
     await follow('reporter')
-    expect(page.url()).toContain('/manual/docs/guides/reporter.html')
+    expect(page.url()).toContain('/manual/docs/testing/reporter.html')
   })
 
   it('closes an incident manually only after confirmation', async () => {

@@ -33,7 +33,7 @@ export function openCoordinatorKeys(
     throw new MailscoutError(
       'KEY_UNREADABLE',
       `${problems[problem](folder)}\nIf no copy of the current key is left, make a new one with ` +
-        `"mailscout replace-root-key" (docs/guides/root-key.md).\n${restoreKeysAdvice(folder)}`,
+        `"mailscout replace-root-key" (docs/operation/backups.md).\n${restoreKeysAdvice(folder)}`,
     )
   })
 }

@@ -128,7 +128,7 @@ function AskProvider() {
   return (
     <p class="quiet small">
       No password, or locked out? Ask your administrator or <bdi>{provider}</bdi> for a link.{' '}
-      <a href="./manual/docs/guides/accounts.html#if-you-cannot-sign-in">If you run this service</a>
+      <a href="./manual/docs/operation/accounts.html#if-you-cannot-sign-in">If you run this service</a>
     </p>
   )
 }

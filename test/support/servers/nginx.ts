@@ -10,7 +10,7 @@ import { freePort } from '../../../demo/free-port.ts'
 const program = '/usr/sbin/nginx'
 export const hasNginx = existsSync(program)
 
-const guide = readFileSync(join(import.meta.dirname, '../../../docs/guides/reverse-proxy.md'), 'utf8')
+const guide = readFileSync(join(import.meta.dirname, '../../../docs/operation/network.md'), 'utf8')
 const [site = '', login = ''] = [...guide.matchAll(/```nginx\n(.*?)```/gs)].map((match) => match[1])
 
 /** The guide's Basic authentication. The user is `ann`, with the password `outer`. */

@@ -17,9 +17,9 @@ const withDashboard = ['one-host', 'wizard', 'regions', 'regions-debian', 'packa
  */
 export const rows: readonly [pattern: string, affects: (file: string) => Name[]][] = [
   // Tests follow the commands of these guides.
-  ['docs/getting-started/**', () => ['vitest', ...withDashboard, 'deb']],
-  ['docs/guides/reverse-proxy.md', () => ['vitest', 'system package', 'deb']],
-  ['docs/guides/other-monitors.md', () => ['system other-monitors']],
+  ['docs/start/**', () => ['vitest', ...withDashboard, 'deb']],
+  ['docs/operation/network.md', () => ['vitest', 'system package', 'deb']],
+  ['docs/providers/other-monitors.md', () => ['system other-monitors']],
   ['{docs/**,*.md}', () => ['vitest']],
   // Tests of many parts import the dashboard's plain modules.
   ['coordinator/web/**/*.{tsx,css}', () => ['vitest', ...withDashboard, 'bench', 'deb', 'compose']],

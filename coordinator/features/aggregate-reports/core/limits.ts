@@ -1,4 +1,4 @@
-/** The limits of DMARC and TLS reports: docs/guides/dmarc.md. */
+/** The limits of DMARC and TLS reports: docs/testing/deliverability.md. */
 import { mailboxMessageBytesMax } from '../../../core/settings/mailbox.ts'
 
 const mebibyte = 2 ** 20

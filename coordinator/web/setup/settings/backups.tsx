@@ -15,7 +15,7 @@ export const backupsPath = 'backups'
 type Backups = Answer<'GET', '/backups'>
 type Props = { backups: Backups; reload: () => void }
 
-const manual = './manual/docs/guides/backups.html'
+const manual = './manual/docs/operation/backups.html'
 
 function useBackups() {
   const { api } = useSession()

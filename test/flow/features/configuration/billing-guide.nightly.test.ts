@@ -1,4 +1,4 @@
-/** Runs the commands of docs/guides/billing.md, and with them its example program, against the demo. */
+/** Runs the commands of docs/providers/billing.md, and with them its example program, against the demo. */
 import { execFile } from 'node:child_process'
 import { readFileSync, rmSync } from 'node:fs'
 import { join } from 'node:path'
@@ -17,7 +17,7 @@ test('the guide ends with a green round trip and a verified webhook', async () =
   onTestFinished(() => rmSync(DATA_DIR, { recursive: true }))
   onTestFinished(() => rmSync(join(root, 'docs/examples/mailscout.d.ts'), { force: true }))
   const { port } = await startDemo(DATA_DIR, onTestFinished)
-  const [, commands] = /```sh\n(.*?)```/s.exec(read('docs/guides/billing.md')) ?? []
+  const [, commands] = /```sh\n(.*?)```/s.exec(read('docs/providers/billing.md')) ?? []
   const typeCheck = `npx tsc --ignoreConfig --noEmit --strict --skipLibCheck --types node --module nodenext ${example}`
   const settings = { DATA_DIR, PORT: port, WEBHOOK_PORT: `${await freePort()}`, npm_config_offline: 'true' }
   const { stdout } = await promisify(execFile)('bash', ['-ec', `${commands}${typeCheck}`], {

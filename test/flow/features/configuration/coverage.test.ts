@@ -36,7 +36,7 @@ function customer(service_level = 'standard') {
 }
 
 test("the guide's request gets the guide's response and notes", async () => {
-  const guide = readFileSync(new URL('../../../../docs/guides/billing.md', import.meta.url), 'utf8')
+  const guide = readFileSync(new URL('../../../../docs/providers/billing.md', import.meta.url), 'utf8')
   const request = JSON.parse(/onboard".*?-d '(.*?)'/s.exec(guide)?.[1] ?? '')
   const [shown, ofDefaults] = [...guide.matchAll(/```json\n(.*?)```/gs)].map(([, text = '']) =>
     JSON.parse(text),

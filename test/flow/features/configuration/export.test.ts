@@ -31,7 +31,7 @@ beforeAll(async () => {
 })
 afterAll(() => Promise.all([old.stop(), fresh.stop()]))
 
-/** Keep the list in docs/guides/config-as-code.md in step. Actions store no configuration. */
+/** Keep the list in docs/providers/config-as-code.md in step. Actions store no configuration. */
 const leftOut = {
   access: ['api-keys', 'people', 'sign-in-rules', 'reporters'],
   installation: ['probes', 'server-windows', 'settings', 'branding'],

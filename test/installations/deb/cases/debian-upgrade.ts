@@ -1,4 +1,4 @@
-/** "Upgrade Debian" in docs/guides/upgrading.md, from 12 to 13. */
+/** "Upgrade Debian" in docs/operation/upgrading.md, from 12 to 13. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import {

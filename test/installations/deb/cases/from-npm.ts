@@ -25,7 +25,7 @@ export default (release: Release) =>
     const history = await monitorPostfix(machine)
     await switchPostfix(machine, history, 'DOWN')
 
-    // "Move from npm" in docs/guides/upgrading.md. This system has no npm to uninstall with.
+    // "Move from npm" in docs/operation/upgrading.md. This system has no npm to uninstall with.
     machine.run(`systemctl disable --now mailscout
       mailscout backup /root/mailscout.backup
       rm -r /usr/local/bin/mailscout /usr/local/lib/node_modules/mailscout

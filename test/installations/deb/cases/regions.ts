@@ -1,4 +1,4 @@
-/** docs/guides/separate-services.md on one machine, with each of its units. */
+/** docs/operation/services.md on one machine, with each of its units. */
 import assert from 'node:assert/strict'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -7,7 +7,7 @@ import { addSettings, operatorKey, packages, request, whenReady } from '../insta
 import { Machine, type Release } from '../machine.ts'
 
 const phone = '+61491570156'
-/** Those of docs/guides/sms-gateways.md, and a simulated modem. */
+/** Those of docs/alerts/sms.md, and a simulated modem. */
 const smsdSettings = [
   'devices = GSM1',
   'delaytime_mainprocess = 1',
@@ -65,10 +65,7 @@ export default (release: Release) =>
     })
 
     await t.test('fail2ban bans a client with the shipped filter and the jail of the guide', async () => {
-      const guide = readFileSync(
-        join(import.meta.dirname, '../../../../docs/guides/reverse-proxy.md'),
-        'utf8',
-      )
+      const guide = readFileSync(join(import.meta.dirname, '../../../../docs/operation/network.md'), 'utf8')
       machine.apt('install --no-install-recommends fail2ban python3-systemd nftables')
       machine.run(`echo '${/```ini\n([^`]*)```/.exec(guide)?.[1]}' >/etc/fail2ban/jail.d/mailscout.conf
         systemctl restart fail2ban`)

@@ -44,7 +44,7 @@ export default (release: Release) => {
     machine.apt('install ./0.4/mailscout_*.deb')
     assert.match(machine.run("apt list '?obsolete'"), /^mailscout\//m)
 
-    // As in docs/getting-started/install.md.
+    // As in docs/start/install.md.
     machine.run(`url=file:///shared/repository
       curl -fsSL -o /etc/apt/keyrings/mailscout.asc $url/mailscout.asc
       echo "deb [signed-by=/etc/apt/keyrings/mailscout.asc] $url ./" >/etc/apt/sources.list.d/mailscout.list`)

@@ -62,7 +62,7 @@ describe('the package', () => {
   })
 
   test('the guide names the packed file, and installing it includes Node', () => {
-    const guide = readFileSync(join(checkout, 'docs/getting-started/install.md'), 'utf8')
+    const guide = readFileSync(join(checkout, 'docs/start/install.md'), 'utf8')
     assert.ok(guide.includes(`npm install -g ${packed}`), `the guide does not install ${packed}`)
     const cwd = join(box.folder, 'prefix/lib/node_modules/mailscout/node_modules')
     assert.equal(globSync('node-linux-*/bin/node', { cwd }).length, 1)

@@ -18,7 +18,7 @@ function folderFor(lab: Lab, name: string): string {
 
 /** The guide's example that contains `words`. */
 function example(words: string, { program, url, key }: Access): string {
-  const guide = readFileSync(join(checkout, 'docs/guides/other-monitors.md'), 'utf8')
+  const guide = readFileSync(join(checkout, 'docs/providers/other-monitors.md'), 'utf8')
   const block = [...guide.matchAll(/^```\w*\n(.*?)^```/gms)].find(([, text]) => text?.includes(words))?.[1]
   assert.ok(block, `the guide has no example with ${words}`)
   return block

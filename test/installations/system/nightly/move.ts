@@ -1,4 +1,4 @@
-/** docs/guides/moving.md on four booted hosts: a coordinator with two probes gets another host and name. */
+/** docs/operation/moving.md on four booted hosts: a coordinator with two probes gets another host and name. */
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import type { ShownAddressChange } from '../../../../coordinator/contract/settings/address-change.ts'

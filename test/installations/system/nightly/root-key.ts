@@ -1,5 +1,5 @@
 /**
- * Replacing the root key by docs/guides/root-key.md: `mailscout serve`, two more probes, a reference server, and
+ * Replacing the root key by docs/operation/backups.md: `mailscout serve`, two more probes, a reference server, and
  * two mail servers, whose responders are updated before and long after the probes.
  */
 import assert from 'node:assert/strict'

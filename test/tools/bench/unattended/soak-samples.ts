@@ -57,7 +57,7 @@ export const sampleProbeFiles = ({ probeFolders }: Installation): Sample[] =>
     return megabytes(`${basename(folder)}: files without the journal`, bytes + stored, 0.1)
   })
 
-/** These keep their rows for days or for ever (docs/guides/retention.md). `year` checks that they end. */
+/** These keep their rows for days or for ever (docs/operation/sizing.md). `year` checks that they end. */
 const history = [
   ...['results_until', 'result_shapes', 'rollups', 'late_returns', 'missing_messages'],
   ...['incidents', 'incident_events', 'escalations', 'pages', 'phone_links', 'audit_log'],

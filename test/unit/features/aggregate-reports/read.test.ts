@@ -272,7 +272,7 @@ test('a key that is limited to TLS reports authenticates those, and nothing else
 })
 
 test('the example for nginx lets the largest upload through', () => {
-  const guide = readFileSync(new URL('../../../../docs/guides/reverse-proxy.md', import.meta.url), 'utf8')
+  const guide = readFileSync(new URL('../../../../docs/operation/network.md', import.meta.url), 'utf8')
   expect(Number(/client_max_body_size (\d+)m;/.exec(guide)?.[1]) * 2 ** 20).toBeGreaterThan(
     aggregateLimits.packedBytes,
   )

@@ -1,4 +1,4 @@
-# In a box with systemd: docs/guides/separate-services.md with the units of the package. Coordinator, proxy and reference
+# In a box with systemd: docs/operation/services.md with the units of the package. Coordinator, proxy and reference
 # stand on this machine, and each probe in a network namespace of its own.
 #
 #   new-operator.sh FOLDER

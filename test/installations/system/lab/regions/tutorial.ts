@@ -1,4 +1,4 @@
-/** The steps of docs/getting-started/three-regions.md, with ordinary mistakes on the way. */
+/** The steps of docs/start/three-regions.md, with ordinary mistakes on the way. */
 
 import assert from 'node:assert/strict'
 import { join } from 'node:path'

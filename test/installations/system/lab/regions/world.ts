@@ -1,5 +1,5 @@
 /**
- * The world of docs/getting-started/three-regions.md. The probes' hosts are booted Debian systems without Node.
+ * The world of docs/start/three-regions.md. The probes' hosts are booted Debian systems without Node.
  *
  *   laptop (Chromium) ─► center (Caddy, mailscout serve; port 25 blocked) ─► first.test, its mail account
  *                          ▲  ▲
