@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { gzipSync } from 'node:zlib'
 import { build } from 'vite'
-import { buildManual } from './build-manual.ts'
+import { buildManual } from './manual/build.ts'
 
 export const webSources = fileURLToPath(new URL('../coordinator/web', import.meta.url))
 export const webDirectory = fileURLToPath(new URL('../dist/web', import.meta.url))

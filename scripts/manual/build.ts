@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url'
 import { Marked } from 'marked'
 import { gfmHeadingId } from 'marked-gfm-heading-id'
 
-const root = fileURLToPath(new URL('..', import.meta.url))
+const root = fileURLToPath(new URL('../..', import.meta.url))
 const asHtml = (path: string): string => path.replace(/\.md(?=#|$)/, '.html')
 
 export function buildManual(outDir: string): void {

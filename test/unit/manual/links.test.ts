@@ -3,7 +3,7 @@ import { join, posix } from 'node:path'
 import { Marked } from 'marked'
 import { gfmHeadingId } from 'marked-gfm-heading-id'
 import { expect, test } from 'vitest'
-import { checkout } from '../support/checkout.ts'
+import { checkout } from '../../support/checkout.ts'
 
 const valuesIn = (html: string, pattern: RegExp) => [...html.matchAll(pattern)].map(([, value = '']) => value)
 
@@ -15,7 +15,7 @@ const pages = new Map(
     const links = valuesIn(html, /<(?:a href|img src)="([^"]+)"/g)
       .filter((href) => !URL.canParse(href))
       .map((href) => (href.startsWith('#') ? `${page}${href}` : posix.join(posix.dirname(page), href)))
-    return [page, { links, headings: valuesIn(html, /<h\d id="([^"]+)"/g) }]
+    return [page, { links, headings: valuesIn(html, /<(?:h\d|a) id="([^"]+)"/g) }]
   }),
 )
 
