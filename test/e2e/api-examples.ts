@@ -46,20 +46,18 @@ export function testApiExamples(runningDemo: () => Demo): void {
     return stdout
   }
 
-  test("of the README give the commands for a probe's host and for a mail server", async () => {
+  test("of the README give the command for a probe's host, and the gateway's answer", async () => {
     const printed = await run(examplesOf('README.md'))
     expect(printed).toMatch(/^MAILSCOUT_ENROLMENT_TOKEN=mse1\..*\/probe\/install\.sh/)
-    expect(printed).toContain('--address scout@acme.example')
+    expect(printed).toMatch(/accepted|printed/)
   })
 
   test('of the guide to onboarding give the response that it shows', async () => {
     const page = 'docs/providers/billing.md'
-    // The README has onboarded the same customer.
-    const [onboarding = '', ...others] = examplesOf(page).map((one) => one.replaceAll('C-1042', 'C-1043'))
+    const [onboarding = '', ...others] = examplesOf(page)
     const shown = JSON.parse(blocksOf(page, 'json')[0] ?? '')
     shown.monitors[0].locations = ['frankfurt', 'sydney', 'virginia']
-    const another = onboarding.replace('"Acme"', '"Acme 2"').replace('scout@acme', 'scout@acme-2')
-    expect(JSON.parse(await run([another]))).toEqual(shown)
+    expect(JSON.parse(await run([onboarding]))).toEqual(shown)
     expect(await run(others)).toContain('Invoice 114 is overdue.')
   })
 

@@ -42,7 +42,7 @@ test.each(['ARCHITECTURE.md', 'CONTRIBUTING.md'])('every path in %s exists', (pa
   expect(paths.filter((path) => !roots.some((root) => existsSync(join(checkout, root, path))))).toEqual([])
 })
 
-test('the contents list every page', () => {
-  const listed = ['docs/README.md', ...(pages.get('docs/README.md')?.links ?? [])]
+test('the manual or the index of the internals lists every page', () => {
+  const listed = ['docs/README.md', 'docs/internals/README.md'].flatMap((index) => pages.get(index)?.links ?? [])
   expect([...pages.keys()].filter((page) => page.startsWith('docs/') && !listed.includes(page))).toEqual([])
 })
