@@ -115,7 +115,7 @@ test('readiness is only for the operator, and is also in the metrics', async () 
 })
 
 test('the gauge of an item that leaves the list is removed', async () => {
-  const items = [item('relay_cap', 'Relay cap', 'failing', 'Tests are skipped.')]
+  const items = [item('relay_cap', 'failing', 'Tests are skipped.')]
   const { registry } = createMetrics({ database: api.database, runtime: systemRuntime }, async () => ({
     status: 'ok',
     items: items.splice(0),

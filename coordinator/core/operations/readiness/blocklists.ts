@@ -22,7 +22,7 @@ export const unusableLists = (zones: readonly string[], tallies: readonly Tally[
 export function blocklists({ unusable_blocklists: reasons }: ReadinessFacts): ReadinessItem | null {
   if (reasons.length === 0) return null
   const { impact, fix } = problems.blocklist_unusable
-  return item('blocklists', 'Blocklists', 'warning', reasons.join(' '), {
+  return item('blocklists', 'warning', reasons.join(' '), {
     consequence: impact,
     steps: [step(fix)],
   })

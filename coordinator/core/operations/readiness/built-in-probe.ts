@@ -13,8 +13,7 @@ const statusTexts = {
 
 export function builtInProbe({ built_in: status }: ReadinessFacts): ReadinessItem | null {
   if (status === null) return null
-  const title = 'Built-in probe'
-  if (status.state !== 'failed') return item('built_in_probe', title, 'ok', statusTexts[status.state])
+  if (status.state !== 'failed') return item('built_in_probe', 'ok', statusTexts[status.state])
   const { text, consequence, remedy } = stoppedProblem(status)
-  return item('built_in_probe', title, 'failing', text, { consequence, steps: [step(remedy)] })
+  return item('built_in_probe', 'failing', text, { consequence, steps: [step(remedy)] })
 }

@@ -45,7 +45,6 @@ export function destinations({
   failing_destinations: failing,
   email_only: emailOnly,
 }: ReadinessFacts): ReadinessItem {
-  const title = 'Destinations'
   const count = broken.count + failing.length
   if (count > 0) {
     const first = [
@@ -56,7 +55,7 @@ export function destinations({
     const contacts = first.flatMap(({ id, name }) =>
       id === null ? [] : { kind: 'contact' as const, id, name },
     )
-    return item('destinations', title, 'warning', `Cannot be sent to: ${some(text, count)}.`, {
+    return item('destinations', 'warning', `Cannot be sent to: ${some(text, count)}.`, {
       consequence: 'These destinations get no alerts.',
       steps: [
         step('Correct the address, or fix the cause and send a test message.'),
@@ -68,23 +67,16 @@ export function destinations({
   if (emailOnly.count === 0)
     return item(
       'destinations',
-      title,
       'ok',
       'No destination is disabled or failing, and no policy depends on e-mail alone.',
     )
   const text = emailOnly.first.map(({ name, customer }) => `“${name}” (${customer})`)
-  return item(
-    'destinations',
-    title,
-    'warning',
-    `Alerts go only by e-mail in ${some(text, emailOnly.count)}.`,
-    {
-      consequence: 'An e-mail outage may also stop the alert about it.',
-      steps: [step('Add a destination on another channel, such as ntfy, to one of the contacts.')],
-      concerns: {
-        count: emailOnly.count,
-        first: emailOnly.first.map(({ id, name }) => ({ kind: 'policy', id, name })),
-      },
+  return item('destinations', 'warning', `Alerts go only by e-mail in ${some(text, emailOnly.count)}.`, {
+    consequence: 'An e-mail outage may also stop the alert about it.',
+    steps: [step('Add a destination on another channel, such as ntfy, to one of the contacts.')],
+    concerns: {
+      count: emailOnly.count,
+      first: emailOnly.first.map(({ id, name }) => ({ kind: 'policy', id, name })),
     },
-  )
+  })
 }

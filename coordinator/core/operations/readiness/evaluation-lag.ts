@@ -8,7 +8,7 @@ export function evaluationLag({ evaluation_lag_s }: ReadinessFacts): ReadinessIt
   const delayS = evaluationDelayS(evaluation_lag_s)
   if (delayS === 0) return null
   const time = (seconds: number) => formatDuration(Math.ceil(seconds) * secondMs)
-  return item('evaluation_lag', 'Evaluation', 'warning', `It is ${time(evaluation_lag_s)} behind.`, {
+  return item('evaluation_lag', 'warning', `It is ${time(evaluation_lag_s)} behind.`, {
     consequence: `Alerts can be up to ${time(delayS)} late, which each maximum time to alert includes.`,
     steps: [
       step(

@@ -4,10 +4,9 @@ import { item, type ReadinessItem, step, suggestion } from './item.ts'
 
 /** Only a suggestion, because something else may be watching `/readyz`. */
 export function heartbeat({ has_heartbeat, isDemo }: ReadinessFacts): ReadinessItem | null {
-  const title = 'Heartbeat'
-  if (has_heartbeat) return item('heartbeat', title, 'ok', 'A heartbeat URL is set.')
+  if (has_heartbeat) return item('heartbeat', 'ok', 'A heartbeat URL is set.')
   if (isDemo) return null
-  return suggestion('heartbeat', title, 'No heartbeat URL is set.', {
+  return suggestion('heartbeat', 'No heartbeat URL is set.', {
     consequence: 'If this host stops or loses its network, Mailscout cannot tell you.',
     steps: [
       step('Create a check that expects a request every minute, for example in Healthchecks or Uptime Kuma.'),

@@ -7,7 +7,7 @@ import { item, type ReadinessItem, step } from './item.ts'
 export function incompleteChecks(failures: readonly PartFailure[]): ReadinessItem | null {
   if (failures.length === 0) return null
   const causes = failures.map(({ title, error }) => `${title}: ${errorMessage(error).replace(/\.?$/, '.')}`)
-  return item('incomplete', 'Checklist incomplete', 'failing', causes.join(' '), {
+  return item('incomplete', 'failing', causes.join(' '), {
     consequence: 'The checks that depend on this are missing from the list, so a problem may be hidden.',
     steps: [step("The coordinator's log has the whole error. The checks return once its cause is gone.")],
   })

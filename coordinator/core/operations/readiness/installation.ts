@@ -11,12 +11,12 @@ import { replicaUnused } from '../../warnings/kinds/installation/replica.ts'
 import { silentMonitors } from '../../warnings/kinds/installation/silence.ts'
 import { withFacts } from '../partial-facts.ts'
 import type { ReadinessFacts } from './facts.ts'
+import type { ReadinessId } from './ids.ts'
 import { item, type ReadinessItem, step, suggestion } from './item.ts'
 import { shown } from './probes.ts'
 
 type Part = {
-  id: string
-  title: string
+  id: ReadinessId
   status?: 'failing' | 'warning'
   consequence: string
   /** For a kind that can have several faults at once. */
@@ -27,11 +27,11 @@ type Part = {
 
 /** It shows the condition at once, whether or not its warning is open yet, or muted. */
 export function itemOfFault(kind: Fault<InstallationEvidence>, facts: InstallationEvidence, part: Part) {
-  const { id, title, status = 'warning', consequence, whenFine, namesEach } = part
+  const { id, status = 'warning', consequence, whenFine, namesEach } = part
   const faults = kind.observe(facts).map((condition) => condition.facts)
-  if (faults.length === 0) return whenFine ? item(id, title, 'ok', whenFine) : null
+  if (faults.length === 0) return whenFine ? item(id, 'ok', whenFine) : null
   const each = faults.map(({ name, text }) => (namesEach ? `${name}: ${text}` : text))
-  return item(id, title, status, each.map((text) => text.replace(/\.?$/, '.')).join(' '), {
+  return item(id, status, each.map((text) => text.replace(/\.?$/, '.')).join(' '), {
     consequence,
     steps: [...new Set(faults.map((fault) => fault.advice ?? kind.advice))].map((advice) => step(advice)),
   })
@@ -42,7 +42,6 @@ export function unreportedOutages(facts: ReadinessFacts): ReadinessItem | null {
   const first = all.slice(0, shown)
   const found = itemOfFault(silentMonitors, withFacts(facts, { silent_monitors: first }), {
     id: 'silent_monitors',
-    title: 'Safety net',
     namesEach: true,
     status: 'failing',
     consequence: 'There may be an outage that nobody has been told of.',
@@ -58,7 +57,6 @@ export function backgroundWork(facts: ReadinessFacts): ReadinessItem | null {
   const delaysAlerts = facts.failing_work.some(({ delays_alerts }) => delays_alerts)
   return itemOfFault(workFailing, facts, {
     id: 'background_work',
-    title: 'Background work',
     namesEach: true,
     status: delaysAlerts ? 'failing' : 'warning',
     consequence: delaysAlerts
@@ -70,12 +68,11 @@ export function backgroundWork(facts: ReadinessFacts): ReadinessItem | null {
 export function dailyBackups(facts: ReadinessFacts): ReadinessItem | null {
   const found = itemOfFault(backupFailing, facts, {
     id: 'backups',
-    title: 'Daily backups',
     consequence: 'If the database is lost, you lose everything since the latest backup.',
     whenFine: facts.backups && latestBackupText(facts.backups),
   })
   if (found?.status === 'ok' && facts.backups?.is_on_data_disk)
-    return suggestion(found.id, found.title, `${found.finding} That is on the same disk as the data.`, {
+    return suggestion(found.id, `${found.finding} That is on the same disk as the data.`, {
       consequence: 'If this disk is lost, so are the backups and the root key, unless you have a copy.',
       steps: [
         step(
@@ -98,7 +95,6 @@ export function dailyBackups(facts: ReadinessFacts): ReadinessItem | null {
 export const readReplica = (facts: ReadinessFacts): ReadinessItem | null =>
   itemOfFault(replicaUnused, facts, {
     id: 'read_replica',
-    title: 'Read replica',
     consequence: 'Charts and reports are read from the primary, which slows it down. Alerts still work.',
     whenFine: facts.replica && 'Charts and reports are read from it.',
   })
@@ -106,27 +102,20 @@ export const readReplica = (facts: ReadinessFacts): ReadinessItem | null =>
 export const offlineCertificates = (facts: ReadinessFacts): ReadinessItem | null =>
   itemOfFault(certificateExpiring, facts, {
     id: 'certificates',
-    title: 'Certificates',
     namesEach: true,
     consequence: 'Without a valid certificate, probes get no assignments or no replies.',
     whenFine: facts.offline_certificates && 'None expires soon.',
   })
 
 export function forwardMailbox(facts: ReadinessFacts): ReadinessItem | null {
-  const part = { id: 'forward_mailbox', title: 'Forward mailbox' }
+  const id = 'forward_mailbox'
   if (facts.lacks_forward_mailbox)
-    return item(
-      part.id,
-      part.title,
-      'failing',
-      'There is none, but a monitor of the type Forward needs it.',
-      {
-        consequence: 'Such monitors are not tested.',
-        steps: [step('Set one up under Settings > Forward mailbox.')],
-      },
-    )
+    return item(id, 'failing', 'There is none, but a monitor of the type Forward needs it.', {
+      consequence: 'Such monitors are not tested.',
+      steps: [step('Set one up under Settings > Forward mailbox.')],
+    })
   return itemOfFault(forwardMailboxFailing, facts, {
-    ...part,
+    id,
     status: 'failing',
     consequence: 'A customer whose forwards are missing gets no DOWN.',
     whenFine: readersOf(facts.probes).length > 0 && 'No probe reports a problem with it.',
@@ -136,7 +125,6 @@ export function forwardMailbox(facts: ReadinessFacts): ReadinessItem | null {
 export const diskSpace = (facts: InstallationEvidence): ReadinessItem | null =>
   itemOfFault(diskFilling, facts, {
     id: 'disk_space',
-    title: 'Disk space',
     consequence: 'On a full disk the database stops: no results are stored, and no outage is reported.',
     whenFine: facts.disk && freeSpaceText(facts.disk),
   })

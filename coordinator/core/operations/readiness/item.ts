@@ -1,4 +1,5 @@
 import { formatDuration, secondMs } from '../../../../common/durations.ts'
+import { type ReadinessId, readinessTitles } from './ids.ts'
 
 export type Named = { id: string; name: string }
 export type Some<T> = { count: number; first: T[] }
@@ -20,7 +21,7 @@ export type Testable = {
 }
 
 export type ReadinessItem = {
-  id: string
+  id: ReadinessId
   status: Status
   /** Nothing is wrong, but the steps would improve the set-up. */
   suggestion: boolean
@@ -35,16 +36,15 @@ export type ReadinessItem = {
 }
 
 export const item = (
-  id: string,
-  title: string,
+  id: ReadinessId,
   status: Status,
   finding: string,
-  more: Partial<Pick<ReadinessItem, 'consequence' | 'steps' | 'concerns' | 'testable'>> = {},
+  more: Partial<Pick<ReadinessItem, 'title' | 'consequence' | 'steps' | 'concerns' | 'testable'>> = {},
 ): ReadinessItem => ({
   id,
   status,
   suggestion: false,
-  title,
+  title: readinessTitles[id],
   finding,
   consequence: null,
   steps: [],
@@ -55,11 +55,10 @@ export const item = (
 
 /** For a supported set-up that could be better. */
 export const suggestion = (
-  id: string,
-  title: string,
+  id: ReadinessId,
   warning: string,
-  more: Parameters<typeof item>[4],
-): ReadinessItem => ({ ...item(id, title, 'ok', warning, more), suggestion: true })
+  more: Parameters<typeof item>[3],
+): ReadinessItem => ({ ...item(id, 'ok', warning, more), suggestion: true })
 
 export const step = (
   text: string,

@@ -59,7 +59,6 @@ export function onCallGaps({
   const isUncovered = gaps.some(({ is_uncovered }) => is_uncovered)
   const shownItem = item(
     'on_call_gaps',
-    'On-call schedules',
     isUncovered ? 'warning' : 'ok',
     `Nobody is on call in ${some(text, gaps.length)}.`,
     {

@@ -8,11 +8,10 @@ import { apartFromFaulty, hasInbox, itemOfProblems, problemsFor } from './probe-
 import { concerning, connected, names } from './probes.ts'
 
 const id = 'outgoing_mail'
-const title = 'Test messages'
 
 export function outgoingMail(facts: ReadinessFacts): ReadinessItem {
   const online = connected(facts)
-  if (online.length === 0) return item(id, title, 'ok', 'No probe is connected.')
+  if (online.length === 0) return item(id, 'ok', 'No probe is connected.')
   const unable = online.filter((probe) => !hasInbox(probe))
   const isNeeded = facts.monitors.sending > 0
   const found = problemsFor(id, facts)
@@ -20,27 +19,22 @@ export function outgoingMail(facts: ReadinessFacts): ReadinessItem {
     const blocked = found.flatMap(({ probe, problem }) => (problem.check === 'port_25' ? probe : []))
     const canStandIn = (probe: ProbeFact) => hasInbox(probe) && !blocked.includes(probe)
     const steps = relaySteps(blocked.filter(({ abilities }) => !abilities?.relay))
-    const listed = itemOfProblems(id, title, found, facts, { canStandIn, steps })
+    const listed = itemOfProblems(id, found, facts, { canStandIn, steps })
     // Without a monitor that sends mail, the port is not needed yet.
     if (!isNeeded && blocked.length === found.length) return { ...listed, status: 'ok', suggestion: true }
     return online.some(canStandIn) ? listed : { ...listed, status: 'failing' }
   }
   if (unable.length === 0)
-    return item(
-      id,
-      title,
-      'ok',
-      apartFromFaulty('Every connected probe can send test messages.', online, facts),
-    )
+    return item(id, 'ok', apartFromFaulty('Every connected probe can send test messages.', online, facts))
   const who = names(unable)
   const warning = `Without an account for test messages or an inbox, only service checks run: ${who}.`
   const more = { steps: relaySteps(unable), concerns: concerning(unable) }
   return isNeeded && unable.length === online.length
-    ? item(id, title, 'failing', warning, {
+    ? item(id, 'failing', warning, {
         ...more,
         consequence: 'Round trips and mailbox checks do not run.',
       })
-    : suggestion(id, title, warning, {
+    : suggestion(id, warning, {
         ...more,
         consequence: 'Only a test message shows that mail really arrives.',
       })

@@ -3,13 +3,12 @@ import type { ReadinessFacts } from './facts.ts'
 import { item, type ReadinessItem, some, step } from './item.ts'
 
 export function pendingMonitors({ long_pending: { count, first } }: ReadinessFacts): ReadinessItem {
-  const title = 'Pending monitors'
-  if (count === 0) return item('pending_monitors', title, 'ok', 'No monitor has been pending for over a day.')
+  if (count === 0) return item('pending_monitors', 'ok', 'No monitor has been pending for over a day.')
   const names = some(
     first.map(({ name, customer }) => `${name} (${customer})`),
     count,
   )
-  return item('pending_monitors', title, 'warning', `Pending for over a day: ${names}.`, {
+  return item('pending_monitors', 'warning', `Pending for over a day: ${names}.`, {
     consequence: 'A monitor sends no alerts until one of its tests has passed.',
     steps: [
       step(

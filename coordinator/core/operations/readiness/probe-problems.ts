@@ -70,7 +70,6 @@ const alwaysFailing: readonly ProblemCode[] = [...ofInbox, 'rejected', 'clock_wr
 /** It fails once faults leave too few probes for a quorum. */
 export function itemOfProblems(
   id: ItemId,
-  title: string,
   found: readonly Found[],
   facts: ReadinessFacts,
   { canStandIn, steps = [] }: { canStandIn?(probe: ProbeFact): boolean; steps?: ReadinessStep[] } = {},
@@ -84,7 +83,7 @@ export function itemOfProblems(
   const first = causes.slice(0, shown)
   const more = causes.length > shown ? [`${causes.length - shown} more are listed under Probes.`] : []
   const finding = [...first.map(({ text }) => text.replace(/\.?$/, '.')), ...more].join(' ')
-  return item(id, title, fails ? 'failing' : 'warning', finding, {
+  return item(id, fails ? 'failing' : 'warning', finding, {
     consequence: [...new Set(found.map(({ problem }) => problem.consequence))].join(' '),
     steps: [...[...new Set(first.map(({ advice }) => advice))].map((advice) => step(advice)), ...steps],
     concerns: concerning([...new Set(found.map(({ probe }) => probe))]),
@@ -105,22 +104,21 @@ export function apartFromFaulty(
 /** Without `whenFine`, the list has the item only while a probe has such a problem. */
 function listing(
   id: ItemId,
-  title: string,
   whenFine?: (facts: ReadinessFacts) => string | null,
-  more?: Parameters<typeof itemOfProblems>[4],
+  more?: Parameters<typeof itemOfProblems>[3],
 ) {
   const evaluate = (facts: ReadinessFacts): ReadinessItem | null => {
     const found = problemsFor(id, facts)
-    if (found.length > 0) return itemOfProblems(id, title, found, facts, more)
+    if (found.length > 0) return itemOfProblems(id, found, facts, more)
     const finding = whenFine?.(facts) ?? null
-    return finding === null ? null : item(id, title, 'ok', finding)
+    return finding === null ? null : item(id, 'ok', finding)
   }
   return Object.defineProperty(evaluate, 'name', { value: id })
 }
 
 export const hasInbox = ({ return_domain }: ProbeFact): boolean => return_domain !== null
 
-const connections = listing('offline_probes', 'Probe connections', (facts) => {
+const connections = listing('offline_probes', (facts) => {
   const drained = facts.probes.filter((probe) => probe.drained)
   if (drained.length > 0) return `Out of service: ${names(drained)}. No other probe is offline.`
   const lost = facts.probes.filter(({ state }) => state === 'lost')
@@ -134,12 +132,11 @@ export function offlineProbes(facts: ReadinessFacts): ReadinessItem | null {
   return found?.status === 'failing' ? { ...found, status: 'warning' } : found
 }
 
-export const impairedProbes = listing('impaired_probes', 'Probe health')
-export const listedProbes = listing('listed_probes', 'Probes on blocklists')
+export const impairedProbes = listing('impaired_probes')
+export const listedProbes = listing('listed_probes')
 
 export const inboxes = listing(
   'inboxes',
-  'Probe inboxes',
   (facts) => {
     const online = connected(facts)
     if (online.length === 0) return 'No probe is connected.'
@@ -149,13 +146,10 @@ export const inboxes = listing(
   { canStandIn: hasInbox },
 )
 
-export const rejectedProbes = listing(
-  'rejected_probes',
-  'Probe sender reputation',
-  () => 'No probe is rejected by many domains.',
-  { steps: [step("The monitors show each response. On the probe's host:", 'Command', 'mailscout doctor')] },
-)
+export const rejectedProbes = listing('rejected_probes', () => 'No probe is rejected by many domains.', {
+  steps: [step("The monitors show each response. On the probe's host:", 'Command', 'mailscout doctor')],
+})
 
-export const clocks = listing('clocks', 'Probe clocks', () => 'No probe is known to have a wrong clock.', {
+export const clocks = listing('clocks', () => 'No probe is known to have a wrong clock.', {
   steps: [step("On the probe's host:", 'Command', 'timedatectl set-ntp true')],
 })

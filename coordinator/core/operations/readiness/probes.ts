@@ -9,6 +9,7 @@ import { disabling, has, ofInbox } from '../../fleet/impairments.ts'
 import type { ProbeFact } from '../../fleet/probe-fact.ts'
 import { call, withKey } from './commands.ts'
 import type { ReadinessFacts } from './facts.ts'
+import { otherTitles } from './ids.ts'
 import {
   item,
   listed,
@@ -55,14 +56,8 @@ export function independentProbes(facts: ReadinessFacts): ReadinessItem {
   const online = connected(facts)
   const groups = new Set(independentLocations(online.map(domainOf))).size
   const wanted = Math.max(2, facts.monitors.quorum_max)
-  const title = 'Independent probes'
   if (groups >= wanted)
-    return item(
-      'independent_probes',
-      title,
-      'ok',
-      `${plural(online.length, 'probe')} connected: ${names(online)}.`,
-    )
+    return item('independent_probes', 'ok', `${plural(online.length, 'probe')} connected: ${names(online)}.`)
   if (isLone(facts) && facts.monitors.quorum_max <= 1) return onlyProbe(facts)
   const enrolled = facts.probes.filter(({ state }) => state !== 'pending')
   const missing = wanted - new Set(independentLocations(enrolled.map(domainOf))).size
@@ -71,13 +66,13 @@ export function independentProbes(facts: ReadinessFacts): ReadinessItem {
       ? [...reconnectSteps(facts), ...newProbe(facts, missing)]
       : [step('Bring back the probes that are not connected. The page Probes says what is wrong with each.')]
   if (groups === 1 && facts.monitors.quorum_max <= 1)
-    return suggestion('independent_probes', title, `${probesWarning(facts, online, groups)} ${oneWorks}`, {
+    return suggestion('independent_probes', `${probesWarning(facts, online, groups)} ${oneWorks}`, {
       consequence:
         "With one location, a second test confirms a failure, and a fault in the probe's own network " +
         'may be reported as an outage.',
       steps,
     })
-  return item('independent_probes', title, 'failing', probesWarning(facts, online, groups), {
+  return item('independent_probes', 'failing', probesWarning(facts, online, groups), {
     consequence:
       `An outage cannot be confirmed: that needs ${wanted} independent locations. If all connected ` +
       'probes see it twice, the alert says MAYBE DOWN.',
@@ -89,15 +84,13 @@ export function independentProbes(facts: ReadinessFacts): ReadinessItem {
 }
 
 function onlyProbe(facts: ReadinessFacts): ReadinessItem {
-  const title = 'Probe connection'
+  const title = otherTitles.independent_probes
   if (connected(facts).length > 0)
-    return item(
-      'independent_probes',
+    return item('independent_probes', 'ok', 'Tests run from this host. A second test confirms a failure.', {
       title,
-      'ok',
-      'Tests run from this host. A second test confirms a failure.',
-    )
-  return item('independent_probes', title, 'failing', 'The built-in probe is not connected.', {
+    })
+  return item('independent_probes', 'failing', 'The built-in probe is not connected.', {
+    title,
     consequence: 'No outage will be detected.',
     steps: [step("It connects within seconds of starting. If it does not, Mailscout's log says why.")],
     concerns: concerning(facts.probes),

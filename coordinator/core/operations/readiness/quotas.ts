@@ -8,7 +8,6 @@ import type { ReadinessFacts } from './facts.ts'
 import { item, type Named, type ReadinessItem, some, step, suggestion } from './item.ts'
 
 const id = 'provider_limits'
-const title = 'Provider limits'
 const shown = 5
 
 export function providerLimits({
@@ -30,7 +29,7 @@ export function providerLimits({
     ...mailboxesOver(busy_mailboxes),
     ...tenantsOver(busy_mailboxes),
   ].toSorted((a, b) => Number(a.quota.is_uncertain ?? false) - Number(b.quota.is_uncertain ?? false))
-  if (over.length === 0) return item(id, title, 'ok', 'No known limit of Google or Microsoft is exceeded.')
+  if (over.length === 0) return item(id, 'ok', 'No known limit of Google or Microsoft is exceeded.')
   const first = over.slice(0, shown)
   const names = some(
     first.map(({ of }) => of.name),
@@ -46,8 +45,8 @@ export function providerLimits({
     },
   }
   return over.every(({ quota }) => quota.is_uncertain)
-    ? suggestion(id, title, `More messages than a new or small account is allowed: ${names}.`, more)
-    : item(id, title, 'warning', `More messages than the mail provider allows: ${names}.`, more)
+    ? suggestion(id, `More messages than a new or small account is allowed: ${names}.`, more)
+    : item(id, 'warning', `More messages than the mail provider allows: ${names}.`, more)
 }
 
 type Use = Named & MailboxUse

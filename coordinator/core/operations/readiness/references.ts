@@ -6,6 +6,7 @@ import { canSelfCheck, selfCheckDomainsMin } from '../../monitors/time-to-alert/
 import { downloadCommand } from '../../text/download-command.ts'
 import { setting } from './commands.ts'
 import type { ReadinessFacts } from './facts.ts'
+import { otherTitles } from './ids.ts'
 import {
   ago,
   item,
@@ -27,34 +28,32 @@ const installationOf = ({ references, watched_domains }: ReadinessFacts) => ({
   watched_domains,
 })
 
-const title = 'Reference servers'
-
 export function references(facts: ReadinessFacts): ReadinessItem {
   if (facts.references.length === 0) return withoutReferences(facts)
   const effect = 'Probes cannot run a self-check after a failed test, so outages stay unconfirmed.'
   if (connected(facts).length === 0)
-    return item('references', title, 'warning', 'No probe is connected to test them.', {
+    return item('references', 'warning', 'No probe is connected to test them.', {
       consequence: effect,
       steps: [step('Connect a probe. It tests every reference server immediately.')],
     })
   // A probe with a relay sends its self-checks to its own address.
   const online = receiving(facts).filter(({ abilities }) => !abilities?.relay)
   if (online.length === 0)
-    return item('references', title, 'ok', 'Not in use: no healthy probe sends test messages directly.')
+    return item('references', 'ok', 'Not in use: no healthy probe sends test messages directly.')
   const silent = facts.references.flatMap((reference) => referenceProblem(facts, online, reference) ?? [])
   if (silent.length === 0) return workingReferences(`${lastReturns(facts, online)}.`, online)
   const again = step(
     'The self-check is repeated with the next test of any monitor, or within 2 minutes if there is none.',
   )
   if (online.every(({ selfChecks }) => selfChecks.length === 0))
-    return item('references', title, 'warning', `${silent.slice(0, shown).join('. ')}.`, {
+    return item('references', 'warning', `${silent.slice(0, shown).join('. ')}.`, {
       consequence: effect,
       steps: [again],
     })
   const unanswered = online.filter(({ selfChecks }) => !canSelfCheck(selfChecks, null, installationOf(facts)))
   const unproven = unanswered.filter((probe) => !hasWorkingPeers(probe))
   const status: Status = unproven.some(({ selfChecks }) => selfChecks.length > 0) ? 'failing' : 'warning'
-  return item('references', title, status, `${silent.slice(0, shown).join('. ')}.`, {
+  return item('references', status, `${silent.slice(0, shown).join('. ')}.`, {
     consequence:
       unproven.length > 0
         ? effect
@@ -87,17 +86,18 @@ const hasWorkingPeers = ({ version, peer_checks }: ProbeFact): boolean =>
 /** It asks for a reference server only where one would change what is reported. */
 function withoutReferences(facts: ReadinessFacts): ReadinessItem {
   const { quorum_max } = facts.monitors
+  const title = otherTitles.references
   if (isLone(facts) && quorum_max <= 1)
-    return item('references', 'Self-checks', 'ok', 'On a single host they need no set-up.')
+    return item('references', 'ok', 'On a single host they need no set-up.', { title })
   // With a quorum of one, two failed tests count without a self-check (core/evaluation/counting.ts).
   if (quorum_max === 1)
-    return suggestion('references', title, 'None is configured. With one location it is optional.', {
+    return suggestion('references', 'None is configured. With one location it is optional.', {
       consequence: "A fault in a probe's own network may be reported as an outage.",
       steps: newReference(facts),
     })
   const gaps = findProofGaps(facts.quorum_groups, connected(facts))
   if (gaps.monitors === 0)
-    return item('references', 'Self-checks', 'ok', 'The probes need no reference server for these monitors.')
+    return item('references', 'ok', 'The probes need no reference server for these monitors.', { title })
   const { port_25, inbox } = gaps.probes
   const unproven = [...new Set([...port_25, ...inbox])]
   const findings = [
@@ -106,7 +106,8 @@ function withoutReferences(facts: ReadinessFacts): ReadinessItem {
   ]
   const many = facts.watched_domains >= selfCheckDomainsMin
   const when = many ? 'If many domains fail at once, an' : 'An'
-  return item('references', 'Self-checks', many ? 'warning' : 'failing', findings.join(' '), {
+  return item('references', many ? 'warning' : 'failing', findings.join(' '), {
+    title,
     consequence: `${when} outage may stay unconfirmed for ${plural(gaps.monitors, 'monitor')}.`,
     steps: proofSteps(facts, unproven),
     concerns: concerning(unproven),
@@ -147,9 +148,9 @@ function workingReferences(warning: string, online: readonly ProbeFact[]): Readi
         !selfChecks.some(({ reached, returned }) => reached?.includes(reach) ?? returned),
     ),
   )
-  if (unproven.length === 0) return item('references', title, 'ok', warning)
+  if (unproven.length === 0) return item('references', 'ok', warning)
   const what = unproven.map((one) => one.what).join(' or ')
-  return suggestion('references', title, `${warning} Self-checks cannot show that a probe's ${what} works.`, {
+  return suggestion('references', `${warning} Self-checks cannot show that a probe's ${what} works.`, {
     consequence: `A ${what} failure stays unconfirmed, unless that step works for another monitored domain.`,
     steps: unproven.map(({ remedy }) => step(remedy)),
   })

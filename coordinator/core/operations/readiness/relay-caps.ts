@@ -22,7 +22,7 @@ export function relayCaps(facts: ReadinessFacts): ReadinessItem | null {
     ({ probe, customer, per_hour }) => `${customer.name} at ${probe.name} (${per_hour} an hour)`,
   )
   const warning = `The cap on relayed test messages is reached: ${some(names, distinct.length)}.`
-  return item('relay_cap', 'Relay cap', capped.length > 0 ? 'failing' : 'warning', warning, {
+  return item('relay_cap', capped.length > 0 ? 'failing' : 'warning', warning, {
     consequence: problemKinds.relay_capped.consequence,
     steps: [step(problemKinds.relay_capped.remedy, 'Setting', 'MAILSCOUT_RELAY_PER_HOUR=120')],
     concerns: {

@@ -27,13 +27,11 @@ const nameThemFirst =
 export function returnDomains(facts: ReadinessFacts): ReadinessItem {
   const { return_domains: named, probes, unanswered } = facts
   const offer = isLone(facts) ? '' : ` ${nameThemFirst}`
-  const title = 'Return domains'
   const outside = probesOutside(probes, named)
   // The instructions also list the domains in use, so a probe outside matters only to older responders.
   if (outside.length === 0 || unanswered.count === 0)
     return item(
       'return_domains',
-      title,
       'ok',
       named.length === 0
         ? `Responders are configured with the return domains of the enrolled probes.${offer}`
@@ -47,7 +45,6 @@ export function returnDomains(facts: ReadinessFacts): ReadinessItem {
   )
   return item(
     'return_domains',
-    title,
     'failing',
     `The domains for probes do not cover the return address of ${where}.`,
     {

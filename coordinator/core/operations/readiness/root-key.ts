@@ -6,17 +6,16 @@ import { itemOfProblems, problemsFor } from './probe-problems.ts'
 
 export function newRootKey(facts: ReadinessFacts): ReadinessItem | null {
   const { outdated_responders, public_url, root_key } = facts
-  const title = 'New root key'
   const waiting = problemsFor('root_key', facts)
   // Probes come first, because without them an updated responder gets no test.
-  if (waiting.length > 0) return itemOfProblems('root_key', title, waiting, facts)
+  if (waiting.length > 0) return itemOfProblems('root_key', waiting, facts)
   const { count, first } = outdated_responders
   if (count === 0) return null
   const monitors = some(
     first.map(({ name }) => name),
     count,
   )
-  return item('root_key', title, 'warning', `No reply under the new key yet: ${monitors}.`, {
+  return item('root_key', 'warning', `No reply under the new key yet: ${monitors}.`, {
     consequence: 'These round trips send no alerts, and their responders may still trust the old key.',
     steps: [
       step(

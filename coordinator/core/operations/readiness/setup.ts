@@ -7,16 +7,14 @@ import { item, plural, type ReadinessItem, type ReadinessStep, some, step } from
 import { isLone } from './lone.ts'
 
 export function settingNames({ unread }: ReadinessFacts): ReadinessItem {
-  const title = 'Setting names'
   if (unread.length === 0)
-    return item('settings', title, 'ok', 'All Mailscout environment variables are recognized.')
+    return item('settings', 'ok', 'All Mailscout environment variables are recognized.')
   const named = some(
     unread.map(({ name, meant }) => (meant === null ? name : `${name} (did you mean ${meant}?)`)),
     unread.length,
   )
   return item(
     'settings',
-    title,
     'warning',
     `${named} ${unread.length === 1 ? 'is' : 'are'} set but not recognized.`,
     {
@@ -34,12 +32,11 @@ export function settingNames({ unread }: ReadinessFacts): ReadinessItem {
 
 export function publicAddress(facts: ReadinessFacts): ReadinessItem {
   const { public_url: url } = facts
-  const title = 'Public URL'
-  if (!isLocal(url)) return item('public_url', title, 'ok', `The public URL is ${url}.`)
+  if (!isLocal(url)) return item('public_url', 'ok', `The public URL is ${url}.`)
   if (facts.isDemo && facts.gateways.every(isConsole))
-    return item('public_url', title, 'ok', `${url}: everything runs on this machine (demo).`)
+    return item('public_url', 'ok', `${url}: everything runs on this machine (demo).`)
   const port = new URL(url).port || '80'
-  return item('public_url', title, 'warning', `The public URL is ${url}, which only works on this machine.`, {
+  return item('public_url', 'warning', `The public URL is ${url}, which only works on this machine.`, {
     consequence: 'Links in alerts do not work, and remote probes cannot connect.',
     steps: [
       step(
@@ -58,19 +55,18 @@ export function publicAddress(facts: ReadinessFacts): ReadinessItem {
 
 export function monitors(facts: ReadinessFacts): ReadinessItem {
   const { count, withoutAlerts } = facts.monitors
-  const title = 'Monitors and alerting'
   if (count === 0)
-    return item('monitors', title, 'warning', 'There are no monitors yet.', {
+    return item('monitors', 'warning', 'There are no monitors yet.', {
       consequence: 'No outage will be detected.',
       steps: isLone(facts) ? [step('Press "Add monitor" and enter your domain.')] : onboarding(facts),
     })
   if (withoutAlerts.count === 0)
-    return item('monitors', title, 'ok', `${plural(count, 'monitor')}, each with an escalation policy.`)
+    return item('monitors', 'ok', `${plural(count, 'monitor')}, each with an escalation policy.`)
   const names = some(
     withoutAlerts.first.map(({ name }) => name),
     withoutAlerts.count,
   )
-  return item('monitors', title, 'warning', `Without an escalation policy: ${names}.`, {
+  return item('monitors', 'warning', `Without an escalation policy: ${names}.`, {
     consequence: 'Their outages appear on the dashboard, but nobody is alerted.',
     steps: isLone(facts) ? [step('Open each monitor and choose who is alerted.')] : policyFor(facts),
     concerns: {
@@ -81,9 +77,8 @@ export function monitors(facts: ReadinessFacts): ReadinessItem {
 }
 
 export function passwords({ password_error: error }: ReadinessFacts): ReadinessItem {
-  const title = 'Monitor passwords'
-  if (error === null) return item('passwords', title, 'ok', 'All stored passwords can be decrypted.')
-  return item('passwords', title, 'failing', `${error}.`, {
+  if (error === null) return item('passwords', 'ok', 'All stored passwords can be decrypted.')
+  return item('passwords', 'failing', `${error}.`, {
     consequence: 'Monitors that log in with them are not tested.',
     steps: [
       step(

@@ -40,7 +40,7 @@ export function severeWarnings({ unwarned }: ReadinessFacts): ReadinessItem | nu
   if (unwarned.count === 0) return null
   const names = unwarned.first.map(({ name, customer }) => `“${name}” (${customer})`)
   const finding = `A severe warning would reach nobody in ${some(names, unwarned.count)}.`
-  const shown = item('severe_warnings', 'Severe warnings', unwarned.is_chosen ? 'ok' : 'warning', finding, {
+  const shown = item('severe_warnings', unwarned.is_chosen ? 'ok' : 'warning', finding, {
     consequence: 'A server could lose half of its mail, and nobody would be notified.',
     steps: [
       step('In the policy, turn on “Severe warnings by SMS”, or give its first step a free channel.'),

@@ -35,18 +35,17 @@ const gatewayFirst = {
 const gatewayExample = `MAILSCOUT_SMS_GATEWAYS='[{"kind":"kannel","account":"USER","secret":"PASSWORD"}]'`
 
 export function smsGateways(facts: ReadinessFacts): ReadinessItem {
-  const title = 'SMS gateways'
   const real = facts.sms_gateways
   if (real.length === 0) {
-    if (isDemo(facts)) return item('sms_gateways', title, 'ok', terminalText)
+    if (isDemo(facts)) return item('sms_gateways', 'ok', terminalText)
     const { sms, others } = facts.in_use
     const hasOthers = others || facts.operator_others.some(({ works }) => works)
     if (hasOthers && !sms && facts.operator_phone === null)
-      return item('sms_gateways', title, 'ok', 'None is needed: all alerts go through other channels.')
+      return item('sms_gateways', 'ok', 'None is needed: all alerts go through other channels.')
     if (facts.built_in !== null && isUnused(facts) && facts.operator_phone === null)
-      return item('sms_gateways', title, 'ok', 'None is needed for alerts by push, chat or webhook.')
+      return item('sms_gateways', 'ok', 'None is needed for alerts by push, chat or webhook.')
     const warning = "None is configured: SMS are only printed in Mailscout's output."
-    return item('sms_gateways', title, others ? 'warning' : 'failing', warning, {
+    return item('sms_gateways', others ? 'warning' : 'failing', warning, {
       consequence: others ? 'Contacts who have only SMS get no alerts.' : 'No alert can reach a phone.',
       steps: [
         step('Give your contacts a destination that needs no gateway, such as ntfy, Teams or a webhook.'),
@@ -58,7 +57,7 @@ export function smsGateways(facts: ReadinessFacts): ReadinessItem {
   const isHealthy = real.every((gateway) => gatewayStatus(gateway).status === 'proven')
   const status: Status = hasNoWorkingGateway(facts) ? 'failing' : isHealthy ? 'ok' : 'warning'
   const finding = real.map((gateway) => gatewayText(gateway, facts.now_ms)).join(' ')
-  return item('sms_gateways', title, status, finding, {
+  return item('sms_gateways', status, finding, {
     consequence:
       status === 'failing'
         ? 'No alert can reach a phone.'
@@ -105,12 +104,11 @@ const awaitsAnswer = <T extends { state: string; arrived: boolean | null }>(
 
 export function operatorPhone(facts: ReadinessFacts): ReadinessItem {
   const { operator_phone: phone, operator_tests: tests, operator_answered_ms: answeredMs, now_ms } = facts
-  const title = 'Alerts about Mailscout'
   const working = facts.operator_others.flatMap(({ channel, works }) => (works ? [channel] : []))
   if (working.length > 0 && phone?.error == null)
-    return item('operator_phone', title, 'ok', `You are alerted by ${listed([...new Set(working)])}.`)
+    return item('operator_phone', 'ok', `You are alerted by ${listed([...new Set(working)])}.`)
   if (isDemo(facts) && phone !== null)
-    return item('operator_phone', title, 'ok', `${phone.address}. ${terminalText}`)
+    return item('operator_phone', 'ok', `${phone.address}. ${terminalText}`)
   const set = isLone(facts)
     ? step('Add a destination under Settings > Alerts about Mailscout.')
     : setting(
@@ -119,14 +117,14 @@ export function operatorPhone(facts: ReadinessFacts): ReadinessItem {
       )
   const consequence = 'Nobody is alerted if too few probes are healthy or Mailscout itself fails.'
   if (phone === null && facts.built_in !== null && facts.monitors.count === 0)
-    return item('operator_phone', title, 'ok', 'There is nothing to alert about yet.')
+    return item('operator_phone', 'ok', 'There is nothing to alert about yet.')
   if (phone === null)
-    return item('operator_phone', title, 'failing', 'They have no working destination.', {
+    return item('operator_phone', 'failing', 'They have no working destination.', {
       consequence,
       steps: [set],
     })
   if (phone.error !== null)
-    return item('operator_phone', title, 'failing', `${phone.address} ${phone.error}.`, {
+    return item('operator_phone', 'failing', `${phone.address} ${phone.error}.`, {
       consequence,
       steps: [set],
     })
@@ -134,14 +132,12 @@ export function operatorPhone(facts: ReadinessFacts): ReadinessItem {
   if (answeredMs !== null && answeredMs > (answered?.created_ms ?? 0))
     return item(
       'operator_phone',
-      title,
       'ok',
       `An alert or drill to ${phone.address} was answered ${ago(answeredMs, now_ms)}.`,
     )
   if (answered?.arrived === true) {
     return item(
       'operator_phone',
-      title,
       'ok',
       `A test SMS to ${phone.address} arrived ${ago(answered.created_ms, now_ms)}.`,
     )
@@ -153,7 +149,7 @@ export function operatorPhone(facts: ReadinessFacts): ReadinessItem {
     : answered === undefined
       ? `No test SMS to ${phone.address} has arrived yet.`
       : `A test SMS to ${phone.address} has not arrived.`
-  return item('operator_phone', title, answered === undefined ? 'warning' : 'failing', warning, {
+  return item('operator_phone', answered === undefined ? 'warning' : 'failing', warning, {
     consequence: 'If the number is wrong, you will miss alerts about unhealthy probes and Mailscout itself.',
     steps: [step('Once a gateway is configured, send a test SMS and confirm whether it arrived.')],
     ...(hasNoWorkingGateway(facts) && gatewayFirst),
@@ -169,13 +165,11 @@ const isUnused = ({ monitors: { count, withoutAlerts } }: ReadinessFacts): boole
 
 export function silentPolicies(facts: ReadinessFacts): ReadinessItem {
   const { count, first } = facts.silent_steps
-  const title = 'Escalation policies'
-  if (isUnused(facts)) return item('policies', title, 'ok', noPolicyYet)
-  if (count === 0) return item('policies', title, 'ok', 'Every step of every policy in use reaches somebody.')
+  if (isUnused(facts)) return item('policies', 'ok', noPolicyYet)
+  if (count === 0) return item('policies', 'ok', 'Every step of every policy in use reaches somebody.')
   const steps = first.map(({ name, customer, step: number }) => `step ${number} of “${name}” (${customer})`)
   return item(
     'policies',
-    title,
     'failing',
     `No valid phone number or working destination in ${some(steps, count)}.`,
     {
@@ -190,14 +184,12 @@ export function silentPolicies(facts: ReadinessFacts): ReadinessItem {
 
 export function contacts(facts: ReadinessFacts): ReadinessItem {
   const { count, first } = facts.untested
-  const title = 'Contact phones'
-  if (isUnused(facts)) return item('contacts', title, 'ok', noPolicyYet)
-  if (!facts.in_use.sms) return item('contacts', title, 'ok', 'No contact is alerted by SMS.')
-  if (isDemo(facts)) return item('contacts', title, 'ok', terminalText)
+  if (isUnused(facts)) return item('contacts', 'ok', noPolicyYet)
+  if (!facts.in_use.sms) return item('contacts', 'ok', 'No contact is alerted by SMS.')
+  if (isDemo(facts)) return item('contacts', 'ok', terminalText)
   if (count === 0)
     return item(
       'contacts',
-      title,
       'ok',
       'A test SMS, an alert or a drill has arrived on every phone that gets alerts.',
     )
@@ -206,7 +198,7 @@ export function contacts(facts: ReadinessFacts): ReadinessItem {
     wrong.length > 0
       ? `${listed(wrong.map(({ name, address, error }) => `${address} of ${name} ${error}`))}.`
       : `No test SMS has arrived yet at ${some(first.map(phoneText), count)}.`
-  return item('contacts', title, wrong.length > 0 ? 'failing' : 'warning', warning, {
+  return item('contacts', wrong.length > 0 ? 'failing' : 'warning', warning, {
     consequence: 'A contact with a wrong number gets no alerts.',
     steps: [
       step(
@@ -233,28 +225,21 @@ const testableContact = ({ id, name, customer, address, test }: UntestedPhone): 
 
 export function smsPerDay(facts: ReadinessFacts): ReadinessItem {
   const overdrafts = smsExceeded.observe(facts).map((condition) => condition.facts)
-  const title = 'Daily SMS limit'
-  if (overdrafts.length === 0) return item('sms_per_day', title, 'ok', 'It has not been exceeded.')
+  if (overdrafts.length === 0) return item('sms_per_day', 'ok', 'It has not been exceeded.')
   const first = overdrafts.slice(0, 5)
   const text = first.map(({ name, sms, sms_per_day }) => `${name} (${sms} in 24 h, limit ${sms_per_day})`)
-  return item(
-    'sms_per_day',
-    title,
-    'warning',
-    `Over the daily SMS limit: ${some(text, overdrafts.length)}.`,
-    {
-      consequence: 'Alerts are still sent, and may cost more than the contract covers.',
-      steps: [
-        step(
-          isLone(facts)
-            ? 'Check why there are so many alerts.'
-            : 'Check why they get so many alerts, or assign a service level with a higher sms_per_day.',
-        ),
-      ],
-      concerns: {
-        count: overdrafts.length,
-        first: first.map(({ customer_id: id, name }) => ({ kind: 'customer', id, name })),
-      },
+  return item('sms_per_day', 'warning', `Over the daily SMS limit: ${some(text, overdrafts.length)}.`, {
+    consequence: 'Alerts are still sent, and may cost more than the contract covers.',
+    steps: [
+      step(
+        isLone(facts)
+          ? 'Check why there are so many alerts.'
+          : 'Check why they get so many alerts, or assign a service level with a higher sms_per_day.',
+      ),
+    ],
+    concerns: {
+      count: overdrafts.length,
+      first: first.map(({ customer_id: id, name }) => ({ kind: 'customer', id, name })),
     },
-  )
+  })
 }

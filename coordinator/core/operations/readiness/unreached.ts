@@ -16,7 +16,7 @@ export function unreachedAlerts({
     first.map(({ name, reason }) => `“${name}” (${reason})`),
     unreached.length,
   )
-  return item('unreached_alerts', 'Alerts', isNobody ? 'failing' : 'warning', `Not delivered: ${text}.`, {
+  return item('unreached_alerts', isNobody ? 'failing' : 'warning', `Not delivered: ${text}.`, {
     consequence: isNobody
       ? 'There is an outage that nobody has been told of.'
       : 'Not everybody knows of an outage.',

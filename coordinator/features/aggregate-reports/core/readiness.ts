@@ -10,7 +10,6 @@ export function reportMailbox(facts: ReadinessFacts): ReadinessItem | null {
     : 'Reports are read from it.'
   return itemOfFault(reportMailboxFailing, facts, {
     id: 'report_mailbox',
-    title: 'DMARC mailbox',
     consequence: 'No warnings come from DMARC and TLS reports. Alerts still work.',
     whenFine: mailbox && state,
   })
