@@ -50,7 +50,7 @@ export const prefixedSettings: readonly string[] = [
   'MAILSCOUT_WORKER_HEAP_MB',
   'MAILSCOUT_WORKER_TIMEOUT_S',
 ]
-const plainSettings: readonly string[] = [
+export const plainSettings: readonly string[] = [
   'DATABASE_READ_URL',
   'DATABASE_URL',
   'DATA_DIR',
@@ -61,7 +61,7 @@ const plainSettings: readonly string[] = [
 ]
 
 /** The examples in the dashboard and the guides use these in a shell. */
-const ofExamples: readonly string[] = ['MAILSCOUT_KEY', 'MAILSCOUT_URL']
+export const ofExamples: readonly string[] = ['MAILSCOUT_KEY', 'MAILSCOUT_URL']
 
 /** `meant`: the setting that was probably meant; null if none is similar. */
 export type UnreadSetting = { name: string; meant: string | null }

@@ -82,10 +82,12 @@ export type CoordinatorConfig = SecretKeySettings & {
   unread: UnreadSetting[]
 }
 
-const operatorKeyLengthMin = 32
+export const operatorKeyLengthMin = 32
 
-export function readCoordinatorConfig(environment: Environment): CoordinatorConfig {
-  const settings = new SettingsReader(environment)
+export function readCoordinatorConfig(
+  environment: Environment,
+  settings = new SettingsReader(environment),
+): CoordinatorConfig {
   const port = settings.integer('PORT', 8080, { min: 1, max: 65_535 })
   const dataDir = resolve(settings.verbatim('DATA_DIR') ?? './data')
   const allowTargets = settings.parsed<string[] | null>('MAILSCOUT_ALLOW_TARGETS', null, parseAllowedTargets)
@@ -185,12 +187,14 @@ function parseDatabaseUrl(text: string, environment: Environment): string {
   return url
 }
 
-/** At least 14 days: results may arrive a week late, and roll-ups are then rebuilt from stored ones. */
+/** Results may arrive a week late, and roll-ups are then rebuilt from stored ones. */
+export const retentionDaysMin = 14
+
 function parseRetention(text: string): number {
   if (/^for ?ever$/i.test(text)) return Number.POSITIVE_INFINITY
   const days = Number(/^(\d{1,5}) ?(d|days)?$/i.exec(text)?.[1])
-  if (days >= 14) return days
-  throw new Error(`must be 14 days or more, or forever, not ${JSON.stringify(text)}`)
+  if (days >= retentionDaysMin) return days
+  throw new Error(`must be ${retentionDaysMin} days or more, or forever, not ${JSON.stringify(text)}`)
 }
 
 function parseHeartbeatUrl(text: string): URL {

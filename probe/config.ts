@@ -56,8 +56,10 @@ export type ProbeConfig = {
 }
 
 /** Throws CONFIG_INVALID listing every error. */
-export function readProbeConfig(environment: Environment): ProbeConfig {
-  const settings = new SettingsReader(environment)
+export function readProbeConfig(
+  environment: Environment,
+  settings = new SettingsReader(environment),
+): ProbeConfig {
   settings.required(
     'MAILSCOUT_COORDINATORS',
     'the address of the coordinator, such as wss://mailscout.example/probe',

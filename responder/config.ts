@@ -50,7 +50,7 @@ export type ResponderConfig = TestAddresses & {
  */
 export const repliesPerHourDefault = 30_000
 const repliesPerHourMax = 10_000_000
-const configPathDefault = '/etc/mailscout/responder.json'
+export const configPathDefault = '/etc/mailscout/responder.json'
 const entriesMax = 100
 /** The usual form of an address. The length limits keep it within RFC 5321 and within a DNS name. */
 const plainAddress =

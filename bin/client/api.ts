@@ -6,6 +6,8 @@ import type { Problem } from '../../coordinator/api/problem.ts'
 import { UsageError } from './command.ts'
 import { request } from './request.ts'
 
+export const defaultUrl = 'http://localhost:8080'
+
 /** `ifUnanswered` is added to the error if it is unknown whether the change was made. */
 export type Change = { body: string; ifUnanswered: string }
 
@@ -17,7 +19,7 @@ export async function callApi<T>(
 ): Promise<{ body: T } | { problem: Problem }> {
   const key = unquoted(environment.MAILSCOUT_KEY ?? '')
   if (!/^[!-~]+$/.test(key)) throw new UsageError('set MAILSCOUT_KEY to an API key')
-  const base = URL.parse(unquoted(environment.MAILSCOUT_URL || 'http://localhost:8080'))
+  const base = URL.parse(unquoted(environment.MAILSCOUT_URL || defaultUrl))
   if (base === null || !/^https?:$/.test(base.protocol))
     throw new UsageError('MAILSCOUT_URL must look like https://mailscout.example')
   const root = base.origin + base.pathname.replace(/\/(v1\/?)?$/, '')

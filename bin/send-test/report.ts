@@ -1,4 +1,4 @@
-/** The result of `mailscout send-test`. It is also the JSON format of docs/reference/commands.md. */
+/** The result of `mailscout send-test`. It is also the JSON format of docs/reference/command-output.md. */
 import { headerValues, readMessage } from '../../common/mail/message.ts'
 import { showHops } from '../../coordinator/core/history/hops.ts'
 import { type PathStep, stepsOf, type Tested } from '../../coordinator/core/incidents/steps.ts'

@@ -8,7 +8,7 @@ import type { Task } from './probe-calls.ts'
 
 type Place = Pick<CoordinatorConfig, 'host' | 'port' | 'dataDir'>
 
-const mailVariables = ['MAILSCOUT_INBOX', 'MAILSCOUT_RELAY', 'MAILSCOUT_RETURN_ADDRESS']
+export const mailVariables = ['MAILSCOUT_INBOX', 'MAILSCOUT_RELAY', 'MAILSCOUT_RETURN_ADDRESS']
 
 /** Setting any one of them locks the stored account, because a mix of the two would make no sense. */
 export const mailVariableOf = (environment: Environment): string | null =>

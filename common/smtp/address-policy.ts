@@ -18,7 +18,7 @@ export type TargetVerdict = { allowed: true } | { allowed: false; reason: string
 /** Mail ports: SMTP, submission, IMAP and POP3, each plain and over TLS. */
 export const mailPorts: ReadonlySet<number> = new Set([25, 465, 587, 993, 995, 143, 110])
 /** Sending services also listen on these, because some clouds block the standard ones. */
-const alternativePorts: ReadonlySet<number> = new Set([2465, 2525, 2587])
+export const alternativePorts: ReadonlySet<number> = new Set([2465, 2525, 2587])
 
 /** Cloud metadata services, which hand out the machine's credentials. Always blocked. */
 const metadata = networks([

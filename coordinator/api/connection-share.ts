@@ -3,7 +3,7 @@ import { KeyedLimiter } from '../../common/keyed-limiter.ts'
 import type { Database } from '../store/db/database.ts'
 import { RateLimited } from './problem.ts'
 
-const limits = {
+export const connectionShare = {
   /** The pool has five connections. */
   runningPerKeyMax: 2,
   /** Larger than the rate limit's burst, so it is reached only if a customer's requests are stuck. */
@@ -15,7 +15,7 @@ function refuse(): never {
 }
 
 export function withConnectionShares<D extends Pick<Database, 'asCustomer'>>(database: D): D {
-  const limiter = new KeyedLimiter(limits)
+  const limiter = new KeyedLimiter(connectionShare)
   const asCustomer: Database['asCustomer'] = (customerId, work) =>
     limiter.run(customerId, () => database.asCustomer(customerId, work), refuse)
   return { ...database, asCustomer }

@@ -17,7 +17,7 @@ import { limitRequestSize } from './request-size.ts'
 import { serializerCompiler } from './serializer.ts'
 import { validatorCompiler } from './validation.ts'
 
-const bodyBytesMax = 256 * 1024
+export const bodyBytesMax = 256 * 1024
 /** The longest path parameter is a UUID. */
 const parameterLengthMax = 64
 const requestMsMax = 30_000

@@ -8,11 +8,11 @@ import { type FieldError, RequestError } from '../manage/errors.ts'
 import type { ApiServer } from './context.ts'
 
 /** The deepest valid value has 7 levels: `monitors.0.target.mailbox.auth.oauth.scope`. */
-const depthMax = 16
+export const depthMax = 16
 /** The largest valid request, a mail system with 20 monitors, has about 700. */
-const usualValuesMax = 2000
+export const usualValuesMax = 2000
 /** In UTF-16 code units. The longest valid text is a search of 400 characters. */
-const textLengthMax = 1000
+export const textLengthMax = 1000
 /** Certificates, keys and tokens are longer. No pattern runs on them. */
 const longTexts: readonly (string | undefined)[] = ['ca', 'private_key', 'refresh_token']
 

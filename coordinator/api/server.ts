@@ -127,11 +127,11 @@ export type ServerOptions = DatabaseContext & {
 
 /** Longer than the event stream's ping interval, so that only dead connections are closed. */
 const socketIdleMsMax = 120_000
-const requestRateDefault = { burst: 300, perSecond: 50 }
+export const requestRateDefault = { burst: 300, perSecond: 50 }
 /** A customer may have any number of keys, so their combined rate is capped at that of this many keys. */
-const keysAtFullRate = 4
+export const keysAtFullRate = 4
 /** Without a limit, on-demand tests could be used to flood a mailbox. */
-const testNowRate = { burst: 5, perSecond: 1 / 60 }
+export const testNowRate = { burst: 5, perSecond: 1 / 60 }
 
 /** The caller starts the server with `await server.listen({ host, port })`. */
 export async function buildServer(given: ServerOptions): Promise<ApiServer> {

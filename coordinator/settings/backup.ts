@@ -6,7 +6,7 @@ import { decodeJson } from '../../common/encoding.ts'
 /** `folder` and `keep` are for the daily backups of `mailscout serve`. */
 export type BackupSettings = { passphrase: string | null; folder: string; keep: number }
 
-const passphraseLengthMin = 12
+export const passphraseLengthMin = 12
 
 export function readBackupSettings(settings: SettingsReader, dataDir: string): BackupSettings {
   const name = 'MAILSCOUT_BACKUP_PASSPHRASE'

@@ -1,4 +1,4 @@
-/** The output of `mailscout check`. It is also the JSON format of docs/reference/commands.md. Pure. */
+/** The output of `mailscout check`. It is also the JSON format of docs/reference/command-output.md. Pure. */
 import { isoTime } from '../../common/durations.ts'
 import type { DomainCheckResults } from '../../common/wire/deliverability.ts'
 import type { Service, ServiceResult } from '../checks/service.ts'

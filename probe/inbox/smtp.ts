@@ -41,8 +41,8 @@ export type SmtpInbox = Inbox & {
 }
 
 /** A busy Postfix uses 20 and has more closing. Once rejected, it defers all its replies for five minutes. */
-const connectionsPerAddressMaxDefault = 50
-const connectionsMaxDefault = 500
+export const connectionsPerAddressMaxDefault = 50
+export const connectionsMaxDefault = 500
 /** RFC 5321 §4.5.3.2 allows a sender minutes, but with small messages a minute of silence is fatal. */
 const idleMsMax = 60_000
 const closeMsMax = 500

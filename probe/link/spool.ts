@@ -15,8 +15,8 @@ import type { Store } from '../store.ts'
 import { createTables } from './spool-tables.ts'
 
 /** Three weeks' worth at 1,000 tests an hour. Results older than a week are rejected anyway. */
-const spoolRowsMax = 500_000
-const spoolBytesMax = 512 * 1024 * 1024
+export const spoolRowsMax = 500_000
+export const spoolBytesMax = 512 * 1024 * 1024
 /** What a full spool drops first. Test results go last, starting with the customer using the most space. */
 const evictionOrder = [
   "kind IN ('attempt', 'overdue', 'control', 'route')",

@@ -51,7 +51,7 @@ export type SchedulerCounts = {
  * with a one-minute interval and a ten-minute timeout reaches half of it: ten scheduled tests, ten at the
  * incident interval, a re-test and about 30 jobs.
  */
-const testsOfMonitorMax = 100
+export const testsOfMonitorMax = 100
 /** The wall clock may be stepped at any time, so it is read at least this often. */
 const sleepMsMax = 10_000
 

@@ -61,9 +61,9 @@ export type TesterOptions = MailAccessOptions & {
 }
 
 /** A probe with 10,000 monitors runs about 30 tests at once. */
-const testsMaxUsual = 2000
+export const testsMaxUsual = 2000
 /** If all fail together, each has a scheduled test or a confirmation, its follow-up and one more. */
-const testsPerMonitorInOutage = 3
+export const testsPerMonitorInOutage = 3
 /** Route tests are limited to a quarter of the usual limit. */
 const routeTestsShare = 4
 

@@ -33,7 +33,7 @@ import { requireOwnOrigin } from './session-cookie.ts'
 import { sessionsToEnd, showSessions } from './session-view.ts'
 
 /** Per customer, or per person of the operator. */
-const rate = { burst: 200, perSecond: 5 }
+export const accountRate = { burst: 200, perSecond: 5 }
 const nothing = { 204: Type.Null() }
 const operation = <Body extends TSchema, Response>(
   operationId: string,
@@ -46,7 +46,7 @@ const operation = <Body extends TSchema, Response>(
 
 /** `app` must be a scope of its own, because all its routes require a session. */
 export function registerAccount(app: ApiServer, context: ApiContext): void {
-  const callers = new TokenBuckets(rate)
+  const callers = new TokenBuckets(accountRate)
   app.addHook('onRequest', async (request) => {
     request.identity = await context.authenticator.authenticate(request.headers)
     const { bySession, customer_id, key_id } = request.identity

@@ -25,7 +25,7 @@ import { requireOwnOrigin } from './session-cookie.ts'
 import { suspensionOf } from './suspension.ts'
 
 /** Per customer, or per operator key. Limited because signing in uses the background workers' connections. */
-const signInRate = { burst: 200, perSecond: 2 }
+export const signInRate = { burst: 200, perSecond: 2 }
 
 export function registerSession(app: ApiServer, context: ApiContext): void {
   const { authenticator, backing, database, runtime, setup } = context

@@ -12,13 +12,13 @@ import { TokenBuckets } from '../rate-limit.ts'
 export const feedPath = '/calendar'
 
 /** Per client. A calendar service fetches the feeds of many people from one address. */
-const rate = { burst: 100, perSecond: 2 }
+export const feedRate = { burst: 100, perSecond: 2 }
 
 export const nameIn = ({ names }: ListedSchedule, contactId: string): string =>
   names.get(contactId) ?? 'A deleted contact'
 
 export function registerScheduleFeeds(app: ApiServer, { database, runtime }: RouteContext): void {
-  const callers = new TokenBuckets(rate)
+  const callers = new TokenBuckets(feedRate)
   const find = async (file: string) =>
     found(await findScheduleByFeed(database.system, hashToken(file.replace(/\.ics$/, ''))), 'calendar')
   app.get<{ Params: { file: string } }>(

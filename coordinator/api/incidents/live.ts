@@ -38,9 +38,9 @@ const gatherMs = 100
 /** Results beyond this limit are dropped, because charts load them anyway. */
 const pendingResultsMax = 500
 /** Other events must not be dropped, so the streams are closed beyond this limit. */
-const pendingMax = 2_000
+export const pendingMax = 2_000
 /** The limit for all customers together. Operators have a separate limit of the same size. */
-const streamsMax = 500
+export const streamsMax = 500
 
 const kinds: readonly LiveKind[] = [
   'result',

@@ -21,7 +21,7 @@ const SystemQuery = query({
   name: Type.Optional(field(Name, 'Only those with exactly this name', 'acme.example')),
 })
 
-const pageMonitorsMax = 5000
+export const pageMonitorsMax = 5000
 
 /** How many of the mail systems fit on one page, at least one. */
 function fitting(idsPerSystem: readonly string[][]): number {

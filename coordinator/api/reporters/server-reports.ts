@@ -15,15 +15,15 @@ import { RateLimited } from '../problem.ts'
 import { TokenBuckets } from '../rate-limit.ts'
 
 /** The timer posts once a minute. The rest is for the installer, and for trying it by hand. */
-const rate = { burst: 20, perSecond: 1 / 5 }
+export const reportRate = { burst: 20, perSecond: 1 / 5 }
 /** A report with 1,000 tests has up to 17,000. */
-const valuesMax = 20_000
+export const valuesMax = 20_000
 
 const unknownToken = () =>
   new MailscoutError('UNAUTHENTICATED', "This reporter's token is unknown or revoked: create a new reporter")
 
 export function registerServerReports(app: ApiServer, context: ApiContext): void {
-  const buckets = new TokenBuckets(rate)
+  const buckets = new TokenBuckets(reportRate)
   const senders = new WeakMap<FastifyRequest, string>()
   app.post(
     serverReportsPath,

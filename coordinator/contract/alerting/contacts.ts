@@ -4,10 +4,12 @@ import { nameSchemas } from '../names.ts'
 import { NewDestination, ShownDestination } from '../notifications/destinations.ts'
 import { ContactId, CustomerId, Etag, field, Name, NewOwnerOrTeam, partial, query } from '../schemas.ts'
 
+export const destinationsMax = 10
+
 const name = field(Name, "The person's name, as shown to other contacts", 'Ann Lee')
 const methods = Type.Array(NewDestination, {
   minItems: 1,
-  maxItems: 10,
+  maxItems: destinationsMax,
   description: 'How the contact is alerted. Every alert goes to all of them',
 })
 const settings = { name, methods, external_id: Type.Optional(OnboardingId) }

@@ -20,19 +20,21 @@ import {
   Truth,
 } from '../schemas.ts'
 
+export const policyLimits = { steps: 20, stepContacts: 20, stepSchedules: 5 }
+
 const Step = query({
   after_s: field(
     Seconds(0, 86_400, 300),
     'The delay after the previous step (for the first step, after the incident opens), in seconds',
   ),
   contact_ids: Type.Array(ContactId, {
-    maxItems: 20,
+    maxItems: policyLimits.stepContacts,
     uniqueItems: true,
     description: 'The contacts to alert at this step, all at the same time. Optional if it has a schedule',
   }),
   schedule_ids: Type.Optional(
     Type.Array(ScheduleId, {
-      maxItems: 5,
+      maxItems: policyLimits.stepSchedules,
       uniqueItems: true,
       description: 'Schedules whose person on call is alerted too. A gap passes the alert on at once',
     }),
@@ -42,7 +44,7 @@ const NewStep = query({ ...Step.properties, contact_ids: Type.Optional(Step.prop
 const Steps = <T extends TSchema>(step: T) =>
   Type.Array(step, {
     minItems: 1,
-    maxItems: 20,
+    maxItems: policyLimits.steps,
     description: 'The steps, which run in order until someone acknowledges the incident',
   })
 const settings = {

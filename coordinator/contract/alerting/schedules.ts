@@ -20,6 +20,7 @@ import {
 } from '../schemas.ts'
 
 export const overridesMax = 200
+export const turnsMax = 50
 
 const { start_time: LocalTime, days, time_zone } = Weekly.properties
 
@@ -40,7 +41,7 @@ const required = {
   time_zone: field(time_zone, 'The IANA time zone of its dates and times'),
   contact_ids: Type.Array(ContactId, {
     minItems: 1,
-    maxItems: 50,
+    maxItems: turnsMax,
     description: 'The contacts in the order of their turns. One may have several',
   }),
   rotation: field(oneOf('daily', 'weekly'), 'How long a turn lasts', 'weekly'),

@@ -48,11 +48,13 @@ export const Weekly = query({
 const starts_at = field(Time, 'When the window starts', '2026-11-29T02:00:00.000Z')
 const ends_at = field(Time, 'When it ends, at most 31 days after the start', '2026-11-29T03:00:00.000Z')
 
+export const windowMonitorsMax = 500
+
 /** `scheduleOf` checks which of these settings may be combined. */
 const windowSettings = {
   name: field(Name, 'The name or purpose of the maintenance', 'New mail server'),
   monitor_ids: Type.Union(
-    [Type.Array(MonitorId, { minItems: 1, maxItems: 500, uniqueItems: true }), Type.Null()],
+    [Type.Array(MonitorId, { minItems: 1, maxItems: windowMonitorsMax, uniqueItems: true }), Type.Null()],
     { description: "The monitors covered; null or left out: all of the customer's, including new ones" },
   ),
   starts_at,

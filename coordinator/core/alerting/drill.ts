@@ -38,7 +38,7 @@ function pacedPolicy({ id, steps }: Policy, maxWaitS: number | null): Policy {
   }
 }
 
-const fastAnswerMs = 5 * minuteMs
+export const fastAnswerMs = 5 * minuteMs
 
 /** Its steps, and the time that the last person has to answer: until the next round would begin. */
 export function drillLengthMs(policy: Policy, maxWaitS: number | null): number {

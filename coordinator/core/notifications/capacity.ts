@@ -14,14 +14,14 @@ type InFlight = {
  * These channels use the operator's accounts, which limit connections. Their capacity is reserved, so
  * customers' webhooks cannot use it up.
  */
-const perChannelMax: Partial<Record<ChannelKind, number>> = { sms: 8, email: 4, voice: 4 }
+export const perChannelMax: Partial<Record<ChannelKind, number>> = { sms: 8, email: 4, voice: 4 }
 export const accountChannels = Object.keys(perChannelMax)
 /** One at a time keeps a chat in order and within its rate limit. */
-const perDestinationMax = (channel: ChannelKind): number => (isSystem(channel) ? 8 : 1)
+export const perDestinationMax = (channel: ChannelKind): number => (isSystem(channel) ? 8 : 1)
 /** Minor notifications have places of their own, so that none that hangs is in an alert's way. */
 const minorPerChannelMax = 2
-const perCustomerMax = 200
-const allCustomersMax = 2000
+export const perCustomerMax = 200
+export const allCustomersMax = 2000
 /** Claims are batched, because each needs a commit, which is expensive on a slow disk. */
 const perClaimMax = 25
 

@@ -33,7 +33,7 @@ const systemRetryMsMax = 10 * minuteMs
 const retryAfterMsMax = hourMs
 
 /** As long as an alert has before it counts as not delivered. */
-const minorRetriesMs = 2 * minuteMs
+export const minorRetriesMs = 2 * minuteMs
 const minorAgeMsMax = 10 * minuteMs
 
 /** After downtime, nobody should be woken by a drill that is long over. */

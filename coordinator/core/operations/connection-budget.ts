@@ -20,7 +20,10 @@ export const workerProcesses = 6
 /** The listener, the write check and the daily backup. */
 const singleConnections = 3
 
-function connectionsOf({ system, customers, replica, worker }: PoolSizes, hasReplica: boolean): number {
+export function connectionsOf(
+  { system, customers, replica, worker }: PoolSizes,
+  hasReplica: boolean,
+): number {
   // A worker has pools for single statements, for transactions and for customers.
   const toPrimary = singleConnections + 2 * system + customers + workerProcesses * 3 * worker
   // One connection checks the standby. All count, because its URL may lead to the primary.

@@ -14,11 +14,11 @@ export type DiskUse = {
   retention_days: number
 }
 
-const horizonMs = 14 * dayMs
+export const horizonMs = 14 * dayMs
 /** Empty tables take some space too, which would look like fast growth in the first hours. */
 const observedMsMin = 6 * hourMs
 /** Something else may fill the disk, and PostgreSQL needs room for its log even if no table grows. */
-const freeBytesMin = 200e6
+export const freeBytesMin = 200e6
 
 /** Null if beyond the horizon. Space is freed a week at a time, so usage peaks just before each drop. */
 export function timeUntilFull(disk: DiskUse, nowMs: number): number | null {

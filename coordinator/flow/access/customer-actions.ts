@@ -26,7 +26,7 @@ import { oneByOne, type Queue } from '../queues/queue.ts'
 
 const monitorsPerStep = 25
 /** A request waits for this many monitors. A worker handles the rest. */
-const monitorsPerRequest = 500
+export const monitorsPerRequest = 500
 
 /** Starts an action that was just committed, so that for most customers it completes within the request. */
 export async function startCustomerAction(context: DatabaseContext, customerId: string): Promise<void> {

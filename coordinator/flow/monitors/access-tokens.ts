@@ -22,7 +22,7 @@ type Context = Pick<DatabaseContext, 'database' | 'runtime' | 'settings'> & { se
 
 const retryMs = { rejected: 5 * minuteMs, unavailable: minuteMs, busy: 5000 }
 /** One customer's slow token URL must not use up the coordinator's sockets. */
-const requestsPerCustomerMax = 50
+export const requestsPerCustomerMax = 50
 
 export class MonitorTokens {
   readonly #context: Context

@@ -20,7 +20,7 @@ export type SecretKeySettings = {
   secretKeyFile: string | null
 }
 
-const secretKeyLengthMin = 32
+export const secretKeyLengthMin = 32
 
 /** One key, or several separated by commas or line breaks. */
 export function parseSecretKeys(text: string): [string, ...string[]] {

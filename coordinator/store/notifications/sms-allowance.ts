@@ -53,7 +53,7 @@ async function smsLeft(sql: Sql, customerId: string, withDrills: boolean): Promi
 }
 
 /** The team has no service level. Its alerts do not count, because one outage could use this up. */
-const teamWarningsPerDay = 50
+export const teamWarningsPerDay = 50
 
 /** Also counts what is queued, or a burst of warnings would exceed the allowance. Drills take none of it. */
 export async function smsLeftForWarnings(sql: Sql, ownerId: string): Promise<number> {

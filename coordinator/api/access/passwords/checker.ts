@@ -18,7 +18,7 @@ import { commonPasswords } from './common-list.ts'
 /** `memory` is in KiB. Stored hashes record these, but only hashes with the same values are accepted. */
 const cost = { memory: 19_456, passes: 2, parallelism: 1 }
 /** Per client or known browser, whatever the address. It keeps one of them from filling the queue. */
-const requestRate = { burst: 30, perSecond: 1 }
+export const requestRate = { burst: 30, perSecond: 1 }
 /**
  * One check at a time, so that a flood of sign-ins takes one of Node's four pool threads, one database
  * connection and the memory of one hash. Lanes take turns, so a full one delays others by one check.

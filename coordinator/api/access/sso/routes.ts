@@ -20,7 +20,7 @@ import { createProvider } from './provider.ts'
 
 const attemptS = 600
 /** Per client, which may be a whole office. */
-const rate = { burst: 200, perSecond: 5 }
+export const singleSignOnRate = { burst: 200, perSecond: 5 }
 /** Anybody can get an account at a public provider, and the audit log is never pruned. */
 const auditedRefusals = { burst: 30, perSecond: 1 / 3600 }
 const pagePattern = /^#\/[\w/?=&%.+*-]{0,300}$/
@@ -28,7 +28,7 @@ const pagePattern = /^#\/[\w/?=&%.+*-]{0,300}$/
 export function registerSingleSignOn(app: ApiServer, context: ApiContext, settings: SingleSignOn): void {
   const { authenticator, keys, logger, runtime, setup } = context
   const provider = createProvider(settings, context.settings.network.proxies, runtime)
-  const callers = new TokenBuckets(rate)
+  const callers = new TokenBuckets(singleSignOnRate)
   const random = () => Buffer.from(runtime.randomBytes(32)).toString('base64url')
   const redirectUri = () => `${setup.publicUrl}/sso-callback`
   const keep = (reply: FastifyReply, value: string, lastsS: number) =>

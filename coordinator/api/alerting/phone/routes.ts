@@ -26,10 +26,10 @@ import { screenOf } from './text.ts'
 
 /** Large enough for the codes of all incidents in a group. */
 const formBytesMax = 4096
-const callerRate = { burst: 30, perSecond: 0.5 }
+export const callerRate = { burst: 30, perSecond: 0.5 }
 /** A caller on a private network can name any address as its own, so two limits do not depend on that. */
-const linkRate = { burst: 60, perSecond: 1 }
-const missRate = { burst: 100, perSecond: 1 }
+export const linkRate = { burst: 60, perSecond: 1 }
+export const missRate = { burst: 100, perSecond: 1 }
 
 type Addressed = { Params: { token: string } }
 

@@ -14,9 +14,9 @@ import { TokenBuckets } from '../../rate-limit.ts'
 import { type Address, type FindSender, senderOfKey, senderOfReceipt, senderOfReply } from './senders.ts'
 
 /** The longest SMS that Twilio forwards has 1,600 characters, each up to 9 bytes when form-encoded. */
-const bodyLimit = 32 * 1024
+export const bodyLimit = 32 * 1024
 /** Separate buckets, so that requests without a valid token cannot exhaust a provider's limit. */
-const rates = {
+export const callbackRates = {
   stranger: { burst: 30, perSecond: 0.5 },
   message: { burst: 30, perSecond: 0.5 },
   replies: { burst: 300, perSecond: 20 },
@@ -26,8 +26,8 @@ type Addressed = { Params: Partial<Address> }
 
 export function registerCallbacks(root: ApiServer, context: ApiContext): void {
   const { runtime, callbackUrls, settings } = context
-  const strangers = new TokenBuckets(rates.stranger)
-  const messages = new TokenBuckets(rates.message)
+  const strangers = new TokenBuckets(callbackRates.stranger)
+  const messages = new TokenBuckets(callbackRates.message)
   const admit = (buckets: TokenBuckets, name: string) => {
     const allowed = buckets.take(name, runtime.monotonicMs())
     if (!allowed.taken) throw new RateLimited('Too many requests', allowed.retryAfterS)
@@ -80,7 +80,7 @@ export function registerCallbacks(root: ApiServer, context: ApiContext): void {
       )
       app.setErrorHandler(showError)
       app.addHook('onRequest', async (_, reply) => void reply.header('cache-control', 'no-store'))
-      serve(app, '/:token', senderOfReply, new TokenBuckets(rates.replies))
+      serve(app, '/:token', senderOfReply, new TokenBuckets(callbackRates.replies))
       serve(app, '/:id/:token', senderOfReceipt, messages)
       serve(app, `/:id/:token${keyPath}`, senderOfKey, messages)
       serve(app, '/*', () => undefined, strangers)

@@ -60,7 +60,7 @@ function symptomsOf(probe: ProbeFact, causes: readonly ProbeProblem[]): ProbePro
 }
 
 /** A larger offset makes delivery and return times useless, but does not affect round-trip times. */
-const clockOffsetMsMax = secondMs
+export const clockOffsetMsMax = secondMs
 /** The most unsent results that a probe normally has. More means that the link or coordinator is behind. */
 const usualSpoolDepth = ({ monitors }: ProbeFact): number => Math.max(20, (monitors ?? 0) / 10)
 

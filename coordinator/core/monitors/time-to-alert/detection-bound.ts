@@ -27,7 +27,7 @@ export type Timing = Omit<MonitorRules, 'open_period_s'>
  * test starts later than that, its location counts as offline at that time (probe/schedule/timetable.ts).
  */
 export const detectionBudgetS = 30
-const evaluationBudgetS = 2
+export const evaluationBudgetS = 2
 
 /** What a backlog adds. An outage waits in it twice: with its first failure, and with its confirmation. */
 export const evaluationDelayS = (lagS: number): number => (lagS > evaluationBudgetS ? 2 * Math.ceil(lagS) : 0)

@@ -4,7 +4,7 @@ import type { Tally } from '../../domains/tally.ts'
 import type { ReadinessFacts } from './facts.ts'
 import { item, type ReadinessItem, step } from './item.ts'
 
-const failuresMin = 3
+export const failuresMin = 3
 
 /** For each of the zones that no location can use, why not. */
 export const unusableLists = (zones: readonly string[], tallies: readonly Tally[]): string[] =>

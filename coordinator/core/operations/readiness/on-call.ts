@@ -6,7 +6,7 @@ import { merged } from '../../time/spans.ts'
 import { item, type ReadinessItem, some, step } from './item.ts'
 import type { UsedPolicy } from './targets.ts'
 
-const daysAhead = 14
+export const daysAhead = 14
 const shown = 5
 
 export type OnCallGap = {

@@ -8,7 +8,7 @@ import { fileNames } from '../core/address.ts'
 import { updateStateNames } from '../core/updates.ts'
 import { affects, fitForXml, incidentTimes } from './text.ts'
 
-const entriesMax = 50
+export const entriesMax = 50
 
 /** `key` stays the same when the wording changes. */
 type Entry = { key: string; at: string; title: string; text: string }

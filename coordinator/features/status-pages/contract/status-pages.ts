@@ -46,13 +46,14 @@ const Host = Type.String({
 })
 
 const title = field(Name, 'The heading of the page', 'Acme e-mail')
+export const shownMonitorsMax = 50
 const shownMonitor = {
   monitor_id: MonitorId,
   name: field(Name, 'The name that visitors see', 'Incoming mail'),
 }
 const monitors = Type.Array(query(shownMonitor), {
   minItems: 1,
-  maxItems: 50,
+  maxItems: shownMonitorsMax,
   description: "The customer's monitors that the page shows, in this order",
 })
 const optional = {
@@ -94,12 +95,14 @@ export const StatusPage = Type.Object({
   etag: Etag,
 })
 
+export const updateLengthMax = 1000
+
 const state = field(oneOf(...updateStates), 'How things stand. `resolved` ends a notice', 'identified')
 const text = Type.String({
-  maxLength: 1000,
+  maxLength: updateLengthMax,
   pattern: '^(?!\\s*$)[\\P{Cc}\\t\\r\\n]+$',
   verbatim: true,
-  expects: 'plain text of 1 to 1000 characters',
+  expects: `plain text of 1 to ${updateLengthMax} characters`,
   description: 'What visitors read: plain text, in which line breaks are kept',
   examples: ['A disk of the mail server is full. No messages are lost.'],
 })

@@ -8,7 +8,7 @@ import { noticesOf, type Update } from './updates.ts'
 
 export const incidentsShownMax = 50
 export const maintenanceAheadDays = 30
-const maintenanceShownMax = 10
+export const maintenanceShownMax = 10
 
 type Named = { name: string; past: Past; windows: readonly MaintenanceWindow[] }
 /** `end_ms` is infinite while it lasts. */

@@ -6,8 +6,8 @@ import type { InstallationEvidence } from '../../../../core/warnings/evidence.ts
 import { fault } from '../../../../core/warnings/fault.ts'
 
 /** Reports can wait, so a provider's bad half hour need not concern anybody. */
-const failingMsMax = 30 * minuteMs
-const silentMsMax = 4 * dayMs
+export const failingMsMax = 30 * minuteMs
+export const silentMsMax = 4 * dayMs
 
 function problemOf({
   report_mailbox: mailbox,
