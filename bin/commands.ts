@@ -153,7 +153,7 @@ mailscout doctor probe ADDRESS …  also tests other probes' inboxes from here`,
   },
   'replace-root-key': {
     summary: 'replaces a leaked or lost root key; stop the coordinators first',
-    help: `${databaseUrl}\n\nRead ${manual('docs/operation/backups.md')} first.`,
+    help: `${databaseUrl}\n\nFirst read "Replace the root key" in ${manual('docs/operation/backups.md')}.`,
     ...ofCoordinator,
   },
 })

@@ -49,7 +49,7 @@ export function testApiExamples(runningDemo: () => Demo): void {
   test("of the README give the command for a probe's host, and the gateway's answer", async () => {
     const printed = await run(examplesOf('README.md'))
     expect(printed).toMatch(/^MAILSCOUT_ENROLMENT_TOKEN=mse1\..*\/probe\/install\.sh/)
-    expect(printed).toMatch(/accepted|printed/)
+    expect(printed).toContain('printed on the terminal')
   })
 
   test('of the guide to onboarding give the response that it shows', async () => {

@@ -1,4 +1,4 @@
-/** The single container, as docs/start/first-monitor.md runs it. */
+/** The single container, as docs/start/install.md runs it. */
 import assert from 'node:assert/strict'
 import { join } from 'node:path'
 import { after, before, test } from 'node:test'

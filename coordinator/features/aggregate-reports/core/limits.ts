@@ -1,4 +1,4 @@
-/** The limits of DMARC and TLS reports: docs/testing/deliverability.md. */
+/** The limits of DMARC and TLS reports: docs/reference/domain-checks.md. */
 import { mailboxMessageBytesMax } from '../../../core/settings/mailbox.ts'
 
 const mebibyte = 2 ** 20
