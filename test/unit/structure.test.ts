@@ -79,7 +79,7 @@ const allowedFolders: Record<string, string[]> = {
   responder: ['common'],
   demo: parts,
   bin: [...parts, 'demo'],
-  scripts: [...parts, 'demo'],
+  scripts: [...parts, 'demo', 'bin'],
 }
 
 test('a top-level folder imports only those that it may, and none imports the tests', () => {
