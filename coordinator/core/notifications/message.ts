@@ -17,6 +17,7 @@ import {
   type Zoned,
 } from './alert.ts'
 import { type DetailName, detailLabels } from './detail-labels.ts'
+import type { Title, TitleKeyword } from './keywords.ts'
 import { endedOutage, startOf, type Timed } from './outage-times.ts'
 import { shortTime } from './short-time.ts'
 import { causeOfProblem, effectOfProblem } from './sms/self-alert-text.ts'
@@ -26,7 +27,7 @@ export type Detail = readonly [label: string, value: string]
 export type Message = { level: Level; title: string; details: Detail[] }
 
 type Values = { [Name in DetailName]?: string | null | undefined }
-type Draft = [Level, string, Values]
+type Draft<Text = Title> = [Level, Text, Values]
 
 const valueLengthMax = 500
 /** A warning ends with what to change, which must not be cut off. */
@@ -53,7 +54,13 @@ export const wholeText = (message: Message): string => `${message.title}\n${deta
 
 const checkProbes = 'Check the probes and reference servers.'
 
-function draftOf(alert: Alert): Draft {
+function draftOf(alert: Alert): Draft<string> {
+  // It is only ever an SMS.
+  if (alert.type === 'reply_answer') return ['info', 'Answer to a reply', {}]
+  return alert.type === 'text' ? ['alert', alert.text, {}] : keywordDraft(alert)
+}
+
+function keywordDraft(alert: Exclude<Alert, { type: 'reply_answer' | 'text' }>): Draft {
   if (hasKeyword(alert)) {
     const { title, details } = wordingOf(alert)
     return ['warning', title, details]
@@ -163,11 +170,6 @@ function draftOf(alert: Alert): Draft {
           escalation: 'To stop it, acknowledge this code.',
         },
       ]
-    // It is only ever an SMS.
-    case 'reply_answer':
-      return ['info', 'Answer to a reply', {}]
-    case 'text':
-      return ['alert', alert.text, {}]
     case 'test':
       return [
         'info',
@@ -226,7 +228,7 @@ function diagnosisValues({ diagnosis, cause }: IncidentAlert): Values {
   return { where: whereText(diagnosis), response: isNew ? response : null, advice }
 }
 
-function incidentDraft(alert: IncidentAlert): Draft {
+function incidentDraft(alert: IncidentAlert): Draft<TitleKeyword> {
   const listed = (regions: string[]) => (alert.has_one_location ? null : regions.join(', '))
   const passing = listed(alert.passing_regions)
   const seen: Values = {

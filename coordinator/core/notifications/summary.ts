@@ -1,7 +1,11 @@
 /** The text that all channels share in a message about several monitors. */
 import type { IncidentAlert, Level, Monitors, SummaryAlert, UnreachedAlert } from './alert.ts'
+import type { Keyword, TitleKeyword } from './keywords.ts'
 
 type Named = Pick<IncidentAlert, 'monitor_name' | 'customer'>
+
+/** An SMS and the other channels spell it alike. */
+type Word = Keyword & TitleKeyword
 
 const namesMax = 20
 
@@ -28,7 +32,7 @@ export function listOf(monitors: readonly Named[], place: string): Monitors {
   return { count: monitors.length, text: firstOf(names) }
 }
 
-const headlines: Record<SummaryAlert['of'], [Level, string]> = {
+const headlines: Record<SummaryAlert['of'], [Level, Word]> = {
   down: ['alert', 'DOWN'],
   maybe_down: ['alert', 'MAYBE DOWN'],
   reminder: ['alert', 'STILL DOWN'],
@@ -38,7 +42,7 @@ const headlines: Record<SummaryAlert['of'], [Level, string]> = {
 }
 
 /** `counted`: the beginning of `subject`, before a server's name. */
-type Headline = { level: Level; word: string; subject: string; counted?: string }
+type Headline = { level: Level; word: Word; subject: string; counted?: string }
 
 /** The headline is UP only if nothing is still down. Incidents closed by hand are not known to be up. */
 export function headlineOf(alert: SummaryAlert): Headline {
@@ -54,7 +58,7 @@ export function headlineOf(alert: SummaryAlert): Headline {
   return { level, word, subject: counted + place, counted }
 }
 
-function headlineOfEnd({ up, closed, delay }: SummaryAlert): [Level, string] {
+function headlineOfEnd({ up, closed, delay }: SummaryAlert): [Level, Word] {
   if (delay?.state === 'ongoing') return ['warning', 'SLOW']
   return closed.count === 0 ? ['recovery', 'UP'] : ['info', up.count === 0 ? 'CLOSED' : 'UP OR CLOSED']
 }

@@ -3,6 +3,7 @@ import { dayMs, hourMs } from '../../../common/durations.ts'
 import type { Urgency } from '../monitors/certificates.ts'
 import type { Brief } from '../notifications/brief.ts'
 import type { DetailName } from '../notifications/detail-labels.ts'
+import type { Title } from '../notifications/keywords.ts'
 import type { Location, MonitorEvidence, Situation, TestOutcome } from './evidence.ts'
 
 /** One problem as a person sees it, however many locations report it. `key` is unique within its kind. */
@@ -69,11 +70,11 @@ export type Kind<Facts, Evidence = MonitorEvidence> = {
   recipients?: 'operator'
 }
 
-/** An opening message, for all channels and for SMS. */
+/** An opening message, for all channels and for SMS. `warningKeywords` has the first words of the SMS. */
 export type Wording = {
-  title: string
+  title: Title
   details: Partial<Record<DetailName, string>>
-  sms: { keyword: string; before?: string; name: string; brief: Brief; code?: string | null }
+  sms: { before?: string; name: string; brief: Brief; code?: string | null }
 }
 
 /** A kind about Mailscout's own means to watch and alert: a probe, a destination or the installation. */

@@ -6,6 +6,7 @@ import { hasKeyword, wordingOf } from '../../warnings/alerts.ts'
 import { andMore } from '../../warnings/summary.ts'
 import type { Alert, DrillAlert, FaultAlert, UnreachedAlert, WarningAlert } from '../alert.ts'
 import { type Brief, briefly, shortestOf } from '../brief.ts'
+import { type Keyword, warningKeywords } from '../keywords.ts'
 import { answerOutline } from './answer-text.ts'
 import { chooseWordings, type LinkRoom, part, type SmsText } from './compose.ts'
 import { incidentOutline } from './incident-text.ts'
@@ -63,9 +64,9 @@ export function shortTitleOf(alert: Alert): { title: string; why: string | null 
 
 function outlineOf(alert: Alert): SmsOutline {
   if (hasKeyword(alert)) {
-    const { keyword, before, name, brief, code } = wordingOf(alert).sms
+    const { before, name, brief, code } = wordingOf(alert).sms
     return {
-      keyword,
+      keyword: warningKeywords[alert.type],
       before,
       named: { name },
       parts: [...causeParts(brief), ...(code ? [codeOf({ code })] : [])],
@@ -113,7 +114,7 @@ function outlineOf(alert: Alert): SmsOutline {
 }
 
 const explained = (
-  keyword: string,
+  keyword: Keyword,
   named: Named,
   { brief, text }: { brief?: Brief | undefined; text: string },
 ): SmsOutline => ({ keyword, named, why: brief, parts: causeParts(brief ?? storedBrief(text)) })

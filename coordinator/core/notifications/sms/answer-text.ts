@@ -31,7 +31,7 @@ export function answerOutline(alert: ReplyAnswerAlert): SmsOutline {
   const stillOpen = waitingParts(alert, 'Still open')
   if (outcome === 'already_acknowledged')
     return { keyword: `${test}ALREADY ACKNOWLEDGED`, named, parts: stillOpen }
-  const keyword = `${test}NOTHING ACKNOWLEDGED:`
+  const keyword = `${test}NOTHING ACKNOWLEDGED:` as const
   const state = aboutName[outcome]
   if (state !== undefined) return { keyword, named, more: ` ${state}`, parts: stillOpen }
   // It never says that nothing is open, because an alert may be queued or have come by another channel.

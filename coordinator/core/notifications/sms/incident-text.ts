@@ -4,6 +4,7 @@ import type { SystemFacts } from '../../monitors/mail-system.ts'
 import { outageDuration } from '../../text/uptime.ts'
 import { closings, type IncidentAlert, type NotificationFacts } from '../alert.ts'
 import { briefly } from '../brief.ts'
+import type { Keyword } from '../keywords.ts'
 import { endedOutage, startOf } from '../outage-times.ts'
 import { clockTime } from '../short-time.ts'
 import { part, type SmsPart } from './compose.ts'
@@ -75,14 +76,14 @@ export function incidentOutline(alert: IncidentAlert): SmsOutline {
   }
 }
 
-const withCause = (keyword: string, facts: NotificationFacts, rest: SmsPart[]): SmsOutline => ({
+const withCause = (keyword: Keyword, facts: NotificationFacts, rest: SmsPart[]): SmsOutline => ({
   keyword,
   named: namedOf(facts),
   why: facts.brief,
   parts: [...causeParts(facts.brief ?? storedBrief(facts.brief_cause ?? facts.cause)), ...rest],
 })
 
-const ending = (keyword: string, facts: NotificationFacts, parts: SmsPart[]): SmsOutline => ({
+const ending = (keyword: Keyword, facts: NotificationFacts, parts: SmsPart[]): SmsOutline => ({
   keyword,
   named: namedOf(facts),
   parts: [...parts, codeOf(facts)],

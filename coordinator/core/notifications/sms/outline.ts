@@ -3,6 +3,7 @@ import { formatDuration, hourMs } from '../../../../common/durations.ts'
 import { tidy } from '../../text/tidy.ts'
 import type { Agreement, Unacknowledged, Zoned } from '../alert.ts'
 import { type Brief, briefly } from '../brief.ts'
+import type { Keyword } from '../keywords.ts'
 import { startOf, type Timed } from '../outage-times.ts'
 import { customerToName } from '../reader.ts'
 import { clockTime, isSameDay, shortTime } from '../short-time.ts'
@@ -10,9 +11,12 @@ import { part, type SmsPart } from './compose.ts'
 import type { Named } from './names.ts'
 import { beginningsOf, quotesOf } from './quote.ts'
 
+type Answer = 'ACKNOWLEDGED' | 'ALREADY ACKNOWLEDGED' | 'NOTHING ACKNOWLEDGED:'
+
 /** What an SMS has to say, in this order. `why` is among the `parts`, and is repeated for titles. */
 export type SmsOutline = {
-  keyword: string
+  /** Empty if the first part has it. */
+  keyword: Keyword | Answer | `TEST ${Answer}` | ''
   before?: string | undefined
   named?: Named
   more?: string

@@ -26,6 +26,6 @@ export const destinationDisabled: OwnKind<DestinationFacts, DestinationEvidence>
   wording: ({ channel, owner, address, reason }) => ({
     title: `DESTINATION DISABLED: ${channel} of ${owner}`,
     details: { address, response: reason, advice },
-    sms: { keyword: 'DISABLED', before: `${channel} of `, name: owner, brief: brief({ reason }) },
+    sms: { before: `${channel} of `, name: owner, brief: brief({ reason }) },
   }),
 }

@@ -43,6 +43,6 @@ export const destinationFailing: OwnKind<DestinationFacts, DestinationEvidence> 
   wording: ({ channel, owner, address, reason }) => ({
     title: `DESTINATION FAILING: ${channel} of ${owner}`,
     details: { address, response: reason, advice },
-    sms: { keyword: 'FAILING', before: `${channel} of `, name: owner, brief: brief({ reason }) },
+    sms: { before: `${channel} of `, name: owner, brief: brief({ reason }) },
   }),
 }

@@ -28,6 +28,6 @@ export const smsExceeded: OwnKind<SmsOverage, InstallationEvidence> = {
   wording: ({ name, service_level, sms, sms_per_day, code }) => ({
     title: `SMS LIMIT: ${name}`,
     details: { sms_sent: String(sms), limit: `${sms_per_day} on ${service_level}. Alerts are still sent.` },
-    sms: { keyword: 'SMS LIMIT', name, brief: brief({ sms, service_level, sms_per_day }), code },
+    sms: { name, brief: brief({ sms, service_level, sms_per_day }), code },
   }),
 }

@@ -28,6 +28,6 @@ export const probeListed: OwnKind<ListedFacts, ProbeEvidence> = {
   wording: ({ name, listings }) => ({
     title: `PROBE LISTED: ${name}`,
     details: { cause: listings, advice },
-    sms: { keyword: 'PROBE LISTED', name, brief: brief({ listings }) },
+    sms: { name, brief: brief({ listings }) },
   }),
 }

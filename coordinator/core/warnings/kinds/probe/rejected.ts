@@ -29,6 +29,6 @@ export const probeRejected: OwnKind<RejectedFacts, ProbeEvidence> = {
   wording: (facts) => ({
     title: `PROBE REJECTED: ${facts.name}`,
     details: { cause: describe(facts), advice },
-    sms: { keyword: 'PROBE REJECTED', name: facts.name, brief: brief(facts) },
+    sms: { name: facts.name, brief: brief(facts) },
   }),
 }

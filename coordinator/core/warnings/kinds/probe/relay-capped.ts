@@ -33,6 +33,6 @@ export const relayCapped: OwnKind<CappedFacts, ProbeEvidence> = {
   wording: (facts) => ({
     title: `RELAY CAP: ${facts.name}`,
     details: { cause: cappedText(facts.customer_name, facts.per_hour), advice },
-    sms: { keyword: 'RELAY CAP', name: facts.name, brief: brief(facts) },
+    sms: { name: facts.name, brief: brief(facts) },
   }),
 }
