@@ -4,6 +4,7 @@ import type { Incident } from '../../contract/incidents/incidents.ts'
 import { everyTestFailed } from '../../core/evaluation/every-test-failed.ts'
 import { outageBounds, outageFields, outageOf } from '../../core/history/outage.ts'
 import { publicCause } from '../../core/incidents/cause.ts'
+import { shownCodeOf } from '../../core/incidents/shown-code.ts'
 import { showDiagnosis } from '../../core/incidents/shown-diagnosis.ts'
 import { outageTimesOf, type ReadIncident } from '../../store/incidents/incidents.ts'
 import { showLocation, showQuorum } from '../evaluation/quorum-view.ts'
@@ -55,7 +56,7 @@ export const showIncident = (row: ReadIncident): Static<typeof Incident> => ({
   opened_at: isoTime(row.opened_at),
   acknowledged_at: isoOrNull(row.acknowledged_at),
   resolved_at: isoOrNull(row.resolved_at),
-  cause: publicCause(row.cause),
+  cause: { ...publicCause(row.cause), code: shownCodeOf(row.cause) },
   diagnosis: showDiagnosis(row.cause),
   vantages: row.vantages.map(showLocation),
   quorum: row.quorum && showQuorum(row.quorum),

@@ -129,6 +129,12 @@ export const Incident = Type.Object({
       ),
       place: field(Place, 'The failure stage; null if unknown', 'connection'),
       text: field(Text, 'The cause as text, as in the SMS', 'no connection to mx.acme.example'),
+      code: field(
+        orNull(Text),
+        'What `text` says, as a code such as `no_connection` or `reporter_held`. More may be added. The ' +
+          'manual explains each at `alerts/messages.html#cause-CODE`. Null if only the text is known',
+        'no_connection',
+      ),
     },
     {
       description: 'The present cause, or the last one. Earlier causes are in the events of the incident',

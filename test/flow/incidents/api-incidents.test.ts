@@ -276,7 +276,12 @@ test('an incident is returned with its events and notifications', async () => {
     kind: 'down',
     acknowledged_at: null,
     resolved_at: null,
-    cause: { outcome: 'timeout', place: 'accepted_then_lost', text: 'mail accepted, not back in 10 min' },
+    cause: {
+      outcome: 'timeout',
+      place: 'accepted_then_lost',
+      text: 'mail accepted, not back in 10 min',
+      code: null,
+    },
     vantages: [{ probe_id: probes[1]?.id, region: 'eu', verdict: 'fail', outcome: 'timeout' }],
   })
   expect((await ask('GET', `/v1/incidents?monitor_id=${monitor.id}&open=true`)).body.data).toEqual([body])

@@ -76,7 +76,10 @@ test('the first alert has the diagnosis, and nothing follows it', async () => {
   expect(await sent()).toEqual(alerts)
   const text = stuck(' (214 messages)')
   const diagnosis = { direction: 'incoming', step: 'queue', reason: text, response: incoming.response }
-  expect(await shown()).toMatchObject({ cause: { place: 'accepted_then_lost', text }, diagnosis })
+  expect(await shown()).toMatchObject({
+    cause: { place: 'accepted_then_lost', text, code: 'reporter_deferred' },
+    diagnosis,
+  })
   const mail = (await monitor.pages()).find(({ channel }) => channel === 'email')
   expect(mail?.facts).toMatchObject({ diagnosis })
   expect(mail?.text).toContain(

@@ -144,7 +144,12 @@ export const sampleIncident = (given: Partial<Incident> = {}): Incident => ({
   acknowledged_by: null,
   resolved_at: null,
   ending: given.resolved_at ? 'resolved' : null,
-  cause: { outcome: 'timeout', place: 'accepted_then_lost', text: 'mail accepted, not back in 10 min' },
+  cause: {
+    outcome: 'timeout',
+    place: 'accepted_then_lost',
+    text: 'mail accepted, not back in 10 min',
+    code: 'nothing',
+  },
   diagnosis: null,
   vantages: [],
   every_test_failed: false,
