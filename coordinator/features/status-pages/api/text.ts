@@ -2,7 +2,7 @@
 
 import { spanText, timeText } from '../../../core/text/dates.ts'
 import { outageLength } from '../../../core/text/uptime.ts'
-import type { PublicIncident, PublicStatus } from '../contract/public-status.ts'
+import type { PublicIncident } from '../contract/public-status.ts'
 import type { Status } from '../core/current.ts'
 
 export const statusNames: Record<Status, string> = {
@@ -13,7 +13,9 @@ export const statusNames: Record<Status, string> = {
   unknown: 'Unknown',
 }
 
-export function headline({ status, monitors }: PublicStatus): string {
+type Statuses = { status: Status; monitors: readonly { status: Status }[] }
+
+export function headline({ status, monitors }: Statuses): string {
   const isAll = monitors.every((monitor) => monitor.status === status)
   return {
     operational: 'All services are operational',
