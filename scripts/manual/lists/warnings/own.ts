@@ -1,0 +1,89 @@
+/** The warnings about Mailscout's own parts. What to do is their `advice` in the code. */
+import type { WarningKind } from '../../../../coordinator/core/warnings/kinds.ts'
+import type { WarningHelp } from './help.ts'
+
+export const aboutDestinations: Record<WarningKind<'destination'>, WarningHelp> = {
+  destination_failing: {
+    means: `Three attempts in a row [have failed](../alerts/channels.md#when-a-destination-fails), or the
+      monthly test was rejected. An error that may be temporary must last 5 minutes.`,
+  },
+  destination_disabled: { means: "The destination's provider says that it is gone." },
+}
+
+export const aboutProbes: Record<WarningKind<'probe'>, WarningHelp> = {
+  probe: {
+    means: `The probe is offline, stopped or refused, or [its disk or
+      clock](../operation/probes.md#when-a-probe-fails) prevents all tests.`,
+    todo: 'Check its host and its log, or retire it.',
+  },
+  inbox: {
+    means: 'The probe cannot receive replies.',
+    todo: 'Check its mailbox, or its DNS records and incoming port 25.',
+  },
+  relay: {
+    means: 'The probe cannot send through its relay.',
+    todo: "Check the account's password and sending limits.",
+  },
+  port_25: {
+    means: "The probe's outgoing port 25 is blocked, and it has no relay or a quorum depends on that port.",
+    todo: 'Have the port opened, or [use a relay](../operation/sending.md#send-through-a-relay).',
+  },
+  probe_duplicate: {
+    means: "Two processes use one probe's identity, as on a cloned machine.",
+    todo: 'Stop the copy, or enroll it as a new probe.',
+  },
+  probe_results: {
+    means: `The probe is connected, but monitors lack their quorum because it has no usable results for them.
+      This fault opens at once.`,
+    todo: 'Read its log, and its results on those monitors.',
+  },
+  probe_rejected: { means: "Many unrelated domains have rejected the probe's mail within an hour." },
+  probe_listed: { means: "The probe's address is on one of the blocklists that you have switched on." },
+  relay_capped: {
+    means: `The probe has skipped tests at a customer's [relay cap](../operation/sending.md#sending-limits).
+      The warning clears after a day without a skipped test.`,
+  },
+}
+
+export const aboutInstallation: Record<WarningKind<'installation'>, WarningHelp> = {
+  shared_cause: {
+    means: `Several probes failed together for one reason. For example, all lost the coordinator, or use one
+      mail provider. People get this one fault, whereas webhooks and PagerDuty get each probe's.`,
+    todo: 'Look first where the message says.',
+  },
+  reference: { means: 'A [reference server](../operation/probes.md#reference-servers) replies to no probe.' },
+  backup: { means: 'The daily [backup](../operation/backups.md) failed, or its folder does not answer.' },
+  disk: {
+    means: `The database's disk will be [full](../operation/sizing.md) within 14 days. The fault ends once a
+      fifth of the free space is to spare.`,
+  },
+  replica: { means: 'The coordinator cannot use the standby database for reading.' },
+  signing_certificate: {
+    means: `With an [offline root key](../operation/backups.md#keep-the-root-key-offline), the coordinator's
+      certificate expires within 14 days, or a probe's last certificate within 3.`,
+  },
+  report_mailbox: {
+    means: `The mailbox for DMARC and TLS reports cannot be read, or gets no reports for any of several
+      customers.`,
+  },
+  forward_mailbox: {
+    means: `The probes cannot read the [forward mailbox](../testing/forward.md#the-forward-mailbox), or their
+      own messages do not reach it.`,
+  },
+  forwards_refused: { means: 'The forwards of unrelated customers bounce with the same response.' },
+  sms_gateway: {
+    means: 'An [SMS gateway](../alerts/sms.md) does not accept messages, or carriers block its sender.',
+  },
+  background_work: {
+    means: `Some of the coordinator's [work keeps
+      failing](../operation/monitoring.md#work-that-keeps-failing).`,
+  },
+  silence: {
+    means: `A monitor has stopped passing, or shows as up without results, and
+      [nobody was told](../operation/monitoring.md#outages-that-nobody-was-told-of).`,
+  },
+  sms_exceeded: {
+    means:
+      'A customer has had more SMS in 24 hours than its [`sms_per_day`](../alerts/sms.md#what-sms-cost).',
+  },
+}
