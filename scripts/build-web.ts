@@ -31,13 +31,13 @@ export async function buildWeb(outDir: string = webDirectory): Promise<void> {
       rolldownOptions: { output: { codeSplitting: { groups: [{ name: 'index', tags: ['$initial'] }] } } },
     },
   })
-  buildManual(join(outDir, 'manual'))
+  await buildManual(join(outDir, 'manual'))
   // The font's license must accompany it.
   copyFileSync(
     new URL('LICENSE', import.meta.resolve('@fontsource-variable/inter')),
     join(outDir, 'inter-license.txt'),
   )
-  for (const name of globSync('assets/*.{js,css}', { cwd: outDir }))
+  for (const name of globSync('{assets,manual}/*.{js,json,css}', { cwd: outDir }))
     writeFileSync(join(outDir, `${name}.gz`), gzipSync(readFileSync(join(outDir, name))))
 }
 

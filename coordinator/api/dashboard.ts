@@ -15,6 +15,12 @@ export async function serveDashboard(app: FastifyInstance, webRoot: string): Pro
     )
     return
   }
+  // An address that is short enough to type. Relative, because a reverse proxy may serve it below a path.
+  for (const [url, index] of [
+    ['/manual', 'manual/docs/README.html'],
+    ['/manual/', 'docs/README.html'],
+  ] as const)
+    app.get(url, { schema: { hide: true } }, async (_request, reply) => reply.redirect(index))
   await app.register(fastifyStatic, {
     root: webRoot,
     prefix: '/',

@@ -1,50 +1,51 @@
-/** Renders the manual as HTML beside the dashboard, so that an installation has the manual of its version. */
-import { cpSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { dirname, join, posix } from 'node:path'
+/** Renders the manual beside the dashboard, so that an installation has the manual of its version. */
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import { Marked } from 'marked'
-import { gfmHeadingId } from 'marked-gfm-heading-id'
+import { build } from 'esbuild'
+import type { Heading, Passage } from '../../coordinator/web/manual/passage.ts'
+import { indexPage, partsOf } from './contents.ts'
+import { layOut } from './layout.ts'
+import { asHtml, type Rendered, render } from './render.ts'
 
 const root = fileURLToPath(new URL('../..', import.meta.url))
-const asHtml = (path: string): string => path.replace(/\.md(?=#|$)/, '.html')
+const read = (path: string) => readFileSync(join(root, path), 'utf8')
 
-export function buildManual(outDir: string): void {
-  const pages = globSync(['*.md', 'docs/**/*.md'], { cwd: root })
-  for (const page of pages) {
-    const target = join(outDir, asHtml(page))
-    mkdirSync(dirname(target), { recursive: true })
-    writeFileSync(target, render(page, pages))
+/** Its entries would bury the pages that describe today's product. */
+const unsearched = [indexPage, 'CHANGELOG.md']
+
+export async function buildManual(outDir: string): Promise<void> {
+  const write = (path: string, text: string) => {
+    mkdirSync(dirname(join(outDir, path)), { recursive: true })
+    writeFileSync(join(outDir, path), text)
   }
+  const parts = partsOf(read(indexPage))
+  const installed = [indexPage, ...parts.flatMap(({ pages }) => pages.map(({ path }) => path))]
+  const pages = installed.map((path) => render(path, read(path), installed))
+  for (const page of pages) write(asHtml(page.path), layOut(page, parts))
+
+  const passages = pages.filter(({ path }) => !unsearched.includes(path)).flatMap(passagesOf)
+  write('passages.json', JSON.stringify(passages))
+  write(
+    'headings.json',
+    JSON.stringify(passages.map(({ href, page, title }): Heading => ({ href, page, title }))),
+  )
+
   cpSync(join(root, 'docs/images'), join(outDir, 'docs/images'), { recursive: true })
-  cpSync(new URL('manual.css', import.meta.url), join(outDir, 'manual.css'))
+  await build({
+    entryPoints: { manual: join(root, 'coordinator/web/manual/main.ts') },
+    outdir: outDir,
+    bundle: true,
+    minify: true,
+    loader: { '.woff2': 'file' },
+    logLevel: 'warning',
+  })
 }
 
-function render(page: string, pages: readonly string[]): string {
-  const to = (path: string) => posix.relative(posix.dirname(page), path)
-  const marked = new Marked(gfmHeadingId(), {
-    renderer: {
-      link(token) {
-        const [path = ''] = token.href.split('#')
-        if (path === '' || URL.canParse(path)) return false
-        // Source files are not served, so a link to one becomes its text.
-        if (!pages.includes(posix.join(posix.dirname(page), path)))
-          return this.parser.parseInline(token.tokens)
-        token.href = asHtml(token.href)
-        return false
-      },
-    },
-  })
-  const body = marked.parse(readFileSync(join(root, page), 'utf8'), { async: false })
-  const title = /<h1[^>]*>(.*?)<\/h1>/.exec(body)?.[1]?.replace(/<[^>]*>/g, '') ?? 'Mailscout'
-  return `<!doctype html>
-<html lang="en">
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${title}</title>
-<link rel="icon" href="data:,">
-<link rel="stylesheet" href="${to('manual.css')}">
-<nav><a href="${to('docs/README.html')}">Mailscout manual</a></nav>
-<main>${body}</main>
-</html>
-`
-}
+const passagesOf = ({ path, title: page, sections }: Rendered): Passage[] =>
+  sections.map(({ id, level, title, text }) => ({
+    href: asHtml(path) + (level === 1 ? '' : `#${id}`),
+    page,
+    title,
+    text,
+  }))

@@ -1,6 +1,6 @@
 /**
- * `npm run manual`: writes the lists that the manual takes from the code. A page marks the place of a list with
- * two comments, of which the first names the file in `lists` whose `render` writes it.
+ * `npm run manual`: writes the lists that the manual takes from the code. A page marks the place of
+ * a list with two comments, of which the first names the file in `lists` whose `render` writes it.
  */
 import { globSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
