@@ -7,6 +7,7 @@ import { ConfirmLink } from './account/confirm-link.tsx'
 import { RequiredEnrolment } from './account/enrol.tsx'
 import type { SessionInfo } from './api/resources.ts'
 import { browser, storedZone } from './browser.ts'
+import { PageHelp } from './help/help-link.tsx'
 import badIcon from './icons/bad.svg'
 import goodIcon from './icons/good.svg'
 import idleIcon from './icons/idle.svg'
@@ -126,6 +127,7 @@ function Dashboard({ children, ...options }: SessionOptions & { children: Compon
         {state.loaded ? (
           <NewSecrets>
             <CurrentPage key={place} />
+            <PageHelp />
           </NewSecrets>
         ) : (
           <FirstLoad sentence={state.link.state === 'lost' ? state.link.sentence : null} />

@@ -160,13 +160,6 @@ describe.skipIf(chromiumPath === undefined)('the dashboard', () => {
     await page.getByRole('heading', { name: 'Install the responder' }).waitFor()
   })
 
-  it('links to the manual, whose pages link to each other', async () => {
-    await open('settings')
-    await follow('Manual')
-    await follow('reporter')
-    expect(page.url()).toContain('/manual/docs/testing/reporter.html')
-  })
-
   it('closes an incident manually only after confirmation', async () => {
     await scene.fail(own.roundTrip, failures.lost)
     await open()

@@ -115,7 +115,8 @@ describe.skipIf(chromiumPath === undefined || !hasNginx)('behind a proxy with it
     const asksForLogin = async (path: string) =>
       (await fetch(url + path)).headers.get('www-authenticate')?.startsWith('Basic') === true
     const open = ['/probe', '/a/x', '/r/x', '/calendar/x', '/v1/me', '/status/x', '/responder/x', '/readyz']
-    for (const path of [...open, '/manual/docs/README.html']) expect(await asksForLogin(path), path).toBe(false)
+    for (const path of [...open, '/manual/docs/README.html'])
+      expect(await asksForLogin(path), path).toBe(false)
     for (const path of ['/', '/session', '/account', '/docs'])
       expect(await asksForLogin(path), path).toBe(true)
     const headers = { authorization: `Bearer ${api.operatorKey}` }

@@ -117,5 +117,5 @@ function Head({ customer, summary, reload }: HeadProps) {
 
 const contactColumns: Column<Contact>[] = [
   { label: 'Name', cell: ({ id, name }) => <a href={`#/contacts/${id}`}>{name}</a> },
-  { label: 'Methods', cell: (contact) => <contacts.Summary item={contact} /> },
+  { label: 'Destinations', cell: (contact) => <contacts.Summary item={contact} /> },
 ]

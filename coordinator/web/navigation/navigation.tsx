@@ -5,6 +5,8 @@ import { useEffect, useState } from 'preact/hooks'
 import { teamId } from '../../core/access/team.ts'
 import { amount } from '../../core/text/numbers.ts'
 import { apiUrl } from '../api/routes.ts'
+import { HelpLink } from '../help/help-link.tsx'
+import { contentsHref } from '../help/links.ts'
 import { Icon } from '../parts/icon.tsx'
 import { SearchDialog } from '../search/dialog.tsx'
 import { useSearchShortcut } from '../search/shortcut.ts'
@@ -96,6 +98,10 @@ export function Navigation({ children }: { children: ComponentChildren }) {
               )}
             </div>
           ))}
+          <HelpLink class="section-link" href={contentsHref}>
+            <Icon name="help" />
+            Help
+          </HelpLink>
         </nav>
         {children}
       </div>

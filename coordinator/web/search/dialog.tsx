@@ -2,11 +2,14 @@
 import { useEffect, useId, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import type { SearchResults } from '../../contract/operations/search.ts'
 import { apiUrl } from '../api/routes.ts'
+import { browser } from '../browser.ts'
+import { manualRoot } from '../help/links.ts'
+import type { Heading } from '../manual/passage.ts'
 import { pagesFor } from '../navigation/sections.ts'
 import { useDebounced, useLoad, useNow } from '../state/hooks.ts'
 import { servesSeveral } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
-import { type Entry, entriesOf } from './entries.ts'
+import { type Entry, entriesOf, helpEntriesOf } from './entries.ts'
 
 const searchDelayMs = 120
 const nothing: SearchResults = { data: [], more: [] }
@@ -58,7 +61,7 @@ export function SearchDialog({ onChoose, onClose }: { onChoose: () => void; onCl
         aria-expanded={entries.length > 0}
         aria-controls={id}
         aria-activedescendant={entries[position] && `${id}-${position}`}
-        placeholder="Domain, name, address, incident code or page"
+        placeholder="Domain, name, address, incident code, page or help"
         autocomplete="off"
         autocapitalize="off"
         spellcheck={false}
@@ -101,6 +104,9 @@ const Option = ({ id, entry, isChosen, open }: OptionProps) => (
   </div>
 )
 
+const loadHeadings = async (): Promise<Heading[]> =>
+  (await browser.fetch(`${manualRoot}headings.json`)).json()
+
 /** Earlier matches stay until those of the current text arrive, so that the list does not flicker. */
 function useEntries(typed: string): { entries: Entry[]; isCurrent: boolean; note: string } {
   const session = useSession()
@@ -115,17 +121,19 @@ function useEntries(typed: string): { entries: Entry[]; isCurrent: boolean; note
     async () => (await import('../setup/settings/pages.tsx')).settingsPages,
     me.customer_id === null ? '' : null,
   )
+  const [headings] = useLoad(loadHeadings, '')
+  const help = helpEntriesOf(typed, headings.state === 'ready' ? headings.value : [])
   const viewer = { seesCustomers: servesSeveral(session), nowMs: useNow() }
   const pages = [
     ...pagesFor(me, viewer.seesCustomers),
     ...(settings.state === 'ready' && typed !== '' ? settings.value : []),
   ]
   const { data, more } = found.state === 'ready' && typed !== '' ? found.value : nothing
-  const entries = entriesOf(typed, data, pages, viewer)
+  const entries = [...entriesOf(typed, data, pages, viewer), ...help]
   const failure =
     found.state === 'failed' ? found.sentence : found.state === 'ready' ? found.failure : undefined
   if (failure !== undefined)
-    return { entries: entriesOf(typed, [], pages, viewer), isCurrent: true, note: failure }
+    return { entries: [...entriesOf(typed, [], pages, viewer), ...help], isCurrent: true, note: failure }
   const isCurrent = found.state === 'ready' && found.value.asked === typed
   if (isCurrent && entries.length === 0) return { entries, isCurrent, note: 'Nothing found.' }
   const hasMore = more.some((type) => type !== 'customer' || viewer.seesCustomers)

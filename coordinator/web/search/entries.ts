@@ -1,8 +1,9 @@
-/** What a search offers: the coordinator's matches, and the dashboard's own pages. Pure. */
+/** What a search offers: the coordinator's matches, the dashboard's pages and the manual's headings. Pure. */
 import type { SearchResult } from '../../contract/operations/search.ts'
 import { teamId } from '../../core/access/team.ts'
 import { searchWords } from '../../core/monitors/search-words.ts'
 import { inUnicode } from '../../core/text/international-domains.ts'
+import { manualRoot } from '../help/links.ts'
 import {
   customerHref,
   domainHref,
@@ -12,6 +13,7 @@ import {
   probeHref,
   withQuery,
 } from '../links.ts'
+import type { Heading } from '../manual/passage.ts'
 import { lastReportMonth, monthText } from '../state/report-month.ts'
 
 export type Entry = {
@@ -45,6 +47,25 @@ export function entriesOf(
     ...matches,
     ...named.filter((page) => !isMeant(page)).map(pageEntry),
   ]
+}
+
+const helpEntriesMax = 4
+
+/** The shortest headings come first, because they are the closest to what was typed. */
+export function helpEntriesOf(typed: string, headings: readonly Heading[]): Entry[] {
+  const words = searchWords(typed)
+  if (words.join('').length < 3) return []
+  return headings
+    .filter(({ title }) => words.every((word) => ` ${title.toLowerCase()}`.includes(` ${word}`)))
+    .toSorted((a, b) => a.title.length - b.title.length)
+    .slice(0, helpEntriesMax)
+    .map(({ href, page, title }) => ({
+      kind: 'Help',
+      title,
+      note: page === title ? '' : page,
+      href: manualRoot + href,
+      isFile: true,
+    }))
 }
 
 const pageEntry = ({ path, title }: PageName): Entry => ({ kind: 'Page', title, note: '', href: `#/${path}` })

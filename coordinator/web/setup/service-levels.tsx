@@ -65,7 +65,7 @@ export const serviceLevels: Collection<ServiceLevel> = {
       </Ask>
       <Ask title="Which alerts do you pay for?" about="Push, chat, e-mail and webhooks are always allowed.">
         <Choices name="channels" options={paidChannels.map((id) => ({ id, name: channelTitle(id) }))} />
-        <Field name="sms_per_day" hint="Above this, test SMS stop. Alerts are still sent" />
+        <Field name="sms_per_day" hint="Above this, test SMS and drills stop. Alerts are still sent" />
         <TeamPolicyField none="None" />
       </Ask>
     </>

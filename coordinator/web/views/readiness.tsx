@@ -2,6 +2,8 @@
 import { useRef } from 'preact/hooks'
 import { builtInProbeId } from '../../core/operations/built-in.ts'
 import type { Readiness, ReadinessItem } from '../api/resources.ts'
+import { HelpLink } from '../help/help-link.tsx'
+import { readinessHelpHref } from '../help/links.ts'
 import { monitorHref, settingsHref } from '../links.ts'
 import { CopyBlock } from '../parts/copy.tsx'
 import { StateShape } from '../parts/mark.tsx'
@@ -64,7 +66,9 @@ function PassedItems({ items }: { items: readonly ReadinessItem[] }) {
     <dl class="facts">
       {items.map(({ id, title, finding }) => (
         <div key={id}>
-          <dt>{title}</dt>
+          <dt>
+            <HelpLink href={readinessHelpHref(id)}>{title}</HelpLink>
+          </dt>
           <dd>{finding}</dd>
         </div>
       ))}
@@ -137,6 +141,9 @@ function OpenItem({ item, onChange }: { item: ReadinessItem; onChange: () => voi
               </li>
             ))}
           </ol>
+          <p>
+            <HelpLink href={readinessHelpHref(item.id)}>More about this check</HelpLink>
+          </p>
         </div>
       </details>
     </li>

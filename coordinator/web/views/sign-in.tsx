@@ -1,4 +1,5 @@
 /** Asks for a password or an API key, or links to the identity provider. */
+
 import { useContext, useState } from 'preact/hooks'
 import type { SignInError } from '../../contract/access/api-keys.ts'
 import {
@@ -12,6 +13,7 @@ import {
 import { EntranceCard } from '../account/entrance-card.tsx'
 import type { Credentials } from '../api/client.ts'
 import { ApiError } from '../api/problem.ts'
+import { helpHref, topics } from '../help/links.ts'
 import { signInErrorFromHash, withQuery } from '../links.ts'
 import { BrandingContext } from '../parts/brand.tsx'
 
@@ -128,7 +130,7 @@ function AskProvider() {
   return (
     <p class="quiet small">
       No password, or locked out? Ask your administrator or <bdi>{provider}</bdi> for a link.{' '}
-      <a href="./manual/docs/operation/accounts.html#if-you-cannot-sign-in">If you run this service</a>
+      <a href={helpHref(topics.lockedOut)}>If you run this service</a>
     </p>
   )
 }

@@ -2,6 +2,8 @@ import { asSentence } from '../api/problem.ts'
 import type { Warning } from '../api/resources.ts'
 import { apiUrl } from '../api/routes.ts'
 import { browser } from '../browser.ts'
+import { HelpLink } from '../help/help-link.tsx'
+import { warningHelpHref } from '../help/links.ts'
 import { monitorHref, overviewHref, reporterHref, settingsHref } from '../links.ts'
 import { StateShape } from '../parts/mark.tsx'
 import { ActionError } from '../parts/panel.tsx'
@@ -95,7 +97,8 @@ function History({ warning }: { warning: Warning }) {
       )}
       {warning.escalating && ' · escalating'}
       {warning.acknowledged_by !== null && ` · acknowledged by ${warning.acknowledged_by}`}
-      {muted_by !== null && ` · muted by ${muted_by}`}
+      {muted_by !== null && ` · muted by ${muted_by}`} ·{' '}
+      <HelpLink href={warningHelpHref(warning.kind)}>What to do</HelpLink>
     </p>
   )
 }

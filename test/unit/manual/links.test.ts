@@ -43,6 +43,8 @@ test.each(['ARCHITECTURE.md', 'CONTRIBUTING.md'])('every path in %s exists', (pa
 })
 
 test('the manual or the index of the internals lists every page', () => {
-  const listed = ['docs/README.md', 'docs/internals/README.md'].flatMap((index) => pages.get(index)?.links ?? [])
+  const listed = ['docs/README.md', 'docs/internals/README.md'].flatMap(
+    (index) => pages.get(index)?.links ?? [],
+  )
   expect([...pages.keys()].filter((page) => page.startsWith('docs/') && !listed.includes(page))).toEqual([])
 })

@@ -52,6 +52,9 @@ const detail = ([term, lines]: Screen['details'][number]) =>
 const incidentLink = (id: string) =>
   html`<p class="more"><a href="../#/incidents/${id}">Sign in to see the details</a></p>`
 
+const helpLink = html`<p class="more">
+<a href="../manual/docs/alerts/messages.html">What to do about this message</a></p>`
+
 const confirmForm = (answer: string) => html`<form method="post">
 <button class="first" name="answer" value="${answer}">Confirm that it arrived</button>
 </form>`
@@ -70,7 +73,8 @@ ${nobody && html`<p class="note">${nobody}</p>`}
 ${(screen.more ?? []).map((text) => html`<p class="account" dir="auto">${text}</p>`)}
 <dl>${details.map(detail)}</dl>
 ${ladders}
-${incident_id ? incidentLink(incident_id) : null}`
+${incident_id ? incidentLink(incident_id) : null}
+${helpLink}`
   return page(`${mark} ${name}`, tone, body)
 }
 

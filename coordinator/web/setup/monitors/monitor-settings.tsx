@@ -90,7 +90,7 @@ function Fields({ monitor: { id, kind, customer_id, alerts_team } }: { monitor: 
     <>
       <Ask
         title="What is tested?"
-        about="With another address, host or port, the monitor starts afresh and an open incident is closed."
+        about="Another address, server, user or folder starts the monitor afresh, and closes its incident."
       >
         <TargetFields kind={kind} />
       </Ask>

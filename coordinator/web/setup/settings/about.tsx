@@ -1,3 +1,5 @@
+import { HelpLink } from '../../help/help-link.tsx'
+import { contentsHref } from '../../help/links.ts'
 import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
 
@@ -9,7 +11,7 @@ export function About() {
   return (
     <section class="quiet stack" aria-label="About">
       <p>
-        Mailscout {version} · <a href="./manual/docs/README.html">Manual</a> ·{' '}
+        Mailscout {version} · <HelpLink href={contentsHref}>Manual</HelpLink> ·{' '}
         <a href="./docs">API reference</a>
       </p>
     </section>

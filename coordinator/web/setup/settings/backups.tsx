@@ -1,6 +1,9 @@
 /** The backups of `mailscout serve`: the newest under Settings, and all of them on their own page. */
+
 import { amount } from '../../../core/text/numbers.ts'
 import type { Answer } from '../../api/routes.ts'
+import { HelpLink } from '../../help/help-link.tsx'
+import { helpHref, topics } from '../../help/links.ts'
 import { settingsHref } from '../../links.ts'
 import { Page } from '../../parts/page.tsx'
 import { ActionError, Empty, Loaded, Panel } from '../../parts/panel.tsx'
@@ -15,7 +18,7 @@ export const backupsPath = 'backups'
 type Backups = Answer<'GET', '/backups'>
 type Props = { backups: Backups; reload: () => void }
 
-const manual = './manual/docs/operation/backups.html'
+const manual = helpHref(topics.backups)
 
 function useBackups() {
   const { api } = useSession()
@@ -46,8 +49,8 @@ export function BackupsPage() {
           backups.folder === null ? (
             <Empty title="This installation makes no backups itself">
               <p>
-                Run <code>mailscout backup FILE</code> on its host, as <a href={manual}>the manual</a>{' '}
-                describes.
+                Run <code>mailscout backup FILE</code> on its host, as{' '}
+                <HelpLink href={manual}>the manual</HelpLink> describes.
               </p>
             </Empty>
           ) : (
@@ -88,7 +91,8 @@ function Newest({ backups: { files, problem, is_running, is_on_data_disk }, relo
       {problem !== null && <p class="strong tone-warn">The last attempt failed: {problem}.</p>}
       {is_on_data_disk && (
         <p>
-          Backups are kept on the same disk as the data. <a href={manual}>Keep a copy elsewhere</a>.
+          Backups are kept on the same disk as the data.{' '}
+          <HelpLink href={manual}>Keep a copy elsewhere</HelpLink>.
         </p>
       )}
       {mayAct && (

@@ -2,6 +2,8 @@
 import { misleadsAbout } from '../../../core/incidents/steps.ts'
 import { hasPassedDuring, partName } from '../../../core/monitors/mail-system.ts'
 import type { Incident, Monitor } from '../../api/resources.ts'
+import { HelpLink } from '../../help/help-link.tsx'
+import { causeHelpHref } from '../../help/links.ts'
 import { CopyBlock } from '../../parts/copy.tsx'
 import { isPassing } from '../../path/mail-path.ts'
 import { MonitorPath } from '../../path/picture.tsx'
@@ -28,6 +30,9 @@ export function DiagnosisPanel({ incident }: { incident: Incident }) {
           <strong>What to do:</strong> {diagnosis.advice}
         </p>
       )}
+      <p>
+        <HelpLink href={causeHelpHref(cause.code)}>More about this cause</HelpLink>
+      </p>
       {isOpen && <MonitorPath id={monitor_id} isExplained />}
       <IncidentChanges incident={incident} />
       {diagnosis?.log_command && <CopyBlock label="Find it in the mail log" text={diagnosis.log_command} />}
