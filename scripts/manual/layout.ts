@@ -33,6 +33,7 @@ export function layOut({ path, title, body, sections }: Rendered, parts: readonl
 <a class="skip" href="#manual-page">Skip to content</a>
 <header class="side">
 <div class="side-head"><a class="name" href="${to(indexPage)}">Mailscout manual</a>
+<a class="to-contents" href="${to(indexPage)}">Contents</a>
 <a href="${to('..')}/">Dashboard</a></div>
 <input type="search" id="manual-search" aria-label="Search the manual" placeholder="Search the manual"
   autocomplete="off" maxlength="200">

@@ -2,6 +2,7 @@
 import { posix } from 'node:path'
 import { Marked } from 'marked'
 import { gfmHeadingId } from 'marked-gfm-heading-id'
+import { html } from '../../coordinator/helpers/html.ts'
 
 /** `level` is that of its heading, or 0 for a table row that links lead to. */
 export type Section = { id: string; level: number; title: string; text: string }
@@ -27,13 +28,21 @@ export function render(path: string, markdown: string, installed: readonly strin
     .parse(markdown, { async: false })
     .replace(/<!--.*?-->\n?/gs, '')
     .replace(/(<h\d id="([^"]+)">)<a id="\2"><\/a>/g, '$1')
+    .replace(/<table>.*?<\/table>/gs, withLabels)
     // What can scroll sideways must be reachable by keyboard.
     .replace(/<(pre|table)>/g, '<$1 tabindex="0">')
   const sections = sectionsOf(body)
   return { path, title: sections[0]?.title ?? path, body, sections }
 }
 
-const linkedRow = /<tr>\s*<td><a id="([^"]+)">(.*?)<\/td>(.*?)<\/tr>/gs
+/** A phone shows the cells of a wide table below each other, so each needs the name of its column. */
+function withLabels(table: string): string {
+  const labels = [...table.matchAll(/<th\b[^>]*>(.*?)<\/th>/g)].map(([, label = '']) => textOf(label))
+  let cells = 0
+  return table.replace(/<td\b/g, () => html`<td data-label="${labels[cells++ % labels.length] ?? ''}"`.text)
+}
+
+const linkedRow = /<tr>\s*<td[^>]*><a id="([^"]+)">(.*?)<\/td>(.*?)<\/tr>/gs
 
 function sectionsOf(body: string): Section[] {
   const headed = body.replace(linkedRow, '').matchAll(/<h(\d) id="([^"]+)">(.*?)<\/h\1>(.*?)(?=<h\d |$)/gs)
