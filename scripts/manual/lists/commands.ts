@@ -4,22 +4,25 @@ import { groups } from '../../../bin/help.ts'
 import { blocks, code, table } from '../markdown.ts'
 
 const guides: [link: string, commands: string[]][] = [
-  ['[Demo](../start/demo.md)', ['demo', 'break', 'mend']],
-  ['[One-off tests](../testing/one-off.md)', ['check', 'send-test']],
-  ['[DMARC and TLS reports](../testing/deliverability.md#read-dmarc-and-tls-reports)', ['dmarc']],
-  ['[First monitor](../start/first-monitor.md)', ['serve']],
+  ['[Try the demo](../start/demo.md)', ['demo', 'break', 'mend']],
+  ['[Test once from a shell](../testing/one-off.md)', ['check', 'send-test']],
+  ['[Read DMARC and TLS reports](../testing/deliverability.md#read-dmarc-and-tls-reports)', ['dmarc']],
+  ['[Set up your first monitor](../start/first-monitor.md)', ['serve']],
   ['[If you cannot sign in](../operation/accounts.md#if-you-cannot-sign-in)', ['sign-in']],
-  ['[Services](../operation/services.md)', ['coordinator']],
-  ['[Probes](../operation/probes.md)', ['probe']],
-  ['[Responder](../testing/responder.md)', ['responder']],
+  ['[Run Mailscout under systemd](../operation/services.md)', ['coordinator']],
+  ['[Add, service and retire probes](../operation/probes.md)', ['probe']],
+  ['[Install the responder](../testing/responder.md)', ['responder']],
   ['[Troubleshooting](../operation/troubleshooting.md)', ['doctor']],
-  ['[Other monitoring systems](../providers/other-monitors.md)', ['status']],
-  ['[Maintenance](../alerts/maintenance.md)', ['maintenance']],
-  ['[Configuration as code](../providers/config-as-code.md)', ['export', 'apply']],
-  ['[Backups](../operation/backups.md)', ['backup', 'rotate-secrets']],
-  ['[Sizing](../operation/sizing.md)', ['move']],
+  ['[Use Mailscout with Nagios, Icinga, Checkmk or Zabbix](../providers/other-monitors.md)', ['status']],
+  ['[Plan maintenance](../alerts/maintenance.md)', ['maintenance']],
+  ['[Keep the configuration in a YAML file](../providers/config-as-code.md)', ['export', 'apply']],
+  ['[Back up and restore](../operation/backups.md)', ['backup', 'rotate-secrets']],
+  ['[Move to your own PostgreSQL](../operation/sizing.md#move-to-your-own-postgresql)', ['move']],
   ['[Restore a backup](../operation/backups.md#restore-a-backup)', ['restore']],
-  ['[Upgrading](../operation/upgrading.md)', ['upgrade-database']],
+  [
+    '[Change the PostgreSQL version](../operation/upgrading.md#change-the-postgresql-version)',
+    ['upgrade-database'],
+  ],
   ['[Replace the root key](../operation/backups.md#replace-the-root-key)', ['replace-root-key']],
 ]
 

@@ -7,25 +7,29 @@ import { windowMonitorsMax } from '../../../../coordinator/contract/monitors/mai
 import { customerLimits } from '../../../../coordinator/core/access/customer-limits.ts'
 import { labelLimits } from '../../../../coordinator/core/access/labels.ts'
 import { reportedTestsMax } from '../../../../coordinator/store/reporters/server-reports.ts'
-import { blocks } from '../../markdown.ts'
-import { limitTable } from './tables.ts'
+import { blocks, table } from '../../markdown.ts'
+import { amount } from '../units.ts'
 
-const refused = 'the change is refused'
+const countTable = (rows: readonly [what: string, max: number][]): string =>
+  table(
+    ['what', 'limit'],
+    rows.map(([what, max]) => [what, amount(max)]),
+  )
 
 export const render = (): string =>
   blocks(
-    limitTable(Object.values(customerLimits).map(({ what, max }) => [what, max, `${refused} with 409`])),
-    'Single entries have these limits:',
-    limitTable([
-      ['destinations of a contact', destinationsMax, refused],
-      ['steps of an escalation policy', policyLimits.steps, refused],
-      ['contacts in a step', policyLimits.stepContacts, refused],
-      ['schedules in a step', policyLimits.stepSchedules, refused],
-      ["places in a schedule's rotation", turnsMax, refused],
-      ['overrides of a schedule', overridesMax, refused],
-      ['monitors named in a maintenance window', windowMonitorsMax, refused],
-      ['labels of a monitor or customer', labelLimits.count, refused],
-      ['reference servers of the installation', referencesMax, refused],
-      ['tests that a reporter has reported', reportedTestsMax, 'the oldest are deleted'],
+    countTable(Object.values(customerLimits).map(({ what, max }) => [what, max])),
+    'A change is also refused if it would exceed one of these limits:',
+    countTable([
+      ['destinations of a contact', destinationsMax],
+      ['steps of an escalation policy', policyLimits.steps],
+      ['contacts in a step', policyLimits.stepContacts],
+      ['schedules in a step', policyLimits.stepSchedules],
+      ["places in a schedule's rotation", turnsMax],
+      ['overrides of a schedule', overridesMax],
+      ['monitors named in a maintenance window', windowMonitorsMax],
+      ['labels of a monitor or customer', labelLimits.count],
+      ['reference servers of the installation', referencesMax],
     ]),
+    `Of the tests that a reporter has reported, the newest ${amount(reportedTestsMax)} are kept.`,
   )

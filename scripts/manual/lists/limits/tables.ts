@@ -24,7 +24,7 @@ export const rateTable = (head: string, rows: readonly Rate[]): string =>
     [head, 'at once', 'then'],
     rows.map(([what, rate]) => {
       const perSecond = 'everyS' in rate ? 1 / rate.everyS : rate.perSecond
-      const pause = formatDuration(Math.round(secondMs / perSecond))
+      const pause = formatDuration(Math.round(secondMs / perSecond)).replace(/^1 min$/, 'minute')
       return [what, amount(rate.burst), perSecond >= 1 ? `${perSecond} a second` : `one every ${pause}`]
     }),
   )

@@ -36,8 +36,8 @@ affected [\`responder.json\`](responder.md).`,
 [forward mailbox](../testing/forward.md#the-forward-mailbox) that the probes can read. Until it works, missing
 forwards cause no alert. Set it up or correct it under **Settings → Forward mailbox**.`,
   inboxes: `A connected probe cannot receive the replies to its test messages. Check the MX record and port 25
-of its return domain, or the login of its mailbox. [Sending test messages](../operation/sending.md) explains
-both kinds of inbox.`,
+of its return domain, or the login of its mailbox.
+[Set up how a probe sends test messages](../operation/sending.md) explains both kinds of inbox.`,
   rejected_probes: `Many domains reject a probe's test messages. The monitors show each server's response. Run
 \`mailscout doctor\` on the probe's host, and correct the [DNS records](../operation/sending.md) that it
 names.`,

@@ -68,7 +68,8 @@ export const aboutDomains: Record<AboutDomain, HelpWithAdvice> = {
     means: `DMARC reports show that most mail of one of your own senders, or of one of its DKIM keys, has
       failed within the last week. The sender must have passed at least 5 messages within 70 days, and its
       passes must have halved. At least 5 messages, and half of a usual day's, must have failed. The warning
-      clears when most of a day's mail passes.`,
+      clears when most of a day's mail passes. Neither forged mail nor a new server that has never passed
+      opens it.`,
     todo: "Repair the sender's SPF or DKIM, as the warning says.",
   },
   tls_failing: {

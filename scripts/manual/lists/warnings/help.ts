@@ -1,6 +1,6 @@
 export type WarningHelp = {
   means: string
-  /** It comes before the kind's own `advice`. */
+  /** It replaces the kind's own `advice`, which may rely on the message around it. */
   todo?: string
   /** For a kind whose severity depends on its urgency. Null if it never has the urgency for that. */
   severeIf?: string | null

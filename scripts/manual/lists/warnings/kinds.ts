@@ -33,9 +33,9 @@ const groups: Group[] = [
   },
   {
     heading: 'Warnings from a reporter',
-    intro: `The warnings of a customer's [reporter](../testing/reporter.md) go to the policies of its running
-      monitors, and wait while maintenance covers the whole customer. The warnings of the operator's reporters
-      go to the operator. None of them escalates.`,
+    intro: `These warnings go to the **Owner** of the [reporter](../testing/reporter.md), and never
+      escalate. A customer's warnings go to the policies of its running monitors, and wait while maintenance
+      covers the whole customer. The operator's warnings go to the operator's destinations.`,
     help: aboutReporters,
   },
   { heading: 'Warnings about a destination', help: aboutDestinations },
@@ -56,9 +56,9 @@ function severityOf(name: WarningKind, { severeIf }: WarningHelp): string | unde
 function faultOf(name: WarningKind): string | undefined {
   if (!faultKinds.includes(name)) return undefined
   const { opensAfterMs } = timingOf(name)
-  if (opensAfterMs === faultTiming.opensAfterMs) return '[Fault](#faults)'
-  const wait = opensAfterMs === 0 ? 'with no wait of its own' : `after ${formatDuration(opensAfterMs)}`
-  return `[Fault](#faults), ${wait}`
+  // Without a delay, the kind's own text says when it opens.
+  if (opensAfterMs === faultTiming.opensAfterMs || opensAfterMs === 0) return '[Fault](#faults)'
+  return `[Fault](#faults), opens after ${formatDuration(opensAfterMs)}`
 }
 
 function factsOf(name: WarningKind, help: WarningHelp): string {
@@ -77,12 +77,11 @@ function factsOf(name: WarningKind, help: WarningHelp): string {
 
 function section(name: WarningKind, help: WarningHelp): string {
   const advice = ownKindOf(name)?.advice.replace(/\b[A-Z]+(_[A-Z]+)+\b/g, code)
-  const todo = [help.todo, advice].filter(Boolean).join('\n')
   return blocks(
     `### ${anchor(name)}${kindOf(name).title}`,
     factsOf(name, help),
     unindented(help.means),
-    unindented(todo),
+    unindented(help.todo ?? advice ?? ''),
   )
 }
 

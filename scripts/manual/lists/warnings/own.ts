@@ -1,4 +1,4 @@
-/** The warnings about Mailscout's own parts. What to do is their `advice` in the code. */
+/** The warnings about Mailscout's own parts. Without a `todo`, what to do is their `advice` in the code. */
 import type { WarningKind } from '../../../../coordinator/core/warnings/kinds.ts'
 import type { WarningHelp } from './help.ts'
 
@@ -6,19 +6,23 @@ export const aboutDestinations: Record<WarningKind<'destination'>, WarningHelp> 
   destination_failing: {
     means: `Three attempts in a row [have failed](../alerts/channels.md#when-a-destination-fails), or the
       monthly test was rejected. An error that may be temporary must last 5 minutes.`,
+    todo: 'Fix the cause, and send the destination a test message.',
   },
-  destination_disabled: { means: "The destination's provider says that it is gone." },
+  destination_disabled: {
+    means: "The destination's provider says that it is gone, so it gets no alerts.",
+    todo: 'Enter a new address, or send the destination a test message to enable it again.',
+  },
 }
 
 export const aboutProbes: Record<WarningKind<'probe'>, WarningHelp> = {
   probe: {
     means: `The probe is offline, stopped or refused, or [its disk or
       clock](../operation/probes.md#when-a-probe-fails) prevents all tests.`,
-    todo: 'Check its host and its log, or retire it.',
+    todo: "Check the probe's host and log, or retire the probe.",
   },
   inbox: {
     means: 'The probe cannot receive replies.',
-    todo: 'Check its mailbox, or its DNS records and incoming port 25.',
+    todo: "Check the probe's mailbox, or its DNS records and incoming port 25.",
   },
   relay: {
     means: 'The probe cannot send through its relay.',
@@ -35,7 +39,7 @@ export const aboutProbes: Record<WarningKind<'probe'>, WarningHelp> = {
   probe_results: {
     means: `The probe is connected, but monitors lack their quorum because it has no usable results for them.
       This fault opens at once.`,
-    todo: 'Read its log, and its results on those monitors.',
+    todo: "Read the probe's log, and its results on those monitors.",
   },
   probe_rejected: { means: "Many unrelated domains have rejected the probe's mail within an hour." },
   probe_listed: { means: "The probe's address is on one of the blocklists that you have switched on." },
@@ -48,11 +52,15 @@ export const aboutProbes: Record<WarningKind<'probe'>, WarningHelp> = {
 export const aboutInstallation: Record<WarningKind<'installation'>, WarningHelp> = {
   shared_cause: {
     means: `Several probes failed together for one reason. For example, all lost the coordinator, or use one
-      mail provider. People get this one fault, whereas webhooks and PagerDuty get each probe's.`,
-    todo: 'Look first where the message says.',
+      mail provider. People get this one fault, whereas webhooks and PagerDuty get each probe's.
+      The shared fault opens when the first probe's fault would.`,
+    todo: 'Look first where the message says. **Probes** shows what each probe reports.',
   },
   reference: { means: 'A [reference server](../operation/probes.md#reference-servers) replies to no probe.' },
-  backup: { means: 'The daily [backup](../operation/backups.md) failed, or its folder does not answer.' },
+  backup: {
+    means: 'The daily [backup](../operation/backups.md) failed, or its folder does not answer.',
+    todo: 'Remove the cause, or set `MAILSCOUT_BACKUP_DIR` to another folder. The backup is retried hourly.',
+  },
   disk: {
     means: `The database's disk will be [full](../operation/sizing.md) within 14 days. The fault ends once a
       fifth of the free space is to spare.`,
@@ -61,18 +69,22 @@ export const aboutInstallation: Record<WarningKind<'installation'>, WarningHelp>
   signing_certificate: {
     means: `With an [offline root key](../operation/backups.md#keep-the-root-key-offline), the coordinator's
       certificate expires within 14 days, or a probe's last certificate within 3.`,
+    todo: 'Sign a new certificate with the root key. A coordinator needs a restart to read it.',
   },
   report_mailbox: {
     means: `The mailbox for DMARC and TLS reports cannot be read, or gets no reports for any of several
       customers.`,
+    todo: "Check the mailbox's login and quota, and that it receives mail.",
   },
   forward_mailbox: {
     means: `The probes cannot read the [forward mailbox](../testing/forward.md#the-forward-mailbox), or their
-      own messages do not reach it.`,
+      own messages do not reach it. Meanwhile, missing forwards cause no alert.`,
+    todo: "Check the mailbox's login, quota and spam folders, and that it gets mail for `name+anything@`.",
   },
   forwards_refused: { means: 'The forwards of unrelated customers bounce with the same response.' },
   sms_gateway: {
     means: 'An [SMS gateway](../alerts/sms.md) does not accept messages, or carriers block its sender.',
+    todo: 'Check the login, credit and sender under **Settings → SMS gateways**, and send a test SMS.',
   },
   background_work: {
     means: `Some of the coordinator's [work keeps
@@ -80,7 +92,9 @@ export const aboutInstallation: Record<WarningKind<'installation'>, WarningHelp>
   },
   silence: {
     means: `A monitor has stopped passing, or shows as up without results, and
-      [nobody was told](../operation/monitoring.md#outages-that-nobody-was-told-of).`,
+      [nobody was told](../operation/monitoring.md#outages-that-nobody-was-told-of).
+      This fault opens at once.`,
+    todo: 'Look at the monitor now, and tell its owner.',
   },
   sms_exceeded: {
     means:

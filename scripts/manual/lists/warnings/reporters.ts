@@ -16,8 +16,8 @@ export const aboutReporters: Record<WarningKind<'reporter'>, HelpWithAdvice> = {
   provider_rejecting: {
     means: `A receiving provider rejected more of the server's real mail than it accepted, with at least 3
       recipients and 2 messages. That is measured over 30 minutes, or over the last 5 outcomes on a quiet
-      server. The warning clears when the provider accepts four in five, or when at least two deliveries, and
-      half of the recent ones, follow the last rejection.`,
+      server. Unknown recipients and full mailboxes are left out. The warning clears when the provider accepts
+      four in five, or when at least two deliveries, and half of the recent ones, follow the last rejection.`,
     todo: 'Follow the warning, which names the record to repair or who can lift the block.',
   },
   sending_surge: {
@@ -27,11 +27,13 @@ export const aboutReporters: Record<WarningKind<'reporter'>, HelpWithAdvice> = {
   },
   filter_open: {
     means: 'At least 3 messages were accepted without a failing filter, over at least 5 minutes.',
-    todo: 'Start the filter. The warning clears when the log shows the repair.',
+    todo: `Start the filter. Mail servers do not log that a filter works again, so the warning clears only
+      once new mail has passed without the fault, or after a week.`,
   },
   blocklist_broken: {
     means: 'A blocklist that the server asks rejects every sender, and has cost at least 3 messages.',
-    todo: 'Remove the list, or ask it through your own resolver.',
+    todo: `Remove the list, or ask it through your own resolver. The warning clears once new mail has passed
+      without the fault, or after a week.`,
   },
   reporter_silent: {
     means: 'The reporter has sent nothing for 10 minutes.',
