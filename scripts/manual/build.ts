@@ -20,11 +20,14 @@ export async function buildManual(outDir: string): Promise<void> {
     writeFileSync(join(outDir, path), text)
   }
   const parts = partsOf(read(indexPage))
-  const installed = [indexPage, ...parts.flatMap(({ pages }) => pages.map(({ path }) => path))]
+  const lines = new Map(parts.flatMap(({ pages }) => pages.map(({ path, line }) => [path, line])))
+  const installed = [indexPage, ...lines.keys()]
   const pages = installed.map((path) => render(path, read(path), installed))
   for (const page of pages) write(asHtml(page.path), layOut(page, parts))
 
-  const passages = pages.filter(({ path }) => !unsearched.includes(path)).flatMap(passagesOf)
+  const passages = pages
+    .filter(({ path }) => !unsearched.includes(path))
+    .flatMap((page) => passagesOf(page, lines.get(page.path) ?? ''))
   write('passages.json', JSON.stringify(passages))
   write(
     'headings.json',
@@ -42,10 +45,12 @@ export async function buildManual(outDir: string): Promise<void> {
   })
 }
 
-const passagesOf = ({ path, title: page, sections }: Rendered): Passage[] =>
-  sections.map(({ id, level, title, text }) => ({
+/** A page's first section is also found by its `line` in the index. */
+const passagesOf = ({ path, title: page, sections }: Rendered, line: string): Passage[] =>
+  sections.map(({ id, level, title, text, keywords }) => ({
     href: asHtml(path) + (level === 1 ? '' : `#${id}`),
     page,
     title,
     text,
+    keywords: level === 1 ? `${keywords} ${line}` : keywords,
   }))

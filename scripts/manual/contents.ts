@@ -4,8 +4,8 @@ import { Marked, type Token } from 'marked'
 
 export const indexPage = 'docs/README.md'
 
-/** `path` starts at the root of the checkout. */
-export type Listed = { path: string; title: string }
+/** `path` starts at the root of the checkout. `line` is its whole entry, without the link's target. */
+export type Listed = { path: string; title: string; line: string }
 export type Part = { title: string; pages: Listed[] }
 
 /** Each heading of the index is a part, and each list item below it begins with the link to a page. */
@@ -14,9 +14,10 @@ export function partsOf(index: string): Part[] {
   const parts: Part[] = []
   const firstLinkOf = (item: Token): Listed[] => {
     const links: Listed[] = []
+    const line = item.raw.replace(/\(\S+\.md\)/g, '').trim()
     void marked.walkTokens([item], (token) => {
       if (token.type === 'link')
-        links.push({ path: posix.join(posix.dirname(indexPage), token.href), title: token.text })
+        links.push({ path: posix.join(posix.dirname(indexPage), token.href), title: token.text, line })
     })
     return links.slice(0, 1)
   }

@@ -4,8 +4,15 @@ import { Marked } from 'marked'
 import { gfmHeadingId } from 'marked-gfm-heading-id'
 import { html } from '../../coordinator/helpers/html.ts'
 
-/** `level` is that of its heading, or 0 for a table row that links lead to. */
-export type Section = { id: string; level: number; title: string; text: string }
+export type Section = {
+  id: string
+  /** That of its heading, or 0 for a table row that links lead to. */
+  level: number
+  title: string
+  text: string
+  /** What readers type instead of the section's own words, from a comment `<!-- Search: … -->`. */
+  keywords: string
+}
 export type Rendered = { path: string; title: string; body: string; sections: Section[] }
 
 export const asHtml = (path: string): string => path.replace(/\.md(?=#|$)/, '.html')
@@ -17,8 +24,10 @@ export function render(path: string, markdown: string, installed: readonly strin
         const [file = ''] = token.href.split('#')
         if (file === '' || URL.canParse(file)) return false
         const target = posix.join(posix.dirname(path), file)
-        if (!installed.includes(target))
-          return `${this.parser.parseInline(token.tokens)} (<code>${target}</code> in the source)`
+        if (!installed.includes(target)) {
+          const text = this.parser.parseInline(token.tokens)
+          return text.includes(target) ? text : `${text} (<code>${target}</code> in the source)`
+        }
         token.href = asHtml(token.href)
         return false
       },
@@ -26,13 +35,12 @@ export function render(path: string, markdown: string, installed: readonly strin
   })
   const body = marked
     .parse(markdown, { async: false })
-    .replace(/<!--.*?-->\n?/gs, '')
     .replace(/(<h\d id="([^"]+)">)<a id="\2"><\/a>/g, '$1')
     .replace(/<table>.*?<\/table>/gs, withLabels)
     // What can scroll sideways must be reachable by keyboard.
     .replace(/<(pre|table)>/g, '<$1 tabindex="0">')
   const sections = sectionsOf(body)
-  return { path, title: sections[0]?.title ?? path, body, sections }
+  return { path, title: sections[0]?.title ?? path, body: body.replace(/<!--.*?-->\n?/gs, ''), sections }
 }
 
 /** A phone shows the cells of a wide table below each other, so each needs the name of its column. */
@@ -51,6 +59,7 @@ function sectionsOf(body: string): Section[] {
     level,
     title: textOf(title),
     text: textOf(text),
+    keywords: /<!-- Search: (.*?) -->/.exec(text)?.[1] ?? '',
   })
   return [
     ...[...headed].map(([, level, ...rest]) => section(Number(level), rest)),

@@ -69,7 +69,6 @@ describe.skipIf(chromiumPath === undefined)('help', () => {
     const page = await open(`/#key=${customerKey}`)
     expect(await follow(link(page, 'Help'))).toBe('Mailscout manual')
     expect(await follow(link(page, 'Help with this page'))).toBe('Read the overview')
-    await link(page, 'Who is next?').click()
     expect(await follow(link(page, 'More about this cause'))).toContain('mail deferred')
     await page.goto('/#/warnings')
     expect(await follow(link(page, 'What to do'))).toMatch(/mailbox/i)
@@ -77,6 +76,13 @@ describe.skipIf(chromiumPath === undefined)('help', () => {
     await page.keyboard.press('/')
     await page.keyboard.type('not watched')
     expect(await follow(page.getByRole('option', { name: 'Help NOT WATCHED' }))).toBe('NOT WATCHED')
+    await page.keyboard.press('/')
+    await page.keyboard.type('forgot password')
+    const [manual] = await Promise.all([
+      context.waitForEvent('page'),
+      page.getByRole('option', { name: 'Search the manual' }).click(),
+    ])
+    await link(manual.locator('#manual-matches'), 'If you cannot sign in').waitFor()
   })
 
   test('is one click from a readiness item and from each page of the settings', async () => {
@@ -97,6 +103,14 @@ describe.skipIf(chromiumPath === undefined)('help', () => {
     expect(routes.filter((route) => !Object.hasOwn(pageTopics, route))).toEqual([])
   })
 
+  test('shows the contents for an address that it does not have', async () => {
+    const page = await open('/manual/')
+    for (const path of ['/manual/docs/', '/manual/docs/guides/backups.html?from=/a/b', '/manual/README.md']) {
+      await page.goto(path)
+      expect(page.url()).toBe(`${baseURL}/manual/docs/README.html`)
+    }
+  })
+
   test('needs no sign-in, and has contents and a search', async () => {
     const page = await open('/manual')
     const contents = page.getByRole('navigation', { name: 'Contents' })
@@ -113,7 +127,19 @@ describe.skipIf(chromiumPath === undefined)('help', () => {
     await link(page.locator('#manual-matches'), 'What SMS cost').waitFor()
     await page.keyboard.press('Enter')
     await page.locator('h2:target', { hasText: 'What SMS cost' }).waitFor()
-    expect(await page.evaluate('scrollY')).toBeGreaterThan(0)
+    const place = await page.evaluate('scrollY')
+    expect(place).toBeGreaterThan(0)
+
+    await page.keyboard.press('/')
+    await page.keyboard.type('ports')
+    await link(page.locator('#manual-matches'), 'Ports').waitFor()
+    await page.keyboard.press('Escape')
+    expect(await page.evaluate('scrollY')).toBe(place)
+    await page.keyboard.type('ports')
+    await link(page.locator('#manual-matches'), 'Ports').click()
+    await page.waitForURL(/network/)
+    await page.goBack()
+    await link(page.locator('#manual-matches'), 'Ports').waitFor()
 
     await link(page, 'Dashboard').click()
     await page.getByRole('button', { name: 'Sign in' }).waitFor()

@@ -1,4 +1,5 @@
 /** Follows an SMS link in a phone's browser, against a coordinator started as in production. */
+
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtemp, rm } from 'node:fs/promises'
@@ -9,6 +10,7 @@ import type { Browser, Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { systemRuntime } from '../../common/runtime.ts'
 import { loadCoordinatorKeys } from '../../coordinator/settings/keys/signing-keys.ts'
+import { helpHref } from '../../coordinator/web/help/links.ts'
 import { freePort } from '../../demo/free-port.ts'
 import { putBobOnCall } from '../support/alerting/phone-links.ts'
 import { chromiumPath, launchChromium, noChromium } from '../support/browser/chromium.ts'
@@ -95,6 +97,10 @@ describe.skipIf(chromiumPath === undefined)('the link in an SMS', () => {
       expect(box?.height).toBeGreaterThanOrEqual(48)
       expect((box?.y ?? 0) + (box?.height ?? 0)).toBeLessThanOrEqual(640)
     }
+    const help = await alice.getByRole('link', { name: 'What to do about this message' }).getAttribute('href')
+    expect(new URL(help ?? '', alice.url()).href).toBe(
+      new URL(helpHref('alerts/messages#down'), new URL(alice.url()).origin).href,
+    )
     expect(await width(alice)).toBeLessThanOrEqual(360)
     await alice.getByRole('button', { name: 'Alert the next person' }).click()
     await expect.poll(links).toHaveLength(2)

@@ -42,6 +42,9 @@ export const keywords = [
 ] as const
 export type Keyword = (typeof keywords)[number]
 
+/** Of its section in the manual's page alerts/messages. */
+export const anchorOfKeyword = (keyword: Keyword): string => keyword.toLowerCase().replaceAll(' ', '-')
+
 /** How the channels with more room than an SMS write these keywords. */
 export const spelledOut = {
   BLIND: 'MONITORING OUTAGE',

@@ -12,11 +12,13 @@ export const readinessHelpHref = (id: string): string => helpHref(`reference/rea
 export const causeHelpHref = (code: string | null): string =>
   helpHref(`alerts/messages#${code === null ? 'causes' : `cause-${code}`}`)
 
-/** What links in the middle of a page lead to. */
+/** For links that do not follow from the route alone. */
 export const topics = {
   firstRun: 'start/first-monitor',
   lockedOut: 'operation/accounts#if-you-cannot-sign-in',
   backups: 'operation/backups',
+  domainChecks: 'testing/deliverability#see-what-to-fix',
+  senders: 'testing/deliverability#read-dmarc-and-tls-reports',
 }
 
 /** By the page's route, in which `*` stands for an id. */
@@ -27,11 +29,11 @@ export const pageTopics: Readonly<Record<string, string>> = {
   'monitors/*': 'start/dashboard#look-at-a-monitor',
   'monitors/*/settings': 'reference/monitors',
   'monitors/*/woken': 'alerts/escalation#set-up-an-escalation-policy',
-  'monitors/*/install': 'operation/troubleshooting#a-monitor-stays-pending',
+  'monitors/*/install': 'start/first-monitor#3-add-the-monitor',
   'monitors/*/finish': 'start/first-monitor#4-check-that-an-alert-reaches-you',
   domains: 'start/dashboard#look-at-a-domain',
   groups: 'start/dashboard#look-at-a-domain',
-  dmarc: 'testing/deliverability#read-dmarc-and-tls-reports',
+  dmarc: topics.senders,
   'mail-systems': 'providers/customers#group-monitors-into-a-mail-system',
   reporters: 'testing/reporter',
   'maintenance-windows': 'alerts/maintenance',
@@ -56,7 +58,7 @@ export const pageTopics: Readonly<Record<string, string>> = {
   'api-keys': 'operation/accounts#api-keys',
   'audit-log': 'operation/accounts#see-who-changed-something',
   deleted: 'providers/customers#when-a-customer-leaves',
-  account: 'operation/accounts#set-up-a-second-factor',
+  account: 'operation/accounts',
   more: 'start/concepts#if-you-monitor-mail-for-others',
   settings: 'start/dashboard#change-the-settings',
   'settings/backups': topics.backups,
@@ -72,10 +74,10 @@ export const pageTopics: Readonly<Record<string, string>> = {
   'settings/monitored-networks': 'testing/logins#monitor-private-addresses',
   'settings/move': 'operation/moving#change-the-name',
   'settings/networks': 'testing/logins#monitor-private-addresses',
-  'settings/probes': 'operation/probes#use-a-new-location',
+  'settings/probes': 'operation/probes',
   'settings/public-url': 'operation/network#add-https',
   'settings/references': 'operation/probes#reference-servers',
-  'settings/report-mailbox': 'testing/deliverability#read-dmarc-and-tls-reports',
+  'settings/report-mailbox': topics.senders,
   'settings/return-domains': 'operation/probes#use-a-new-location',
   'settings/self-monitoring': 'operation/monitoring',
   'settings/sms-gateways': 'alerts/sms#add-a-gateway',
@@ -85,7 +87,9 @@ export const pageTopics: Readonly<Record<string, string>> = {
   'settings/voice': 'alerts/sms#phone-calls',
 }
 
-export function pageHelpHref({ collection, id, action }: Route): string {
+export function pageHelpHref({ collection, id, action, params }: Route): string {
+  if (collection === 'domains' && params.tab === 'dns') return helpHref(topics.domainChecks)
+  if (collection === 'domains' && params.tab === 'senders') return helpHref(topics.senders)
   const routes = id === '' ? [] : [`${collection}/*/${action}`, `${collection}/${id}`, `${collection}/*`]
   const route = [...routes, collection].find((one) => Object.hasOwn(pageTopics, one))
   return route === undefined ? contentsHref : helpHref(pageTopics[route] ?? '')

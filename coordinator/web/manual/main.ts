@@ -39,11 +39,15 @@ addEventListener('DOMContentLoaded', () => {
     matches.querySelector('[role=status]')?.replaceChildren(status)
     matches.querySelector('ol')?.replaceChildren(...found.map(itemOf))
   }
+  let place = 0
   const update = async () => {
-    page.hidden = field.value.trim() !== ''
-    matches.hidden = !page.hidden
-    if (matches.hidden) return
-    scrollTo(0, 0)
+    const isSearching = field.value.trim() !== ''
+    if (isSearching && matches.hidden) place = scrollY
+    if (!isSearching && matches.hidden) return
+    page.hidden = isSearching
+    matches.hidden = !isSearching
+    scrollTo(0, isSearching ? 0 : place)
+    if (!isSearching) return
     try {
       loaded ??= load()
       const found = (await loaded)(field.value)
@@ -53,21 +57,33 @@ addEventListener('DOMContentLoaded', () => {
       show('The search could not be loaded. Check your connection, and type again.', [])
     }
   }
-  const clear = () => {
-    field.value = ''
+  const searchFor = (typed: string) => {
+    field.value = typed
     void update()
   }
+  /** So that Back returns from a match to the other matches. */
+  const remember = () => history.replaceState({ typed: field.value }, '')
+  const recall = (typed: string) => searchFor(history.state?.typed ?? typed)
 
+  // The dashboard's search passes on what it could not find.
+  recall(new URLSearchParams(location.search).get('q') ?? '')
+  addEventListener('pageshow', ({ persisted }) => persisted && recall(''))
+  addEventListener('popstate', () => recall(''))
   field.addEventListener('input', update)
   field.addEventListener('keydown', async ({ key, isComposing }) => {
-    if (key === 'Escape') clear()
+    if (key === 'Escape') {
+      searchFor('')
+      remember()
+    }
     if (key !== 'Enter' || isComposing || matches.hidden) return
     await update()
     matches.querySelector('a')?.click()
   })
   // A match on this very page loads nothing, so the page must be back before the browser scrolls to it.
   matches.addEventListener('click', ({ target, ctrlKey, metaKey }) => {
-    if (target instanceof HTMLAnchorElement && !ctrlKey && !metaKey) clear()
+    if (!(target instanceof HTMLAnchorElement) || ctrlKey || metaKey) return
+    if (target.href !== location.href) remember()
+    searchFor('')
   })
   addEventListener('keydown', (event) => {
     const isShortcut = event.key === 'k' ? event.ctrlKey || event.metaKey : event.key === '/'

@@ -3,5 +3,5 @@
 /** An entry of `headings.json`. `href` starts at the root of the manual, and `page` is that page's title. */
 export type Heading = { href: string; page: string; title: string }
 
-/** An entry of `passages.json`. */
-export type Passage = Heading & { text: string }
+/** An entry of `passages.json`. `keywords` are searched, but not shown. */
+export type Passage = Heading & { text: string; keywords: string }

@@ -13,30 +13,52 @@ const fillers = new Set(
   which why will with you your`.split(/\s+/),
 )
 
-/** So that "upgrading" finds "upgrade", and "e-mails" finds "email". */
+/** So that "escalating" and "escalation" find "escalate". */
 function stemOf(word: string): string | null {
   const lower = word.toLowerCase()
   if (fillers.has(lower)) return null
-  return lower.length > 4 ? lower.replace(/(ing|ed|es|e|(?<!s)s)$/, '') : lower
+  return lower.length > 4 ? lower.replace(/(ions?|ing|ed|es|e|(?<!s)s)$/, '') : lower
 }
 
-const wordsOf = (text: string): string[] => text.replace(/\be-mail/gi, 'email').match(/[\p{L}\p{N}]+/gu) ?? []
+/** A name such as `MAILSCOUT_SMTP` is one word. */
+const wordsOf = (text: string): string[] =>
+  text.replace(/\be-mail/gi, 'email').match(/[\p{L}\p{N}]+(_[\p{L}\p{N}]+)*/gu) ?? []
+
+const withParts = (text: string): string[] =>
+  wordsOf(text).flatMap((word) => (word.includes('_') ? [word, ...word.split('_')] : word))
 
 export function searchIn(passages: readonly Passage[]): (typed: string) => Match[] {
-  const index = new MiniSearch({ fields: ['title', 'page', 'text'], tokenize: wordsOf, processTerm: stemOf })
+  const fields = ['title', 'page', 'text', 'keywords']
+  const index = new MiniSearch({ fields, tokenize: withParts, processTerm: stemOf })
   index.addAll(passages.map((passage, id) => ({ ...passage, id })))
-  return (typed) =>
-    index
-      .search(typed, {
-        boost: { title: 3, page: 1.5 },
-        prefix: (term, at, terms) => at === terms.length - 1 && term.length > 2,
-        fuzzy: (term) => (term.length > 5 ? 1 : false),
-      })
-      .slice(0, matchesMax)
+  return (typed) => {
+    const found = index.search(typed, {
+      tokenize: wordsOf,
+      boost: { title: 3, page: 1.5, keywords: 2 },
+      prefix: (term, at, terms) => at === terms.length - 1 && term.length > 2,
+      fuzzy: (term) => (term.length > 4 && !term.includes('_') ? 1 : false),
+    })
+    return found
       .flatMap(({ id, terms }) => {
         const passage = passages[id]
-        return passage ? { ...passage, excerpt: excerptOf(passage.text, terms) } : []
+        return passage ? { passage, terms, named: namedLength(passage, typed) } : []
       })
+      .sort((a, b) => b.named - a.named)
+      .slice(0, matchesMax)
+      .map(({ passage, terms }) => ({ ...passage, excerpt: excerptOf(passage.text, terms) }))
+  }
+}
+
+/**
+ * The length of the section's title or keyword that was typed, or 0. A pasted alert only begins with its
+ * keyword, and shares its other words with every sample in the manual.
+ */
+function namedLength({ title, keywords }: Passage, typed: string): number {
+  const words = `${wordsOf(typed.replace('(repeat)', '')).join(' ')} `
+  const names = [title, ...keywords.split(', ')].map((name) => `${wordsOf(name).join(' ')} `)
+  const isTyped = (name: string) =>
+    name.toLowerCase() === words.toLowerCase() || (/^[A-Z ]+$/.test(name) && words.startsWith(name))
+  return Math.max(0, ...names.filter(isTyped).map(({ length }) => length))
 }
 
 /** From the start of the sentence that has the longest of the matching words. */

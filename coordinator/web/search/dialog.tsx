@@ -9,7 +9,7 @@ import { pagesFor } from '../navigation/sections.ts'
 import { useDebounced, useLoad, useNow } from '../state/hooks.ts'
 import { servesSeveral } from '../state/select.ts'
 import { useSession } from '../state/session.tsx'
-import { type Entry, entriesOf, helpEntriesOf } from './entries.ts'
+import { type Entry, entriesOf, helpEntriesOf, manualSearchEntry } from './entries.ts'
 
 const searchDelayMs = 120
 const nothing: SearchResults = { data: [], more: [] }
@@ -135,7 +135,8 @@ function useEntries(typed: string): { entries: Entry[]; isCurrent: boolean; note
   if (failure !== undefined)
     return { entries: [...entriesOf(typed, [], pages, viewer), ...help], isCurrent: true, note: failure }
   const isCurrent = found.state === 'ready' && found.value.asked === typed
-  if (isCurrent && entries.length === 0) return { entries, isCurrent, note: 'Nothing found.' }
+  if (isCurrent && entries.length === 0)
+    return { entries: [manualSearchEntry(typed)], isCurrent, note: 'Nothing found in the dashboard.' }
   const hasMore = more.some((type) => type !== 'customer' || viewer.seesCustomers)
   return { entries, isCurrent, note: hasMore ? 'There are more matches. Be more specific.' : '' }
 }

@@ -3,7 +3,7 @@ import type { SearchResult } from '../../contract/operations/search.ts'
 import { teamId } from '../../core/access/team.ts'
 import { searchWords } from '../../core/monitors/search-words.ts'
 import { inUnicode } from '../../core/text/international-domains.ts'
-import { manualRoot } from '../help/links.ts'
+import { contentsHref, manualRoot } from '../help/links.ts'
 import {
   customerHref,
   domainHref,
@@ -67,6 +67,14 @@ export function helpEntriesOf(typed: string, headings: readonly Heading[]): Entr
       isFile: true,
     }))
 }
+
+export const manualSearchEntry = (typed: string): Entry => ({
+  kind: 'Help',
+  title: `Search the manual for “${typed}”`,
+  note: '',
+  href: withQuery(contentsHref, { q: typed }),
+  isFile: true,
+})
 
 const pageEntry = ({ path, title }: PageName): Entry => ({ kind: 'Page', title, note: '', href: `#/${path}` })
 

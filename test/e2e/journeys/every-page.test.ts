@@ -35,7 +35,7 @@ async function signIn(person: Person, key: string): Promise<void> {
 async function openEveryPage(person: Person): Promise<string> {
   const main = person.page.getByRole('navigation', { name: 'Main' })
   const found: string[] = []
-  for (const text of await main.locator('a.section-link').allInnerTexts()) {
+  for (const text of await main.locator('a.section-link[href^="#"]').allInnerTexts()) {
     const tab = text.replace(/\s+\d+\s+unhealthy$/, '')
     await person.press(tab)
     const pages = await main.getByRole('listitem').allInnerTexts()

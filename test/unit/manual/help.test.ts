@@ -3,6 +3,7 @@ import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, posix } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
+import { anchorOfKeyword, keywords } from '../../../coordinator/core/notifications/keywords.ts'
 import { readinessIds } from '../../../coordinator/core/operations/readiness/ids.ts'
 import { warningKinds } from '../../../coordinator/core/warnings/kinds.ts'
 import type { Me } from '../../../coordinator/web/api/resources.ts'
@@ -45,6 +46,7 @@ test.each([
   ['page', [contentsHref, ...Object.values({ ...topics, ...pageTopics }).map(helpHref)]],
   ['warning', warningKinds.map(warningHelpHref)],
   ['readiness item', readinessIds.map(readinessHelpHref)],
+  ['keyword', keywords.map((keyword) => helpHref(`alerts/messages#${anchorOfKeyword(keyword)}`))],
   ['cause', [...causeCodes, null].map(causeHelpHref)],
 ])('the link of each %s leads to a section', (_what, hrefs) => {
   expect(hrefs.length).toBeGreaterThan(20)
@@ -60,6 +62,7 @@ test.each([
   ['#/monitors/new/choose?discovery=1', 'testing/choose'],
   ['#/monitors/42', 'start/dashboard#look-at-a-monitor'],
   ['#/monitors/42/settings', 'reference/monitors'],
+  ['#/domains/1/acme.example?tab=dns', 'testing/deliverability#see-what-to-fix'],
   ['#/contacts/42', 'alerts/channels'],
   ['#/settings/voice', 'alerts/sms#phone-calls'],
   ['#/constructor', 'README'],
@@ -93,7 +96,8 @@ test('the internals are not installed, and no guide needs them for more than a f
 const search = searchIn(JSON.parse(read('manual/passages.json')))
 
 test.each([
-  ['MAYBE DOWN', 'alerts/messages.html#maybe-down'],
+  ['MAILSCOUT_SMTP', 'reference/settings.html#alerts'],
+  ['My filter holds the tests', 'testing/allowlisting.html'],
   ['What does SMS cost?', 'alerts/sms.html#what-sms-cost'],
   ['which ports', 'operation/network.html#ports'],
   ['rolling back', 'operation/upgrading.html#roll-back'],
@@ -102,6 +106,16 @@ test.each([
   ['prometh', 'operation/monitoring.html#prometheus-and-grafana'],
 ])('a search for "%s" has %s among its first three matches', (typed, href) => {
   expect(search(typed).slice(0, 3)).toContainEqual(expect.objectContaining({ href: `docs/${href}` }))
+})
+
+test.each([
+  ['maybe down', 'MAYBE DOWN'],
+  ['DOWN acme.example: queue stuck. Seen by 3 of 3 locations. Last OK 03:12 UTC. Ack Code K7QX', 'DOWN'],
+  ['(repeat) UP OR CLOSED 2 monitors at mx.example', 'CLOSED'],
+  ['MONITORING OUTAGE: 12 monitors', 'BLIND'],
+  ['Locked out?', 'If you cannot sign in'],
+])('a search for "%s" begins with %s', (typed, title) => {
+  expect(search(typed)[0]?.title).toBe(title)
 })
 
 test.each(['', '?!', 'how do I', 'zzzzzz'])('a search for "%s" finds nothing', (typed) => {

@@ -1,5 +1,6 @@
 /** Renders the alert page as a single HTML response, without scripts or external resources. */
 import { join } from 'node:path'
+import { anchorOfKeyword, type Keyword } from '../../../core/notifications/keywords.ts'
 import { type Html, html, inlineStyle } from '../../../helpers/html.ts'
 import { codeTerm, type Screen } from './text.ts'
 
@@ -52,8 +53,9 @@ const detail = ([term, lines]: Screen['details'][number]) =>
 const incidentLink = (id: string) =>
   html`<p class="more"><a href="../#/incidents/${id}">Sign in to see the details</a></p>`
 
-const helpLink = html`<p class="more">
-<a href="../manual/docs/alerts/messages.html">What to do about this message</a></p>`
+const helpLink = (keyword: Keyword) => html`<p class="more">
+<a href="../manual/docs/alerts/messages.html#${anchorOfKeyword(keyword)}">
+What to do about this message</a></p>`
 
 const confirmForm = (answer: string) => html`<form method="post">
 <button class="first" name="answer" value="${answer}">Confirm that it arrived</button>
@@ -74,7 +76,7 @@ ${(screen.more ?? []).map((text) => html`<p class="account" dir="auto">${text}</
 <dl>${details.map(detail)}</dl>
 ${ladders}
 ${incident_id ? incidentLink(incident_id) : null}
-${helpLink}`
+${helpLink(mark === 'TEST OVER' ? 'TEST' : mark)}`
   return page(`${mark} ${name}`, tone, body)
 }
 

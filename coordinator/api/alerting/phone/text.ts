@@ -9,6 +9,7 @@ import { paragraphsOf } from '../../../core/incidents/account/account.ts'
 import type { Delay } from '../../../core/incidents/delay.ts'
 import { showDiagnosis } from '../../../core/incidents/shown-diagnosis.ts'
 import { whereText } from '../../../core/incidents/where-text.ts'
+import type { Keyword } from '../../../core/notifications/keywords.ts'
 import { clockTime, shortTime } from '../../../core/notifications/short-time.ts'
 import { cutTo } from '../../../core/text/tidy.ts'
 import type { NextCall } from '../../../flow/alerting/next-call.ts'
@@ -17,7 +18,7 @@ import type { Story } from './story.ts'
 export type Screen = {
   tone: 'bad' | 'unsure' | 'good' | 'idle'
   /** The status prefix that an SMS would have at this moment. */
-  mark: string
+  mark: Keyword | 'TEST OVER'
   name: string
   /** Says who has acknowledged the incident, or that it is over. Null if neither applies. */
   settled: string | null
@@ -84,7 +85,7 @@ export const howLong = (ms: number): string =>
 const isFlap = ({ flapping, since_at }: Story['incident'], atMs: number): boolean =>
   flapping && atMs < since_at + flapMsMax
 
-function markOf({ link, incident, now_ms }: Story): string {
+function markOf({ link, incident, now_ms }: Story): Keyword {
   if (link.kind === 'fleet') return 'FLEET'
   if (link.kind === 'blind') return 'BLIND'
   if (incident.kind === 'unconfirmed') return link.is_operator ? 'UNCONFIRMED' : 'MAYBE DOWN'

@@ -1,7 +1,9 @@
 /** An incident as a card: what failed, where, who knows, and the actions. */
+
 import { quorumText } from '../../../core/text/quorum.ts'
 import { asSentence } from '../../api/problem.ts'
 import type { Incident } from '../../api/resources.ts'
+import { CauseHelp } from '../../help/help-link.tsx'
 import { incidentHref, monitorHref } from '../../links.ts'
 import { IncidentActions } from '../../parts/incident-actions.tsx'
 import { Badge } from '../../parts/mark.tsx'
@@ -72,7 +74,8 @@ function Trouble({ incident }: { incident: Incident }) {
           {' '}
           Seen from {regions.sort().join(', ')}.{quorum && ` Confirmed when ${quorumText(quorum)}.`}
         </span>
-      )}
+      )}{' '}
+      <CauseHelp code={cause.code} />
     </p>
   )
 }

@@ -3,6 +3,7 @@
 import { amount, several } from '../../../core/text/numbers.ts'
 import { asSentence } from '../../api/problem.ts'
 import type { Incident } from '../../api/resources.ts'
+import { CauseHelp } from '../../help/help-link.tsx'
 import { incidentHref } from '../../links.ts'
 import { Badge } from '../../parts/mark.tsx'
 import { ActionError } from '../../parts/panel.tsx'
@@ -44,7 +45,9 @@ export function IncidentGroup({ incidents, hasPath }: Of & { hasPath: boolean })
         <h3>{groupTitle(incidents)}</h3>
         <p class="incident-span num">{incidentSpan(first, now)}</p>
       </header>
-      <p class="incident-cause">{asSentence(first.cause.text)}</p>
+      <p class="incident-cause">
+        {asSentence(first.cause.text)} <CauseHelp code={first.cause.code} />
+      </p>
       {hasPath && customersOf(incidents) === 1 && <MonitorPath id={first.monitor_id} isExplained />}
       <Members incidents={incidents} />
       <footer class="incident-foot">

@@ -19,7 +19,7 @@ export function render(): string {
       ...kinds.map((kind) => [attempts[kind], attemptLimits[kind]] as const),
       ['from one client, per coordinator', requestRate],
     ]),
-    `Up to ${checkLimits.waitingPerKeyMax} attempts of unknown browsers can wait for their check, and ` +
-      "as many of each customer's known browsers.",
+    `A coordinator checks one password at a time, and up to ${checkLimits.waitingPerKeyMax} attempts can ` +
+      "wait. Each customer's known browsers have a queue of their own, so strangers cannot lock them out.",
   )
 }

@@ -73,8 +73,8 @@ export const aboutMail = {
   'WAS DOWN': {
     getUp: 'No',
     sample: `WAS DOWN ${mail}: ${refused}. Over after at most 28 min, began after 03:12 UTC. Code K7QX`,
-    text: `An outage is over, and you may have got no alert about it. In the morning, read the incident's log
-      to see why. Nothing follows.`,
+    text: `An outage is over, and you may have got no alert about it. In the morning, read the incident's
+      timeline to see why. Nothing follows.`,
   },
   CLOSED: {
     getUp: 'If you did not expect it',

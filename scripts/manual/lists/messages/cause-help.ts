@@ -119,7 +119,8 @@ export const seenByReporter: CauseRows<OfReporter> = {
   ),
   reporter_deferred: row(
     ['queue stuck', 'outgoing mail stuck'],
-    'Repair the part that is named. Then flush the queue with `postqueue -f` or `exim -qff`.',
+    'The mail waits in your queue, and is not lost. `mailq` shows the reason, such as a stopped content ' +
+      'filter or a full disk. Repair that, and flush the queue with `postqueue -f` or `exim -qff`.',
   ),
   reporter_queued: 'reporter_deferred',
   reporter_refused: row(

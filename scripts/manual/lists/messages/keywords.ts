@@ -1,4 +1,9 @@
-import { type Keyword, keywords, spelledOut } from '../../../../coordinator/core/notifications/keywords.ts'
+import {
+  anchorOfKeyword,
+  type Keyword,
+  keywords,
+  spelledOut,
+} from '../../../../coordinator/core/notifications/keywords.ts'
 import { anchor, blocks, code, table } from '../../markdown.ts'
 import { unindented } from '../multiline.ts'
 import { aboutMail } from './about-mail.ts'
@@ -8,8 +13,6 @@ import type { KeywordHelp, Topic } from './topic.ts'
 export const keywordHelp: Record<Keyword, KeywordHelp> = { ...aboutMail, ...aboutMailscout }
 
 const spellings: Partial<Record<Keyword, string>> = spelledOut
-
-export const anchorOfKeyword = (keyword: Keyword): string => keyword.toLowerCase().replaceAll(' ', '-')
 
 const linkTo = (keyword: Keyword, words: string = keyword): string =>
   `[${words}](#${anchorOfKeyword(keyword)})`
@@ -34,6 +37,7 @@ function section(keyword: Keyword, { getUp, sample, text }: Topic): string {
   const spelled = [keyword, ...sharing].flatMap((one) => spellings[one] ?? [])
   return blocks(
     `### ${sharing.map((other) => anchor(anchorOfKeyword(other))).join('')}${keyword}`,
+    sharing.length + spelled.length > 0 && `<!-- Search: ${[...sharing, ...spelled].join(', ')} -->`,
     // Unlike a code block, a quotation wraps on a phone.
     sample !== null && `> ${code(sample)}`,
     `Get up? ${getUp}.`,

@@ -27,8 +27,9 @@ item fails once tests are skipped. Test less often, or
 [raise the cap](../operation/sending.md#sending-limits).`,
   references: `After a failed test, a probe checks its own mail against other probes or a
 [reference server](../operation/probes.md#reference-servers). If it cannot, outages may stay unconfirmed. Let
-the probes reach each other on port 25, or add or repair a reference server. A missing reference server is
-only a warning from ${selfCheckDomainsMin} monitored domains on.`,
+the probes reach each other on port 25, or add or repair a reference server. If you monitor
+${selfCheckDomainsMin} or more domains, the item warns instead of failing, because a test that passes
+at another domain also shows that the probe works.`,
   return_domains: `A probe's return address is outside the **Domains for probes**, and some responders do not
 reply to it. Give the probe an address below those domains, or add its domain to \`return_domains\` in each
 affected [\`responder.json\`](responder.md).`,

@@ -66,8 +66,9 @@ export const aboutDomains: Record<AboutDomain, HelpWithAdvice> = {
   },
   sender_failing: {
     means: `DMARC reports show that most mail of one of your own senders, or of one of its DKIM keys, has
-      failed within the last week. The sender must have passed at least 5 messages within 70 days, and its
-      passes must have halved. At least 5 messages, and half of a usual day's, must have failed. The warning
+      failed within the last week. The sender must have passed at least 5 messages within 70 days, and must
+      now pass at most half as many as usual. Its failures must reach 5 messages, and half of what it sends on
+      a usual day. So a sender of 100 messages a day needs 50 failures. The warning
       clears when most of a day's mail passes. Neither forged mail nor a new server that has never passed
       opens it.`,
     todo: "Repair the sender's SPF or DKIM, as the warning says.",

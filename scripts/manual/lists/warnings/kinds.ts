@@ -1,5 +1,9 @@
 import { formatDuration } from '../../../../common/durations.ts'
-import { type Keyword, warningKeywords } from '../../../../coordinator/core/notifications/keywords.ts'
+import {
+  anchorOfKeyword,
+  type Keyword,
+  warningKeywords,
+} from '../../../../coordinator/core/notifications/keywords.ts'
 import { faultTiming } from '../../../../coordinator/core/warnings/fault.ts'
 import {
   faultKinds,
@@ -10,7 +14,6 @@ import {
   warningKinds,
 } from '../../../../coordinator/core/warnings/kinds.ts'
 import { anchor, blocks, code } from '../../markdown.ts'
-import { anchorOfKeyword } from '../messages/keywords.ts'
 import { unindented } from '../multiline.ts'
 import { aboutDomains } from './domains.ts'
 import type { WarningHelp } from './help.ts'

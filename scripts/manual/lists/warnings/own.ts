@@ -62,8 +62,8 @@ export const aboutInstallation: Record<WarningKind<'installation'>, WarningHelp>
     todo: 'Remove the cause, or set `MAILSCOUT_BACKUP_DIR` to another folder. The backup is retried hourly.',
   },
   disk: {
-    means: `The database's disk will be [full](../operation/sizing.md) within 14 days. The fault ends once a
-      fifth of the free space is to spare.`,
+    means: `The database's disk will be [full](../operation/sizing.md) within 14 days. The fault ends once
+      80 % of the free space would last that long.`,
   },
   replica: { means: 'The coordinator cannot use the standby database for reading.' },
   signing_certificate: {
