@@ -69,6 +69,8 @@ describe.skipIf(chromiumPath === undefined)('help', () => {
     const page = await open(`/#key=${customerKey}`)
     expect(await follow(link(page, 'Help'))).toBe('Mailscout manual')
     expect(await follow(link(page, 'Help with this page'))).toBe('Read the overview')
+    expect(await follow(link(page, 'The server defers all mail.'))).toContain('mail deferred')
+    await link(page, 'Who is next?').click()
     expect(await follow(link(page, 'More about this cause'))).toContain('mail deferred')
     await page.goto('/#/warnings')
     expect(await follow(link(page, 'What to do'))).toMatch(/mailbox/i)

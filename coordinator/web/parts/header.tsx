@@ -2,6 +2,7 @@
 
 import type { Me } from '../api/resources.ts'
 import type { Theme } from '../browser.ts'
+import { PageHelp } from '../help/help-link.tsx'
 import { overviewHref, settingsHref } from '../links.ts'
 import { Navigation } from '../navigation/navigation.tsx'
 import { useAction, useNow } from '../state/hooks.ts'
@@ -31,6 +32,7 @@ export function Header({ theme, onTheme, onZone, onSignOut }: Props) {
       <a class="brand" href={overviewHref}>
         <Brand />
       </a>
+      <PageHelp />
       <LinkState />
       <Navigation>
         <div class="menu-foot">

@@ -2,7 +2,8 @@
 import { misleadsAbout } from '../../../core/incidents/steps.ts'
 import { hasPassedDuring, partName } from '../../../core/monitors/mail-system.ts'
 import type { Incident, Monitor } from '../../api/resources.ts'
-import { CauseHelp } from '../../help/help-link.tsx'
+import { HelpLink } from '../../help/help-link.tsx'
+import { causeHelpHref } from '../../help/links.ts'
 import { CopyBlock } from '../../parts/copy.tsx'
 import { isPassing } from '../../path/mail-path.ts'
 import { MonitorPath } from '../../path/picture.tsx'
@@ -30,7 +31,7 @@ export function DiagnosisPanel({ incident }: { incident: Incident }) {
         </p>
       )}
       <p>
-        <CauseHelp code={cause.code} />
+        <HelpLink href={causeHelpHref(cause.code)}>More about this cause</HelpLink>
       </p>
       {isOpen && <MonitorPath id={monitor_id} isExplained />}
       <IncidentChanges incident={incident} />

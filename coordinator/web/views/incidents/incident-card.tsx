@@ -1,9 +1,8 @@
 /** An incident as a card: what failed, where, who knows, and the actions. */
 
 import { quorumText } from '../../../core/text/quorum.ts'
-import { asSentence } from '../../api/problem.ts'
 import type { Incident } from '../../api/resources.ts'
-import { CauseHelp } from '../../help/help-link.tsx'
+import { LinkedCause } from '../../help/help-link.tsx'
 import { incidentHref, monitorHref } from '../../links.ts'
 import { IncidentActions } from '../../parts/incident-actions.tsx'
 import { Badge } from '../../parts/mark.tsx'
@@ -68,14 +67,13 @@ function Trouble({ incident }: { incident: Incident }) {
   const regions = vantages.filter(({ verdict }) => verdict === 'fail').map(({ region }) => region)
   return (
     <p class="incident-cause">
-      {failingSentence(incident)} {asSentence(cause.text)}
+      {failingSentence(incident)} <LinkedCause cause={cause} />
       {vantages.length > 1 && regions.length > 0 && (
         <span class="quiet">
           {' '}
           Seen from {regions.sort().join(', ')}.{quorum && ` Confirmed when ${quorumText(quorum)}.`}
         </span>
-      )}{' '}
-      <CauseHelp code={cause.code} />
+      )}
     </p>
   )
 }

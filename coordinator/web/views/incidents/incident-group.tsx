@@ -1,9 +1,8 @@
 /** Incidents at one server, which are shown and acknowledged together. */
 
 import { amount, several } from '../../../core/text/numbers.ts'
-import { asSentence } from '../../api/problem.ts'
 import type { Incident } from '../../api/resources.ts'
-import { CauseHelp } from '../../help/help-link.tsx'
+import { LinkedCause } from '../../help/help-link.tsx'
 import { incidentHref } from '../../links.ts'
 import { Badge } from '../../parts/mark.tsx'
 import { ActionError } from '../../parts/panel.tsx'
@@ -46,7 +45,7 @@ export function IncidentGroup({ incidents, hasPath }: Of & { hasPath: boolean })
         <p class="incident-span num">{incidentSpan(first, now)}</p>
       </header>
       <p class="incident-cause">
-        {asSentence(first.cause.text)} <CauseHelp code={first.cause.code} />
+        <LinkedCause cause={first.cause} />
       </p>
       {hasPath && customersOf(incidents) === 1 && <MonitorPath id={first.monitor_id} isExplained />}
       <Members incidents={incidents} />
