@@ -2,7 +2,7 @@
 
 import { rmSync } from 'node:fs'
 import type { Page } from 'playwright-core'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { WebSocket } from 'ws'
 import { isoTime, minuteMs } from '../../common/durations.ts'
 import { tryPort } from '../../demo/free-port.ts'
@@ -41,6 +41,9 @@ describe.skipIf(chromiumPath === undefined)('the demo', () => {
     await page.goto(demo.dashboard)
     await demo.awaitSamples()
     await page.getByRole('button', { name: 'Stop the server' }).waitFor()
+  })
+  afterEach(async ({ task }) => {
+    if (task.result?.state === 'fail') console.error(await page.locator('body').textContent())
   })
   afterAll(async () => {
     for (const stop of stops.reverse()) await stop()

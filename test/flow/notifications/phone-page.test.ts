@@ -169,7 +169,8 @@ describe('the page', () => {
           `The alert was sent to Alice by SMS at ${exact}\\. ` +
           `Where Queue, Mailbox, Responder or Reply What to do Search the server's mail log .* ` +
           `Code ${code} ` +
-          `Escalation Step 1 Alice by SMS: sent, ${time} Next: Step 2 Bob by SMS in \\d min, at ${time} $`,
+          `Escalation Step 1 Alice by SMS: sent, ${time} Next: Step 2 Bob by SMS in \\d min, at ${time} ` +
+          'What to do about this message $',
       ),
     )
     expect([await monitor.incidents(), await monitor.events()]).toEqual(before)

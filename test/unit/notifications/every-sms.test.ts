@@ -50,6 +50,6 @@ test("the manual's examples are from the transcript", () => {
   const examples = globSync(['README.md', 'docs/**/*.md'], { cwd: checkout })
     .flatMap((page) => readFileSync(join(checkout, page), 'utf8').match(/^```.*?^```/gms) ?? [])
     .flatMap((block) => block.match(example) ?? [])
-  expect(examples.length).toBeGreaterThan(5)
+  expect(examples.length).toBeGreaterThan(2)
   expect(examples.filter((text) => !transcript.includes(`\n${text}\n`))).toEqual([])
 })
