@@ -58,6 +58,8 @@ export function testApiExamples(runningDemo: () => Demo): void {
     const shown = JSON.parse(blocksOf(page, 'json')[0] ?? '')
     shown.monitors[0].locations = ['frankfurt', 'sydney', 'virginia']
     expect(JSON.parse(await run([onboarding]))).toEqual(shown)
+    const forCommand = onboarding.replace(/\| jq .*/, "| jq -r '.monitors[].responder_command'")
+    expect(await run([forCommand])).toContain('--address scout@acme.example')
     expect(await run(others)).toContain('Invoice 114 is overdue.')
   })
 

@@ -48,8 +48,10 @@ test("the manual's examples are from the transcript", () => {
   const example =
     /^(?:DOWN|UP|STILL DOWN|MAYBE DOWN|UNCONFIRMED|WARNING|CLEARED|TEST|(?:NOTHING )?ACKNOWLEDGED:?|MAILSCOUT [A-Z]+) [^-\s].*$/gm
   const examples = globSync(['README.md', 'docs/**/*.md'], { cwd: checkout })
-    .flatMap((page) => readFileSync(join(checkout, page), 'utf8').match(/^```.*?^```/gms) ?? [])
+    .flatMap(
+      (page) => readFileSync(join(checkout, page), 'utf8').match(/^```.*?^```|(?<=^> `)[^`]+(?=`$)/gms) ?? [],
+    )
     .flatMap((block) => block.match(example) ?? [])
-  expect(examples.length).toBeGreaterThan(2)
+  expect(examples.length).toBeGreaterThan(5)
   expect(examples.filter((text) => !transcript.includes(`\n${text}\n`))).toEqual([])
 })
