@@ -11,7 +11,7 @@ import { asHtml, type Rendered, render } from './render.ts'
 const root = fileURLToPath(new URL('../..', import.meta.url))
 const read = (path: string) => readFileSync(join(root, path), 'utf8')
 
-/** Its entries would bury the pages that describe today's product. */
+/** Their entries would bury the pages that describe today's product. */
 const unsearched = [indexPage, 'CHANGELOG.md']
 
 export async function buildManual(outDir: string): Promise<void> {

@@ -1,4 +1,5 @@
 /** The rates and sizes of requests. */
+
 import { accountRate } from '../../../../coordinator/api/access/account.ts'
 import { signInRate } from '../../../../coordinator/api/access/session.ts'
 import { singleSignOnRate } from '../../../../coordinator/api/access/sso/routes.ts'
@@ -13,10 +14,11 @@ import { reportRate, valuesMax } from '../../../../coordinator/api/reporters/ser
 import { depthMax, textLengthMax, usualValuesMax } from '../../../../coordinator/api/request-size.ts'
 import { keysAtFullRate, requestRateDefault, testNowRate } from '../../../../coordinator/api/server.ts'
 import { pemCharsMax } from '../../../../coordinator/contract/monitors/login.ts'
+import { amount } from '../../../../coordinator/core/text/numbers.ts'
 import { monitorsPerRequest } from '../../../../coordinator/flow/access/customer-actions.ts'
 import { requestsPerCustomerMax } from '../../../../coordinator/flow/monitors/access-tokens.ts'
 import { blocks } from '../../markdown.ts'
-import { amount, bytes } from '../units.ts'
+import { bytes } from './bytes.ts'
 import { limitTable, rateTable } from './tables.ts'
 
 const { burst, perSecond } = requestRateDefault

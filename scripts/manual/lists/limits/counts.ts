@@ -1,4 +1,5 @@
 /** How many of each thing there can be. */
+
 import { referencesMax } from '../../../../common/limits.ts'
 import { destinationsMax } from '../../../../coordinator/contract/alerting/contacts.ts'
 import { policyLimits } from '../../../../coordinator/contract/alerting/escalation-policies.ts'
@@ -6,9 +7,9 @@ import { overridesMax, turnsMax } from '../../../../coordinator/contract/alertin
 import { windowMonitorsMax } from '../../../../coordinator/contract/monitors/maintenance-windows.ts'
 import { customerLimits } from '../../../../coordinator/core/access/customer-limits.ts'
 import { labelLimits } from '../../../../coordinator/core/access/labels.ts'
+import { amount } from '../../../../coordinator/core/text/numbers.ts'
 import { reportedTestsMax } from '../../../../coordinator/store/reporters/server-reports.ts'
 import { blocks, table } from '../../markdown.ts'
-import { amount } from '../units.ts'
 
 const countTable = (rows: readonly [what: string, max: number][]): string =>
   table(

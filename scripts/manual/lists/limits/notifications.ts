@@ -1,4 +1,5 @@
 /** How many messages are sent at once, and in a day. */
+
 import {
   allCustomersMax,
   perChannelMax,
@@ -12,9 +13,9 @@ import {
   testsPerAddressMax,
   testsPerCustomerMax,
 } from '../../../../coordinator/core/notifications/test-limits.ts'
+import { amount } from '../../../../coordinator/core/text/numbers.ts'
 import { teamWarningsPerDay } from '../../../../coordinator/store/notifications/sms-allowance.ts'
 import { blocks } from '../../markdown.ts'
-import { amount } from '../units.ts'
 import { limitTable } from './tables.ts'
 
 const later = 'the message is tried again later'

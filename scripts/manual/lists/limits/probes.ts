@@ -1,8 +1,9 @@
+import { amount } from '../../../../coordinator/core/text/numbers.ts'
 import { connectionsMaxDefault, connectionsPerAddressMaxDefault } from '../../../../probe/inbox/smtp.ts'
 import { spoolBytesMax, spoolRowsMax } from '../../../../probe/link/spool.ts'
 import { testsOfMonitorMax } from '../../../../probe/schedule/scheduler.ts'
 import { testsMaxUsual, testsPerMonitorInOutage } from '../../../../probe/schedule/tester-parts.ts'
-import { amount, bytes } from '../units.ts'
+import { bytes } from './bytes.ts'
 import { limitTable } from './tables.ts'
 
 export const render = (): string =>

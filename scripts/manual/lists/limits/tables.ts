@@ -1,6 +1,6 @@
 import { formatDuration, secondMs } from '../../../../common/durations.ts'
+import { amount } from '../../../../coordinator/core/text/numbers.ts'
 import { table } from '../../markdown.ts'
-import { amount } from '../units.ts'
 
 /** Undefined is allowed for tables of limits that need not have an entry for every channel. */
 type Limit = [what: string, limit: number | string | undefined, beyond: string]

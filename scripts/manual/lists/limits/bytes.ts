@@ -1,6 +1,4 @@
-/** Numbers from the code, as the manual writes them. */
-
-export const amount = (value: number): string => value.toLocaleString('en-US')
+import { amount } from '../../../../coordinator/core/text/numbers.ts'
 
 export const bytes = (value: number): string =>
   value >= 2 ** 20 ? `${amount(value / 2 ** 20)} MiB` : `${amount(value / 2 ** 10)} KiB`
