@@ -11,6 +11,7 @@ export const releases = {
   '0.5': 'fb7c4a3f',
   '0.6': '11daa4b4',
   '0.7': '8837d132',
+  '0.8': '89082abf',
 }
 
 export function checkOutRelease(version: keyof typeof releases, folder: string): string {
