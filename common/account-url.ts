@@ -5,13 +5,14 @@
 
 import { readFileSync } from 'node:fs'
 import type { TlsChoices } from './dialogue/tls-options.ts'
+import { isOAuthUrl, type MailServer } from './dialogue/tls-policy.ts'
 import { isSystemError, plainMessage } from './host/failure.ts'
 import type { OAuthClient } from './oauth.ts'
 import { google, oauthPreset } from './oauth-presets.ts'
 import { readCertificates } from './pem.ts'
 
 const oauthOptions = ['client_id', 'client_secret', 'refresh_token', 'tenant', 'token_url', 'scope'] as const
-export const accountOptions = [...oauthOptions, 'ca', 'ca_file', 'legacy_tls'] as const
+export const accountOptions = [...oauthOptions, 'tls', 'verify_tls', 'ca', 'ca_file', 'legacy_tls'] as const
 type AccountOptions = Partial<Record<(typeof accountOptions)[number], string>>
 
 export type AccountLogin<OAuth = OAuthClient> = { user: string } & (
@@ -38,14 +39,30 @@ export function loginOf(
   return user === '' || password === '' ? undefined : { user, password }
 }
 
-export function tlsChoicesOf({ ca, ca_file, legacy_tls = 'false' }: AccountOptions): TlsChoices {
-  if (!/^(true|false)$/i.test(legacy_tls)) throw new Error('must have true or false as its legacy_tls=')
+/** A scheme like `imaps:` means implicit TLS, and one like `imap:` STARTTLS. */
+export function tlsChoicesOf(
+  { protocol }: URL,
+  options: AccountOptions,
+): TlsChoices & Pick<MailServer, 'tls' | 'verify_tls'> {
+  const { ca, ca_file } = options
+  const modes = protocol.endsWith('s:') ? (['implicit'] as const) : (['starttls', 'none'] as const)
+  const tls = modes.find((mode) => mode === (options.tls?.toLowerCase() ?? modes[0]))
+  if (tls === undefined) throw new Error(`must have ${modes.join(' or ')} as its tls= with ${protocol}//`)
   if (ca !== undefined && ca_file !== undefined) throw new Error('must have either ca= or ca_file=, not both')
   return {
+    tls,
+    ...(flagOf(options, 'verify_tls') === false && { verify_tls: false }),
     ...(ca !== undefined && { ca: readCaText(ca) }),
     ...(ca_file !== undefined && { ca: readCaFile(ca_file) }),
-    ...(/^true$/i.test(legacy_tls) && { legacy_tls: true }),
+    ...(flagOf(options, 'legacy_tls') && { legacy_tls: true }),
   }
+}
+
+function flagOf(options: AccountOptions, name: 'verify_tls' | 'legacy_tls'): boolean | undefined {
+  const text = options[name]?.toLowerCase()
+  if (text === undefined) return undefined
+  if (text === 'true' || text === 'false') return text === 'true'
+  throw new Error(`must have true or false as its ${name}=`)
 }
 
 function readCaText(text: string): string {
@@ -85,8 +102,8 @@ function oauthClient(options: AccountOptions, host: string, userScope: string): 
 
 function tokenUrlOf(given: string | undefined, preset: string | undefined): string {
   if (given !== undefined) {
-    const { protocol, username, password } = URL.canParse(given) ? new URL(given) : {}
-    if (protocol === 'https:' && username === '' && password === '') return given
+    const url = URL.parse(given)
+    if (url !== null && isOAuthUrl(url) && url.username + url.password === '') return given
     throw new Error('must have an https:// address, without user and password, as its token_url=')
   }
   if (preset !== undefined) return preset

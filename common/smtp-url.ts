@@ -11,17 +11,15 @@ import {
   tlsChoicesOf,
 } from './account-url.ts'
 import type { TlsChoices } from './dialogue/tls-options.ts'
+import type { MailServer } from './dialogue/tls-policy.ts'
 import { isHostName } from './smtp/mx.ts'
 import { brokenLoginError, hasBrokenLogin } from './url-login.ts'
 
-export type SmtpUrl = TlsChoices & {
-  host: string
-  port: number
-  /** The certificate is verified in both cases. */
-  tls: 'implicit' | 'starttls'
-  /** Absent for a server that authorizes clients by their IP address. */
-  login?: AccountLogin
-}
+export type SmtpUrl = MailServer &
+  TlsChoices & {
+    /** Absent for a server that authorizes clients by their IP address. */
+    login?: AccountLogin
+  }
 
 const forms =
   'must be smtps://USER:PASSWORD@HOST[:465] or, for STARTTLS, smtp://USER:PASSWORD@HOST[:587] ' +
@@ -48,11 +46,5 @@ export function parseSmtpUrl(text: string): SmtpUrl {
   // Either mix-up would only show as a timeout.
   if (port === (isImplicit ? 587 : 465))
     throw new Error(`must start with ${isImplicit ? 'smtp' : 'smtps'}:// for port ${port}`)
-  return {
-    host,
-    port,
-    tls: isImplicit ? 'implicit' : 'starttls',
-    ...tlsChoicesOf(options),
-    ...(login && { login }),
-  }
+  return { host, port, ...tlsChoicesOf(url, options), ...(login && { login }) }
 }

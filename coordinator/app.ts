@@ -138,6 +138,7 @@ function createSettings(
       rdap_enabled: config.rdap.isEnabled,
       rdap_bootstrap_url: config.rdap.bootstrapUrl,
       destination_networks: config.allowTargets,
+      dns_servers: config.dnsServers,
     },
     network,
     logger,

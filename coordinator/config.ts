@@ -54,7 +54,7 @@ export type CoordinatorConfig = SecretKeySettings & {
   singleSignOn: SingleSignOn | null
   references: Reference[]
   returnDomains: string[]
-  /** For the check of a probe's DNS records; empty means the system's. */
+  /** For mail accounts and the check of a probe's DNS records; empty means the system's. */
   dnsServers: string[]
   gateways: GatewaySettings[]
   smtp: SmtpAccount | null

@@ -64,11 +64,12 @@ export function readProbeConfig(
     'MAILSCOUT_COORDINATORS',
     'the address of the coordinator, such as wss://mailscout.example/probe',
   )
+  const dnsServers = readDnsServers(settings)
   const config: ProbeConfig = {
     coordinators: settings.parsed('MAILSCOUT_COORDINATORS', [], (text) => list(text).map(parseCoordinator)),
     enrolmentToken: settings.parsed<string | undefined>('MAILSCOUT_ENROLMENT_TOKEN', undefined, parseToken),
-    ...readMailSettings(settings),
-    dnsServers: readDnsServers(settings),
+    ...readMailSettings(settings, dnsServers),
+    dnsServers,
     ntpServers: settings.parsed<ProbeConfig['ntpServers']>('MAILSCOUT_NTP', undefined, parseNtp),
     allowTargets: settings.parsed('MAILSCOUT_ALLOW_TARGETS', [], parseAllowedTargets),
     proxies: readProxies(environment),
@@ -90,7 +91,10 @@ export function readProbeConfig(
 export type MailConfig = Pick<ProbeConfig, 'mailSource' | 'returnAddress' | 'inbox' | 'relay'>
 
 /** All three are optional, but setting any of them requires both a return address and an inbox. */
-function readMailSettings(settings: SettingsReader): MailConfig & Pick<ProbeConfig, 'relayPerHour'> {
+function readMailSettings(
+  settings: SettingsReader,
+  dnsServers: readonly string[],
+): MailConfig & Pick<ProbeConfig, 'relayPerHour'> {
   const inbox = settings.parsed('MAILSCOUT_INBOX', undefined, parseInbox)
   const login = inbox?.kind === 'imap' && isMailAddress(inbox.user) ? inbox.user : undefined
   const returnAddress = settings.parsed('MAILSCOUT_RETURN_ADDRESS', login, parseReturnAddress)
@@ -113,7 +117,13 @@ function readMailSettings(settings: SettingsReader): MailConfig & Pick<ProbeConf
     )
   }
   const relayPerHour = settings.text('MAILSCOUT_RELAY_PER_HOUR') === undefined ? undefined : perHour
-  return { mailSource, returnAddress, inbox, relay: account && { ...account, perHour }, relayPerHour }
+  return {
+    mailSource,
+    returnAddress,
+    inbox,
+    relay: account && { ...account, dnsServers, perHour },
+    relayPerHour,
+  }
 }
 
 export type CheckConfig = Pick<ProbeConfig, 'dnsServers' | 'proxies'> &

@@ -25,6 +25,8 @@ export type TlsDetails = {
   certificate?: Certificate
   /** Whether its key is an RSA key. */
   isRsa?: boolean
+  /** The certificate in DER, if it has ended the session. */
+  rejected?: Buffer
 }
 
 /** A failed verification. `code` is Node's error code for it. */

@@ -4,7 +4,7 @@
  */
 import type { X509Certificate } from 'node:crypto'
 import { isIP, connect as netConnect, type Socket } from 'node:net'
-import { type SecureContext, TLSSocket, connect as tlsConnect } from 'node:tls'
+import { type checkServerIdentity, type SecureContext, TLSSocket, connect as tlsConnect } from 'node:tls'
 import { errorMessage } from '../errors.ts'
 import { printable } from '../printable.ts'
 import type { Runtime } from '../runtime.ts'
@@ -37,6 +37,7 @@ export type UpgradeOptions = {
   host: string
   verify: boolean
   context: SecureContext
+  checkIdentity: typeof checkServerIdentity
   /** The context already accepts legacy TLS, so an error must not suggest enabling it. */
   isLegacy: boolean
   ticketMs: number
@@ -177,6 +178,7 @@ export class Channel<Reply> {
       // Verified below instead. Otherwise the certificate would be lost with the socket, and not be reported.
       rejectUnauthorized: false,
       secureContext: options.context,
+      checkServerIdentity: options.checkIdentity,
     })
     readCertificateOnce(secure)
     this.#attach(secure)
@@ -191,6 +193,7 @@ export class Channel<Reply> {
     this.#handshake = undefined
     this.#tls = describeTls(secure, options.host, this.#runtime.wallMs())
     if (options.verify && !this.#tls.authorized) {
+      this.#tls.rejected = secure.getPeerCertificate().raw
       const problem = this.#tls.certificate?.problem ?? 'cannot be read'
       const reasonCode = isUnknownAuthority(secure.authorizationError) ? 'unknown_authority' : undefined
       // Keep the connection open to quit properly, because fail2ban counts clients that just disconnect.

@@ -8,7 +8,7 @@ import type { Runtime } from '../runtime.ts'
 import type { TlsDetails } from './certificate.ts'
 import { Channel, type Protocol } from './channel.ts'
 import { DialogueError, DialogueFailure, type Reached, type StageTime } from './failure.ts'
-import { type TlsChoices, tlsContextOf } from './tls-options.ts'
+import { identityCheckOf, type TlsChoices, tlsContextOf } from './tls-options.ts'
 
 export type TalkOptions = TlsChoices & {
   /** The IP address to connect to, already checked against the address policy. */
@@ -122,7 +122,15 @@ export class Talk<Reply> {
     const { channel } = this
     const { host, tlsContext, legacy_tls: isLegacy = false, handshakeMs } = this.#options
     const context = tlsContext ?? tlsContextOf(this.#options)
-    const how = { host, verify, context, isLegacy, ticketMs: ticketMs(this.stages[0]?.ms ?? 0) }
+    const checkIdentity = identityCheckOf(this.#options)
+    const how = {
+      host,
+      verify,
+      context,
+      checkIdentity,
+      isLegacy,
+      ticketMs: ticketMs(this.stages[0]?.ms ?? 0),
+    }
     try {
       await this.during('tls', () => this.within(handshakeMs, () => channel.upgrade(how)))
     } catch (error) {

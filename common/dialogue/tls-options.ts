@@ -1,11 +1,17 @@
 /** Builds the TLS options for a private CA and `legacy_tls`, for both our own clients and libraries. */
 import { constants } from 'node:crypto'
-import { createSecureContext, type SecureContext, type SecureContextOptions } from 'node:tls'
+import {
+  checkServerIdentity,
+  createSecureContext,
+  type SecureContext,
+  type SecureContextOptions,
+} from 'node:tls'
+import { pemBlocks } from '../pem.ts'
 
 export type KeyType = 'RSA' | 'ECDSA'
 
 export type TlsChoices = {
-  /** CAs to trust in addition to the public ones (PEM). */
+  /** CAs to trust in addition to the public ones, or the server's own certificate (PEM). */
   ca?: string | undefined
   /** Also accept TLS 1.0 and 1.1, short keys and SHA-1. */
   legacy_tls?: boolean | undefined
@@ -36,9 +42,18 @@ const contextsMax = 256
 const contexts = new Map<string, SecureContext>()
 
 /** For `tls.connect`, and for libraries that pass their options on to it. */
-export const tlsOptionsOf = (choices: TlsChoices): { secureContext: SecureContext } => ({
+export const tlsOptionsOf = (choices: TlsChoices) => ({
   secureContext: tlsContextOf(choices),
+  checkServerIdentity: identityCheckOf(choices),
 })
+
+/** A certificate that the user has trusted identifies its server, whichever names it contains. */
+export const identityCheckOf =
+  ({ ca = '' }: TlsChoices): typeof checkServerIdentity =>
+  (host, certificate) => {
+    const error = checkServerIdentity(host, certificate)
+    return error && pemBlocks(ca).some(({ der }) => der.equals(certificate.raw)) ? undefined : error
+  }
 
 /** Cached, because creating a context takes about a millisecond. */
 export function tlsContextOf(choices: TlsChoices): SecureContext {

@@ -1,25 +1,27 @@
 /** The IMAP client for the operator's own mailboxes: connection limits and error messages. */
+
+import type { LookupFunction } from 'node:net'
 import { ImapFlow, type ImapFlowOptions } from 'imapflow'
+import { isUnknownAuthority } from '../dialogue/certificate.ts'
 import { withLoginAdvice } from '../dialogue/login-advice.ts'
 import { type TlsChoices, tlsOptionsOf } from '../dialogue/tls-options.ts'
+import { isVerified, type MailServer, withTlsRemedy } from '../dialogue/tls-policy.ts'
 import { explainTls } from '../dialogue/tls-problem.ts'
 import { errorMessage } from '../errors.ts'
 import { printable } from '../printable.ts'
 import type { Runtime } from '../runtime.ts'
+import { createAccountResolver, resolveHost } from '../smtp/mx.ts'
 import { addCramMd5 } from './cram.ts'
 
-export type ImapAccount = TlsChoices & {
-  host: string
-  /** Where to connect, if the host has been looked up already. */
-  address?: string
-  port: number
-  /** TLS from the first byte; otherwise STARTTLS if it is offered. Certificates are always verified. */
-  secure: boolean
-  /** Without `secure`: fail if STARTTLS is not offered. */
-  requiresTls?: true
-  user: string
-  password?: string
-}
+export type ImapAccount = MailServer &
+  TlsChoices & {
+    /** Where to connect, if the host has been looked up already. */
+    address?: string
+    /** Otherwise the name servers to ask. Default: the system's. */
+    dnsServers?: readonly string[]
+    user: string
+    password?: string
+  }
 
 type Use = { accessToken?: string | undefined; messageBytesMax: number }
 
@@ -32,15 +34,20 @@ export function createImapClient(account: ImapAccount, use: Use): ImapFlow {
 
 /** Sets all of the library's size limits, because its defaults let a server send a gigabyte. */
 export function clientOptions(account: ImapAccount, { accessToken, messageBytesMax }: Use): ImapFlowOptions {
-  const { host, address, port, secure, user, password } = account
+  const { host, address, dnsServers = [], port, tls, user, password } = account
   return {
     host: address ?? host,
     ...(address !== undefined && address !== host && { servername: host }),
     port,
-    secure,
-    ...(account.requiresTls && !secure && { doSTARTTLS: true }),
+    secure: tls === 'implicit',
+    // Unset, the library would log in without TLS if the server offered none.
+    doSTARTTLS: tls === 'starttls',
     auth: accessToken === undefined ? { user, pass: password } : { user, accessToken },
-    tls: { rejectUnauthorized: true, ...tlsOptionsOf(account) },
+    tls: {
+      rejectUnauthorized: isVerified(account),
+      ...tlsOptionsOf(account),
+      ...(dnsServers.length > 0 && { autoSelectFamily: true, lookup: lookupAt(dnsServers) }),
+    },
     clientInfo: { name: 'Mailscout' },
     logger: false,
     disableAutoIdle: true,
@@ -54,6 +61,14 @@ export function clientOptions(account: ImapAccount, { accessToken, messageBytesM
     maxResponseTokens: 100_000,
   }
 }
+
+const lookupAt =
+  (dnsServers: readonly string[]): LookupFunction =>
+  (host, _options, done) =>
+    resolveHost(host, createAccountResolver(dnsServers)).then(
+      ({ addresses }) => done(null, addresses),
+      (error: Error) => done(error, []),
+    )
 
 /** Closes the connection if `work` takes longer than `ms`. */
 export const within = <T>(
@@ -70,8 +85,24 @@ export const within = <T>(
     work.then(resolve, reject).finally(cancel)
   })
 
+const tlsProblems = {
+  tls_not_offered: 'the server offers no STARTTLS, so it got no password.',
+  unknown_authority: 'its certificate is self-signed or from an unknown authority.',
+}
+
+/** Why the server got no login, if the account's TLS options could change that. */
+export function tlsReasonOf(error: unknown): keyof typeof tlsProblems | undefined {
+  const { code, tlsFailed } = (error ?? {}) as { code?: string; tlsFailed?: boolean }
+  if (isUnknownAuthority(code)) return 'unknown_authority'
+  // A failed handshake has a code.
+  return tlsFailed && code === undefined ? 'tls_not_offered' : undefined
+}
+
 /** imapflow's message is just "Command failed". The server's response is in a separate field. */
 export function imapMessage(error: unknown): string {
+  // Node's own message about a certificate recommends a command-line option.
+  const reason = tlsReasonOf(error)
+  if (reason !== undefined) return withTlsRemedy(tlsProblems[reason], reason)
   const outdated = explainTls(error)
   if (outdated !== undefined) return `TLS failed: ${outdated}`
   const text = error instanceof Error && 'responseText' in error ? String(error.responseText ?? '') : ''

@@ -12,6 +12,7 @@ import { withLoginAdvice } from '../dialogue/login-advice.ts'
 import { asUnsupported, logInByFirst, type Mechanism, mechanismsFor, SaslExchange } from '../dialogue/sasl.ts'
 import { Talk, type TalkOptions } from '../dialogue/talk.ts'
 import { isTemporaryLoginFailure } from '../dialogue/temporary-login-failure.ts'
+import { exposesLogin } from '../dialogue/tls-policy.ts'
 import { MailscoutError } from '../errors.ts'
 import {
   type Body,
@@ -46,7 +47,7 @@ export type SessionOptions = TalkOptions & {
   tls: TlsMode
   /** If false, any certificate is accepted, and a password may be sent in plain text. */
   verify?: boolean | undefined
-  /** Sent only over verified TLS, or to this machine itself. */
+  /** Sent only over verified TLS, unless `verify` is false. */
   auth?: Credentials | undefined
   /** Skips the login if the server offers none. */
   isAuthOptional?: boolean | undefined
@@ -221,10 +222,8 @@ export class SmtpDialogue {
   }
 }
 
-function checkCredentials({ auth, tls, verify, address }: SessionOptions): void {
-  const ownMachine = address.startsWith('127.') || address === '::1'
-  const isVerified = tls === 'required' || tls === 'implicit'
-  if (auth === undefined || verify === false || isVerified || ownMachine) return
+function checkCredentials({ auth, tls, verify }: SessionOptions): void {
+  if (auth === undefined || !exposesLogin({ tls, verify_tls: verify })) return
   throw new MailscoutError(
     'CONFIG_INVALID',
     'A password is sent only over verified TLS: set tls to "required" or "implicit".',

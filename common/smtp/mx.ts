@@ -48,9 +48,24 @@ export function createResolver(
     resolveSrv: (name) => asking((asked) => asked.resolveSrv(name)),
     resolve4: (host) => asking((asked) => asked.resolve4(host)),
     resolve6: (host) => asking((asked) => asked.resolve6(host)),
-    ...(servers.length > 0
-      ? {}
-      : { lookup: async (host) => (await lookup(host, { all: true })).map(({ address }) => address) }),
+    ...(servers.length === 0 && { lookup: askSystem }),
+  }
+}
+
+const askSystem = async (host: string) => (await lookup(host, { all: true })).map(({ address }) => address)
+
+/**
+ * For the servers of the operator's own mail accounts. They may be named in the hosts file, and alerts must
+ * also leave while `servers` are down, so the system is asked whenever those give no address.
+ */
+export function createAccountResolver(servers: readonly string[] = []): MailResolver {
+  const resolver = createResolver(servers)
+  if (servers.length === 0) return resolver
+  return {
+    ...resolver,
+    resolve4: (host) => resolver.resolve4(host).catch(() => []),
+    resolve6: (host) => resolver.resolve6(host).catch(() => []),
+    lookup: askSystem,
   }
 }
 

@@ -3,6 +3,7 @@
 import { type Static, type TObject, type TSchema, Type } from 'typebox'
 import { caCharsMax } from '../limits.ts'
 import { type Definitions, type Kind, kinds, monitorTypes, tlsModesOf } from '../monitor-types/kinds.ts'
+import { AccountServer } from './probe-mail.ts'
 import { HostName, literals, MailAddress, nullable, Port, Recipient, strict, TimeMs, Uuid } from './schema.ts'
 
 const OAuthText = Type.String({ minLength: 1, maxLength: 500 })
@@ -197,12 +198,10 @@ export const Reference = strict({
 })
 export type Reference = Static<typeof Reference>
 
-/** The operator's IMAP mailbox in which forwarded test messages arrive. It always needs TLS. */
+/** The operator's IMAP mailbox in which forwarded test messages arrive. */
 export const ForwardMailbox = strict({
   address: MailAddress,
-  host: HostName,
-  port: Port,
-  tls: literals('implicit', 'starttls'),
+  ...AccountServer.properties,
   ca: Type.Optional(tlsFields.ca),
   folder: Type.String({ minLength: 1, maxLength: 1000 }),
   user: Type.String({ minLength: 1, maxLength: 1000 }),

@@ -60,6 +60,8 @@ export const capabilities = [
   'address_change',
   // `submission_hosts` in the request `doctor`.
   'submission_ports',
+  // `tls: none` and `verify_tls` of an account's server, and `certificate` of a discovered service.
+  'tls_choices',
 ] as const
 export type Capability = (typeof capabilities)[number]
 export type Capabilities = readonly Capability[]

@@ -1,7 +1,7 @@
 /** A coordinator's request to discover the services of a domain, and the probe's report. */
 import { type Static, Type } from 'typebox'
-import { responseCharsMax } from '../limits.ts'
-import { DurationMs, HostName, literals, Port, strict, Uuid } from './schema.ts'
+import { caCharsMax, responseCharsMax } from '../limits.ts'
+import { DurationMs, HostName, literals, Port, strict, TimeMs, Uuid } from './schema.ts'
 
 /** From the request to the report. The slowest discovery takes about half of this. */
 export const discoveryMsMax = 45_000
@@ -15,6 +15,17 @@ export type DiscoveryRequest = Static<typeof DiscoveryRequest>
 const Sentence = Type.String({ maxLength: responseCharsMax })
 export const discoverySources = ['mx', 'implicit_mx', 'srv', 'autoconfig', 'provider', 'guess'] as const
 
+const UntrustedCertificate = strict({
+  subject: Sentence,
+  issuer: Sentence,
+  valid_until: TimeMs,
+  sha256: Type.String({ maxLength: 95 }),
+  names_host: Type.Boolean(),
+  /** Only if the server passes the check with this as its `ca`. */
+  pem: Type.Optional(Type.String({ maxLength: caCharsMax })),
+})
+export type UntrustedCertificate = Static<typeof UntrustedCertificate>
+
 const DiscoveredService = strict({
   role: literals('mx', 'submission', 'imap', 'pop3'),
   host: HostName,
@@ -27,6 +38,8 @@ const DiscoveredService = strict({
   reason: Type.Optional(Sentence),
   /** Of a server that passed the check. Needs the capability `greetings`. */
   greeting: Type.Optional(Sentence),
+  /** Of an `untrusted` server. Needs the capability `tls_choices`. */
+  certificate: Type.Optional(UntrustedCertificate),
 })
 export type DiscoveredService = Static<typeof DiscoveredService>
 

@@ -34,6 +34,9 @@ export const checksBesideReferences = (version: string | undefined): boolean => 
 /** Whether a probe of this version says by a code that it has skipped a step of a mail trial. */
 export const marksUntestedSteps = (version: string | undefined): boolean => isFrom(version, [0, 8])
 
+/** Whether a probe of this version has `tls_choices`, and accepts a trusted certificate under any name. */
+export const knowsTlsChoices = (version: string | undefined): boolean => isFrom(version, [0, 9])
+
 /** Whether a probe of this version can carry out the plan. */
 export function knowsPlan(version: string | undefined, plan: Pick<TestPlan, 'kind' | 'target'>): boolean {
   if (!isFrom(version, monitorTypes[plan.kind].since)) return false

@@ -3,8 +3,13 @@ import { type Static, Type } from 'typebox'
 import { caCharsMax } from '../limits.ts'
 import { HostName, literals, MailAddress, nullable, Port, strict, Uuid } from './schema.ts'
 
-/** It always needs TLS, because it gets a password. */
-const Server = strict({ host: HostName, port: Port, tls: literals('implicit', 'starttls') })
+/** `none` and `verify_tls` need the capability `tls_choices`. */
+export const AccountServer = strict({
+  host: HostName,
+  port: Port,
+  tls: literals('implicit', 'starttls', 'none'),
+  verify_tls: Type.Optional(Type.Boolean()),
+})
 const PerHour = Type.Integer({ minimum: 3, maximum: 1_000_000 })
 
 export const MailSetting = strict({
@@ -17,9 +22,9 @@ export const MailSetting = strict({
       user: Type.String({ minLength: 1, maxLength: 320 }),
       uses_oauth: Type.Boolean(),
       /** Without it, the probe listens on port 25. */
-      imap: Type.Optional(Server),
+      imap: Type.Optional(AccountServer),
       /** Without it, the probe delivers to the monitored servers itself. */
-      smtp: Type.Optional(Server),
+      smtp: Type.Optional(AccountServer),
       ca: Type.Optional(Type.String({ minLength: 1, maxLength: caCharsMax })),
       per_hour: Type.Optional(PerHour),
     }),

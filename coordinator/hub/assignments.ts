@@ -6,6 +6,7 @@ import { wireVersion } from '../../common/wire/frames.ts'
 import { sha256 } from '../../common/wire/keys.ts'
 import { seal } from '../../common/wire/seal.ts'
 import { probeLinkOf } from '../core/fleet/address-change.ts'
+import { planWithVerifiedTls, withVerifiedTls } from '../core/fleet/tls-choices.ts'
 import { builtInProbeId } from '../core/operations/built-in.ts'
 import type { Spots } from '../store/db/announce.ts'
 import { versionManifest } from '../store/fleet/assignment-buckets.ts'
@@ -48,10 +49,13 @@ async function makeManifest(
   const buckets = await currentBuckets(context, session, changed ?? 'all')
   const references = [...settings.references]
   const page_hashes = hashesOn(buckets)
-  const forward_mailbox = session.capabilities.includes('forwards') ? settings.forwardMailbox : null
+  const takesChoices = session.capabilities.includes('tls_choices')
+  const mailbox = session.capabilities.includes('forwards') ? settings.forwardMailbox : null
+  const forward_mailbox = takesChoices ? mailbox : mailbox && withVerifiedTls(mailbox)
   const peers = await currentPeers(context, session)
   const takesMail = session.capabilities.includes('central_mail')
-  const mail = takesMail ? await mailSettingOf(context, session.probe.id) : undefined
+  const setting = takesMail ? await mailSettingOf(context, session.probe.id) : undefined
+  const mail = takesChoices ? setting : setting && planWithVerifiedTls(setting)
   const address = announcedTo(context, session)
   const hash = sha256(
     JSON.stringify([page_hashes, references, forward_mailbox, ...peers, mail, address].filter(Boolean)),

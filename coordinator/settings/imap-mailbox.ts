@@ -1,6 +1,6 @@
 /** A mailbox of the operator's: for DMARC and TLS reports, or for forwarded test messages. */
+import type { MailServer } from '../../common/dialogue/tls-policy.ts'
 import type { AccountSecret } from '../channels/email/account.ts'
-import type { MailServer } from './mail-account.ts'
 
 export type ImapMailbox = AccountSecret & {
   address: string

@@ -7,7 +7,7 @@ import type { Runtime } from '../../common/runtime.ts'
 import { createAddressPolicy } from '../../common/smtp/address-policy.ts'
 import type { ForwardMailbox, Reference } from '../../common/wire/assignment.ts'
 import type { MailSetting } from '../../common/wire/probe-mail.ts'
-import type { AccountSecret, SmtpAccount } from '../channels/email/account.ts'
+import type { AccountAccess, AccountSecret, SmtpAccount } from '../channels/email/account.ts'
 import type { Network } from '../channels/http/network.ts'
 import type { Heartbeat, LiveSettings, OperatorDestination } from '../channels/live-settings.ts'
 import { defaultGateways, type Fingerprint, type GatewaySettings } from '../channels/sms/gateways/config.ts'
@@ -42,6 +42,8 @@ export type FromEnvironment = {
   rdap_bootstrap_url: string | null
   /** MAILSCOUT_ALLOW_TARGETS, which is also the address policy of `network`. */
   destination_networks: string[] | null
+  /** MAILSCOUT_DNS. Empty means the system's. */
+  dns_servers: readonly string[]
 }
 
 export type SettingsOptions = {
@@ -152,7 +154,11 @@ export class InstallationSettings implements LiveSettings {
 
   get smtp(): SmtpAccount | null {
     const account = this.environment.smtp ?? alertAccountOf(this.#stored)
-    return account && { ...account, tokens: this.tokensOf(account) }
+    return account && { ...account, ...this.accessTo(account) }
+  }
+
+  accessTo(account: AccountSecret): AccountAccess {
+    return { tokens: this.tokensOf(account), dnsServers: this.environment.dns_servers }
   }
 
   tokensOf(account: AccountSecret | null): AccessTokens | undefined {

@@ -1,11 +1,11 @@
 /** An outside account through which the built-in probe sends test messages and receives replies. */
+
 import { createHash } from 'node:crypto'
+import type { MailServer } from '../../common/dialogue/tls-policy.ts'
 import type { MailSetting } from '../../common/wire/probe-mail.ts'
 import type { AccountSecret } from '../channels/email/account.ts'
 import type { MailPlan } from '../core/fleet/mail-change.ts'
 import type { SettingRow } from '../store/settings/settings.ts'
-
-export type MailServer = { host: string; port: number; tls: 'implicit' | 'starttls' }
 
 export type MailAccount = AccountSecret & {
   address: string

@@ -1,5 +1,7 @@
 /** Single sign-on is set only by the environment, so that nobody can gain a role through the API. */
+
 import type { SettingsReader } from '../../common/config.ts'
+import { isOAuthUrl } from '../../common/dialogue/tls-policy.ts'
 import { parseRoleRules, type RoleRule } from '../core/access/role-rules.ts'
 
 export type SingleSignOn = {
@@ -42,7 +44,6 @@ const parseScopes = (text: string): string =>
 /** Providers often show the address of the discovery document instead of the issuer. */
 function parseIssuer(text: string): URL {
   const url = URL.parse(text.replace(/\/\.well-known\/openid-configuration\/?$/, ''))
-  const isLocal = ['localhost', '127.0.0.1', '[::1]'].includes(url?.hostname ?? '')
-  if (url?.protocol === 'https:' || (url?.protocol === 'http:' && isLocal)) return url
+  if (url !== null && isOAuthUrl(url)) return url
   throw new Error('must be an https:// address, like https://login.example.com/realms/staff')
 }

@@ -1,6 +1,7 @@
 /** Reads the TARGET of `mailscout check`: a domain, a mail address, a service URL or HOST:PORT. */
 
 import { isIP } from 'node:net'
+import { exposesLogin } from '../../common/dialogue/tls-policy.ts'
 import { domainOf } from '../../common/mail/headers.ts'
 import { monitorTypes, type ServiceKind, serviceKinds } from '../../common/monitor-types/kinds.ts'
 import type { TlsMode } from '../../common/monitor-types/monitor-type.ts'
@@ -95,7 +96,7 @@ function serviceOf(scheme: Scheme, host: string, port: number | undefined, optio
 function checkLogin({ target: { host, tls, verify_tls } }: Service): void {
   if (host === undefined)
     throw new UsageError('A login needs a host: no password is sent to a discovered MX.')
-  if ((tls === 'none' || tls === 'opportunistic') && verify_tls !== false)
+  if (exposesLogin({ tls, verify_tls }))
     throw new UsageError(
       `A login with tls=${tls} could expose the password. Use tls=starttls, or add verify_tls=false.`,
     )

@@ -7,6 +7,7 @@ import { createResolver } from '../../common/smtp/mx.ts'
 import type { NotePort25 } from '../../common/smtp/try-hosts.ts'
 import type { DiscoveryRequest, DiscoveryResult } from '../../common/wire/discovery.ts'
 import type { ProbeConfig } from '../config.ts'
+import { untrustedCertificateOf } from './certificate.ts'
 import { discover } from './discover.ts'
 import { createNetwork } from './network.ts'
 import { resultOf } from './result.ts'
@@ -42,5 +43,12 @@ export async function runDiscovery(
     proxies: config.proxies,
     onPrivate: (host, address) => privateHosts.set(host, address),
   })
-  return resultOf(id, await discover(subject, network), privateHosts)
+  const found = await discover(subject, network)
+  const proposals = await Promise.all(
+    found.proposals.map(async (one) => ({
+      ...one,
+      certificate: await untrustedCertificateOf(one, network.check),
+    })),
+  )
+  return resultOf(id, { ...found, proposals }, privateHosts)
 }

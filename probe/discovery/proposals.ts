@@ -1,12 +1,19 @@
 /** Decides which of the tried servers to propose as monitors. Pure. */
+
 import { classifyAddress, createAddressPolicy } from '../../common/smtp/address-policy.ts'
 import { smtpPort } from '../../common/smtp/mx.ts'
+import type { UntrustedCertificate } from '../../common/wire/discovery.ts'
 import type { Service, ServiceResult } from '../checks/service.ts'
 import type { Source } from './candidates.ts'
 import type { Role } from './endpoints.ts'
 
 /** A possible monitor, the sources that named its server, and the result of checking it without a login. */
-export type Proposal = Service & { role: Role; sources: Source[]; result: ServiceResult }
+export type Proposal = Service & {
+  role: Role
+  sources: Source[]
+  result: ServiceResult
+  certificate?: UntrustedCertificate | undefined
+}
 
 /**
  * A published server is kept even if it is down, because that is worth knowing. A guess is kept only if a

@@ -21,7 +21,7 @@ export function resultOf(
 }
 
 function serviceOf(proposal: Proposal, privateHosts: ReadonlyMap<string, string>): DiscoveredService {
-  const { role, sources, target, result } = proposal
+  const { role, sources, target, result, certificate } = proposal
   const { host, port, tls } = target as Pick<DiscoveredService, 'host' | 'port' | 'tls'>
   const { reason, server_words } = result.detail
   const state = stateOf(proposal, privateHosts.has(host))
@@ -35,6 +35,7 @@ function serviceOf(proposal: Proposal, privateHosts: ReadonlyMap<string, string>
     ms: Math.round(result.ms),
     ...(reason && { reason }),
     ...(state === 'ok' && server_words && { greeting: server_words }),
+    ...(certificate && { certificate }),
   }
 }
 

@@ -4,7 +4,7 @@ import { answerMsMax, examine, examineDisk } from '../../common/doctor/examine.t
 import { type Finding, remark } from '../../common/doctor/finding.ts'
 import { domainOf } from '../../common/mail/headers.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import { createResolver } from '../../common/smtp/mx.ts'
+import { createAccountResolver } from '../../common/smtp/mx.ts'
 import { readMailbox } from '../../common/typed.ts'
 import { serversOf } from '../../common/wire/doctor.ts'
 import type { ProbeConfig } from '../config.ts'
@@ -76,7 +76,8 @@ async function examineMail(config: ProbeConfig, runtime: Runtime, others: string
     const credentials = credentialsOf(relay, { runtime, proxies, store: openStore(':memory:') })
     // The host's administrator chose this server.
     const admit = () => ({ allowed: true }) as const
-    checks.push(examineRelay(relay, credentials, { ...options, resolver: createResolver(), admit }))
+    const resolver = createAccountResolver(config.dnsServers)
+    checks.push(examineRelay(relay, credentials, { ...options, resolver, admit }))
   }
   const findings = await Promise.all(checks)
   if (!sendsDirectly) return findings

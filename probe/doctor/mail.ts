@@ -1,5 +1,6 @@
 /** Checks that mail can leave and reach this probe. SMTP sessions stop after RCPT, so nothing is sent. */
 
+import { isVerified } from '../../common/dialogue/tls-policy.ts'
 import { answerMsMax, examine } from '../../common/doctor/examine.ts'
 import { type Finding, remark } from '../../common/doctor/finding.ts'
 import type { Runtime } from '../../common/runtime.ts'
@@ -65,7 +66,7 @@ export async function examineRelay(
   const advice = "Check the account's server, port and password. Many providers need an app password."
   const finding = await examine(`relay ${host}`, advice, async () => {
     await checkSmtp(
-      { host, port, tls, legacy_tls, verify_tls: true, ...(ca && { ca }) },
+      { host, port, tls, legacy_tls, verify_tls: isVerified(relay), ...(ca && { ca }) },
       { ...options, admit, login: await credentials(), sender: '' },
     )
     return relay.login === undefined ? 'answers' : 'accepts the login'

@@ -38,7 +38,7 @@ const secretWaitMs = 2 * secondMs
 const sessionMs = 15 * minuteMs
 
 export function openForwardMailbox(mailbox: ForwardMailbox, access: MailboxAccess): Inbox {
-  const { host, port, tls, ca, folder, user, secret, uses_oauth } = mailbox
+  const { host, port, tls, verify_tls, ca, folder, user, secret, uses_oauth } = mailbox
   const { runtime, logger, passwordOf } = access
   const accessTokens: AccessTokens = {
     current: async () => ({
@@ -52,8 +52,8 @@ export function openForwardMailbox(mailbox: ForwardMailbox, access: MailboxAcces
   return createImapInbox({
     host,
     port,
-    secure: tls === 'implicit',
-    requiresTls: true,
+    tls,
+    ...(verify_tls === false && { verify_tls }),
     ...(ca !== undefined && { ca }),
     user,
     mailbox: folder,

@@ -14,7 +14,7 @@ import { selfSigned } from './self-signed.ts'
 type Options = { config: ProbeConfig; runtime: Runtime; logger: Logger }
 
 export function createInbox({ config, runtime, logger }: Options, store: Store, onMail: OnMail): Inbox {
-  const { inbox, returnAddress, proxies } = config
+  const { inbox, returnAddress, proxies, dnsServers } = config
   if (inbox === undefined || returnAddress === undefined) return noInbox(runtime.wallMs())
   const parts = { onMail, runtime, logger }
   if (inbox.kind === 'smtp') {
@@ -32,6 +32,7 @@ export function createInbox({ config, runtime, logger }: Options, store: Store, 
     return createImapInbox({
       ...account,
       ...parts,
+      dnsServers,
       isTag: isTagOf(returnAddress),
       ...(oauth && { accessTokens: createAccessTokens({ client: oauth, store, runtime, proxies }) }),
       prepare: async () => ({

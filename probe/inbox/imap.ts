@@ -137,7 +137,7 @@ class ImapInbox implements Inbox {
 
   /** Returns `renewed` if the next session should follow at once, for a new access token or folder list. */
   async #session(): Promise<'renewed' | undefined> {
-    const { host, mailbox, logger, accessTokens } = this.#options
+    const { mailbox, accessTokens } = this.#options
     const token = await accessTokens?.current()
     const prepared = await this.#options.prepare?.()
     if (this.#stopping.signal.aborted) return undefined
@@ -163,8 +163,6 @@ class ImapInbox implements Inbox {
         if (isRefusal(error)) accessTokens?.forget()
         throw error
       })
-      if (!client.secureConnection)
-        logger.warn({ host }, 'the return mailbox is read without TLS: its login is sent in plain text')
       await this.#within(roundMsMax, client, this.#filed.find(client))
       this.#isOffline = false
       if ((await this.#listen(client, token)) === 'renewed') return 'renewed'

@@ -2,6 +2,7 @@
 
 import { accountOptions, decoded, loginOf, optionsOf, tlsChoicesOf } from '../../common/account-url.ts'
 import type { TlsChoices } from '../../common/dialogue/tls-options.ts'
+import type { MailServer } from '../../common/dialogue/tls-policy.ts'
 import { brokenLoginError, hasBrokenLogin } from '../../common/url-login.ts'
 import type { ProbeLogin } from '../relay/setting.ts'
 import type { Guard } from './allowed-address.ts'
@@ -9,19 +10,16 @@ import type { Guard } from './allowed-address.ts'
 export type InboxConfig =
   /** The probe's own listener for returned mail. `certificate` and `key` are files. */
   | { kind: 'smtp'; host: string; port: number; tls?: { certificate: string; key: string } }
-  /** A mailbox at a mail provider; `secure` is TLS from the first byte. */
+  /** A mailbox at a mail provider. */
   | ({
       kind: 'imap'
-      host: string
-      port: number
-      secure: boolean
       mailbox: string
       /** A spam folder besides the usual ones. False: none is read. */
       junk?: string | false
-      /** These two are set for a mailbox that the coordinator has named. */
+      /** Set for a mailbox that the coordinator has named. */
       guard?: Guard
-      requiresTls?: true
-    } & ProbeLogin &
+    } & MailServer &
+      ProbeLogin &
       TlsChoices)
 
 const forms =
@@ -52,17 +50,15 @@ const userScope = 'https://outlook.office.com/IMAP.AccessAsUser.All offline_acce
 
 function imapInbox(url: URL, host: string): InboxConfig {
   const { junk, ...options } = optionsOf(url, ['junk', ...accountOptions])
-  const secure = url.protocol === 'imaps:'
   const login = loginOf(url, host, options, userScope)
   if (login === undefined) throw new Error(`${forms}: user and password are missing`)
   return {
     kind: 'imap',
     host,
-    port: url.port === '' ? (secure ? 993 : 143) : Number(url.port),
-    secure,
+    port: url.port === '' ? (url.protocol === 'imaps:' ? 993 : 143) : Number(url.port),
     mailbox: decoded(url.pathname.replace(/^\//, '')) || 'INBOX',
     ...(junk === undefined ? {} : { junk: junk.toLowerCase() !== 'off' && junk }),
-    ...tlsChoicesOf(options),
+    ...tlsChoicesOf(url, options),
     ...login,
   }
 }

@@ -94,10 +94,14 @@ async function runRequest<K extends RequestKind>(
 }
 
 /** An older coordinator rejects a report with fields that it does not know. */
-export const resultFor = (capabilities: Capabilities, report: DiscoveryResult): DiscoveryResult =>
-  capabilities.includes('greetings')
-    ? report
-    : { ...report, services: report.services.map(({ greeting: _, ...service }) => service) }
+export const resultFor = (capabilities: Capabilities, report: DiscoveryResult): DiscoveryResult => ({
+  ...report,
+  services: report.services.map(({ greeting, certificate, ...service }) => ({
+    ...service,
+    ...(greeting !== undefined && capabilities.includes('greetings') && { greeting }),
+    ...(certificate !== undefined && capabilities.includes('tls_choices') && { certificate }),
+  })),
+})
 
 const withoutTlsRpt = ({ domain_id, results, records }: DomainCheckResults): DomainCheckResults => ({
   domain_id,

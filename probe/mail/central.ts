@@ -40,15 +40,13 @@ export function withCentralMail(host: ProbeConfig, setting: MailSetting, parts: 
   const access = { ...(isLimited && { guard: guardOf(host) }), ...(ca !== undefined && { ca }) }
   const mailbox: InboxConfig | undefined = imap && {
     kind: 'imap',
-    host: imap.host,
-    port: imap.port,
-    secure: imap.tls === 'implicit',
-    ...(isLimited && { requiresTls: true }),
+    ...imap,
     mailbox: 'INBOX',
     ...access,
     ...login,
   }
-  const relay = smtp && { ...smtp, ...access, login, perHour: host.relayPerHour ?? per_hour }
+  const { dnsServers, relayPerHour: perHour = per_hour } = host
+  const relay = smtp && { ...smtp, ...access, dnsServers, login, perHour }
   return { ...host, returnAddress, inbox: mailbox ?? listener, relay }
 }
 

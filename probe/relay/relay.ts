@@ -1,5 +1,6 @@
 /** Sends test messages through the relay, and decides whether a rejection is the customer's fault or ours. */
 
+import { isVerified } from '../../common/dialogue/tls-policy.ts'
 import { minuteMs } from '../../common/durations.ts'
 import { instantNow, type Runtime } from '../../common/runtime.ts'
 import type { Failure, SendingOutcome } from '../runner/round-trip-state.ts'
@@ -56,8 +57,8 @@ export class Relay {
       this.#problem = null
       const { at, stages, response } = submission
       const detail = { relay, server_words: response }
-      const reached = ['lookup', 'ehlo', 'verified_tls'] as const
-      return { kind: 'sent', sent: { startedAt, at, stages, detail, reached: [...reached] } }
+      const tls = isVerified(this.#account) ? (['verified_tls'] as const) : []
+      return { kind: 'sent', sent: { startedAt, at, stages, detail, reached: ['lookup', 'ehlo', ...tls] } }
     }
     const failure = failureOf(submission, relay)
     if (failure.outcome === 'not_run' && !how.signal.aborted)

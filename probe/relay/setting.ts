@@ -11,7 +11,11 @@ export type ProbeLogin =
   | { user: string; readPassword: () => Promise<string>; password?: never; oauth?: never }
 
 /** Without a `guard`, whoever runs the host has chosen the server. */
-export type RelayAccount = Omit<SmtpUrl, 'login'> & { login?: ProbeLogin; guard?: Guard }
+export type RelayAccount = Omit<SmtpUrl, 'login'> & {
+  login?: ProbeLogin
+  guard?: Guard
+  dnsServers?: readonly string[]
+}
 
 export type RelayConfig = RelayAccount & {
   /** The hourly limit of relayed test messages per customer. */

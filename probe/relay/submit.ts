@@ -1,10 +1,13 @@
 /** One SMTP session with the relay. */
+
 import type { Credentials } from '../../common/dialogue/credentials.ts'
 import { DialogueFailure, formatResponse, type StageTime } from '../../common/dialogue/failure.ts'
 import { withLoginAdvice } from '../../common/dialogue/login-advice.ts'
+import { smtpTlsOf, withTlsRemedy } from '../../common/dialogue/tls-policy.ts'
 import { errorMessage } from '../../common/errors.ts'
 import type { ReasonCode } from '../../common/reason-codes.ts'
 import { type Instant, instantNow, type Runtime } from '../../common/runtime.ts'
+import { createAccountResolver } from '../../common/smtp/mx.ts'
 import { machineName, submitMail } from '../../common/smtp/submit.ts'
 import type { Stage } from '../../common/wire/results.ts'
 import { isRefusal } from '../inbox/oauth.ts'
@@ -38,7 +41,7 @@ const textCharsMax = 250
 
 /** Never rejects. */
 export async function submitToRelay(
-  { host, port, tls, ca, legacy_tls, guard }: RelayAccount,
+  { host, port, ca, legacy_tls, guard, dnsServers, ...server }: RelayAccount,
   { from, to, text, envelopeId: envid }: RelayMessage,
   { runtime, credentials, budgetMs, signal }: SubmitHow,
 ): Promise<Submission> {
@@ -51,12 +54,12 @@ export async function submitToRelay(
   }
   try {
     const { stages, reply } = await submitMail({
-      ...guard,
+      ...(guard ?? { resolver: createAccountResolver(dnsServers) }),
       host,
       port,
       ca,
       legacy_tls,
-      tls: tls === 'starttls' ? 'required' : tls,
+      ...smtpTlsOf(server),
       auth,
       runtime,
       signal,
@@ -84,7 +87,7 @@ export async function submitToRelay(
       code: reply?.code,
       reasonCode,
       response: (reply?.code === undefined
-        ? errorMessage(error)
+        ? withTlsRemedy(errorMessage(error), reasonCode)
         : withLoginAdvice(formatResponse(reply))
       ).slice(0, textCharsMax),
     }

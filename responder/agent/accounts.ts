@@ -4,6 +4,7 @@ import { createPrivateKey } from 'node:crypto'
 import { readFileSync, statSync } from 'node:fs'
 import { isIP } from 'node:net'
 import type { TlsChoices } from '../../common/dialogue/tls-options.ts'
+import { isOAuthUrl, type MailServer } from '../../common/dialogue/tls-policy.ts'
 import { secondMs } from '../../common/durations.ts'
 import { MailscoutError } from '../../common/errors.ts'
 import { isDomain, isMailAddress } from '../../common/mail/headers.ts'
@@ -15,15 +16,14 @@ import { readObject, readSettingsText, refuseErrors } from '../settings-file.ts'
 import { Fields } from './fields.ts'
 
 const tlsModes = ['implicit', 'starttls', 'none'] as const
-export type Server = { host: string; port: number; tls: (typeof tlsModes)[number] }
 
 type Polled = { address: string; pollMs: number }
 export type GraphAccount = Polled & { kind: 'graph'; user: string; url: string; client: OAuthClient }
 export type ImapAccount = Polled & {
   kind: 'imap'
   user: string
-  imap: Server
-  smtp: Server | undefined
+  imap: MailServer
+  smtp: MailServer | undefined
   secret: string | OAuthClient
   /** For both servers. */
   tlsChoices: TlsChoices
@@ -96,7 +96,7 @@ function readGraph(graph: Fields): Pick<GraphAccount, 'url' | 'client'> {
 
 const secrets = ['password', 'oauth', 'service_account']
 
-function readSecret(fields: Fields, user: string, imap: Server): ImapAccount['secret'] {
+function readSecret(fields: Fields, user: string, imap: MailServer): ImapAccount['secret'] {
   if (secrets.filter((name) => fields.has(name)).length > 1)
     fields.addError(secrets.join(', '), 'use only one login method')
   if (fields.has('oauth')) return readOAuth(fields.object('oauth'), imap)
@@ -117,7 +117,7 @@ function readSecret(fields: Fields, user: string, imap: Server): ImapAccount['se
 }
 
 /** `tenant` selects the Microsoft 365 preset, and a Gmail server selects the Google preset. */
-function readOAuth(oauth: Fields, imap: Server): OAuthClient {
+function readOAuth(oauth: Fields, imap: MailServer): OAuthClient {
   oauth.only('tenant', 'token_url', 'client_id', 'client_secret', 'refresh_token', 'scope')
   const given = (name: string) => (oauth.has(name) ? oauth.word(name) : undefined)
   const tenant = given('tenant')
@@ -137,8 +137,8 @@ function readOAuth(oauth: Fields, imap: Server): OAuthClient {
 }
 
 /** If only the port or the TLS mode is given, the other is derived from it. */
-function readServerOf(account: Fields, protocol: 'imap' | 'smtp'): Server {
-  const fields = account.object(protocol).only('host', 'port', 'tls')
+function readServerOf(account: Fields, protocol: 'imap' | 'smtp'): MailServer {
+  const fields = account.object(protocol).only('host', 'port', 'tls', 'verify_tls')
   const { usual, implicit, plain } = ports[protocol]
   const { host, port: inHost } = readServer(fields.text('host'))
   if (host !== '' && !isDomain(host) && isIP(host) === 0)
@@ -146,22 +146,18 @@ function readServerOf(account: Fields, protocol: 'imap' | 'smtp'): Server {
   const written = fields.has('tls') ? fields.word('tls').toLowerCase() : undefined
   const named = tlsModes.find((mode) => mode === written)
   if (named !== written) fields.addError('tls', `must be one of ${tlsModes.join(', ')}`)
-  if (named === 'none' && !isOwnMachine(host))
-    fields.addError('tls', 'may be none for localhost only: the login would be sent in plain text')
   const ofTls = named === 'implicit' ? implicit : plain
   const port = fields.number('port', inHost ?? (named === undefined ? usual : ofTls), 65_535)
-  return { host, port, tls: named ?? (port === implicit ? 'implicit' : 'starttls') }
+  const tls = named ?? (port === implicit ? 'implicit' : 'starttls')
+  return { host, port, tls, ...(fields.has('verify_tls') && { verify_tls: fields.boolean('verify_tls') }) }
 }
 
 function readUrl(fields: Fields, name: string, fallback?: string): string {
   const url = fields.word(name, fallback)
-  const [, scheme, host = ''] = /^(https?):\/\/([\w.-]+)(?::\d{1,5})?(?:\/\S*)?$/.exec(url) ?? []
-  if (url !== '' && scheme !== 'https' && !isOwnMachine(host))
-    fields.addError(name, 'must begin with https://')
+  const isUrl = /^https?:\/\/[\w.-]+(?::\d{1,5})?(?:\/\S*)?$/.test(url) && URL.canParse(url)
+  if (url !== '' && !(isUrl && isOAuthUrl(new URL(url)))) fields.addError(name, 'must begin with https://')
   return url
 }
-
-const isOwnMachine = (host: string): boolean => /^(localhost|::1|127(\.\d+){3})$/.test(host)
 
 function readCa(fields: Fields): string | undefined {
   if (fields.has('ca') && fields.has('ca_file')) fields.addError('ca, ca_file', 'set only one of them')

@@ -5,6 +5,7 @@
 
 import type { Credentials } from '../../common/dialogue/credentials.ts'
 import { DialogueError, DialogueFailure } from '../../common/dialogue/failure.ts'
+import { isVerified, type MailServer, smtpTlsOf } from '../../common/dialogue/tls-policy.ts'
 import { minuteMs } from '../../common/durations.ts'
 import { errorMessage } from '../../common/errors.ts'
 import { openNamed } from '../../common/imap/open-folder.ts'
@@ -19,7 +20,7 @@ import type { Runtime } from '../../common/runtime.ts'
 import { createResolver, resolveHost } from '../../common/smtp/mx.ts'
 import { submitMail } from '../../common/smtp/submit.ts'
 import { type Answer, heloName, type Submit } from '../submit.ts'
-import type { ImapAccount, Server } from './accounts.ts'
+import type { ImapAccount } from './accounts.ts'
 import { foldersIn } from './imap-folders.ts'
 import {
   BackoffError,
@@ -34,7 +35,6 @@ import { keptRefreshToken } from './refresh-token.ts'
 
 /** The default of `hard_confirm_s`. A shorter failure delays a test message, but does not lose it. */
 const confirmAfterMs = 3 * minuteMs
-const smtpTls = { implicit: 'implicit', starttls: 'required', none: 'never' } as const
 
 /** A UID identifies a message only while its folder keeps the same UIDVALIDITY. */
 type Where = { folder: string; validity: string | undefined; uid: number }
@@ -46,7 +46,7 @@ export class ImapMailbox implements Mailbox {
   readonly #secret: string | AccessTokens
   #session: ImapSession | undefined
   /** One per server, because one may accept a password that the other rejects. */
-  readonly #backoffs = new Map<Server, LoginBackoff>()
+  readonly #backoffs = new Map<MailServer, LoginBackoff>()
 
   constructor(account: ImapAccount, runtime: Runtime, stateDir: string | undefined) {
     const { secret, smtp } = account
@@ -131,7 +131,7 @@ export class ImapMailbox implements Mailbox {
       const { talk } = session
       try {
         await talk.within(requestMsMax, async () => {
-          await session.open(imap.tls, true)
+          await session.open(imap.tls, isVerified(imap))
           await talk.during('auth', () => session.logIn(login))
           await session.learnCapabilities()
           await session.identify()
@@ -147,11 +147,11 @@ export class ImapMailbox implements Mailbox {
     throw new Error(`${imap.host} port ${imap.port}: ${errorMessage(firstError)}`)
   }
 
-  async #send(smtp: Server, { mail, from, to }: Answer, deadlineMs: number): Promise<void> {
+  async #send(smtp: MailServer, { mail, from, to }: Answer, deadlineMs: number): Promise<void> {
     const { address, tlsChoices } = this.#account
     await submitMail({
       ...smtp,
-      tls: smtpTls[smtp.tls],
+      ...smtpTlsOf(smtp),
       ...tlsChoices,
       auth: await this.#credentials(),
       heloName: heloName(),
@@ -172,7 +172,7 @@ export class ImapMailbox implements Mailbox {
     return { user, password: (await this.#secret.current()).text, isToken: true }
   }
 
-  #loginError(server: Server, { category, message }: DialogueError | DialogueFailure): Error {
+  #loginError(server: MailServer, { category, message }: DialogueError | DialogueFailure): Error {
     const text = `${this.#account.user} cannot log in at ${server.host} port ${server.port}. ${message}`
     if (typeof this.#secret !== 'string') this.#secret.forget()
     if (typeof this.#secret !== 'string' || category !== 'permanent') return new Error(text)

@@ -2,6 +2,8 @@
  * "Add monitors" for a provider and its customers, on the real API with stored discovery reports. Set
  * SCREENSHOTS to a folder to save the pages.
  */
+
+import { X509Certificate } from 'node:crypto'
 import type { Browser, Route } from 'playwright-core'
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest'
 import { systemRuntime, uuidv7 } from '../../common/runtime.ts'
@@ -252,6 +254,32 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
     const { target } = (await create()).imap
     expect(target.ca).toContain('BEGIN CERTIFICATE')
     expect(target.verify_tls).not.toBe(false)
+  })
+
+  test('shows an untrusted certificate, and goes on once the user trusts it', async () => {
+    const { cert: pem } = selfSigned('snakeoil', systemRuntime)
+    const { fingerprint256: sha256 } = new X509Certificate(pem)
+    const certificate = {
+      subject: 'snakeoil',
+      issuer: 'snakeoil',
+      valid_until: 2e12,
+      sha256,
+      names_host: true,
+      pem,
+    }
+    const reason = 'The certificate of the server is self-signed.'
+    const imap = server('imap', 'mail.acme.example', { state: 'untrusted', reason, certificate })
+    await open(acme.key, 'acme.example', { services: [exim, imap] })
+    await ann.open('Other servers (2, of which 1 failed the check)')
+    await ann.field('IMAP mail.acme.example').check()
+    await ann.see(sha256)
+    await ann.press('Next')
+    await ann.see('Trust the certificate of mail.acme.example')
+    await ann.look('wizard-certificate')
+    await ann.field('Trust this certificate').check()
+    await ann.press('Next', 'Next', 'Next')
+    const { target } = (await create()).imap
+    expect(target).toEqual({ host: imap.host, port: 993, tls: 'implicit', ca: pem })
   })
 
   test("tells a customer's user what only the operator can set up, and creates the rest", async () => {

@@ -229,7 +229,7 @@ test('the core has no I/O: it imports itself, pure parts of common, a hash and t
     /^common\/wire\/(doctor|probe-mail|server-report|server-traffic)\.ts/.test(target) ||
     target === 'common/smtp/address-policy.ts' ||
     target.startsWith('common/monitor-types/') ||
-    target === 'common/dialogue/login-advice.ts' ||
+    /^common\/dialogue\/(login-advice|tls-policy)\.ts/.test(target) ||
     target === 'common/greylisting.ts' ||
     target === 'common/outcomes.ts' ||
     target === 'common/host/shell.ts' ||

@@ -1,4 +1,5 @@
 import type { TlsChoices } from '../../../common/dialogue/tls-options.ts'
+import type { MailServer } from '../../../common/dialogue/tls-policy.ts'
 import type { AccessTokens } from '../../../common/oauth.ts'
 import type { StoredOAuth } from '../http/oauth-client.ts'
 
@@ -7,12 +8,11 @@ export type AccountSecret = { password?: string; oauth?: StoredOAuth }
 
 /** The operator's SMTP account, through which all e-mail notifications go. */
 export type SmtpAccount = AccountSecret &
+  MailServer &
   TlsChoices & {
-    host: string
-    port: number
-    tls: 'starttls' | 'implicit' | 'none'
     user?: string
     from: string
-    /** The live settings add these to an account with `oauth`. */
-    tokens?: AccessTokens | undefined
-  }
+  } & Partial<AccountAccess>
+
+/** What the live settings add to an account. Only one with `oauth` has tokens. */
+export type AccountAccess = { tokens: AccessTokens | undefined; dnsServers: readonly string[] }

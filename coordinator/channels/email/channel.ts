@@ -5,9 +5,11 @@ import type { SendMailOptions } from 'nodemailer'
 import MailComposer from 'nodemailer/lib/mail-composer'
 import { DialogueFailure, formatResponse } from '../../../common/dialogue/failure.ts'
 import { loginAdvice } from '../../../common/dialogue/login-advice.ts'
+import { smtpTlsOf, withTlsRemedy } from '../../../common/dialogue/tls-policy.ts'
 import { errorMessage } from '../../../common/errors.ts'
 import { isMailAddress } from '../../../common/mail/headers.ts'
 import type { Runtime } from '../../../common/runtime.ts'
+import { createAccountResolver } from '../../../common/smtp/mx.ts'
 import { machineName, submitMail } from '../../../common/smtp/submit.ts'
 import { mailboxError, readMailbox } from '../../../common/typed.ts'
 import type { Channel, Sent } from '../channel.ts'
@@ -18,7 +20,6 @@ import { bodyOf, mailOf } from './render.ts'
 const openingMs = 20_000
 /** A content filter may delay the response to the message. */
 const deadlineMs = 50_000
-const tlsModes = { implicit: 'implicit', starttls: 'required', none: 'never' } as const
 
 export function readAddress(typed: string): string {
   const address = readMailbox(typed)
@@ -49,13 +50,13 @@ export const noAccount: Sent = { outcome: 'unavailable', said: 'no account for a
 
 /** How to reach the account's server and log in. */
 export async function sessionOf(smtp: SmtpAccount) {
-  const { host, port, tls, user, tokens, ca, legacy_tls } = smtp
+  const { host, port, user, tokens, dnsServers, ca, legacy_tls } = smtp
   const password = (await tokens?.current())?.text ?? smtp.password ?? ''
   return {
     host,
     port,
-    tls: tlsModes[tls],
-    verify: tls !== 'none',
+    resolver: createAccountResolver(dnsServers),
+    ...smtpTlsOf(smtp),
     ca,
     legacy_tls,
     ...(ca === undefined && !legacy_tls && { tlsContext: createSecureContext() }),
@@ -89,7 +90,8 @@ export async function sendMail(smtp: SmtpAccount, mail: SendMailOptions, runtime
   } catch (error) {
     // A permission that is granted later is only in a new token.
     if (error instanceof DialogueFailure && error.stage === 'auth') smtp.tokens?.forget()
-    return { outcome: outcomeOf(error), said: errorMessage(error) }
+    const reasonCode = error instanceof DialogueFailure ? error.reasonCode : undefined
+    return { outcome: outcomeOf(error), said: withTlsRemedy(errorMessage(error), reasonCode) }
   }
 }
 

@@ -55,7 +55,27 @@ const Login = Type.Object({
     'imap.acme.example',
   ),
   port: field(Int, 'Its port', 993),
-  verified: field(Truth, "Whether the monitor verifies that server's certificate", true),
+  verified: field(Truth, "Whether that server's certificate is trusted. If not, see `untrusted`", true),
+})
+
+const Certificate = Type.Object({
+  subject: field(Text, 'The name that it was issued for', 'mail.acme.example'),
+  issuer: field(Text, 'Who issued it', 'mail.acme.example'),
+  valid_until: field(Time, 'When it expires', '2030-10-05T08:30:41.000Z'),
+  sha256: field(Text, 'Its fingerprint, for the user to compare', '5E:0B:…:C4'),
+  pem: field(
+    orNull(Text),
+    'The value for `field` that trusts it. Null if the server would fail even then',
+    '-----BEGIN CERTIFICATE----- MIIB… -----END CERTIFICATE-----',
+  ),
+})
+
+const UntrustedServer = Type.Object({
+  field: field(Text, 'Where in `monitor` to put the certificate or its CA', 'target.ca'),
+  host: field(Text, 'The server', 'imap.acme.example'),
+  port: field(Int, 'Its port', 993),
+  reason: field(Text, 'Why it is not trusted', 'The certificate of the server is self-signed.'),
+  certificate: Type.Union([Certificate, Type.Null()], { description: 'Null if the probe did not report it' }),
 })
 
 const Proposal = Type.Object({
@@ -90,7 +110,8 @@ const Proposal = Type.Object({
       'What an `unavailable` proposal lacks. `mail_account`: a probe that can send test messages and ' +
       'receive replies. `forward_mailbox`: a mailbox to forward to. `address`: an existing mailbox, ' +
       'in place of the address and user in `monitor`. `oauth`: an OAuth login in ' +
-      '`target.mailbox.auth`',
+      '`target.mailbox.auth`. `server`: a server that the user names, because the one in `monitor` is a ' +
+      'guess with an untrusted certificate',
     examples: [[]],
   }),
   detail: field(Text, 'The status as a sentence', 'Answered in 48 ms.'),
@@ -100,6 +121,11 @@ const Proposal = Type.Object({
     examples: [['srv']],
   }),
   logins: Type.Array(Login, { description: 'The logins that the monitor can have. Discovery never logs in' }),
+  untrusted: Type.Array(UntrustedServer, {
+    description:
+      'The servers whose certificates are not trusted. The monitor fails on them, and sends no login',
+    examples: [[]],
+  }),
 })
 
 const Advice = Type.Object({

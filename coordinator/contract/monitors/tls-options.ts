@@ -10,8 +10,8 @@ export const tlsOptions = {
       maxLength: pemCharsMax,
       expects: 'a PEM certificate',
       description:
-        "The certificate of a private CA, or the server's own if it is self-signed, in PEM format. It is " +
-        'trusted for this server, besides the public CAs',
+        "The certificate of a private CA, or the server's own, in PEM format. It is trusted for this " +
+        "server, besides the public CAs. The server's own need not contain its name",
       examples: ['-----BEGIN CERTIFICATE----- MIIB… -----END CERTIFICATE-----'],
     }),
   ),

@@ -7,7 +7,7 @@ import { tlsOptions } from '../monitors/tls-options.ts'
 import { nameSchemas } from '../names.ts'
 import { field, oneOf, orNull, query, Text, Truth } from '../schemas.ts'
 import { PlusAddressTest } from './plus-address.ts'
-import { line, mailbox, port, secret } from './setting-fields.ts'
+import { line, mailbox, port, secret, verifyTls } from './setting-fields.ts'
 
 /** A port pasted with the host is used unless `port` is also given. */
 const readServer = (server: { host?: unknown }) =>
@@ -26,11 +26,13 @@ const server = (description: string, host: string, ports: { usual: number; rule:
       port: Type.Optional(port(`Its port. Default: ${ports.rule}`, ports.usual)),
       tls: Type.Optional(
         field(
-          oneOf('starttls', 'implicit'),
-          'How the connection is encrypted. Default: as is usual for the port',
+          oneOf('starttls', 'implicit', 'none'),
+          'How the connection is encrypted. `starttls` must succeed, and `none` sends the login ' +
+            'unencrypted. Default: as is usual for the port',
           ports.usual === 993 ? 'implicit' : 'starttls',
         ),
       ),
+      verify_tls: verifyTls,
     }),
     { description, read: readServer },
   )
@@ -41,11 +43,11 @@ const address = mailbox(
 )
 const smtp = server('The server that sends', 'smtp.example.net', {
   usual: 587,
-  rule: '587, or 465 with `implicit`',
+  rule: '587, or 465 with `implicit` and 25 with `none`',
 })
 const imap = server('The server with the mailbox', 'imap.example.net', {
   usual: 993,
-  rule: '993, or 143 with `starttls`',
+  rule: '993, or 143 with `starttls` or `none`',
 })
 
 export const MailAccount = query({

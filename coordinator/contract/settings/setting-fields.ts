@@ -1,9 +1,11 @@
 /** The fields that the schemas of the operator's settings share. */
+
 import { Type } from 'typebox'
 import { isMailAddress } from '../../../common/mail/headers.ts'
 import { mailboxError, readMailbox } from '../../../common/typed.ts'
 import { HostName } from '../../../common/wire/schema.ts'
 import { readPastedHost } from '../monitors/pasted-host.ts'
+import { field, Truth } from '../schemas.ts'
 
 export const secret = (description: string) =>
   Type.String({
@@ -38,3 +40,7 @@ export const mailbox = (description: string, example: string) =>
   )
 export const port = (description: string, example: number) =>
   Type.Integer({ minimum: 1, maximum: 65_535, description, examples: [example] })
+
+export const verifyTls = Type.Optional(
+  field(Truth, 'False accepts any certificate, so an impostor could get the login. Default: true', true),
+)

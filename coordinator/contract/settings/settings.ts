@@ -7,7 +7,7 @@ import { nameSchemas } from '../names.ts'
 import { NewDestination, ShownDestination } from '../notifications/destinations.ts'
 import { Detail, Etag, field, oneOf, orNull, query, Time, Truth } from '../schemas.ts'
 import { MailAccount } from './mail-account.ts'
-import { host, line, mailbox, port, secret } from './setting-fields.ts'
+import { host, line, mailbox, port, secret, verifyTls } from './setting-fields.ts'
 
 export const Smtp = query({
   host: host('The SMTP server', 'smtp.example.org'),
@@ -19,6 +19,7 @@ export const Smtp = query({
       'starttls',
     ),
   ),
+  verify_tls: verifyTls,
   user: Type.Optional(line('The user name, if the server needs a login', 'alerts@example.org')),
   password: Type.Optional(secret('The password')),
   ...oauthLogins,

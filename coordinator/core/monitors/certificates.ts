@@ -79,10 +79,13 @@ const firstOf = <T>(items: readonly T[], keyOf: (item: T) => string): T[] =>
 
 /**
  * A certificate that fails the test is an outage, not a warning. Clients that accept a self-signed one ignore
- * its expiry, and many mail servers have used an expired one for years.
+ * its expiry, and many mail servers have used an expired one for years. But one that the user has trusted
+ * will fail the test once it has expired.
  */
 export const needsExpiryWarning = (certificate: Certificate & { refused: boolean }, nowMs: number): boolean =>
-  !certificate.refused && certificate.subject !== certificate.issuer && warnFromMs(certificate) <= nowMs
+  !certificate.refused &&
+  (certificate.subject !== certificate.issuer || certificate.problem === undefined) &&
+  warnFromMs(certificate) <= nowMs
 
 export function urgencyOf({ valid_until }: Certificate, nowMs: number): Urgency {
   const leftMs = valid_until - nowMs

@@ -1,12 +1,12 @@
 /** A folder of one of the operator's mailboxes. It is opened read-only, so reading marks no message. */
+
 import type { FetchMessageObject, ImapFlow, MailboxObject } from 'imapflow'
-import { isUnknownAuthority } from '../../../common/dialogue/certificate.ts'
 import { filterFolders, type IsTag } from '../../../common/imap/filing.ts'
-import { createImapClient, imapMessage, within } from '../../../common/imapflow/client.ts'
+import { createImapClient, imapMessage, tlsReasonOf, within } from '../../../common/imapflow/client.ts'
 import { deleteMessages } from '../../../common/imapflow/delete.ts'
 import { listFolders } from '../../../common/imapflow/folders.ts'
-import type { AccessTokens } from '../../../common/oauth.ts'
 import type { Runtime } from '../../../common/runtime.ts'
+import type { AccountAccess } from '../../channels/email/account.ts'
 import { mailboxMessageBytesMax } from '../../core/settings/mailbox.ts'
 import type { ImapMailbox } from '../../settings/imap-mailbox.ts'
 
@@ -15,33 +15,25 @@ export type Listed = { uid: number; place: number; size: number; received_ms: nu
 
 /** What the mail server did wrong, as opposed to the database or a worker. */
 export class MailboxError extends Error {
-  /** Set if the server's certificate needs a private CA. */
-  reasonCode?: 'unknown_authority'
+  reasonCode?: ReturnType<typeof tlsReasonOf>
 }
-
-const unknownAuthority =
-  'its certificate is self-signed or from a private CA: enter that certificate as the CA'
 
 const loginMsMax = 45_000
 const answerMsMax = 120_000
 const uidsAtOnce = 1000
 
-type Access = { tokens: AccessTokens | undefined; runtime: Runtime; signal: AbortSignal }
+type Access = AccountAccess & { runtime: Runtime; signal: AbortSignal }
 
 export async function withFolder<T>(
   { imap, user, password, ca, folder }: ImapMailbox,
-  { tokens, runtime, signal }: Access,
+  { tokens, dnsServers, runtime, signal }: Access,
   work: (folder: Folder) => Promise<T>,
 ): Promise<T> {
   const fail = (error: unknown): never => {
-    // Node's own message recommends a command-line option.
-    const isUnknown = isUnknownAuthority((error as NodeJS.ErrnoException).code)
-    if (!isUnknown) throw new MailboxError(imapMessage(error))
-    throw Object.assign(new MailboxError(unknownAuthority), { reasonCode: 'unknown_authority' })
+    throw Object.assign(new MailboxError(imapMessage(error)), { reasonCode: tlsReasonOf(error) })
   }
-  const account = { host: imap.host, port: imap.port, secure: imap.tls === 'implicit', user }
   const client = createImapClient(
-    { ...account, requiresTls: true, ...(password && { password }), ...(ca && { ca }) },
+    { ...imap, dnsServers, user, ...(password && { password }), ...(ca && { ca }) },
     {
       accessToken: (await tokens?.current().catch(fail))?.text,
       messageBytesMax: mailboxMessageBytesMax,

@@ -33,7 +33,7 @@ export const asSender = (account: MailAccount, settings: InstallationSettings): 
   ...account,
   ...account.smtp,
   from: account.address,
-  tokens: settings.tokensOf(account),
+  ...settings.accessTo(account),
 })
 
 /** Without an account, it goes straight to the MX. Returns the message's id. */
@@ -86,7 +86,7 @@ async function search(
   const { withFolder } = await import('./folder.ts')
   const endMs = runtime.monotonicMs() + arrivalMsMax / logins
   const signal = AbortSignal.timeout(arrivalMsMax)
-  return await withFolder(mailbox, { tokens: settings.tokensOf(mailbox), runtime, signal }, async (main) => {
+  return await withFolder(mailbox, { ...settings.accessTo(mailbox), runtime, signal }, async (main) => {
     do {
       for await (const folder of main.withFilterFolders((name) => name === testTag)) {
         // A bounce may repeat the subject, but it goes to the sender.

@@ -31,7 +31,7 @@ export async function tryAccount(context: TestContext, account: MailAccount): Pr
   let id = ''
   await step('mailbox', imap.host, async () => {
     const { withFolder } = await import('./folder.ts')
-    const access = { tokens: settings.tokensOf(account), runtime, signal: AbortSignal.timeout(arrivalMsMax) }
+    const access = { ...settings.accessTo(account), runtime, signal: AbortSignal.timeout(arrivalMsMax) }
     await withFolder(mailbox, access, async () => {})
     return `Logged in to ${imap.host} and opened INBOX.`
   })

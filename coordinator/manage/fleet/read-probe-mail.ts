@@ -1,4 +1,5 @@
 /** A probe's mail settings, between the API's form and the stored one. Pure. */
+import { protectsLess } from '../../../common/dialogue/tls-policy.ts'
 import { isReturnAddress } from '../../../common/wire/abilities.ts'
 import { mask } from '../../channels/stored-destination.ts'
 import type { ProbeMailSetting } from '../../contract/fleet/probe-mail.ts'
@@ -14,6 +15,7 @@ type Account = NonNullable<MailPlan['account']>
 
 export const noMail: Mail = { plan: { return_address: null }, login: null }
 
+const roles = ['smtp', 'imap'] as const
 const loginFields = ['user', 'password', 'oauth', 'service_account', 'ca'] as const
 
 /** Fills in the defaults. It needs no secret. */
@@ -53,14 +55,15 @@ export function readMail(typed: ProbeMailSetting, stored: Mail): Mail {
   if (typed.password === mask && stored.login?.password !== undefined && !isSameHost)
     throw fieldError('password', 'must be entered again, because a server, port or CA has changed')
   const host = (account.smtp ?? account.imap)?.host ?? ''
-  const reading = { path: '', host, stored: stored.login, isSameHost }
+  const isWeaker = roles.some((role) => protectsLess(account[role] ?? {}, stored.plan.account?.[role]))
+  const reading = { path: '', host, stored: stored.login, isSameHost, isWeaker }
   return { plan, login: readAccountSecret({ ...typed, user: account.user }, reading) }
 }
 
 /** On another port, or with another CA, the same name can be another server. */
 const hasSameServers = (account: Account, stored: Account | undefined): boolean =>
   account.ca === stored?.ca &&
-  (['smtp', 'imap'] as const).every((role) => {
+  roles.every((role) => {
     const [server, before] = [account[role], stored?.[role]]
     return server === undefined || (server.host === before?.host && server.port === before.port)
   })

@@ -4,6 +4,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util'
+import { protectsLess } from '../../../common/dialogue/tls-policy.ts'
 import { errorMessage } from '../../../common/errors.ts'
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
 import { type Access, accessOf, type MonitorTarget, type TargetOf } from '../../../common/wire/assignment.ts'
@@ -76,8 +77,7 @@ function reentryReason(before: MonitorTarget, after: MonitorTarget): string | un
   if (held?.user !== login?.user || any((now, was) => now.name !== was?.name))
     return because('the host, port or user has changed')
   if (!isDeepStrictEqual(held?.oauth, login?.oauth)) return because('the OAuth settings have changed')
-  if (any((now, was) => now.safety < (was?.safety ?? 0)))
-    return because('the new tls and verify_tls settings protect it less')
+  if (any(protectsLess)) return because('the new tls and verify_tls settings protect it less')
   if (any((now, was) => now.ca !== was?.ca || now.legacy_tls !== was?.legacy_tls))
     return because('`ca` or `legacy_tls` has changed')
   return undefined
@@ -118,7 +118,7 @@ function withOptionsRead(part: Options, path: string, errors: FieldError[]): Opt
   return read
 }
 
-type Server = Access & { name: string; safety: number }
+type Server = Access & { name: string }
 
 /** The servers that receive the secret. A server without a host is found by the address's domain. */
 function serversOf(target: MonitorTarget): Server[] {
@@ -127,12 +127,5 @@ function serversOf(target: MonitorTarget): Server[] {
   return [accessOf(target), ...submission].map((access) => ({
     ...access,
     name: `${access.host ?? `MX of ${domain}`} ${access.port}`.toLowerCase(),
-    safety: safetyOf(access),
   }))
-}
-
-/** Protection in transit: 2 for verified TLS, 1 for unverified TLS, 0 if it may be unencrypted. */
-function safetyOf({ tls, verify_tls }: Access): number {
-  if (verify_tls !== false) return 2
-  return tls === 'none' || tls === 'opportunistic' ? 0 : 1
 }

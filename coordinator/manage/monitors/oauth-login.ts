@@ -1,5 +1,5 @@
 /** Converts a login's OAuth settings between the API's forms and the stored form. Pure. */
-import { isLocalhost } from '../../../common/http/resolve.ts'
+import { isOAuthUrl } from '../../../common/dialogue/tls-policy.ts'
 import { google, microsoft, oauthPreset, tenantOf } from '../../../common/oauth-presets.ts'
 import type { OAuthGrant } from '../../../common/wire/assignment.ts'
 import type { OAuthSecrets } from '../../channels/http/oauth-client.ts'
@@ -63,12 +63,9 @@ function takeServiceAccount(account: NonNullable<Login['service_account']>): Tak
   return { grant, secrets: { private_key: private_key ?? '' }, errors }
 }
 
-export const isOwnMachine = (host: string): boolean => isLocalhost(host) || /^127(\.\d+){3}$/.test(host)
-
 function urlErrors(field: string, text: string): FieldError[] {
   const url = URL.parse(text)
-  const isValid =
-    url !== null && url.username === '' && (url.protocol === 'https:' || isOwnMachine(url.hostname))
+  const isValid = url !== null && url.username === '' && isOAuthUrl(url)
   return isValid ? [] : [{ field, message: 'must be an https:// address without a user name' }]
 }
 

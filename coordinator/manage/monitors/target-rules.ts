@@ -1,6 +1,7 @@
 /** Required and allowed target fields for each kind of monitor. The schema has already checked each field. */
 
 import { isIP } from 'node:net'
+import { exposesLogin } from '../../../common/dialogue/tls-policy.ts'
 import { monitorTypes, sendsMail, serviceOnPort, tlsModesOf } from '../../../common/monitor-types/kinds.ts'
 import { bareAddressError } from '../../../common/typed.ts'
 import { accessOf, type MonitorTarget, type TargetOf } from '../../../common/wire/assignment.ts'
@@ -42,9 +43,9 @@ export function targetErrors({ kind, target }: Pick<MonitorSettings, 'kind' | 't
     })
   const tls = tlsError(kind, target)
   if (tls !== undefined) errors.push({ field: 'target.tls', message: tls })
-  else if (exposesPassword(target))
+  else if (accessOf(target).auth !== undefined && exposesLogin(accessOf(target)))
     errors.push({ field: 'mailbox' in target ? 'target.mailbox.tls' : 'target.tls', message: inPlainText })
-  if (given.submission?.tls === 'none' && given.submission.verify_tls !== false)
+  if (given.submission !== undefined && exposesLogin(given.submission))
     errors.push({ field: 'target.submission.tls', message: inPlainText })
   const address = given.address === undefined ? undefined : addressError(given.address, given.host)
   return address === undefined ? errors : [...errors, { field: 'target.address', message: address }]
@@ -64,11 +65,6 @@ const tlsError = (kind: MonitorSettings['kind'], { tls }: MonitorTarget): string
   tls === undefined || tlsModesOf(kind).includes(tls)
     ? undefined
     : `must be one of ${tlsModesOf(kind).join(', ')} for a monitor of kind ${kind}`
-
-function exposesPassword(target: MonitorTarget): boolean {
-  const { auth, tls, verify_tls } = accessOf(target)
-  return auth !== undefined && verify_tls !== false && (tls === 'none' || tls === 'opportunistic')
-}
 
 /** Lengths by RFC 5321 §4.5.3.1 and RFC 1035 §2.3.4. The schema has already checked the characters. */
 function addressError(address: string, host: string | undefined): string | undefined {

@@ -1,5 +1,7 @@
 /** Reads and tests the settings of one of the operator's mailboxes. */
+
 import type { Static, TObject } from 'typebox'
+import { protectsLess } from '../../../common/dialogue/tls-policy.ts'
 import type { Runtime } from '../../../common/runtime.ts'
 import type { imapMailboxFields } from '../../contract/settings/imap-mailbox.ts'
 import type { ImapMailbox } from '../../settings/imap-mailbox.ts'
@@ -20,7 +22,14 @@ export function readImapMailbox(
   const ca = typed.ca === undefined ? undefined : readAccountCa(typed.ca)
   // With another CA, the same name can be another server.
   const isSameHost = imap.host === stored?.imap.host && (ca === undefined || ca === stored.ca)
-  const secret = readAccountSecret({ ...typed, user }, { path: '', host: imap.host, stored, isSameHost })
+  const reading = {
+    path: '',
+    host: imap.host,
+    stored,
+    isSameHost,
+    isWeaker: protectsLess(imap, stored?.imap),
+  }
+  const secret = readAccountSecret({ ...typed, user }, reading)
   return { address, user, ...secret, imap, folder, ...(ca !== undefined && { ca }) }
 }
 
@@ -29,7 +38,7 @@ export async function testLogin(
   mailbox: ImapMailbox,
 ): Promise<void> {
   const { withFolder, MailboxError } = await import('../../flow/mailboxes/folder.ts')
-  const access = { tokens: settings.tokensOf(mailbox), runtime, signal: AbortSignal.timeout(testMsMax) }
+  const access = { ...settings.accessTo(mailbox), runtime, signal: AbortSignal.timeout(testMsMax) }
   await withFolder(mailbox, access, async () => {}).catch((error: unknown) => {
     throw error instanceof MailboxError ? fieldError('imap.host', `failed the test: ${error.message}`) : error
   })

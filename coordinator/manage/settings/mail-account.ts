@@ -1,9 +1,11 @@
 /** Reading and storing the built-in probe's mail account. */
+
 import type { Static } from 'typebox'
+import { type MailServer, protectsLess } from '../../../common/dialogue/tls-policy.ts'
 import { errorMessage } from '../../../common/errors.ts'
 import type { MailAccount as Typed } from '../../contract/settings/mail-account.ts'
 import { builtInProbeId } from '../../core/operations/built-in.ts'
-import type { MailAccount, MailServer } from '../../settings/mail-account.ts'
+import type { MailAccount } from '../../settings/mail-account.ts'
 import { sealSetting } from '../../settings/stored.ts'
 import { approveAddress } from '../../store/fleet/probe-mail.ts'
 import { saveSetting } from '../../store/settings/settings.ts'
@@ -27,7 +29,9 @@ export function readMailAccount(typed: TypedAccount, stored: MailAccount | null)
     smtp.host === stored?.smtp.host &&
     imap.host === stored.imap.host &&
     (ca === undefined || ca === stored.ca)
-  const secret = readAccountSecret({ ...typed, user }, { path: '', host: smtp.host, stored, isSameHost })
+  const isWeaker = protectsLess(smtp, stored?.smtp) || protectsLess(imap, stored?.imap)
+  const reading = { path: '', host: smtp.host, stored, isSameHost, isWeaker }
+  const secret = readAccountSecret({ ...typed, user }, reading)
   return { address, user, ...secret, smtp, imap, ...(ca !== undefined && { ca }) }
 }
 
@@ -40,23 +44,23 @@ export function readAccountCa(pasted: string): string {
 }
 
 export const completeSmtp = (typed: TypedAccount['smtp']): MailServer =>
-  completeServer('smtp', typed, { implicit: 465, starttls: 587 }, 'starttls')
+  completeServer('smtp', typed, { implicit: 465, starttls: 587, none: 25 }, 'starttls')
 
 export const completeImap = (typed: TypedAccount['imap']): MailServer =>
-  completeServer('imap', typed, { implicit: 993, starttls: 143 }, 'implicit')
+  completeServer('imap', typed, { implicit: 993, starttls: 143, none: 143 }, 'implicit')
 
 function completeServer(
   field: string,
-  { host, port, tls }: TypedAccount['smtp'],
+  { host, port, tls, verify_tls }: TypedAccount['smtp'],
   ports: Record<MailServer['tls'], number>,
   usual: MailServer['tls'],
 ): MailServer {
   const ofPort = (['implicit', 'starttls'] as const).find((mode) => ports[mode] === port)
   const mode = tls ?? ofPort ?? usual
   // This mismatch would otherwise show only as a timeout.
-  if (ofPort !== undefined && mode !== ofPort)
+  if (ofPort !== undefined && (mode === 'implicit') !== (ofPort === 'implicit'))
     throw fieldError(`${field}.tls`, `does not match port ${port}: leave it at its default`)
-  return { host, port: port ?? ports[mode], tls: mode }
+  return { host, port: port ?? ports[mode], tls: mode, ...(verify_tls === false && { verify_tls }) }
 }
 
 /** Null removes it. */

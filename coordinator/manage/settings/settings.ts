@@ -8,6 +8,7 @@ import {
   zoneError,
 } from '../../../common/deliverability/blocklists.ts'
 import { patternError } from '../../../common/deliverability/code-patterns.ts'
+import { isOwnMachine, protectsLess } from '../../../common/dialogue/tls-policy.ts'
 import { errorMessage } from '../../../common/errors.ts'
 import { createAddressPolicy, parseNetwork } from '../../../common/smtp/address-policy.ts'
 import type { SmtpAccount } from '../../channels/email/account.ts'
@@ -41,7 +42,6 @@ import { closeWarningsOf } from '../../store/warnings/warnings.ts'
 import { readAccountSecret, showAccount, showMailAccount } from '../access/account-login.ts'
 import { type Actor, audit, type Tx } from '../actor.ts'
 import { fieldError, RequestError } from '../errors.ts'
-import { isOwnMachine } from '../monitors/oauth-login.ts'
 import { enableChanged, type ReadDestination, readDestinations } from '../notifications/destinations.ts'
 import { refusalError } from '../notifications/refused-urls.ts'
 
@@ -281,7 +281,7 @@ const ports = { starttls: 587, implicit: 465, none: 25 }
 
 function readSmtp(typed: Static<typeof Smtp>, stored: SmtpAccount | null): SmtpAccount {
   const { host, from, user, tls = typed.port === 465 ? 'implicit' : 'starttls', port = ports[tls] } = typed
-  const server = { host, port, tls, from }
+  const server = { host, port, tls, ...(typed.verify_tls === false && { verify_tls: false }), from }
   const hasOAuth = (typed.oauth ?? typed.service_account) !== undefined
   if (user === undefined && typed.password !== undefined)
     throw fieldError('smtp.user', 'is required for a login')
@@ -289,7 +289,8 @@ function readSmtp(typed: Static<typeof Smtp>, stored: SmtpAccount | null): SmtpA
   // An application's token may open every mailbox of the organization.
   if (hasOAuth && tls === 'none' && !isOwnMachine(host)) throw fieldError('smtp.tls', 'is required for OAuth')
   const login = { ...typed, user: user ?? from }
-  const secret = readAccountSecret(login, { path: 'smtp.', host, stored, isSameHost: host === stored?.host })
+  const change = { isSameHost: host === stored?.host, isWeaker: protectsLess(server, stored ?? undefined) }
+  const secret = readAccountSecret(login, { path: 'smtp.', host, stored, ...change })
   return { ...server, user: login.user, ...secret }
 }
 

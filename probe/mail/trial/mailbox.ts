@@ -1,7 +1,6 @@
 /** The IMAP session of a trial. */
 import type { ImapFlow } from 'imapflow'
-import { isUnknownAuthority } from '../../../common/dialogue/certificate.ts'
-import { imapMessage, within } from '../../../common/imapflow/client.ts'
+import { imapMessage, tlsReasonOf, within } from '../../../common/imapflow/client.ts'
 import { deleteMessages } from '../../../common/imapflow/delete.ts'
 import { allowedAddress } from '../../inbox/allowed-address.ts'
 import { createClient } from '../../inbox/imap-client.ts'
@@ -15,11 +14,11 @@ type Mailbox = Extract<InboxConfig, { kind: 'imap' }>
 const logoutMs = 1000
 
 export async function openMailbox(inbox: Mailbox, trial: Trial): Promise<Receiver> {
-  const { runtime, id } = trial
+  const { runtime, id, dnsServers } = trial
   const address = inbox.guard && (await trial.lookUp(allowedAddress(inbox, inbox.guard, 0)))
   const { password = '', isToken } = (await trial.credentials()) ?? {}
   const client = createClient(
-    { ...inbox, password, ...(address && { address }) },
+    { ...inbox, dnsServers, password, ...(address && { address }) },
     isToken ? password : undefined,
   )
   client.on('error', () => {})
@@ -41,13 +40,10 @@ export async function openMailbox(inbox: Mailbox, trial: Trial): Promise<Receive
 }
 
 function errorOf(inbox: Mailbox, error: NodeJS.ErrnoException, hasAnswered: boolean): Error {
-  // Node's own message recommends a command-line option.
-  if (isUnknownAuthority(error.code))
-    return new StepError(`${inbox.host}: its certificate is from an unknown authority.`, 'unknown_authority')
   if (isRefusal(error)) return loginRefused(inbox, imapMessage(error))
   const isSilent = !hasAnswered && error.code === undefined
   if (isSilent || error.syscall === 'connect') return noConnection(inbox, imapMessage(error))
-  return new StepError(`${inbox.host}: ${imapMessage(error)}`)
+  return new StepError(`${inbox.host}: ${imapMessage(error)}`, tlsReasonOf(error))
 }
 
 /** Reads subjects instead of searching, because some providers index new mail only after a while. */

@@ -25,6 +25,7 @@ export type Trial = TrialParts & {
   id: string
   address: string
   guard: Guard
+  dnsServers: readonly string[]
   heloName(): Promise<string | undefined>
   /** Monotonic. */
   endMs: number
@@ -46,5 +47,6 @@ export function beginTrial(address: string, config: ProbeConfig, parts: TrialPar
   const stepMs = () => Math.max(stepMsMin, Math.min(stepMsMax, Math.round(endMs - runtime.monotonicMs())))
   const lookUp: Trial['lookUp'] = (pending) => within({ runtime, signal, deadlineMs: stepMs() }, pending)
   const heloName = () => findHeloName(config, runtime, signal)
-  return { ...parts, id: uuidv7(runtime), address, guard: guardOf(config), heloName, endMs, stepMs, lookUp }
+  const network = { guard: guardOf(config), dnsServers: config.dnsServers }
+  return { ...parts, ...network, id: uuidv7(runtime), address, heloName, endMs, stepMs, lookUp }
 }

@@ -3,7 +3,7 @@ import type { AddressInfo } from 'node:net'
 import { createServer } from 'node:tls'
 import { expect, onTestFinished, test } from 'vitest'
 import { Channel } from '../../../common/dialogue/channel.ts'
-import { tlsContextOf } from '../../../common/dialogue/tls-options.ts'
+import { identityCheckOf, tlsContextOf } from '../../../common/dialogue/tls-options.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { patienceMs } from '../../support/patience.ts'
 import { makeChain } from '../../support/servers/certificate-chain.ts'
@@ -27,6 +27,7 @@ test.skipIf(chain === undefined)(
         host,
         verify: false,
         context: tlsContextOf({ ca }),
+        checkIdentity: identityCheckOf({}),
         isLegacy: false,
         ticketMs: 0,
       })

@@ -81,11 +81,23 @@ describe.skipIf(cannotRun)("a probe's central mail settings", () => {
       { smtp: { ...setting.smtp, host: 'localhost' } },
       { imap: { ...setting.imap, port: setting.smtp.port } },
       { ca: undefined },
+      { imap: { ...setting.imap, verify_tls: false } },
     ]
     for (const change of changes)
       expect((await put({ ...setting, ...change })).errors).toMatchObject([{ field: 'password' }])
     expect(await put({ ...setting, per_hour: 99 })).toMatchObject({ ok: true })
     await isInUse(address)
+  })
+
+  test('servers with an untrusted certificate are used only if that is chosen for each', async () => {
+    const { imap, smtp } = account()
+    const unverified = { ca: undefined, imap: { ...imap, verify_tls: false } }
+    expect((await put(account(unverified))).errors).toMatchObject([{ field: 'smtp' }])
+    expect(await put(account({ ...unverified, smtp: { ...smtp, verify_tls: false } }))).toMatchObject({
+      ok: true,
+    })
+    await isInUse(address)
+    expect((await shown()).setting.imap.verify_tls).toBe(false)
   })
 
   test.each([

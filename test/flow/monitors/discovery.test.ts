@@ -1,4 +1,5 @@
 /** From a domain to monitors: the API of one coordinator, the probe link of another, and a real probe. */
+import { X509Certificate } from 'node:crypto'
 import { once } from 'node:events'
 import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -24,6 +25,7 @@ import { dnsServer } from '../../support/servers/dns-server.ts'
 import { scriptServer } from '../../support/servers/smtp-script-server.ts'
 
 const domain = 'xn--bcher-kva.example'
+const certificate = selfSigned('snakeoil.example', runtime)
 const stops: (() => unknown)[] = []
 let api: TestApi
 let imap: Awaited<ReturnType<typeof scriptServer>>
@@ -51,8 +53,8 @@ beforeAll(async () => {
     },
     server,
   )
-  const tls = createSecureContext(selfSigned(`mail.${domain}`, runtime))
-  imap = await scriptServer([{ tls }, { say: '* OK ready' }])
+  const tls = createSecureContext(certificate)
+  imap = await scriptServer([{ tls }, { say: '* OK [CAPABILITY IMAP4rev1] ready' }])
   const dns = await dnsServer({
     [domain]: { MX: [`mx.${domain}`] },
     [`mx.${domain}`]: { A: ['127.0.0.2'] },
@@ -131,6 +133,11 @@ test('an address as typed becomes monitors that can be created, and nobody else 
   expect(proposals[3].logins).toEqual([
     { field: 'target.auth', host: `mail.${domain}`, port: imap.port, verified: false },
   ])
+  const { fingerprint256: sha256 } = new X509Certificate(certificate.cert)
+  expect(proposals[3].untrusted).toMatchObject([
+    { field: 'target.ca', certificate: { subject: 'snakeoil.example', sha256, pem: certificate.cert } },
+  ])
+  expect(JSON.stringify(proposals)).not.toContain('verify_tls')
   expect(imap.received.filter((line) => !line.endsWith('LOGOUT'))).toEqual([])
 
   proposals[5].monitor.target.mailbox.auth.password = 'secret'

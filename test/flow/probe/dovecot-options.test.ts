@@ -59,7 +59,14 @@ describe.skipIf(whyNoDovecot() !== undefined || !hasPop3() || certificate === un
 
   test('accepts CRAM-MD5 for a return mailbox, and rejects a wrong password', async () => {
     const clientWith = (password: string) => {
-      const account = { host: 'localhost', port: other.imapsPort, secure: true, ca, user: 'scout', password }
+      const account = {
+        host: 'localhost',
+        port: other.imapsPort,
+        tls: 'implicit' as const,
+        ca,
+        user: 'scout',
+        password,
+      }
       const client = createClient(account).on('error', () => {})
       onTestFinished(() => client.close())
       return client

@@ -216,7 +216,7 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('file
         port,
         ca,
         user,
-        secure: true,
+        tls: 'implicit',
         password: dovecot.password,
         mailbox: 'INBOX',
         isTag: (name) => name === tag,

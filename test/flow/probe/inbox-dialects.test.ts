@@ -26,7 +26,7 @@ test.each([
   const inbox = createImapInbox({
     host: '127.0.0.1',
     port,
-    secure: false,
+    tls: 'none',
     user: 'scout',
     password: 'secret',
     mailbox: 'INBOX',

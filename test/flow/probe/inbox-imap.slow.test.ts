@@ -72,7 +72,7 @@ describe.skipIf(obstacle !== undefined)('a return mailbox on a real Dovecot', ()
     const inbox = createImapInbox({
       host: 'localhost',
       port: dovecot.imapsPort,
-      secure: true,
+      tls: 'implicit',
       user,
       password: dovecot.password,
       mailbox: 'INBOX',
@@ -308,7 +308,7 @@ describe.skipIf(obstacle !== undefined)('a return mailbox on a real Dovecot', ()
     newUser()
     await deliver('ours')
     const { onMail, next } = recorder(ours)
-    await inboxFor(onMail, { port: dovecot.imapPort, secure: false })
+    await inboxFor(onMail, { port: dovecot.imapPort, tls: 'starttls' })
     await next()
     await until(() => new RegExp(`Login: user=<${user}>.*TLS`).test(dovecot.log()))
   })
@@ -354,7 +354,7 @@ describe.skipIf(obstacle !== undefined)('a return mailbox on a real Dovecot', ()
     const inbox = await inboxFor(async () => 'not_ours', {
       host: '127.0.0.1',
       port: silent.port,
-      secure: false,
+      tls: 'starttls',
     })
     await silent.stalled
     await inbox.stop()

@@ -10,7 +10,7 @@ it('an IMAP4rev2-only return mailbox announces messages, and ours is purged by i
   const inbox = createImapInbox({
     host: '127.0.0.1',
     port: server.port,
-    secure: false,
+    tls: 'none',
     user: 'scout',
     password: 'secret',
     mailbox: 'INBOX',

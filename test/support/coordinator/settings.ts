@@ -23,6 +23,7 @@ type Given = {
   references?: Reference[] | null
   network?: Network
   smtp?: SmtpAccount | null
+  dnsServers?: readonly string[]
 }
 
 export const testKeys: ReadSecretKeys = secretKeysFrom(
@@ -36,6 +37,7 @@ export function testSettings({
   references = [{ address: 'scout@reference.example' }],
   network = directNetwork,
   smtp = null,
+  dnsServers = [],
 }: Given = {}): InstallationSettings {
   return new InstallationSettings({
     environment: {
@@ -49,6 +51,7 @@ export function testSettings({
       rdap_enabled: null,
       rdap_bootstrap_url: null,
       destination_networks: null,
+      dns_servers: dnsServers,
     },
     network,
     secretKeys: testKeys,

@@ -1,9 +1,11 @@
 /** The decisions behind `mailscout serve`: what people type, the probe's settings, and readiness. */
+
 import { describe, expect, test } from 'vitest'
 import { configOf, probeEnvironment } from '../../../bin/serve/probe-environment.ts'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { plainLine } from '../../../common/terminal-log.ts'
 import type { ProbeFact } from '../../../coordinator/core/fleet/probe-fact.ts'
+import { planWithVerifiedTls } from '../../../coordinator/core/fleet/tls-choices.ts'
 import { builtInProbeId } from '../../../coordinator/core/operations/built-in.ts'
 import type { ReadinessFacts } from '../../../coordinator/core/operations/readiness/facts.ts'
 import { evaluateReadiness } from '../../../coordinator/core/operations/readiness/readiness.ts'
@@ -44,7 +46,7 @@ describe('the mail account', () => {
     expect(withCentralMail(configWith({ PORT: '8080' }), mail, parts)).toMatchObject({
       coordinators: ['ws://127.0.0.1:8080/probe'],
       status: undefined,
-      inbox: { host: '2001:db8::1', port: 993, secure: true, user: typed.address },
+      inbox: { host: '2001:db8::1', port: 993, tls: 'implicit', user: typed.address },
       relay: { port: 587, tls: 'starttls', login: { user: typed.address } },
     })
   })
@@ -74,6 +76,26 @@ describe('the mail account', () => {
     const masked = { ...typed, password: '********' }
     expect(readMailAccount(masked, account).password).toBe(typed.password)
     expect(() => readMailAccount({ ...masked, imap: { host: 'other.example' } }, account)).toThrow('again')
+  })
+
+  test.each([{ tls: 'none' }, { verify_tls: false }] as const)(
+    'needs the password again for %o, but not on the way back',
+    (choice) => {
+      const weaker = { ...typed, smtp: { ...typed.smtp, ...choice } }
+      const password = '********'
+      expect(() => readMailAccount({ ...weaker, password }, account)).toThrow('protect it less')
+      const stored = readMailAccount(weaker, account)
+      expect(stored.smtp).toMatchObject(choice)
+      expect(readMailAccount({ ...weaker, password }, stored)).toEqual(stored)
+      expect(readMailAccount({ ...typed, password }, stored)).toEqual(account)
+    },
+  )
+
+  test('reaches a probe that knows no TLS choices with verified TLS', () => {
+    const imap = { host: 'imap.example', tls: 'none' } as const
+    const chosen = readMailAccount({ ...typed, imap, smtp: { ...typed.smtp, verify_tls: false } }, null)
+    const { account: sent } = planWithVerifiedTls(builtInMailOf(chosen, []))
+    expect([sent?.imap, sent?.smtp]).toStrictEqual([{ ...imap, port: 143, tls: 'starttls' }, account.smtp])
   })
 
   test('gives its private CA to both servers, and keeps no password for a new one', () => {

@@ -65,10 +65,16 @@ it.each<[string, number, Partial<CertificateTest>, string, boolean]>([
   ['that has long to go', 60, {}, 'R11', false],
   ['that has expired, and other mail servers take it', -5, { port: 25 }, 'R11', true],
   ['by which the test fails', -5, { outcome: 'tls' }, 'R11', false],
-  ['that is self-signed, and taken all the same', -900, { port: 25 }, 'mail.acme.example', false],
+  ['that is self-signed and trusted, and will fail the test', 5, {}, 'mail.acme.example', true],
 ])('a certificate %s', (_, leftDays, more, issuer, isTold) => {
   const [seen] = certificatesOf([met('mail.acme.example', '192.0.2.1', leftDays, more)])
   expect(seen && needsExpiryWarning({ ...seen, issuer }, nowMs)).toBe(isTold)
+})
+
+it('a self-signed certificate that is taken without verification gets no warning', () => {
+  const [seen] = certificatesOf([met('mail.acme.example', '192.0.2.1', -900, { port: 25 })])
+  const selfSigned = { issuer: 'mail.acme.example', problem: 'is self-signed' }
+  expect(seen && needsExpiryWarning({ ...seen, ...selfSigned }, nowMs)).toBe(false)
 })
 
 it('each machine behind a name counts with its latest certificate, and identical ones count once', () => {

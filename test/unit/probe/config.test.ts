@@ -58,7 +58,8 @@ describe("the probe's configuration", () => {
     ['smtp://ann:pw@relay.example:2525', 2525, 'starttls', 'ann', 'pw'],
   ])('reads the relay %s', (MAILSCOUT_RELAY, port, tls, user, password) => {
     const login = { user, password }
-    expect(read({ MAILSCOUT_RELAY }).relay).toEqual({ host: 'relay.example', port, tls, login, perHour: 60 })
+    const relay = { host: 'relay.example', port, tls, login, dnsServers: [], perHour: 60 }
+    expect(read({ MAILSCOUT_RELAY }).relay).toEqual(relay)
   })
 
   it.each([
@@ -68,6 +69,9 @@ describe("the probe's configuration", () => {
     ['smtps://ann:hunter2#@relay.example', 'percent-encoded'],
     ['imaps://ann:hunter2@relay.example', 'must be smtps://'],
     ['smtps://hunter2@relay.example', 'the user or the password is missing'],
+    ['smtps://ann:hunter2@relay.example?tls=none', 'must have implicit as its tls='],
+    ['smtp://ann:hunter2@relay.example?tls=off', 'must have starttls or none as its tls='],
+    ['smtp://ann:hunter2@relay.example?verify_tls=no', 'must have true or false as its verify_tls='],
     ['smtps://ann:hunter2@relay.example:587', 'must start with smtp:// for port 587'],
   ])('refuses the relay %s without repeating the password', (MAILSCOUT_RELAY, cause) => {
     const error = errorOf({ ...sound, MAILSCOUT_RELAY })
@@ -96,13 +100,13 @@ describe("the probe's configuration", () => {
       {
         host: 'mail.example',
         port: 993,
-        secure: true,
+        tls: 'implicit',
         user: 'rt@probe.example',
         password: 'p/w d',
         mailbox: 'Scout Mail',
       },
     ],
-    ['imap://u:p@mail.example:1143', { host: 'mail.example', port: 1143, secure: false, mailbox: 'INBOX' }],
+    ['imap://u:p@mail.example:1143', { host: 'mail.example', port: 1143, tls: 'starttls', mailbox: 'INBOX' }],
   ])('reads the inbox %s', (text, expected) => {
     expect(read({ MAILSCOUT_INBOX: text }).inbox).toMatchObject(expected)
   })

@@ -3,7 +3,7 @@ import { clientOptions, imapMessage } from '../../../common/imapflow/client.ts'
 import { backoffMs } from '../../../probe/inbox/imap-client.ts'
 import { FakeRuntime } from '../../support/fake-runtime.ts'
 
-const account = { host: 'mail.example', port: 993, secure: true, user: 'u', password: 'secret' }
+const account = { host: 'mail.example', port: 993, tls: 'implicit' as const, user: 'u', password: 'secret' }
 const use = { messageBytesMax: 256 * 1024 }
 
 describe('connecting to the return mailbox', () => {
@@ -16,6 +16,7 @@ describe('connecting to the return mailbox', () => {
     expect(clientOptions({ ...account, ca: 'PEM' }, use).tls).toEqual({
       rejectUnauthorized: true,
       secureContext: expect.anything(),
+      checkServerIdentity: expect.anything(),
     })
   })
 

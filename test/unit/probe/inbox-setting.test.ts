@@ -62,7 +62,7 @@ describe('a return mailbox', () => {
     ],
   ])('accepts access tokens %s', (_, text, oauth) => {
     const inbox = parseInbox(text)
-    expect(inbox).toMatchObject({ kind: 'imap', secure: true, oauth })
+    expect(inbox).toMatchObject({ kind: 'imap', tls: 'implicit', oauth })
     expect(inbox).not.toHaveProperty('password')
   })
 })

@@ -50,7 +50,7 @@ describe('agent.json', () => {
     [{ password: 'a\r\nb LOGOUT' }, 'password: must be one line'],
     [{ pasword: 'x' }, 'pasword: unknown setting'],
     [{ imap: 'a.example' }, '1 error(s):\n  mailboxes[0].imap: must be an object'],
-    [{ imap: { host: '127.0.0.1.example', tls: 'none' } }, 'imap.tls: may be none for localhost only'],
+    [{ imap: { host: 'a.example', verify_tls: 'maybe' } }, 'imap.verify_tls: must be true or false'],
     [{ oauth: { token_url: 'http://localhost@a.example/' } }, 'token_url: must begin with https://'],
     [{ service_account: {} }, "private_key: must be the complete contents of Google's key file"],
     [{ ca_file: import.meta.filename }, 'ca_file: must be a certificate file'],

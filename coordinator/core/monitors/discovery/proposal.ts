@@ -13,7 +13,7 @@ export const proposalRoles = [
   'two_way',
 ] as const
 export const proposalStatuses = ['ok', 'untrusted', 'failed', 'private', 'untested', 'unavailable'] as const
-export const proposalNeeds = ['mail_account', 'forward_mailbox', 'address', 'oauth'] as const
+export const proposalNeeds = ['mail_account', 'forward_mailbox', 'address', 'oauth', 'server'] as const
 export const adviceCodes = [
   'no_mx',
   'port_25_blocked',
@@ -36,6 +36,19 @@ export type Proposal = {
   detail: string
   sources: DiscoveredService['sources']
   logins: { field: string; host: string; port: number; verified: boolean }[]
+  untrusted: {
+    field: string
+    host: string
+    port: number
+    reason: string
+    certificate: {
+      subject: string
+      issuer: string
+      valid_until: string
+      sha256: string
+      pem: string | null
+    } | null
+  }[]
 }
 
 export type Advice = { code: (typeof adviceCodes)[number]; text: string }

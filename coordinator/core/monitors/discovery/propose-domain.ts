@@ -45,6 +45,7 @@ export function proposeDomainCheck(
     detail: dns_only ? withoutPort25 : status === 'ok' ? follows : best.detail,
     sources: best.sources,
     logins: [],
+    untrusted: [],
   }
 }
 

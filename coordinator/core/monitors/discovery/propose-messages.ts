@@ -1,7 +1,18 @@
 /** The delivery tests that a discovery proposes. */
+
 import type { DiscoveredService } from '../../../../common/wire/discovery.ts'
+import { inUnicode } from '../../text/international-domains.ts'
 import type { Proposal } from './proposal.ts'
-import { bestOf, loginAt, nameOf, needsOAuth, serverOf, takesPassword } from './services.ts'
+import {
+  bestOf,
+  isUnprovenGuess,
+  loginAt,
+  nameOf,
+  needsOAuth,
+  serverOf,
+  takesPassword,
+  untrustedAt,
+} from './services.ts'
 
 export const lacking = (proposal: Proposal, need: Proposal['needs'][number], detail: string): Proposal => ({
   ...proposal,
@@ -9,6 +20,12 @@ export const lacking = (proposal: Proposal, need: Proposal['needs'][number], det
   needs: [...proposal.needs, need],
   detail,
 })
+
+const needsAddress = 'Needs the address of a mailbox.'
+
+const unprovenGuess = ({ host }: DiscoveredService): string =>
+  `The name ${inUnicode(host)} is only a guess, and its certificate is not trusted, so it gets no ` +
+  'password. If it is your server, add the mailbox check by hand.'
 
 /** None of these is `recommended`, so that no script sends to an address that the user did not choose. */
 export function proposeMessages(
@@ -27,6 +44,7 @@ export function proposeMessages(
     detail: 'Sends a test message and waits for the reply. Needs the responder on the mail server.',
     sources: [],
     logins: [],
+    untrusted: [],
   }
   const byForward: Proposal = {
     ...roundTrip,
@@ -40,7 +58,7 @@ export function proposeMessages(
   if (subject.includes('@')) return [roundTrip, ...proposeMailboxChecks(subject, subject, services), forward]
   const withoutAddress = proposeMailboxChecks(subject, testAddress, services)
     .filter(({ role }) => role === 'mailbox')
-    .map((proposal) => lacking(proposal, 'address', 'Needs the address of a mailbox.'))
+    .map((one) => lacking(one, 'address', one.needs.includes('server') ? one.detail : needsAddress))
   return [roundTrip, ...withoutAddress, forward]
 }
 
@@ -49,7 +67,9 @@ function proposeMailboxChecks(
   address: string,
   services: readonly DiscoveredService[],
 ): Proposal[] {
-  const reader = bestOf(services.filter(takesPassword), 'imap', 'pop3')
+  const reader =
+    bestOf(services.filter(takesPassword), 'imap', 'pop3') ??
+    bestOf(services.filter(isUnprovenGuess), 'imap', 'pop3')
   if (reader === undefined) return []
   const mailbox = { protocol: reader.role, ...serverOf(reader), auth: { user: address } }
   const delivery: Proposal = {
@@ -61,7 +81,9 @@ function proposeMailboxChecks(
     detail: 'Sends a test message, finds it in the mailbox and deletes it. Needs the password.',
     sources: reader.sources,
     logins: [loginAt('target.mailbox.auth', reader)],
+    untrusted: untrustedAt('target.mailbox', reader),
   }
+  if (isUnprovenGuess(reader)) return [lacking({ ...delivery, logins: [] }, 'server', unprovenGuess(reader))]
   if (needsOAuth(reader)) return [lacking({ ...delivery, logins: [] }, 'oauth', 'Needs an OAuth login.')]
   const sender = bestOf(services.filter(takesPassword), 'submission')
   if (sender === undefined || needsOAuth(sender)) return [delivery]
@@ -75,6 +97,7 @@ function proposeMailboxChecks(
     },
     detail: 'Tests delivery in the same way, and also sends a message from the account. Needs the password.',
     logins: [...delivery.logins, loginAt('target.mailbox.auth', sender)],
+    untrusted: [...delivery.untrusted, ...untrustedAt('target.submission', sender)],
   }
   return [delivery, twoWay]
 }

@@ -1,6 +1,7 @@
 /** Turns a probe's discovery report into monitors to choose from, and advice on what limits them. */
 
 import type { DiscoveredService, DiscoveryResult } from '../../../../common/wire/discovery.ts'
+import { knowsTlsChoices } from '../../../../common/wire/knows.ts'
 import { inUnicode } from '../../text/international-domains.ts'
 import { operatorReader, type Reader, remedyFor } from '../../text/remedies.ts'
 import { type FleetProbe, whyNoMessages } from './fleet.ts'
@@ -16,16 +17,18 @@ import {
   needsOAuth,
   serverOf,
   takesPassword,
+  untrustedAt,
 } from './services.ts'
 import { isHosted } from './software.ts'
 
 export type Discovered = { subject: string; probe_id: string; report: DiscoveryResult }
 
 export function propose(
-  { subject, probe_id, report }: Discovered,
+  { subject, probe_id, report: found }: Discovered,
   probes: readonly FleetProbe[],
   { reader = operatorReader, hasForwardMailbox = false } = {},
 ): { proposals: Proposal[]; advice: Advice[] } {
+  const report = { ...found, services: found.services.map((one) => trustableIn(probes, one)) }
   const isBlocked = seemsBlocked(report, probes.find(({ id }) => id === probe_id)?.port_25_blocked ?? false)
   const fleet = probes.map((probe) =>
     probe.id === probe_id ? { ...probe, port_25_blocked: isBlocked } : probe,
@@ -45,6 +48,14 @@ export function propose(
     proposals: [...(domainCheck ? [domainCheck] : []), ...servers, ...messages.map(inFleet)],
     advice: advise(report, fleet, isBlocked, reader),
   }
+}
+
+/** An older probe would fail a server whose certificate has another name, and could cause a false alert. */
+function trustableIn(fleet: readonly FleetProbe[], service: DiscoveredService): DiscoveredService {
+  if (service.certificate?.names_host !== false || fleet.every(({ version }) => knowsTlsChoices(version)))
+    return service
+  const { pem: _, ...certificate } = service.certificate
+  return { ...service, certificate, reason: `${service.reason} Trusting it needs probes of 0.9 or later.` }
 }
 
 /** The recommendation of versions that had no forwards. `recommendedTest` has replaced it. */
@@ -89,6 +100,7 @@ function proposeService(
     detail: withUnicodeNames(describe(service, isBlocked)),
     sources,
     logins: takesPassword(service) && !needsOAuth(service) ? [loginAt('target.auth', service)] : [],
+    untrusted: untrustedAt('target', service),
   }
 }
 
@@ -101,7 +113,7 @@ function describe({ state, port, ms, reason = '' }: DiscoveredService, isBlocked
     case 'ok':
       return `Answered in ${Math.round(ms)} ms.`
     case 'untrusted':
-      return `Its certificate is not trusted, so this monitor would not verify it. ${reason}`.trim()
+      return reason || 'Its certificate is not trusted.'
     case 'timeout':
       return port === 25 && isBlocked
         ? 'Timed out: port 25 seems to be blocked for the probe.'

@@ -1,7 +1,11 @@
 /** What the proposals of servers and of delivery tests both need to know about a discovered service. */
+
+import { isVerified } from '../../../../common/dialogue/tls-policy.ts'
+import { isoTime } from '../../../../common/durations.ts'
 import type { DiscoveredService } from '../../../../common/wire/discovery.ts'
 import { inUnicode } from '../../text/international-domains.ts'
 import { isAtGoogle, isAtMicrosoft } from '../quotas/providers.ts'
+import type { Proposal } from './proposal.ts'
 
 export const answers = ({ state }: DiscoveredService): boolean => state === 'ok' || state === 'untrusted'
 
@@ -11,15 +15,28 @@ const nameLengthMax = 120
 export const nameOf = (title: string, what: string): string =>
   [...`${title} ${inUnicode(what)}`].slice(0, nameLengthMax).join('')
 
-export const serverOf = ({ host, port, tls, state }: DiscoveredService) => ({
-  host,
-  port,
-  tls,
-  ...(state === 'untrusted' && { verify_tls: false }),
-})
+export const serverOf = ({ host, port, tls }: DiscoveredService) => ({ host, port, tls })
 
-export const takesPassword = ({ role, tls }: DiscoveredService): boolean =>
-  role !== 'mx' && (tls === 'implicit' || tls === 'starttls')
+/** Nothing shows that such a server is the user's: the name may be a wildcard that leads to a stranger. */
+export const isUnprovenGuess = ({ state, sources }: DiscoveredService): boolean =>
+  state === 'untrusted' && sources.includes('guess')
+
+export const takesPassword = (service: DiscoveredService): boolean =>
+  service.role !== 'mx' && isVerified(service) && !isUnprovenGuess(service)
+
+/** `field`: where the server is in the proposed monitor. */
+export function untrustedAt(field: string, service: DiscoveredService): Proposal['untrusted'] {
+  const { host, port, state, reason = '', certificate: found } = service
+  if (state !== 'untrusted') return []
+  const certificate = found && {
+    subject: found.subject,
+    issuer: found.issuer,
+    valid_until: isoTime(found.valid_until),
+    sha256: found.sha256,
+    pem: found.pem ?? null,
+  }
+  return [{ field: `${field}.ca`, host, port, reason, certificate: certificate ?? null }]
+}
 
 /** Checks the host, because a domain whose MX is at Microsoft may still keep mailboxes on its own server. */
 export const needsOAuth = ({ role, host }: DiscoveredService): boolean =>

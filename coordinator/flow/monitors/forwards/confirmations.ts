@@ -72,7 +72,7 @@ export class Confirmations {
     const { withFolder } = await import('../../mailboxes/folder.ts')
     const signal = AbortSignal.timeout(readingMsMax)
     for (const [tag, atMs] of this.#asked) if (runtime.monotonicMs() > atMs + askedMs) this.#asked.delete(tag)
-    await withFolder(mailbox, { tokens: settings.tokensOf(mailbox), runtime, signal }, async (main) => {
+    await withFolder(mailbox, { ...settings.accessTo(mailbox), runtime, signal }, async (main) => {
       const since = new Date(runtime.wallMs() - keptMs)
       const read = new Map<string, Known>()
       for await (const folder of main.withFilterFolders((name) => this.#asked.has(name))) {

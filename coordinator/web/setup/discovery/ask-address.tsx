@@ -2,7 +2,7 @@ import type { Proposal } from '../../api/resources.ts'
 import { TextInput } from '../../parts/text-input.tsx'
 import { Question } from '../steps.tsx'
 import { Answer, type AskProps } from './answer.tsx'
-import { Login, OAuthLogin, PrivateCa } from './details.tsx'
+import { Certificates, Login, OAuthLogin } from './details.tsx'
 import { deliveryError, isDelivery, lacksAddress, monitorsOf, needsPassword } from './selection.ts'
 import { Volumes } from './volumes.tsx'
 
@@ -48,7 +48,7 @@ export function AskAddress({ found, selection, customerId, onType, onChoose, onN
             Also send a message from this mailbox
           </label>
         )}
-        <PrivateCa selection={{ ...selection, ticked: [delivery] }} onType={onType} />
+        <Certificates selection={{ ...selection, ticked: [delivery] }} onType={onType} />
         <Volumes
           customerId={customerId}
           monitors={monitorsOf(selection)}

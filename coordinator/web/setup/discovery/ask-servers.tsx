@@ -2,7 +2,7 @@ import type { Proposal } from '../../api/resources.ts'
 import { Question } from '../steps.tsx'
 import { Obstacles, ServerAdvice } from './advice.tsx'
 import { Answer, type AskProps } from './answer.tsx'
-import { Login, PrivateCa } from './details.tsx'
+import { Certificates, Login } from './details.tsx'
 import { ProposalList } from './proposals.tsx'
 import { domainOf, isDelivery, isPreselected, passwordHosts, serversError } from './selection.ts'
 
@@ -51,7 +51,7 @@ export function AskServers({ found, selection: whole, monitored, onTick, onType,
             </details>
           )}
         </div>
-        <PrivateCa selection={selection} onType={onType} />
+        <Certificates selection={selection} onType={onType} />
       </Answer>
     </Question>
   )

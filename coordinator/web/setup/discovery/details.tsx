@@ -3,20 +3,14 @@
 import { useId } from 'preact/hooks'
 import type { Discovery } from '../../api/resources.ts'
 import { TextInput } from '../../parts/text-input.tsx'
-import {
-  isUnverified,
-  needsOAuth,
-  needsPassword,
-  passwordHosts,
-  type Selection,
-  userOf,
-} from './selection.ts'
+import { UntrustedCertificates } from './certificates.tsx'
+import { needsOAuth, needsPassword, passwordHosts, type Selection, userOf } from './selection.ts'
 
 type Props = { selection: Selection; onType: (typed: Partial<Selection>) => void }
 
 export function Login({ selection, discovery, onType }: Props & { discovery: Discovery }) {
   const isAppPassword = discovery.advice.some(({ code }) => code === 'app_password')
-  const hosts = passwordHosts(selection.ticked, selection.ca)
+  const hosts = passwordHosts(selection.ticked)
   const isRequired = selection.ticked.some(needsPassword)
   if (hosts.length === 0) return null
   return (
@@ -74,25 +68,32 @@ export function OAuthLogin({ selection: { ticked, oauth }, onType }: Props) {
   )
 }
 
-export function PrivateCa({ selection: { ticked, ca = '' }, onType }: Props) {
+export function Certificates({ selection: { ticked, trusted = [], ca = '' }, onType }: Props) {
   const id = useId()
-  if (!ticked.some(isUnverified)) return null
+  const servers = ticked.flatMap(({ untrusted }) => untrusted)
+  if (servers.length === 0) return null
   return (
-    <div class="field">
-      <label for={id}>Private CA (optional)</label>
-      <textarea
-        id={id}
-        rows={3}
-        autoCapitalize="off"
-        spellcheck={false}
-        aria-describedby={`${id}-note`}
-        value={ca}
-        onInput={(event) => onType({ ca: event.currentTarget.value })}
+    <>
+      <UntrustedCertificates
+        servers={servers}
+        trusted={trusted}
+        onChange={(trusted) => onType({ trusted })}
       />
-      <p id={`${id}-note`} class="field-hint">
-        To verify the untrusted certificates, paste that of their CA, or the server’s own if it is self-signed
-        (PEM)
-      </p>
-    </div>
+      <div class="field">
+        <label for={id}>Private CA (optional)</label>
+        <textarea
+          id={id}
+          rows={3}
+          autoCapitalize="off"
+          spellcheck={false}
+          aria-describedby={`${id}-note`}
+          value={ca}
+          onInput={(event) => onType({ ca: event.currentTarget.value })}
+        />
+        <p id={`${id}-note`} class="field-hint">
+          If your own CA issued the certificate, paste the CA’s instead (PEM). That also covers renewals
+        </p>
+      </div>
+    </>
   )
 }

@@ -37,7 +37,10 @@ export function ProposalList({ label, proposals, ticked, monitored, onTick }: Pr
               <span class={isTrouble ? 'tone-warn strong' : undefined}>
                 {exists ? 'Already monitored.' : detail}
               </span>
-              {isTrouble && status === 'untrusted' && !ticked.includes(proposal) && ' Tick it to add its CA.'}
+              {isTrouble &&
+                status === 'untrusted' &&
+                !ticked.includes(proposal) &&
+                ' Tick it to see the certificate.'}
             </p>
           </li>
         )

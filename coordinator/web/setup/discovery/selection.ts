@@ -6,6 +6,7 @@ import { type RestartTolerance, restartTolerance } from '../../../core/monitors/
 import { inUnicode } from '../../../core/text/international-domains.ts'
 import type { Discovery, Monitor, Proposal } from '../../api/resources.ts'
 import { valueAt, withValue } from '../../forms/values.ts'
+import { type Trust, trustedCertificate, type UntrustedServer } from './trust.ts'
 
 export type Selection = {
   ticked: readonly Proposal[]
@@ -20,6 +21,7 @@ export type Selection = {
   oauth?: { tenant: string; client_id: string; client_secret: string }
   /** As PEM, for the servers whose certificates are not trusted. */
   ca?: string
+  trusted?: Trust
   preset: Preset
   /** The interval for monitors that send messages. Set when the default would exceed a quota. */
   periodS?: number | undefined
@@ -55,11 +57,12 @@ export const needsPassword = (proposal: Proposal): boolean =>
 
 const hasTestAddress = ({ role }: Proposal): boolean => role === 'roundtrip' || role === 'forward'
 
-/** The user can supply anything else that a proposal needs. */
+/** The user can supply anything else that a proposal needs. A server is entered only by hand. */
 export const isPossible = (
   proposal: Proposal,
   may: { mayAddAccount: boolean; isOperator: boolean },
 ): boolean =>
+  !proposal.needs.includes('server') &&
   (may.mayAddAccount || !lacksAccount(proposal)) &&
   (may.isOperator || !proposal.needs.includes('forward_mailbox'))
 
@@ -67,11 +70,9 @@ export const isPossible = (
 export const isPreselected = ({ role, recommended, status }: Proposal): boolean =>
   recommended || (role === 'domain' && status !== 'private')
 
-/** The places in a monitor that have a server with its own TLS options. */
-const serverFields = ['target', 'target.mailbox', 'target.submission']
-const unverifiedIn = ({ monitor }: Proposal): string[] =>
-  serverFields.filter((field) => valueAt(monitor, `${field}.verify_tls`) === false)
-export const isUnverified = (proposal: Proposal): boolean => unverifiedIn(proposal).length > 0
+/** Without one, the monitor fails on that server until it has a valid certificate. */
+const caFor = (server: UntrustedServer, { trusted = [], ca = '' }: Selection): string | undefined =>
+  trustedCertificate(server, trusted) ?? (ca.trim() === '' ? undefined : ca)
 
 export const userOf = ({ user, mailboxAddress = '' }: Selection): string => user ?? mailboxAddress
 
@@ -90,16 +91,14 @@ export function monitorsOf(selection: Selection): NewMonitor[] {
 
 /** What the user's input sets in a proposed monitor. Undefined removes a field. */
 function typedFields(proposal: Proposal, selection: Selection): [string, unknown][] {
-  const { password, testAddress, mailboxAddress, oauth, ca = '' } = selection
+  const { password, testAddress, mailboxAddress, oauth } = selection
   const login = { user: userOf(selection), password }
   const fields: [string, unknown][] =
     password === '' ? [] : proposal.logins.map(({ field }) => [field, login])
   if (hasTestAddress(proposal)) fields.push(['target.address', testAddress])
   if (lacksAddress(proposal)) fields.push(['target.address', mailboxAddress])
   if (needsOAuth(proposal)) fields.push(['target.mailbox.auth', { user: mailboxAddress, oauth }])
-  if (ca.trim() !== '')
-    for (const server of unverifiedIn(proposal))
-      fields.push([`${server}.ca`, ca], [`${server}.verify_tls`, undefined])
+  for (const server of proposal.untrusted) fields.push([server.field, caFor(server, selection)])
   return fields
 }
 
@@ -108,7 +107,10 @@ export function serversError(selection: Selection): string | undefined {
   const { ticked, password } = selection
   if (password !== '' && userOf(selection).trim() === '' && passwordHosts(ticked).length > 0)
     return 'Enter the user name, or leave the password empty.'
-  return undefined
+  const undecided = ticked
+    .flatMap(({ untrusted }) => untrusted)
+    .find((server) => server.certificate?.pem && caFor(server, selection) === undefined)
+  return undecided && `Trust the certificate of ${inUnicode(undecided.host)}, or paste that of its CA.`
 }
 
 /** What the user must fix about the delivery test. */
@@ -123,13 +125,12 @@ export function deliveryError(selection: Selection): string | undefined {
 }
 
 /** Every server that would get the password. The ASCII form is shown too, to expose look-alike letters. */
-export function passwordHosts(ticked: readonly Proposal[], ca = ''): string[] {
+export function passwordHosts(ticked: readonly Proposal[]): string[] {
   const hosts = ticked
     .flatMap(({ logins }) => logins)
-    .map(({ host, port, verified }) => {
+    .map(({ host, port }) => {
       const ascii = inUnicode(host) === host ? '' : ` (${host})`
-      const remark = verified || ca.trim() !== '' ? '' : ', certificate not verified'
-      return `${inUnicode(host)}${ascii}, port ${port}${remark}`
+      return `${inUnicode(host)}${ascii}, port ${port}`
     })
   return [...new Set(hosts)]
 }

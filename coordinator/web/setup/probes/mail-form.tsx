@@ -1,5 +1,7 @@
 /** Changes a probe's mail settings: shows what that affects, tests them on the probe, and saves them. */
+
 import { useState } from 'preact/hooks'
+import { isVerified } from '../../../../common/dialogue/tls-policy.ts'
 import type { ProbeMail, ProbeMailPreview, ProbeMailTest } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
 import { Form } from '../../forms/form.tsx'
@@ -87,8 +89,9 @@ function initialOf(
 
 /** These ports imply the encryption, so that moving to the other one takes a single edit. */
 function withoutDefaults(server: ProbeMail['setting']['smtp'], usualPort: number, otherPort: number) {
-  if (server?.port === usualPort) return { host: server.host }
-  return server?.port === otherPort ? { host: server.host, port: otherPort } : server
+  if (server === undefined || !isVerified(server)) return server
+  if (server.port === usualPort) return { host: server.host }
+  return server.port === otherPort ? { host: server.host, port: otherPort } : server
 }
 
 function missingFields({ method, hasRelay }: Way, values: Values) {

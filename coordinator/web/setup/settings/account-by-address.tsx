@@ -1,4 +1,5 @@
 /** Asks for the address of the account for test messages, finds its servers, and then asks for the login. */
+
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import type { Discovery } from '../../api/resources.ts'
@@ -8,11 +9,13 @@ import { Form } from '../../forms/form.tsx'
 import type { Values } from '../../forms/values.ts'
 import { useSession } from '../../state/session.tsx'
 import { discover } from '../discovery/discover.ts'
+import type { UntrustedServer } from '../discovery/trust.ts'
 import { MailAccountForm, mailAccountRequest } from './mail-account-form.tsx'
 
 export function AccountByAddress({ beside, onSaved }: { beside: ComponentChildren; onSaved: () => void }) {
   const { api } = useSession()
   const [draft, setDraft] = useState<Values>()
+  const [untrusted, setUntrusted] = useState<UntrustedServer[]>([])
   const [isSearching, setSearching] = useState(false)
   const findServers = async ({ subject }: Values): Promise<Values> => {
     const address = String(subject)
@@ -24,10 +27,15 @@ export function AccountByAddress({ beside, onSaved }: { beside: ComponentChildre
       (discovery) => discovery.proposals,
       () => [],
     )
-    return { address, ...serverOf('smtp', 'submission', proposals), ...serverOf('imap', 'imap', proposals) }
+    const smtp = bestOf('submission', proposals)
+    const imap = bestOf('imap', proposals)
+    setUntrusted([smtp, imap].flatMap((one) => one?.untrusted ?? []))
+    return { address, ...(smtp && { smtp: smtp.monitor.target }), ...(imap && { imap: imap.monitor.target }) }
   }
   if (draft !== undefined)
-    return <MailAccountForm account={null} draft={draft} beside={beside} onSaved={onSaved} />
+    return (
+      <MailAccountForm account={null} draft={draft} untrusted={untrusted} beside={beside} onSaved={onSaved} />
+    )
   return (
     <>
       <Form
@@ -51,11 +59,7 @@ export function AccountByAddress({ beside, onSaved }: { beside: ComponentChildre
 }
 
 /** Only a server that answered with TLS, because it gets the password. */
-function serverOf(name: string, role: string, proposals: Discovery['proposals']): Values {
+function bestOf(role: string, proposals: Discovery['proposals']) {
   const usable = proposals.filter((one) => one.role === role && one.logins.length > 0)
-  const best =
-    usable.find(({ status }) => status === 'ok') ?? usable.find(({ status }) => status === 'untrusted')
-  if (best === undefined) return {}
-  const { host, port, tls } = best.monitor.target as Values
-  return { [name]: { host, port, tls } }
+  return usable.find(({ status }) => status === 'ok') ?? usable.find(({ status }) => status === 'untrusted')
 }

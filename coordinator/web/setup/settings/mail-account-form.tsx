@@ -1,4 +1,5 @@
 /** The form that tests and saves the built-in probe's mail account. Every probe's page has its fields too. */
+
 import type { ComponentChildren } from 'preact'
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks'
 import { outcomeOfStep } from '../../../core/fleet/mail-trial.ts'
@@ -13,18 +14,23 @@ import { type Values, valueAt } from '../../forms/values.ts'
 import { StateShape } from '../../parts/mark.tsx'
 import { useDebounced } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
+import { UntrustedCertificates } from '../discovery/certificates.tsx'
+import { type Trust, trustedCertificate, type UntrustedServer } from '../discovery/trust.ts'
 import { LoginMethod } from '../monitors/login-fields.tsx'
+import { VerifySwitch } from './verify-switch.tsx'
 
 export const mailAccountRequest = '/settings/mail-account'
 
 type Props = {
   account: Settings['mail_account']
   draft?: Values
+  /** The servers in `draft` whose certificates a discovery did not trust. */
+  untrusted?: readonly UntrustedServer[]
   beside: ComponentChildren
   onSaved: () => void
 }
 
-export function MailAccountForm({ account, draft = {}, beside, onSaved }: Props) {
+export function MailAccountForm({ account, draft = {}, untrusted = [], beside, onSaved }: Props) {
   const { api, reload } = useSession()
   const [outcome, setOutcome] = useState<AccountTest | 'testing' | null>(null)
   const [asksForCa, setAsksForCa] = useState(account?.ca !== undefined)
@@ -61,6 +67,7 @@ export function MailAccountForm({ account, draft = {}, beside, onSaved }: Props)
           beside={beside}
         >
           <AccountFields isNew={account === null} />
+          {untrusted.length > 0 && <TrustFields servers={untrusted} />}
           {asksForCa && <CaField />}
         </Form>
       )}
@@ -85,6 +92,21 @@ export const CaField = () => (
   />
 )
 
+function TrustFields({ servers }: { servers: readonly UntrustedServer[] }) {
+  const { set } = useForm()
+  const [trusted, setTrusted] = useState<Trust>([])
+  const onChange = (chosen: Trust) => {
+    setTrusted(chosen)
+    const certificates = new Set(servers.flatMap((server) => trustedCertificate(server, chosen) ?? []))
+    set('ca', [...certificates].join('') || undefined)
+  }
+  return (
+    <div class="field-wide stack">
+      <UntrustedCertificates servers={servers} trusted={trusted} onChange={onChange} />
+    </div>
+  )
+}
+
 type FieldsProps = { isNew: boolean; hasSmtp?: boolean; hasImap?: boolean }
 
 export function AccountFields({ isNew, hasSmtp = true, hasImap = true }: FieldsProps) {
@@ -107,6 +129,8 @@ export function AccountFields({ isNew, hasSmtp = true, hasImap = true }: FieldsP
           {hasSmtp && <Field name="smtp.tls" label="SMTP encryption" none="The usual one for the port" />}
           {hasImap && <Field name="imap.port" label="IMAP port" hint="Default: 993" />}
           {hasImap && <Field name="imap.tls" label="IMAP encryption" none="The usual one for the port" />}
+          {hasSmtp && <VerifySwitch server="smtp" label="Verify the SMTP server’s certificate" />}
+          {hasImap && <VerifySwitch server="imap" label="Verify the IMAP server’s certificate" />}
           <Field name="user" label="User name" hint="Default: the address" />
         </Group>
       </details>

@@ -1,4 +1,5 @@
 /** The account for alert e-mails: a separate one, or the one for test messages. */
+
 import { useState } from 'preact/hooks'
 import { Field } from '../../forms/fields.tsx'
 import { Form } from '../../forms/form.tsx'
@@ -6,6 +7,7 @@ import { Folded } from '../../forms/layout.tsx'
 import { optionsFrom, Select } from '../../parts/select.tsx'
 import { LoginMethod } from '../monitors/login-fields.tsx'
 import type { FormProps, Section } from './section.ts'
+import { VerifySwitch } from './verify-switch.tsx'
 
 export const smtp: Section = {
   path: 'smtp',
@@ -56,6 +58,7 @@ function AccountForm({ settings: { smtp, mail_account, etag }, ...rest }: FormPr
           <Folded title="Port and TLS" openIfSet={['smtp.port']}>
             <Field name="smtp.port" label="Port (optional)" placeholder="587, or 465 with implicit TLS" />
             <Field name="smtp.tls" none="The usual one for the port" />
+            <VerifySwitch server="smtp" />
           </Folded>
         </Form>
       )}

@@ -59,7 +59,7 @@ async function readMailbox(context: Context, { mailbox, reader, cursor }: Readin
   const { withFolder, MailboxError } = await import('../../../../flow/mailboxes/folder.ts')
   let ending: Ending = 'interrupted'
   try {
-    const access = { tokens: settings.tokensOf(mailbox), runtime, signal }
+    const access = { ...settings.accessTo(mailbox), runtime, signal }
     ending = await withFolder(mailbox, access, (folder) => readFolder(context, folder, reader, cursor))
   } catch (error) {
     if (signal.aborted || !(error instanceof MailboxError)) throw error

@@ -1,8 +1,11 @@
 /** Opens a session on one server: TLS according to `sslmode`, then authentication. */
+
 import { createHash } from 'node:crypto'
 import type { Socket } from 'node:net'
 import { TLSSocket } from 'node:tls'
 import { errorMessage } from '../../../../../common/errors.ts'
+import { isConnectionLost } from '../../errors.ts'
+import { publicTls, type Tls } from './parameters.ts'
 import { boundMechanism, certificateHash, scram } from './scram.ts'
 import { openSocket, startTls, UnreadableFileError } from './transport.ts'
 import type { Destination, Server } from './url.ts'
@@ -22,6 +25,8 @@ export async function logIn(server: Server, caller: Caller): Promise<Login> {
   let failure: unknown
   for (const wantsTls of attempts) {
     const plain = await openSocket(server, caller.signal)
+    const demanded = publicTls(plain.remoteAddress, tls)
+    if (demanded !== undefined) return await logInVerified(plain, server, demanded, caller)
     let secure: Socket | null | undefined
     try {
       if (wantsTls) secure = await startTls(plain, server, tls, caller.signal)
@@ -41,6 +46,29 @@ export async function logIn(server: Server, caller: Caller): Promise<Login> {
     }
   }
   throw failure
+}
+
+const unverified = (problem: string, mode: string): Error =>
+  new Error(
+    `the server is at a public address and ${problem}, so it got no password. Either give it a certificate ` +
+      "for its name, and add sslrootcert=FILE to the URL if that is from a private CA (or the provider's), " +
+      `or add sslmode=${mode} to connect without verifying it`,
+  )
+
+async function logInVerified(plain: Socket, server: Server, tls: Tls, caller: Caller): Promise<Login> {
+  const secure = await startTls(plain, server, tls, caller.signal).catch((error: unknown) => {
+    if (error instanceof UnreadableFileError || isConnectionLost(error) || caller.signal.aborted) throw error
+    // Node's message goes on to recommend a command-line option.
+    throw unverified(`cannot be verified (${errorMessage(error).split(';')[0]})`, 'require')
+  })
+  try {
+    if (secure === null) throw unverified('offers no TLS', 'disable')
+    const wire = new Wire(secure, caller.signal)
+    return { wire, server, key: await startSession(wire, caller) }
+  } catch (error) {
+    ;(secure ?? plain).destroy()
+    throw error
+  }
 }
 
 async function startSession(wire: Wire, { destination, name }: Caller): Promise<Buffer> {

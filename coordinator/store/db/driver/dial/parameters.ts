@@ -1,5 +1,7 @@
 /** The parameters of a connection URL: which are honored, which are ignored, and which are rejected. */
+
 import type { SecureVersion } from 'node:tls'
+import { scopeOf } from '../../../../../common/smtp/address-policy.ts'
 
 /** Each parser removes the parameters that it handles. */
 export type Parameters = Map<string, string>
@@ -7,6 +9,8 @@ export type Parameters = Map<string, string>
 export type Tls = {
   /** Whether to use TLS, for each attempt in turn. */
   readonly attempts: readonly boolean[]
+  /** False: the URL has no `sslmode`, so the server's address decides (`publicTls`). */
+  readonly isChosen: boolean
   readonly verify: 'nothing' | 'issuer' | 'issuer and name'
   /** File paths. Without `ca`, the public CAs and this machine's CAs are trusted. */
   readonly files: Readonly<Record<'ca' | 'cert' | 'key' | 'crl', string | undefined>>
@@ -55,7 +59,8 @@ const versions = ['TLSv1', 'TLSv1.1', 'TLSv1.2', 'TLSv1.3'] as const
 export function readTls(parameters: Parameters): Tls {
   const alias = modeAliases.get(parameters.get('sslmode') ?? '')
   if (alias !== undefined) parameters.set('sslmode', alias)
-  const asked = takeChoice(parameters, 'sslmode', modes) ?? 'prefer'
+  const chosen = takeChoice(parameters, 'sslmode', modes)
+  const asked = chosen ?? 'prefer'
   const root = take(parameters, 'sslrootcert')
   const ca = root === 'system' ? undefined : root
   // Anybody can get a certificate from a public CA, so the host name must be verified too.
@@ -76,6 +81,7 @@ export function readTls(parameters: Parameters): Tls {
   }
   return {
     attempts: (needsTls ? undefined : optional[mode]) ?? [true],
+    isChosen: chosen !== undefined,
     verify,
     files: { ca, cert, key: key ?? cert, crl },
     passphrase: take(parameters, 'sslpassword'),
@@ -86,6 +92,12 @@ export function readTls(parameters: Parameters): Tls {
     channelBinding: channelBinding ?? 'prefer',
   }
 }
+
+/** Without an `sslmode`, a server at a public address is verified. Undefined if `tls` applies as it is. */
+export const publicTls = (address: string | undefined, tls: Tls): Tls | undefined =>
+  tls.isChosen || address === undefined || scopeOf(address) !== 'internet'
+    ? undefined
+    : { ...tls, attempts: [true], verify: 'issuer and name' }
 
 /** Ignored: they tune other clients or what Mailscout sets itself. `name=value` matches only that value. */
 const harmless = new Set(
