@@ -36,6 +36,8 @@ export const errorCodes = {
   SECOND_FACTOR_REQUIRED: false,
   FORBIDDEN: false,
   CUSTOMER_SUSPENDED: false,
+  /** The request came over plain HTTP from a public address. */
+  HTTPS_REQUIRED: false,
   NOT_FOUND: false,
   METHOD_NOT_ALLOWED: false,
   BODY_TOO_LARGE: false,

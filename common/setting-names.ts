@@ -5,6 +5,7 @@
  * test/unit/common/setting-names.test.ts keeps the list complete.
  */
 export const prefixedSettings: readonly string[] = [
+  'MAILSCOUT_ALLOW_HTTP_FROM',
   'MAILSCOUT_ALLOW_TARGETS',
   'MAILSCOUT_BACKUP_DIR',
   'MAILSCOUT_BACKUP_KEEP',

@@ -23,6 +23,7 @@ import { defaultGateways, type GatewaySettings, parseGateways } from './channels
 import { lossWaitMsDefault } from './core/loss/messages.ts'
 import { readPhone } from './core/notifications/sms/phone-numbers.ts'
 import { connectionsMin, type PoolSizes, poolSizesWithin } from './core/operations/connection-budget.ts'
+import { parseAllowHttpFrom } from './settings/allow-http.ts'
 import { type BackupSettings, readBackupSettings } from './settings/backup.ts'
 import { parseSecretKeys, type SecretKeySettings } from './settings/keys/secret-keys.ts'
 import { parsePublicUrl } from './settings/public-url.ts'
@@ -50,6 +51,7 @@ export type CoordinatorConfig = SecretKeySettings & {
   /** False: `publicUrl` is the default, and a stored one replaces it. */
   hasPublicUrl: boolean
   trustedProxies: TrustedProxies
+  allowHttpFrom: ReturnType<typeof parseAllowHttpFrom>
   operatorKey: string | null
   singleSignOn: SingleSignOn | null
   references: Reference[]
@@ -105,6 +107,7 @@ export function readCoordinatorConfig(
     publicUrl: settings.parsed('PUBLIC_URL', `http://localhost:${port}`, parsePublicUrl),
     hasPublicUrl: settings.text('PUBLIC_URL') !== undefined,
     trustedProxies: settings.parsed('MAILSCOUT_TRUSTED_PROXIES', defaultProxies, parseTrustedProxies),
+    allowHttpFrom: settings.parsed('MAILSCOUT_ALLOW_HTTP_FROM', [], parseAllowHttpFrom),
     operatorKey: settings.parsed(
       'MAILSCOUT_OPERATOR_KEY',
       null,

@@ -47,14 +47,14 @@ export function originOf({ headers, socket }: IncomingMessage, proxies: TrustedP
 }
 
 /** Some proxies add the port, as in `192.0.2.1:4711` and `[2001:db8::1]:4711`. A zone is dropped. */
-function readAddress(text: string): string | undefined {
+export function readAddress(text: string): string | undefined {
   const host = /^\[(.+)\](?::\d+)?$/.exec(text)?.[1] ?? /^([\d.]+):\d+$/.exec(text)?.[1] ?? text
   if (isIP(host) === 0) return undefined
   if (isIP(host) === 4) return host
   return unmapped(new SocketAddress({ address: host.replace(/%.*/, ''), family: 'ipv6' }).address)
 }
 
-const familyOf = (address: string) => (isIP(address) === 6 ? 'ipv6' : 'ipv4')
+export const familyOf = (address: string) => (isIP(address) === 6 ? 'ipv6' : 'ipv4')
 
 function networkOf(address: string): string {
   if (isIP(address) === 4) return address

@@ -1,8 +1,8 @@
 /**
  * The HTTP server of a coordinator.
  *
- *   request ─► id and headers ─► authentication, rate limit, permissions ─► (worker process) ─► size
- *           ─► schema ─► route ─► change or read ─► response or problem
+ *   request ─► id and headers ─► peer ─► authentication, rate limit, permissions ─► (worker process)
+ *           ─► size ─► schema ─► route ─► change or read ─► response or problem
  *
  * The probe link attaches to `app.server` and handles the WebSocket upgrades at /probe.
  */
@@ -29,6 +29,8 @@ import { registerMe } from './access/me.ts'
 import { PasswordChecker } from './access/passwords/checker.ts'
 import { registerInvitation } from './access/passwords/sign-in.ts'
 import { registerPeople } from './access/people.ts'
+import { refusePlainHttp } from './access/plain-http/guard.ts'
+import type { PeerRules } from './access/plain-http/peer.ts'
 import { registerServiceLevels } from './access/service-levels.ts'
 import { registerSession } from './access/session.ts'
 import { requireOwnOrigin } from './access/session-cookie.ts'
@@ -120,6 +122,7 @@ export type ServerOptions = DatabaseContext & {
   settings: InstallationSettings
   singleSignOn?: SingleSignOn | null
   trustedProxies?: TrustedProxies
+  allowHttpFrom?: PeerRules['allowHttpFrom']
   replica?: Replica | undefined
   /** Per key. The default is enough for an onboarding script and a dozen dashboards. */
   requestRate?: { burst: number; perSecond: number }
@@ -140,7 +143,7 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
     database: withConnectionShares(given.database),
     replica: given.replica && withConnectionShares(given.replica),
   }
-  const { runtime, database } = options
+  const { runtime, database, trustedProxies = defaultProxies, allowHttpFrom = [] } = options
   const backing = createInstallation(options, options.setup)
   const live = await startLive(options, liveReaders(backing, options.settings))
   const context: ApiContext = {
@@ -158,12 +161,13 @@ export async function buildServer(given: ServerOptions): Promise<ApiServer> {
   // Set per request, not per connection, to avoid a timer for every probe. Node's own timeout closes
   // connections that send no request.
   app.server.on('request', ({ socket }) => socket.setTimeout(socketIdleMsMax))
-  identifyClients(app, options.trustedProxies ?? defaultProxies)
+  identifyClients(app, trustedProxies)
   app.addHook('onClose', await context.branding.follow())
   for (const { serveFirst } of features) await serveFirst?.(app, context)
   refuseUnknownRoutes(app)
   forwardHeavyRoutes(app, options.heavyWork)
   addSecurityHeaders(app)
+  refusePlainHttp(app, { trustedProxies, allowHttpFrom }, runtime)
   measure(app, options.registry)
 
   const reference = collectReference(app, options.version)

@@ -66,6 +66,7 @@ export async function serve(context: Serving, config: CoordinatorConfig, stops: 
     registry: metrics.registry,
     singleSignOn: config.singleSignOn,
     trustedProxies: config.trustedProxies,
+    allowHttpFrom: config.allowHttpFrom,
     webRoot: join(built, 'web'),
     responderPath: join(built, 'mailscout-responder.cjs'),
     probeFolder: join(built, 'probe'),

@@ -30,7 +30,9 @@ const errors: Record<string, ErrorResponse> = {
   },
   403: {
     name: 'Forbidden',
-    description: '`FORBIDDEN`: the caller may not do this. `CUSTOMER_SUSPENDED`: its customer may only read',
+    description:
+      '`FORBIDDEN`: the caller may not do this. `CUSTOMER_SUSPENDED`: its customer may only read. ' +
+      '`HTTPS_REQUIRED`: the request came over plain HTTP from a public address',
     applies: ({ checksCaller }) => checksCaller,
   },
   404: {

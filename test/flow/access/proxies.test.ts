@@ -2,13 +2,15 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
 import { callbackPath } from '../../../coordinator/channels/callback-urls.ts'
+import { parseAllowHttpFrom } from '../../../coordinator/settings/allow-http.ts'
 import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 
 let api: TestApi
 let serial = 100
 beforeAll(async () => {
   // With the clock stopped, no limit refills during a test.
-  api = await startTestApi({ runtime: { ...systemRuntime, monotonicMs: () => 0 } })
+  const runtime = { ...systemRuntime, monotonicMs: () => 0 }
+  api = await startTestApi({ runtime, allowHttpFrom: parseAllowHttpFrom('anywhere') })
 })
 afterAll(() => api?.stop())
 

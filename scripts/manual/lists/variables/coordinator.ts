@@ -36,6 +36,8 @@ const access: Described = {
     default: 'one proxy on a loopback or private address',
     meaning: 'the networks of your [reverse proxies](../operation/network.md#the-clients-address), or `none`',
   },
+  MAILSCOUT_ALLOW_HTTP_FROM:
+    'public networks that may sign in over [plain HTTP](../operation/network.md#plain-http), or `anywhere`',
   MAILSCOUT_OPERATOR_KEY: {
     default: 'generated and printed once',
     meaning: `the operator's API key, of at least ${operatorKeyLengthMin} characters`,
