@@ -52,6 +52,19 @@ describe('the readiness list', () => {
       expect([status, consequence, steps.length]).not.toEqual([status, null, 0])
   })
 
+  it.each([
+    ['http://203.0.113.5:8080', 'warning'],
+    ['http://[2001:db8::5]', 'warning'],
+    ['http://scout.example.net', 'warning'],
+    ['http://localhost:8080', 'warning'],
+    ['http://192.168.1.5:8080', 'ok'],
+    ['http://scout.lan', 'ok'],
+    ['http://scout.tail1234.ts.net:8080', 'ok'],
+    ['https://203.0.113.5', 'ok'],
+  ])('rates the public URL %s as %s', (public_url, status) => {
+    expect(itemOf({ ...readyFacts, public_url }, 'public_url').status).toBe(status)
+  })
+
   it('with console-only alerts is green in the demo, where the terminal is watched, but not otherwise', () => {
     const { gateways, sms_gateways, operator_tests, public_url } = bareFacts
     const printing = { ...readyFacts, gateways, sms_gateways, operator_tests, public_url }

@@ -1,5 +1,6 @@
 /** Readiness items about settings, the public URL, and whether there are monitors that alert somebody. */
 
+import { caddyfileFor, exposureOf } from '../../access/plain-http.ts'
 import { isConsole } from '../../notifications/sms/delivery.ts'
 import { call, isLocal, withKey } from './commands.ts'
 import type { ReadinessFacts } from './facts.ts'
@@ -32,25 +33,37 @@ export function settingNames({ unread }: ReadinessFacts): ReadinessItem {
 
 export function publicAddress(facts: ReadinessFacts): ReadinessItem {
   const { public_url: url } = facts
+  if (exposureOf(url) !== 'none')
+    return item('public_url', 'warning', `The public URL is ${url}, which has no HTTPS.`, {
+      consequence:
+        'Others on the way can read the links in alerts, and use them. Signing in from a public address ' +
+        'is refused, unless MAILSCOUT_ALLOW_HTTP_FROM allows it.',
+      steps: addingHttps(url),
+    })
   if (!isLocal(url)) return item('public_url', 'ok', `The public URL is ${url}.`)
   if (facts.isDemo && facts.gateways.every(isConsole))
     return item('public_url', 'ok', `${url}: everything runs on this machine (demo).`)
-  const port = new URL(url).port || '80'
   return item('public_url', 'warning', `The public URL is ${url}, which only works on this machine.`, {
     consequence: 'Links in alerts do not work, and remote probes cannot connect.',
-    steps: [
-      step(
-        `Put a TLS reverse proxy with WebSocket support in front of port ${port}. For Caddy:`,
-        'Caddyfile',
-        `mailscout.example {\n  respond /metrics 404\n  reverse_proxy 127.0.0.1:${port}\n}`,
-      ),
-      step(
-        "Set the public URL under Settings, or in Mailscout's environment:",
-        'Setting',
-        'PUBLIC_URL=https://mailscout.example',
-      ),
-    ],
+    steps: addingHttps(url),
   })
+}
+
+function addingHttps(url: string): ReadinessStep[] {
+  // The proxy needs port 80 for itself, so without a port in the URL, Mailscout is or will be on its default.
+  const port = new URL(url).port || '8080'
+  return [
+    step(
+      `Put a TLS reverse proxy with WebSocket support in front of port ${port}. For Caddy:`,
+      'Caddyfile',
+      caddyfileFor(`127.0.0.1:${port}`),
+    ),
+    step(
+      "Set the public URL under Settings, or in Mailscout's environment:",
+      'Setting',
+      'PUBLIC_URL=https://mailscout.example',
+    ),
+  ]
 }
 
 export function monitors(facts: ReadinessFacts): ReadinessItem {
