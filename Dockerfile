@@ -45,6 +45,7 @@ COPY --from=build /app/demo demo
 COPY --from=build /app/probe probe
 COPY --from=build /app/responder responder
 COPY --from=build /app/dist/lib/dist dist
+# Plain HTTP. Docker can hide that a client is on the internet, so publish it as -p 127.0.0.1:8080:8080.
 EXPOSE 8080
 HEALTHCHECK --interval=15s --timeout=5s --start-period=60s CMD ["node", "bin/healthcheck.ts"]
 

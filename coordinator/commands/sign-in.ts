@@ -10,6 +10,7 @@ import { openSettings } from '../settings/stored.ts'
 import { openDatabase } from '../store/db/database.ts'
 import { readSettingRows } from '../store/settings/settings.ts'
 import { atInstalledDatabase } from './backup.ts'
+import { signInAddress } from './sign-in-address.ts'
 
 const waitMs = 5000
 
@@ -26,11 +27,13 @@ export async function printSignInLink(options: CoordinatorOptions): Promise<void
     const database = await openDatabase({ address, logger, runtime, waitMs })
     try {
       const stored = openSettings(secretKeysFrom(config, runtime)(), await readSettingRows(database.system))
-      const base = (config.hasPublicUrl ? null : stored.public_url) ?? config.publicUrl
+      const publicUrl = (config.hasPublicUrl ? null : stored.public_url) ?? config.publicUrl
+      const { base, notes } = signInAddress(publicUrl, config)
       const token = await database.system.begin((sql) => createSignInLink(sql, runtime))
       write(`Sign in with this link. It ${signInLinkTerms}:\n\n  ${signInUrl(base, token)}\n\n`)
+      if (notes.length > 0) write(`${notes.join('\n')}\n\n`)
       const moving = stored.address_change?.to
-      if (moving !== undefined && moving !== base)
+      if (moving !== undefined && moving !== publicUrl)
         write(`At the announced address, it is:\n\n  ${signInUrl(moving, token)}\n\n`)
       write('To set or reset your password and second factor, then open Your account.\n')
     } finally {

@@ -9,7 +9,7 @@ import { useSession } from '../state/session.tsx'
 import { browserZone } from '../text/time.ts'
 import { Locked } from './settings/locked.tsx'
 import { MonitoredNetworksField } from './settings/networks.tsx'
-import { browserUrl, PublicUrlField } from './settings/public-url.tsx'
+import { PublicUrlField, proposedUrl } from './settings/public-url.tsx'
 import { loadOnlyCustomer, TimeZoneField } from './settings/time-zone.tsx'
 
 type Entered = BodyOf<'PATCH /settings'> & { time_zone?: string }
@@ -40,7 +40,7 @@ export function FirstRun() {
               initial={{}}
               draft={{
                 monitored_networks: [],
-                ...(!locked.public_url && { public_url: browserUrl() }),
+                ...(!locked.public_url && proposedUrl() !== '' && { public_url: proposedUrl() }),
                 ...(customer && {
                   time_zone: customer.time_zone === 'UTC' ? browserZone() : customer.time_zone,
                 }),

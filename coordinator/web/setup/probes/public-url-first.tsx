@@ -6,7 +6,7 @@ import { Form } from '../../forms/form.tsx'
 import { Waiting } from '../../parts/panel.tsx'
 import { useLoad } from '../../state/hooks.ts'
 import { useSession } from '../../state/session.tsx'
-import { browserUrl, PublicUrlField } from '../settings/public-url.tsx'
+import { browserUrl, PublicUrlField, proposedUrl } from '../settings/public-url.tsx'
 import { Question } from '../steps.tsx'
 
 export function PublicUrlFirst({ children }: { children: ComponentChildren }) {
@@ -37,7 +37,7 @@ export function PublicUrlFirst({ children }: { children: ComponentChildren }) {
       <Form
         request="PATCH /settings"
         initial={{}}
-        draft={isLocal(browserUrl()) ? {} : { public_url: browserUrl() }}
+        draft={isLocal(browserUrl()) ? {} : { public_url: proposedUrl() }}
         check={({ public_url }) => (public_url ? [] : [{ field: 'public_url', message: 'is required' }])}
         submit="Save and continue"
         onDone={reload}
