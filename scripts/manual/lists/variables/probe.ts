@@ -23,7 +23,12 @@ export const ofBoth: Described = {
   LOG_LEVEL:
     'how much is logged, as JSON lines on standard output. `serve` and one-off commands default to `warn`, ' +
     'and log plain text',
-  MAILSCOUT_DNS: { default: "the system's", meaning: 'the IP addresses of name servers' },
+  MAILSCOUT_DNS: {
+    default: "the system's",
+    meaning:
+      'the IP addresses of name servers for tests and mail accounts. If they give no address for the ' +
+      "server of a mail account, the system's resolver is asked",
+  },
   MAILSCOUT_ALLOW_TARGETS:
     "private networks, such as `10.0.0.0/8`, that a probe's tests and " +
     "[customers' URLs](../operation/network.md#customers-urls) may reach on any port. Otherwise a probe " +

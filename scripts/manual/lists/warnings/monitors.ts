@@ -51,7 +51,7 @@ export const aboutMonitors = {
   certificate_expires: {
     means: `A certificate has 21 days left. With a lifetime of up to 100 days, the warning opens at 12 days,
       or at a quarter of the lifetime if that is less. Its urgency rises at 3 days and on the last day,
-      without another message. A self-signed certificate that the monitor accepts gets no warning.`,
+      without another message. A self-signed certificate that the monitor does not verify gets no warning.`,
     todo: 'Renew the certificate. If the warning stays, some server has not loaded the new one.',
   },
   near_limit: {
