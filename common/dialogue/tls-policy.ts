@@ -40,9 +40,9 @@ export const smtpTlsOf = (server: Pick<MailServer, 'tls' | 'verify_tls'>) => ({
   verify: isVerified(server),
 })
 
-/** What to do about an account's server that gets no password, by the failure's reason code. */
-export const tlsRemedies: Partial<Record<string, string>> = {
-  tls_not_offered: 'Switch TLS on there, or let this account log in unencrypted (tls=none).',
+/** What to do about an account's server that gets no password, by reason code. An SMS may quote it. */
+const tlsRemedies: Partial<Record<string, string>> = {
+  tls_not_offered: 'Switch TLS on there, or choose No TLS (tls=none).',
   unknown_authority: "Enter it as this account's private CA, or switch verification off (verify_tls=false).",
 }
 

@@ -86,7 +86,7 @@ export const within = <T>(
   })
 
 const tlsProblems = {
-  tls_not_offered: 'the server offers no STARTTLS, so it got no password.',
+  tls_not_offered: 'the server offers no STARTTLS.',
   unknown_authority: 'its certificate is self-signed or from an unknown authority.',
 }
 
