@@ -27,7 +27,7 @@ test.skipIf(chain === undefined)(
         host,
         verify: false,
         context: tlsContextOf({ ca }),
-        checkIdentity: identityCheckOf({}),
+        checkIdentity: identityCheckOf({ ca }),
         isLegacy: false,
         ticketMs: 0,
       })
@@ -39,6 +39,8 @@ test.skipIf(chain === undefined)(
     expect(trusted.tls).toMatchObject({ authorized: true, certificate: { subject: 'leaf' }, isRsa: false })
     expect(trusted.peerChain().map(({ subject }) => subject)).toEqual(['CN=leaf', 'CN=intermediate'])
     expect(await problemOf('other.example', root)).toBe('is for mail.example, not for other.example')
+    expect(await problemOf('other.example', intermediate)).toMatch(/not for other.example$/)
+    expect(await problemOf('other.example', leaf)).toBeUndefined()
     expect(await problemOf('mail.example')).toBe('was issued by an unknown authority, intermediate')
     expect(await problemOf('mail.example', root)).toBeUndefined()
   },

@@ -198,7 +198,7 @@ describe('the settings', () => {
     const { body: saved } = await set({ smtp, sms_gateways: gateways, operator_destinations })
     expect(JSON.stringify(saved) + (await everythingStored())).not.toContain('Secret')
     expect((await set(saved)).body).toEqual(saved)
-    expect(settings.smtp).toEqual({ ...smtp, host: 'smtp.example.org', tls: 'implicit' })
+    expect(settings.smtp).toEqual({ ...smtp, dnsServers: [], host: 'smtp.example.org', tls: 'implicit' })
     const tested = await api.operator('POST', '/v1/test-messages', {
       method_id: saved.operator_destinations[0].id,
     })

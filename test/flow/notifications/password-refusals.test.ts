@@ -53,7 +53,9 @@ test.skipIf(certificate === undefined).each([
       { ...envelope, text: '\r\n' },
       how,
     ),
-    submitMail({ ...check, tls: 'never', heloName: undefined }).catch((failure: unknown) => failure),
+    submitMail({ ...check, tls: 'never', verify: false, heloName: undefined }).catch(
+      (failure: unknown) => failure,
+    ),
   ])
   const { outcome, detail } = failureOf(thrown)
   const vote = { test_id: '1', vote: 'fail', outcome } as VoteView

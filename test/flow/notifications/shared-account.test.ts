@@ -23,6 +23,7 @@ test('alert e-mails follow the account for test messages, until they get their o
   await storeAccount('second')
   expect((await change(shared)).body).toEqual(shared)
   expect(settings.smtp).toEqual({
+    dnsServers: [],
     ...server,
     user: 'scout',
     password: 'second',

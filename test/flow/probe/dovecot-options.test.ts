@@ -83,7 +83,6 @@ describe.skipIf(whyNoDovecot() !== undefined || !hasPop3() || certificate === un
     for (const more of [{ ca }, {}, { legacy_tls: true }, { ca: makeCertificate()?.cert }])
       outcomes.push((await checkAt('imap', { ...at, ...more })).outcome)
     expect(outcomes).toEqual(['ok', 'tls', 'tls', 'tls'])
-    expect((await checkAt('imap', { ...at, ca, host: 'other.example' })).verdict).toMatch(/not for other/)
   })
 
   test('is trusted by mailscout check with the file of its CA', async () => {

@@ -24,7 +24,8 @@ export async function checkAt(
   login?: Credentials,
   options: Partial<CheckOptions> = {},
 ) {
-  const service = { kind, target: { host: 'localhost', tls: 'none', ...target } } as Service
+  const plain = target.tls === undefined && { tls: 'none', verify_tls: false }
+  const service = { kind, target: { host: 'localhost', ...plain, ...target } } as Service
   const result = await checkService(service, { ...loopbackOptions(), login, ...options })
   return { ...result, verdict: `${result.outcome} ${result.detail.reason ?? ''}`.trim() }
 }
