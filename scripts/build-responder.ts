@@ -1,4 +1,5 @@
 /** Builds the responder as a single file that needs only Node 18 or later, and install.sh beside it. */
+import { createHash } from 'node:crypto'
 import { chmodSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname, join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -27,7 +28,11 @@ export async function buildResponder(outFile: string = responderBundle): Promise
     logLevel: 'warning',
   })
   chmodSync(outFile, 0o755)
-  writeFileSync(join(dirname(outFile), 'install.sh'), installerText())
+  const checksums = [outFile, inRoot('responder/responder.sh')].map((path) =>
+    createHash('sha256').update(readFileSync(path)).digest('hex'),
+  )
+  const script = installerText().replace('BUILT_SHA256', checksums.join(','))
+  writeFileSync(join(dirname(outFile), 'install.sh'), script)
   return outFile
 }
 

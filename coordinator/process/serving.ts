@@ -7,6 +7,7 @@ import type { Setup } from '../api/context.ts'
 import { buildServer, type ServerOptions } from '../api/server.ts'
 import type { LiveSettings } from '../channels/live-settings.ts'
 import type { CoordinatorConfig } from '../config.ts'
+import { builtResponderPath } from '../flow/operations/downloads.ts'
 import { logReadiness, readinessFrom } from '../flow/operations/readiness.ts'
 import type { Stop } from '../helpers/background.ts'
 import { version } from '../helpers/version.ts'
@@ -68,7 +69,7 @@ export async function serve(context: Serving, config: CoordinatorConfig, stops: 
     trustedProxies: config.trustedProxies,
     allowHttpFrom: config.allowHttpFrom,
     webRoot: join(built, 'web'),
-    responderPath: join(built, 'mailscout-responder.cjs'),
+    responderPath: builtResponderPath,
     probeFolder: join(built, 'probe'),
   })
   stops.push(() => server.close())

@@ -86,6 +86,7 @@ function Screen({ entrance, look, ...entering }: ScreenProps) {
         key={`${round} ${me.scope} ${me.customer_id}`}
         me={me}
         publicUrl={public_url}
+        responderInstaller={entrance.responder_installer}
         canSendAlerts={phones_ring}
         hasSmsGateway={has_sms_gateway}
         unusableChannels={entrance.unusable_channels}

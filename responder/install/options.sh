@@ -18,7 +18,8 @@ A later run needs only the options that change something.
   --return-domains     the domains that replies may be sent to, comma-separated
   --from               where to download the program: https://mailscout.example/responder
   --program            a local copy of the program, if this server cannot download it
-  --sha256             the program's expected SHA-256; comma-separated for the Node.js and sh versions
+  --sha256             the program's expected SHA-256; comma-separated for the Node.js and sh versions.
+                       Without it, a download must be the program that was built with this script
   --system             postfix, exim, sendmail or opensmtpd, if detection picks the wrong one;
                        sieve, procmail or maildrop, if that delivers the mail
   --node               the path of Node.js, if it is not found; "none" for the sh version (needs OpenSSL 3)

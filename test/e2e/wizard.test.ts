@@ -101,9 +101,7 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
   test('gives one line for the software that was seen, for one address or every domain', async () => {
     await openInstallation()
     expect(await ann.page.getByRole('combobox', { name: 'Mail server software' }).inputValue()).toBe('exim')
-    expect(await ann.copy('install')).toMatch(
-      /^curl .* && sh install.sh .* --address scout@acme.example .*\d$/,
-    )
+    expect(await ann.copy('install')).toMatch(/^sh -c .* install.sh .* --address scout@acme.example .*\d$/)
     expect(await ann.page.locator('main').innerText()).not.toMatch(/Test now|\.forward|responder-setup/)
     await ann.field('Answer scout@ at every domain on this server').check()
     await ann.open('Use the Debian package instead')

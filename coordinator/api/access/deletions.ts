@@ -15,7 +15,7 @@ import {
 } from '../../store/access/leftovers.ts'
 import { change } from '../change.ts'
 import { type ApiContext, type ApiServer, showList } from '../context.ts'
-import { scriptName } from '../monitors/responder-files.ts'
+import { readInstaller } from '../monitors/responder-files.ts'
 
 const showDeletion = ({
   subject_id,
@@ -96,8 +96,7 @@ export function registerDeletions(app: ApiServer, context: ApiContext): void {
         ...(await revokedFingerprints(sql, id)),
         ...(await reporterFingerprints(sql, 'customer_id', id)),
       ]
-      const scriptUrl = `${context.setup.publicUrl}/responder/${scriptName}`
-      return leftoversOf(await testAddressesOf(sql, id), fingerprints, scriptUrl)
+      return leftoversOf(await testAddressesOf(sql, id), fingerprints, await readInstaller(context))
     },
   )
 }

@@ -15,6 +15,7 @@ import { hasOneCustomer } from '../../store/access/customers.ts'
 import { takeSignInLink } from '../../store/access/sign-in-links.ts'
 import { hasOtherChannels } from '../../store/notifications/sms-way.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
+import { readInstaller } from '../monitors/responder-files.ts'
 import { RateLimited } from '../problem.ts'
 import { TokenBuckets } from '../rate-limit.ts'
 import { shownBranding } from '../settings/branding.ts'
@@ -58,6 +59,7 @@ export function registerSession(app: ApiServer, context: ApiContext): void {
         must_enrol: me.session?.must_enrol ?? false,
       },
       public_url: setup.publicUrl,
+      responder_installer: me === null ? '' : await readInstaller(context),
       phones_ring,
       has_sms_gateway,
       unusable_channels: me === null ? [] : await unusableChannels(has_sms_gateway),

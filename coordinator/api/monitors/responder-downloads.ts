@@ -1,13 +1,13 @@
 /** The downloads for mail servers. They need no key: nothing in them is secret or belongs to a customer. */
 import { MailscoutError } from '../../../common/errors.ts'
 import { field, Text } from '../../contract/schemas.ts'
+import { readDownload } from '../../flow/operations/downloads.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import {
   downloadPath,
   eventSinkName,
   eventSinkScriptName,
   programName,
-  readDownload,
   scriptBeside,
   scriptName,
   shProgramName,

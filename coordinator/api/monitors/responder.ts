@@ -14,7 +14,7 @@ import { knownMonitor } from '../../manage/monitors/monitors.ts'
 import { listProbeAccounts, returnDomains } from '../../store/fleet/probes.ts'
 import { readNeighbors } from '../../store/monitors/monitors.ts'
 import { type ApiContext, type ApiServer, read } from '../context.ts'
-import { readDownload, shProgramPath } from './responder-files.ts'
+import { readGuideChecksums } from './responder-files.ts'
 import { responderGuide } from './responder-guide.ts'
 import type { ResponderConfig } from './responder-guides/guide.ts'
 import { testTokenOf } from './responder-tests.ts'
@@ -81,9 +81,8 @@ export async function prepareGuides(context: ApiContext) {
   if (return_domains.length === 0) return undefined
   const shared = {
     repliesToGoogle: (await listProbeAccounts(unlimited)).some(receivesAtGoogle),
-    from: `${context.setup.publicUrl}/responder`,
-    sha256: (await readDownload(context.responderPath))?.sha256.toString('hex'),
-    shSha256: (await readDownload(shProgramPath))?.sha256.toString('hex'),
+    publicUrl: context.setup.publicUrl,
+    checksums: await readGuideChecksums(context.responderPath),
   }
   return (subject: Subject, asked: Static<typeof GuideQuery>) => {
     const { address, addresses, period_s: periodS, hasReplacedKey = false, testToken } = subject

@@ -87,6 +87,12 @@ const SignedIn = Type.Object({
 export const Session = Type.Object({
   me: Type.Union([SignedIn, Type.Null()], { description: 'Who is signed in; null if nobody' }),
   public_url: field(Text, 'The public URL of this installation', 'https://mailscout.example'),
+  responder_installer: field(
+    Text,
+    "The command that downloads the responder's install.sh, checks its SHA-256, and runs it with the " +
+      'options that follow. Empty before signing in',
+    "sh -c '…' install.sh https://mailscout.example",
+  ),
   phones_ring: field(
     Truth,
     'False if no alert can leave: SMS are only printed, and no other channel is in use',

@@ -24,7 +24,7 @@ export const Leftovers = Type.Object({
     orNull(Text),
     "Shell commands for root on each of the customer's mail servers. They remove its addresses and its " +
       'reporters, and nothing that others use. Null if there is nothing to remove',
-    'sh install.sh --leave --address scout@acme.example',
+    "sh -c '…' install.sh https://mailscout.example --leave …",
   ),
   responder_addresses: Addresses('The addresses of its round trips, past and present', [
     'scout@acme.example',

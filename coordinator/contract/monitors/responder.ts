@@ -66,8 +66,8 @@ const File = Type.Object({
 const OneLine = Type.Object({
   command: field(
     Text,
-    'The commands of `install` on one line',
-    'curl -fsSLO https://mailscout.example/responder/install.sh && sh install.sh …',
+    'The command of `install` on one line. It checks the SHA-256 of what it downloads',
+    "sh -c '…' install.sh https://mailscout.example --address scout@acme.example …",
   ),
   debian_command: field(
     Text,
@@ -83,8 +83,7 @@ export const Guide = Type.Object({
     orNull(Text),
     'Shell commands that install it, to run as root on the mail server; null if it can only be installed ' +
       'by following `steps`',
-    'curl -fsSLO https://mailscout.example/responder/install.sh\n' +
-      'sh install.sh --from https://mailscout.example/responder --address scout@acme.example …\n',
+    "sh -c '…' install.sh https://mailscout.example --address scout@acme.example …\n",
   ),
   one_line: Type.Union([OneLine, Type.Null()], {
     description: 'The whole installation as one command; null if it takes further `steps`',

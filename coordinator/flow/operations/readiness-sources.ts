@@ -42,6 +42,7 @@ import { nameOutdatedResponders } from '../../store/operations/root-keys.ts'
 import { readQuorumFacts } from '../fleet/quorum-loss.ts'
 import { errorOfSecrets } from '../monitors/secrets.ts'
 import type { InstallationFacts, SourceContext } from '../warnings/installation-sources.ts'
+import { builtResponderPath, readResponderChecksums } from './downloads.ts'
 import type { Sources } from './sources.ts'
 
 type Context = SourceContext & {
@@ -78,6 +79,7 @@ export const readinessSources: Sources<Context, Read> = {
     what: 'the stored passwords',
     read: async ({ database, secretKeys }) => (await errorOfSecrets(database, secretKeys))?.message ?? null,
   },
+  responder_checksums: { what: 'the responder', read: () => readResponderChecksums(builtResponderPath) },
   monitors: { what: 'the monitors', read: ({ sql }) => readMonitorFacts(sql) },
   newest: { what: 'the newest customer', read: ({ sql }) => readNewest(sql) },
   phones: { what: 'the policies and contacts', read: ({ sql, settings }) => readPhoneFacts(sql, settings) },

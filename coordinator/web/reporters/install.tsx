@@ -1,7 +1,6 @@
 /** What the pages say about installing and updating a reporter. */
 
 import { whoCanReport } from '../../core/reporters/address.ts'
-import { downloadCommand } from '../../core/text/download-command.ts'
 import { CopyBlock } from '../parts/copy.tsx'
 import { useSession } from '../state/session.tsx'
 
@@ -17,12 +16,9 @@ export function AddressLimit() {
   return limit && <p class="quiet">{limit}</p>
 }
 
-const useInstaller = () =>
-  `${downloadCommand(`${useSession().publicUrl}/responder/install.sh`)} && sh install.sh`
-
 /** For a server that has its responder. The script is downloaded again, because an old one lacks the flag. */
 export function AddToResponder({ flag }: { flag: string }) {
-  const installer = useInstaller()
+  const installer = useSession().responderInstaller
   return (
     <>
       <p>Run this as root on a Postfix or Exim server that has the responder:</p>
@@ -36,7 +32,7 @@ export function AddToResponder({ flag }: { flag: string }) {
 }
 
 export function UpdateReporter() {
-  const installer = useInstaller()
+  const installer = useSession().responderInstaller
   return (
     <>
       <p>

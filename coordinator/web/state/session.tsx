@@ -28,6 +28,8 @@ import { type Action, initialState, type Snapshot, type State } from './state.ts
 export type SessionOptions = {
   me: Me
   publicUrl: string
+  /** The command that runs install.sh, without options. */
+  responderInstaller: string
   canSendAlerts: boolean
   hasSmsGateway: boolean
   /** The channels that lack a gateway or an account. */

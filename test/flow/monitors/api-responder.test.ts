@@ -107,9 +107,9 @@ test.each(['postfix', 'exim', 'sendmail'])(
   async (system) => {
     const { install, files, steps } = await guideFor(system)
     const from = 'https://mailscout.example/responder'
-    const report = "-w 'HTTP %{http_code} %{content_type} from %{url_effective}\\n'"
-    expect(install).toBe(`curl -fsSLO ${from}/install.sh ${report}
-sh install.sh --from ${from} \\
+    const [installer, options] = install.split(' install.sh https://mailscout.example ')
+    expect(installer).toContain(hashOf(installerText()).toString('hex'))
+    expect(options).toBe(`--from ${from} \\
   --sha256 ${hashOf(program).toString('hex')},${hashOf(readFileSync(shProgramPath)).toString('hex')} \\
   --address 'o'\\''neil@acme.example' \\
   --root-keys ${api.installation.root.x} \\
@@ -125,7 +125,7 @@ sh install.sh --from ${from} \\
 
 test('the one line has the same options, and the Debian package those that it needs', async () => {
   const { install, one_line } = await guideFor('sieve')
-  expect(one_line.command).toBe(install.replaceAll('\\\n  ', '').trim().replace('\n', ' && '))
+  expect(one_line.command).toBe(install.replaceAll('\\\n  ', '').trim())
   expect(one_line.debian_command).toBe(
     `mailscout-responder-setup --system sieve --address 'o'\\''neil@acme.example' ` +
       `--root-keys ${api.installation.root.x} --return-domains eu.probe.example --wait 1320`,
@@ -162,7 +162,7 @@ test.each([
 
 test('the guide for the sink has commands that write its files', async () => {
   const { install, files } = await guideFor('sink')
-  expect(install).toContain(`echo '${hashOf(program).toString('hex')}  /usr/local/bin/mailscout-responder'`)
+  expect(install).toContain(hashOf(program).toString('hex'))
   for (const { content } of files) expect(install).toContain(content)
 })
 

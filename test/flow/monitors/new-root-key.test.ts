@@ -59,7 +59,7 @@ test('lost messages alert nobody, a warning names the command, and the first rep
     {
       kind: 'responder_outdated',
       closed_at: null,
-      text: expect.stringContaining(`sh install.sh --root-keys ${rootKey} --replace-root-keys`),
+      text: expect.stringContaining(`--root-keys ${rootKey} --replace-root-keys`),
     },
   ])
   const readiness = async () => (await get('readiness')).items.find(({ id }: Json) => id === 'root_key')

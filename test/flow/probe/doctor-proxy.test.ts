@@ -1,13 +1,10 @@
 /** A proxy answers instead of the coordinator. Doctors and enrollment name what they got. */
-import { execFile } from 'node:child_process'
-import { promisify } from 'node:util'
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { findingLines } from '../../../common/doctor/finding.ts'
 import { WrongAnswer } from '../../../common/http/wrong-answer.ts'
 import { systemRuntime as runtime } from '../../../common/runtime.ts'
 import { examineCoordinator } from '../../../coordinator/commands/doctor.ts'
 import { readCoordinatorConfig } from '../../../coordinator/config.ts'
-import { downloadCommand } from '../../../coordinator/core/text/download-command.ts'
 import { readProbeConfig } from '../../../probe/config.ts'
 import { examineLinkAndClock } from '../../../probe/doctor/link.ts'
 import { identify } from '../../../probe/link/identify.ts'
@@ -50,13 +47,6 @@ test('a redirect to HTTPS asks for the HTTPS address', () => {
     message: expect.stringContaining('HTTP 308, a redirect to https://scout.example/probe'),
     advice: expect.stringContaining('wss://'),
   })
-})
-
-test("the responder's download command names a sign-in page", async () => {
-  const command = downloadCommand(`http://${await frontProxy(302)}/responder/install.sh`)
-  const options = { cwd: newFolder(), env: { PATH: process.env.PATH } }
-  const { stdout } = await promisify(execFile)('/bin/sh', ['-c', command], options)
-  expect(stdout).toMatch(/^HTTP 200 text\/html from http:.*\/sign-in/)
 })
 
 test.each(proxyAnswers)("the coordinator's doctor names HTTP %i", async (status, named) => {

@@ -34,7 +34,7 @@ useFakeServer()
 beforeEach(() => {
   mkdirSync(join(server, 'etc/cron.d'))
   for (const name of ['postqueue', 'journalctl']) tool(name, '')
-  tool('curl', 'case "$*" in *install.sh*) ;; *) cat >/dev/null; echo @result 204 127.0.0.1 ;; esac')
+  tool('curl', 'cat >/dev/null; echo @result 204 127.0.0.1')
   write('etc/passwd', 'mailscout-reporter:x:999:999::/nonexistent:/usr/sbin/nologin\n')
   write(configFile, JSON.stringify({ ...JSON.parse(read(configFile)), addresses: [target] }))
 })
@@ -49,7 +49,7 @@ function installWith(installer: string) {
 
 function leave(addresses: string[], fingerprints: string[] = []): string {
   const used = addresses.map((address) => ({ kind: 'roundtrip' as const, address, is_shared: false }))
-  const pasted = leftoversOf(used, fingerprints, 'http://127.0.0.1:1/install.sh').command
+  const pasted = leftoversOf(used, fingerprints, 'sh install.sh').command
   const done = run('/bin/sh', ['-c', `cd ${folder}\n${pasted}`], '', { MAILSCOUT_PREFIX: server })
   expect(done).toMatchObject({ status: 0, stderr: '' })
   return done.stdout

@@ -14,6 +14,7 @@ const id = (last: number) => `01936a00-0001-7000-8000-${String(last).padStart(12
 export const bareFacts: ReadinessFacts = {
   now_ms: sampleNowMs,
   public_url: 'http://localhost:8080',
+  responder_checksums: { script: 'a'.repeat(64), program: 'b'.repeat(64) },
   isDemo: false,
   has_one_customer: false,
   has_heartbeat: false,

@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest'
+import { readGuideChecksums } from '../../../coordinator/api/monitors/responder-files.ts'
 import { responderGuide } from '../../../coordinator/api/monitors/responder-guide.ts'
 import { readAccounts } from '../../../responder/agent/accounts.ts'
 
@@ -6,8 +7,8 @@ const address = 'scout@acme.example'
 const input = {
   address,
   config: { root_keys: [], return_domains: [], addresses: [address] },
-  from: 'https://mailscout.example/responder',
-  sha256: undefined,
+  publicUrl: 'https://mailscout.example',
+  checksums: await readGuideChecksums('/nonexistent/mailscout-responder.cjs'),
 }
 
 test.each(['mailcow', 'mailu', 'docker-mailserver'] as const)('the agent reads the file for %s', (system) => {

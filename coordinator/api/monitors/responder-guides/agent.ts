@@ -1,7 +1,7 @@
 /** Setup guides for the mailbox agent, which runs on any computer that can reach the mail system. */
 import {
+  afterDownload,
   configFile,
-  downloadCommands,
   type Guide,
   type GuideInput,
   lastStep,
@@ -121,13 +121,12 @@ function agentGuide(input: GuideInput, { prepare, account, fillIn }: System): Gu
   const config = configFile(input)
   const unit = unitFile('agent', `User=${user}`)
   return {
-    install: [
-      downloadCommands(input),
+    install: afterDownload(input, [
       writeCommands([config, unit]),
       `[ -e ${accountsPath} ] || ${writeCommands([accounts])}`,
       `id ${user} 2>/dev/null || useradd --system -m -d /var/lib/mailscout-responder ${user}\n`,
       `chown ${user} ${accountsPath}\n`,
-    ].join(''),
+    ]),
     files: [config, accounts, unit],
     steps: [
       ...prepare,

@@ -1,5 +1,6 @@
 /** Building blocks for the responder's setup guides. */
-import { downloadCommand } from '../../../core/text/download-command.ts'
+import { fetchProgram, programName } from '../../../core/monitors/responder-commands.ts'
+import type { GuideChecksums } from '../responder-files.ts'
 
 export type ResponderConfig = {
   root_keys: string[]
@@ -13,12 +14,8 @@ export type GuideInput = {
   /** The test address of the monitor. */
   address: string
   config: ResponderConfig
-  /** Base URL of the coordinator's downloads, without a trailing slash. */
-  from: string
-  /** SHA-256 of the built program, in hex; undefined before a build. */
-  sha256: string | undefined
-  /** SHA-256 of the responder's shell version. */
-  shSha256?: string | undefined
+  publicUrl: string
+  checksums: GuideChecksums
   /** Where the mailbox agent runs. */
   platform?: 'linux' | 'windows'
   /** Whether a probe reads its replies from a mailbox at Google. */
@@ -106,19 +103,18 @@ export const writeCommands = (files: readonly GuideFile[]): string =>
     .map(({ path, mode, content }) => `install -D -m ${mode} /dev/stdin ${path} <<'END'\n${content}END\n`)
     .join('')
 
-/** The program's download URL and checksum. */
-export const programSource = ({ from, sha256 }: GuideInput): string => {
-  const remark = sha256 === undefined ? 'not built yet' : `SHA-256 ${sha256}`
-  return `${from}/mailscout-responder.cjs (${remark})`
-}
+/** The base URL of the coordinator's downloads. */
+export const downloadsOf = ({ publicUrl }: GuideInput): string => `${publicUrl}/responder`
 
-/** Shell commands that download the program and verify its checksum. */
-export const downloadCommands = ({ from, sha256 }: GuideInput): string =>
-  [
-    downloadCommand(`${from}/mailscout-responder.cjs`, programPath),
-    ...(sha256 === undefined ? [] : [`echo '${sha256}  ${programPath}' | sha256sum -c`]),
-    `chmod 755 ${programPath}\n`,
-  ].join(' &&\n  ')
+export const withChecksum = (file: string, sha256: string | undefined): string =>
+  `${file} (${sha256 === undefined ? 'not built yet' : `SHA-256 ${sha256}`})`
+
+export const programSource = (input: GuideInput): string =>
+  withChecksum(`${downloadsOf(input)}/${programName}`, input.checksums.program)
+
+/** The braces keep a shell from going on with the pasted `lines` after the download was refused. */
+export const afterDownload = ({ publicUrl, checksums }: GuideInput, lines: readonly string[]): string =>
+  `${fetchProgram(publicUrl, checksums, programPath)} && {\n${lines.join('')}}\n`
 
 /** Quotes a word for the shell. Root keys, domains and hashes need no quoting. */
 export const quoted = (word: string): string =>

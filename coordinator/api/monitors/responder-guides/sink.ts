@@ -1,8 +1,8 @@
 /** Guide to running the responder as its own SMTP server, for mail systems that cannot run programs. */
 import {
+  afterDownload,
   configFile,
   configPath,
-  downloadCommands,
   type Guide,
   type GuideInput,
   lastStep,
@@ -21,7 +21,7 @@ export function sinkGuide(input: GuideInput): Guide {
     unitFile(`sink --listen 127.0.0.1:${port}`, 'DynamicUser=yes'),
   ]
   return {
-    install: `${downloadCommands(input)}${writeCommands(files)}systemctl enable --now mailscout-responder\n`,
+    install: afterDownload(input, [writeCommands(files), 'systemctl enable --now mailscout-responder\n']),
     files,
     steps: [
       'Install Node.js 18 or later on the mail server; nothing else is needed.',

@@ -1,8 +1,8 @@
 /** Setup guides for mail servers that pipe each test message to the responder. A script installs it. */
-import { downloadCommand } from '../../../core/text/download-command.ts'
-import { programName, scriptName } from '../responder-files.ts'
+import { programName, runInstaller, scriptName } from '../../../core/monitors/responder-commands.ts'
 import {
   configFile,
+  downloadsOf,
   type Guide,
   type GuideInput,
   lastStep,
@@ -10,6 +10,7 @@ import {
   programSource,
   quoted,
   senderSteps,
+  withChecksum,
 } from './guide.ts'
 
 const remarks = {
@@ -45,30 +46,31 @@ const waitSMin = 600
 const deliveryS = 120
 
 export function pipeGuide(system: PipeSystem, input: GuideInput): Guide {
-  const { address, from, localPart } = input
+  const { address, publicUrl, checksums, localPart } = input
   const [user = 'scout'] = address.split('@')
   const forward = { path: `/home/${user}/.forward`, mode: '0644', content: `${forwardLine(system)}\n` }
   const usesForward = localPart === undefined && !filters.includes(system)
-  const download = downloadCommand(`${from}/${scriptName}`)
+  const installer = runInstaller(publicUrl, checksums)
   const settings = settingOptions(system, input)
   // The installer in an older Debian package would refuse this option.
   const request = input.testToken === undefined ? [] : [`--request-test ${input.testToken}`]
   const options = [...programOptions(input), ...settings, ...request]
   return {
-    install: `${download}\nsh ${scriptName} ${options.join(' \\\n  ')}\n`,
+    install: `${installer} ${options.join(' \\\n  ')}\n`,
     one_line: {
-      command: `${download} && sh ${scriptName} ${options.join(' ')}`,
+      command: `${installer} ${options.join(' ')}`,
       debian_command: `${packagedScriptName} ${settings.join(' ')}`,
       cautions: senderSteps(input, 'give a mailbox for bounces (--envelope-from)'),
     },
     files: [configFile(input), ...(usesForward ? [forward] : [])],
     steps: [
-      'The mail server needs curl and either Node.js 18 or later, or OpenSSL 3.',
+      'The mail server needs curl or wget, and either Node.js 18 or later, or OpenSSL 3.',
       `Run the command there as root. ${scriptName} writes the files shown and creates a user for the ` +
         'test address if needed. Use --dry-run to preview the changes, --keep-copies or --drop-tests ' +
         'to keep test messages in its mailbox or not, and --uninstall to undo the installation.',
       `It downloads the program from ${programSource(input)}. If the mail server cannot reach that URL, ` +
-        `copy both files to it and use --program ${programName} instead of --from.`,
+        `copy that file and ${withChecksum(scriptName, checksums.script)} to it, and compare the script's ` +
+        `checksum. Then run it with the command's options, and --program ${programName} instead of --from.`,
       localPart === undefined ? remarks[system] : everyDomainRemark(localPart),
       'Replies are sent through the local sendmail program, like other outgoing mail.',
       ...senderSteps(input, `run ${scriptName} with --envelope-from ADDRESS`),
@@ -78,10 +80,13 @@ export function pipeGuide(system: PipeSystem, input: GuideInput): Guide {
 }
 
 /** The Debian package brings the program, and needs none of these. */
-const programOptions = ({ from, sha256, shSha256 }: GuideInput): string[] => [
-  `--from ${from}`,
-  ...(sha256 === undefined ? [] : [`--sha256 ${[sha256, shSha256].filter(Boolean).join(',')}`]),
-]
+function programOptions(input: GuideInput): string[] {
+  const { program, shProgram } = input.checksums
+  return [
+    `--from ${downloadsOf(input)}`,
+    ...(program === undefined ? [] : [`--sha256 ${[program, shProgram].filter(Boolean).join(',')}`]),
+  ]
+}
 
 const settingOptions = (
   system: PipeSystem,

@@ -1,18 +1,20 @@
 /** Setup guides for Windows: IMail, the drop folder of an old Exchange server, and the mailbox agent. */
+import { checkOnWindows, downloadedName } from '../../../core/text/checked-download.ts'
 import { eventSinkName, eventSinkScriptName, programName } from '../responder-files.ts'
 import {
   configFile,
+  downloadsOf,
   type Guide,
   type GuideFile,
   type GuideInput,
   lastStep,
-  programSource,
   senderSteps,
 } from './guide.ts'
 
 /** Contains no spaces, so that no path needs quotes. */
 const folder = 'C:\\Mailscout'
-const responder = `${folder}\\node.exe ${folder}\\${programName}`
+const node = `${folder}\\node.exe`
+const responder = `${node} ${folder}\\${programName}`
 const dataFolder = 'C:\\ProgramData\\Mailscout'
 const configPath = `${dataFolder}\\responder.json`
 const accountsPath = `${dataFolder}\\agent.json`
@@ -20,9 +22,18 @@ const journalPath = `${dataFolder}\\state\\responder.log`
 
 const windowsConfig = (input: GuideInput): GuideFile => ({ ...configFile(input), path: configPath })
 
+function downloadStep(input: GuideInput, name: string, sha256: string | undefined): string {
+  const path = `${folder}\\${name}`
+  return (
+    `Save ${downloadsOf(input)}/${name} as ${downloadedName(path)}. This command checks it, and only then ` +
+    `creates ${name}:\n${checkOnWindows(node, path, sha256)}`
+  )
+}
+
 const programSteps = (where: string, input: GuideInput): string[] => [
-  `${where}, create the folder ${folder}. Copy two files into it: node.exe from the Windows ZIP of ` +
-    `Node.js 18 or later, and ${programSource(input)}.`,
+  `${where}, create the folder ${folder}. Copy node.exe into it, from the Windows ZIP of Node.js 18 or ` +
+    'later at https://nodejs.org.',
+  downloadStep(input, programName, input.checksums.program),
   `Create ${configPath} as shown. It contains no secrets. The responder only replies to mail for ` +
     '"addresses", so list any other test addresses there.',
 ]
@@ -80,27 +91,28 @@ export function imailGuide(input: GuideInput): Guide {
 }
 
 export function eventSinkGuide(input: GuideInput): Guide {
-  const { from } = input
+  const { eventSink, eventSinkScript } = input.checksums
   // In cmd, an unquoted ampersand in the address would end the command.
   const address = /^[\w@.+-]+$/.test(input.address) ? input.address : `"${input.address}"`
   return {
     install: null,
     files: [windowsConfig(input)],
     steps: [
-      `On the Exchange server, create the folder ${folder} and download two files into it: ` +
-        `${from}/${eventSinkName} and ${from}/${eventSinkScriptName}`,
-      `Run there:\ncscript //nologo ${folder}\\${eventSinkScriptName} ${address} ${folder}\\mails`,
-      `Share ${folder}\\mails as "mailscout" and give a second computer write access. That computer ` +
-        'needs Windows Server 2016 or later, because Node.js does not run on the Windows versions that ' +
-        'Exchange 2003 supports.',
+      'You need a second computer with Windows Server 2016 or later, because Node.js does not run on the ' +
+        'Windows versions that Exchange 2003 supports.',
       ...programSteps('On that computer', input),
       'In that file, set your Exchange server as the relay for replies (it must allow relaying from ' +
         'this computer): "submit": {"host": "EXCHANGE"}',
+      downloadStep(input, eventSinkName, eventSink),
+      downloadStep(input, eventSinkScriptName, eventSinkScript),
+      `Copy both .vbs files to a new folder ${folder} on the Exchange server, and run there:\n` +
+        `cscript //nologo ${folder}\\${eventSinkScriptName} ${address} ${folder}\\mails`,
+      `Share ${folder}\\mails as "mailscout" and give the second computer write access.`,
       'Windows 2000 and 2003 share folders only by SMB1, which Windows Server 2019 and later do not ' +
         'install. It is insecure, so use a computer that does nothing else. Install it in PowerShell, and ' +
         'restart:\n' +
         'Install-WindowsFeature FS-SMB1',
-      `Run there, as an administrator:\n${protectCommand(folder)}\n` +
+      `Run on the second computer, as an administrator:\n${protectCommand(folder)}\n` +
         scheduleCommand('Mailscout', 'drop-folder \\\\EXCHANGE\\mailscout'),
       `If no reply arrives, see ${journalPath} for the reason.`,
       ...senderSteps(input),

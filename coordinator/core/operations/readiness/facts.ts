@@ -4,6 +4,7 @@ import type { ForwardLoad } from '../../monitors/quotas/forward-quota.ts'
 import type { MailboxUse } from '../../monitors/quotas/monitor-quota.ts'
 import type { LoadedProbe } from '../../monitors/quotas/probe-quota.ts'
 import type { RelayLoad } from '../../monitors/quotas/relay-cap.ts'
+import type { ResponderChecksums } from '../../monitors/responder-commands.ts'
 import type { ChannelKind } from '../../notifications/channels.ts'
 import type { GatewayName } from '../../notifications/sms/delivery.ts'
 import type { InstallationEvidence } from '../../warnings/evidence.ts'
@@ -18,6 +19,7 @@ export type ReadinessFacts = InstallationEvidence & {
   unread: readonly { name: string; meant: string | null }[]
   gateways: readonly GatewayName[]
   root_key: string
+  responder_checksums: ResponderChecksums
   /** The round trips that have had no reply since the root key was replaced. */
   outdated_responders: Some<Named>
   /** By probe id, how many monitors would lose their quorum without it. */

@@ -2,8 +2,8 @@
 
 import { checksBesideReferences } from '../../../../common/wire/knows.ts'
 import type { ProbeFact } from '../../fleet/probe-fact.ts'
+import { fetchProgram, programName } from '../../monitors/responder-commands.ts'
 import { canSelfCheck, selfCheckDomainsMin } from '../../monitors/time-to-alert/time-to-alert.ts'
-import { downloadCommand } from '../../text/download-command.ts'
 import { setting } from './commands.ts'
 import type { ReadinessFacts } from './facts.ts'
 import { otherTitles } from './ids.ts'
@@ -213,7 +213,7 @@ function newReference(facts: ReadinessFacts): ReadinessStep[] {
       'Start the responder in the same directory, as a user who can bind port 25. It needs Node.js 18 or ' +
         'later. The Debian package has it as the service mailscout-reference:',
       'Command',
-      `${downloadCommand(`${facts.public_url}/responder/mailscout-responder.cjs`)} &&\n` +
+      `${fetchProgram(facts.public_url, facts.responder_checksums, programName)} &&\n` +
         'MAILSCOUT_RESPONDER_CONFIG=responder.json node mailscout-responder.cjs sink --listen 0.0.0.0:25',
     ),
     setting(

@@ -1,5 +1,5 @@
 /** What is left to do after the root key was replaced. */
-import { responderUpdateCommands } from '../../warnings/kinds/monitor/responder-outdated.ts'
+import { replaceKeyOptions, runInstaller } from '../../monitors/responder-commands.ts'
 import type { ReadinessFacts } from './facts.ts'
 import { item, type ReadinessItem, some, step } from './item.ts'
 import { itemOfProblems, problemsFor } from './probe-problems.ts'
@@ -21,7 +21,7 @@ export function newRootKey(facts: ReadinessFacts): ReadinessItem | null {
       step(
         'Run this as root on their mail servers:',
         'Command',
-        responderUpdateCommands(public_url, root_key).join(' &&\n  '),
+        `${runInstaller(public_url, facts.responder_checksums)} ${replaceKeyOptions(root_key)}`,
       ),
     ],
     concerns: { count, first: first.map(({ id, name }) => ({ kind: 'monitor', id, name })) },

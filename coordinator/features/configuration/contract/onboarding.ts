@@ -132,7 +132,7 @@ export const Onboarded = Type.Object({
         orNull(Text),
         'For a round trip: installs the responder, as root on the mail server. If it is null, `notes` says ' +
           'why. `GET /v1/monitors/{id}/responder` has the whole guide',
-        'curl -fsSLO https://mailscout.example/responder/install.sh && sh install.sh …',
+        "sh -c '…' install.sh https://mailscout.example --address scout@acme.example …",
       ),
       forward_address: ForwardAddress,
       ...coverageFields,

@@ -7,7 +7,7 @@ import { promisify } from 'node:util'
 import { recipientHash } from '../../../../common/mail/token.ts'
 import {
   programName,
-  readDownload,
+  readGuideChecksums,
   shProgramName,
   shProgramPath,
 } from '../../../../coordinator/api/monitors/responder-files.ts'
@@ -46,13 +46,11 @@ export class Box {
     const downloads = join(this.folder, 'responder')
     const program = await buildResponder(join(downloads, programName))
     cpSync(shProgramPath, join(downloads, shProgramName))
-    const hashOf = async (path: string) => (await readDownload(path))?.sha256.toString('hex')
     const { install, steps } = responderGuide(system, {
       address,
       config: { root_keys: [root.x], return_domains: ['acme.test'], addresses: [address] },
-      from: 'http://127.0.0.1:8080/responder',
-      sha256: await hashOf(program),
-      shSha256: await hashOf(shProgramPath),
+      publicUrl: 'http://127.0.0.1:8080',
+      checksums: await readGuideChecksums(program),
     })
     /** The rest of the step that contains this text. */
     const after = (text: string) => steps.find((step) => step.includes(text))?.split(text)[1] ?? 'false'
