@@ -43,9 +43,9 @@ async function see(page: Page, text: string): Promise<void> {
   const folder = process.env.SCREENSHOTS
   if (folder)
     await page.screenshot({ path: join(folder, `${text.replace(/\W+/g, '-')}.png`), fullPage: true })
-  expect(await page.getByRole('main').textContent()).not.toMatch(
-    /customer|operator|coordinator|service level|quorum/i,
-  )
+  // Only a role that covers future customers speaks of them.
+  const words = (await page.getByRole('main').textContent())?.replaceAll('all customers', '')
+  expect(words).not.toMatch(/customer|operator|coordinator|service level|quorum/i)
   expect(await page.evaluate('document.documentElement.scrollWidth'), text).toBe(390)
   await loadAxe(page)
   const { violations } = await page.evaluate<axe.AxeResults>('axe.run("main")')
@@ -153,7 +153,7 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
     await press(page, 'Require')
     await press(page, 'Require now')
     await follow(page, 'Invite a person')
-    await field(page, 'Role').selectOption({ label: 'Administrator' })
+    await field(page, 'Role').selectOption({ label: 'Administrator (all customers)' })
     await field(page, 'Contact').selectOption({ label: 'Ben' })
     await see(page, 'You get a link')
     await submit(page, { Name: 'Ben Ray', 'E-mail address': 'ben@example.com' }, 'Create invitation')

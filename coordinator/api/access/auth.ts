@@ -11,6 +11,7 @@ import type { IncomingHttpHeaders } from 'node:http'
 import { isMailscoutError, MailscoutError } from '../../../common/errors.ts'
 import type { Runtime } from '../../../common/runtime.ts'
 import { roleOf } from '../../core/access/roles.ts'
+import { configuredKeyId } from '../../core/operations/built-in.ts'
 import { hashKey, makeApiKey } from '../../manage/access/api-keys.ts'
 import type { Actor } from '../../manage/actor.ts'
 import {
@@ -43,8 +44,6 @@ const cacheMsMax = 3_000
 const cacheSizeMax = 10_000
 const bearerLengthMax = 512
 export const operatorKeyLengthMin = 32
-/** The key from MAILSCOUT_OPERATOR_KEY. */
-const configuredKeyId = '00000000-0000-7000-8000-000000000001'
 
 export const sameHash = (a: string, b: string): boolean =>
   a.length === b.length && timingSafeEqual(Buffer.from(a), Buffer.from(b))

@@ -1,13 +1,21 @@
 import { type Static, Type } from 'typebox'
 import { isoTime } from '../../../common/durations.ts'
-import { Customer, CustomerChange, NewCustomer, NewSuspension } from '../../contract/access/customers.ts'
+import {
+  CreatedCustomer,
+  Customer,
+  CustomerChange,
+  NewCustomer,
+  NewSuspension,
+} from '../../contract/access/customers.ts'
 import { identifierFilters } from '../../contract/labels.ts'
 import { ListQuery, query, Search } from '../../contract/schemas.ts'
 import { readLabelFilter } from '../../core/access/labels.ts'
 import { startCustomerAction } from '../../flow/access/customer-actions.ts'
 import { changeCustomer, createCustomer, removeCustomer } from '../../manage/access/customers.ts'
+import { notesOnNewCustomers } from '../../manage/access/operator-access.ts'
 import { suspendCustomer, unsuspendCustomer } from '../../manage/access/suspension.ts'
 import { type CustomerRow, findCustomer, listCustomers } from '../../store/access/customers.ts'
+import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
 import { withEtag } from '../etag.ts'
 import { resourceRoutes } from '../resource.ts'
@@ -41,7 +49,19 @@ export function registerCustomers(app: ApiServer, context: ApiContext): void {
       listCustomers(sql, whose, paging, { ...filter, labels: readLabelFilter(label ?? '') }),
   )
   routes.show({ summary: 'Show a customer' }, findCustomer)
-  routes.create({ summary: 'Create a customer', body: NewCustomer }, createCustomer)
+  const creation = {
+    operationId: 'createCustomer',
+    summary: 'Create a customer',
+    body: NewCustomer,
+    response: { 201: CreatedCustomer },
+  }
+  routes.route<Static<typeof NewCustomer>>('POST', '', creation, (request, reply) =>
+    change(context, { request, reply: reply.code(201), whose: null }, async (tx) => {
+      const customer = showCustomer(await createCustomer(tx, request.identity, request.body))
+      const notes = await notesOnNewCustomers(tx.sql, request.identity, 1)
+      return { ...customer, ...(notes.length > 0 && { notes }) }
+    }),
+  )
   const description =
     'A lower service level is rejected while the monitors exceed its quota, or exceed its limits and ' +
     '`adjust_monitors` is not set.'

@@ -21,6 +21,7 @@ import { withEtag } from '../etag.ts'
 import { resourceRoutes } from '../resource.ts'
 import { isoOrNull } from '../views.ts'
 import type { Identity } from './auth.ts'
+import { registerOperatorAccess } from './operator-access.ts'
 import { sessionsToEnd, showSessions } from './session-view.ts'
 
 const show = (row: PersonRow): Static<typeof Person> =>
@@ -48,6 +49,8 @@ export function registerPeople(app: ApiServer, context: ApiContext): void {
   routes.show({ summary: 'Show a person', needs: 'write' }, findPerson)
   const description = 'A new role ends their sessions. Nobody can change their own.'
   routes.change({ summary: 'Change a person', description, body: PersonChange, after }, changePerson)
+
+  registerOperatorAccess(app, context)
 
   const invite = {
     operationId: 'invitePerson',

@@ -103,8 +103,15 @@ export const Customer = Type.Object({
   created_at: field(Time, 'When it was created', '2026-10-05T08:12:30.331Z'),
   etag: Etag,
 })
+export const CreatedCustomer = Type.Object({
+  ...Customer.properties,
+  notes: Type.Optional(
+    Type.Array(Text, { description: 'Only for the second customer: who else will see it', examples: [[]] }),
+  ),
+})
 
 nameSchemas({
+  CreatedCustomer,
   Customer,
   NewCustomer,
   CustomerChange,

@@ -10,3 +10,6 @@ export const ownCustomerId = '00000000-0000-7000-8000-000000000004'
 export type BuiltInState = 'starting' | 'running' | 'failed' | 'retired' | 'elsewhere'
 /** `problem`: why it has failed. */
 export type BuiltInStatus = { state: BuiltInState; problem: string | null }
+
+/** The key from MAILSCOUT_OPERATOR_KEY. */
+export const configuredKeyId = '00000000-0000-7000-8000-000000000001'

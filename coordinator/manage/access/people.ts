@@ -67,9 +67,13 @@ export async function lockedPerson({ sql }: Tx, actor: Actor, id: string): Promi
     async () => found(await findPerson(sql, actor.customer_id, id), 'person'),
     ({ customer_id }) => lockCounts(sql, customer_id ?? teamId),
   )
+  await requireUnchangedAccess(sql, actor)
+  return person
+}
+
+export async function requireUnchangedAccess(sql: Tx['sql'], actor: Actor): Promise<void> {
   const [key] = await findKeysInForce(sql, [actor.key_id])
   if (key?.scope !== actor.scope) throw new MailscoutError('FORBIDDEN', 'Your own access has just changed')
-  return person
 }
 
 export async function changePerson(

@@ -75,6 +75,17 @@ export async function clearSecondFactor(tx: Tx, account: AccountRow): Promise<vo
     await audit(tx, actorOf(account), 'person.remove_second_factor', account)
 }
 
+/** A secret is encrypted for its owner, so it must be encrypted again when the account gets another. */
+export async function moveSecondFactor(tx: Tx, account: AccountRow, customer_id: string): Promise<void> {
+  const { totp_secret_id: id, pending_secret_id } = account
+  const stored = id === null ? undefined : await findSecret(tx.sql, { customer_id: ownerOf(account), id })
+  const name = { customer_id, id: uuidv7(tx.runtime) }
+  const keys = tx.secretKeys()
+  if (stored) await insertSecret(tx.sql, keys.encrypt(name, keys.decrypt(stored)))
+  await updateAccount(tx.sql, account.id, { totp_secret_id: stored ? name.id : id, pending_secret_id: null })
+  await dropSecrets(tx, account, [id, pending_secret_id])
+}
+
 /** Uses up a code from the app or a recovery code. False if it is neither, or was used before. */
 export async function takeCode(
   tx: Tx,

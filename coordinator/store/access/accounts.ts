@@ -28,7 +28,8 @@ const accountsWhere = (sql: Sql, condition: Part) => sql<AccountRow[]>`
 /** For `accounts a`. Whoever issued a link has seen it, so it works only while they could issue another. */
 export const hasOpenInvitation = (sql: Sql): Part => sql`(
   a.invitation_hash is not null and a.invitation_expires_at > now() and exists (
-    select from api_keys i where i.id = a.invited_by and i.revoked_at is null and i.scope <> 'read'))`
+    select from api_keys i where i.id = a.invited_by and i.revoked_at is null and i.scope <> 'read'
+      and (i.customer_id is null or i.customer_id = a.customer_id)))`
 
 export const findAccount = async (sql: Sql, id: string): Promise<AccountRow | undefined> =>
   (await accountsWhere(sql, sql`a.id = ${id}`))[0]

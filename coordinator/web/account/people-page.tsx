@@ -1,3 +1,4 @@
+import { useState } from 'preact/hooks'
 import { roleOf } from '../../core/access/roles.ts'
 import { apiUrl } from '../api/routes.ts'
 import { withQuery } from '../links.ts'
@@ -12,6 +13,7 @@ import { useLoad } from '../state/hooks.ts'
 import { useCustomers } from '../state/lists.ts'
 import { useSession } from '../state/session.tsx'
 import { Invite } from './invite.tsx'
+import { WhoSeesAll } from './operator-access.tsx'
 import { PersonPage } from './person-page.tsx'
 import { signInText } from './person-text.ts'
 import { RemovePerson } from './remove-person.tsx'
@@ -33,6 +35,7 @@ function One({ id }: { id: string }) {
 function List() {
   const { me, route, mayAct, hasOneCustomer } = useSession()
   const customers = useCustomers()
+  const [limited, setLimited] = useState(0)
   const { customer } = route.params
   const path = apiUrl('/people', { customer_id: customer })
   const hasCustomers = me.customer_id === null && !hasOneCustomer
@@ -69,9 +72,10 @@ function List() {
       tools={mayAct && invite}
     >
       <div class="filters">{hasCustomers && <CustomerFilter customers={customers} />}</div>
-      <PagedList key={path} path={path} empty="Nobody has an account yet.">
+      <PagedList key={`${path} ${limited}`} path={path} empty="Nobody has an account yet.">
         {(people) => <Table label="Users" columns={columns} rows={people} keyOf={byId} />}
       </PagedList>
+      {hasCustomers && mayAct && <WhoSeesAll onLimited={() => setLimited((count) => count + 1)} />}
       {me.customer_id === null && <Rules />}
     </Page>
   )

@@ -1,5 +1,5 @@
 import { useState } from 'preact/hooks'
-import { roleOf, roles } from '../../core/access/roles.ts'
+import { offeredName, roleOf, roles } from '../../core/access/roles.ts'
 import { apiUrl } from '../api/routes.ts'
 import { Field } from '../forms/fields.tsx'
 import { Form } from '../forms/form.tsx'
@@ -11,6 +11,7 @@ import { ContactField } from './contact-field.tsx'
 import { Button } from './credential-form.tsx'
 import { InvitationLink } from './invite.tsx'
 import { signInText } from './person-text.ts'
+import { coversAll } from './role-fields.tsx'
 import { SessionsPanel } from './sessions.tsx'
 import type { InvitedPerson, Person } from './types.ts'
 
@@ -22,7 +23,8 @@ export function PersonPage({ person }: { person: Person }) {
   const mayManage = mayAct && id !== me.key_id
   const offered = roles
     .filter(({ hasCustomer }) => hasCustomer === (customer_id !== null))
-    .map(({ scope }) => ({ id: scope, name: roleOf({ scope, customer_id }, hasOneCustomer) }))
+    .map((role) => ({ id: role.scope, name: offeredName(role, hasOneCustomer) }))
+  const hint = `${customer_id === null ? `${coversAll}. ` : ''}A new role signs them out`
   const onSaved = () => {
     if (id === me.key_id) reload()
     location.assign('#/people')
@@ -42,9 +44,7 @@ export function PersonPage({ person }: { person: Person }) {
       <div class="panel">
         <Form request="PATCH /people/:id" id={id} initial={person} submit="Save" onDone={onSaved}>
           {hasAccount && <Field name="name" />}
-          {hasAccount && mayManage && (
-            <Field name="scope" label="Role" options={offered} hint="A new role signs them out" />
-          )}
+          {hasAccount && mayManage && <Field name="scope" label="Role" options={offered} hint={hint} />}
           <ContactField customerId={customer_id} />
         </Form>
       </div>

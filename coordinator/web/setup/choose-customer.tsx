@@ -1,5 +1,7 @@
 /** Asks which customer new monitors belong to, unless there is exactly one. */
+
 import type { ComponentChildren } from 'preact'
+import { BeforeSecondCustomer } from '../account/operator-access.tsx'
 import type { Customer } from '../api/resources.ts'
 import { Form } from '../forms/form.tsx'
 import { Loaded } from '../parts/panel.tsx'
@@ -44,6 +46,7 @@ export function ChooseCustomer({ onAdded, children }: Props) {
             {chosen === 'new' ? (
               <Form request="POST /customers" initial={blankCustomer} submit="Next" onDone={added}>
                 <CustomerFields />
+                <BeforeSecondCustomer />
               </Form>
             ) : (
               chosen && children(chosen)

@@ -1,6 +1,7 @@
 import { useMemo } from 'preact/hooks'
 import { withoutNull } from '../../contract/expectation.ts'
 import { several } from '../../core/text/numbers.ts'
+import { BeforeSecondCustomer } from '../account/operator-access.tsx'
 import type { Customer, ServiceLevel } from '../api/resources.ts'
 import { apiUrl } from '../api/routes.ts'
 import { Leftovers } from '../customers/leftovers.tsx'
@@ -54,6 +55,7 @@ export const customers: Collection<Customer> = {
         />
         <Field name="time_zone" hint="For reports, alerts and status pages" />
       </Ask>
+      {isNew && <BeforeSecondCustomer />}
     </>
   ),
   async costs(before, after, { api }) {

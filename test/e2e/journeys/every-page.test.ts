@@ -51,7 +51,7 @@ const steps: Steps = {
     await ann.see('No monitors yet')
     await ann.see('Alerts are not being sent.')
     await ann.look('overview-empty')
-    const key = await addKey(ann, 'Ann Lee', 'Operator')
+    const key = await addKey(ann, 'Ann Lee', 'Operator (all customers)')
     await ann.look('key-made')
     await ann.press('Sign out')
     await ann.see('Stay signed in')
@@ -337,16 +337,12 @@ const steps: Steps = {
       'Monitors: Overview, Domains, Maintenance, Status pages; Incidents: Incidents, Warnings; Alerts: Escalation policies, Contacts, Schedules, Sent alerts'
     const roles = [
       [
-        'Viewer',
+        'Auditor (all customers)',
         `${common}; Probes; Monthly reports; Settings: General, Users, API keys, Audit log, Deleted, Your account, More features`,
         0,
       ],
-      [
-        'Editor, without settings',
-        `${common}; Monthly reports; Settings: Users, API keys, Audit log, Your account`,
-        1,
-      ],
-      ['Viewer, without settings', `${common}; Monthly reports; Settings`, 0],
+      ['Editor', `${common}; Monthly reports; Settings: Users, API keys, Audit log, Your account`, 1],
+      ['Viewer', `${common}; Monthly reports; Settings`, 0],
     ] as const
     for (const [role, pages, adds] of byLevel({ gate: roles.slice(0, 2), all: [...roles] })) {
       const other = await another()

@@ -149,6 +149,7 @@ test('the same reads show each customer its own data', async () => {
       ['backups', 'restores'].includes(collection) ||
       collection === 'sending-addresses' ||
       collection === 'probe-installer' ||
+      collection === 'operator-access' ||
       collection === 'probe-summaries' ||
       // Its monitor is no forward. forwards.slow.test.ts has two customers with one each.
       url.includes('/forward') ||

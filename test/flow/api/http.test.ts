@@ -294,6 +294,8 @@ test('the reference is OpenAPI 3.1 and has every route', async () => {
       'GET /v1/incidents/{id}/domain-changes',
       'POST /v1/findings/{id}/acknowledge',
       'POST /v1/findings/{id}/mute',
+      'GET /v1/operator-access',
+      'POST /v1/operator-access/{id}/limit',
       'POST /v1/findings/{id}/unmute',
       'GET /v1/schedules',
       'POST /v1/schedules',

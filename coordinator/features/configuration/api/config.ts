@@ -6,6 +6,7 @@ import { forwardNotes } from '../../../api/monitors/no-forward-mailbox.ts'
 import { readGatewayNotes, usesSms } from '../../../api/notifications/gateway-notes.ts'
 import { validatorCompiler } from '../../../api/validation.ts'
 import { coverageNotes } from '../../../core/monitors/time-to-alert/coverage-notes.ts'
+import { notesOnNewCustomers } from '../../../manage/access/operator-access.ts'
 import type { Tx } from '../../../manage/actor.ts'
 import { fieldError } from '../../../manage/errors.ts'
 import { coverageOfSaved } from '../../../manage/monitors/coverage.ts'
@@ -87,7 +88,9 @@ export function registerConfig(app: ApiServer, context: RouteContext): void {
         )
         const changes = steps.map(showChange)
         const monitors = await coverageOfSaved(tx, monitorIds)
+        const added = steps.filter(({ list, action }) => list === 'customers' && action === 'create').length
         const notes = [
+          ...(added > 0 ? await notesOnNewCustomers(tx.sql, actor, added) : []),
           ...newLinkNotes(steps),
           ...coverageNotes(monitors),
           ...forwardNotes(context, actor, monitors),

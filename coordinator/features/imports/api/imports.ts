@@ -10,6 +10,7 @@ import { query } from '../../../contract/schemas.ts'
 import { coverageNotes } from '../../../core/monitors/time-to-alert/coverage-notes.ts'
 import { releasedCreation } from '../../../core/text/released-wording.ts'
 import { operatorReader } from '../../../core/text/remedies.ts'
+import { notesOnNewCustomers } from '../../../manage/access/operator-access.ts'
 import { fieldError } from '../../../manage/errors.ts'
 import { readFleetAbilities } from '../../../store/monitors/discoveries.ts'
 import { nouns } from '../../configuration/core/entries.ts'
@@ -147,9 +148,11 @@ async function importView(context: RouteContext): Promise<(stored: Stored) => Im
   const { database, settings } = context
   const [gatewayNote] = await readGatewayNotes(context, operatorReader)
   const fleet = await readFleetAbilities(database.system)
+  const ofNewCustomers = await notesOnNewCustomers(database.system, null, 0)
   return (stored) => {
     const { id, service_level, preset, ignored_columns, ignored_sheets, is_started, created_at } = stored
     const rows = withoutRepeats(stored.rows)
+    const addsCustomer = rows.some(({ outcome }) => outcome.details?.some(({ list }) => list === 'customers'))
     return {
       id,
       state: importState(is_started, rows),
@@ -161,6 +164,7 @@ async function importView(context: RouteContext): Promise<(stored: Stored) => Im
         rows.map(({ outcome }) => outcome),
         { fleet, hasForwardMailbox: settings.forwardMailbox !== null, gatewayNote },
       ),
+      notes: addsCustomer ? ofNewCustomers : [],
       rows: rows.map(showRow),
       created_at: isoTime(created_at),
     }

@@ -141,6 +141,7 @@ export const Import = Type.Object({
   preset: field(Preset, 'The preset of its delivery tests'),
   ignored_columns: sentences('The headings that were not recognized', 'Notes'),
   ignored_sheets: sentences('The other visible sheets of the workbook', 'Prices'),
+  notes: sentences('If it will add the second customer: who will see that'),
   obstacles: Type.Array(
     Type.Object({
       code: field(oneOf(...obstacleCodes), 'The cause. More may be added', 'no_mail_account'),

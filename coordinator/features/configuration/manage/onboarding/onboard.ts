@@ -4,6 +4,7 @@ import { teamId } from '../../../../core/access/team.ts'
 import type { Coverage } from '../../../../core/monitors/time-to-alert/coverage.ts'
 import { coverageNotes } from '../../../../core/monitors/time-to-alert/coverage-notes.ts'
 import { changeCustomer } from '../../../../manage/access/customers.ts'
+import { notesOnNewCustomers } from '../../../../manage/access/operator-access.ts'
 import type { Actor, Tx } from '../../../../manage/actor.ts'
 import { found } from '../../../../manage/errors.ts'
 import { coverageOfSaved } from '../../../../manage/monitors/coverage.ts'
@@ -74,6 +75,7 @@ export async function onboard(
     monitors: listed.map((row, index) => ({ ...row, ...found(coverage[index], 'monitor') })),
     changes: [...moved, ...joinSteps(saved.steps, ofPresets?.steps ?? [])],
     notes: [
+      ...(knownId === undefined ? await notesOnNewCustomers(sql, actor, 1) : []),
       ...saved.notes,
       ...(ofPresets?.notes ?? []),
       ...coverageNotes(coverage, { namedMax: listed.length }),
