@@ -252,7 +252,8 @@ create table customer_actions (
   until_at timestamptz,
   requested_at timestamptz not null,
   last_monitor_id uuid,
-  continued_at timestamptz not null
+  continued_at timestamptz not null,
+  staff_name text
 );
 alter table customer_actions enable row level security, force row level security;
 create policy customer on customer_actions using (customer_matches(customer_id));
@@ -432,7 +433,9 @@ create table drills (
   started_by text not null,
   ends_at timestamptz not null,
   ending text check (ending in ('acknowledged', 'stopped')),
-  ended_by text
+  ended_by text,
+  started_by_staff boolean not null default false,
+  ended_by_staff boolean not null default false
 );
 create index drills_by_customer on drills (customer_id, id desc);
 alter table drills enable row level security, force row level security;
@@ -596,6 +599,8 @@ create table findings (
   destination_id uuid references destination_states(id) on delete cascade,
   pending_seen_at timestamptz,
   gone_at timestamptz,
+  muted_by_staff boolean not null default false,
+  acknowledged_by_staff boolean not null default false,
   primary key (customer_id, id),
   foreign key (customer_id, monitor_id) references monitors(customer_id, id),
   check ((closed_at is null) = (close_reason is null)),

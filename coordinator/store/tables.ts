@@ -165,6 +165,7 @@ export type Tables = {
     requested_at: number
     last_monitor_id: string | null
     continued_at: number
+    staff_name: string | null
   }
   customers: {
     id: string
@@ -279,6 +280,8 @@ export type Tables = {
     ends_at: number
     ending: 'acknowledged' | 'stopped' | null
     ended_by: string | null
+    started_by_staff: boolean
+    ended_by_staff: boolean
   }
   early_tests: {
     customer_id: string
@@ -384,6 +387,8 @@ export type Tables = {
     destination_id: string | null
     pending_seen_at: number | null
     gone_at: number | null
+    muted_by_staff: boolean
+    acknowledged_by_staff: boolean
   }
   fleet: {
     id: boolean

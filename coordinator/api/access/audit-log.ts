@@ -1,6 +1,7 @@
 import { isoTime } from '../../../common/durations.ts'
 import { AuditLine } from '../../contract/access/audit-log.ts'
 import { listOf, OwnedListQuery } from '../../contract/schemas.ts'
+import { staffLabel } from '../../core/access/signature.ts'
 import { listAudit } from '../../store/access/audit-log.ts'
 import { type ApiServer, type RouteContext, showList } from '../context.ts'
 
@@ -17,6 +18,11 @@ export function registerAuditLog(app: ApiServer, context: RouteContext): void {
         response: { 200: listOf(AuditLine) },
       },
     },
-    async (request) => showList(context, request, listAudit, (row) => ({ ...row, at: isoTime(row.at) })),
+    async (request) =>
+      showList(context, request, listAudit, ({ is_by_staff, ...row }) => ({
+        ...row,
+        ...(is_by_staff && request.identity.customer_id !== null && { actor: staffLabel, api_key_id: null }),
+        at: isoTime(row.at),
+      })),
   )
 }

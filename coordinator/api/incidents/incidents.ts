@@ -16,6 +16,7 @@ import {
   Time,
   Truth,
 } from '../../contract/schemas.ts'
+import { signatureOf } from '../../core/access/signature.ts'
 import { certificateChanges } from '../../core/incidents/certificate-changes.ts'
 import { endIncidentByHand } from '../../flow/incidents/incident.ts'
 import { audit, type Tx } from '../../manage/actor.ts'
@@ -149,7 +150,7 @@ function addReads(app: ApiServer, context: ApiContext): void {
       const limit = limitOf(request.query)
       const after = cursor === undefined ? undefined : readIdCursor(cursor)
       const rows = await read(context, whose, async (sql) =>
-        listIncidentEvents(sql, await known(sql, whose, request.params.id), after, limit),
+        listIncidentEvents(sql, whose, await known(sql, whose, request.params.id), after, limit),
       )
       return pageOf(rows, limit, (row) => ({ ...row, at: isoTime(row.at) }))
     },
@@ -187,7 +188,7 @@ function addChanges(app: ApiServer, context: ApiContext): void {
     'resolve',
     'Close an incident without a recovery',
     'The next failed test may open a new one. Safe to repeat.',
-    (tx, incident, { name }) => endIncidentByHand(tx, incident, 'resolved_by_hand', name),
+    (tx, incident, identity) => endIncidentByHand(tx, incident, 'resolved_by_hand', signatureOf(identity)),
   )
 }
 

@@ -8,10 +8,11 @@ export const AuditLine = Type.Object({
   customer_id: field(orNull(CustomerId), 'The customer affected; null for an installation-wide change'),
   actor: field(
     Text,
-    'Who made it: the name of an API key, or a contact and the channel of their answer',
+    'Who made it: the name of an API key, or a contact and the channel of their answer. A customer reads ' +
+      "`operator` for the operator's people and keys",
     'contact Ann Lee by SMS',
   ),
-  api_key_id: field(orNull(Id), 'The API key used; null if none or unknown', null),
+  api_key_id: field(orNull(Id), 'The API key used; null if none, unknown or hidden', null),
   action: field(Text, 'The action', 'incident.acknowledge'),
   object: field(Text, "The object's type and id", 'incident 01a2091d-8c3a-7739-b734-d7c1c7fde805'),
   object_name: field(orNull(Text), "The object's name or code; null if it has none or was deleted", 'K7QX'),

@@ -97,7 +97,11 @@ export const Incident = Type.Object({
     false,
   ),
   acknowledged_at: field(orNull(Time), 'When it was acknowledged; null if not yet', at('15:57:02.460')),
-  acknowledged_by: field(orNull(Text), 'Who acknowledged it: a contact or an API key', 'Ann Lee'),
+  acknowledged_by: field(
+    orNull(Text),
+    "Who acknowledged it: a contact or an API key. A customer reads `operator` for the operator's people",
+    'Ann Lee',
+  ),
   resolved_at: field(orNull(Time), 'When it ended; null while it is open', at('16:10:05.870')),
   ending: field(
     Type.Union([oneOf(...endings), Type.Null()]),

@@ -26,7 +26,7 @@ export type StoredIncident = OutageTimes & {
   corroborated_ms: number | null
   /** When the operator acknowledged it while it was unconfirmed. */
   put_off_ms: number | null
-  /** Whom the incident shows as having acknowledged it. */
+  /** Who did. Only for messages to the operator. */
   shown_by: string | null
   /** It ended without a recovery. */
   closed: boolean

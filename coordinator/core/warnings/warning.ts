@@ -33,6 +33,7 @@ export type Warning<S extends SubjectType = SubjectType> = Condition<object> & {
   close_reason: CloseReason | null
   muted_ms: number | null
   muted_by: string | null
+  muted_by_staff?: boolean
   acknowledged_ms: number | null
   acknowledged_by: string | null
   /** It runs through the steps of a policy (core/alerting). */

@@ -58,7 +58,8 @@ export const customerActionQueue = (): Queue<CustomerAction> => ({
 })
 
 async function takeStep(context: DatabaseContext, sql: Sql, pending: CustomerAction): Promise<void> {
-  const { customer_id, action, actor, until_at } = pending
+  const { customer_id, action, actor, staff_name, until_at } = pending
+  const signature = { by: actor, ...(staff_name && { staff_name }) }
   // Fetch one extra monitor to learn whether this step is the last.
   const found = await lockRemainingMonitors(sql, pending, monitorsPerStep + 1)
   const monitors = found.slice(0, monitorsPerStep)
@@ -66,10 +67,10 @@ async function takeStep(context: DatabaseContext, sql: Sql, pending: CustomerAct
   const isSuspended = (await readSuspension(sql, customer_id)) !== undefined
   for (const monitor of monitors) {
     if (action === 'pause')
-      await pauseMonitor(context, sql, monitor, { by: actor, with_customer: true }, until_at)
+      await pauseMonitor(context, sql, monitor, { ...signature, with_customer: true }, until_at)
     else if (action !== 'delete') await (isSuspended ? suspendMonitor : resumeMonitor)(context, sql, monitor)
     else {
-      if (!monitor.is_deleted) await removeMonitor(context, sql, monitor, actor)
+      if (!monitor.is_deleted) await removeMonitor(context, sql, monitor, signature)
       await detachMonitor(sql, monitor)
       await deleteWarnings(sql, monitor.id)
     }

@@ -1,4 +1,5 @@
 /** Acknowledging an incident stops one owner's escalation. The alerting engine does the rest. */
+import { type Signature, staffLabel, staffSignature } from '../../core/access/signature.ts'
 import { teamId } from '../../core/access/team.ts'
 import type { Acknowledger } from '../../core/alerting/inputs.ts'
 import {
@@ -22,13 +23,15 @@ type Named = Key & { kind: 'down' | 'unconfirmed' }
 /**
  * `team` means an operator's key. If the team is not involved in the incident, it postpones the customer's
  * alert of an unconfirmed incident, and stops the customer's escalation of an outage. Its transaction must
- * see all customers. Returns false if nothing changed.
+ * see all customers. `knownAs` is then all that the customer learns of who it was. Returns false if nothing
+ * changed.
  */
 export async function acknowledge(
   tx: Transaction,
   incident: Named,
   who: Acknowledger,
   as: 'customer' | 'team',
+  knownAs = staffLabel,
 ): Promise<boolean> {
   const { customer_id, id, monitor_id, kind } = incident
   const isTeam =
@@ -37,7 +40,8 @@ export async function acknowledge(
     (kind === 'down' || (await findEscalation(tx.sql, teamId, id))?.progress.last !== undefined)
   if (as === 'team' && !isTeam && kind === 'unconfirmed')
     return await postponeCustomerAlert(tx, incident, who.by)
-  return (await stopEscalations(tx, isTeam ? teamId : customer_id, [incident], who)).length > 0
+  const signed = as === 'team' && !isTeam ? { ...who, by: knownAs, staff_name: who.by } : who
+  return (await stopEscalations(tx, isTeam ? teamId : customer_id, [incident], signed)).length > 0
 }
 
 /** Returns the incidents whose escalation by this owner was still running. */
@@ -45,7 +49,7 @@ export async function stopEscalations<T extends Key>(
   tx: Transaction,
   ownerId: string,
   incidents: readonly T[],
-  who: Acknowledger,
+  who: Acknowledger & Signature,
 ): Promise<T[]> {
   await lockOwner(tx.sql, ownerId)
   const stopped = await stop(tx, ownerId === teamId, incidents, who)
@@ -57,7 +61,7 @@ export async function stopEscalations<T extends Key>(
     stopped.map(({ monitor_id }) => monitor_id),
   )
   const ofTeamAlone = stopped.filter(({ monitor_id }) => left.has(monitor_id))
-  await stop(tx, false, ofTeamAlone, { by: 'operator', contact_id: null })
+  await stop(tx, false, ofTeamAlone, { by: staffLabel, contact_id: null })
   return stopped
 }
 
@@ -65,27 +69,33 @@ async function stop<T extends Key>(
   tx: Transaction,
   isTeam: boolean,
   incidents: readonly T[],
-  who: Acknowledger,
+  who: Acknowledger & Signature,
 ) {
   if (incidents.length === 0) return []
   const changed = await acknowledgeEscalations(tx.sql, isTeam, idsOf(incidents), who)
   const stopped = incidents.filter(({ id }) => changed.has(id))
-  if (stopped.length > 0) await note(tx, stopped, isTeam ? null : who.by)
+  if (stopped.length > 0) await note(tx, stopped, isTeam ? null : who)
   return stopped
 }
 
 const idsOf = (incidents: readonly Key[]): string[] => incidents.map(({ id }) => id)
 
-/** `by` is null if the team acknowledged. */
-async function note(tx: Transaction, incidents: readonly Key[], by: string | null): Promise<void> {
-  const queuedOf = by === null ? null : await countQueued(tx.sql, incidents)
+/** `who` is null if the team acknowledged. */
+async function note(tx: Transaction, incidents: readonly Key[], who: Signature | null): Promise<void> {
+  const signature = { by: who?.by, staff_name: who?.staff_name }
+  const queuedOf = who === null ? null : await countQueued(tx.sql, incidents)
   const at_ms = await databaseNowMs(tx.sql)
   await logIncidentEvents(
     tx,
     incidents.map((incident) =>
       queuedOf === null
         ? { incident, at_ms, type: 'team_acknowledged', detail: {} }
-        : { incident, at_ms, type: 'acknowledged', detail: { by, pages_cancelled: queuedOf(incident.id) } },
+        : {
+            incident,
+            at_ms,
+            type: 'acknowledged',
+            detail: { ...signature, pages_cancelled: queuedOf(incident.id) },
+          },
     ),
   )
   await reviewSubjects(tx.sql, idsOf(incidents))
@@ -116,7 +126,7 @@ export async function postponeAsOperator(
   by: string,
   atMs: number | null = null,
 ) {
-  const isNew = await acknowledgeAsOperator(tx.sql, incident, by, atMs)
-  if (isNew) await note(tx, [incident], by)
+  const isNew = await acknowledgeAsOperator(tx.sql, incident, atMs)
+  if (isNew) await note(tx, [incident], staffSignature(by))
   return isNew
 }

@@ -13,8 +13,14 @@ import type { Sql } from '../../store/db/connection.ts'
 import { RunTooLarge, readInputs } from './read-inputs.ts'
 
 /** False if it has ended already. */
-export async function endDrill(sql: Sql, id: string, ending: 'acknowledged' | 'stopped', by: string) {
-  if (!(await markEnded(sql, id, ending, by))) return false
+export async function endDrill(
+  sql: Sql,
+  id: string,
+  ending: 'acknowledged' | 'stopped',
+  by: string,
+  isStaff = false,
+) {
+  if (!(await markEnded(sql, id, ending, by, isStaff))) return false
   await reviewSubjects(sql, [id])
   return true
 }

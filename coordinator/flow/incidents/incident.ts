@@ -3,6 +3,7 @@
  * run of the alerting engine.
  */
 
+import type { Signature } from '../../core/access/signature.ts'
 import { resolveByHand } from '../../core/evaluation/evaluate.ts'
 import type { MonitorState, VoteView } from '../../core/evaluation/evidence.ts'
 import type { Ending } from '../../core/notifications/alert.ts'
@@ -48,7 +49,7 @@ export async function resolveIncidents(
   tx: Transaction,
   ends: readonly End[],
   by: Ending = 'resolved',
-  person?: string,
+  person?: Signature,
 ): Promise<void> {
   const { sql } = tx
   const closed = await closeIncidents(sql, ends, by !== 'resolved')
@@ -72,7 +73,7 @@ export async function resolveIncidents(
       votes: incident.votes,
       pages_cancelled: queuedOf(incident.id),
       ...(delay !== null && { delay }),
-      ...(person !== undefined && { by: person }),
+      ...person,
     }
     return { incident, at_ms: incident.now_ms, type: by, detail }
   })
@@ -89,7 +90,7 @@ export async function endOpenIncident(
   tx: Transaction,
   { customer_id, monitor_id }: { customer_id: string; monitor_id: string },
   by: Exclude<Ending, 'resolved'>,
-  person?: string,
+  person?: Signature,
 ): Promise<void> {
   const id = (await lockMonitor(tx.sql, customer_id, monitor_id))?.incident_id ?? null
   if (id !== null) await endIncidentByHand(tx, { customer_id, id, monitor_id }, by, person)
@@ -103,7 +104,7 @@ export async function endIncidentByHand(
   tx: Transaction,
   incident: { customer_id: string; id: string; monitor_id: string },
   by: Exclude<Ending, 'resolved'>,
-  person?: string,
+  person?: Signature,
 ): Promise<boolean> {
   const monitor = await lockMonitor(tx.sql, incident.customer_id, incident.monitor_id)
   if (monitor === null || monitor.incident_id !== incident.id) return false

@@ -26,11 +26,12 @@ export async function pauseMonitor(
   untilMs: number | null,
 ): Promise<void> {
   const tx = { ...context, sql }
+  const { with_customer, with_suspension, ...signature } = pause
   await endOpenIncident(
     tx,
     { customer_id: monitor.customer_id, monitor_id: monitor.id },
     'monitor_paused',
-    pause.by,
+    signature,
   )
   await beginPause(sql, monitor, { ...pause, since_ms: await databaseNowMs(tx.sql) }, untilMs)
   await changeState(tx, monitor, pausedState)

@@ -1,5 +1,6 @@
 import { secretsOf } from '../../../common/wire/assignment.ts'
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
+import type { Signature } from '../../core/access/signature.ts'
 import { announce } from '../../store/db/announce.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import { deleteMonitor } from '../../store/monitors/monitors.ts'
@@ -13,7 +14,7 @@ export async function removeMonitor(
   context: DatabaseContext,
   sql: Sql,
   monitor: MonitorSettings & MonitorKey,
-  person: string,
+  person: Signature,
 ): Promise<void> {
   const { id, customer_id } = monitor
   const tx = { ...context, sql }

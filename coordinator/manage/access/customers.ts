@@ -2,7 +2,7 @@ import type { Static } from 'typebox'
 import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import type { CustomerChange, NewCustomer } from '../../contract/access/customers.ts'
-import { saveCustomerAction } from '../../store/access/customer-actions.ts'
+import { saveCustomerAction, signedBy } from '../../store/access/customer-actions.ts'
 import {
   type CustomerRow,
   deleteCustomer,
@@ -68,7 +68,7 @@ export async function removeCustomer(tx: Tx, actor: Actor, { id }: ById): Promis
   await lockKnownCustomer(tx.sql, id)
   const reporter_fingerprints = await reporterFingerprints(tx.sql, 'customer_id', id)
   await deleteCustomer(tx.sql, id)
-  await saveCustomerAction(tx.sql, { customer_id: id, action: 'delete', actor: actor.name, until_at: null })
+  await saveCustomerAction(tx.sql, { customer_id: id, action: 'delete', ...signedBy(actor), until_at: null })
   await audit(tx, actor, 'customer.delete', { id, customer_id: id }, { reporter_fingerprints })
 }
 

@@ -59,6 +59,7 @@ export async function planDrill({ sql, runtime }: Tx, actor: Actor, wanted: Want
     max_wait_s,
     started_ms: now_ms,
     started_by: actor.name,
+    started_by_staff: actor.customer_id === null,
     ends_ms: now_ms + lengthMs,
     ending: null,
   }
@@ -135,6 +136,7 @@ const endings = { acknowledge: 'acknowledged', stop: 'stopped' } as const
 export async function endDrillAs(tx: Tx, actor: Actor, id: string, verb: keyof typeof endings) {
   const find = async () => found(await findDrill(tx.sql, actor.customer_id, id), 'drill')
   const drill = await find()
-  if (await endDrill(tx.sql, id, endings[verb], actor.name)) await audit(tx, actor, `drill.${verb}`, drill)
+  if (await endDrill(tx.sql, id, endings[verb], actor.name, actor.customer_id === null))
+    await audit(tx, actor, `drill.${verb}`, drill)
   return await find()
 }

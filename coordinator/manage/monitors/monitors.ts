@@ -9,6 +9,7 @@ import { timingAfterEdit } from '../../contract/monitors/monitor-timing.ts'
 import type { MonitorChange, NewMonitor, PresetChange } from '../../contract/monitors/monitors.ts'
 import type { ApiTarget } from '../../contract/monitors/target.ts'
 import { noIdentifiers } from '../../core/access/identifiers.ts'
+import { signatureOf } from '../../core/access/signature.ts'
 import type { ExistingLoad } from '../../core/monitors/quotas/quick-interval.ts'
 import { removeMonitor as removeWithIncident } from '../../flow/monitors/remove-monitor.ts'
 import { lockEscalationPolicy } from '../../store/alerting/escalation-policies.ts'
@@ -138,7 +139,7 @@ export async function withPresets<T extends NewMonitorRequest & { preset?: Prese
 
 export async function removeMonitor(tx: Tx, actor: Actor, { id }: ById): Promise<void> {
   const monitor = await monitorForChange(tx.sql, actor.customer_id, id)
-  await removeWithIncident(tx, tx.sql, monitor, actor.name)
+  await removeWithIncident(tx, tx.sql, monitor, signatureOf(actor))
   await audit(tx, actor, 'monitor.delete', monitor)
 }
 

@@ -1,7 +1,8 @@
 import type { Static } from 'typebox'
 import type { NewPause } from '../../contract/monitors/monitors.ts'
+import { signatureOf } from '../../core/access/signature.ts'
 import { pauseMonitor, resumeUnlessSuspended } from '../../flow/monitors/pause.ts'
-import { countRemainingMonitors } from '../../store/access/customer-actions.ts'
+import { countRemainingMonitors, signedBy } from '../../store/access/customer-actions.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import type { Sql } from '../../store/db/connection.ts'
 import type { MonitorRow } from '../../store/monitors/monitor-rows.ts'
@@ -21,7 +22,14 @@ export async function pauseOrResumeMonitor(
   const { sql } = tx
   const monitor = { id, customer_id: (await monitorForChange(sql, actor.customer_id, id)).customer_id }
   if (verb === 'resume') await resumeUnlessSuspended(tx, sql, monitor)
-  else await pauseMonitor(tx, sql, monitor, { by: actor.name, with_customer: false }, await endOf(sql, input))
+  else
+    await pauseMonitor(
+      tx,
+      sql,
+      monitor,
+      { ...signatureOf(actor), with_customer: false },
+      await endOf(sql, input),
+    )
   await audit(tx, actor, `monitor.${verb}`, monitor, input)
   return await knownMonitor(sql, actor.customer_id, id)
 }
@@ -33,7 +41,7 @@ export async function pauseOrResumeCustomer(
   { id, verb, ...input }: Pausing,
 ): Promise<number> {
   await lockKnownCustomer(tx.sql, id)
-  const action = { customer_id: id, action: verb, actor: actor.name, until_at: await endOf(tx.sql, input) }
+  const action = { customer_id: id, action: verb, ...signedBy(actor), until_at: await endOf(tx.sql, input) }
   await requestCustomerAction(tx.sql, action)
   await audit(tx, actor, `customer.${verb}`, { id, customer_id: id }, input)
   return await countRemainingMonitors(tx.sql, action)

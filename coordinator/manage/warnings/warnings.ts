@@ -63,7 +63,12 @@ export async function acknowledgeWarning(tx: Tx, actor: Actor, { id }: ById): Pr
   if (warning.closed_ms !== null)
     throw new MailscoutError('CONFLICT', 'This warning is closed: only an open one can be acknowledged')
   if (subjectOf(warning.kind) === 'monitor')
-    await acknowledgeWarnings(tx.sql, { ...warning, monitor_id: warning.subject_id ?? '' }, actor.name)
+    await acknowledgeWarnings(
+      tx.sql,
+      { ...warning, monitor_id: warning.subject_id ?? '' },
+      actor.name,
+      actor.customer_id === null,
+    )
   else if (factsOfFault(warning).covers) await acknowledgeFault(tx, warning, actor.name)
   else
     throw new MailscoutError('CONFLICT', 'This warning neither escalates nor costs a quorum: mute it instead')
@@ -89,6 +94,7 @@ export async function muteOrUnmuteWarning(
         ...before,
         muted_ms: before.now_ms,
         muted_by: actor.name,
+        muted_by_staff: actor.customer_id === null,
         notified: (await cancelNotifications(sql, before)) && before.notified,
       }
     : { ...before, muted_ms: null, muted_by: null }

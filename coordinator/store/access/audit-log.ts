@@ -40,9 +40,10 @@ export async function listAudit(sql: Sql, whose: Whose, paging: Paging) {
   const name = Object.entries(names)
     .map(([table, column]) => sql`(select ${sql(column)} from ${sql(table)} where id = object_id limit 1)`)
     .reduce((all, one) => sql`${all}, ${one}`)
-  return sql<(AuditRow & { object_name: string | null })[]>`
+  return sql<(AuditRow & { object_name: string | null; is_by_staff: boolean })[]>`
     select id, at, customer_id, actor, api_key_id, action, object, detail,
-      coalesce(detail->>'name', ${name}) as object_name
+      coalesce(detail->>'name', ${name}) as object_name,
+      exists (select from api_keys where id = line.api_key_id and customer_id is null) as is_by_staff
     from (
       select *, substring(object from ' ([0-9a-f-]{36})$')::uuid as object_id from audit_log
       where ${ofCustomer(sql, whose)} and ${olderThan(sql, paging)}

@@ -1,4 +1,5 @@
 import type { MonitorSettings } from '../../contract/monitors/monitor-settings.ts'
+import { signatureOf } from '../../core/access/signature.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 import { settingColumns } from '../monitors/monitor-columns.ts'
@@ -7,7 +8,16 @@ import type { DueRows, Selection } from '../queues/due-rows.ts'
 import { customerName } from '../queues/names.ts'
 import type { Tables } from '../tables.ts'
 
-export type CustomerAction = Pick<Tables['customer_actions'], 'customer_id' | 'action' | 'actor' | 'until_at'>
+export type CustomerAction = Pick<
+  Tables['customer_actions'],
+  'customer_id' | 'action' | 'actor' | 'until_at'
+> &
+  Partial<Pick<Tables['customer_actions'], 'staff_name'>>
+
+export function signedBy(person: Parameters<typeof signatureOf>[0]) {
+  const { by, staff_name = null } = signatureOf(person)
+  return { actor: by, staff_name }
+}
 
 /**
  * Replaces the customer's pending action, if there is one. False if that must finish first, because pausing
@@ -15,11 +25,13 @@ export type CustomerAction = Pick<Tables['customer_actions'], 'customer_id' | 'a
  */
 export async function saveCustomerAction(sql: Sql, action: CustomerAction): Promise<boolean> {
   const { count } = await sql`
-    insert into customer_actions (customer_id, action, actor, until_at, requested_at, continued_at)
-    values (${action.customer_id}, ${action.action}, ${action.actor}, ${action.until_at},
-      clock_timestamp(), now())
+    insert into customer_actions (customer_id, action, actor, staff_name, until_at, requested_at,
+      continued_at)
+    values (${action.customer_id}, ${action.action}, ${action.actor}, ${action.staff_name ?? null},
+      ${action.until_at}, clock_timestamp(), now())
     on conflict (customer_id) do update set action = excluded.action, actor = excluded.actor,
-      until_at = excluded.until_at, requested_at = excluded.requested_at, last_monitor_id = null
+      staff_name = excluded.staff_name, until_at = excluded.until_at, requested_at = excluded.requested_at,
+      last_monitor_id = null
     where excluded.action = 'delete'
       or (excluded.action in ('pause', 'resume')) = (customer_actions.action in ('pause', 'resume'))`
   return count > 0
@@ -37,12 +49,13 @@ export const customerActions: DueRows = {
 /** Locks the action that has waited longest. */
 export const claimCustomerActions = (sql: Sql, { isDue }: Selection): Promise<CustomerAction[]> =>
   sql<CustomerAction[]>`
-    select customer_id, action, actor, until_at from customer_actions a where ${isDue}
+    select customer_id, action, actor, staff_name, until_at from customer_actions a where ${isDue}
     order by continued_at limit 1 for update skip locked`
 
 export async function lockCustomerAction(sql: Sql, customerId: string): Promise<CustomerAction | undefined> {
   const [action] = await sql<CustomerAction[]>`
-    select customer_id, action, actor, until_at from customer_actions where customer_id = ${customerId}
+    select customer_id, action, actor, staff_name, until_at from customer_actions
+    where customer_id = ${customerId}
     for update`
   return action
 }

@@ -100,3 +100,11 @@ export async function inheritContact(sql: Sql, { id, subject, customer_id }: Per
     from (select * from api_keys where subject = ${subject} and id <> ${id} order by id desc limit 1) last
     where k.id = ${id} and ${ofCustomer(sql, customer_id, 'last.contact_owner_id')}`
 }
+
+/** The name of the contact that alerts this person, if it is one of this customer's. */
+export async function findContactNameOf(sql: Sql, keyId: string, customerId: string) {
+  const [contact] = await sql<Pick<Tables['contacts'], 'name'>[]>`
+    select c.name from api_keys k join contacts c on c.customer_id = ${customerId} and c.id = k.contact_id
+    where k.id = ${keyId}`
+  return contact?.name
+}

@@ -1,19 +1,23 @@
 /** Drills. Their escalation and their messages are where those of any other subject are. */
+
 import type { CountedDrill } from '../../core/alerting/drill-limits.ts'
 import type { EscalationProgress } from '../../core/alerting/inputs.ts'
 import type { LoggedAlert } from '../../core/alerting/ladder.ts'
+import { nameFor } from '../access/signatures.ts'
 import { ofListedOwner, teamPolicyOf } from '../access/team.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, only, type Paging, type Whose } from '../db/listing.ts'
 import type { Tables } from '../tables.ts'
 
-export type NewDrill = CountedDrill & Pick<Tables['drills'], 'monitor_id' | 'started_by'>
+export type NewDrill = CountedDrill &
+  Pick<Tables['drills'], 'monitor_id' | 'started_by'> &
+  Partial<Pick<Tables['drills'], 'started_by_staff'>>
 export type DrillRow = NewDrill & Pick<Tables['drills'], 'ended_by'> & { now_ms: number }
 
-const columns = (sql: Sql) => sql`
+const columns = (sql: Sql, whose: Whose = null) => sql`
   d.id, d.customer_id, d.escalation_policy_id, d.monitor_id, d.name, d.code, d.max_wait_s, d.sms, d.calls,
-  d.started_at as started_ms, d.started_by, d.ends_at as ends_ms, d.ending, d.ended_by,
-  clock_timestamp() as now_ms`
+  d.started_at as started_ms, ${nameFor(sql, 'started_by', whose)}, d.ends_at as ends_ms, d.ending,
+  ${nameFor(sql, 'ended_by', whose)}, clock_timestamp() as now_ms`
 
 /** For `drills d`. */
 export const isRunning = (sql: Sql): Part => sql`(d.ending is null and d.ends_at > clock_timestamp())`
@@ -29,14 +33,14 @@ export async function insertDrill(
 
 export async function findDrill(sql: Sql, whose: Whose, id: string): Promise<DrillRow | undefined> {
   const [row] = await sql<DrillRow[]>`
-    select ${columns(sql)} from drills d where id = ${id} and ${ofCustomer(sql, whose)}`
+    select ${columns(sql, whose)} from drills d where id = ${id} and ${ofCustomer(sql, whose)}`
   return row
 }
 
 /** The team's are listed only if they are asked for, by their owner or their policy. */
 export const listDrills = (sql: Sql, whose: Whose, policyId: string | undefined, paging: Paging) =>
   sql<DrillRow[]>`
-    select ${columns(sql)} from drills d
+    select ${columns(sql, whose)} from drills d
     where ${olderThan(sql, paging)} and ${
       policyId === undefined
         ? ofListedOwner(sql, whose)
@@ -64,9 +68,16 @@ export const readDrillSubjects = (sql: Sql, ids: readonly string[]) =>
     where d.id = any(${ids}::uuid[])`
 
 /** False if it has ended already. */
-export async function markEnded(sql: Sql, id: string, ending: NonNullable<DrillRow['ending']>, by: string) {
+export async function markEnded(
+  sql: Sql,
+  id: string,
+  ending: NonNullable<DrillRow['ending']>,
+  by: string,
+  isStaff: boolean,
+) {
   const { count } = await sql`
-    update drills d set ending = ${ending}, ended_by = ${by}, ends_at = clock_timestamp()
+    update drills d set ending = ${ending}, ended_by = ${by}, ended_by_staff = ${isStaff},
+      ends_at = clock_timestamp()
     where id = ${id} and ${isRunning(sql)}`
   return count > 0
 }

@@ -6,6 +6,7 @@ import type { Groupable, Links } from '../../core/alerting/groups.ts'
 import type { Contact, EscalationProgress, NotificationEntry, Policy } from '../../core/alerting/inputs.ts'
 import type { StoredAcknowledgement, StoredIncident } from '../../core/alerting/stored-subject.ts'
 import { endings } from '../../core/notifications/alert.ts'
+import { acknowledgerForOperator } from '../access/signatures.ts'
 import { teamPolicyOf } from '../access/team.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
@@ -121,7 +122,8 @@ export function readSubjects(sql: Sql, ownerId: string, ids: readonly string[]):
       i.last_good_at as last_good_ms, i.last_fail_at as last_fail_ms, i.shown_from_failure,
       i.first_fail_at as first_fail_ms, i.resolved_at as resolved_ms, ${lostSpansOfIncident(sql)} as lost,
       ending.type as ending, ending.detail as ending_detail,
-      i.acknowledged_at is not null as shows_acknowledged, i.acknowledged_by as shown_by,
+      i.acknowledged_at is not null as shows_acknowledged,
+      case when i.put_off_at is not null then ${acknowledgerForOperator(sql)} end as shown_by,
       m.kind as monitor_kind, m.pause is not null as is_paused, m.open_period_s, m.slow_s, m.timeout_s,
       s.decision as monitor_status, s.state #>> '{incident,well_since_ms}' is not null as is_recovering
     from ${joined(sql)} join customers c on c.id = e.customer_id

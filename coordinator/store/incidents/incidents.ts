@@ -8,6 +8,7 @@ import type { Cause } from '../../core/incidents/cause.ts'
 import { searchWords } from '../../core/monitors/search-words.ts'
 import { closings, type Ending } from '../../core/notifications/alert.ts'
 import type { Span } from '../../core/time/spans.ts'
+import { acknowledgerForOperator, asSignedFor } from '../access/signatures.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
@@ -78,7 +79,8 @@ export const endingOf = (sql: Sql): Part => sql`
 
 const columns = (sql: Sql, isOperator: boolean) => sql`
   i.id, i.customer_id, i.monitor_id, m.name as monitor_name, i.code, i.kind, i.since_at, i.last_good_at,
-  i.last_fail_at, i.first_pass_at, i.opened_at, i.flapping, i.acknowledged_at, i.acknowledged_by,
+  i.last_fail_at, i.first_pass_at, i.opened_at, i.flapping, i.acknowledged_at,
+  ${isOperator ? acknowledgerForOperator(sql) : sql`i.acknowledged_by`} as acknowledged_by,
   i.resolved_at, ${causeOf(sql, isOperator)} as cause, i.vantages, m.kind as monitor_kind, i.server,
   i.server_name, i.shown_from_failure, i.first_fail_at, i.quorum, ${endingOf(sql)} as ending,
   ${lostSpansOfIncident(sql)} as lost,
@@ -161,12 +163,13 @@ export async function findIncident(sql: Sql, whose: Whose, id: string): Promise<
 /** Oldest first, unlike other lists, because the log is read chronologically. */
 export async function listIncidentEvents(
   sql: Sql,
+  whose: Whose,
   incident: { customer_id: string; id: string },
   after: string | undefined,
   limit: number,
 ): Promise<IncidentEventRow[]> {
   return sql<IncidentEventRow[]>`
-    select id, at, type, detail from incident_events
+    select id, at, type, ${asSignedFor(sql, sql`detail`, whose === null)} as detail from incident_events
     where customer_id = ${incident.customer_id} and incident_id = ${incident.id}
       and ${after === undefined ? sql`true` : sql`id > ${after}`}
     order by id limit ${limit + 1}`

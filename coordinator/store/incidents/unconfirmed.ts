@@ -1,3 +1,4 @@
+import { staffLabel } from '../../core/access/signature.ts'
 import type { VoteView } from '../../core/evaluation/evidence.ts'
 import type { Cause } from '../../core/incidents/cause.ts'
 import type { Sql } from '../db/connection.ts'
@@ -68,7 +69,6 @@ export async function readOperatorNotification(
 export async function acknowledgeAsOperator(
   sql: Sql,
   { id }: { id: string },
-  by: string,
   atMs: number | null = null,
 ): Promise<boolean> {
   const isWaiting = sql`not exists (
@@ -77,7 +77,7 @@ export async function acknowledgeAsOperator(
   const { count } = await sql`
     update incidents i set put_off_at = coalesce(${atMs}::timestamptz, clock_timestamp()),
       acknowledged_at = case when ${isWaiting} then now() end,
-      acknowledged_by = case when ${isWaiting} then ${by} end
+      acknowledged_by = case when ${isWaiting} then ${staffLabel} end
     where id = ${id} and put_off_at is null and acknowledged_at is null and resolved_at is null`
   return count > 0
 }

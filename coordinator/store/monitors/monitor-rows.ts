@@ -10,6 +10,7 @@ import type { CheckedRoute } from '../../core/monitors/mail-routes.ts'
 import type { Maintenance } from '../../core/monitors/maintenance.ts'
 import type { RelayLoad } from '../../core/monitors/quotas/relay-cap.ts'
 import type { Warning } from '../../core/warnings/warning.ts'
+import { asSignedFor } from '../access/signatures.ts'
 import { asCustomer, teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
 import { ofCustomer, olderThan, type Paging, type Whose } from '../db/listing.ts'
@@ -94,7 +95,7 @@ export async function listMonitors(
   const maintained =
     filter.statuses === undefined ? { customer_ids: [], monitor_ids: [] } : await readMaintained(sql, whose)
   return sql<BareMonitor[]>`
-      ${bareMonitors(sql)} where ${ofCustomer(sql, whose, 'm.customer_id')}
+      ${bareMonitors(sql, whose)} where ${ofCustomer(sql, whose, 'm.customer_id')}
         and ${olderThan(sql, paging, 'm.id')} and deleted_at is null
         and ${matches(sql, whose, filter, maintained)}
       order by m.id desc limit ${paging.limit + 1}`
@@ -130,7 +131,8 @@ export async function findMonitors(
 
 export async function findBareMonitors(sql: Sql, whose: Whose, ids: string[]): Promise<BareMonitor[]> {
   const rows = await sql<BareMonitor[]>`
-    ${bareMonitors(sql)} where m.id = any(${ids}::uuid[]) and ${ofCustomer(sql, whose, 'm.customer_id')}
+    ${bareMonitors(sql, whose)}
+    where m.id = any(${ids}::uuid[]) and ${ofCustomer(sql, whose, 'm.customer_id')}
       and deleted_at is null`
   const places = new Map(ids.map((id, place) => [id, place]))
   return rows.toSorted((a, b) => (places.get(a.id) ?? 0) - (places.get(b.id) ?? 0))
@@ -150,7 +152,7 @@ export type BareMonitor = Omit<
   'latest' | 'evidence' | 'maintenance' | 'warnings' | 'routes' | 'steps' | 'relay_loads' | 'running_tests'
 > & { reported_tests: RunningTest[] }
 
-const bareMonitors = (sql: Sql) => sql`
+const bareMonitors = (sql: Sql, whose: Whose) => sql`
   select m.id, m.customer_id, (select name from customers where id = m.customer_id) as customer_name,
     (select labels from customers where id = m.customer_id) as customer_labels,
     ${forwardTag(sql)} as forward_tag,
@@ -164,13 +166,13 @@ const bareMonitors = (sql: Sql) => sql`
     ${failedAttemptsOf(sql)} as failed_attempts, ${failingRegions(sql)} as failing_regions,
     ${reportedTestsOf(sql)} as reported_tests,
     case when s.decision = 'suspected' then (s.state#>>'{suspicion,since_ms}')::float8 end as suspected_ms,
-    m.pause, m.resume_at, clock_timestamp() as now_ms
+    ${asSignedFor(sql, sql`m.pause`, whose === null)} as pause, m.resume_at, clock_timestamp() as now_ms
   from monitors m join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id`
 
 /** Omits the per-location status, which takes ten more queries. */
 export async function findBareMonitor(sql: Sql, whose: Whose, id: string): Promise<BareMonitor | undefined> {
   const [row] = await sql<BareMonitor[]>`
-    ${bareMonitors(sql)} where m.id = ${id} and ${ofCustomer(sql, whose, 'm.customer_id')}`
+    ${bareMonitors(sql, whose)} where m.id = ${id} and ${ofCustomer(sql, whose, 'm.customer_id')}`
   return row
 }
 

@@ -1,3 +1,4 @@
+import type { Signature } from '../../core/access/signature.ts'
 import type { Span } from '../../core/time/spans.ts'
 import type { Sql } from '../db/connection.ts'
 import { eachMonitor } from '../db/listing.ts'
@@ -8,7 +9,7 @@ import { closeWarnings } from '../warnings/warnings.ts'
 
 export type MonitorKey = Pick<Tables['monitors'], 'customer_id' | 'id'>
 /** `with_suspension`: only its customer's suspension keeps the monitor from running. */
-export type Pause = { since_ms: number; by: string; with_customer: boolean; with_suspension?: true }
+export type Pause = Signature & { since_ms: number; with_customer: boolean; with_suspension?: true }
 
 /** A monitor that is already paused keeps its original start time. */
 export async function beginPause(

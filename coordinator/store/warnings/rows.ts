@@ -28,7 +28,7 @@ export type WarningFilter = {
 }
 
 const warningRows = (sql: Sql, whose: Whose, subjects: readonly SubjectType[]) => sql`
-  select ${columns(sql)}, clock_timestamp() as now_ms,
+  select ${columns(sql, whose)}, clock_timestamp() as now_ms,
     coalesce(m.name, (select name from reporters where id = f.reporter_id)) as subject_name,
     f.escalates and coalesce(f.closed_at, f.muted_at, f.acknowledged_at) is null and not exists (
       select from escalations where subject_id = f.id and progress ? 'last' and not progress ? 'next')

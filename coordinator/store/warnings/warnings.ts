@@ -11,9 +11,11 @@ import {
   warningKinds,
 } from '../../core/warnings/kinds.ts'
 import type { CloseReason, Warning } from '../../core/warnings/warning.ts'
+import { nameFor } from '../access/signatures.ts'
 import { reviewSubjects } from '../alerting/reviews.ts'
 import { announceAll, type Channels } from '../db/announce.ts'
 import type { Part, Sql } from '../db/connection.ts'
+import type { Whose } from '../db/listing.ts'
 import { settleLosses } from '../loss/states.ts'
 import type { Tables } from '../tables.ts'
 import { type OfMonitor, requestReview } from './reviews.ts'
@@ -36,12 +38,12 @@ const subjectColumns = {
 const subjectId = (sql: Sql) =>
   sql`coalesce(f.monitor_id, f.reporter_id, f.probe_id, f.destination_id) as subject_id`
 
-export const columns = (sql: Sql) => sql`
+export const columns = (sql: Sql, whose: Whose = null) => sql`
   f.customer_id, f.id, ${subjectId(sql)}, f.monitor_id, f.kind, f.key,
   f.urgency, f.facts, f.since as since_ms, f.pending_seen_at as pending_seen_ms, f.opened_at as opened_ms,
   f.unobserved_since as unobserved_since_ms, f.gone_at as gone_ms, f.flapping, f.closed_at as closed_ms,
-  f.close_reason, f.muted_at as muted_ms, f.muted_by, f.notified, f.escalates,
-  f.acknowledged_at as acknowledged_ms, f.acknowledged_by`
+  f.close_reason, f.muted_at as muted_ms, ${nameFor(sql, 'muted_by', whose)}, f.muted_by_staff, f.notified,
+  f.escalates, f.acknowledged_at as acknowledged_ms, ${nameFor(sql, 'acknowledged_by', whose)}`
 
 /** Also leaves out kinds that only a newer coordinator can read. */
 export const isAbout = (sql: Sql, subjects: readonly SubjectType[]): Part =>
@@ -94,6 +96,7 @@ export async function saveWarning(sql: Sql, warning: StoredWarning): Promise<voi
     close_reason: warning.close_reason,
     muted_at: warning.muted_ms,
     muted_by: warning.muted_by,
+    muted_by_staff: warning.muted_by_staff ?? false,
     notified: warning.notified,
     escalates: warning.escalates,
   } satisfies Partial<Tables['findings']>
@@ -119,10 +122,16 @@ export async function dropWarnings(sql: Sql, ids: string[]): Promise<void> {
  * Also acknowledges the same problem on other monitors with the same policy, because only one of those
  * warnings is sent. `saveWarning` never sets these columns, so this needs no lock on those monitors.
  */
-export async function acknowledgeWarnings(sql: Sql, warning: Warning & OfMonitor, by: string): Promise<void> {
+export async function acknowledgeWarnings(
+  sql: Sql,
+  warning: Warning & OfMonitor,
+  by: string,
+  isStaff: boolean,
+): Promise<void> {
   const { customer_id, id, monitor_id, kind, key } = warning
   const acknowledged = await sql<Announced[]>`
-    update findings f set acknowledged_at = now(), acknowledged_by = ${by} from monitors m
+    update findings f set acknowledged_at = now(), acknowledged_by = ${by}, acknowledged_by_staff = ${isStaff}
+    from monitors m
     where f.customer_id = ${customer_id} and f.kind = ${kind} and f.key = ${key} and f.closed_at is null
       and f.acknowledged_at is null and m.customer_id = f.customer_id and m.id = f.monitor_id
       and (f.id = ${id} or f.escalates and m.escalation_policy_id is not distinct from (

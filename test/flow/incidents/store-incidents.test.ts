@@ -174,7 +174,7 @@ describe('an unconfirmed incident', () => {
   })
 
   test.each([
-    ['shows that until the customer is alerted', {}, 'the operator'],
+    ['shows that until the customer is alerted', {}, 'operator'],
     [
       'does not show that once the customer has been alerted',
       { last: { step: 0, round: 0, taken_ms: 1 } },
@@ -183,7 +183,7 @@ describe('an unconfirmed incident', () => {
   ])('is acknowledged by the operator once, and %s', async (_, progress, acknowledged_by) => {
     const id = await open('unconfirmed')
     await saveProgress(stage.sql, customerId(), id, progress)
-    const putOff = () => acknowledgeAsOperator(stage.sql, { id }, 'the operator')
+    const putOff = () => acknowledgeAsOperator(stage.sql, { id })
     expect([await putOff(), await putOff()]).toEqual([true, false])
     expect(await read(id)).toMatchObject({ acknowledged_by, put_off_at: expect.any(Number) })
     expect(await listUnevaluated(stage.sql)).toEqual([])

@@ -171,10 +171,11 @@ test('the migration finds conditions that existed before it', async () => {
     const path = `../../../coordinator/store/migrations/${name}.sql`
     await api.admin.unsafe(await readFile(new URL(path, import.meta.url), 'utf8'))
   }
-  // As in 0060, 0083 and 0091, which cannot run twice.
+  // As in 0060, 0083, 0091 and 0132, which cannot run twice.
   await api.admin`
     alter table findings add column reporter_id uuid, add column probe_id uuid, add column destination_id uuid,
-      add column pending_seen_at timestamptz, add column gone_at timestamptz`
+      add column pending_seen_at timestamptz, add column gone_at timestamptz,
+      add column muted_by_staff boolean, add column acknowledged_by_staff boolean`
   await api.admin`alter table findings add column escalates boolean not null default false`
   await api.admin`update finding_reviews set due_at = due_at - interval '1 second'`
   await monitor.reviewWarnings()

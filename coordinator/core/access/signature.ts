@@ -1,0 +1,17 @@
+/**
+ * Who did something to a customer's incident or monitor. Anybody may read `by`, so messages and pages that
+ * know nothing of this are safe. Only the operator is shown `staff_name`, in its place.
+ */
+export type Signature = { by: string; staff_name?: string }
+
+export const staffLabel = 'operator'
+
+export const staffSignature = (name: string): Signature => ({ by: staffLabel, staff_name: name })
+
+export const signatureOf = ({
+  customer_id,
+  name,
+}: {
+  customer_id: string | null
+  name: string
+}): Signature => (customer_id === null ? staffSignature(name) : { by: name })
