@@ -253,7 +253,7 @@ create table customer_actions (
   requested_at timestamptz not null,
   last_monitor_id uuid,
   continued_at timestamptz not null,
-  staff_name text
+  staff_actor text
 );
 alter table customer_actions enable row level security, force row level security;
 create policy customer on customer_actions using (customer_matches(customer_id));

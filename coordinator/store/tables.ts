@@ -165,7 +165,7 @@ export type Tables = {
     requested_at: number
     last_monitor_id: string | null
     continued_at: number
-    staff_name: string | null
+    staff_actor: string | null
   }
   customers: {
     id: string

@@ -1,12 +1,12 @@
 /**
  * Who did something to a customer's incident or monitor. Anybody may read `by`, so messages and pages that
- * know nothing of this are safe. Only the operator is shown `staff_name`, in its place.
+ * know nothing of this are safe. Only the operator is shown `staff_actor`, in its place.
  */
-export type Signature = { by: string; staff_name?: string }
+export type Signature = { by: string; staff_actor?: string }
 
 export const staffLabel = 'operator'
 
-export const staffSignature = (name: string): Signature => ({ by: staffLabel, staff_name: name })
+export const staffSignature = (name: string): Signature => ({ by: staffLabel, staff_actor: name })
 
 export const signatureOf = ({
   customer_id,

@@ -58,8 +58,8 @@ export const customerActionQueue = (): Queue<CustomerAction> => ({
 })
 
 async function takeStep(context: DatabaseContext, sql: Sql, pending: CustomerAction): Promise<void> {
-  const { customer_id, action, actor, staff_name, until_at } = pending
-  const signature = { by: actor, ...(staff_name && { staff_name }) }
+  const { customer_id, action, actor, staff_actor, until_at } = pending
+  const signature = { by: actor, ...(staff_actor && { staff_actor }) }
   // Fetch one extra monitor to learn whether this step is the last.
   const found = await lockRemainingMonitors(sql, pending, monitorsPerStep + 1)
   const monitors = found.slice(0, monitorsPerStep)

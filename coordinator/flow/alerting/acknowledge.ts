@@ -40,7 +40,7 @@ export async function acknowledge(
     (kind === 'down' || (await findEscalation(tx.sql, teamId, id))?.progress.last !== undefined)
   if (as === 'team' && !isTeam && kind === 'unconfirmed')
     return await postponeCustomerAlert(tx, incident, who.by)
-  const signed = as === 'team' && !isTeam ? { ...who, by: knownAs, staff_name: who.by } : who
+  const signed = as === 'team' && !isTeam ? { ...who, by: knownAs, staff_actor: who.by } : who
   return (await stopEscalations(tx, isTeam ? teamId : customer_id, [incident], signed)).length > 0
 }
 
@@ -82,7 +82,7 @@ const idsOf = (incidents: readonly Key[]): string[] => incidents.map(({ id }) =>
 
 /** `who` is null if the team acknowledged. */
 async function note(tx: Transaction, incidents: readonly Key[], who: Signature | null): Promise<void> {
-  const signature = { by: who?.by, staff_name: who?.staff_name }
+  const signature = { by: who?.by, staff_actor: who?.staff_actor }
   const queuedOf = who === null ? null : await countQueued(tx.sql, incidents)
   const at_ms = await databaseNowMs(tx.sql)
   await logIncidentEvents(

@@ -12,11 +12,11 @@ export type CustomerAction = Pick<
   Tables['customer_actions'],
   'customer_id' | 'action' | 'actor' | 'until_at'
 > &
-  Partial<Pick<Tables['customer_actions'], 'staff_name'>>
+  Partial<Pick<Tables['customer_actions'], 'staff_actor'>>
 
 export function signedBy(person: Parameters<typeof signatureOf>[0]) {
-  const { by, staff_name = null } = signatureOf(person)
-  return { actor: by, staff_name }
+  const { by, staff_actor = null } = signatureOf(person)
+  return { actor: by, staff_actor }
 }
 
 /**
@@ -25,12 +25,12 @@ export function signedBy(person: Parameters<typeof signatureOf>[0]) {
  */
 export async function saveCustomerAction(sql: Sql, action: CustomerAction): Promise<boolean> {
   const { count } = await sql`
-    insert into customer_actions (customer_id, action, actor, staff_name, until_at, requested_at,
+    insert into customer_actions (customer_id, action, actor, staff_actor, until_at, requested_at,
       continued_at)
-    values (${action.customer_id}, ${action.action}, ${action.actor}, ${action.staff_name ?? null},
+    values (${action.customer_id}, ${action.action}, ${action.actor}, ${action.staff_actor ?? null},
       ${action.until_at}, clock_timestamp(), now())
     on conflict (customer_id) do update set action = excluded.action, actor = excluded.actor,
-      staff_name = excluded.staff_name, until_at = excluded.until_at, requested_at = excluded.requested_at,
+      staff_actor = excluded.staff_actor, until_at = excluded.until_at, requested_at = excluded.requested_at,
       last_monitor_id = null
     where excluded.action = 'delete'
       or (excluded.action in ('pause', 'resume')) = (customer_actions.action in ('pause', 'resume'))`
@@ -49,12 +49,12 @@ export const customerActions: DueRows = {
 /** Locks the action that has waited longest. */
 export const claimCustomerActions = (sql: Sql, { isDue }: Selection): Promise<CustomerAction[]> =>
   sql<CustomerAction[]>`
-    select customer_id, action, actor, staff_name, until_at from customer_actions a where ${isDue}
+    select customer_id, action, actor, staff_actor, until_at from customer_actions a where ${isDue}
     order by continued_at limit 1 for update skip locked`
 
 export async function lockCustomerAction(sql: Sql, customerId: string): Promise<CustomerAction | undefined> {
   const [action] = await sql<CustomerAction[]>`
-    select customer_id, action, actor, staff_name, until_at from customer_actions
+    select customer_id, action, actor, staff_actor, until_at from customer_actions
     where customer_id = ${customerId}
     for update`
   return action

@@ -1,6 +1,6 @@
 -- Customers must not read the names of the operator's people. `by` becomes "operator", and the name moves to
--- `staff_name` beside it, which only the operator is shown.
-alter table customer_actions add column staff_name text;
+-- `staff_actor` beside it, which only the operator is shown.
+alter table customer_actions add column staff_actor text;
 -- Warnings and drills keep their names, and note whose they are.
 alter table findings add column muted_by_staff boolean not null default false,
   add column acknowledged_by_staff boolean not null default false;
@@ -30,7 +30,7 @@ language sql stable as $$
 $$;
 
 update incident_events e
-set detail = e.detail || jsonb_build_object('by', 'operator', 'staff_name', e.detail->'by')
+set detail = e.detail || jsonb_build_object('by', 'operator', 'staff_actor', e.detail->'by')
 from incidents i, (values
   ('acknowledged', '{incident.acknowledge}'::text[]), ('resolved_by_hand', '{incident.resolve}'),
   ('monitor_paused', '{monitor.pause, customer.pause}'), ('monitor_deleted', '{monitor.delete}')
@@ -45,20 +45,34 @@ update escalations e set acknowledged_by = 'operator' from incidents i
 where i.id = e.subject_id and e.owner_id = i.customer_id and i.acknowledged_by = 'operator'
   and e.acknowledged_by is not null;
 
--- An SMS may have the name shortened or in other letters. Then none of its text can stay.
-update pages
-set facts = facts || '{"by": "operator"}',
-  text = case when strpos(text, facts->>'by') > 0 then replace(text, facts->>'by', 'operator')
-    else 'Acknowledged by operator' end
-where facts ? 'by' and recipient <> 'operator' and incident_id is not null
-  and customer_id <> '00000000-0000-7000-8000-000000000005'
-  and pg_temp.is_staff(customer_id, facts->>'by', '{incident.acknowledge}', listed || incident_id);
+-- The log keeps what was sent, and customers are shown `customer_text`. A message that waits is sent with that.
+with named as (
+  select customer_id, incident_id, '(?<![[:alnum:]])('
+    || string_agg(regexp_replace(detail->>'staff_actor', '([][\\^$.|?*+(){}])', '\\\1', 'g'), '|')
+    || ')(?![[:alnum:]])' as pattern
+  from incident_events where detail ? 'staff_actor' group by customer_id, incident_id
+), found as (
+  select p.id, p.state in ('pending', 'sending') as is_waiting,
+    coalesce(p.facts->>'by' ~ ('^' || pattern || '$'), false) as is_signed,
+    nullif(regexp_replace(p.text, pattern, 'operator', 'g'), p.text) as hidden
+  from named join pages p using (customer_id, incident_id)
+  where p.recipient <> 'operator' and p.facts is not null
+), changed as (
+  -- An SMS may have the name shortened, or in other letters.
+  select id, is_waiting, is_signed, coalesce(hidden, 'Acknowledged by operator') as customer_text
+  from found where is_signed or hidden is not null
+)
+update pages p
+set text = case when is_waiting then customer_text else p.text end,
+  facts = p.facts || case when not is_waiting then jsonb_build_object('customer_text', customer_text)
+    when is_signed then '{"by": "operator"}' else '{}' end
+from changed where p.id = changed.id;
 
-update monitors set pause = pause || jsonb_build_object('by', 'operator', 'staff_name', pause->'by')
+update monitors set pause = pause || jsonb_build_object('by', 'operator', 'staff_actor', pause->'by')
 where pause is not null
   and pg_temp.is_staff(customer_id, pause->>'by', '{monitor.pause, customer.pause}', array[id, customer_id]);
 
-update customer_actions set actor = 'operator', staff_name = actor
+update customer_actions set actor = 'operator', staff_actor = actor
 where pg_temp.is_staff(customer_id, actor, '{customer.pause}', array[customer_id]);
 
 update findings set muted_by_staff = true

@@ -36,11 +36,15 @@ export type NotificationRow = Pick<
     ending: Static<typeof Notification>['ending']
   }
 
+/** Messages before 0.9 could name the operator's people to a customer. */
+const textFor = (sql: Sql, isOperator: boolean) =>
+  isOperator ? sql`p.text` : sql`coalesce(p.facts->>'customer_text', p.text) as text`
+
 /** A merged row shows the attempts of the message that was `sent` for it. */
-const selection = (sql: Sql, rows: Part) => sql`
+const selection = (sql: Sql, rows: Part, isOperator: boolean) => sql`
   select p.id, p.customer_id, p.incident_id, p.finding_id, p.kind, p.step, p.round, p.recipient,
-    p.contact_method_id, p.channel, p.address, p.text, p.state, p.delivery, p.due_at, p.accepted_at,
-    p.gateway, p.provider_id, least(p.first_due_at, p.created_at) as first_due_at,
+    p.contact_method_id, p.channel, p.address, ${textFor(sql, isOperator)}, p.state, p.delivery, p.due_at,
+    p.accepted_at, p.gateway, p.provider_id, least(p.first_due_at, p.created_at) as first_due_at,
     coalesce(sent.attempts, p.attempts) as attempts, coalesce(sent.last_error, p.last_error) as last_error,
     coalesce(sent.last_failure, p.last_failure) as last_failure, ${ending(sql)} as ending,
     (select c.name from contact_methods cm
@@ -68,17 +72,19 @@ export async function listNotifications(
   { incident_id, finding_id, contact_id }: Filter,
   paging: Paging,
 ): Promise<NotificationRow[]> {
+  const isOperator = reader.rights === 'operator'
   // A summary is one message, however many incidents it is about.
   const isSentItself = sql`merged_into is null`
   const isListed = contact_id === undefined ? sql`incident_id is not null` : sql`kind <> 'reply_answer'`
   const newest = (where: Part) => sql`
     select * from pages
     where ${where} and ${ofCustomer(sql, reader.whose)} and ${olderThan(sql, paging)}
-      and ${reader.rights === 'operator' ? sql`true` : sql`recipient <> 'operator'`}
+      and ${isOperator ? sql`true` : sql`recipient <> 'operator'`}
       and ${incident_id === undefined ? isSentItself : sql`incident_id = ${incident_id}`}
       and ${finding_id === undefined ? isListed : sql`finding_id = ${finding_id}`}
     order by id desc limit ${paging.limit + 1}`
-  if (contact_id === undefined) return sql<NotificationRow[]>`${selection(sql, newest(sql`true`))}`
+  if (contact_id === undefined)
+    return sql<NotificationRow[]>`${selection(sql, newest(sql`true`), isOperator)}`
   // Only the row that was sent has a contact. Within one incident, its message is looked up.
   const contactOfRow =
     incident_id === undefined
@@ -90,7 +96,7 @@ export async function listNotifications(
     select distinct on (found.id) found.* from (${sourcesOf(sql, contact_id)}) source
     cross join lateral (${newest(isAtSource)}) found
     order by found.id desc limit ${paging.limit + 1}`
-  return sql<NotificationRow[]>`${selection(sql, ofContact)}`
+  return sql<NotificationRow[]>`${selection(sql, ofContact, isOperator)}`
 }
 
 /**
@@ -111,5 +117,5 @@ export async function findNotifications(sql: Sql, whose: Whose, ids: string[]): 
     select * from pages
     where id = any(${ids}::uuid[]) and customer_id is not null and kind <> 'reply_answer'
       and ${whose === null ? sql`true` : sql`customer_id = ${whose} and recipient <> 'operator'`}`
-  return sql<NotificationRow[]>`${selection(sql, rows)}`
+  return sql<NotificationRow[]>`${selection(sql, rows, whose === null)}`
 }

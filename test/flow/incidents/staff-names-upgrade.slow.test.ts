@@ -28,10 +28,10 @@ test("the migration hides the operator's Sam, and keeps the customer's", async (
   await api.admin.unsafe(`
     update incidents set acknowledged_by = 'Sam';
     update escalations set acknowledged_by = 'Sam';
-    update incident_events set detail = detail - 'staff_name' || '{"by": "Sam"}' where detail ? 'by';
-    update monitors set pause = pause - 'staff_name' || '{"by": "Sam"}';
+    update incident_events set detail = detail - 'staff_actor' || '{"by": "Sam"}' where detail ? 'by';
+    update monitors set pause = pause - 'staff_actor' || '{"by": "Sam"}';
     update pages set kind = 'reminder', text = 'STILL DOWN, acknowledged by Sam', facts = facts || '{"by": "Sam"}';
-    alter table customer_actions drop column staff_name;
+    alter table customer_actions drop column staff_actor;
     alter table findings drop column muted_by_staff, drop column acknowledged_by_staff;
     alter table drills drop column started_by_staff, drop column ended_by_staff;
     ${readFileSync(join(migrationsFolder, '0132-staff-names.sql'), 'utf8')}`)
@@ -42,5 +42,7 @@ test("the migration hides the operator's Sam, and keeps the customer's", async (
       expect(JSON.stringify((await own('GET', `/v1/${path}`)).body).includes('Sam'), path).toBe(!isStaff)
       expect(JSON.stringify((await staff('GET', `/v1/${path}`)).body), path).toContain('Sam')
     }
+    const { body } = await staff('GET', `/v1/pages?incident_id=${id}`)
+    expect(body.data).toContainEqual(expect.objectContaining({ text: 'STILL DOWN, acknowledged by Sam' }))
   }
 })

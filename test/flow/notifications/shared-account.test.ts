@@ -32,7 +32,7 @@ test('alert e-mails follow the account for test messages, until they get their o
 
   const smtp = { ...server, from: 'alerts@other.example' }
   const { body: separate } = await change({ ...shared, smtp })
-  expect([separate.smtp_uses_mail_account, settings.smtp]).toEqual([false, smtp])
+  expect([separate.smtp_uses_mail_account, settings.smtp]).toEqual([false, { ...smtp, dnsServers: [] }])
 
   expect((await change({ ...separate, smtp_uses_mail_account: true })).body).toEqual(shared)
   await api.operator('DELETE', '/v1/settings/mail-account')
