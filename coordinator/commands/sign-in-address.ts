@@ -1,7 +1,7 @@
 /** Where a printed link leads. It never invites a sign-in over plain HTTP across the internet. */
+
 import type { CoordinatorConfig } from '../config.ts'
-import { exposureOf, tunnelTo } from '../core/access/plain-http.ts'
-import { isLocal } from '../core/operations/readiness/commands.ts'
+import { exposureOf, isLocal, tunnelTo } from '../core/access/plain-http.ts'
 
 /** `notes`: the lines that say how to get to `base`. */
 export function signInAddress(

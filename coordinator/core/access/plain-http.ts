@@ -1,11 +1,20 @@
 /** Whether a URL would carry secrets across the internet in the clear, and the two ways to avoid that. */
-import { isLocal } from '../operations/readiness/commands.ts'
 
 const privateIpv4 =
   /^(10\.\d+|192\.168|172\.(1[6-9]|2\d|3[01])|100\.(6[4-9]|[7-9]\d|1[01]\d|12[0-7]))\.\d+\.\d+$/
 const privateIpv6 = /^\[f[cd][0-9a-f]{2}:/
 /** These exist only in private networks. Tailscale's names are public only with HTTPS. */
 const privateName = /^[a-z0-9-]+$|\.(internal|local|localdomain|lan|home|corp|home\.arpa|ts\.net)$/
+
+/** Whether the URL works only on this machine. */
+export function isLocal(publicUrl: string): boolean {
+  const { hostname } = new URL(publicUrl)
+  return (
+    hostname === 'localhost' ||
+    hostname.endsWith('.localhost') ||
+    /^(127\.|0\.0\.0\.0$|\[::1?\]$)/.test(hostname)
+  )
+}
 
 /** `possible`: the name looks public, but may lead to a private address. */
 export function exposureOf(url: string): 'none' | 'possible' | 'certain' {

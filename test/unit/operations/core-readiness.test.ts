@@ -65,6 +65,15 @@ describe('the readiness list', () => {
     expect(itemOf({ ...readyFacts, public_url }, 'public_url').status).toBe(status)
   })
 
+  it('proposes no command that sends the key to a public URL without HTTPS', () => {
+    const facts = { ...bareFacts, public_url: 'http://203.0.113.5:8081' }
+    const commands = itemOf(facts, 'independent_probes')
+      .steps.map(({ code }) => code)
+      .join()
+    expect(commands).toContain('curl -sS http://localhost:8081/v1/probes')
+    expect(commands).not.toContain('203.0.113.5')
+  })
+
   it('with console-only alerts is green in the demo, where the terminal is watched, but not otherwise', () => {
     const { gateways, sms_gateways, operator_tests, public_url } = bareFacts
     const printing = { ...readyFacts, gateways, sms_gateways, operator_tests, public_url }

@@ -67,7 +67,7 @@ describe('a server with an untrusted certificate', () => {
     const imap = { ...answered, role: 'imap', host: 'imap.acme.example', port: 993 } as const
     const services = [{ ...imap, state: 'untrusted' as const, certificate, ...changes }]
     const found = { subject: 'ann@acme.example', probe_id: '', report: { ...report, services } }
-    const all = propose(found, [fleetProbe({ version })]).proposals as Proposal[]
+    const all = propose(found, [fleetProbe({ version, returns_mail: false })]).proposals as Proposal[]
     return all.filter(({ role }) => role === 'imap' || role === 'mailbox')
   }
   const trusted = ['imap.acme.example AB']

@@ -18,10 +18,9 @@ export const lacking = (proposal: Proposal, need: Proposal['needs'][number], det
   ...proposal,
   status: 'unavailable',
   needs: [...proposal.needs, need],
-  detail,
+  // The wizard can supply everything but a server, so that reason stays.
+  detail: proposal.needs.includes('server') ? proposal.detail : detail,
 })
-
-const needsAddress = 'Needs the address of a mailbox.'
 
 const unprovenGuess = ({ host }: DiscoveredService): string =>
   `The name ${inUnicode(host)} is only a guess, and its certificate is not trusted, so it gets no ` +
@@ -58,7 +57,7 @@ export function proposeMessages(
   if (subject.includes('@')) return [roundTrip, ...proposeMailboxChecks(subject, subject, services), forward]
   const withoutAddress = proposeMailboxChecks(subject, testAddress, services)
     .filter(({ role }) => role === 'mailbox')
-    .map((one) => lacking(one, 'address', one.needs.includes('server') ? one.detail : needsAddress))
+    .map((proposal) => lacking(proposal, 'address', 'Needs the address of a mailbox.'))
   return [roundTrip, ...withoutAddress, forward]
 }
 

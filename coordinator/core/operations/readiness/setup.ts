@@ -1,8 +1,8 @@
 /** Readiness items about settings, the public URL, and whether there are monitors that alert somebody. */
 
-import { caddyfileFor, exposureOf } from '../../access/plain-http.ts'
+import { caddyfileFor, exposureOf, isLocal } from '../../access/plain-http.ts'
 import { isConsole } from '../../notifications/sms/delivery.ts'
-import { call, isLocal, withKey } from './commands.ts'
+import { call, withKey } from './commands.ts'
 import type { ReadinessFacts } from './facts.ts'
 import { item, plural, type ReadinessItem, type ReadinessStep, some, step } from './item.ts'
 import { isLone } from './lone.ts'

@@ -45,7 +45,9 @@ export function UntrustedCertificates({ servers, trusted, onChange }: Props) {
             </p>
           </div>
         ) : (
-          <p class="field-hint">Until its certificate can be verified, this server gets no password.</p>
+          <p class="field-hint">
+            This server gets no password until its certificate can be verified. If that has expired, renew it.
+          </p>
         )}
       </fieldset>
     )

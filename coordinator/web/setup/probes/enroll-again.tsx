@@ -1,7 +1,8 @@
 /** Two ways to say one thing: the probe gets a new key, and keeps everything else. */
+
 import type { ComponentChildren } from 'preact'
+import { isLocal } from '../../../core/access/plain-http.ts'
 import { builtInProbeId } from '../../../core/operations/built-in.ts'
-import { isLocal } from '../../../core/operations/readiness/commands.ts'
 import type { Probe } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
 import { settingsHref } from '../../links.ts'

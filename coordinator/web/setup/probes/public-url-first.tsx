@@ -1,7 +1,8 @@
 /** A probe's command contains the public URL and is shown only once, so the URL must be right before it. */
+
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
-import { isLocal } from '../../../core/operations/readiness/commands.ts'
+import { isLocal } from '../../../core/access/plain-http.ts'
 import { Form } from '../../forms/form.tsx'
 import { Waiting } from '../../parts/panel.tsx'
 import { useLoad } from '../../state/hooks.ts'

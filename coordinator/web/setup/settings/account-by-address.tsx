@@ -2,6 +2,7 @@
 
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
+import { inUnicode } from '../../../core/text/international-domains.ts'
 import type { Discovery } from '../../api/resources.ts'
 import { apiUrl } from '../../api/routes.ts'
 import { Field } from '../../forms/fields.tsx'
@@ -16,6 +17,7 @@ export function AccountByAddress({ beside, onSaved }: { beside: ComponentChildre
   const { api } = useSession()
   const [draft, setDraft] = useState<Values>()
   const [untrusted, setUntrusted] = useState<UntrustedServer[]>([])
+  const [guessed, setGuessed] = useState<string>()
   const [isSearching, setSearching] = useState(false)
   const findServers = async ({ subject }: Values): Promise<Values> => {
     const address = String(subject)
@@ -29,13 +31,30 @@ export function AccountByAddress({ beside, onSaved }: { beside: ComponentChildre
     )
     const smtp = bestOf('submission', proposals)
     const imap = bestOf('imap', proposals)
+    const doubtful = proposals.find(({ status, logins }) => status === 'untrusted' && logins.length === 0)
+    if (smtp === undefined || imap === undefined) setGuessed(doubtful?.untrusted[0]?.host)
     setUntrusted([smtp, imap].flatMap((one) => one?.untrusted ?? []))
     return { address, ...(smtp && { smtp: smtp.monitor.target }), ...(imap && { imap: imap.monitor.target }) }
   }
   if (draft !== undefined)
     return (
-      <MailAccountForm account={null} draft={draft} untrusted={untrusted} beside={beside} onSaved={onSaved} />
+      <>
+        {guessed !== undefined && (
+          <p class="notice tone-warn">
+            {inUnicode(guessed)} answers, but its name is only a guess, and its certificate is not trusted.
+            Enter the servers that your provider names.
+          </p>
+        )}
+        <MailAccountForm
+          account={null}
+          draft={draft}
+          untrusted={untrusted}
+          beside={beside}
+          onSaved={onSaved}
+        />
+      </>
     )
+
   return (
     <>
       <Form

@@ -1,5 +1,4 @@
-import { exposureOf } from '../../../core/access/plain-http.ts'
-import { isLocal } from '../../../core/operations/readiness/commands.ts'
+import { exposureOf, isLocal } from '../../../core/access/plain-http.ts'
 import { Field } from '../../forms/fields.tsx'
 import { useForm } from '../../forms/form.tsx'
 import { settingsHref } from '../../links.ts'

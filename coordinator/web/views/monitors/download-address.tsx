@@ -1,5 +1,5 @@
 /** Warns if a mail server could not download the responder, and asks for the public URL in place. */
-import { isLocal } from '../../../core/operations/readiness/commands.ts'
+import { isLocal } from '../../../core/access/plain-http.ts'
 import { Form } from '../../forms/form.tsx'
 import { Locked } from '../../setup/settings/locked.tsx'
 import { PublicUrlField } from '../../setup/settings/public-url.tsx'
