@@ -19,7 +19,7 @@ A later run needs only the options that change something.
   --from               where to download the program: https://mailscout.example/responder
   --program            a local copy of the program, if this server cannot download it
   --sha256             the program's expected SHA-256; comma-separated for the Node.js and sh versions.
-                       Without it, a download must be the program that was built with this script
+                       Without it, the program must be the one that was built with this script
   --system             postfix, exim, sendmail or opensmtpd, if detection picks the wrong one;
                        sieve, procmail or maildrop, if that delivers the mail
   --node               the path of Node.js, if it is not found; "none" for the sh version (needs OpenSSL 3)
@@ -40,7 +40,9 @@ A later run needs only the options that change something.
 END
 }
 
-root_keys='' return_domains='' from='' given_program='' sha256='' system='' node='' wait_s=0
+root_keys='' return_domains='' from='' given_program='' system='' node='' wait_s=0
+# The build fills in the SHA-256 of its two programs. The Debian package, which dpkg checks, empties it.
+sha256='BUILT_SHA256'
 reporter='' envelope_from='' copies='' service='' replace_keys=no dry_run=no uninstall=no keep_data=no
 force=no leave=no fingerprints='' test_token=''
 

@@ -36,12 +36,8 @@ fail_program() {
   fail "$1${answer:+. $url answers $answer}"
 }
 
-# The build fills in the SHA-256 of its two programs.
-built_sha256='BUILT_SHA256'
-
 fetch_program() {
   url=$from/${program##*/}
-  [ -n "$sha256$given_program" ] || sha256=$built_sha256
   if [ -n "$given_program" ]; then
     cp "$given_program" "$work/program"
   elif has curl; then

@@ -128,8 +128,9 @@ describe('nothing is changed', () => {
   test('if a released responder would cut the list', () => {
     const old = join(folder, 'old.sh')
     writeFileSync(old, '[ "$1" = --version ] && echo mailscout-responder sh || exit 75')
-    refused([...onOpenSmtpd, '--program', old, ...listFile(many(50).join('\n'))], /too old/)
-    expect(installed('--program', old)).toContain('too old to check its settings')
+    const unchecked = ['--program', old, '--sha256', '']
+    refused([...onOpenSmtpd, ...unchecked, ...listFile(many(50).join('\n'))], /too old/)
+    expect(installed(...unchecked)).toContain('too old to check its settings')
   })
 
   test('if an option has nothing to apply to, or the settings are broken', () => {

@@ -319,6 +319,12 @@ describe('nothing is changed', () => {
   })
 
   test.each<[string, string[], () => void, RegExp]>([
+    [
+      'a local program is not of this release',
+      ['--program', scriptPath],
+      () => undefined,
+      /not the expected program/,
+    ],
     ['the program is another', ['--sha256', 'ab'], () => undefined, /its SHA-256 is \w{64}, not ab/],
     ['the settings are no JSON', [], () => write(configFile, '{'), /is it JSON/],
     ['the mail server is unknown', ['--system', 'qmail'], () => undefined, /unknown system qmail/],
