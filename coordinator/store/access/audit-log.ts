@@ -43,7 +43,9 @@ export async function listAudit(sql: Sql, whose: Whose, paging: Paging) {
   return sql<(AuditRow & { object_name: string | null; is_by_staff: boolean })[]>`
     select id, at, customer_id, actor, api_key_id, action, object, detail,
       coalesce(detail->>'name', ${name}) as object_name,
-      exists (select from api_keys where id = line.api_key_id and customer_id is null) as is_by_staff
+      -- An operator's key may have been limited to another customer since.
+      exists (select from api_keys where id = line.api_key_id
+        and customer_id is distinct from line.customer_id) as is_by_staff
     from (
       select *, substring(object from ' ([0-9a-f-]{36})$')::uuid as object_id from audit_log
       where ${ofCustomer(sql, whose)} and ${olderThan(sql, paging)}

@@ -46,15 +46,19 @@ where i.id = e.subject_id and e.owner_id = i.customer_id and i.acknowledged_by =
   and e.acknowledged_by is not null;
 
 -- The log keeps what was sent, and customers are shown `customer_text`. A message that waits is sent with that.
+-- Only these sentences name a person, and a monitor or server may have the same name.
 with named as (
-  select customer_id, incident_id, '(?<![[:alnum:]])('
+  select customer_id, incident_id, '(?:'
     || string_agg(regexp_replace(detail->>'staff_actor', '([][\\^$.|?*+(){}])', '\\\1', 'g'), '|')
-    || ')(?![[:alnum:]])' as pattern
-  from incident_events where detail ? 'staff_actor' group by customer_id, incident_id
+    || ')' as pattern
+  from incident_events where type = 'acknowledged' and detail ? 'staff_actor'
+  group by customer_id, incident_id
 ), found as (
   select p.id, p.state in ('pending', 'sending') as is_waiting,
     coalesce(p.facts->>'by' ~ ('^' || pattern || '$'), false) as is_signed,
-    nullif(regexp_replace(p.text, pattern, 'operator', 'g'), p.text) as hidden
+    nullif(regexp_replace(
+      regexp_replace(p.text, '(Acknowledged:? by:? |By: )' || pattern || '(?![[:alnum:]])', '\1operator', 'g'),
+      '(?<![[:alnum:]])' || pattern || '(?= acknowledged the incident)', 'The operator', 'g'), p.text) as hidden
   from named join pages p using (customer_id, incident_id)
   where p.recipient <> 'operator' and p.facts is not null
 ), changed as (

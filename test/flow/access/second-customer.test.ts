@@ -66,6 +66,19 @@ test('a limited key sees only the first customer, at once', async () => {
   expect(await seen()).toEqual(['Acme'])
 })
 
+test("a limited key's name stays hidden in the audit log of other customers", async () => {
+  const { id, key } = await post('api-keys', { scope: 'operator', name: 'Olga' })
+  const other = await api.customer('Globex')
+  await post(
+    'contacts',
+    { customer_id: other.id, name: 'Ann', methods: [{ kind: 'sms', address: '+61491570156' }] },
+    api.as(key),
+  )
+  await limit(id)
+  const { data } = (await other.ask('GET', '/v1/audit-log')).body
+  expect(data[0]).toMatchObject({ action: 'contact.create', actor: 'operator', api_key_id: null })
+})
+
 test('a limited administrator keeps password and second factor, but not the links that they made', async () => {
   const { id, email, ask } = await addPerson(api, api.operator, { scope: 'operator' })
   const { secret } = await enrol(ask, Date.now())

@@ -7,6 +7,10 @@ import { publicUrl } from '../../support/alerting/phone-links.ts'
 import { startTeam } from '../../support/alerting/team.ts'
 import { startTestApi } from '../../support/coordinator/api.ts'
 
+const sent = 'STILL DOWN: Sam mail. Acknowledged by Sam. Sam acknowledged the incident at 09:00.'
+const hidden =
+  'STILL DOWN: Sam mail. Acknowledged by operator. The operator acknowledged the incident at 09:00.'
+
 test("the migration hides the operator's Sam, and keeps the customer's", async () => {
   const api = await startTestApi({ publicUrl })
   onTestFinished(api.stop)
@@ -30,7 +34,7 @@ test("the migration hides the operator's Sam, and keeps the customer's", async (
     update escalations set acknowledged_by = 'Sam';
     update incident_events set detail = detail - 'staff_actor' || '{"by": "Sam"}' where detail ? 'by';
     update monitors set pause = pause - 'staff_actor' || '{"by": "Sam"}';
-    update pages set kind = 'reminder', text = 'STILL DOWN, acknowledged by Sam', facts = facts || '{"by": "Sam"}';
+    update pages set kind = 'reminder', text = '${sent}', facts = facts || '{"by": "Sam"}';
     alter table customer_actions drop column staff_actor;
     alter table findings drop column muted_by_staff, drop column acknowledged_by_staff;
     alter table drills drop column started_by_staff, drop column ended_by_staff;
@@ -38,11 +42,13 @@ test("the migration hides the operator's Sam, and keeps the customer's", async (
 
   for (const { isStaff, own, id } of cases) {
     const ofIncident = ['', '/events', '/account'].map((tail) => `incidents/${id}${tail}`)
-    for (const path of [...ofIncident, 'monitors', 'pages']) {
+    for (const path of [...ofIncident, 'monitors']) {
       expect(JSON.stringify((await own('GET', `/v1/${path}`)).body).includes('Sam'), path).toBe(!isStaff)
       expect(JSON.stringify((await staff('GET', `/v1/${path}`)).body), path).toContain('Sam')
     }
     const { body } = await staff('GET', `/v1/pages?incident_id=${id}`)
-    expect(body.data).toContainEqual(expect.objectContaining({ text: 'STILL DOWN, acknowledged by Sam' }))
+    expect(body.data).toContainEqual(expect.objectContaining({ text: sent }))
+    const shown = (await own('GET', `/v1/pages?incident_id=${id}`)).body.data[0].text
+    expect(shown).toBe(isStaff ? hidden : sent)
   }
 })
