@@ -310,7 +310,7 @@ describe.skipIf(obstacle !== undefined)('a message that must arrive in its mailb
         password,
         portFor: () => (forwards ? probe.inboxPort() : null),
       })
-      const submission = { host: '127.0.0.1', port: submitting.port, tls: 'none' } as const
+      const submission = { host: '127.0.0.1', port: submitting.port, tls: 'none', verify_tls: false } as const
       const run = (times = {}) => rest.run({ target: { ...target, submission }, ...times })
       return { ...rest, server, submitting, run }
     }

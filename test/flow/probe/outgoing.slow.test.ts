@@ -24,7 +24,14 @@ async function run(smartHost: SmartHost = {}, timeout_s = 600, rules: object = {
     passwordOf: async () => 'key',
   })
   const auth = { user: 'apikey', secret: uuidOf(1) }
-  const target = { address: sender, host: '127.0.0.1', port: server.port, tls: 'none', auth } as const
+  const target = {
+    address: sender,
+    host: '127.0.0.1',
+    port: server.port,
+    tls: 'none',
+    verify_tls: false,
+    auth,
+  } as const
   const plan = testPlan({ kind: 'outgoing', target, timeout_s, slow_s: timeout_s - 1, ...rules })
   tester.startJob({ id: uuidOf(77), cause: 'test_now', plan })
   for (;;) {

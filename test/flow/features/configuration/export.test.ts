@@ -33,7 +33,7 @@ afterAll(() => Promise.all([old.stop(), fresh.stop()]))
 
 /** Keep the list in docs/providers/config-as-code.md in step. Actions store no configuration. */
 const leftOut = {
-  access: ['api-keys', 'people', 'sign-in-rules', 'reporters'],
+  access: ['api-keys', 'people', 'operator-access', 'sign-in-rules', 'reporters'],
   installation: ['probes', 'server-windows', 'settings', 'branding'],
   history: [
     'incidents',
