@@ -38,16 +38,24 @@ export function CopyButton({ text, label, source, onCopy }: ButtonProps) {
   )
 }
 
+/** A longer line, as in a command that checks its download, would push the next step off the screen. */
+const lineCharsMax = 800
+
 export function CopyBlock(props: Props) {
   const { text, label, onCopy } = props
   const block = useRef<HTMLPreElement>(null)
+  const scrolls = text.split('\n').some((line) => line.length > lineCharsMax)
   return (
     <div class="copy">
       <div class="copy-bar">
         <code>{label}</code>
         <CopyButton {...props} source={block} />
       </div>
-      <section class="copy-text" aria-label={label}>
+      <section
+        class={scrolls ? 'copy-text scrolls' : 'copy-text'}
+        aria-label={label}
+        tabIndex={scrolls ? 0 : undefined}
+      >
         <pre ref={block} onCopy={() => onCopy?.()}>
           {text}
         </pre>
