@@ -5,7 +5,6 @@
  *   ─► API ─► probe link ─► built-in probe
  */
 
-import { existsSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { join } from 'node:path'
 import { errorMessage, isMailscoutError } from '../common/errors.ts'
@@ -163,13 +162,11 @@ async function startWhenDatabaseWorks(
   onDatabaseError: (error: unknown) => void,
 ): Promise<Started> {
   const { config, runtime, logger } = options
-  const hasRunBefore = existsSync(join(config.dataDir, 'keys'))
   // A damaged key is reported at once, even if the database is down.
   findCoordinatorKeys(config.dataDir, runtime)
   options.onStep?.('database')
   const source = await startDatabaseSource(options)
   options.onStep?.('tables')
-  if (source.isNew && hasRunBefore) logger.warn(emptyDatabaseWarning(config.dataDir))
   for (;;) {
     try {
       const started = await startOnce(options, settings, source)
@@ -186,10 +183,6 @@ async function startWhenDatabaseWorks(
     }
   }
 }
-
-const emptyDatabaseWarning = (dataDir: string): string =>
-  `${dataDir} has keys but had no database, so an empty one was created. If you expected data, stop ` +
-  'Mailscout, and set DATABASE_URL, copy the folder again, or move it away and run "mailscout restore FILE"'
 
 async function startOnce(
   options: Starting,
