@@ -22,6 +22,8 @@ export type Heartbeat = { url: string; isGuarded: boolean }
 export type LiveSettings = Outlets & {
   /** Recipients of alerts about Mailscout itself. If there are none, these alerts are only logged. */
   readonly operator: readonly OperatorDestination[]
+  /** The contact from which this destination of the operator was copied. */
+  contactBehind(address: string): string | null
   /** Whether an SMS reply gets an answer. */
   readonly answersReplies: boolean
   readonly references: readonly Reference[]

@@ -62,12 +62,12 @@ export function audit(
   { sql, runtime }: Tx,
   { name, key_id }: Actor,
   action: `${string}.${string}`,
-  { id, customer_id = null }: { id: string; customer_id?: string | null },
+  { id, customer_id = null, about_ids }: { id: string; customer_id?: string | null; about_ids?: string[] },
   detail: object = {},
 ): Promise<void> {
   const object = `${action.split('.')[0]} ${id}`
   const line = { id: uuidv7(runtime), customer_id, actor: name, api_key_id: key_id || null, action, object }
-  return insertAudit(sql, { ...line, detail: { ...detail } })
+  return insertAudit(sql, { ...line, about_ids, detail: { ...detail } })
 }
 
 /** Reads a row again once it is locked, so that the change starts from what is stored. */

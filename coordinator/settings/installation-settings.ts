@@ -194,6 +194,11 @@ export class InstallationSettings implements LiveSettings {
     return address === null ? others : [{ address, destination: { kind: 'sms', address } }, ...others]
   }
 
+  contactBehind(address: string): string | null {
+    const { operator_contact_id: id, operator_destinations } = this.#stored
+    return id !== 'none' && operator_destinations.some((one) => one.address === address) ? id : null
+  }
+
   subscribe(listener: () => void): () => void {
     this.#listeners.add(listener)
     return () => this.#listeners.delete(listener)

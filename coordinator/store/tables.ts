@@ -92,6 +92,7 @@ export type Tables = {
     object: string
     detail: unknown
     api_key_id: string | null
+    about_ids: string[] | null
   }
   branding: {
     id: boolean
@@ -166,6 +167,7 @@ export type Tables = {
     last_monitor_id: string | null
     continued_at: number
     staff_actor: string | null
+    actor_id: string | null
   }
   customers: {
     id: string
@@ -282,6 +284,9 @@ export type Tables = {
     ended_by: string | null
     started_by_staff: boolean
     ended_by_staff: boolean
+    started_by_id: string | null
+    ended_by_id: string | null
+    contact_ids: unknown
   }
   early_tests: {
     customer_id: string
@@ -301,11 +306,12 @@ export type Tables = {
     erased_at: number | null
     step: number
     last_key: string[] | null
-    names: string[] | null
-    words: string[] | null
-    rare_words: string[] | null
-    key_ids: string[] | null
-    spared_ids: string[] | null
+    ids: string[] | null
+    is_staff: boolean
+    codelike: unknown
+    own_keys: unknown
+    old_names: string | null
+    kept_records: number
   }
   escalation_policies: {
     customer_id: string
@@ -333,6 +339,7 @@ export type Tables = {
     is_live: boolean
     acknowledged_contact_id: string | null
     acknowledged_by_unnamed_key: boolean
+    acknowledged_by_id: string | null
   }
   evaluation_requests: {
     customer_id: string
@@ -389,6 +396,8 @@ export type Tables = {
     gone_at: number | null
     muted_by_staff: boolean
     acknowledged_by_staff: boolean
+    muted_by_id: string | null
+    acknowledged_by_id: string | null
   }
   fleet: {
     id: boolean
@@ -492,6 +501,7 @@ export type Tables = {
     request: unknown
     discovery_id: string | null
     outcome: unknown
+    about_ids: string[] | null
   }
   imports: {
     id: string
@@ -510,6 +520,9 @@ export type Tables = {
     at: number
     type: string
     detail: unknown
+    by_id: string | null
+    staff_id: string | null
+    to_ids: unknown
   }
   incidents: {
     customer_id: string
@@ -725,6 +738,7 @@ export type Tables = {
     first_due_at: number | null
     last_failure: string | null
     contact_id: string | null
+    operator_contact_id: string | null
   }
   pauses: {
     customer_id: string
@@ -1172,6 +1186,7 @@ export type Tables = {
     response: string | null
     gateway_fingerprint: string | null
     receipt: unknown
+    contact_id: string | null
   }
   stale_rollups: {
     customer_id: string

@@ -44,7 +44,8 @@ async function writeTest(
 ) {
   const { sql, runtime } = tx
   const { kind: channel } = destination
-  const test = { id: uuidv7(runtime), customer_id: customer?.id ?? null, channel, address }
+  const { contact_id = tx.settings.contactBehind(address) } = body as { contact_id?: string }
+  const test = { id: uuidv7(runtime), customer_id: customer?.id ?? null, contact_id, channel, address }
   const error = testLimitError(channel, await lockEarlierTests(sql, test))
   if (error !== null)
     throw new RateLimited(
@@ -60,7 +61,8 @@ async function writeTest(
       'SERVICE_LEVEL_EXCEEDED',
       'The daily SMS limit of the service level is reached: test again tomorrow. Alerts are still sent',
     )
-  if (channel === 'sms') await audit(tx, identity, 'sms_test.send', test, { ...(body as object), address })
-  else await audit(tx, identity, 'test_message.send', test, { channel, address })
+  const logged = { ...test, ...(contact_id && { about_ids: [contact_id] }) }
+  if (channel === 'sms') await audit(tx, identity, 'sms_test.send', logged, { ...(body as object), address })
+  else await audit(tx, identity, 'test_message.send', logged, { channel, address })
   return await insertTest(sql, test)
 }

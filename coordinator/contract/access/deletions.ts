@@ -15,6 +15,12 @@ export const Deletion = Type.Object({
     'kept',
   ),
   erased_at: field(orNull(Time), 'When the erasure was finished', null),
+  kept_records: field(
+    Int,
+    'How many records from before version 0.9 may still name it. They do not say whom they mean, so the ' +
+      'erasure has left them alone',
+    0,
+  ),
 })
 
 const Addresses = (description: string, example: string[]) => field(Type.Array(Text), description, example)

@@ -1,5 +1,6 @@
 /** The input of the alerting engine, as plain data. Times are UTC ms. */
 import type { Kind } from '../../../common/monitor-types/kinds.ts'
+import type { Mention } from '../access/mentions.ts'
 import type { MonitorStatus, VoteView } from '../evaluation/evidence.ts'
 import type { Outage } from '../history/outage.ts'
 import type { Cause } from '../incidents/cause.ts'
@@ -24,7 +25,7 @@ export type Destination = {
   channel: ChannelKind
   address: string
 }
-export type Method = Destination & { contact_name: string; is_disabled: boolean }
+export type Method = Destination & { contact_id: string; contact_name: string; is_disabled: boolean }
 export type Contact = { id: string; name: string; methods: Method[] }
 
 /** An entry of the notification log: what one message told one destination about one subject. */
@@ -44,7 +45,14 @@ export type NotificationEntry = Destination & {
 }
 
 /** Since when and why the alerts about a subject have not reached their recipients (unreached.ts). */
-export type Unreached = { since_ms: number; reason: string; brief?: Brief | null; is_nobody: boolean }
+export type Unreached = {
+  since_ms: number
+  reason: string
+  brief?: Brief | null
+  is_nobody: boolean
+  /** Whose names and errors `reason` and `brief` have. */
+  mentions?: Mention[] | null
+}
 
 /** What a flapping outage takes over from the one before it (series.ts). */
 export type FlappingSeries = Pick<EscalationProgress, 'last' | 'asked'> & {
@@ -93,6 +101,8 @@ export type EscalationProgress = {
 export type Acknowledger = {
   /** For display only. */
   by: string
+  /** The contact or key whose name that is. */
+  by_id?: string | undefined
   /** The contact who acknowledged, if that is known. */
   contact_id: string | null
   is_unnamed_key?: boolean

@@ -7,7 +7,7 @@ import { hasEndedInHold } from './holds.ts'
 import type { AlertSubject, IncidentSubject, Method, NotificationEntry } from './inputs.ts'
 import { followUpMsMax, hasNotification } from './notified.ts'
 import { enterPhase } from './phase.ts'
-import { namesOf } from './recipients.ts'
+import { recipientsOf } from './recipients.ts'
 import type { DueRecipients } from './steps.ts'
 
 /** The outage was over before its escalation could start, although it outlasted the first step's delay. */
@@ -63,9 +63,9 @@ function decideReport(context: RunContext, subject: IncidentSubject): void {
   // A mass outage that passes so soon was most likely the monitoring's own, and is not worth waking anybody.
   progress.past = input.has_mass_outage_passed && hasEndedInHold(subject) ? 'due_to_webhooks' : 'due'
   progress.from_ms = out.nowMs
-  const to = namesOf(readersOf(context, subject) ?? [])
+  const { to, to_ids } = recipientsOf(readersOf(context, subject) ?? [])
   if (to.length > 0 || progress.past === 'due')
-    out.log(subject, to.length === 0 ? 'nobody_to_page' : 'paged', { kind: 'past', to })
+    out.log(subject, to.length === 0 ? 'nobody_to_page' : 'paged', { kind: 'past', to, to_ids })
 }
 
 const byAddress = (methods: readonly Method[]): DueRecipients['due'] =>

@@ -50,6 +50,8 @@ export class Recipients {
     )
 }
 
-export const namesOf = (methods: readonly Method[]): string[] => [
-  ...new Set(methods.map(({ contact_name }) => contact_name)),
-]
+/** For an incident's log: the contacts' names, and by ID whose they are. */
+export const recipientsOf = (methods: readonly Method[]) => ({
+  to: [...new Set(methods.map(({ contact_name }) => contact_name))],
+  to_ids: Object.fromEntries(methods.map(({ contact_id, contact_name }) => [contact_id, contact_name])),
+})

@@ -72,7 +72,7 @@ export class RunOutput {
 
   log(subject: AlertSubject, given: LogEventType, detail: Record<string, unknown> = {}): void {
     const type = this.#isTeam ? teamEventTypes[given] : given
-    const { to: _, ...anonymous } = detail
+    const { to: _, to_ids: __, ...anonymous } = detail
     if (type !== undefined && subject.incident !== null)
       this.events.push({ subject, type, detail: this.#isTeam ? anonymous : detail })
   }

@@ -6,7 +6,7 @@ import { flapUntilMs } from './flapping.ts'
 import type { AlertSubject, Contact, Method, Policy } from './inputs.ts'
 import { nextStep } from './next-step.ts'
 import { type EscalationPhase, enterPhase } from './phase.ts'
-import { namesOf } from './recipients.ts'
+import { recipientsOf } from './recipients.ts'
 
 export type DueMethod = Method & { step: number; round: number }
 
@@ -137,7 +137,7 @@ function takeStep(
     ...Object.fromEntries(methods.map(({ address }) => [address, out.nowMs])),
   }
   if (methods.length === 0) out.log(subject, 'nobody_to_page', { step, round })
-  else out.log(subject, 'paged', { step, round, to: namesOf(methods) })
+  else out.log(subject, 'paged', { step, round, ...recipientsOf(methods) })
 }
 
 /** Adds recipients who became due between steps: by an edit, a handover, or joining another escalation. */
@@ -149,9 +149,9 @@ function catchUp(context: RunContext, subject: AlertSubject, policy: Policy, isE
   const [first] = added
   if (first === undefined) return
   progress.asked = { ...progress.asked, ...Object.fromEntries(added.map(({ address }) => [address, 0])) }
-  const to = namesOf(added)
-  if (isEdited) context.out.log(subject, 'policy_changed', { to })
-  else context.out.log(subject, 'paged', { step: first.step, round: first.round, to })
+  const named = recipientsOf(added)
+  if (isEdited) context.out.log(subject, 'policy_changed', named)
+  else context.out.log(subject, 'paged', { step: first.step, round: first.round, ...named })
 }
 
 /** The methods of all steps taken so far, by address, each with the latest step that includes it. */

@@ -12,6 +12,7 @@ import type { Acknowledgement, AlertedIncident, AlertSubject, IncidentSubject } 
 export type StoredAcknowledgement = {
   acknowledged_ms: number | null
   acknowledged_by: string | null
+  acknowledged_by_id?: string | null
   acknowledged_contact_id: string | null
 }
 
@@ -49,6 +50,7 @@ export const acknowledgementOf = (stored: StoredAcknowledgement): Acknowledgemen
     : {
         at_ms: stored.acknowledged_ms,
         by: stored.acknowledged_by ?? '',
+        ...(stored.acknowledged_by_id && { by_id: stored.acknowledged_by_id }),
         contact_id: stored.acknowledged_contact_id,
       }
 

@@ -8,7 +8,7 @@ import type { RunContext } from './context.ts'
 import { maintenanceHold, unconfirmedNotification } from './holds.ts'
 import type { IncidentSubject, NotificationEntry } from './inputs.ts'
 import { hasNotification, mayHaveArrived } from './notified.ts'
-import { namesOf } from './recipients.ts'
+import { recipientsOf } from './recipients.ts'
 import type { RunOutput } from './run-output.ts'
 import { notificationFactsOf, unconfirmedEnd } from './wording.ts'
 
@@ -110,5 +110,5 @@ function notifyNotWatched(
     return isNew && !hasFailed(address)
   })
   for (const to of methods) out.messages.push({ to, alert, lines: [{ subject, kind: 'unconfirmed' }] })
-  if (methods.length > 0) out.log(subject, 'paged', { kind: 'unconfirmed', to: namesOf(methods) })
+  if (methods.length > 0) out.log(subject, 'paged', { kind: 'unconfirmed', ...recipientsOf(methods) })
 }

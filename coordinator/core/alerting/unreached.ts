@@ -1,5 +1,6 @@
 /** Detects alerts that do not reach their recipients, and builds the operator's notification about them. */
 import { hourMs, minuteMs } from '../../../common/durations.ts'
+import { mentionsIn, type Party } from '../access/mentions.ts'
 import type { UnreachedAlert } from '../notifications/alert.ts'
 import { type Brief, briefly } from '../notifications/brief.ts'
 import { channelNames } from '../notifications/channels.ts'
@@ -68,7 +69,13 @@ export function unreachedOf(escalated: DueRecipients, nowMs: number): Unreached 
   const since_ms = subject.progress.unreached?.since_ms ?? nowMs
   const missed = contacts.filter((contact) => reasonOf(contact).length > 0)
   const reason = reasons.join('. ').slice(0, reasonLengthMax)
-  return { since_ms, is_nobody, reason, brief: briefOf(subject, missed, is_nobody) }
+  const brief = briefOf(subject, missed, is_nobody)
+  const parties = missed.map((contact, place) => {
+    const before = reasons.slice(0, place).reduce((length, one) => length + one.length + 2, 0)
+    const part = reason.slice(before, before + (reasons[place]?.length ?? 0))
+    return { of: [contact.id], words: [contact.name, part, place === 0 ? brief.quote : null] }
+  })
+  return { since_ms, is_nobody, reason, brief, mentions: mentionsIn({ reason, brief }, parties) }
 }
 
 function briefOf(subject: AlertSubject, [first, ...others]: readonly Contact[], isNobody: boolean): Brief {
@@ -88,7 +95,19 @@ function briefOf(subject: AlertSubject, [first, ...others]: readonly Contact[], 
   }
 }
 
-export type UnreachedIncident = Unreached & { name: string; domain?: string | null; monitor_id: string }
+export type UnreachedIncident = Unreached & {
+  name: string
+  domain?: string | null
+  monitor_id: string
+  customer_id: string
+  /** The customer or the team. */
+  owner_id: string
+}
+
+const partiesOf = ({ customer_id, owner_id, name, domain, mentions }: UnreachedIncident): Party[] => [
+  { of: [customer_id], words: [name, domain] },
+  ...(mentions ?? []).map(({ of, words }) => ({ of: [...of, owner_id], words })),
+]
 
 /**
  * The operator's notification for the whole installation, or null if none is due. Like alerts to a person, it
@@ -105,6 +124,8 @@ export function unreachedNotification(
   if (isSame && !(count > 0 && lastSent?.has_failed && nowMs >= lastSent.written_ms + hourMs)) return null
   const isFirst = lastSent === null || lastSent.alert.count === 0
   if (!isFirst && nowMs < lastSent.written_ms + updateEveryMs) return null
+  const named = all.slice(0, namedMax)
+  const incidents = named.map(({ name, domain, reason, brief }) => ({ name, domain, reason, brief }))
   return {
     type: count === 0 ? 'unreached_over' : 'unreached',
     count,
@@ -112,8 +133,7 @@ export function unreachedNotification(
     is_urgent: all.some(
       (one) => one.is_nobody && (lastSent?.has_failed || one.since_ms > (lastSent?.alert.newest_ms ?? 0)),
     ),
-    incidents: all
-      .slice(0, namedMax)
-      .map(({ name, domain, reason, brief }) => ({ name, domain, reason, brief })),
+    incidents,
+    mentions: mentionsIn(incidents, named.flatMap(partiesOf)),
   }
 }

@@ -2,6 +2,7 @@
 
 import { minuteMs, secondMs } from '../../../common/durations.ts'
 import { isService } from '../../../common/monitor-types/kinds.ts'
+import { mentionsIn, type Party, textsIn } from '../access/mentions.ts'
 import { organizationOf } from '../domains/organization.ts'
 import type { VoteView } from '../evaluation/evidence.ts'
 import { sawFailure } from '../evaluation/votes.ts'
@@ -21,7 +22,7 @@ import type {
 import { startOf, type Timed } from '../notifications/outage-times.ts'
 import { namedOf } from '../notifications/sms/outline.ts'
 import { firstNamesOf } from '../notifications/sms/summary-text.ts'
-import { listOf } from '../notifications/summary.ts'
+import { fullNameOf, listOf } from '../notifications/summary.ts'
 import { currentDelay } from './delay.ts'
 import { isUnstable, steadyAfterMs } from './flapping.ts'
 import type { AlertedIncident, AlertSubject, IncidentSubject, RunInput } from './inputs.ts'
@@ -81,8 +82,10 @@ function incidentAlert(subject: IncidentSubject, kind: MessageLine['kind'], nowM
   if (kind === 'resolved') return endOf(subject, 'resolved')
   if (kind === 'diagnosis') return { type: kind, ...facts }
   if (kind === 'past') return { type: 'past', ...facts, ended_ms: end?.recovered_ms ?? nowMs }
-  if ((kind === 'acknowledged' || kind === 'reminder') && acknowledged !== null)
-    return { type: kind, ...facts, by: acknowledged.by, acknowledged_ms: acknowledged.at_ms }
+  if ((kind === 'acknowledged' || kind === 'reminder') && acknowledged !== null) {
+    const { by, by_id, at_ms } = acknowledged
+    return { type: kind, ...facts, by, ...(by_id && { by_id }), acknowledged_ms: at_ms }
+  }
   if (incident.status === 'unconfirmed') {
     const failing_regions = regionsOf(incident.votes.filter(sawFailure))
     const cause = withoutDoubt(incident.cause)
@@ -180,7 +183,7 @@ export function alertAbout(input: RunInput, line: MessageLine, contents?: Conten
   const delay = delays.find(({ state }) => state === 'ongoing') ?? delays[0]
   const first = all.map(timesOf).reduce((a, b) => (startOf(b) < startOf(a) ? b : a), timesOf(subject))
   const isUnconfirmed = named.every(({ incident }) => incident?.status === 'unconfirmed')
-  return {
+  const summary: SummaryAlert = {
     type: 'summary',
     of: kind === 'down' && isUnconfirmed ? 'maybe_down' : (kind as SummaryAlert['of']),
     place,
@@ -205,6 +208,17 @@ export function alertAbout(input: RunInput, line: MessageLine, contents?: Conten
     ...(delay && { delay }),
     ...('acknowledged_ms' in alone && { by: alone.by }),
   }
+  const signed = 'by_id' in alone ? { ...summary, by_id: alone.by_id } : summary
+  if (!input.is_team) return signed
+  const cause = { of: [subject.customer.id], words: textsIn([summary.reason_facts, summary.advice]) }
+  return { ...signed, mentions: mentionsIn(summary, [cause, ...all.map(partyOf)]) }
+}
+
+/** What a summary for the team may say of one subject. */
+function partyOf(subject: AlertSubject): Party {
+  const { customer, monitor_name, domain, mail_system_name, server, server_name, incident } = subject
+  const names = [customer.name, monitor_name, fullNameOf(subject), domain, mail_system_name]
+  return { of: [customer.id], words: [...names, server, server_name, incident?.cause.text] }
 }
 
 const timesOf = ({ incident, since_ms }: AlertSubject): Timed => ({

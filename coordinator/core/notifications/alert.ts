@@ -1,5 +1,6 @@
 /** The contents of notifications as typed facts. The outbox stores them, and each channel renders them. */
 
+import type { Links, Mention } from '../access/mentions.ts'
 import type { Outage } from '../history/outage.ts'
 import type { CauseFacts } from '../incidents/cause-facts.ts'
 import type { Delay } from '../incidents/delay.ts'
@@ -86,7 +87,7 @@ export type IncidentAlert = NotificationFacts &
   (
     | { type: 'down' | 'maybe_down' | 'unconfirmed' | 'diagnosis' }
     | { type: 'not_watched'; others: number }
-    | { type: 'acknowledged' | 'reminder'; by: string; acknowledged_ms: number }
+    | { type: 'acknowledged' | 'reminder'; by: string; acknowledged_ms: number; by_id?: string | undefined }
     | { type: 'resolved' | 'confirmed_ok'; resolved_ms: number }
     | { type: 'closed'; resolved_ms: number; by: keyof typeof closings }
     | { type: 'past'; ended_ms: number }
@@ -114,6 +115,7 @@ export type WarningAlert = OfCustomer & {
   /** The message stands for `count` warnings. The first few are listed, beginning with this one. */
   summary?: { count: number; warnings: { id: string; kind: string; monitor_id: string; name: string }[] }
 } & WarningSubject &
+  Links &
   OfDomain &
   Unacknowledged
 
@@ -159,6 +161,7 @@ export type UnreachedAlert = {
   /** A newly listed incident has reached nobody at all. */
   is_urgent: boolean
   incidents: ({ name: string; reason: string; brief?: Brief | null | undefined } & OfDomain)[]
+  mentions?: Mention[]
 }
 
 /**
@@ -187,6 +190,7 @@ export type FaultAlert = {
   code?: string
   /** For the end of a fault whose name does not identify it. */
   was?: Brief | undefined
+  about_ids?: Links['about_ids']
   since_ms: number
 }
 
@@ -224,10 +228,12 @@ export type ReplyAnswerAlert = {
   waiting_count: number
   /** The reply was about nothing but drills. */
   is_drill: boolean
+  mentions?: Mention[]
 }
 
 /** Stored rows survive upgrades, so types and fields may be added here but never renamed or removed. */
 export type Alert = Zoned &
+  Links &
   (
     | IncidentAlert
     | SummaryAlert

@@ -15,6 +15,8 @@ export type FailingWork = {
   name: string
   error: string
   delays_alerts: boolean
+  /** The customer and contact that `name` names. */
+  about_ids: string[]
   place: number
   count: number
 }

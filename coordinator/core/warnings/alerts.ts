@@ -27,14 +27,30 @@ export function alertOf(
     const text = kindOf(kind).describe(facts, situation)
     const brief = kindOf(kind).brief(facts, situation)
     const advice = own?.adviceOf?.(facts)
-    const fault = { fault_id: warning.id, fault_kind: kind, ...named, text, brief, advice, since_ms }
+    const fault = {
+      fault_id: warning.id,
+      fault_kind: kind,
+      ...named,
+      text,
+      brief,
+      advice,
+      since_ms,
+      ...aboutIdsOf(warning),
+    }
     const { covers, was } = factsOfFault(warning)
     const coded = { ...fault, ...(covers && { code: codeOfId(warning.id) }) }
     return closed_ms === null ? { type: 'fault', ...coded } : { type: 'fault_over', ...coded, was }
   }
   return closed_ms === null
     ? ({ type: kind, ...facts, warning_id: warning.id } as KeywordAlert)
-    : warningAlertOf(warning, { subject: type, ...named }, situation)
+    : { ...warningAlertOf(warning, { subject: type, ...named }, situation), ...aboutIdsOf(warning) }
+}
+
+/** The customer or contact that a warning about a probe, a destination or the installation names. */
+export function aboutIdsOf({ facts }: Pick<Warning, 'facts'>): { about_ids?: string[] } {
+  const named = facts as { about_ids?: string[]; customer_id?: string; contact_id?: string | null }
+  const about_ids = named.about_ids ?? [named.customer_id ?? named.contact_id ?? []].flat()
+  return about_ids.length === 0 ? {} : { about_ids }
 }
 
 export function warningAlertOf(

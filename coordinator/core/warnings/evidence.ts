@@ -139,6 +139,7 @@ export type SilentMonitors = {
   count: number
   monitor_id: string
   monitor_name: string
+  customer_id: string
   customer_name: string
   text: string
 }

@@ -28,6 +28,8 @@ type Reach = {
   part_of?: string
   /** What the message about its end says, if its name alone could be that of another fault. */
   was?: Brief
+  /** The customer or contact that it names, whose erasure removes its text. */
+  about_ids?: string[]
 }
 
 /** `brief` is absent in rows of versions up to 0.6. */

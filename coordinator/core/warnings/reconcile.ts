@@ -104,6 +104,7 @@ function begun<S extends SubjectType>(
     close_reason: null,
     muted_ms: isBack ? last.muted_ms : null,
     muted_by: isBack ? last.muted_by : null,
+    ...(isBack && last.muted_by_id && { muted_by_id: last.muted_by_id }),
     ...(isBack && last.muted_by_staff && { muted_by_staff: true }),
     acknowledged_ms: null,
     acknowledged_by: null,

@@ -3,6 +3,7 @@
  * until no more follow for its destination, and all that have gathered by then are one message.
  */
 import { hourMs, minuteMs } from '../../../common/durations.ts'
+import { mentionsIn, textsIn } from '../access/mentions.ts'
 import type { WarningAlert } from '../notifications/alert.ts'
 import { fullNameOf } from '../notifications/summary.ts'
 import { kindOf, type WarningKind, warningKinds } from './kinds.ts'
@@ -44,7 +45,14 @@ export function summaryOf(
     monitor_id: alert.monitor_id,
     name: fullNameOf(alert),
   }))
-  return { ...first, summary: { count, warnings } }
+  const summary = { ...first, summary: { count, warnings } }
+  // Only the team's messages name their customers.
+  const parties = [first, ...others].flatMap((alert) => {
+    const { customer, monitor_name, domain, text, brief, source } = alert
+    const names = [customer?.name, monitor_name, fullNameOf(alert), domain]
+    return customer ? { of: [customer.id], words: [...names, ...textsIn([text, brief, source])] } : []
+  })
+  return parties.length === 0 ? summary : { ...summary, mentions: mentionsIn(summary, parties) }
 }
 
 /** It keeps the first warning's id, by which a program finds the opening. */

@@ -34,6 +34,9 @@ export type Warning<S extends SubjectType = SubjectType> = Condition<object> & {
   muted_ms: number | null
   muted_by: string | null
   muted_by_staff?: boolean
+  /** The keys behind the two names. */
+  muted_by_id?: string | null
+  acknowledged_by_id?: string | null
   acknowledged_ms: number | null
   acknowledged_by: string | null
   /** It runs through the steps of a policy (core/alerting). */

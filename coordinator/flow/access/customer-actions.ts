@@ -4,6 +4,7 @@
  * locked monitor.
  */
 
+import { ownSignature, staffSignature } from '../../core/access/signature.ts'
 import { deleteSomeFeatureRows } from '../../features/stored.ts'
 import {
   advanceCustomerAction,
@@ -58,8 +59,10 @@ export const customerActionQueue = (): Queue<CustomerAction> => ({
 })
 
 async function takeStep(context: DatabaseContext, sql: Sql, pending: CustomerAction): Promise<void> {
-  const { customer_id, action, actor, staff_actor, until_at } = pending
-  const signature = { by: actor, ...(staff_actor && { staff_actor }) }
+  const { customer_id, action, actor, staff_actor, actor_id: id = null, until_at } = pending
+  const signature = staff_actor
+    ? staffSignature({ name: staff_actor, id })
+    : ownSignature({ name: actor, id })
   // Fetch one extra monitor to learn whether this step is the last.
   const found = await lockRemainingMonitors(sql, pending, monitorsPerStep + 1)
   const monitors = found.slice(0, monitorsPerStep)

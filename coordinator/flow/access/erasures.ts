@@ -1,4 +1,15 @@
-import { claimErasures, eraseNextBatch, erasures } from '../../store/access/erasures.ts'
+/** The database erases in batches. Shared messages are worded here, so their parts are removed here too. */
+import { withoutParty } from '../../core/access/mentions.ts'
+import {
+  announceErased,
+  claimErasures,
+  eraseNextBatch,
+  erasures,
+  lockMessages,
+  rewriteMessage,
+} from '../../store/access/erasures.ts'
+import type { Transaction } from '../context.ts'
+import { storedTextOf } from '../notifications/write-notifications.ts'
 import { oneByOne, type Queue } from '../queues/queue.ts'
 
 export const erasureQueue = (): Queue<{ id: string }> => ({
@@ -6,5 +17,15 @@ export const erasureQueue = (): Queue<{ id: string }> => ({
   title: 'Erasure',
   claim: claimErasures,
   keyOf: ({ id }) => id,
-  handle: oneByOne((tx, { id }) => eraseNextBatch(tx.sql, id)),
+  handle: oneByOne(eraseSome),
 })
+
+async function eraseSome({ sql }: Transaction, { id }: { id: string }): Promise<void> {
+  const { ids, message_ids, is_done } = await eraseNextBatch(sql, id)
+  for (const message of await lockMessages(sql, message_ids)) {
+    const facts = withoutParty(message.facts, ids ?? [])
+    // An SMS shortens names in many ways, so its text cannot be searched for them.
+    await rewriteMessage(sql, message.id, facts, storedTextOf(facts, message.channel, 0))
+  }
+  if (is_done) await announceErased(sql, id)
+}

@@ -1,5 +1,12 @@
 /** Acknowledging an incident stops one owner's escalation. The alerting engine does the rest. */
-import { type Signature, staffLabel, staffSignature } from '../../core/access/signature.ts'
+import {
+  anyOperator,
+  ownSignature,
+  type Person,
+  type Signature,
+  staffLabel,
+  staffSignature,
+} from '../../core/access/signature.ts'
 import { teamId } from '../../core/access/team.ts'
 import type { Acknowledger } from '../../core/alerting/inputs.ts'
 import {
@@ -31,16 +38,19 @@ export async function acknowledge(
   incident: Named,
   who: Acknowledger,
   as: 'customer' | 'team',
-  knownAs = staffLabel,
+  knownAs = anyOperator,
 ): Promise<boolean> {
   const { customer_id, id, monitor_id, kind } = incident
   const isTeam =
     as === 'team' &&
     (await hasTeamPolicy(tx.sql, monitor_id)) &&
     (kind === 'down' || (await findEscalation(tx.sql, teamId, id))?.progress.last !== undefined)
+  const person = { name: who.by, id: who.by_id ?? null }
   if (as === 'team' && !isTeam && kind === 'unconfirmed')
-    return await postponeCustomerAlert(tx, incident, who.by)
-  const signed = as === 'team' && !isTeam ? { ...who, by: knownAs, staff_actor: who.by } : who
+    return await postponeCustomerAlert(tx, incident, person)
+  const { by_id: _, ...unsigned } = who
+  const signed =
+    as === 'team' && !isTeam ? { ...unsigned, ...staffSignature(person), ...ownSignature(knownAs) } : who
   return (await stopEscalations(tx, isTeam ? teamId : customer_id, [incident], signed)).length > 0
 }
 
@@ -82,7 +92,7 @@ const idsOf = (incidents: readonly Key[]): string[] => incidents.map(({ id }) =>
 
 /** `who` is null if the team acknowledged. */
 async function note(tx: Transaction, incidents: readonly Key[], who: Signature | null): Promise<void> {
-  const signature = { by: who?.by, staff_actor: who?.staff_actor }
+  const signature = { by: who?.by, by_id: who?.by_id, staff_actor: who?.staff_actor, staff_id: who?.staff_id }
   const queuedOf = who === null ? null : await countQueued(tx.sql, incidents)
   const at_ms = await databaseNowMs(tx.sql)
   await logIncidentEvents(
@@ -110,7 +120,7 @@ async function note(tx: Transaction, incidents: readonly Key[], who: Signature |
  * When the operator acknowledges an unconfirmed incident, the customer's alert is only postponed.
  * Acknowledging a monitoring outage applies to all its incidents.
  */
-export async function postponeCustomerAlert(tx: Transaction, incident: Named, by: string): Promise<boolean> {
+export async function postponeCustomerAlert(tx: Transaction, incident: Named, by: Person): Promise<boolean> {
   const { outage } = await lockMonitoringOutage(tx.sql)
   const others = outage?.incident_id === incident.id ? await listUnevaluated(tx.sql) : []
   let isNew = incident.kind === 'unconfirmed' && (await postponeAsOperator(tx, incident, by))
@@ -123,7 +133,7 @@ export async function postponeCustomerAlert(tx: Transaction, incident: Named, by
 export async function postponeAsOperator(
   tx: Transaction,
   incident: Key,
-  by: string,
+  by: Person,
   atMs: number | null = null,
 ) {
   const isNew = await acknowledgeAsOperator(tx.sql, incident, atMs)

@@ -16,7 +16,10 @@ import { findFault } from '../../store/warnings/reported-fault.ts'
 import { readPeople } from './people.ts'
 
 /** `incident_id` is null for a fault or a drill. */
-export type OpenItem = { key: string; name: string } & Pick<SentMessage, 'incident_id' | 'domain' | 'code'>
+export type OpenItem = { key: string; name: string } & Pick<
+  SentMessage,
+  'incident_id' | 'domain' | 'code' | 'about_ids'
+>
 export type AcknowledgementScope = { open: OpenItem[]; settled: Settled }
 
 /** The messages to contacts that can say that a monitor is down. A recovery lists what still is. */
@@ -64,7 +67,8 @@ export async function readShown(sql: Sql, message: SentMessage, withUpdates: boo
   }
 }
 
-export const itemOf = ({ id, monitor_name, domain, code }: ShownIncident): OpenItem => ({
+export const itemOf = ({ id, customer_id, monitor_name, domain, code }: ShownIncident): OpenItem => ({
+  about_ids: [customer_id],
   key: id,
   incident_id: id,
   name: monitor_name,
@@ -74,10 +78,10 @@ export const itemOf = ({ id, monitor_name, domain, code }: ShownIncident): OpenI
 
 /** For a message that is about one thing. */
 export function onlyItemOf(message: SentMessage): OpenItem {
-  const { kind, incident_id, finding_id, drill_id, domain, code } = message
+  const { kind, incident_id, finding_id, drill_id, domain, code, about_ids } = message
   // FLEET is only filed under an incident, and acknowledging that is another matter.
   const key = `${kind === 'fleet' ? 'fleet ' : ''}${drill_id ?? incident_id ?? finding_id}`
-  return { key, incident_id, name: nameOf(message), domain, code }
+  return { key, incident_id, name: nameOf(message), domain, code, about_ids }
 }
 
 export async function readAcknowledgementScope(

@@ -1,6 +1,7 @@
 /** Acknowledges a message for its recipient, who has used its link, replied or pressed a key. */
 
 import { uuidv7 } from '../../../common/runtime.ts'
+import { anyOperator } from '../../core/access/signature.ts'
 import { insertAudits } from '../../store/access/audit-log.ts'
 import { announce } from '../../store/db/announce.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
@@ -40,16 +41,17 @@ export async function acknowledgeMessage(
   if (subject === 'incidents' && owner_id !== null && contact !== null) {
     const { theirs } = await readShown(sql, message, pageCodes.length > 0)
     const seen = theirs.filter(({ is_in_message, code }) => is_in_message || pageCodes.includes(code))
-    const stopped = await stopEscalations(tx, owner_id, seen, { by: contact.name, contact_id: contact.id })
+    const who = { by: contact.name, by_id: contact.id, contact_id: contact.id }
+    const stopped = await stopEscalations(tx, owner_id, seen, who)
     await auditAnswer(tx, message, by, 'incident.acknowledge', stopped)
     return stopped.map(itemOf)
   }
   if (subject === 'drill' && drill_id !== null && contact !== null) {
-    if (!(await endDrill(sql, drill_id, 'acknowledged', contact.name))) return []
+    if (!(await endDrill(sql, drill_id, 'acknowledged', contact))) return []
     await auditAnswer(tx, message, by, 'drill.acknowledge', [{ id: drill_id }])
   } else if (subject === 'fault') {
     const fault = await findFault(sql, finding_id)
-    if (fault === undefined || !(await acknowledgeFault(tx, fault, 'operator'))) return []
+    if (fault === undefined || !(await acknowledgeFault(tx, fault, anyOperator))) return []
     await auditAnswer(tx, message, by, 'finding.acknowledge', [fault], { kind: fault.kind })
   } else if (subject === 'operator' && owner_id !== null && incident_id !== null) {
     if (!(await acknowledgeAsOperator(tx, message, { customer_id: owner_id, id: incident_id }))) return []
@@ -81,6 +83,7 @@ export const auditAnswer = (
       customer_id: owner_id,
       actor: contact === null ? `operator by ${by}` : `contact ${contact.name} by ${by}`,
       api_key_id: null,
+      about_ids: contact && [contact.id],
       action,
       object: `${action.split('.')[0]} ${id}`,
       detail,
@@ -96,7 +99,7 @@ async function acknowledgeAsOperator(
   if (message.kind !== 'fleet') {
     const incident = await findIncident(sql, null, key.id)
     // If the outage has been confirmed since, its escalation is the customer's, and goes on.
-    return incident !== undefined && (await postponeCustomerAlert(tx, incident, 'operator'))
+    return incident !== undefined && (await postponeCustomerAlert(tx, incident, anyOperator))
   }
   // The operator is investigating a fault in the monitoring itself. The incident stays unacknowledged,
   // because its customer must still be alerted.

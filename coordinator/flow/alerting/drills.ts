@@ -1,4 +1,5 @@
 /** Ends a drill, and reads what has become of it. The alerting engine does the rest. */
+import type { Person } from '../../core/access/signature.ts'
 import { teamId } from '../../core/access/team.ts'
 import { plannedMessages, statusOfDrill } from '../../core/alerting/drill.ts'
 import { type LadderAlert, withStatus } from '../../core/alerting/ladder.ts'
@@ -17,7 +18,7 @@ export async function endDrill(
   sql: Sql,
   id: string,
   ending: 'acknowledged' | 'stopped',
-  by: string,
+  by: Person,
   isStaff = false,
 ) {
   if (!(await markEnded(sql, id, ending, by, isStaff))) return false

@@ -2,7 +2,7 @@
 
 import { teamId } from '../../core/access/team.ts'
 import { type StepCursor, stepAfter } from '../../core/alerting/escalation.ts'
-import { namesOf, Recipients } from '../../core/alerting/recipients.ts'
+import { Recipients, recipientsOf } from '../../core/alerting/recipients.ts'
 import { findEscalation, saveProgress } from '../../store/alerting/escalations.ts'
 import { lockOwner, reviewSubjects } from '../../store/alerting/reviews.ts'
 import { readPolicies } from '../../store/alerting/subjects.ts'
@@ -15,7 +15,7 @@ import { logIncidentEvent } from '../incidents/incident-log.ts'
 import { readPeople } from './people.ts'
 
 /** `due_ms`: when the step is due by itself. `held`: the escalation is on hold for maintenance. */
-export type NextCall = StepCursor & { names: string[]; held: boolean }
+export type NextCall = StepCursor & { names: string[]; to_ids: Record<string, string>; held: boolean }
 
 export const ownerOf = ({ is_team, customer_id }: PhoneLink): string => (is_team ? teamId : customer_id)
 
@@ -33,7 +33,8 @@ export async function findNextCall(sql: Sql, link: PhoneLink): Promise<NextCall 
     const others = recipients
       .methodsOf(policy.steps[next.step])
       .filter(({ address }) => address !== link.address)
-    if (others.length > 0) return { ...next, names: namesOf(others), held: escalation.held === true }
+    const { to: names, to_ids } = recipientsOf(others)
+    if (others.length > 0) return { ...next, names, to_ids, held: escalation.held === true }
     next = stepAfter(policy, next, next.due_ms)
   }
   return null
@@ -42,12 +43,12 @@ export async function findNextCall(sql: Sql, link: PhoneLink): Promise<NextCall 
 /** `shown` is the step that the person saw. False if it is already due or done, or the escalation ended. */
 export async function callNext(tx: Transaction, link: PhoneLink, shown: Pick<StepCursor, 'step' | 'round'>) {
   const { sql } = tx
-  const { customer_id, incident_id: id, who, is_team } = link
+  const { customer_id, incident_id: id, who, who_id, is_team } = link
   await lockOwner(sql, ownerOf(link))
   const next = await findNextCall(sql, link)
   const nowMs = await databaseNowMs(sql)
   if (next === null || next.held || next.due_ms <= nowMs) return false
-  const { step, round, names } = next
+  const { step, round, names, to_ids } = next
   if (step !== shown.step || round !== shown.round) return false
   const { progress } = (await findEscalation(sql, ownerOf(link), id)) ?? {}
   await saveProgress(sql, ownerOf(link), id, {
@@ -56,7 +57,8 @@ export async function callNext(tx: Transaction, link: PhoneLink, shown: Pick<Ste
     next: { step, round, due_ms: nowMs },
   })
   await reviewSubjects(sql, [id])
-  if (!is_team) await logIncidentEvent(tx, { customer_id, id }, nowMs, 'next_called', { by: who, to: names })
+  const detail = { by: who, by_id: who_id, to: names, to_ids }
+  if (!is_team) await logIncidentEvent(tx, { customer_id, id }, nowMs, 'next_called', detail)
   await announce(sql, 'live', { kind: 'incident', customer_id, id })
   return true
 }

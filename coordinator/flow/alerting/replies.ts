@@ -1,6 +1,7 @@
 /** Handles an SMS reply: acknowledges what it is about, logs its outcome, and answers it. */
 
 import type { Reply } from '../../channels/sms/gateways/gateway.ts'
+import { mentionsIn } from '../../core/access/mentions.ts'
 import type { ReplyAnswerAlert } from '../../core/notifications/alert.ts'
 import {
   codesIn,
@@ -148,19 +149,26 @@ function answerOf(
       const item = one.open.find(({ key }) => !done.has(key))
       // A code that has just been sent would lead to the same message again.
       const code = one.code === null || codesIn(reading).includes(one.code) ? item?.code : one.code
-      return item && code ? { code, name: item.name, is_drill: isDrill(one) } : []
+      return item && code ? { code, item, is_drill: isDrill(one) } : []
     })
     .toSorted((a, b) => Number(a.is_drill) - Number(b.is_drill))
   const [message] = about
-  const { name, domain } = acknowledged[0] ?? { name: message && nameOf(message), domain: message?.domain }
-  return {
+  const first = acknowledged[0] ?? (message && { ...message, name: nameOf(message) })
+  const listed = waiting.slice(0, waitingMax)
+  const parties = [first ?? [], listed.map(({ item }) => item)]
+    .flat()
+    .map(({ about_ids, name, domain }) => ({ of: about_ids, words: [name, domain] }))
+  const answer: ReplyAnswerAlert = {
     type: 'reply_answer',
     outcome,
     gateway,
     code: outcome === 'unknown_code' ? meantCodeOf(reading) : message?.answer === null ? message.code : null,
-    about: name === undefined ? null : { name, domain, others: Math.max(0, acknowledged.length - 1) },
-    waiting: waiting.slice(0, waitingMax),
+    about: first
+      ? { name: first.name, domain: first.domain, others: Math.max(0, acknowledged.length - 1) }
+      : null,
+    waiting: listed.map(({ code, item, is_drill }) => ({ code, name: item.name, is_drill })),
     waiting_count: waiting.length,
     is_drill: concernedBy(handled, basis).every(isDrill),
   }
+  return { ...answer, mentions: mentionsIn(answer, parties) }
 }

@@ -1,4 +1,5 @@
 /** Notes the outcome of an SMS reply in the log of incidents, without its number or text. */
+import type { Signature } from '../../core/access/signature.ts'
 import { teamId } from '../../core/access/team.ts'
 import type { ReplyOutcome } from '../../core/notifications/sms/reply.ts'
 import { announceAll } from '../../store/db/announce.ts'
@@ -42,9 +43,9 @@ export async function logReply(
 }
 
 /** A number can be a contact of several owners, and a customer learns only its own name for it. */
-function senderFor(customerId: string, messages: readonly SentMessage[]): { by?: string } {
-  const name = messages.find(({ owner_id, contact }) => owner_id === customerId && contact)?.contact?.name
-  if (name !== undefined) return { by: name }
+function senderFor(customerId: string, messages: readonly SentMessage[]): Partial<Signature> {
+  const contact = messages.find((one) => one.owner_id === customerId && one.contact)?.contact
+  if (contact) return { by: contact.name, by_id: contact.id }
   return messages.some(({ owner_id, is_operator }) => is_operator || owner_id === teamId)
     ? { by: 'operator' }
     : {}

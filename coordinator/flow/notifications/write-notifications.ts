@@ -12,6 +12,7 @@ import { logIncidentEvent } from '../incidents/incident-log.ts'
 import { operatorsOf } from './operators.ts'
 import { isFaultToAcknowledge, linkedKinds, linkRoom } from './phone-link.ts'
 
+type LinkRoom = ReturnType<typeof linkRoom>
 type NotificationScope = { customer_id: string | null; id: string | null; finding_id?: string }
 type Draft = { kind: NotificationKind; alert: Alert; round?: number }
 
@@ -36,12 +37,17 @@ export function buildNotification(
     facts: alert,
     about_id: ('customer' in alert ? alert.customer?.id : undefined) ?? scope.customer_id,
     finding_id: 'finding_id' in alert ? alert.finding_id : (scope.finding_id ?? null),
-    text:
-      channel === 'sms'
-        ? smsText(alert, linkedKinds.includes(kind) || isFaultToAcknowledge(alert) ? linkRoom(tx) : 0)
-        : wholeText(describeAlert(alert, null)),
+    operator_contact_id: recipient === 'operator' ? tx.settings.contactBehind(address) : null,
+    text: storedTextOf(
+      alert,
+      channel,
+      channel === 'sms' && (linkedKinds.includes(kind) || isFaultToAcknowledge(alert)) ? linkRoom(tx) : 0,
+    ),
   }
 }
+
+export const storedTextOf = (alert: Alert, channel: Destination['channel'], room: LinkRoom): string =>
+  channel === 'sms' ? smsText(alert, room) : wholeText(describeAlert(alert, null))
 
 /**
  * Adds notifications to the outbox. It writes on every call, so the caller must know under a lock what has

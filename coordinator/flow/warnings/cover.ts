@@ -1,6 +1,7 @@
 /** Notes which faults explain unconfirmed incidents, and passes an acknowledgement on to those. */
 
 import { isDeepStrictEqual } from 'node:util'
+import { type Person, staffLabel } from '../../core/access/signature.ts'
 import { teamId } from '../../core/access/team.ts'
 import { postponementMs } from '../../core/evaluation/unconfirmed.ts'
 import { carrierOf, explainingFaults } from '../../core/warnings/cover.ts'
@@ -67,12 +68,12 @@ async function noteCover(tx: Transaction, incidents: Coverable[], carriers: Stor
   // A fault is usually sent, and often acknowledged, before the first monitor has lost its status.
   const handled = carriers.find(({ acknowledged_ms }) => (acknowledged_ms ?? 0) > nowMs - postponementMs)
   if (handled === undefined) return
-  for (const incident of incidents)
-    await postponeAsOperator(tx, incident, handled.acknowledged_by ?? 'operator', handled.acknowledged_ms)
+  const by = { name: handled.acknowledged_by ?? staffLabel, id: handled.acknowledged_by_id ?? null }
+  for (const incident of incidents) await postponeAsOperator(tx, incident, by, handled.acknowledged_ms)
 }
 
 /** It has the effect of acknowledging each UNCONFIRMED that it covers. Returns false if nothing changed. */
-export async function acknowledgeFault(tx: Transaction, fault: Warning, by: string): Promise<boolean> {
+export async function acknowledgeFault(tx: Transaction, fault: Warning, by: Person): Promise<boolean> {
   const { id, kind } = fault
   await lockInstallation(tx.sql)
   if (!(await markAcknowledged(tx.sql, id, by))) return false

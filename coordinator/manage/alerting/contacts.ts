@@ -95,7 +95,8 @@ export async function removeContact(tx: Tx, actor: Actor, { id }: ById): Promise
     throw new MailscoutError('CONFLICT', `The contact is used by ${users.join(', ')}: remove it there first`)
   await deleteContact(tx.sql, contact.customer_id, id)
   await followOwnContact(tx, actor, contact, [])
-  await audit(tx, actor, 'contact.delete', contact, { name: contact.name })
+  const { name, external_id } = contact
+  await audit(tx, actor, 'contact.delete', contact, { name, ...(external_id && { external_id }) })
 }
 
 const lockedContact = (sql: Sql, actor: Actor, id: string): Promise<ContactRow> =>

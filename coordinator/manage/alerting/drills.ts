@@ -4,6 +4,7 @@ import { formatDuration } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import { uuidv7 } from '../../../common/runtime.ts'
 import type { NewDrill as Wanted } from '../../contract/alerting/drills.ts'
+import { personOf } from '../../core/access/signature.ts'
 import { teamId } from '../../core/access/team.ts'
 import { drillLengthMs, drillSubject, paidMessagesIn, plannedMessages } from '../../core/alerting/drill.ts'
 import { type DrillRefusal, drillLimits, drillRefusal } from '../../core/alerting/drill-limits.ts'
@@ -125,7 +126,7 @@ export async function startDrill(tx: Tx, actor: Actor, wanted: Wanted): Promise<
   await lockDrills(sql, customer_id)
   const refusal = await refusalOf(sql, plan)
   if (refusal !== null) return refusal
-  await insertDrill(sql, plan.drill, plan.messages)
+  await insertDrill(sql, plan.drill, plan.messages, personOf(actor).id)
   await openEscalation(sql, { customer_id, id, monitor_id: null }, customer_id)
   await audit(tx, actor, 'drill.start', plan.drill, { name, escalation_policy_id, max_wait_s, sms, calls })
   return found(await findDrill(sql, null, id), 'drill')
@@ -136,7 +137,7 @@ const endings = { acknowledge: 'acknowledged', stop: 'stopped' } as const
 export async function endDrillAs(tx: Tx, actor: Actor, id: string, verb: keyof typeof endings) {
   const find = async () => found(await findDrill(tx.sql, actor.customer_id, id), 'drill')
   const drill = await find()
-  if (await endDrill(tx.sql, id, endings[verb], actor.name, actor.customer_id === null))
+  if (await endDrill(tx.sql, id, endings[verb], personOf(actor), actor.customer_id === null))
     await audit(tx, actor, `drill.${verb}`, drill)
   return await find()
 }

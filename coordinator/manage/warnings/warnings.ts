@@ -1,5 +1,7 @@
 import { MailscoutError } from '../../../common/errors.ts'
+import { personOf } from '../../core/access/signature.ts'
 import { teamId } from '../../core/access/team.ts'
+import { aboutIdsOf } from '../../core/warnings/alerts.ts'
 import type { SubjectType } from '../../core/warnings/evidence.ts'
 import { subjectOf } from '../../core/warnings/kinds.ts'
 import { factsOfFault } from '../../core/warnings/shared-faults.ts'
@@ -52,7 +54,7 @@ function auditWarning(tx: Tx, actor: Actor, verb: string, warning: WarningRow): 
     name: nameOfWarning(warning),
     ...(subject_id && { [`${subjectOf(kind)}_id`]: subject_id }),
   }
-  const owned = { id, customer_id: customer_id === teamId ? null : customer_id }
+  const owned = { id, customer_id: customer_id === teamId ? null : customer_id, ...aboutIdsOf(warning) }
   return audit(tx, actor, `finding.${verb}`, owned, { ...subject, kind })
 }
 
@@ -66,10 +68,10 @@ export async function acknowledgeWarning(tx: Tx, actor: Actor, { id }: ById): Pr
     await acknowledgeWarnings(
       tx.sql,
       { ...warning, monitor_id: warning.subject_id ?? '' },
-      actor.name,
+      personOf(actor),
       actor.customer_id === null,
     )
-  else if (factsOfFault(warning).covers) await acknowledgeFault(tx, warning, actor.name)
+  else if (factsOfFault(warning).covers) await acknowledgeFault(tx, warning, personOf(actor))
   else
     throw new MailscoutError('CONFLICT', 'This warning neither escalates nor costs a quorum: mute it instead')
   await auditWarning(tx, actor, 'acknowledge', warning)
@@ -94,6 +96,7 @@ export async function muteOrUnmuteWarning(
         ...before,
         muted_ms: before.now_ms,
         muted_by: actor.name,
+        muted_by_id: personOf(actor).id,
         muted_by_staff: actor.customer_id === null,
         notified: (await cancelNotifications(sql, before)) && before.notified,
       }

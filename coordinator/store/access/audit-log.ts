@@ -10,11 +10,14 @@ export type AuditRow = Pick<
 > &
   Narrowed<Tables['audit_log'], { detail: Record<string, unknown> }>
 
-export const insertAudit = (sql: Sql, row: Omit<AuditRow, 'at'>): Promise<void> => insertAudits(sql, [row])
+/** `about_ids`: whom the entry names besides its customer, key and object. */
+type NewEntry = Omit<AuditRow, 'at'> & { about_ids?: string[] | null | undefined }
 
-export async function insertAudits(sql: Sql, rows: readonly Omit<AuditRow, 'at'>[]): Promise<void> {
+export const insertAudit = (sql: Sql, row: NewEntry): Promise<void> => insertAudits(sql, [row])
+
+export async function insertAudits(sql: Sql, rows: readonly NewEntry[]): Promise<void> {
   if (rows.length === 0) return
-  const columns = sql`id, customer_id, actor, api_key_id, action, object, detail`
+  const columns = sql`id, customer_id, actor, api_key_id, action, object, detail, about_ids`
   await sql`
     insert into audit_log (${columns})
     select ${columns} from jsonb_populate_recordset(null::audit_log, ${sql.json(rows as never)})`

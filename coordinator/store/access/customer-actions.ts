@@ -12,11 +12,11 @@ export type CustomerAction = Pick<
   Tables['customer_actions'],
   'customer_id' | 'action' | 'actor' | 'until_at'
 > &
-  Partial<Pick<Tables['customer_actions'], 'staff_actor'>>
+  Partial<Pick<Tables['customer_actions'], 'staff_actor' | 'actor_id'>>
 
 export function signedBy(person: Parameters<typeof signatureOf>[0]) {
-  const { by, staff_actor = null } = signatureOf(person)
-  return { actor: by, staff_actor }
+  const { by, staff_actor = null, by_id, staff_id } = signatureOf(person)
+  return { actor: by, staff_actor, actor_id: staff_id ?? by_id ?? null }
 }
 
 /**
@@ -25,13 +25,13 @@ export function signedBy(person: Parameters<typeof signatureOf>[0]) {
  */
 export async function saveCustomerAction(sql: Sql, action: CustomerAction): Promise<boolean> {
   const { count } = await sql`
-    insert into customer_actions (customer_id, action, actor, staff_actor, until_at, requested_at,
-      continued_at)
+    insert into customer_actions (customer_id, action, actor, staff_actor, actor_id, until_at,
+      requested_at, continued_at)
     values (${action.customer_id}, ${action.action}, ${action.actor}, ${action.staff_actor ?? null},
-      ${action.until_at}, clock_timestamp(), now())
+      ${action.actor_id ?? null}, ${action.until_at}, clock_timestamp(), now())
     on conflict (customer_id) do update set action = excluded.action, actor = excluded.actor,
       staff_actor = excluded.staff_actor, until_at = excluded.until_at, requested_at = excluded.requested_at,
-      last_monitor_id = null
+      actor_id = excluded.actor_id, last_monitor_id = null
     where excluded.action = 'delete'
       or (excluded.action in ('pause', 'resume')) = (customer_actions.action in ('pause', 'resume'))`
   return count > 0
@@ -49,12 +49,12 @@ export const customerActions: DueRows = {
 /** Locks the action that has waited longest. */
 export const claimCustomerActions = (sql: Sql, { isDue }: Selection): Promise<CustomerAction[]> =>
   sql<CustomerAction[]>`
-    select customer_id, action, actor, staff_actor, until_at from customer_actions a where ${isDue}
+    select customer_id, action, actor, staff_actor, actor_id, until_at from customer_actions a where ${isDue}
     order by continued_at limit 1 for update skip locked`
 
 export async function lockCustomerAction(sql: Sql, customerId: string): Promise<CustomerAction | undefined> {
   const [action] = await sql<CustomerAction[]>`
-    select customer_id, action, actor, staff_actor, until_at from customer_actions
+    select customer_id, action, actor, staff_actor, actor_id, until_at from customer_actions
     where customer_id = ${customerId}
     for update`
   return action

@@ -102,9 +102,10 @@ export async function inheritContact(sql: Sql, { id, subject, customer_id }: Per
 }
 
 /** The name of the contact that alerts this person, if it is one of this customer's. */
-export async function findContactNameOf(sql: Sql, keyId: string, customerId: string) {
-  const [contact] = await sql<Pick<Tables['contacts'], 'name'>[]>`
-    select c.name from api_keys k join contacts c on c.customer_id = ${customerId} and c.id = k.contact_id
+export async function findOwnContactOf(sql: Sql, keyId: string, customerId: string) {
+  const [contact] = await sql<Pick<Tables['contacts'], 'id' | 'name'>[]>`
+    select c.id, c.name from api_keys k
+    join contacts c on c.customer_id = ${customerId} and c.id = k.contact_id
     where k.id = ${keyId}`
-  return contact?.name
+  return contact
 }

@@ -1,5 +1,6 @@
 /** Drills. Their escalation and their messages are where those of any other subject are. */
 
+import type { Person } from '../../core/access/signature.ts'
 import type { CountedDrill } from '../../core/alerting/drill-limits.ts'
 import type { EscalationProgress } from '../../core/alerting/inputs.ts'
 import type { LoggedAlert } from '../../core/alerting/ladder.ts'
@@ -26,9 +27,18 @@ export async function insertDrill(
   sql: Sql,
   { started_ms, ends_ms, ...drill }: NewDrill,
   planned: readonly Pick<LoggedAlert, 'address' | 'name'>[],
+  started_by_id: string | null,
 ): Promise<void> {
   const names = sql.json(Object.fromEntries(planned.map(({ address, name }) => [address, name])))
-  await sql`insert into drills ${sql({ ...drill, names, started_at: started_ms, ends_at: ends_ms })}`
+  const row = { ...drill, names, started_by_id, started_at: started_ms, ends_at: ends_ms }
+  await sql`insert into drills ${sql(row)}`
+  // By contact, the addresses in `names` that have its name.
+  await sql`
+    update drills d set contact_ids = (select jsonb_object_agg(id, addresses) from (
+      select c.id, jsonb_agg(m.address) as addresses from contact_methods m
+      join contacts c on c.customer_id = m.customer_id and c.id = m.contact_id
+      where m.customer_id = d.customer_id and d.names->>m.address = c.name group by c.id) named)
+    where id = ${drill.id}`
 }
 
 export async function findDrill(sql: Sql, whose: Whose, id: string): Promise<DrillRow | undefined> {
@@ -72,12 +82,12 @@ export async function markEnded(
   sql: Sql,
   id: string,
   ending: NonNullable<DrillRow['ending']>,
-  by: string,
+  by: Person,
   isStaff: boolean,
 ) {
   const { count } = await sql`
-    update drills d set ending = ${ending}, ended_by = ${by}, ended_by_staff = ${isStaff},
-      ends_at = clock_timestamp()
+    update drills d set ending = ${ending}, ended_by = ${by.name}, ended_by_id = ${by.id},
+      ended_by_staff = ${isStaff}, ends_at = clock_timestamp()
     where id = ${id} and ${isRunning(sql)}`
   return count > 0
 }

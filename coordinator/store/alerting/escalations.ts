@@ -70,6 +70,7 @@ export async function saveEscalations(sql: Sql, ownerId: string, rows: Escalatio
       update escalations e set progress = r.progress, is_live = r.wake_ms is not null,
         acknowledged_at = case when not r.is_withdrawn then acknowledged_at end,
         acknowledged_by = case when not r.is_withdrawn then acknowledged_by end,
+        acknowledged_by_id = case when not r.is_withdrawn then acknowledged_by_id end,
         acknowledged_contact_id = case when not r.is_withdrawn then acknowledged_contact_id end,
         acknowledged_by_unnamed_key = not r.is_withdrawn and acknowledged_by_unnamed_key
       from looked r
@@ -98,16 +99,17 @@ export async function acknowledgeEscalations(
   sql: Sql,
   isTeam: boolean,
   ids: readonly string[],
-  { by, contact_id, is_unnamed_key = false }: Acknowledger,
+  { by, by_id, contact_id, is_unnamed_key = false }: Acknowledger,
 ): Promise<Set<string>> {
   const rows = await sql<{ id: string }[]>`
     insert into escalations as e (customer_id, subject_id, owner_id, monitor_id, acknowledged_at,
-      acknowledged_by, acknowledged_contact_id, acknowledged_by_unnamed_key)
+      acknowledged_by, acknowledged_by_id, acknowledged_contact_id, acknowledged_by_unnamed_key)
     select customer_id, id, ${isTeam ? sql`${teamId}::uuid` : sql`customer_id`}, monitor_id,
-      clock_timestamp(), ${by}, ${contact_id}, ${is_unnamed_key}
+      clock_timestamp(), ${by}, ${by_id ?? null}, ${contact_id}, ${is_unnamed_key}
     from incidents where id = any(${ids as string[]}::uuid[]) and resolved_at is null order by id
     on conflict (subject_id, owner_id) do update
     set acknowledged_at = excluded.acknowledged_at, acknowledged_by = ${by},
+      acknowledged_by_id = excluded.acknowledged_by_id,
       acknowledged_contact_id = ${contact_id}, acknowledged_by_unnamed_key = ${is_unnamed_key}
     where e.acknowledged_at is null
     returning subject_id as id`
@@ -130,11 +132,12 @@ export async function listUnreached(sql: Sql): Promise<UnreachedIncident[]> {
   const rows = await sql<
     (UnreachedIncident & { customer: { id: string; name: string }; is_team: boolean })[]
   >`
-    select u.*, e.monitor_id, m.name, jsonb_build_object('id', c.id, 'name', c.name) as customer,
+    select u.*, e.monitor_id, e.customer_id, e.owner_id, m.name,
+      jsonb_build_object('id', c.id, 'name', c.name) as customer,
       ${namedDomain(sql)} as domain, e.owner_id = ${teamId} as is_team
     from escalations e
     cross join jsonb_to_record(e.progress->'unreached')
-      as u (since_ms float8, reason text, brief jsonb, is_nobody boolean)
+      as u (since_ms float8, reason text, brief jsonb, is_nobody boolean, mentions jsonb)
     join monitors m on m.customer_id = e.customer_id and m.id = e.monitor_id
     join customers c on c.id = e.customer_id
     where e.progress ? 'unreached' order by u.since_ms desc, e.subject_id`

@@ -112,6 +112,7 @@ export function readSubjects(sql: Sql, ownerId: string, ids: readonly string[]):
       (select name from mail_systems where customer_id = m.customer_id and id = m.mail_system_id)
         as mail_system_name,
       e.progress, e.held, e.acknowledged_at as acknowledged_ms, e.acknowledged_by, e.acknowledged_contact_id,
+      e.acknowledged_by_id,
       ${policyIdOf(sql)} as policy_id, ${teamPolicyOf(sql)} is not null as has_team,
       m.escalation_policy_id is not null as has_own_policy,
       (select max(decided_at) from early_tests where customer_id = e.customer_id) as early_tests_ms,
@@ -211,7 +212,8 @@ export const readContacts = (
   sql<Contact[]>`
     select c.id, c.name, coalesce((
       select jsonb_agg(jsonb_build_object('recipient', m.id, 'contact_method_id', m.id, 'channel', m.kind,
-        'address', m.address, 'contact_name', c.name, 'is_disabled', ${disabledReason(sql, 'm')} is not null)
+        'address', m.address, 'contact_id', c.id, 'contact_name', c.name,
+        'is_disabled', ${disabledReason(sql, 'm')} is not null)
         order by m.id)
       from contact_methods m where m.customer_id = c.customer_id and m.contact_id = c.id), '[]') as methods
     from contacts c

@@ -156,9 +156,18 @@ type NewEvent = Pick<Tables['incident_events'], 'id' | 'customer_id' | 'incident
 
 export async function insertIncidentEvents(sql: Sql, events: NewEvent[]): Promise<void> {
   if (events.length === 0) return
+  // Only an erasure reads whose names an event has.
+  const rows = events.map(({ detail: { by_id, staff_id, to_ids, ...detail }, ...event }) => ({
+    ...event,
+    detail,
+    by_id,
+    staff_id,
+    to_ids,
+  }))
   await sql`
-    insert into incident_events (customer_id, incident_id, id, at, type, detail)
-    select customer_id, incident_id, id, to_timestamp(at_ms / 1000), type, detail
-    from jsonb_to_recordset(${sql.json(storable(events) as never)})
-      as e (customer_id uuid, incident_id uuid, id uuid, at_ms float8, type text, detail jsonb)`
+    insert into incident_events (customer_id, incident_id, id, at, type, detail, by_id, staff_id, to_ids)
+    select customer_id, incident_id, id, to_timestamp(at_ms / 1000), type, detail, by_id, staff_id, to_ids
+    from jsonb_to_recordset(${sql.json(storable(rows) as never)})
+      as e (customer_id uuid, incident_id uuid, id uuid, at_ms float8, type text, detail jsonb, by_id uuid,
+        staff_id uuid, to_ids jsonb)`
 }

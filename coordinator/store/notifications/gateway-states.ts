@@ -20,6 +20,11 @@ export async function noteAcceptance(sql: Sql, fingerprint: string): Promise<voi
       is_certain = false, unavailable_since = null, rejected_numbers = '{}', affects_alerts = false`
 }
 
+/** The response outlasts its message and goes into faults, where nothing says whose number it has. */
+const withoutNumber = (sql: Sql, said: string, number: Part): Part =>
+  sql`coalesce(regexp_replace(${said}::text, '[+]?[0-9]*' || substring(${number} from '[0-9]{7}$'),
+    '[number]', 'g'), ${said})`
+
 type Failure = { blame: Exclude<Blame, 'number'>; said: string; address: string; isTest: boolean }
 
 export async function noteFailure(sql: Sql, fingerprint: string, failure: Failure): Promise<void> {
@@ -27,7 +32,8 @@ export async function noteFailure(sql: Sql, fingerprint: string, failure: Failur
   await sql`
     insert into gateway_states as g (fingerprint, failed_at, said, is_certain, affects_alerts,
       unavailable_since, rejected_numbers)
-    values (${fingerprint}, now(), ${said}, ${blame === 'gateway'}, ${!isTest},
+    values (${fingerprint}, now(), ${withoutNumber(sql, said, sql`${address}::text`)}, ${blame === 'gateway'},
+      ${!isTest},
       case when ${blame === 'unavailable'}::boolean then now() end,
       case when ${blame === 'unclear'}::boolean then array[hashtext(${address}) & 65535] else '{}' end)
     on conflict (fingerprint) do update set failed_at = now(), said = excluded.said,
@@ -51,7 +57,8 @@ export async function noteDelivery(sql: Sql, pageId: string): Promise<void> {
 
 export async function noteBlock(sql: Sql, pageId: string, said: string): Promise<void> {
   await sql`
-    update gateway_states g set blocked_at = greatest(g.blocked_at, p.accepted_at), blocked_said = ${said}
+    update gateway_states g set blocked_at = greatest(g.blocked_at, p.accepted_at),
+      blocked_said = ${withoutNumber(sql, said, sql`p.address`)}
     from pages p where ${isCarrierOf(sql, pageId)}`
 }
 

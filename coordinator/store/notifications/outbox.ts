@@ -27,6 +27,7 @@ export type NewNotification = Destination &
     /** The owner. Null: for the operator, and about no customer. */
     customer_id: Tables['pages']['customer_id']
     drill_id?: Tables['pages']['drill_id']
+    operator_contact_id?: Tables['pages']['operator_contact_id']
     merged_into?: Tables['pages']['merged_into']
     listed?: Tables['pages']['listed']
     is_update?: Tables['pages']['is_update']
@@ -60,7 +61,7 @@ export async function insertNotifications(
 
 async function insertSome(sql: Sql, notifications: NewNotification[], nowMs: number): Promise<void> {
   const columns = sql`id, customer_id, about_id, incident_id, finding_id, kind, step, round, recipient,
-    contact_method_id, channel, address, facts, text, merged_into, listed, drill_id`
+    contact_method_id, channel, address, facts, text, merged_into, listed, drill_id, operator_contact_id`
   const rows = notifications.map(({ first_due_ms = nowMs, ...row }) => ({
     ...row,
     first_due_at: first_due_ms < nowMs ? isoTime(first_due_ms) : null,

@@ -14,6 +14,7 @@ export type PhoneLink = Pick<Tables['pages'], 'address'> &
     monitor_id: string
     /** The contact's name, or `operator`. */
     who: string
+    who_id?: string | undefined
     is_operator: boolean
     is_team: boolean
   }
@@ -41,7 +42,12 @@ export async function findPhoneLink(sql: Sql, message: SentMessage): Promise<Pho
       order by flap.opened_at desc limit 1), named.id)
     where named.id = ${message.incident_id}`
   if (incident === undefined) return null
-  const recipient = { who: contact?.name ?? 'operator', is_operator, is_team: owner_id === teamId }
+  const recipient = {
+    who: contact?.name ?? 'operator',
+    who_id: contact?.id,
+    is_operator,
+    is_team: owner_id === teamId,
+  }
   return { ...incident, ...recipient, kind, channel, address }
 }
 

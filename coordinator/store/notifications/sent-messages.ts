@@ -16,6 +16,8 @@ export type SentMessage = Omit<Received, 'listed_codes' | 'is_to_number'> &
     /** What it is about. */
     name: string | null
     domain: string | null
+    /** Whose name that is. */
+    about_ids: string[]
     sent_ms: number
     is_answered: boolean
   }
@@ -40,6 +42,8 @@ const columns = (sql: Sql, preferred: readonly string[] = []): Part => sql`
   p.incident_id, p.finding_id, p.drill_id, p.recipient = 'operator' as is_operator,
   ${contactOf(sql, preferred)} as contact, p.facts->>'code' as code, p.facts->>'domain' as domain,
   coalesce(p.facts->>'monitor_name', p.facts->>'place', p.facts->>'name') as name,
+  coalesce(p.facts->'about_ids', '[]') || to_jsonb(array_remove(array[p.about_id, p.drill_id], null))
+    as about_ids,
   case when p.kind = 'reply_answer' then p.facts end as answer,
   p.delivery is not distinct from 'failed' as is_lost, p.answered_at is not null as is_answered,
   p.accepted_at is not null as is_accepted,

@@ -31,7 +31,8 @@ const columns = (sql: Sql) => sql`
   id, customer_id, address, case when ${isAbandoned(sql)} then 'unknown' else state end as state, attempts,
   channel, outcome, response, created_at, arrived, answered_at, receipt`
 
-export type NewTest = Pick<TestRow, 'id' | 'customer_id' | 'channel' | 'address'>
+export type NewTest = Pick<TestRow, 'id' | 'customer_id' | 'channel' | 'address'> &
+  Partial<Pick<Tables['sms_tests'], 'contact_id'>>
 
 /** The lock is held until the transaction ends, so that concurrent tests are counted one at a time. */
 export async function lockEarlierTests(sql: Sql, { customer_id, address }: NewTest): Promise<EarlierTest[]> {

@@ -1,9 +1,11 @@
 /** The items of background work that have thrown, and when each is tried again. */
+
 import { storableText } from '../../../common/storable.ts'
 import { type FailingWork, firstRetryMs, namedMax, retryMsMax } from '../../core/operations/failing-work.ts'
 import type { Sql } from '../db/connection.ts'
 import { only } from '../db/listing.ts'
 import type { DueRows } from './due-rows.ts'
+import { namedIn } from './names.ts'
 
 /** The key of a failure that no single item is responsible for. */
 export const wholeQueue = ''
@@ -56,7 +58,8 @@ export async function forgetExpiredFailures(sql: Sql): Promise<void> {
 
 /** The items that have failed more than once: the oldest of each queue, and one more for the rest. */
 export const listFailingWork = (sql: Sql): Promise<FailingWork[]> => sql<FailingWork[]>`
-  select queue, item, name, error, delays_alerts, place, count from (
+  select queue, item, name, error, delays_alerts, place, count, ${namedIn(sql, sql`item`)} as about_ids
+  from (
     select *, row_number() over (partition by queue order by since_at, item) as place,
       count(*) over (partition by queue) as count
     from failed_items where attempts > 1 and expires_at > now()) failing

@@ -23,3 +23,19 @@ export const addressIn =
     sql`(
     select concat(address, ' (' || ${customerName(sql, sql`named.customer_id`)} || ')')
     from ${sql(table)} named where named.id = ${id}::uuid)`
+
+/** The customers and contacts that the names above have for the ids in an item's key. */
+export const namedIn = (sql: Sql, key: Part): Part => sql`array(
+  select distinct owner from regexp_matches(${key}, '[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}', 'g') found,
+    cast(found[1] as uuid) named, lateral (
+      select id from customers where id = named
+      union all select customer_id from monitors where id = named
+      union all select customer_id from incidents where id = named
+      union all select customer_id from reporters where id = named
+      union all select customer_id from domains where id = named
+      union all select customer_id from report_domains where id = named
+      union all select unnest(array[customer_id, contact_id]) from pages where id = named
+      union all select unnest(array[customer_id, contact_id]) from contact_methods where id = named
+      union all select unnest(array[d.customer_id, m.contact_id]) from destination_states d
+        left join contact_methods m using (customer_id, address) where d.id = named) owners (owner)
+  where owner is not null)`

@@ -49,7 +49,7 @@ export async function saveSilentMonitors(sql: Sql, found: SilentMonitor[]): Prom
 
 /** For each check, how many of its monitors are still silent, and the one that has been so longest. */
 export const listSilentMonitors = (sql: Sql) => sql<SilentMonitors[]>`
-  select found_at as found_ms, count, monitor_id, m.name as monitor_name, text,
+  select found_at as found_ms, count, monitor_id, m.name as monitor_name, text, m.customer_id,
     (select name from customers where id = m.customer_id) as customer_name
   from (
     select distinct on (found_at) *, (count(*) over (partition by found_at))::int

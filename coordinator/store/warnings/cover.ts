@@ -1,5 +1,6 @@
 /** Which faults cover which unconfirmed incidents (core/warnings/cover.ts). */
 
+import type { Person } from '../../core/access/signature.ts'
 import type { UnconfirmedIncident } from '../../core/warnings/cover.ts'
 import { coveringKinds } from '../../core/warnings/kinds.ts'
 import type { Part, Sql } from '../db/connection.ts'
@@ -72,9 +73,9 @@ export const listCoveredBy = (sql: Sql, faultId: string) =>
     order by customer_id, id limit 10000`
 
 /** False if it is closed, or was acknowledged before. */
-export async function markAcknowledged(sql: Sql, faultId: string, by: string): Promise<boolean> {
+export async function markAcknowledged(sql: Sql, faultId: string, by: Person): Promise<boolean> {
   const { count } = await sql`
-    update findings set acknowledged_at = now(), acknowledged_by = ${by}
+    update findings set acknowledged_at = now(), acknowledged_by = ${by.name}, acknowledged_by_id = ${by.id}
     where id = ${faultId} and closed_at is null and acknowledged_at is null`
   return count > 0
 }

@@ -1,6 +1,7 @@
 /** Stores warnings (the table `findings`). Writing one requires the lock on its subject. */
 
 import { storable } from '../../../common/storable.ts'
+import type { Person } from '../../core/access/signature.ts'
 import type { SubjectType } from '../../core/warnings/evidence.ts'
 import {
   kindsAbout,
@@ -43,7 +44,8 @@ export const columns = (sql: Sql, whose: Whose = null) => sql`
   f.urgency, f.facts, f.since as since_ms, f.pending_seen_at as pending_seen_ms, f.opened_at as opened_ms,
   f.unobserved_since as unobserved_since_ms, f.gone_at as gone_ms, f.flapping, f.closed_at as closed_ms,
   f.close_reason, f.muted_at as muted_ms, ${nameFor(sql, 'muted_by', whose)}, f.muted_by_staff, f.notified,
-  f.escalates, f.acknowledged_at as acknowledged_ms, ${nameFor(sql, 'acknowledged_by', whose)}`
+  f.escalates, f.acknowledged_at as acknowledged_ms, ${nameFor(sql, 'acknowledged_by', whose)},
+  f.muted_by_id, f.acknowledged_by_id`
 
 /** Also leaves out kinds that only a newer coordinator can read. */
 export const isAbout = (sql: Sql, subjects: readonly SubjectType[]): Part =>
@@ -96,6 +98,7 @@ export async function saveWarning(sql: Sql, warning: StoredWarning): Promise<voi
     close_reason: warning.close_reason,
     muted_at: warning.muted_ms,
     muted_by: warning.muted_by,
+    muted_by_id: warning.muted_by_id ?? null,
     muted_by_staff: warning.muted_by_staff ?? false,
     notified: warning.notified,
     escalates: warning.escalates,
@@ -125,12 +128,13 @@ export async function dropWarnings(sql: Sql, ids: string[]): Promise<void> {
 export async function acknowledgeWarnings(
   sql: Sql,
   warning: Warning & OfMonitor,
-  by: string,
+  by: Person,
   isStaff: boolean,
 ): Promise<void> {
   const { customer_id, id, monitor_id, kind, key } = warning
   const acknowledged = await sql<Announced[]>`
-    update findings f set acknowledged_at = now(), acknowledged_by = ${by}, acknowledged_by_staff = ${isStaff}
+    update findings f set acknowledged_at = now(), acknowledged_by = ${by.name},
+      acknowledged_by_id = ${by.id}, acknowledged_by_staff = ${isStaff}
     from monitors m
     where f.customer_id = ${customer_id} and f.kind = ${kind} and f.key = ${key} and f.closed_at is null
       and f.acknowledged_at is null and m.customer_id = f.customer_id and m.id = f.monitor_id

@@ -36,9 +36,14 @@ export function DeletedPage() {
     { label: 'Deleted', cell: ({ deleted_at }) => <Moment time={deleted_at} /> },
     {
       label: 'History',
-      cell: ({ state, erased_at }) => (
+      cell: ({ state, erased_at, kept_records }) => (
         <>
           {states[state]} {erased_at !== null && <Moment time={erased_at} />}
+          {state === 'erased' && kept_records > 0 && (
+            <div class="quiet small">
+              Older records with this name, kept because they may mean somebody else: {kept_records}
+            </div>
+          )}
         </>
       ),
     },

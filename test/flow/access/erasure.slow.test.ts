@@ -4,93 +4,35 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { teamId } from '../../../coordinator/core/access/team.ts'
 import { erasureQueue } from '../../../coordinator/flow/access/erasures.ts'
 import { loadSnapshot, openSnapshot } from '../../../coordinator/store/db/backup.ts'
-import { sharedServer, startTeam } from '../../support/alerting/team.ts'
+import { sharedServer } from '../../support/alerting/team.ts'
 import { upload } from '../../support/coordinator/aggregate-reports.ts'
 import type { Json } from '../../support/coordinator/api.ts'
+import { type Erasing, startErasing } from '../../support/coordinator/erasure.ts'
 import { addPerson } from '../../support/coordinator/people.ts'
-import { assignNext, contextOf, nextOf, reviewAlertsNext } from '../../support/coordinator/queues.ts'
+import { contextOf, nextOf } from '../../support/coordinator/queues.ts'
 import { everyRow, freshDatabase } from '../../support/database/database.ts'
-import { codeIn, type Phones, startPhones } from '../../support/notifications/phones.ts'
+import { codeIn, type Phones } from '../../support/notifications/phones.ts'
 import { dmarcXml } from '../../support/samples/aggregate-reports.ts'
 import { serverReport } from '../../support/samples/server-reports.ts'
 import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
 
 let phones: Phones
-let team: Awaited<ReturnType<typeof startTeam>>
+let team: Erasing['team']
+let erasing: Erasing
 beforeAll(async () => {
-  phones = await startPhones()
-  team = await startTeam(phones.api)
+  erasing = await startErasing()
+  phones = erasing.phones
+  team = erasing.team
 })
 afterAll(() => phones?.api.stop())
 
 const must: Phones['must'] = (...request) => phones.must(...request)
-const post = async (path: string, body: object): Promise<Json> => {
-  const headers = { 'idempotency-key': newId() }
-  const answer = await phones.api.operator('POST', `/v1/${path}`, body, headers)
-  expect(answer.status, JSON.stringify(answer.body)).toBeLessThan(300)
-  return answer.body
-}
-
-async function allTables(): Promise<string[]> {
-  const rows = await phones.api.admin`
-    select relname::text from pg_class
-    where relnamespace = 'public'::regnamespace and relkind in ('r', 'p') and not relispartition order by 1`
-  return rows.map(({ relname }) => relname)
-}
-
-/** Every matching row of the database, with its binary values as text. */
-async function search(pattern: RegExp): Promise<string[]> {
-  const { admin } = phones.api
-  const found: string[] = []
-  const readable = (_: string, hex: string) => Buffer.from(hex, 'hex').toString('latin1')
-  for (const table of await allTables())
-    for (const { line } of await admin`select to_jsonb(t)::text as line from ${admin(table)} t`)
-      if (pattern.test(line.replaceAll(/\\\\x([0-9a-f]+)/g, readable))) found.push(`${table}: ${line}`)
-  return found
-}
-
-async function erase(id: string): Promise<void> {
-  const { context } = phones.api
-  while ((await assignNext(context)) || (await reviewAlertsNext(context))) {}
-  await phones.sentAfter()
-  while (await reviewAlertsNext(context)) {}
-  expect(await post(`deletions/${id}/erase`, {})).toMatchObject({ state: 'waiting' })
-  while (await nextOf(erasureQueue)(context)) {}
-  expect((await must('GET', `deletions?search=${id}`)).data).toMatchObject([{ state: 'erased', name: null }])
-}
-
-/** An outage that wakes a contact, who acknowledges it by SMS, and also the team. */
-async function addCustomer(label: string, name: string, contact: string, phone: string) {
-  const monitor = await team.watch(label, { isOwn: true })
-  const { customerId: customer_id, contactId, policyId } = monitor
-  await must('PATCH', `customers/${customer_id}`, { name, country: 'AU', labels: { owner: label } })
-  await must('PATCH', `contacts/${contactId}`, { name: contact, methods: [{ kind: 'sms', address: phone }] })
-  const server_words = `250 Queued at mx.${label}.example for ${name}`
-  await monitor.report('eu', [{ outcome: 'ok', agoS: 4830, detail: { server_words } }])
-  await monitor.report('eu', [{ outcome: 'ok', agoS: 8430, detail: { server_words: `250 ${label}!` } }])
-  const incidentId = await monitor.goDown(undefined, { mx: `mx.${label}.example`, server_words })
-  const sms = (await phones.sentAfter()).find(({ to }) => to === phone)
-  await phones.reply(phone, 'what?')
-  await phones.reply(phone, `ACK ${codeIn(sms)}`)
-  await monitor.evaluate()
-  await phones.sentAfter()
-  await monitor.recover()
-  await phones.sentAfter()
-  await post('sms-tests', { contact_id: contactId })
-  const drill = await post('drills', { escalation_policy_id: policyId })
-  await monitor.evaluate()
-  await phones.reply(phone, `ACK ${drill.code}`)
-  await monitor.evaluate()
-  return { monitor, customer_id, contactId, policyId, incidentId, drillId: drill.id as string }
-}
+const post: Erasing['post'] = (...request) => erasing.post(...request)
+const search: Erasing['search'] = (pattern) => erasing.search(pattern)
+const erase: Erasing['erase'] = (id) => erasing.erase(id)
+const addCustomer: Erasing['addCustomer'] = (...facts) => erasing.addCustomer(...facts)
+const deleteContact: Erasing['deleteContact'] = (one) => erasing.deleteContact(one)
 type Customer = Awaited<ReturnType<typeof addCustomer>>
-
-async function deleteContact({ customer_id, contactId, policyId }: Customer) {
-  const methods = [{ kind: 'sms', address: '+61400000077' }]
-  const next = await post('contacts', { customer_id, name: 'Successor', methods })
-  await must('PATCH', `escalation-policies/${policyId}`, { steps: [{ after_s: 0, contact_ids: [next.id] }] })
-  await must('DELETE', `contacts/${contactId}`)
-}
 
 /** The status of each page of the history. */
 async function statusesOf({ customer_id, incidentId, drillId }: Customer) {
@@ -126,9 +68,6 @@ test('nothing of an erased customer is left, and others lose nothing', async () 
   const reporter = await post('reporters', { customer_id, name: 'Zorblax server' })
   await api.as(reporter.token)('POST', '/v1/server-reports', serverReport({ host: 'mx.zorblax.example' }))
   await upload(ask, dmarcXml([], { domain: 'zorblax.example' }))
-  await post('imports', {
-    csv: 'customer,domain,phone\nZORBLAX Quibble Holdings,zorblax.example,0491 570 313',
-  })
   await must('PATCH', `customers/${customer_id}`, { external_id: '4711' })
   await post(`customers/${customer_id}/suspend`, { notice: 'Call Wendeline' })
 
@@ -149,6 +88,7 @@ test('nothing of an erased customer is left, and others lose nothing', async () 
     await must('GET', `incidents/${stays.incidentId}/events`),
     await must('GET', `audit-log?customer_id=${stays.customer_id}`),
   ]
+  await erasing.settle()
   const [others, statuses, billed] = [await ofOthers(), await statusesOf(gone), await usage(customer_id)]
   await erase(customer_id)
   // From a probe's spool.
@@ -190,8 +130,10 @@ test.for(['Al', 'mail', 'down'])('erasing "%s" leaves its namesake and all other
   const one = await addCustomer(`own${name}`.toLowerCase(), 'Own', name, phone)
   await deleteContact(one)
   const events = async () => JSON.stringify(await must('GET', `incidents/${one.incidentId}/events`))
-  const ofOther = async () => (await search(new RegExp(other.customer_id))).filter(isHistory).sort()
+  const ofOther = async () =>
+    (await search(RegExp(`"customer_id": "${other.customer_id}`))).filter(isHistory).sort()
   const isHistory = (line: string) => /^(pages|incident|audit|drills|sms_tests|contact)/.test(line)
+  await erasing.settle()
   const [before, others] = [await events(), await ofOther()]
   await erase(one.contactId)
   expect(await ofOther()).toEqual(others)
@@ -217,6 +159,8 @@ test('a message to the team about several customers loses the erased one', async
   await must('DELETE', `customers/${gone.customerId}`)
   await erase(gone.customerId)
   expect(await search(/vexingham/i)).toEqual([])
+  const texts = await phones.api.admin`select text from pages where about_id = ${gone.customerId}`
+  expect(texts.map(({ text }) => text).join()).toMatch(/kept.*third/)
 })
 
 test("a contact of the operator's team is erased from every customer's history", async () => {
@@ -272,7 +216,7 @@ test('the function refuses what is not deleted and requested, and takes no words
     await system`insert into erasures (id, customer_id, kind) values (${id}, ${owner}, ${kind})`
     await expect(system`select erase_history(${id})`).rejects.toThrow('is not deleted')
   }
-  await expect(system`update erasures set words = '{down}'`).rejects.toThrow('permission denied')
+  await expect(system`update erasures set ids = '{}'`).rejects.toThrow('permission denied')
   await expect(system`update audit_log set actor = ''`).rejects.toThrow('permission denied')
   await phones.api.admin`delete from erasures where erased_at is null`
 })
@@ -288,11 +232,12 @@ test('only an administrator of the operator can erase', async () => {
 /** A new table with texts must be added to `erasure_steps`, or to one of these lists. */
 const deletedWithTheCustomer = `accounts aggregate_reports contact_methods contacts customer_actions
   domain_changes domain_registrations domain_requests escalation_policies mail_systems monitor_states
-  report_days report_domains schedules status_pages status_updates`
+  report_days report_domains reporters schedules status_pages status_updates`
+const keptAsTheManualSays = `failed_items reported_tests server_windows skipped_messages`
 const withoutCustomersNames = `branding erasures fleet probe_certificates probe_figures probe_hours probe_mail
-  probe_requests probes rdap_bootstrap rdap_servers reference_answers report_mailbox restores root_keys
+  probes rdap_bootstrap rdap_servers reference_answers report_mailbox restores root_keys
   schema_migrations service_levels settings sign_in_attempts sign_in_links sign_in_rules signs sms_replies
-  early_tests`
+  gateway_states late_return_domains`
 
 test('no table with texts is forgotten', async () => {
   const rows = await phones.api.admin`
@@ -302,6 +247,6 @@ test('no table with texts is forgotten', async () => {
     except select relation from erasure_steps('customer', false)
     except select relation from erasure_steps('contact', false)`
   expect(rows.map(({ relname }) => relname).sort()).toEqual(
-    `${deletedWithTheCustomer} ${withoutCustomersNames}`.split(/\s+/).sort(),
+    `${deletedWithTheCustomer} ${keptAsTheManualSays} ${withoutCustomersNames}`.split(/\s+/).sort(),
   )
 })

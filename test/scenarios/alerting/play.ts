@@ -170,6 +170,7 @@ class Player {
           ...place,
           recipient: place.address,
           contact_method_id: place.address,
+          contact_id: id,
           contact_name: id,
           is_disabled: false,
         })),
@@ -329,7 +330,15 @@ class Player {
   #report(): boolean {
     const all = this.#records
       .flatMap(({ outage, owner, progress: { unreached } }) =>
-        unreached ? { ...unreached, monitor_id: outage.monitor.id, name: `${owner} ${outage.id}` } : [],
+        unreached
+          ? {
+              ...unreached,
+              customer_id: outage.monitor.id,
+              owner_id: owner,
+              monitor_id: outage.monitor.id,
+              name: `${owner} ${outage.id}`,
+            }
+          : [],
       )
       .toSorted((a, b) => b.since_ms - a.since_ms)
     const unreached = all.map(({ name }) => name)

@@ -231,7 +231,8 @@ export class AlertStory {
     const kind = (await readIncident(tx.sql, monitor.customer_id, incident_id))?.kind ?? 'down'
     const incident = { ...monitor, id: incident_id, kind }
     const rights = what !== 'put_off' && this.#setting.is_team ? 'team' : 'customer'
-    if (what === 'put_off' && kind === 'unconfirmed') await postponeCustomerAlert(tx, incident, 'a person')
+    if (what === 'put_off' && kind === 'unconfirmed')
+      await postponeCustomerAlert(tx, incident, { name: 'a person', id: null })
     else await acknowledge(tx, incident, { by: 'a person', contact_id: null }, rights)
     return incident_id
   }

@@ -7,6 +7,7 @@ import { benchConnectionMemory } from './connection-memory.ts'
 import { benchDashboardQueries } from './dashboard-queries.ts'
 import { benchDecisionToGateway } from './decision-to-gateway.ts'
 import { benchDevLoop } from './dev-loop.ts'
+import { benchErasure } from './erasure.ts'
 import { benchGrowth } from './growth.ts'
 import { benchIngest } from './ingest.ts'
 import { benchLongOutage } from './long-outage.ts'
@@ -41,6 +42,7 @@ export const usual: Record<string, Bench> = {
   'reporter-cpu': benchReporterCpu,
   orders: benchAssignments,
   apply: benchApply,
+  erasure: benchErasure,
   onboarding: benchOnboarding,
   report: benchReport,
   'aggregate-reports': benchAggregateReports,

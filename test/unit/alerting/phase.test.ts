@@ -75,6 +75,7 @@ function runOf(subject: AlertSubject, changes: Partial<RunInput> = {}): RunInput
     contact_method_id: 'sms',
     channel: 'sms',
     address: phone,
+    contact_id: 'ann',
     contact_name: 'Ann',
     is_disabled: false,
   } as const

@@ -8,7 +8,7 @@ import { finishWrites } from '../../../manage/monitors/write.ts'
 import { databaseNowMs } from '../../../store/db/clock.ts'
 import type { Desired, Stored } from '../core/entries.ts'
 import { isPlaceholder, matchEntries } from '../core/match.ts'
-import { execute } from './execute.ts'
+import { type CreatedIds, execute } from './execute.ts'
 import { refuseIfMany } from './many-errors.ts'
 import { type Plan, type Pruning, planSteps } from './plan.ts'
 import { loadOwned, loadSecrets, loadUnowned } from './stored.ts'
@@ -18,6 +18,7 @@ export type Snapshot = { stored: Stored[]; nowMs: number }
 type AppliedPlan = Plan & {
   /** The monitors that were created or changed. */
   monitorIds: string[]
+  createdIds: CreatedIds
   /** Must be called, and as late as possible, because it takes the locks that alerting waits for. */
   finish: () => Promise<void>
 }
@@ -52,9 +53,10 @@ export async function applyConfig(
   // add a misleading "in use" error.
   const isValid = known.length + plan.errors.length === 0
   const steps = plan.steps.filter(({ action }) => isValid || action !== 'delete')
-  const { errors, written, moved } = await execute(tx, actor, { ...plan, steps }, [...known, ...plan.errors])
+  const done = await execute(tx, actor, { ...plan, steps }, [...known, ...plan.errors])
+  const { errors, written, moved, createdIds = new Map() } = done
   refuseIfMany(errors)
   if (errors.length > 0) throw new RequestError(errors)
   const monitorIds = [...moved, ...written].map(({ id }) => id)
-  return { ...plan, monitorIds, finish: () => finishWrites(tx, written) }
+  return { ...plan, monitorIds, createdIds, finish: () => finishWrites(tx, written) }
 }

@@ -64,6 +64,9 @@ const operations: Record<List, Operations> = {
   status_pages: [createStatusPage, changeStatusPage, removeStatusPage],
 }
 
+/** By their placeholders. */
+export type CreatedIds = ReadonlyMap<string, string>
+
 /** Each moved or deleted monitor blocks its probes' results until the commit. */
 export const movedOrDeletedMax = 200
 const manyCreated = 500
@@ -77,7 +80,7 @@ export async function execute(
   actor: Actor,
   { steps }: Plan,
   known: FieldError[],
-): Promise<{ errors: FieldError[]; written: Written[]; moved: PlanStep[] }> {
+): Promise<{ errors: FieldError[]; written: Written[]; moved: PlanStep[]; createdIds?: CreatedIds }> {
   refuseIfMany(known)
   const run = new Run({ ...tx, countsAtEnd: true }, actor, [...known])
   const excessBefore = await run.excess(steps)
@@ -127,7 +130,7 @@ export async function execute(
   const excess = grownExcess(excessBefore, await run.excess(steps))
   if (excess !== undefined)
     run.errors.push({ field: 'customers', message: `is refused. ${excessText(excess)}` })
-  return { errors: run.errors, written, moved: [...moved] }
+  return { errors: run.errors, written, moved: [...moved], createdIds: run.createdIds }
 }
 
 const tooDisruptive = (count: number): FieldError => ({
@@ -151,9 +154,9 @@ async function changeLevelEarly({ sql }: Tx, { id, fields }: PlanStep): Promise<
 
 class Run {
   readonly errors: FieldError[]
+  readonly createdIds = new Map<string, string>()
   readonly #tx: Tx
   readonly #actor: Actor
-  readonly #createdIds = new Map<string, string>()
 
   constructor(tx: Tx, actor: Actor, errors: FieldError[]) {
     this.#tx = tx
@@ -175,9 +178,7 @@ class Run {
 
   /** The exceeded limits of the customers that these steps change. Customers not yet created are skipped. */
   excess(steps: readonly PlanStep[]) {
-    const owners = steps.flatMap(({ owner }) =>
-      owner === null ? [] : (this.#createdIds.get(owner) ?? owner),
-    )
+    const owners = steps.flatMap(({ owner }) => (owner === null ? [] : (this.createdIds.get(owner) ?? owner)))
     const ids = [...new Set(owners)].filter((id) => !isPlaceholder(id))
     return readExcess(this.#tx.sql, ids, ids.length === 0 ? [] : (Object.keys(customerLimits) as Limited[]))
   }
@@ -187,7 +188,7 @@ class Run {
     const { change = [], create = [] } = Object.groupBy(resolved, ({ action }) => action)
     const changed = await inGroups(change, (step) => writeChangedMonitor(this.#tx, this.#actor, step))
     const created = await writeNewMonitors(this.#tx, this.#actor, create)
-    for (const [index, { id }] of create.entries()) this.#createdIds.set(id, created[index]?.id ?? id)
+    for (const [index, { id }] of create.entries()) this.createdIds.set(id, created[index]?.id ?? id)
     return [...changed, ...created]
   }
 
@@ -197,7 +198,7 @@ class Run {
     else if (action === 'change') await change(this.#tx, this.#actor, { ...fields, id } as never)
     else {
       const input = { ...fields, ...(owner !== null && { customer_id: owner }) }
-      this.#createdIds.set(id, (await create(this.#tx, this.#actor, input as never)).id)
+      this.createdIds.set(id, (await create(this.#tx, this.#actor, input as never)).id)
     }
   }
 
@@ -208,7 +209,7 @@ class Run {
   #withIds(step: PlanStep): PlanStep | undefined {
     let isComplete = true
     const real = (id: string) => {
-      const found = isPlaceholder(id) ? this.#createdIds.get(id) : id
+      const found = isPlaceholder(id) ? this.createdIds.get(id) : id
       isComplete &&= found !== undefined
       return found ?? id
     }

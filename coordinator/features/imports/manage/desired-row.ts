@@ -50,6 +50,8 @@ export function desiredOf(
   contact: RowContact | undefined
   mail_system: string
   alerts_nobody: boolean
+  /** Of its customer and contact, if they exist already. */
+  knownIds: string[]
 } {
   const { customer, domain } = request
   const monitors = withDeliveryTest(request)
@@ -67,8 +69,9 @@ export function desiredOf(
     country: (settings.country ?? null) as Country | null,
     hasSms: (level?.fields.channels as string[] | undefined)?.includes('sms') ?? true,
   })
-  const held = contact && (owned('contacts').find(isNamed(contact.name))?.fields as RowContact | undefined)
-  if (held && contact.methods.some(({ address }) => !held.methods.some((one) => one.address === address)))
+  const knownContact = contact && owned('contacts').find(isNamed(contact.name))
+  const held = knownContact?.fields as RowContact | undefined
+  if (held && contact?.methods.some(({ address }) => !held.methods.some((one) => one.address === address)))
     warnings.push(contactExists(describeMethods(contact.methods)))
   const unlessStored = (list: List, one: Entry): Entry[] => {
     const same = owned(list).find(isNamed(one.name))
@@ -108,7 +111,16 @@ export function desiredOf(
   const lists = { ...alerting, mail_systems, monitors: added }
   const desired = { customers: [{ ...entry('customer', own), lists }] }
   const alerts_nobody = policy === undefined && !level?.fields.team_policy_id
-  return { desired, existing, left_out, warnings, contact, mail_system, alerts_nobody }
+  return {
+    knownIds: [known, knownContact].flatMap((one) => one?.id ?? []),
+    desired,
+    existing,
+    left_out,
+    warnings,
+    contact,
+    mail_system,
+    alerts_nobody,
+  }
 }
 
 /** By target, not by name, so that a monitor is recognized after it was renamed or given a login. */

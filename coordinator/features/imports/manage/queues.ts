@@ -168,12 +168,14 @@ export async function applyRow(context: ManageContext, row: RowToApply): Promise
     if (!(await tryLockConfig(sql, null)) || !(await lockRow(sql, row))) return undefined
     const tx: Tx = { ...context, sql, keepsOperatorContact: true }
     const snapshot = await loadSnapshot(tx, row.actor, customerOnly(row.request))
-    const { desired, existing, left_out, warnings, contact, mail_system, alerts_nobody } = desiredOf(
-      row.request,
-      row.service_level,
-      snapshot.stored,
-    )
-    const { steps, monitorIds: monitor_ids, finish } = await applyConfig(tx, row.actor, desired, snapshot)
+    const { desired, existing, left_out, warnings, contact, mail_system, alerts_nobody, knownIds } =
+      desiredOf(row.request, row.service_level, snapshot.stored)
+    const {
+      steps,
+      monitorIds: monitor_ids,
+      createdIds,
+      finish,
+    } = await applyConfig(tx, row.actor, desired, snapshot)
     const { preset } = row
     if (preset === 'quick' && row.is_started)
       await applyPreset(tx, row.actor, { preset, monitor_ids }, await countLaterRoundTrips(sql, row))
@@ -189,7 +191,9 @@ export async function applyRow(context: ManageContext, row: RowToApply): Promise
       details: steps.map((step) => describeStep(step, contact, preset, coverage)),
       warnings: [...(row.request.warnings ?? []), ...warnings],
     }
-    await advanceRow(sql, row, { state: 'imported', outcome })
+    const named = steps.filter(({ list }) => list === 'customers' || list === 'contacts')
+    const about_ids = [...knownIds, ...named.flatMap(({ id }) => createdIds.get(id) ?? [])]
+    await advanceRow(sql, row, { state: 'imported', outcome, about_ids })
     return outcome
   }
   try {

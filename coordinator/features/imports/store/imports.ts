@@ -171,14 +171,18 @@ export async function lockRow(sql: Sql, { import_id, number, state }: OpenRow): 
   return rows.length > 0
 }
 
+/** `about_ids`: its customer and contact, once it is imported. Their erasure includes the row. */
+type Advance = { state: RowState; outcome: RowOutcome; request?: RowRequest; about_ids?: string[] }
+
 /** Does nothing if another coordinator has already changed the row's state. */
 export async function advanceRow(
   sql: Sql,
   row: OpenRow,
-  { state, outcome, request = row.request }: { state: RowState; outcome: RowOutcome; request?: RowRequest },
+  { state, outcome, request = row.request, about_ids }: Advance,
 ): Promise<void> {
   await sql`
     update import_rows
-    set state = ${state}, outcome = ${sql.json(outcome)}, request = ${sql.json(request as never)}
+    set state = ${state}, outcome = ${sql.json(outcome)}, request = ${sql.json(request as never)},
+      about_ids = ${about_ids ?? null}::uuid[]
     where import_id = ${row.import_id} and number = ${row.number} and state = ${row.state}`
 }

@@ -18,9 +18,10 @@ export const silentMonitors = fault<InstallationEvidence>({
   // The safety net has done the waiting.
   opensAfterMs: 0,
   find: ({ silent_monitors }) =>
-    silent_monitors.map(({ found_ms, count, text, customer_name, monitor_name }) => ({
+    silent_monitors.map(({ found_ms, count, text, customer_id, customer_name, monitor_name }) => ({
       key: String(found_ms),
       name: `${customer_name}: ${monitor_name}${count > 1 ? ` and ${several(count - 1, 'other')}` : ''}`,
+      about_ids: [customer_id],
       text,
       brief: briefOf(text),
     })),

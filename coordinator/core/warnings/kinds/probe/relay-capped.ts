@@ -7,7 +7,7 @@ import type { Brief } from '../../../notifications/brief.ts'
 import type { ProbeEvidence } from '../../evidence.ts'
 import { type OwnKind, seenNow, usualTiming } from '../../kind.ts'
 
-export type CappedFacts = { name: string; customer_name: string; per_hour: number }
+export type CappedFacts = { name: string; customer_id?: string; customer_name: string; per_hour: number }
 
 const advice = problemKinds.relay_capped.remedy
 
@@ -21,7 +21,14 @@ const brief = ({ per_hour, customer_name }: CappedFacts): Brief => ({
 export const relayCapped: OwnKind<CappedFacts, ProbeEvidence> = {
   title: 'Relay cap reached',
   observe: ({ probe: { name, relay_cap: cap }, now_ms }) =>
-    cap === null ? [] : [seenNow({ name, customer_name: cap.customer.name, per_hour: cap.per_hour }, now_ms)],
+    cap === null
+      ? []
+      : [
+          seenNow(
+            { name, customer_id: cap.customer.id, customer_name: cap.customer.name, per_hour: cap.per_hour },
+            now_ms,
+          ),
+        ],
   isOver: () => true,
   // The evidence lasts an hour, so it ends a day after the last skipped test.
   timing: { ...usualTiming, clearsAfterMs: 23 * hourMs, flappingMs: 0 },
