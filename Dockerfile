@@ -1,7 +1,7 @@
 # The default image has every part; the command chooses: coordinator (default), probe, responder.
 # `--target serve` builds the image for one host, which also has the embedded PostgreSQL.
 # `--target probe` builds the image with only the probe, its doctor and Node.
-FROM node:24-bookworm-slim AS source
+FROM node:26-bookworm-slim AS source
 WORKDIR /app
 COPY package.json package-lock.json .npmrc ./
 RUN npm ci --ignore-scripts
@@ -21,6 +21,7 @@ ENV NODE_USE_SYSTEM_CA=1 DATA_DIR=/data
 # The user has the same id as in the other images, so that a volume can move between them.
 RUN useradd --uid 1000 node && install -d -o node -g node -m 0700 /data \
   && ln -s /app/bin/mailscout /app/bin/node /usr/local/bin/
+COPY --from=source /usr/lib/*-linux-gnu/libatomic.so.1 /usr/lib/
 COPY --from=build-probe /release .
 USER node
 HEALTHCHECK --interval=15s --timeout=5s --start-period=60s CMD ["mailscout", "health"]
@@ -29,7 +30,7 @@ CMD ["mailscout", "probe"]
 FROM source AS build
 RUN node scripts/build-package.ts
 
-FROM node:24-bookworm-slim AS parts
+FROM node:26-bookworm-slim AS parts
 WORKDIR /app
 ENV NODE_ENV=production NODE_USE_SYSTEM_CA=1 DATA_DIR=/data
 # A new named volume takes the owner of the folder that it covers.

@@ -41,7 +41,7 @@ function firstMistake(text: string): Mistake | undefined {
   const closers: string[] = []
   let expected: Expected = 'value'
   let previous = 0
-  for (let from = 0; ; ) {
+  for (let from = 0; ;) {
     const at = endOf(blanks, text, from) ?? from
     const char = text[at]
     const closer = closers.at(-1)

@@ -45,12 +45,7 @@ export type Memory = {
 }
 
 export type IgnoreReason =
-  | LoopReason
-  | 'no_token'
-  | 'not_genuine'
-  | 'other_recipient'
-  | 'return_domain_not_pinned'
-  | 'over_budget'
+  LoopReason | 'no_token' | 'not_genuine' | 'other_recipient' | 'return_domain_not_pinned' | 'over_budget'
 
 export type Decision =
   | { action: 'ignore'; reason: IgnoreReason; detail?: string; tid?: string }

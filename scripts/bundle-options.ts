@@ -37,7 +37,7 @@ export const bundleOptions = {
   splitting: true,
   format: 'esm',
   platform: 'node',
-  target: 'node24',
+  target: 'node26',
   // Neither a linked node_modules nor a missing tsconfig.json may change the result.
   preserveSymlinks: true,
   tsconfigRaw: {},

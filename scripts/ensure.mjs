@@ -1,5 +1,5 @@
 // The first step of run.sh, on whatever Node the machine has: installs the locked packages if the lock file
-// has changed since the last install. They include the pinned Node 24, which is then first in PATH. This is
+// has changed since the last install. They include the pinned Node 26, which is then first in PATH. This is
 // plain JavaScript without imports from node_modules, because nothing may be installed yet.
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
@@ -24,7 +24,7 @@ const stamp = join(packages, '.mailscout-lock-hash')
 const lock = join(root, '.ensure.lock')
 const lockStaleMs = 15 * 60_000
 const pinnedNode = join(packages, '.bin', 'node')
-const majorMin = 24
+const majorMin = 26
 
 const wanted = createHash('sha256')
   .update(readFileSync(join(root, 'package-lock.json')))
@@ -48,7 +48,7 @@ if (!installed() && lstatSync(packages, { throwIfNoEntry: false })?.isSymbolicLi
 if (!existsSync(pinnedNode) && Number.parseInt(process.versions.node, 10) < majorMin) {
   console.error(
     `mailscout: this needs Node.js ${majorMin}, but found ${process.versions.node}, and the bundled one is missing ` +
-      `or does not run here. It needs Linux with glibc on x86-64 or arm64: there, run "npm ci --include=optional". ` +
+      `or does not run here. It needs Linux with glibc and libatomic on x86-64 or arm64: there, run "npm ci --include=optional". ` +
       `On other systems, install Node.js ${majorMin} or later and put it first in the PATH.`,
   )
   process.exit(1)

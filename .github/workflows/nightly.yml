@@ -49,7 +49,7 @@ jobs:
     # Root on Debian. The labs make network namespaces, and need an init that reaps their daemons.
     # The compose tests need the runner's own Docker instead.
     container:
-      image: ${{ matrix.run != 'compose' && 'node:24-bookworm' || '' }}
+      image: ${{ matrix.run != 'compose' && 'node:26-bookworm' || '' }}
       options: --privileged --init --shm-size 2g --sysctl net.ipv6.conf.all.disable_ipv6=0
     steps:
       - uses: actions/checkout@v7

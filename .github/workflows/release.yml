@@ -28,7 +28,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - run: test "$GITHUB_REF_NAME" = "v$(jq -r .version package.json)"
       - run: npm audit --audit-level=moderate
       - run: npm test

@@ -16,7 +16,7 @@ jobs:
     timeout-minutes: 90
     # Root on Debian. The labs make network namespaces, and need an init that reaps their daemons.
     container:
-      image: node:24-bookworm
+      image: node:26-bookworm
       options: --privileged --init --shm-size 2g --sysctl net.ipv6.conf.all.disable_ipv6=0
     steps:
       - uses: actions/checkout@v7

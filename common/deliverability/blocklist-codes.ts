@@ -76,8 +76,7 @@ const meaningOf = (code: string, meanings: Meanings = {}): string | undefined =>
 
 /** `codes`: each with its meaning. `reason` is a sentence. */
 export type CodeReading =
-  | { kind: 'listed' | 'not_listed'; codes: string[] }
-  | { kind: 'error'; reason: string }
+  { kind: 'listed' | 'not_listed'; codes: string[] } | { kind: 'error'; reason: string }
 
 export function readCodes(answered: readonly string[], list: Blocklist): CodeReading {
   const found = [...new Set(answered)].sort()

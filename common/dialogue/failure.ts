@@ -47,13 +47,7 @@ export type StageTime = { name: string; ms: number }
  * - `unsupported`: the server accepts none of our login methods, so it has not checked the password
  */
 export type FailureCategory =
-  | 'connection'
-  | 'tls'
-  | 'temporary'
-  | 'permanent'
-  | 'protocol'
-  | 'deadline'
-  | 'unsupported'
+  'connection' | 'tls' | 'temporary' | 'permanent' | 'protocol' | 'deadline' | 'unsupported'
 
 const codes: Record<FailureCategory, ErrorCode> = {
   connection: 'SMTP_CONNECTION_FAILED',

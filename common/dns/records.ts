@@ -21,13 +21,7 @@ export type RecordType = keyof RecordData
 
 /** `budget` and `aborted` come from our own limits. */
 export type DnsFailure =
-  | 'servfail'
-  | 'refused'
-  | 'timeout'
-  | 'unreachable'
-  | 'malformed'
-  | 'budget'
-  | 'aborted'
+  'servfail' | 'refused' | 'timeout' | 'unreachable' | 'malformed' | 'budget' | 'aborted'
 
 export type DefiniteAnswer<T> = {
   /** `no_data`: the name exists, without such records. `no_name`: NXDOMAIN. */

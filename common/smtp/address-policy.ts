@@ -83,9 +83,7 @@ export function parseAllowedTargets(text: string): string[] {
 
 /** `allowed`: by the policy. `forbidden`: no policy can allow it. `name` completes "ADDRESS is …". */
 export type AddressClass =
-  | { kind: 'public' }
-  | { kind: 'allowed' }
-  | { kind: 'private' | 'forbidden'; name: string }
+  { kind: 'public' } | { kind: 'allowed' } | { kind: 'private' | 'forbidden'; name: string }
 
 /** Classifies an address regardless of protocol. The rules for mail and for HTTP both build on it. */
 export function classifyAddress(address: string, policy: AddressPolicy): AddressClass {

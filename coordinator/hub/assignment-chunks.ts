@@ -87,7 +87,7 @@ async function sign({ keys }: HubContext, session: Session, assignments: Assignm
     ? known
     : known.map(({ customer_id: _, ...assignment }) => assignment)
   const chunks: Bucket['chunks'] = []
-  for (let count = assignmentsPerChunkMax; left.length > 0; ) {
+  for (let count = assignmentsPerChunkMax; left.length > 0;) {
     const chunk = await seal('page', { assignments: left.slice(0, count) }, signer)
     // Long targets can make a chunk too large, and a probe that lacks one chunk applies none.
     if (chunk.length > chunkBytesMax && count > 1) count = Math.ceil(count / 2)

@@ -115,7 +115,7 @@ class ImapInbox implements Inbox {
   async #run(): Promise<void> {
     const { runtime, logger, host } = this.#options
     const { signal } = this.#stopping
-    for (let failures = 0; !signal.aborted; ) {
+    for (let failures = 0; !signal.aborted;) {
       const okBefore = this.#counters.connects
       const error = await this.#session().catch((error: unknown) => error)
       if (signal.aborted) return

@@ -11,16 +11,16 @@ choose_architecture() {
     x86_64) architecture=x64 node_sha256=$node_x64_sha256 ;;
     aarch64 | arm64) architecture=arm64 node_sha256=$node_arm64_sha256 ;;
     *) fail "The probe comes with Node.js for x86-64 and arm64, but this host is $(uname -m)." \
-      'Install Node.js 24, and add --node PATH to the command.' ;;
+      'Install Node.js 26, and add --node PATH to the command.' ;;
   esac
   # Raspberry Pi OS can have 32-bit libraries on a 64-bit kernel.
   [ "$(getconf LONG_BIT 2>/dev/null)" != 32 ] ||
     fail 'The probe comes with a 64-bit Node.js, but this host has a 32-bit system.' \
-      'Install Node.js 24, and add --node PATH to the command.'
+      'Install Node.js 26, and add --node PATH to the command.'
 }
 
 require_glibc() {
-  instead='Add --container to the command, or install Node.js 24 and add --node PATH.'
+  instead='Add --container to the command, or install Node.js 26 and add --node PATH.'
   glibc=$(getconf GNU_LIBC_VERSION 2>/dev/null) ||
     fail "The probe needs glibc, but this host has another C library, such as musl. $instead"
   minor=${glibc#*.}
@@ -68,7 +68,7 @@ require_space() {
 
 require_working_node() {
   found=$("$1" --version 2>&1) ||
-    fail "Node.js does not run here. It needs libstdc++, and /opt must not be mounted noexec.$newline$found"
+    fail "Node.js does not run here. It needs libstdc++ and libatomic, and /opt must not be mounted noexec.$newline$found"
   major=${found%%.*}
-  [ "${major#v}" -ge 24 ] || fail "The probe needs Node.js 24 or later, not $found."
+  [ "${major#v}" -ge 26 ] || fail "The probe needs Node.js 26 or later, not $found."
 }

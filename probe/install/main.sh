@@ -14,9 +14,9 @@ usage='Usage: MAILSCOUT_ENROLMENT_TOKEN=TOKEN sh install.sh URL install PROBE_ID
 
   NAME=VALUE               a setting of the probe, such as MAILSCOUT_ALLOW_TARGETS=10.0.0.0/8
   --container              use Docker instead of systemd
-  --base-image IMAGE       build the container on this instead of debian:bookworm-slim
+  --base-image IMAGE       build the container on this instead of node:26-bookworm-slim
   --node-package URL|FILE  take Node.js from this copy of its .tar.gz release or npm package
-  --node PATH              use this installed Node.js 24 or later'
+  --node PATH              use this installed Node.js 26 or later'
 
 #INCLUDE common.sh
 #INCLUDE host.sh
@@ -30,7 +30,7 @@ proxy_variables='https_proxy HTTPS_PROXY http_proxy HTTP_PROXY no_proxy NO_PROXY
 
 # Sets `settings` to one NAME=VALUE a line. `probe_id` is empty for an upgrade.
 read_arguments() {
-  url=${1-} probe_id='' settings='' form=service base_image=debian:bookworm-slim node_package='' own_node=''
+  url=${1-} probe_id='' settings='' form=service base_image=node:26-bookworm-slim node_package='' own_node=''
   case ${2-} in
     install)
       [ -n "${3-}" ] && [ -n "${MAILSCOUT_ENROLMENT_TOKEN-}" ] || fail 'The command is incomplete. Copy all of it.'
@@ -87,6 +87,19 @@ make_stage() {
   release=$stage/release
 }
 
+# Node needs this library, which small systems lack. If it cannot be installed, require_working_node says so.
+provide_libatomic() {
+  ldd "$1" 2>/dev/null | grep -q 'libatomic.*not found' || return 0
+  echo 'Installing libatomic, which Node.js needs.'
+  if has apt-get; then
+    apt-get update -qq || true
+    # On a new host, automatic updates may hold the lock.
+    DEBIAN_FRONTEND=noninteractive apt-get install -qq -o DPkg::Lock::Timeout=300 libatomic1 >/dev/null || true
+  elif has dnf; then
+    dnf install -qy libatomic || true
+  fi
+}
+
 set_up_service() {
   take_lock
   [ -z "$probe_id" ] || ! exists container $container ||
@@ -99,6 +112,7 @@ set_up_service() {
   chmod 755 "$stage"
   get_archive
   if [ -n "$own_node" ]; then ln -s "$own_node" "$release/bin/node"; else get_node; fi
+  provide_libatomic "$release/bin/node"
   require_working_node "$release/bin/node"
   # A token works once, so a closed terminal must not end this between enrolling and saving the identity.
   printf %s "$settings" | setsid --wait "$release/bin/mailscout" install "$link" "$probe_id"

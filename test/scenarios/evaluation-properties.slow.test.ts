@@ -1,6 +1,6 @@
 /** Invariants for any evidence: random tests, times, losses and self-checks, evaluated at random moments. */
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { isFailure, outcomes } from '../../common/outcomes.ts'
 import type { Outcome } from '../../common/wire/results.ts'
@@ -131,8 +131,8 @@ const stateAfter = (rules: MonitorRules, before: Evidence, watched: boolean, atM
   ).state
 
 describe('for any evidence', () => {
-  test('a second evaluation at the same moment changes nothing and requests no tests', () => {
-    fc.assert(
+  test('a second evaluation at the same moment changes nothing and requests no tests', async () => {
+    await fc.assert(
       fc.property(history, ({ rules, before, evidence, watched, laterS }) => {
         const state = stateAfter(rules, before, watched, nowMs - laterS * s)
         const first = evaluateMonitor(state, rules, evidence, nowMs)
@@ -144,8 +144,8 @@ describe('for any evidence', () => {
     )
   })
 
-  test('the next evaluation is in the future, and an open confirmation round always has one', () => {
-    fc.assert(
+  test('the next evaluation is in the future, and an open confirmation round always has one', async () => {
+    await fc.assert(
       fc.property(history, ({ rules, before, evidence, watched, laterS }) => {
         const state = stateAfter(rules, before, watched, nowMs - laterS * s)
         const { state: after, wake_ms } = evaluateMonitor(state, rules, evidence, nowMs)
@@ -158,9 +158,9 @@ describe('for any evidence', () => {
     )
   })
 
-  test('down requires a quorum of independent, failing locations that are known to be healthy', () => {
+  test('down requires a quorum of independent, failing locations that are known to be healthy', async () => {
     let seen = 0
-    fc.assert(
+    await fc.assert(
       fc.property(history, ({ rules, before, evidence, watched, laterS }) => {
         const state = stateAfter(rules, before, watched, nowMs - laterS * s)
         const { effects } = evaluateMonitor(state, rules, evidence, nowMs)
@@ -192,8 +192,8 @@ describe('for any evidence', () => {
     expect(seen).toBeGreaterThan(20)
   })
 
-  test('a monitor that has never passed alerts nobody', () => {
-    fc.assert(
+  test('a monitor that has never passed alerts nobody', async () => {
+    await fc.assert(
       fc.property(rulesOf, evidenceOf, (rules, evidence) => {
         const silent = {
           ...evidence,
@@ -211,8 +211,8 @@ describe('for any evidence', () => {
     )
   })
 
-  test('every confirmation round ends through scheduled evaluations alone, without new results', () => {
-    fc.assert(
+  test('every confirmation round ends through scheduled evaluations alone, without new results', async () => {
+    await fc.assert(
       fc.property(history, ({ rules, before, evidence, laterS }) => {
         let state = stateAfter(rules, before, true, nowMs - laterS * s)
         let atMs = nowMs

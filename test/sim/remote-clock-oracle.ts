@@ -25,8 +25,7 @@ export type Reread = (witnesses: readonly Witness[]) => RemoteClock | null
  * - `wrong`: no excuse applies, or the product reported a false step or missed one that it had to detect.
  */
 export type ClockVerdict =
-  | { kind: 'held' | 'unnoticed_step' | 'under_way' | 'beyond_drift' }
-  | { kind: 'wrong'; what: string }
+  { kind: 'held' | 'unnoticed_step' | 'under_way' | 'beyond_drift' } | { kind: 'wrong'; what: string }
 
 /** The drift that the guarantee allows for. */
 const allowedPpm = 50

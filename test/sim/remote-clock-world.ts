@@ -90,7 +90,7 @@ export function drawStretch(random: Random, startMs: number): Stretch {
     (_, index) => new ProbeClock(random.stream(`probe ${index}`), startMs),
   )
   const passages: Passage[] = []
-  for (let atMs = startMs; passages.length < count; ) {
+  for (let atMs = startMs; passages.length < count;) {
     atMs += random.exponential(lengthMs / count)
     passages.push(
       drawPassage(random, {

@@ -1,4 +1,4 @@
 /** Gives property tests without their own seed a fixed one, so that failures are reproducible. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 
 fc.configureGlobal({ seed: 20_261_218 })

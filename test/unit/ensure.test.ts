@@ -63,15 +63,15 @@ function ensureOn(version: string, pinned: string | null) {
   return { status, stderr, usesPinned: existsSync(join(root, 'node_modules/.bin/node')) }
 }
 
-const runs = '#!/bin/sh\necho v24.0.0\n'
+const runs = '#!/bin/sh\necho v26.0.0\n'
 const needsOtherLibrary = '#!/nonexistent/ld.so\n'
-const advice = expect.stringContaining('install Node.js 24')
+const advice = expect.stringContaining('install Node.js 26')
 
 test.each([
   ['18.20.0', 'runs', runs, { status: 0, stderr: '', usesPinned: true }],
-  ['22.1.0', 'is missing', null, { status: 1, stderr: advice, usesPinned: false }],
+  ['24.1.0', 'is missing', null, { status: 1, stderr: advice, usesPinned: false }],
   ['22.1.0', 'does not run', needsOtherLibrary, { status: 1, stderr: advice, usesPinned: false }],
-  ['24.1.0', 'does not run', needsOtherLibrary, { status: 0, stderr: '', usesPinned: false }],
+  ['26.1.0', 'does not run', needsOtherLibrary, { status: 0, stderr: '', usesPinned: false }],
 ])('on Node %s, if the pinned one %s', (version, _, pinned, outcome) => {
   expect(ensureOn(version, pinned)).toEqual(outcome)
 })

@@ -21,7 +21,7 @@ export type ProbeEnrollment = Static<typeof ProbeEnrollment>
 
 const ProbeNode = Type.Object({
   architecture: field(oneOf(...architectures), "The processor of the probe's host", 'x64'),
-  version: field(Text, 'The version of Node.js', '24.21.0'),
+  version: field(Text, 'The version of Node.js', '26.15.1'),
   sha256: field(Text, 'The SHA-256 of the program `node`', '7fde…'),
   served: field(Truth, 'Whether this coordinator has it. If not, it comes from nodejs.org', true),
 })

@@ -147,7 +147,7 @@ export function reportPastOutages(
   shouldReport: (past: PastOutage, endedMs: number) => boolean,
 ): { state: MonitorState; effects: EvaluationEffect[] } {
   const reported = { state, effects: [] as EvaluationEffect[] }
-  for (let fromMs = 0; ; ) {
+  for (let fromMs = 0; ;) {
     const past = findPastOutage(reported.state, moment.rules, moment.evidence, fromMs)
     if (past === null) return reported
     fromMs = past.since_ms - lookbackMs(moment.rules)

@@ -13,8 +13,7 @@ export type Weekday = (typeof weekdays)[number]
 /** `start_time` is local, `02:30`. The length is in real seconds, even if the clocks change meanwhile. */
 export type WeeklySchedule = { days: Weekday[]; start_time: string; duration_s: number; time_zone: string }
 export type Schedule =
-  | { kind: 'once'; starts_ms: number; ends_ms: number }
-  | { kind: 'weekly'; weekly: WeeklySchedule }
+  { kind: 'once'; starts_ms: number; ends_ms: number } | { kind: 'weekly'; weekly: WeeklySchedule }
 
 export type MaintenanceWindow = {
   id: string

@@ -15,8 +15,7 @@ export type RouteCheckCase = {
 }
 
 export type RouteCheckPlan =
-  | { probe_id: string; reason: 'due' }
-  | { probe_id: null; reason: 'missed' | 'in_question' | 'no_vantage' }
+  { probe_id: string; reason: 'due' } | { probe_id: null; reason: 'missed' | 'in_question' | 'no_vantage' }
 
 const periodMs = hourMs
 /** Missed route checks are skipped. Otherwise all would be due at once after coordinator downtime. */

@@ -94,9 +94,7 @@ export type IncidentAlert = NotificationFacts &
   )
 
 export type WarningSubject =
-  | { monitor_id: string }
-  | { reporter_id: string }
-  | { subject: 'probe' | 'destination' | 'installation' }
+  { monitor_id: string } | { reporter_id: string } | { subject: 'probe' | 'destination' | 'installation' }
 
 export type WarningAlert = OfCustomer & {
   type: 'warning' | 'warning_cleared'

@@ -106,7 +106,7 @@ export class Folder {
   /** In pages, because the list of a million messages would not fit into memory. */
   async *listAfter(lastUid: number): AsyncIterable<Listed[]> {
     const highest = this.messages === 0 ? 0 : ((await this.list('*')).at(-1)?.uid ?? 0)
-    for (let first = lastUid + 1, width = uidsAtOnce; first <= highest; ) {
+    for (let first = lastUid + 1, width = uidsAtOnce; first <= highest;) {
       const last = Math.min(highest, first + width - 1)
       const listed = await this.list(`${first}:${last}`)
       if (listed.length > 0) yield listed

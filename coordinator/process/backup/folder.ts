@@ -52,7 +52,7 @@ export async function openBackup(inFolder: InFolder, name: string): Promise<Open
   if (opened === undefined) return undefined
   const { handle, file } = opened
   async function* chunks(): AsyncIterable<Buffer> {
-    for (let position = 0; position < file.bytes; ) {
+    for (let position = 0; position < file.bytes;) {
       const chunk = await inFolder(() =>
         readAt(handle, position, Math.min(chunkBytes, file.bytes - position)),
       )

@@ -5,14 +5,7 @@
 import type { Sql } from './connection.ts'
 
 export type LiveKind =
-  | 'result'
-  | 'monitor'
-  | 'incident'
-  | 'page'
-  | 'probe'
-  | 'finding'
-  | 'server_finding'
-  | 'installation_warning'
+  'result' | 'monitor' | 'incident' | 'page' | 'probe' | 'finding' | 'server_finding' | 'installation_warning'
 
 /** The positions at which assignments have changed (hub/assignment-chunks.ts). */
 export type Spots = readonly number[] | 'all'

@@ -22,7 +22,7 @@ export async function* listQuietMonitors(
   nowMs: number,
 ): AsyncGenerator<MonitorKey[]> {
   const first = '00000000-0000-0000-0000-000000000000'
-  for (let after: MonitorKey | undefined = { customer_id: first, id: first }; after !== undefined; ) {
+  for (let after: MonitorKey | undefined = { customer_id: first, id: first }; after !== undefined;) {
     const from: MonitorKey = after
     const rows = await readByIndex(pool, (sql) => quietAfter(sql, from, quietMs, nowMs))
     const quiet = rows.filter(({ is_quiet }) => is_quiet)

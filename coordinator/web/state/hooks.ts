@@ -110,10 +110,7 @@ export function useDebounced<T extends string>(value: T, delayMs: number): T {
 }
 
 export type ActionState =
-  | { state: 'idle' }
-  | { state: 'busy' }
-  | { state: 'done' }
-  | { state: 'failed'; sentence: string }
+  { state: 'idle' } | { state: 'busy' } | { state: 'done' } | { state: 'failed'; sentence: string }
 
 /** Tracks a button's action: busy while it runs, with an error message if it fails. */
 export function useAction(run: () => Promise<unknown>): [ActionState, () => void] {

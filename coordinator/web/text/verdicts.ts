@@ -6,16 +6,7 @@ import { type KindText, textForKind } from './kinds.ts'
 
 export type Tone = 'good' | 'warn' | 'bad' | 'unsure' | 'idle'
 export type Shape =
-  | 'check'
-  | 'clock'
-  | 'alert'
-  | 'half'
-  | 'cross'
-  | 'question'
-  | 'dash'
-  | 'dots'
-  | 'ring'
-  | 'pause'
+  'check' | 'clock' | 'alert' | 'half' | 'cross' | 'question' | 'dash' | 'dots' | 'ring' | 'pause'
 export type Mark = { tone: Tone; shape: Shape; word: string; meaning: string }
 
 const mark = (tone: Tone, shape: Shape, word: string, meaning: string): Mark => ({

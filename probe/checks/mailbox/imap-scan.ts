@@ -126,7 +126,7 @@ export class FolderScan {
     const isAfter = (line: ImapData, slackMs: number): boolean =>
       from === undefined ? !(internalDateMs([line]) < this.#startedWallMs - slackMs) : uidOf(line) >= from
     const listed: Listed[] = []
-    for (let last = messages; last > 0; ) {
+    for (let last = messages; last > 0;) {
       const isNewest = last === messages
       const first = Math.max(1, last - (isNewest ? olderMax : listedAtOnce) + 1)
       const page = (

@@ -1,7 +1,7 @@
 /** The DMARC record that applies to the domain: its own, or one that it inherits (RFC 9989 §4.10). */
 
 import {
-  type DmarcTags,
+  type DmarcRecord,
   discoverPolicy,
   getPolicyTags,
   parseDmarcRecord,
@@ -28,7 +28,7 @@ import {
 } from './verdict.ts'
 
 /** What one `_dmarc` name holds. Only `problem` is set if DNS gave no answer. */
-type Reading = Partial<Selection> & { tags?: DmarcTags; problem?: Verdict }
+type Reading = Partial<Selection> & { tags?: DmarcRecord; problem?: Verdict }
 
 const policies = ['none', 'quarantine', 'reject']
 
@@ -85,7 +85,7 @@ function read(name: string, texts: readonly string[]): Reading {
   return tags === null ? invalid(`The record at ${name} has the same tag twice.`) : { ...selection, tags }
 }
 
-function evaluatePolicy(domain: string, owner: string, tags: DmarcTags): Verdict {
+function evaluatePolicy(domain: string, owner: string, tags: DmarcRecord): Verdict {
   const invalid = (problem: string) => bad('dmarc_invalid', `The record at _dmarc.${owner} ${problem}.`)
   const wrong = (['p', 'sp', 'np'] as const).find((tag) => !policies.includes(tags[tag] ?? 'none'))
   if (wrong !== undefined)

@@ -19,8 +19,7 @@ export type TlsSession = {
   problem: string | undefined
 }
 export type Visit =
-  | ({ kind: 'tls' } & TlsSession)
-  | { kind: 'plain' | 'no_handshake' | 'unknown'; detail: string }
+  ({ kind: 'tls' } & TlsSession) | { kind: 'plain' | 'no_handshake' | 'unknown'; detail: string }
 
 export type VisitOptions = {
   runtime: Runtime

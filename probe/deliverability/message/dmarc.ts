@@ -44,8 +44,8 @@ export async function checkDmarc(
   if (status.result === 'none') return absent('dmarc_missing', `${domain} has no valid DMARC record.`)
   if (status.result === 'pass') {
     const ways = [
-      alignment.spf.result && `SPF for ${alignment.spf.result}`,
-      alignment.dkim.result && `the DKIM signature of ${alignment.dkim.result}`,
+      alignment?.spf.result && `SPF for ${alignment.spf.result}`,
+      alignment?.dkim.result && `the DKIM signature of ${alignment.dkim.result}`,
     ]
     return good(`The message passes DMARC for ${domain} by ${ways.filter(Boolean).join(' and by ')}.`)
   }

@@ -44,7 +44,7 @@ afterAll(() => api.stop())
 /** In pages of three, so that the cursor is tested with every filter. */
 async function list(path: string): Promise<Json[]> {
   const rows: Json[] = []
-  for (let cursor = ''; ; ) {
+  for (let cursor = ''; ;) {
     const { body } = await api.operator('GET', `/v1/${path}${path.includes('?') ? '&' : '?'}limit=3${cursor}`)
     rows.push(...body.data)
     if (body.next_cursor === null) return rows

@@ -2,7 +2,7 @@
 
 import { once } from 'node:events'
 import { type AddressInfo, createServer } from 'node:net'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { decodeJwt } from 'jose'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { sign } from '../../../common/mail/jws.ts'
@@ -207,7 +207,7 @@ test('any bytes from an SMTP, IMAP or POP3 server end in a committed result', as
   )
   const kinds = fc.constantFrom('smtp', 'imap', 'pop3')
   await fc.assert(
-    fc.asyncProperty(kinds, fc.nat(2), fc.array(piece, { maxLength: 4 }), async (kind, start, pieces) => {
+    fc.property(kinds, fc.nat(2), fc.array(piece, { maxLength: 4 }), async (kind, start, pieces) => {
       greeting = Buffer.concat([Buffer.from(starts[kind][start] ?? ''), ...pieces, Buffer.from('\r\n')])
       const how = { budgetMs: 5000, signal: new AbortController().signal }
       const outcome = await checker.check(testPlan({ kind, target }), how)

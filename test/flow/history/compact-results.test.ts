@@ -61,7 +61,7 @@ test.each([1n, 2n])('any accepted result reads back equal (seed %i)', async (see
     ...accept(randomResult(random, monitor.id, Date.now())),
     customer_id,
   }))
-  for (const waiting = [...results]; waiting.length > 0; )
+  for (const waiting = [...results]; waiting.length > 0;)
     await store(waiting.splice(0, random.pick([1, 1, 200])))
 
   const expected = results.map(({ slot: _, ...result }) => ({

@@ -37,7 +37,7 @@ const get = async (path: string, ask = api.operator): Promise<Json> =>
 
 test('pages keep the monitors of a domain together, after those that are not up', async () => {
   const seen: string[] = []
-  for (let cursor = ''; cursor !== null; ) {
+  for (let cursor = ''; cursor !== null;) {
     const page = await get(`?order=grouped&limit=2${cursor && `&cursor=${cursor}`}`)
     seen.push(...page.data.map(({ group, name }: Json) => `${group} ${name[0]}`))
     cursor = page.next_cursor

@@ -237,7 +237,7 @@ function bootstrap(suite: string): string {
   if (existsSync(root)) return root
   const sources = execFileSync('apt-get', ['indextargets', '--format', '$(REPO_URI)', 'Label: Debian'])
   const [mirror = ''] = String(sources).split('\n')
-  const packages = '--include=systemd,systemd-sysv,dbus,sudo,ca-certificates,curl,jq,procps'
+  const packages = '--include=systemd,systemd-sysv,dbus,sudo,ca-certificates,curl,jq,procps,libatomic1'
   rmSync(`${root}.new`, { recursive: true, force: true })
   execFileSync('debootstrap', ['--variant=minbase', packages, suite, `${root}.new`, mirror], {
     stdio: 'pipe',

@@ -43,7 +43,7 @@ export function drawBlows(random: Random, kills: number, everyMs: number): Blow[
     const extras: [number, Target][] = []
     if (burst % 2 === 0) extras.push([random.whole(0, size - 1), 'database'])
     if (burst % 3 === 1) extras.push([random.whole(0, size - 1), 'probe'])
-    for (let inBurst = 0; inBurst < size; ) {
+    for (let inBurst = 0; inBurst < size;) {
       const left = size - inBurst
       const both = left >= 2 && random.chance(0.15)
       draw(both ? 'both' : random.pick(['a', 'b']), inBurst === 0 ? calmMs : burstGapMs)

@@ -23,15 +23,7 @@ export type Probe = ProbeSetting & { provider: string | null }
 export type Fleet = { probes: Probe[]; monitors: Monitor[]; hasReference: boolean }
 
 export type ServerFault =
-  | 'full'
-  | 'refused'
-  | 'blocked'
-  | 'bounced'
-  | 'swallowed'
-  | 'dropped'
-  | 'closed'
-  | 'no_name'
-  | 'no_dns'
+  'full' | 'refused' | 'blocked' | 'bounced' | 'swallowed' | 'dropped' | 'closed' | 'no_name' | 'no_dns'
 export type OwnFault = 'return_zone' | 'account' | 'uplink' | 'link' | 'resolver' | 'port_25' | 'intercepted'
 
 /** `monitors` have an outage, and `probes` a fault of their own. A provider that stops can have both. */

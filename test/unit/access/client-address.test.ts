@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { clientOf } from '../../../coordinator/api/client-address.ts'
 import { readCoordinatorConfig } from '../../../coordinator/config.ts'
@@ -44,9 +44,9 @@ test.each([
   expect(clientOf(peer, header, trusting(setting)).address).toBe(address)
 })
 
-test('nothing that a client puts into the header changes its address', () => {
+test('nothing that a client puts into the header changes its address', async () => {
   const forged = fc.array(fc.oneof(fc.string(), fc.ipV4(), fc.ipV6(), fc.constant('127.0.0.1')))
-  fc.assert(
+  await fc.assert(
     fc.property(forged, fc.constantFrom('', '127.0.0.1'), (entries, setting) => {
       const header = [...entries, '198.51.100.1'].join(', ')
       return clientOf('127.0.0.1', header, trusting(setting)).address === '198.51.100.1'

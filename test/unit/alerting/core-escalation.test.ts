@@ -15,7 +15,7 @@ const policy = (waits: number[], repeat = 0): EscalationPolicy => ({
 /** The steps as `round.step@minute`, each taken `lateS` seconds late. */
 function course(of: EscalationPolicy, lateS = 0): string[] {
   const taken: string[] = []
-  for (let cursor = firstStep(of, openedMs); cursor !== null && taken.length < 50; ) {
+  for (let cursor = firstStep(of, openedMs); cursor !== null && taken.length < 50;) {
     const takenMs = cursor.due_ms + lateS * 1000
     taken.push(`${cursor.round}.${cursor.step}@${(takenMs - openedMs) / 60_000}`)
     cursor = stepAfter(of, cursor, takenMs)

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import ICAL from 'ical.js'
 import { expect, test } from 'vitest'
 import { dayMs, isoTime } from '../../../common/durations.ts'
@@ -49,7 +49,7 @@ test('a handover in the hour repeated by DST happens once, at the first occurren
   ])
 })
 
-test('a rotation has neither gaps nor overlaps, in any zone and at any time', () => {
+test('a rotation has neither gaps nor overlaps, in any zone and at any time', async () => {
   const zones = [
     'Europe/Berlin',
     'America/Santiago',
@@ -59,7 +59,7 @@ test('a rotation has neither gaps nor overlaps, in any zone and at any time', ()
   ]
   const time = fc.constantFrom('00:00', '00:30', '02:00', '02:30', '09:00', '23:59')
   const rotation = fc.constantFrom('daily' as const, 'weekly' as const)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...zones), time, rotation, (time_zone, handover_time, rotation) => {
       const schedule = { ...berlin, time_zone, handover_time, rotation }
       const span = spanOf('2027-04-01T00:00Z', 370)
@@ -159,11 +159,11 @@ test('a calendar program can parse the feed, with any names', () => {
   )
 })
 
-test('of overlapping overrides the last one applies, in as few pieces as possible', () => {
+test('of overlapping overrides the last one applies, in as few pieces as possible', async () => {
   const span = spanOf('2027-04-01T00:00Z', 3)
   const at = (hour: number) => span.start_ms + hour * 3_600_000
   const hours = fc.tuple(fc.integer({ min: -5, max: 72 }), fc.integer({ min: 1, max: 30 }))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(hours, { maxLength: 12 }), (drawn) => {
       const overrides = drawn.map(([from, length], index) => ({
         contact_id: `extra ${index}`,

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { dayMs, hourMs, isoTime } from '../../../common/durations.ts'
 import { afterEdit } from '../../../coordinator/core/alerting/on-call/edit.ts'
@@ -75,7 +75,7 @@ const times = {
   handover_time: fc.constantFrom('00:00', '02:30', '09:00', '23:59'),
 }
 
-test('no series of edits changes the past or the running shift, leaves a gap, or keeps who has left', () => {
+test('no series of edits changes the past or the running shift, leaves a gap, or keeps who has left', async () => {
   const change = fc.record(
     {
       ...times,
@@ -85,7 +85,7 @@ test('no series of edits changes the past or the running shift, leaves a gap, or
     },
     { requiredKeys: [] },
   )
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.nat(200), change)), (edits) => {
       let before = rota
       let nowMs = Date.parse('2027-03-10T09:00Z')
@@ -108,8 +108,8 @@ test('no series of edits changes the past or the running shift, leaves a gap, or
   )
 })
 
-test('a new rota starts with the first person, on whatever day it is made', () => {
-  fc.assert(
+test('a new rota starts with the first person, on whatever day it is made', async () => {
+  await fc.assert(
     fc.property(fc.record(times), fc.nat(7 * 24), (chosen, hours) => {
       const nowMs = wednesdayMs + hours * hourMs
       const made = { ...rota, ...chosen, start_date: currentStartDate(chosen, nowMs) }

@@ -1,5 +1,5 @@
 import { setImmediate as settle } from 'node:timers/promises'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { KeyedLimiter, type Limits } from '../../../common/keyed-limiter.ts'
 
@@ -129,7 +129,7 @@ test('in any history, the limits hold, no task waits needlessly and none is lost
     size: 'medium',
   })
   await fc.assert(
-    fc.asyncProperty(anyLimits, anySteps, async (limits, steps) => {
+    fc.property(anyLimits, anySteps, async (limits, steps) => {
       const { add, end, running, started, refused } = limiterWith(limits)
       const added: string[] = []
       for (const [index, step] of steps.entries()) {

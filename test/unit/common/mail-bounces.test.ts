@@ -2,7 +2,7 @@
  * How each kind of report that mail systems send about our test messages is parsed. If a kind is misread, add
  * a case here first.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { readReturnedMail } from '../../../common/mail/inbound-mail.ts'
 import { buildReturnedMail } from '../../../common/mail/returned-mail.ts'
@@ -555,9 +555,9 @@ describe('an authentic reply still counts as a reply', () => {
   })
 })
 
-test('any mix of reports and our message is parsed without throwing, and is never a reply', () => {
+test('any mix of reports and our message is parsed without throwing, and is never a reply', async () => {
   const pieces = forms.flatMap(([, raw]) => raw.split(/(?<=\r\n\r\n)/))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.oneof(fc.constantFrom(...pieces), fc.string()), { maxLength: 12 }), (parts) => {
       expect(read(parts.join('')).kind).not.toBe('returned')
     }),

@@ -2,7 +2,7 @@
  * Reports and replies as broken programs produce them. Any damaged message is parsed quickly and without
  * throwing, and a message that only quotes ours never counts as its reply.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { readReturnedMail } from '../../../common/mail/inbound-mail.ts'
 import { buildReturnedMail } from '../../../common/mail/returned-mail.ts'
@@ -90,8 +90,8 @@ const change = fc.oneof(
 const changes = fc.array(change, { maxLength: 5 })
 const changed = (mail: string, by: readonly Change[]) => by.reduce((text, next) => next(text), mail)
 
-test('a damaged report is neither a reply nor an echo', () => {
-  fc.assert(
+test('a damaged report is neither a reply nor an echo', async () => {
+  await fc.assert(
     fc.property(fc.constantFrom(...reports), changes, (report, by) => {
       expect(['returned', 'echo']).not.toContain(read(changed(report, by)).kind)
     }),
@@ -99,8 +99,8 @@ test('a damaged report is neither a reply nor an echo', () => {
   )
 })
 
-test('a damaged reply matches its own test or none', () => {
-  fc.assert(
+test('a damaged reply matches its own test or none', async () => {
+  await fc.assert(
     fc.property(changes, (by) => {
       const inbound = read(changed(returned, by))
       if (inbound.kind === 'returned') expect(inbound.token.tid).toBe(tid)
@@ -109,7 +109,7 @@ test('a damaged reply matches its own test or none', () => {
   )
 })
 
-test('a maximum-size message is parsed quickly, whatever it repeats', () => {
+test('a maximum-size message is parsed quickly, whatever it repeats', async () => {
   const text = [
     ...['\r\n', ' ', '\t', '>', '--', '--r', '=', '*', ':', ';', '<', '(', '"', '@', 'a@b.example', '550 '],
     ...['5.1.1', 'Content-Type: text/html', 'Action: failed', 'Received: a', 'message-id: a', '&lt;', '<p'],
@@ -118,7 +118,7 @@ test('a maximum-size message is parsed quickly, whatever it repeats', () => {
   ]
   const unit = fc.array(fc.constantFrom(...text), { minLength: 1, maxLength: 5 })
   const heads = reports.map((report) => report.slice(0, report.indexOf('\r\n\r\n') + 4))
-  fc.assert(
+  await fc.assert(
     fc.property(fc.constantFrom(...heads), unit, (head, pieces) => {
       const filling = pieces.join('')
       const raw = (head + filling.repeat(rawBytesMax / filling.length + 1)).slice(0, rawBytesMax)

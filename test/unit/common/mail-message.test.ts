@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { answerable } from '../../../common/mail/loop-guard.ts'
 import {
@@ -118,8 +118,8 @@ describe('a hostile message is parsed quickly', () => {
     expect((process.cpuUsage().user - begunAt) / 1000).toBeLessThan(500)
   })
 
-  test('any bytes are parsed without throwing', () => {
-    fc.assert(
+  test('any bytes are parsed without throwing', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 2000 }), (bytes) => {
         const message = readMessage(bytes)
         expect(findTokens(message).length).toBeLessThanOrEqual(16)

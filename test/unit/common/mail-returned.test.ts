@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { parseDsn } from '../../../common/mail/dsn.ts'
 import { readReturnedMail } from '../../../common/mail/inbound-mail.ts'
@@ -274,7 +274,7 @@ describe('a report', () => {
   })
 })
 
-test('any message is parsed without throwing, and only authentic ones are replies', () => {
+test('any message is parsed without throwing, and only authentic ones are replies', async () => {
   const pieces = [
     returned,
     testMail,
@@ -284,7 +284,7 @@ test('any message is parsed without throwing, and only authentic ones are replie
     '-----BEGIN MAILSCOUT STAMP-----',
     '> ',
   ]
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.oneof(fc.constantFrom(...pieces.map((piece) => piece.slice(0, 900))), fc.string()), {
         maxLength: 8,
@@ -298,8 +298,8 @@ test('any message is parsed without throwing, and only authentic ones are replie
   )
 })
 
-test('one changed octet never produces a reply to another test', () => {
-  fc.assert(
+test('one changed octet never produces a reply to another test', async () => {
+  await fc.assert(
     fc.property(fc.nat(returned.length - 1), fc.integer({ min: 0, max: 255 }), (at, octet) => {
       const inbound = read(`${returned.slice(0, at)}${String.fromCharCode(octet)}${returned.slice(at + 1)}`)
       if (inbound.kind === 'returned') expect(inbound.token.tid).toBe(tid)

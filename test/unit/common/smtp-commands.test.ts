@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   checkAddress,
@@ -111,9 +111,9 @@ describe('the body', () => {
     expect(encodeBody(Buffer.from('u\r\n')).eightBit).toBe(false)
   })
 
-  it('has exactly one terminator, and is unchanged after unstuffing', () => {
+  it('has exactly one terminator, and is unchanged after unstuffing', async () => {
     const line = fc.string({ unit: fc.constantFrom('.', 'a', ' '), maxLength: 5 })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(line, { maxLength: 8 }), (lines) => {
         const text = lines.map((each) => `${each}\r\n`).join('')
         const wire = encodeBody(Buffer.from(text)).wire.toString()

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { formatResponse } from '../../../common/dialogue/failure.ts'
 import {
@@ -66,7 +66,7 @@ describe('reading replies', () => {
     expect(parse('250 ok\r\nnonsense\r\n250 later\r\n').replies).toEqual([{ code: 250, lines: ['ok'] }])
   })
 
-  it('parses the same however the bytes are split', () => {
+  it('parses the same however the bytes are split', async () => {
     const line = fc.oneof(
       fc
         .tuple(
@@ -84,7 +84,7 @@ describe('reading replies', () => {
         `250 ${'y'.repeat(replyLineBytesMax)}`,
       ),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(line, { maxLength: 12 }),
         fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1 }),

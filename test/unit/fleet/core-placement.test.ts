@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { shareFailureDomain } from '../../../coordinator/core/evaluation/failure-domain.ts'
 import {
@@ -36,8 +36,8 @@ const byId = (all: readonly Candidate[], holders: readonly Holder[]) =>
   holders.flatMap(({ probe_id }) => all.filter((candidate) => candidate.probe_id === probe_id))
 
 describe('choosing locations', () => {
-  test('uses every distinct region before a second probe from the same one', () => {
-    fc.assert(
+  test('uses every distinct region before a second probe from the same one', async () => {
+    await fc.assert(
       fc.property(monitorId, probes, fc.integer({ min: 1, max: 5 }), (id, all, count) => {
         const chosen = chooseLocations(id, all, count)
         expect(chosen).toHaveLength(Math.min(count, all.length))
@@ -46,8 +46,8 @@ describe('choosing locations', () => {
     )
   })
 
-  test('does not depend on the order of the candidates', () => {
-    fc.assert(
+  test('does not depend on the order of the candidates', async () => {
+    await fc.assert(
       fc.property(monitorId, probes, fc.integer({ min: 1, max: 5 }), (id, all, count) => {
         expect(chooseLocations(id, all.toReversed(), count)).toEqual(chooseLocations(id, all, count))
       }),
@@ -69,8 +69,8 @@ describe('filling positions', () => {
   const fill = (id: string, count: number, holders: Holder[], all: ReturnType<typeof candidate>[]) =>
     fillPositions(id, count, holders, all)
 
-  test('is idempotent, so no probe is moved needlessly', () => {
-    fc.assert(
+  test('is idempotent, so no probe is moved needlessly', async () => {
+    await fc.assert(
       fc.property(monitorId, probes, fc.integer({ min: 1, max: 5 }), (id, all, count) => {
         const first = fill(id, count, [], all)
         const second = fill(id, count, first, all)
@@ -80,8 +80,8 @@ describe('filling positions', () => {
     )
   })
 
-  test('uses each position and each probe at most once, and no more than exist', () => {
-    fc.assert(
+  test('uses each position and each probe at most once, and no more than exist', async () => {
+    await fc.assert(
       fc.property(monitorId, probes, probes, fc.integer({ min: 1, max: 5 }), (id, before, after, count) => {
         const filled = fill(id, count, fill(id, count, [], before), after)
         expect(new Set(filled.map(({ position }) => position)).size).toBe(filled.length)
@@ -93,8 +93,8 @@ describe('filling positions', () => {
     )
   })
 
-  test('healthy probes in distinct regions keep their positions whatever else changes', () => {
-    fc.assert(
+  test('healthy probes in distinct regions keep their positions whatever else changes', async () => {
+    await fc.assert(
       fc.property(
         monitorId,
         probes,

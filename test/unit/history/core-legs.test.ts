@@ -1,5 +1,5 @@
 /** Random worlds with a known ground truth. The estimator's guarantees must hold in all of them. */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import {
   assumedErrorMs,
@@ -82,8 +82,8 @@ const world: fc.Arbitrary<World> = fc.record({
 const lastReturnMs = (runs: readonly LegRun[]) => Math.max(...runs.map((run) => run.sent_ms + run.transit_ms))
 
 describe('in any world without clock steps', () => {
-  it('the true offset is within the bound, no step is reported, and every leg is within its range', () => {
-    fc.assert(
+  it('the true offset is within the bound, no step is reported, and every leg is within its range', async () => {
+    await fc.assert(
       fc.property(world, (given) => {
         const { tests, aheadAt } = corroborated(given)
         const runs = tests.map(legRunOf)
@@ -107,7 +107,7 @@ describe('in any world without clock steps', () => {
 })
 
 describe('a clock step', () => {
-  it('is detected by the second test after it at the latest, and older tests stop counting', () => {
+  it('is detected by the second test after it at the latest, and older tests stop counting', async () => {
     // Each message returns before the next leaves. For one in transit during the step, it is unknowable when
     // it was timestamped.
     const quick = fc.record({
@@ -125,7 +125,7 @@ describe('a clock step', () => {
       step: fc.tuple(fc.boolean(), ms(20_000, 7_200_000)).map(([back, size]) => (back ? -size : size)),
       clock: world,
     })
-    fc.assert(
+    await fc.assert(
       fc.property(worlds, ({ before, after, step, clock: given }) => {
         const { tests, aheadAt } = corroborated(
           { ...given, passages: [...before, ...after] },

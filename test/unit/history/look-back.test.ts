@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { gapsOf } from '../../../coordinator/core/history/gaps.ts'
 import { stepsPerDoubling } from '../../../coordinator/core/history/history.ts'
@@ -10,8 +10,8 @@ const sampleOf = (ms: number) => ({
   slowest_ms: ms,
 })
 
-test.each([true, false])('no percentile exceeds the slowest test (recorded: %s)', (isRecorded) => {
-  fc.assert(
+test.each([true, false])('no percentile exceeds the slowest test (recorded: %s)', async (isRecorded) => {
+  await fc.assert(
     fc.property(fc.array(fc.double({ min: 0, max: 600_000, noNaN: true }), { minLength: 1 }), (times) => {
       const samples = times.map((ms) => ({ ...sampleOf(ms), ...(!isRecorded && { slowest_ms: null }) }))
       expect(figuresOf(samples).p99_ms).toBeLessThanOrEqual(Math.max(...times))
@@ -20,8 +20,8 @@ test.each([true, false])('no percentile exceeds the slowest test (recorded: %s)'
   )
 })
 
-test('a percentile from histograms is within 4.5 % of the exact one', () => {
-  fc.assert(
+test('a percentile from histograms is within 4.5 % of the exact one', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.integer({ min: 100, max: 600_000 }), { minLength: 1, size: 'large' }),
       (times) => {
@@ -77,11 +77,11 @@ test('each gap has one reason, and the wait for the next test is not a gap', () 
   ])
 })
 
-test('subtracting holes from spans leaves the moments that are in a span and in no hole', () => {
+test('subtracting holes from spans leaves the moments that are in a span and in no hole', async () => {
   const moment = fc.integer({ min: 0, max: 30 })
   const spans = fc.array(fc.record({ start_ms: moment, end_ms: moment })).map(merged)
   const holds = (some: Span[], ms: number) => some.some((span) => span.start_ms <= ms && ms < span.end_ms)
-  fc.assert(
+  await fc.assert(
     fc.property(spans, spans, moment, (whole, holes, ms) => {
       expect(holds(without(whole, holes), ms)).toBe(holds(whole, ms) && !holds(holes, ms))
     }),

@@ -2,7 +2,7 @@
  * Maintenance windows across clock changes: whether one is active, when the next begins, and how long they
  * lasted.
  */
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { dayMs, hourMs, isoTime } from '../../../common/durations.ts'
 import {
@@ -272,8 +272,8 @@ describe('for any windows', () => {
     { maxLength: 4 },
   )
 
-  test('maintenance ends where the merged windows do', () => {
-    fc.assert(
+  test('maintenance ends where the merged windows do', async () => {
+    await fc.assert(
       fc.property(windows, instant, (all, atMs) => {
         const visibleMs = atMs + lookAheadMs
         const [first] = maintenanceSpans(all, { start_ms: atMs, end_ms: visibleMs })
@@ -284,8 +284,8 @@ describe('for any windows', () => {
     )
   })
 
-  test('the overlaps with two adjacent periods add up', () => {
-    fc.assert(
+  test('the overlaps with two adjacent periods add up', async () => {
+    await fc.assert(
       fc.property(windows, fc.tuple(instant, instant, instant), (all, times) => {
         const [from = 0, middle = 0, to = 0] = times.toSorted((a, b) => a - b)
         expect(overlapMs(all, from, middle) + overlapMs(all, middle, to)).toBe(overlapMs(all, from, to))
@@ -294,8 +294,8 @@ describe('for any windows', () => {
     )
   })
 
-  test('an existing local time converts to an instant and back', () => {
-    fc.assert(
+  test('an existing local time converts to an instant and back', async () => {
+    await fc.assert(
       fc.property(
         zone,
         fc.integer({ min: 0, max: 365 }),

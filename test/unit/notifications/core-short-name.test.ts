@@ -1,6 +1,6 @@
 /** Shortened names must still let a recipient with several monitors tell them apart at a glance. */
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import type { Alert, NotificationFacts } from '../../../coordinator/core/notifications/alert.ts'
 import { smsText } from '../../../coordinator/core/notifications/sms/alert-text.ts'
@@ -21,7 +21,7 @@ describe('a shortened name', () => {
   })
 })
 
-describe('two names that differ', () => {
+describe('two names that differ', async () => {
   const word = (...text: string[]) => fc.constantFrom(...text)
   const realistic = fc
     .tuple(
@@ -71,7 +71,7 @@ describe('two names that differ', () => {
       quote: `550 5.1.1 ${'The account that you tried to reach does not exist. '.repeat(3)}`,
     },
   }
-  const names = [...new Set(fc.sample(realistic, { seed: 7, numRuns: 400 }))]
+  const names = [...new Set(await fc.sample(realistic, { seed: 7, numRuns: 400 }))]
 
   test.each<[string, (facts: NotificationFacts) => Alert]>([
     ['DOWN', (told) => ({ ...told, type: 'down' })],

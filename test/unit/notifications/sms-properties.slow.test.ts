@@ -1,6 +1,6 @@
 /** What holds for every SMS, whatever its names, scripts and responses. */
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import type { Alert } from '../../../coordinator/core/notifications/alert.ts'
 import { septets, toGsm7 } from '../../../coordinator/core/notifications/sms/gsm7.ts'
@@ -58,7 +58,7 @@ function render({ alert, name, customer, domain, regions, quote, url, isLater, i
   return sentText(varied as Alert, asksToAcknowledge(alert) ? url : null, isRepeat)
 }
 
-test('no extra segment, and the keyword, the cause and the code are always there', () => {
+test('no extra segment, and the keyword, the cause and the code are always there', async () => {
   const links = fc.integer({ min: 1, max: 150 }).map((n) => `https://${'s'.repeat(n)}/~m/a/k3J9wQ2vXb7R0`)
   const drawn = draw(fc.oneof(name(20), anyText(120)), fc.oneof(response, anyText(400)), links)
   const property = fc.property(drawn, (one) => {
@@ -77,14 +77,14 @@ test('no extra segment, and the keyword, the cause and the code are always there
     const forms = ('brief' in alert && alert.brief?.forms) || []
     expect(forms.some((form) => text.includes(form))).toBe(forms.some((form) => usual.includes(form)))
   })
-  fc.assert(property, { numRuns: byLevel({ gate: 200, all: 600 }) })
+  await fc.assert(property, { numRuns: byLevel({ gate: 200, all: 600 }) })
 })
 
 /** A host, code or queue ID is one word. */
 const wordsOf = (text: string): string[] =>
   text.match(/[\p{L}\p{M}\d]+(?:(?:[-.'@/]|::?|\]:)[\p{L}\p{M}\d]+)*/gu) ?? []
 
-test('no word, host, code or queue ID is cut, and an ordinary name keeps the link', () => {
+test('no word, host, code or queue ID is cut, and an ordinary name keeps the link', async () => {
   // Each message with the most room and with little, so that all of our wordings appear.
   const ours = alerts.flatMap((alert) => [
     JSON.stringify(alert),
@@ -105,5 +105,5 @@ test('no word, host, code or queue ID is cut, and an ordinary name keeps the lin
     const isOrdinary = alert.type === 'down' && name.length < 8 && !one.isLater
     if (isOrdinary && url !== null) expect(text.endsWith(` ${url}`)).toBe(true)
   })
-  fc.assert(property, { numRuns: byLevel({ gate: 300, all: 1000 }) })
+  await fc.assert(property, { numRuns: byLevel({ gate: 300, all: 1000 }) })
 })

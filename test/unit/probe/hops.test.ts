@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { buildReturnedMail } from '../../../common/mail/returned-mail.ts'
 import { Hops } from '../../../common/wire/hops.ts'
@@ -131,7 +131,7 @@ describe('the hops of a reply', () => {
     expect(process.cpuUsage(before).user / 1000).toBeLessThan(1000)
   })
 
-  it('fit the wire format, whatever the headers contain', () => {
+  it('fit the wire format, whatever the headers contain', async () => {
     const piece = fc.constantFrom(
       ' from ',
       ' by ',
@@ -146,7 +146,7 @@ describe('the hops of a reply', () => {
       '\0é',
     )
     const value = fc.array(fc.oneof(piece, fc.string())).map((pieces) => `Received: ${pieces.join('')}\r\n`)
-    fc.assert(
+    await fc.assert(
       fc.property(value, (header) => {
         const trace = `-----BEGIN MAILSCOUT TRACE-----\r\n${`> ${header}`.repeat(60)}`
         checkHops(hopsOf({ raw: Buffer.from(`${header.repeat(60)}\r\n${trace}`), receivedAtWallMs: 0 }))

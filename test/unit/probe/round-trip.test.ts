@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { timesFor } from '../../../common/follow-up.ts'
 import { retryOffsetsMs } from '../../../probe/runner/retry.ts'
@@ -598,7 +598,7 @@ describe('one round trip', () => {
     expect(retryOffsetsMs(67_444)).toEqual([3372, 10_117, 23_605, 37_094, 50_583, 64_072])
   })
 
-  it('gives exactly one result, by the deadline, for any events in any order', () => {
+  it('gives exactly one result, by the deadline, for any events in any order', async () => {
     const outcomeOf = fc.constantFrom<Failure['outcome']>(
       'refused',
       'deferred',
@@ -629,7 +629,7 @@ describe('one round trip', () => {
       slowMs: fc.integer({ min: 500, max: 700_000 }),
       acceptEcho: fc.boolean(),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(moments, courses, fc.boolean(), (list, changes, inMailbox) => {
         const lines = story(list, { ...changes, ...(inMailbox && { inMailbox }) })
         const results = lines.filter((line) => !/send|look|overdue|control/.test(line))

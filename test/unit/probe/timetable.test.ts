@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { Assignment } from '../../../common/wire/assignment.ts'
 import { startDelayMs, Timetable } from '../../../probe/schedule/timetable.ts'
@@ -168,13 +168,13 @@ describe('the timetable of a probe', () => {
     expect(started(timetable, minutes(101)).map(({ slot }) => slot)).toEqual([5])
   })
 
-  it('hands out no slot twice, for any events in any order', () => {
+  it('hands out no slot twice, for any events in any order', async () => {
     const change = fc.record({
       afterMs: fc.integer({ min: 0, max: 40 * 60_000 }),
       last: fc.option(fc.nat(8), { nil: null }),
       replace: fc.boolean(),
     })
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(change, { maxLength: 20 }), (changes) => {
         const timetable = timetableOf([assignmentOf()], minutes(0))
         const seen = new Set<string>()

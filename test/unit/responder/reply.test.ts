@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { readReturnedMail } from '../../../common/mail/inbound-mail.ts'
 import { headerValue, readMessage } from '../../../common/mail/message.ts'
@@ -212,7 +212,7 @@ describe('the budget of a probe', () => {
 })
 
 describe('for any change to a message', () => {
-  test('without a valid signature there is no reply and no error', () => {
+  test('without a valid signature there is no reply and no error', async () => {
     const { head, body } = split(testMail)
     const token = makeToken()
     const piece = fc.oneof(
@@ -234,7 +234,7 @@ describe('for any change to a message', () => {
       fc.string(),
       fc.string({ unit: 'binary' }),
     )
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(piece, { maxLength: 10 }), (pieces) => {
         const text = pieces.join('')
         fc.pre(!text.replace(/\s/g, '').includes(token))
@@ -244,9 +244,9 @@ describe('for any change to a message', () => {
     )
   })
 
-  test('one changed character of the token leaves it unanswered', () => {
+  test('one changed character of the token leaves it unanswered', async () => {
     const token = makeToken()
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(token.length - 1), fc.constantFrom(...'AZaz09-_.~=+/ é\0'), (at, character) => {
         fc.pre(token[at] !== character && character !== ' ' && character !== '=')
         const forged = `${token.slice(0, at)}${character}${token.slice(at + 1)}`
@@ -256,9 +256,9 @@ describe('for any change to a message', () => {
     )
   })
 
-  test('the reply has the same headers and the same recipient', () => {
+  test('the reply has the same headers and the same recipient', async () => {
     const expected = readMessage(answerOf(ask(testMail)).mail).headers.map(({ name }) => name)
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.string({ unit: 'binary' }),
         fc.array(fc.string({ unit: 'binary' }), { maxLength: 5 }),

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { messageBytesMax } from '../../../common/mail/message.ts'
 import { type SessionReply, SmtpSession } from '../../../responder/sink/smtp-session.ts'
@@ -45,9 +45,9 @@ describe('an SMTP session', () => {
     expect(feed(session, 'QUIT\r\n')).toEqual({ reply: '221 2.0.0 Bye\r\n', close: true })
   })
 
-  test('parses the same however the bytes are split', () => {
+  test('parses the same however the bytes are split', async () => {
     const dialogue = `EHLO x\r\n${envelope}a: b\r\n\r\n..c\r\n.d\r\n.\r\n`
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 1, max: dialogue.length - 1 }), { maxLength: 8 }), (cuts) => {
         const session = make()
         const at = [0, ...cuts.sort((a, b) => a - b), dialogue.length]
@@ -163,8 +163,8 @@ describe('an SMTP session', () => {
     expect(steps.some(({ close }) => close)).toBe(true)
   })
 
-  test('survives any bytes', () => {
-    fc.assert(
+  test('survives any bytes', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ maxLength: 200 }), { maxLength: 10 }), (chunks) => {
         const session = make()
         for (const chunk of chunks) if (session.feed(chunk).mail !== undefined) session.settle('250 2.0.0 Ok')

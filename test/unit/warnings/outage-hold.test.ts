@@ -25,7 +25,7 @@ const down = (outcome: RelatedOutage['outcome'], changes: Partial<RelatedOutage>
 /** The minute at which the message is sent if nothing changes, or else what has become of it after 3 hours. */
 function fateOf(changes: Partial<QueuedWarning>[]): number | string {
   const warnings = changes.map((change) => ({ ...usual, ...change }))
-  for (let nowMs = 0; nowMs < 180 * minuteMs; ) {
+  for (let nowMs = 0; nowMs < 180 * minuteMs;) {
     const hold = decideHold(warnings, true, nowMs)
     if (hold.action !== 'wait') return hold.action === 'send' ? nowMs / minuteMs : 'dropped'
     nowMs = hold.until_ms

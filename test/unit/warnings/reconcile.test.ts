@@ -117,7 +117,7 @@ test('a certificate opens its warning and raises the urgency on time, without ne
   const seen = { certificates: [certificate({ valid_until: startMs + 22 * dayMs })] }
   const changes: [number, string | undefined][] = []
   let warnings: Warning<'monitor'>[] = []
-  for (let afterMs = 0; afterMs < 22 * dayMs; ) {
+  for (let afterMs = 0; afterMs < 22 * dayMs;) {
     warnings = after([[afterMs, seen]], warnings)
     const urgency = warnings[0]?.urgency
     if (urgency !== changes.at(-1)?.[1]) changes.push([afterMs / dayMs, urgency])

@@ -1,6 +1,6 @@
 /** How forms parse user input, and times in the viewer's zone. */
 
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { afterEach, expect, test, vi } from 'vitest'
 import { nodeOf, settable } from '../../../coordinator/contract/expectation.ts'
 import { monitorSettings } from '../../../coordinator/contract/monitors/monitor-settings.ts'

@@ -46,8 +46,7 @@ export type TimedLocation = CurrentLocation & {
 
 /** The steps of the escalation policy, and how each can notify somebody; null: there is no policy. */
 export type Reach =
-  | readonly { after_s: number; has_phone: boolean; channels?: readonly ChannelKind[] }[]
-  | null
+  readonly { after_s: number; has_phone: boolean; channels?: readonly ChannelKind[] }[] | null
 
 export type TimeToAlert = {
   /** The maximum while all assigned locations are healthy. */

@@ -20,21 +20,10 @@ export type Reading =
 
 /** Why answering a message changes nothing. `not_included`: its escalations are other people's. */
 export type Settled =
-  | 'already_acknowledged'
-  | 'over'
-  | 'not_included'
-  | 'no_contact'
-  | 'in_dashboard'
-  | 'nothing_open'
+  'already_acknowledged' | 'over' | 'not_included' | 'no_contact' | 'in_dashboard' | 'nothing_open'
 
 export type ReplyOutcome =
-  | 'acknowledged'
-  | Settled
-  | 'not_understood'
-  | 'unknown_code'
-  | 'which_alert'
-  | 'opt_out'
-  | 'not_alerted'
+  'acknowledged' | Settled | 'not_understood' | 'unknown_code' | 'which_alert' | 'opt_out' | 'not_alerted'
 
 const ack = 'ACK(?:ED|NOWLEDGED?)?'
 const code = `[A-Z\\d]{${codeLength}}`

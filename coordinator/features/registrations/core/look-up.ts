@@ -20,8 +20,7 @@ import {
 export type Step = { url: string; redirects: number; fallback?: Answer }
 export type Result = { answer: Answer } | { failure: Failure }
 export type Reply =
-  | { status: number; location: string; body: string; retryAfterMs: number | null }
-  | { error: string }
+  { status: number; location: string; body: string; retryAfterMs: number | null } | { error: string }
 
 const requestGapMs = 2 * secondMs
 const rateLimitPauseMs = 5 * minuteMs

@@ -26,8 +26,7 @@ export type Part = postgres.PendingQuery<postgres.Row[]>
 
 /** A URL, or the socket of the embedded server (the host is the folder of the socket). */
 export type DatabaseAddress =
-  | string
-  | { readonly host: string; readonly port: number; readonly user: string; readonly database: string }
+  string | { readonly host: string; readonly port: number; readonly user: string; readonly database: string }
 
 export type Session = SessionSettings & {
   /** Applies separately to single statements and to transactions. If it is 1, they share one connection. */

@@ -40,7 +40,6 @@ export type FieldSection = Subject & {
 
 /** `Body` is all that is below the page's title. */
 export type Section =
-  | FieldSection
-  | (Subject & ({ Form: ComponentType<FormProps> } | { Body: ComponentType<DetailsProps> }))
+  FieldSection | (Subject & ({ Form: ComponentType<FormProps> } | { Body: ComponentType<DetailsProps> }))
 
 export type SharedPage = { path: string; title: string; sections: FieldSection[] }

@@ -169,6 +169,12 @@ export default (release: Release) =>
       machine.run('systemctl stop other; systemctl start mailscout-probe')
     })
 
+    await t.test('libatomic is added where it is missing', () => {
+      machine.apt('install --reinstall libatomic1')
+      machine.run('dpkg --purge --force-depends libatomic1')
+      assert.match(machine.run(install), /Installing libatomic.*already enrolled/s)
+    })
+
     await t.test('an upgrade keeps identity, settings, Node and queued results', async () => {
       const customer_id = machine.run(request('customers', '.id', { name: 'Acme', service_level: 'premium' }))
       for (let port = 2001; port <= 2008; port++) {

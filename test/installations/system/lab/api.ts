@@ -114,7 +114,7 @@ export class Api {
   /** Every page of a list. */
   async all<T>(path: string): Promise<T[]> {
     const items: T[] = []
-    for (let query = ''; ; ) {
+    for (let query = ''; ;) {
       const page = await this.get<{ data: T[]; next_cursor: string | null }>(`${path}?limit=500${query}`)
       items.push(...page.data)
       if (page.next_cursor === null) return items

@@ -1,7 +1,7 @@
 /** Reading report files in the forms that reporters send and people save. */
 import { readFileSync } from 'node:fs'
 import { gzipSync } from 'node:zlib'
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { zipSync } from 'fflate'
 import { expect, test } from 'vitest'
 import { organizationOf } from '../../../../coordinator/core/domains/organization.ts'
@@ -117,7 +117,7 @@ test('any rows, in any dialect and packing, give their totals', async () => {
   const isAligned = (result: unknown[] = []) => result.join() === 'acme.example,pass'
   const sum = (some: SampleRow[]) => some.reduce((total, { count }) => total + count, 0)
   await fc.assert(
-    fc.asyncProperty(rows, oneOf(dialects), oneOf(packings), async (given, change, pack) => {
+    fc.property(rows, oneOf(dialects), oneOf(packings), async (given, change, pack) => {
       expect(await reportIn(pack(change(dmarcXml(given, head))))).toMatchObject({
         records: given.length,
         total: sum(given),
@@ -130,7 +130,7 @@ test('any rows, in any dialect and packing, give their totals', async () => {
 test('a report that is cut anywhere is refused, never read in part', async () => {
   const files = [xml.trim(), json, gzipSync(xml), zipped({ xml })].map((file) => Buffer.from(file))
   await fc.assert(
-    fc.asyncProperty(fc.constantFrom(...files), fc.nat(), async (file, at) => {
+    fc.property(fc.constantFrom(...files), fc.nat(), async (file, at) => {
       const length = at % file.length
       const code = length > 60 ? 'truncated' : expect.any(String)
       expect(await read(file.subarray(0, length))).toMatchObject([{ refusal: { code } }])
@@ -143,7 +143,7 @@ test('changed bytes give a report that can be stored, or a refusal', async () =>
   const files = Object.values(packings).flatMap((pack) => [xml, json].map((text) => Buffer.from(pack(text))))
   const changes = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 4 })
   await fc.assert(
-    fc.asyncProperty(fc.constantFrom(...files), changes, async (file, changed) => {
+    fc.property(fc.constantFrom(...files), changes, async (file, changed) => {
       const copy = Buffer.from(file)
       for (const [at, byte] of changed) copy[at % copy.length] = byte
       for (const { report, refusal } of await read(copy)) {

@@ -1,4 +1,4 @@
-import fc from 'fast-check'
+import * as fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { dayMs, hourMs, isoTime } from '../../../../common/durations.ts'
 import { availability } from '../../../../coordinator/core/history/availability.ts'
@@ -18,10 +18,10 @@ test.each([
   expect([isoTime(start_ms).slice(0, 16), (end_ms - start_ms) / hourMs]).toEqual([start, hours])
 })
 
-test('consecutive periods read each moment once, and only from stored data', () => {
+test('consecutive periods read each moment once, and only from stored data', async () => {
   const nowMs = Date.parse('2026-12-26T09:10:00Z')
   const ago = fc.oneof(fc.nat(4 * 96), fc.nat(120 * 96)).map((quarters) => nowMs - (quarters * hourMs) / 4)
-  fc.assert(
+  await fc.assert(
     fc.property(fc.tuple(ago, ago, ago), fc.nat(60), (edges, lagHours) => {
       const [a = 0, b = 0, c = 0] = edges.sort((x, y) => x - y)
       const untilMs = (Math.floor(nowMs / hourMs) - lagHours) * hourMs

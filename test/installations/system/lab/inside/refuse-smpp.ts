@@ -8,7 +8,7 @@ const answerBytes = 17
 
 createServer((socket) => {
   socket.on('error', () => {})
-  socket.on('data', (request) => {
+  socket.on('data', (request: Buffer) => {
     const answer = Buffer.alloc(answerBytes)
     const fields = [
       answerBytes,
