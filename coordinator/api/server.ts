@@ -319,9 +319,7 @@ function refuseUnknownRoutes(app: ApiServer): void {
 }
 
 const pathPattern = (url: string): RegExp => {
-  const parts = url
-    .split('/')
-    .map((part) => (part.startsWith(':') ? '[^/]+' : part.replaceAll(/[.*+?^${}()|[\]\\]/g, '\\$&')))
+  const parts = url.split('/').map((part) => (part.startsWith(':') ? '[^/]+' : RegExp.escape(part)))
   return new RegExp(`^${parts.join('/')}/?$`)
 }
 

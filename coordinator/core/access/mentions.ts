@@ -72,7 +72,7 @@ export function mentionsIn(facts: object, parties: readonly Party[]): Mention[] 
   return [...mentions.values()]
 }
 
-/** Words that somebody else has too stay, also within a longer name. They go with the last of their owners. */
+/** Words that somebody else has too stay, also within a longer name, until their last owner goes. */
 export function withoutParty<Facts extends Links>(facts: Facts, ids: readonly string[]): Facts {
   const { mentions, by_id } = facts
   const signed = by_id !== undefined && ids.includes(by_id) ? { ...facts, by: erased } : facts
@@ -81,7 +81,7 @@ export function withoutParty<Facts extends Links>(facts: Facts, ids: readonly st
   const others = mentions.filter((one) => !isErased(one))
   const kept = new Set(others.flatMap(({ words }) => words))
   const longestFirst = mentions.flatMap(({ words }) => words).toSorted((a, b) => b.length - a.length)
-  const alternatives = longestFirst.map((word) => word.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&')).join('|')
+  const alternatives = longestFirst.map(RegExp.escape).join('|')
   const anyWord = new RegExp(`(?<![\\p{L}\\d])(?:${alternatives})(?![\\p{L}\\d])`, 'gu')
   const change = (text: string) => text.replace(anyWord, (word) => (kept.has(word) ? word : erased))
   return { ...mapTexts(signed, change), mentions: others }

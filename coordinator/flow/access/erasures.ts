@@ -1,5 +1,6 @@
 /** The database erases in batches. Shared messages are worded here, so their parts are removed here too. */
 import { withoutParty } from '../../core/access/mentions.ts'
+import { storedTextOf } from '../../core/notifications/stored-text.ts'
 import {
   announceErased,
   claimErasures,
@@ -9,7 +10,6 @@ import {
   rewriteMessage,
 } from '../../store/access/erasures.ts'
 import type { Transaction } from '../context.ts'
-import { storedTextOf } from '../notifications/write-notifications.ts'
 import { oneByOne, type Queue } from '../queues/queue.ts'
 
 export const erasureQueue = (): Queue<{ id: string }> => ({
@@ -25,7 +25,7 @@ async function eraseSome({ sql }: Transaction, { id }: { id: string }): Promise<
   for (const message of await lockMessages(sql, message_ids)) {
     const facts = withoutParty(message.facts, ids ?? [])
     // An SMS shortens names in many ways, so its text cannot be searched for them.
-    await rewriteMessage(sql, message.id, facts, storedTextOf(facts, message.channel, 0))
+    await rewriteMessage(sql, message.id, facts, storedTextOf(facts, message.channel))
   }
   if (is_done) await announceErased(sql, id)
 }

@@ -3,8 +3,7 @@ import { uuidv7 } from '../../../common/runtime.ts'
 import type { Destination } from '../../core/alerting/inputs.ts'
 import type { Alert, NotificationKind } from '../../core/notifications/alert.ts'
 import { supportsAlert } from '../../core/notifications/carries.ts'
-import { describeAlert, wholeText } from '../../core/notifications/message.ts'
-import { smsText } from '../../core/notifications/sms/alert-text.ts'
+import { storedTextOf } from '../../core/notifications/stored-text.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
 import { insertNotifications, type NewNotification } from '../../store/notifications/outbox.ts'
 import type { Transaction } from '../context.ts'
@@ -12,7 +11,6 @@ import { logIncidentEvent } from '../incidents/incident-log.ts'
 import { operatorsOf } from './operators.ts'
 import { isFaultToAcknowledge, linkedKinds, linkRoom } from './phone-link.ts'
 
-type LinkRoom = ReturnType<typeof linkRoom>
 type NotificationScope = { customer_id: string | null; id: string | null; finding_id?: string }
 type Draft = { kind: NotificationKind; alert: Alert; round?: number }
 
@@ -45,9 +43,6 @@ export function buildNotification(
     ),
   }
 }
-
-export const storedTextOf = (alert: Alert, channel: Destination['channel'], room: LinkRoom): string =>
-  channel === 'sms' ? smsText(alert, room) : wholeText(describeAlert(alert, null))
 
 /**
  * Adds notifications to the outbox. It writes on every call, so the caller must know under a lock what has

@@ -188,6 +188,7 @@ describe('links', () => {
       address: '+61400000001',
       channel: 'sms',
       who: 'Alice',
+      who_id: expect.any(String),
       is_operator: false,
       is_team: false,
     })

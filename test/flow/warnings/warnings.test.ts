@@ -171,11 +171,12 @@ test('the migration finds conditions that existed before it', async () => {
     const path = `../../../coordinator/store/migrations/${name}.sql`
     await api.admin.unsafe(await readFile(new URL(path, import.meta.url), 'utf8'))
   }
-  // As in 0060, 0083, 0091 and 0132, which cannot run twice.
+  // As in 0060, 0083, 0091, 0132 and 0133, which cannot run twice.
   await api.admin`
     alter table findings add column reporter_id uuid, add column probe_id uuid, add column destination_id uuid,
       add column pending_seen_at timestamptz, add column gone_at timestamptz,
-      add column muted_by_staff boolean, add column acknowledged_by_staff boolean`
+      add column muted_by_staff boolean, add column acknowledged_by_staff boolean,
+      add column muted_by_id uuid, add column acknowledged_by_id uuid`
   await api.admin`alter table findings add column escalates boolean not null default false`
   await api.admin`update finding_reviews set due_at = due_at - interval '1 second'`
   await monitor.reviewWarnings()
