@@ -195,6 +195,18 @@ test('a removed user of the operator goes from what they did, and a namesake sta
   expect(await must('GET', `monitors/${monitor.id}`)).toMatchObject({ pause: { by: '[erased]' } })
 })
 
+test("the team's drill on a customer's monitor loses that name, and keeps whom it alerted", async () => {
+  const gone = await world.team.watch('rehearsed')
+  const drill = await world.post('drills', { monitor_id: gone.id, owner: 'team' })
+  await gone.evaluate()
+  await world.settle()
+  await world.post(`drills/${drill.id}/stop`, {})
+  await must('DELETE', `customers/${gone.customerId}`)
+  await world.erase(gone.customerId)
+  expect(await world.search(/rehearsed/i)).toEqual([])
+  expect(await must('GET', `drills/${drill.id}`)).toMatchObject({ messages: [{ name: 'Ann' }] })
+})
+
 test('records of earlier releases without the link are kept, and counted', async () => {
   const { admin } = world.phones.api
   const one = await world.addCustomer('elder', 'Elder', 'Bartholomew', '+61491576801')
