@@ -81,10 +81,9 @@ export async function benchErasure(): Promise<Row[]> {
     const ours = Math.max(small.delayMs, large.delayMs)
     const goal = `at most ${extraDelayMsMax} ms more than while idle`
     const met = ours <= floor + extraDelayMsMax
-    const how = `for ${growthMax} times the time of ${few}`
     return [
       againstGoal(`erasure, ${few} monitors`, small.tookMs / 1000, 10, 's', 'from the request'),
-      againstGoal(`erasure, ${10 * few}`, large.tookMs / 1000, (growthMax * small.tookMs) / 1000, 's', how),
+      againstGoal(`… ${10 * few} monitors`, large.tookMs / small.tookMs, growthMax, 'times', 'as long'),
       { row: '… slowest alert', ours, floor, ratio: ours / floor, goal, met, unit: 'ms', runs: 1 },
     ]
   } finally {
