@@ -34,6 +34,8 @@ const ofPlugin = { program: plugin, named: true } as const
 const databaseUrl =
   '  DATABASE_URL               postgres://user:password@host/database (default: embedded database)'
 const passphrase = '  MAILSCOUT_BACKUP_PASSPHRASE  encrypts and decrypts the file (default: not encrypted)'
+const dailyBackups = `  MAILSCOUT_BACKUP_DIR       folder for daily backups (default: DATA_DIR/backups)
+  MAILSCOUT_BACKUP_KEEP      how many are kept (default: 7; 0 makes none)`
 
 /** `args`: the words after the command's name. */
 export const declareCommands = (args: readonly string[]): Record<string, Command> => ({
@@ -41,8 +43,7 @@ export const declareCommands = (args: readonly string[]): Record<string, Command
     summary: 'runs an installation on one host: dashboard, database and a built-in probe',
     help: `  PORT, HOST                 where to listen (default: port 8080 on all addresses)
   PUBLIC_URL                 public URL (default: confirmed in the browser)
-  MAILSCOUT_BACKUP_DIR       folder for daily backups (default: DATA_DIR/backups)
-  MAILSCOUT_BACKUP_KEEP      how many are kept (default: 7; 0 makes none)
+${dailyBackups}
 ${databaseUrl}`,
     program: 'bin/serve.ts',
     memoryFlags: ['--max-semi-space-size=2'],
@@ -84,7 +85,8 @@ ${databaseUrl}
   MAILSCOUT_OPERATOR_KEY     at least 32 characters (default: generated and shown once)
   MAILSCOUT_OPERATOR_PHONE   phone number for alerts about Mailscout itself
   MAILSCOUT_SMS_GATEWAYS     SMS gateways (default: SMS are only printed)
-  MAILSCOUT_REFERENCES       test addresses of the reference servers, for probe self-checks`,
+  MAILSCOUT_REFERENCES       test addresses of the reference servers, for probe self-checks
+${dailyBackups}`,
     program: 'coordinator/main.ts',
     memoryFlags: ['--max-semi-space-size=16'],
     data: ['coordinator'],

@@ -8,7 +8,6 @@ import { terminalLogger } from '../common/terminal-log.ts'
 import { startCoordinator } from '../coordinator/app.ts'
 import { runProcess } from '../coordinator/commands/lifecycle.ts'
 import { readCoordinatorConfig } from '../coordinator/config.ts'
-import { DailyBackup } from '../coordinator/process/backup/daily.ts'
 import { outageInOneLine } from '../coordinator/process/outage-log.ts'
 import { greeting, stepTexts } from './serve/greeting.ts'
 import { createProbeHost } from './serve/probe-host.ts'
@@ -19,14 +18,10 @@ await runProcess({ isCommand: false }, async (prepare) => {
   const probe = createProbeHost(config, environment)
   const options = await prepare(config, terminalLogger('', config.logLevel, outageInOneLine(systemRuntime)))
   options.write('Starting Mailscout …\n')
-  const backups =
-    config.backups.keep > 0
-      ? new DailyBackup(config.backups, { ...options, environment, dataDir: config.dataDir })
-      : undefined
   const running = await startCoordinator({
     ...options,
     onStep: (step) => options.write(`  ${stepTexts[step]} …\n`),
-    oneHost: { probe, isInteractive: process.stdout.isTTY === true, backups },
+    oneHost: { probe, isInteractive: process.stdout.isTTY === true },
   })
   options.write(greeting(config, running))
   return running

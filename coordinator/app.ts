@@ -2,7 +2,7 @@
  * The composition root: starts the parts of one coordinator in order, and stops them in reverse.
  *
  *   watchdog ─► database ─► keys ─► settings ─► heartbeat ─► operator's key, service levels ─► workers
- *   ─► API ─► probe link ─► built-in probe
+ *   ─► backups ─► API ─► probe link ─► built-in probe
  */
 
 import { hostname } from 'node:os'
@@ -25,7 +25,7 @@ import type { Stop } from './helpers/background.ts'
 import { setUpFirstStart } from './manage/access/first-start.ts'
 import { createStartupLink } from './manage/access/sign-in-links.ts'
 import type { ManageContext } from './manage/actor.ts'
-import type { DailyBackup } from './process/backup/daily.ts'
+import { DailyBackup } from './process/backup/daily.ts'
 import type { ProbeHost } from './process/built-in/host.ts'
 import { BuiltInProbe } from './process/built-in/supervisor.ts'
 import { type DatabaseSource, startDatabaseSource } from './process/database-source.ts'
@@ -48,7 +48,6 @@ import { problemOf } from './store/db/errors.ts'
 import { openReplica } from './store/db/replica.ts'
 import { adoptEarlierTests } from './store/notifications/gateway-states.ts'
 import { adoptRestores } from './store/operations/restores.ts'
-import { readSetUpChangeMs } from './store/operations/set-up-changes.ts'
 
 export type RunningCoordinator = {
   /** Finishes work in progress and closes everything. */
@@ -73,7 +72,7 @@ export type CoordinatorOptions = {
   /** Told of each step of the start that may take a while. */
   onStep?: (step: StartStep) => void
   /** For `mailscout serve`. `isInteractive`: the output goes to a person, not to a persistent log. */
-  oneHost?: { probe: ProbeHost; isInteractive: boolean; backups?: DailyBackup | undefined }
+  oneHost?: { probe: ProbeHost; isInteractive: boolean }
 }
 
 const startPauseMs = 500
@@ -219,7 +218,7 @@ async function startOnce(
     await logUnreadableSecrets(context, secretKeys)
     stops.push(options.keyFollower.follow())
     const builtIn = options.oneHost && new BuiltInProbe(options.oneHost.probe, managing)
-    const backups = options.oneHost?.backups
+    const backups = new DailyBackup({ ...config, environment: config.workers.environment }, context)
     const replica = config.databaseReadUrl === null ? undefined : openReplica(config.databaseReadUrl, context)
     if (replica) stops.push(replica.close)
     const setup = setupOf(config, { publicUrl, settings, builtIn, backups, replica, keys })
@@ -236,9 +235,10 @@ async function startOnce(
     })
     // The pools stop first, so that nothing waits for a long task.
     stops.push(workers.stop, pools.stop)
+    // Before the API answers, so that it knows who makes the backups.
+    stops.push(await backups.start())
     await serve({ ...sharing, dueRows: workers.dueRows }, config, stops)
     if (builtIn) stops.push(builtIn.start())
-    if (backups) stops.push(backups.start(() => readSetUpChangeMs(database.system)))
     const findProblem = (): Problem | null => {
       const kind = database.problem()
       return kind === null ? workers.findProblem() : { kind, since_ms: runtime.monotonicMs() }

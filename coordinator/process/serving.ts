@@ -23,7 +23,7 @@ type Parts = {
   publicUrl: () => string
   settings: LiveSettings
   builtIn: BuiltInProbe | undefined
-  backups: DailyBackup | undefined
+  backups: DailyBackup
   replica: Replica | undefined
   keys: CoordinatorKeys
 }
@@ -47,7 +47,8 @@ export function setupOf(config: CoordinatorConfig, parts: Parts): Setup {
     get replica() {
       return replica && { problem: replica.problem() }
     },
-    ...(backups && { backups: backups.status, backupMaker: backups }),
+    makesBackups: config.backups.keep > 0,
+    backupMaker: backups,
     ...(config.databaseUrl === null && { embedded: { dataDir, retentionDays } }),
   }
 }

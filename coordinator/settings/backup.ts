@@ -3,7 +3,7 @@ import { join, resolve } from 'node:path'
 import type { SettingsReader } from '../../common/config.ts'
 import { decodeJson } from '../../common/encoding.ts'
 
-/** `folder` and `keep` are for the daily backups of `mailscout serve`. */
+/** `folder` and `keep` are for the daily backups, which `keep: 0` switches off. */
 export type BackupSettings = { passphrase: string | null; folder: string; keep: number }
 
 export const passphraseLengthMin = 12

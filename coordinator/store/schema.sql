@@ -148,6 +148,25 @@ create index audit_log_secrets_shown on audit_log (api_key_id)
   where action in ('api_key.create', 'schedule.change');
 grant select, insert on audit_log to mailscout_app;
 
+create table backup_state (
+  id boolean default true primary key check (id),
+  began_ms bigint not null,
+  listed_since_ms bigint not null,
+  maker_id uuid,
+  host text not null default '',
+  folder text not null default '',
+  has_passphrase boolean not null default false,
+  is_on_data_disk boolean not null default false,
+  files jsonb not null default '[]',
+  was_tried boolean not null default false,
+  is_writing boolean not null default false,
+  problem text,
+  commands text[] not null default '{}',
+  requests int not null default 0,
+  requests_served int not null default 0
+);
+grant select, update on backup_state to mailscout_app;
+
 create table branding (
   id boolean default true primary key check (id),
   name text,

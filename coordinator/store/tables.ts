@@ -94,6 +94,23 @@ export type Tables = {
     api_key_id: string | null
     about_ids: string[] | null
   }
+  backup_state: {
+    id: boolean
+    began_ms: number
+    listed_since_ms: number
+    maker_id: string | null
+    host: string
+    folder: string
+    has_passphrase: boolean
+    is_on_data_disk: boolean
+    files: unknown
+    was_tried: boolean
+    is_writing: boolean
+    problem: string | null
+    commands: string[]
+    requests: number
+    requests_served: number
+  }
   branding: {
     id: boolean
     name: string | null

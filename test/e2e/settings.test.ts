@@ -122,6 +122,18 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
     expect((await mainText()) + served.output()).not.toContain('s3cret')
   })
 
+  test('makes a backup, and finds it beside the others', async () => {
+    for (const name of ['mailscout-2020-01-01.backup', 'before-upgrade-0132-2020-01-02T101500Z.backup'])
+      writeFileSync(join(folder, 'data/backups', name), 'a backup')
+    await open('settings')
+    await page.getByRole('link', { name: 'All backups' }).click()
+    await see('Of another installation')
+    await see('Before an upgrade')
+    await button('Back up now').click()
+    await see('The newest backup is from')
+    await look('backups')
+  })
+
   test("sees neither the settings for several probes nor a provider's words", async () => {
     await look('settings')
     expect(await mainText()).not.toContain('Reference servers')

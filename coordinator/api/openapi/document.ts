@@ -36,7 +36,7 @@ const tags = {
   'server-windows': "The operator's maintenance across customers, by label or by server",
   'status-pages': 'Pages on which the public sees the status of chosen monitors',
   'status-updates': 'What people write on a status page: about an incident, or as a notice',
-  backups: 'The backups of `mailscout serve`, and the notices of restores',
+  backups: 'The automatic backups, and the notices of restores',
   branding: "The operator's name and logo, as customers see them",
   contacts: 'The people to alert, and how each is reached',
   'escalation-policies': 'Who is alerted, and when',

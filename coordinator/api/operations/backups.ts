@@ -1,4 +1,4 @@
-/** The backups that `mailscout serve` makes. */
+/** The automatic backups. Another coordinator may make them, so their state comes from the database. */
 
 import { Readable } from 'node:stream'
 import { type Static, Type } from 'typebox'
@@ -6,9 +6,10 @@ import { isoTime } from '../../../common/durations.ts'
 import { MailscoutError } from '../../../common/errors.ts'
 import { Backups, ByBackupName } from '../../contract/operations/backups.ts'
 import { field, Text } from '../../contract/schemas.ts'
-import { type BackupMaker, isExtra } from '../../core/operations/daily-backups.ts'
+import { isRunning, kindOf, type OpenBackup } from '../../core/operations/daily-backups.ts'
 import { audit } from '../../manage/actor.ts'
 import { found } from '../../manage/errors.ts'
+import { readBackups, requestBackup } from '../../store/operations/backups.ts'
 import { requireRights } from '../access/auth.ts'
 import { change } from '../change.ts'
 import type { ApiContext, ApiServer } from '../context.ts'
@@ -16,22 +17,40 @@ import type { ApiContext, ApiServer } from '../context.ts'
 const tags = ['backups']
 const config = { needs: 'operator' } as const
 
-async function show(maker: BackupMaker | undefined): Promise<Static<typeof Backups>> {
-  // Read before the folder, so that a backup which has ended is always in the list.
-  const is_running = maker?.isRunning ?? false
-  const files = (await maker?.backups()) ?? []
+const read = ({ database, setup }: ApiContext) => readBackups(database.system, setup.makesBackups)
+
+async function show(context: ApiContext): Promise<Static<typeof Backups>> {
+  await context.setup.backupMaker?.refresh()
+  const backups = await read(context)
   return {
-    folder: maker?.status.folder ?? null,
-    is_on_data_disk: maker?.status.is_on_data_disk ?? false,
-    has_passphrase: maker?.hasPassphrase ?? false,
-    is_running,
-    problem: maker?.status.problem ?? null,
-    files: files.toReversed().map(({ made_ms, ...file }) => ({
+    folder: backups?.folder ?? null,
+    host: backups?.host ?? null,
+    is_on_data_disk: backups?.is_on_data_disk ?? false,
+    has_passphrase: backups?.has_passphrase ?? false,
+    is_running: backups !== null && isRunning(backups),
+    problem: backups?.problem ?? null,
+    files: (backups?.files ?? []).toReversed().map(({ made_ms, ...file }) => ({
       ...file,
-      kind: isExtra(file) ? 'extra' : 'daily',
+      kind: kindOf(file.name),
       made_at: isoTime(made_ms),
     })),
   }
+}
+
+/** With separate disks, this coordinator lacks the file, or has another one of that name. */
+async function openListed(context: ApiContext, name: string): Promise<OpenBackup> {
+  await context.setup.backupMaker?.refresh()
+  const backups = found((await read(context)) ?? undefined, 'backup')
+  const listed = backups.files.find((file) => file.name === name)
+  const opened = await context.setup.backupMaker?.open(name)
+  if (listed === undefined || backups.host === null || opened?.made_ms === listed.made_ms)
+    return found(opened, 'backup')
+  opened?.close()
+  throw new MailscoutError(
+    'CONFLICT',
+    `This backup is in ${backups.folder} on ${backups.host}, where another coordinator runs: copy it from ` +
+      'there, or give all coordinators the same folder on a network share',
+  )
 }
 
 export function registerBackups(app: ApiServer, context: ApiContext): void {
@@ -42,11 +61,11 @@ export function registerBackups(app: ApiServer, context: ApiContext): void {
       schema: {
         tags,
         operationId: 'getBackups',
-        summary: 'List the backups of `mailscout serve`',
+        summary: 'List the automatic backups',
         response: { 200: Backups },
       },
     },
-    () => show(context.setup.backupMaker),
+    () => show(context),
   )
   app.post(
     '/backups',
@@ -61,20 +80,19 @@ export function registerBackups(app: ApiServer, context: ApiContext): void {
       },
     },
     async (request, reply) => {
-      const maker = context.setup.backupMaker
-      if (maker === undefined)
+      if ((await read(context)) === null)
         throw new MailscoutError(
           'CONFLICT',
-          'This coordinator makes no backups: run "mailscout backup FILE" on its host',
+          'Backups are switched off with MAILSCOUT_BACKUP_KEEP=0: run "mailscout backup FILE" on the host',
         )
-      let isRepeated = true
       await change(context, { request, reply: reply.code(202) }, async (tx) => {
-        isRepeated = false
+        await requestBackup(tx.sql)
         await audit(tx, request.identity, 'backup.request', { id: 'extra' }, { name: 'now' })
         return {}
       })
-      if (!isRepeated) maker.request()
-      return await show(maker)
+      const shown = await show(context)
+      context.setup.backupMaker?.wake()
+      return shown
     },
   )
   registerDownload(app, context)
@@ -103,7 +121,7 @@ function registerDownload(app: ApiServer, context: ApiContext): void {
     async ({ identity, params: { name } }, reply) => {
       // The operator's read-only staff may use every other GET.
       requireRights(identity, 'operator', false)
-      const opened = found(await context.setup.backupMaker?.open(name), 'backup')
+      const opened = await openListed(context, name)
       try {
         if (!opened.is_encrypted)
           throw new MailscoutError(

@@ -13,7 +13,12 @@ export const ByBackupName = Type.Object({ name: BackupName })
 
 const BackupFile = Type.Object({
   name: BackupName,
-  kind: field(oneOf('daily', 'extra'), 'An extra one was requested, or followed a change', 'daily'),
+  kind: field(
+    oneOf('daily', 'extra', 'before_upgrade'),
+    'An extra one was requested, or followed a change',
+    'daily',
+  ),
+  is_own: field(Truth, 'False if another installation made it. Mailscout never deletes such a file', true),
   made_at: field(Time, 'When it was begun', at('00:14:02.000')),
   bytes: field(Int, 'The size of the file', 4_812_330),
   is_encrypted: field(Truth, 'Only an encrypted file can be downloaded', true),
@@ -22,13 +27,18 @@ const BackupFile = Type.Object({
 export const Backups = Type.Object({
   folder: field(
     orNull(Text),
-    'Where they are kept; null if this coordinator makes no backups',
+    'Where they are kept; null if backups are switched off',
     '/var/lib/mailscout/coordinator/backups',
   ),
+  host: field(orNull(Text), 'The host that has the folder; null unless several coordinators run', 'scout-1'),
   is_on_data_disk: field(Truth, 'Whether the folder is on the same file system as DATA_DIR', true),
   has_passphrase: field(Truth, 'Whether new backups are encrypted', true),
   is_running: field(Truth, 'Whether a backup is being made', false),
-  problem: field(orNull(Text), 'Why the latest attempt failed', 'the disk has 120 MB free'),
+  problem: field(
+    orNull(Text),
+    'Why the latest attempt failed',
+    'it does not fit its disk, where 500 MB must stay free',
+  ),
   files: field(Type.Array(BackupFile), 'Newest first'),
 })
 

@@ -9,7 +9,6 @@ import { channelsWithoutAccount, type LiveSettings } from '../../channels/live-s
 import type { Installation } from '../../core/monitors/time-to-alert/time-to-alert.ts'
 import { smsDelivery } from '../../core/notifications/sms/delivery.ts'
 import type { BuiltInStatus } from '../../core/operations/built-in.ts'
-import type { DailyBackups } from '../../core/operations/daily-backups.ts'
 import { hasCustomerKeys } from '../../store/access/api-keys.ts'
 import type { Database } from '../../store/db/database.ts'
 import { readEvaluationLagS } from '../../store/evaluation/evaluation-queue.ts'
@@ -25,7 +24,8 @@ export type SetupFacts = {
   readonly replica?: { problem: string | null } | undefined
   /** Only with an offline root key: when `coordinator.crt` expires. */
   certifiedUntilMs?: number | undefined
-  backups?: Readonly<DailyBackups>
+  /** This coordinator makes the backups unless another one does. */
+  makesBackups?: boolean
   /** The domains that receive replies. They may be configured before the probes exist. */
   returnDomains: readonly string[]
   /** MAILSCOUT_DNS. If empty, the system's resolvers are used. */

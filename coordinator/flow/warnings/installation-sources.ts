@@ -11,6 +11,7 @@ import { isPort25Used } from '../../store/fleet/monitor-groups.ts'
 import { readProbeFacts } from '../../store/fleet/probe-facts.ts'
 import { listSharedRefusals } from '../../store/monitors/forward-refusals.ts'
 import { listSmsOverages } from '../../store/notifications/sms-allowance.ts'
+import { readBackups } from '../../store/operations/backups.ts'
 import { listCertificateEnds } from '../../store/operations/root-keys.ts'
 import { listFailingWork } from '../../store/queues/failures.ts'
 import { listSilentMonitors } from '../../store/safety-net/silent-monitors.ts'
@@ -46,7 +47,10 @@ export const installationSources: Sources<SourceContext, InstallationFacts> = {
       until_ms === undefined ? undefined : [{ until_ms }, ...(await listCertificateEnds(sql))],
   },
   ...featureSources,
-  backups: { what: 'the state of the backups', read: ({ setup }) => setup.backups ?? null },
+  backups: {
+    what: 'the state of the backups',
+    read: ({ sql, setup }) => readBackups(sql, setup.makesBackups),
+  },
   disk: {
     what: 'the disk space',
     read: ({ sql, setup }) => (setup.embedded === undefined ? null : readDiskUse(sql, setup.embedded)),

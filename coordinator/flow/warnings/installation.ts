@@ -1,6 +1,6 @@
 /**
  * Opens and clears the warnings about the probes and the installation. Every coordinator does so, because
- * some of the evidence, such as the state of its backups, is known only to one of them.
+ * some of the evidence, such as the state of its read replica, is known only to one of them.
  */
 
 import { uuidv7 } from '../../../common/runtime.ts'

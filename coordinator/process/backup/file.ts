@@ -2,7 +2,7 @@
  * The backup file format: gzipped JSON Lines, with a header followed by batches of table rows. The gzip
  * checksum detects a truncated or damaged file.
  */
-import { createReadStream, createWriteStream, existsSync } from 'node:fs'
+import { createReadStream, createWriteStream, existsSync, rmSync } from 'node:fs'
 import { rename, rm, stat } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { pipeline } from 'node:stream/promises'
@@ -11,13 +11,14 @@ import { errorMessage, isMailscoutError, MailscoutError } from '../../../common/
 import { isSystemError, systemReason } from '../../../common/host/failure.ts'
 import type { Rows, Snapshot } from '../../store/db/backup.ts'
 import { decrypted, encrypting } from './encryption.ts'
+import { withinRoom } from './room.ts'
 
 /** `keys` maps each file name in DATA_DIR/keys to its content. */
 export type Backup = Snapshot & { made_at: string; keys: Record<string, string> }
 
 const format = 'mailscout-backup 1'
 
-/** Writes the file atomically, readable only by its owner. */
+/** Writes the file atomically, readable only by its owner. It gives up rather than fill the disk. */
 export async function writeBackup(
   path: string,
   { rows, ...head }: Backup,
@@ -29,13 +30,22 @@ export async function writeBackup(
   }
   await requirePlaceFor(path)
   const draft = `${path}.${process.pid}.unfinished`
+  // A signal ends the process without unwinding this function.
+  const removeDraft = () => rmSync(draft, { force: true })
+  process.once('exit', removeDraft)
+  const file = createWriteStream(draft, { flags: 'wx', mode: 0o600, flush: true })
+  const closed = new Promise<void>((resolve) => file.once('close', resolve))
   try {
-    const file = createWriteStream(draft, { flags: 'wx', mode: 0o600, flush: true })
-    await pipeline(lines, createGzip({ level: 3 }), encrypting(passphrase), file)
+    await pipeline(lines, createGzip({ level: 3 }), encrypting(passphrase), withinRoom(dirname(path)), file)
     await rename(draft, path)
   } catch (cause) {
+    // After an early failure, the file may still be about to be created.
+    file.destroy()
+    await closed
     if (existsSync(draft)) await rm(draft)
     throw notWritten(path, systemReason(cause), cause)
+  } finally {
+    process.off('exit', removeDraft)
   }
 }
 

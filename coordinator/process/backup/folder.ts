@@ -2,7 +2,8 @@
 
 import { constants, type FileHandle, open, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
-import { type BackupFile, isBackupName, type OpenBackup } from '../../core/operations/daily-backups.ts'
+import { isSystemError } from '../../../common/host/failure.ts'
+import { type FoundFile, isBackupName, type OpenBackup } from '../../core/operations/daily-backups.ts'
 import { passphraseMark } from './encryption.ts'
 
 /** Runs file calls within the limits for a folder that may hang. */
@@ -36,9 +37,13 @@ async function openFile(folder: string, name: string) {
 }
 
 /** Only backups are opened, because the folder may be shared with any number of other files. */
-export async function listFiles(folder: string): Promise<BackupFile[]> {
-  const files: BackupFile[] = []
-  for (const name of await readdir(folder)) {
+export async function listFiles(folder: string): Promise<FoundFile[]> {
+  const files: FoundFile[] = []
+  const names = await readdir(folder).catch((error: unknown) => {
+    if (isSystemError(error, 'ENOENT')) return []
+    throw error
+  })
+  for (const name of names) {
     const opened = await openFile(folder, name)
     await opened?.handle.close()
     files.push(opened?.file ?? { name, bytes: 0, made_ms: 0, is_encrypted: false })

@@ -1,5 +1,5 @@
 /** One installation of `mailscout serve`, from its first start on. Each test builds on the one before. */
-import { chmodSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
@@ -9,7 +9,6 @@ import {
   builtInProbeId,
   ownCustomerId as customer_id,
 } from '../../../coordinator/core/operations/built-in.ts'
-import { DailyBackup } from '../../../coordinator/process/backup/daily.ts'
 import { readBackup } from '../../../coordinator/process/backup/file.ts'
 import { connect } from '../../../coordinator/store/db/connection.ts'
 import { startProbe } from '../../../probe/app.ts'
@@ -25,7 +24,12 @@ import { pop3Server } from '../../support/servers/pop3-server.ts'
 
 const certificate = makeCertificate('localhost')
 const folder = mkdtempSync(join(tmpdir(), 'mailscout-serve-'))
-const settings = { DATA_DIR: join(folder, 'data'), NODE_EXTRA_CA_CERTS: join(folder, 'ca.pem') }
+const settings = {
+  DATA_DIR: join(folder, 'data'),
+  NODE_EXTRA_CA_CERTS: join(folder, 'ca.pem'),
+  MAILSCOUT_BACKUP_PASSPHRASE_FILE: join(folder, 'passphrase'),
+}
+const passphrase = 'correct horse battery'
 const probeFolder = join(settings.DATA_DIR, 'probe')
 let served: Served
 
@@ -35,6 +39,7 @@ const ofProbe = `/probes/${builtInProbeId}`
 
 beforeAll(async () => {
   writeFileSync(settings.NODE_EXTRA_CA_CERTS, certificate?.cert ?? '')
+  writeFileSync(settings.MAILSCOUT_BACKUP_PASSPHRASE_FILE, `\ufeff${passphrase}\r\n`)
   // As root, the database runs as another user.
   chmodSync(folder, 0o755)
   served = await startServe(settings)
@@ -86,41 +91,6 @@ test('a burst of requests starts only a few database processes, because each kee
   expect(processes.length).toBeLessThanOrEqual(8)
 })
 
-test('a daily backup replaces the oldest, and a failed one removes nothing and says why', async () => {
-  const backups = join(folder, 'backups')
-  const old = ['2020-01-01.backup', '2020-01-02.backup', '2020-01-03.backup.7.unfinished', 'own.backup']
-  mkdirSync(backups)
-  for (const name of old) writeFileSync(join(backups, `mailscout-${name}`), '')
-  const runWith = async (environment: Record<string, string>) => {
-    const options = { runtime: systemRuntime, logger: silentLogger, environment }
-    const daily = new DailyBackup({ folder: backups, keep: 2, passphrase: null }, options)
-    await daily.makeIfDue().catch(() => {})
-    return daily.status
-  }
-  const failed = await runWith({ DATA_DIR: backups })
-  expect(failed).toMatchObject({
-    newest: 'mailscout-2020-01-02.backup',
-    problem: expect.stringContaining('has no keys'),
-  })
-  expect(readdirSync(backups)).toHaveLength(3)
-
-  const passphrase = 'correct horse battery'
-  writeFileSync(join(folder, 'passphrase'), `\ufeff${passphrase}\r\n`)
-  const environment = {
-    PATH: process.env.PATH ?? '',
-    MAILSCOUT_BACKUP_PASSPHRASE_FILE: join(folder, 'passphrase'),
-  }
-  const { newest, problem } = await runWith({ ...settings, ...environment })
-  expect(problem).toBeNull()
-  expect(readdirSync(backups).sort()).toEqual(['mailscout-2020-01-02.backup', newest, 'mailscout-own.backup'])
-  const path = join(backups, newest ?? '')
-  await expect(readBackup(path, null)).rejects.toThrow('is encrypted')
-  expect((await readBackup(path, passphrase)).keys).toHaveProperty(['root.pem'])
-  expect((await get('/readiness')).items).toContainEqual(
-    expect.objectContaining({ id: 'backups', status: 'ok' }),
-  )
-})
-
 test('"Back up now" makes the daily backup if that is due, and else an extra one', async () => {
   await served.ask('POST', '/v1/backups')
   await eventually('/backups').toMatchObject({ is_running: false, problem: null })
@@ -129,6 +99,9 @@ test('"Back up now" makes the daily backup if that is due, and else an extra one
   const { files } = await get('/backups')
   expect(new Set(files.map(({ kind }: Json) => kind))).toEqual(new Set(['daily', 'extra']))
   expect((await get('/audit-log')).data[0].action).toBe('backup.request')
+  const path = join(settings.DATA_DIR, 'backups', files[0].name)
+  await expect(readBackup(path, null)).rejects.toThrow('is encrypted')
+  expect((await readBackup(path, passphrase)).keys).toHaveProperty(['root.pem'])
 })
 
 test('a second probe on the folder of a running one is refused', async () => {

@@ -1,13 +1,14 @@
-/** Listing and downloading the backups of `mailscout serve`. Making one is in fleet/serve.slow.test.ts. */
+/** Listing and downloading the automatic backups. Making them is in daily-backups.slow.test.ts. */
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { silentLogger as logger } from '../../../common/log.ts'
-import { systemRuntime as runtime } from '../../../common/runtime.ts'
+import { systemRuntime as runtime, uuidv7 } from '../../../common/runtime.ts'
 import { DailyBackup } from '../../../coordinator/process/backup/daily.ts'
 import { writeBackup } from '../../../coordinator/process/backup/file.ts'
 import { readSetUpChangeMs } from '../../../coordinator/store/operations/set-up-changes.ts'
 import { type Json, startTestApi, type TestApi, testSetup } from '../../support/coordinator/api.ts'
+import { freshDatabase } from '../../support/database/database.ts'
 import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
 import { addProbe } from '../../support/samples/records.ts'
 
@@ -27,11 +28,16 @@ beforeAll(async () => {
   writeFileSync(at(encrypted), Buffer.alloc(600_000, 'abc'), { flag: 'a' })
   symlinkSync(at(encrypted), at(link))
   mkdirSync(at(folder))
+  const own = await freshDatabase()
+  const coordinatorId = uuidv7(runtime)
+  await own.admin`insert into coordinators (id, started_at, seen_at) values (${coordinatorId}, now(), '9999-01-01')`
   const backupMaker = new DailyBackup(
-    { folder: directory.path, keep: 7, passphrase },
-    { runtime, logger, environment: {} },
+    { dataDir: directory.path, backups: { folder: directory.path, keep: 7, passphrase }, environment: {} },
+    { database: own.database, runtime, logger, coordinatorId },
   )
-  api = await startTestApi({ setup: testSetup({ backupMaker }) })
+  // Only takes the task over, because no backup is due at the start.
+  await backupMaker.follow()
+  api = await startTestApi({ setup: testSetup({ makesBackups: true, backupMaker }) }, own)
 })
 afterAll(async () => {
   await api.stop()

@@ -5,6 +5,7 @@ import { diskFilling } from '../../../coordinator/core/warnings/kinds/installati
 import { referenceSilent } from '../../../coordinator/core/warnings/kinds/installation/reference.ts'
 import type { SetupFacts } from '../../../coordinator/flow/monitors/installation.ts'
 import { testSetup } from '../../support/coordinator/api.ts'
+import { reportBackups } from '../../support/coordinator/backups.ts'
 import { testSettings } from '../../support/coordinator/settings.ts'
 import { type ClockedDatabase, clockedDatabase } from '../../support/database/clock.ts'
 import { bareFacts, readyFacts } from '../../support/samples/readiness-samples.ts'
@@ -85,12 +86,14 @@ test('a shorter fault sends nothing, even around an hour without a coordinator',
 })
 
 test('a failing backup is over only when one succeeds, not after a restart', async () => {
-  const backups = { folder: '/backups', newest: null, problem: null, was_tried: true }
-  setup.backups = { ...backups, problem: 'the disk is full' }
+  const maker = '01936a00-0001-7000-8000-000000000001'
+  await own.admin`insert into coordinators (id, started_at, seen_at) values (${maker}, now(), '9999-01-01')`
+  await own.admin`update backup_state set maker_id = ${maker}`
+  await reportBackups(own.admin, { problem: 'the disk is full', was_tried: true })
   expect(await after(6)).toEqual(['MAILSCOUT FAULT Daily backup: It failed: "the disk is full"'])
-  setup.backups = { ...backups, was_tried: false }
+  await reportBackups(own.admin, { problem: null, was_tried: false })
   expect(await after(6)).toEqual([])
-  setup.backups = backups
+  await reportBackups(own.admin, { problem: null, was_tried: true })
   expect(await after(2)).toEqual(['MAILSCOUT FAULT OVER Daily backup'])
 })
 

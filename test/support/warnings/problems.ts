@@ -7,6 +7,7 @@ import { dayMs } from '../../../common/durations.ts'
 import { noteRelayCaps } from '../../../coordinator/flow/fleet/relay-caps.ts'
 import type { AdmittedResult } from '../../../coordinator/store/history/compact-form.ts'
 import type { Json } from '../coordinator/api.ts'
+import { reportBackups } from '../coordinator/backups.ts'
 import { temporaryDirectory } from '../probe/probe-parts.ts'
 import { roomySpool, serverReport } from '../samples/server-reports.ts'
 import { phones, storyStartMs, type WarningStory } from './story.ts'
@@ -33,8 +34,10 @@ const selfChecks =
 
 const backups =
   (problem: string | null): Change =>
-  ({ setup }) =>
-    Object.assign(setup, { backups: { folder: '/backups', newest: null, problem, was_tried: true } })
+  ({ setup, admin }) => {
+    setup.makesBackups = true
+    return reportBackups(admin, { problem, was_tried: true })
+  }
 
 function fullDisk(): string {
   const { path, remove } = temporaryDirectory()

@@ -1,7 +1,9 @@
 import { expect, test } from 'vitest'
 import { dayMs, minuteMs } from '../../../common/durations.ts'
+import { type Owners, withOwners } from '../../../coordinator/core/operations/backup-owners.ts'
 import {
   type BackupFile,
+  type DailyBackups,
   dueBackup,
   extraName,
   isExtraDue,
@@ -12,7 +14,13 @@ import { dailyBackups } from '../../../coordinator/core/operations/readiness/ins
 import { readyFacts } from '../../support/samples/readiness-samples.ts'
 
 const at = (minute: number) => Date.parse('2026-11-23T10:00:00Z') + minute * minuteMs
-const file = (name: string, made_ms = at(0)): BackupFile => ({ name, made_ms, bytes: 1, is_encrypted: false })
+const file = (name: string, made_ms = at(0)): BackupFile => ({
+  name,
+  made_ms,
+  bytes: 1,
+  is_encrypted: false,
+  is_own: true,
+})
 const extra = (minute: number) => file(extraName(at(minute)), at(minute))
 const daily = file('mailscout-2026-11-23.backup')
 
@@ -49,13 +57,43 @@ test('extra and daily backups never displace or stand in for each other', () => 
   expect(leftovers([file(`${extra(1).name}.7.unfinished`), daily])).toHaveLength(1)
 })
 
-test.each([true, false])('readiness advises if the backups are on the disk of the data: %s', (isSame) => {
-  const backups = {
-    folder: '/b',
-    newest: daily.name,
-    problem: null,
-    was_tried: true,
-    is_on_data_disk: isSame,
-  }
-  expect(dailyBackups({ ...readyFacts, backups })).toMatchObject({ status: 'ok', suggestion: isSame })
+// The installation began on 20 November, and has listed its backups since its upgrade at minute 5.
+const installation = { began_ms: Date.parse('2026-11-20T10:00:00Z'), listed_since_ms: at(5) }
+
+test.each<[string, BackupFile, Owners, boolean]>([
+  ['one that version 0.8 made', daily, {}, true],
+  ['one from before it began', file('mailscout-2026-11-20.backup', installation.began_ms - 1), {}, false],
+  ['a copy of such a one', file('mailscout-2026-11-19.backup'), {}, false],
+  ['an unlisted one from after the upgrade', file(daily.name, at(6)), {}, false],
+  ['one that another has listed', daily, { 1: [daily.name] }, false],
+  ['one that it has listed', file(daily.name, at(6)), { [installation.began_ms]: [daily.name] }, true],
+  ['one that its list lacks', daily, { [installation.began_ms]: [] }, false],
+])('whether a backup belongs to the installation: %s', (_, found, owners, is_own) => {
+  expect(withOwners([found], owners, installation)).toMatchObject([{ is_own }])
+})
+
+const backups: DailyBackups = {
+  host: null,
+  folder: '/b',
+  has_passphrase: false,
+  is_on_data_disk: true,
+  files: [daily],
+  was_tried: true,
+  is_writing: false,
+  problem: null,
+  commands: [],
+  requests: 0,
+  requests_served: 0,
+}
+
+test.each<[Partial<DailyBackups>, string[]]>([
+  [{}, ['First set MAILSCOUT_BACKUP_PASSPHRASE', 'Copy the backups']],
+  [{ has_passphrase: true }, ['Copy the backups']],
+  [{ is_on_data_disk: false }, []],
+])('readiness advises a copy of backups on the disk of the data: %o', (changes, steps) => {
+  expect(dailyBackups({ ...readyFacts, backups: { ...backups, ...changes } })).toMatchObject({
+    status: 'ok',
+    suggestion: steps.length > 0,
+    steps: steps.map((text) => ({ text: expect.stringContaining(text) })),
+  })
 })

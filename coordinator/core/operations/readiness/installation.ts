@@ -65,30 +65,43 @@ export function backgroundWork(facts: ReadinessFacts): ReadinessItem | null {
   })
 }
 
+const passphraseStep = step(
+  'First set MAILSCOUT_BACKUP_PASSPHRASE, keep a copy of it elsewhere, and restart Mailscout. A plain ' +
+    'backup gives whoever reads it your root key and the passwords.',
+)
+
 export function dailyBackups(facts: ReadinessFacts): ReadinessItem | null {
+  const { backups } = facts
+  if (backups === null)
+    return item(
+      'backups',
+      'ok',
+      'They are switched off with MAILSCOUT_BACKUP_KEEP=0. Back up by other means.',
+    )
   const found = itemOfFault(backupFailing, facts, {
     id: 'backups',
     consequence: 'If the database is lost, you lose everything since the latest backup.',
-    whenFine: facts.backups && latestBackupText(facts.backups),
+    whenFine: latestBackupText(backups),
   })
-  if (found?.status === 'ok' && facts.backups?.is_on_data_disk)
+  if (found?.status === 'ok' && backups.is_on_data_disk)
     return suggestion(found.id, `${found.finding} That is on the same disk as the data.`, {
       consequence: 'If this disk is lost, so are the backups and the root key, unless you have a copy.',
       steps: [
+        ...(backups.has_passphrase ? [] : [passphraseStep]),
         step(
-          'Set MAILSCOUT_BACKUP_DIR to a folder on another disk, or copy the backups to another machine. ' +
+          'Copy the backups to another machine, or set MAILSCOUT_BACKUP_DIR to a folder on another disk. ' +
             'Encrypted ones can be downloaded under Settings > All backups.',
         ),
       ],
     })
-  const commands = facts.backups?.commands ?? []
-  if (found?.status !== 'warning' || facts.backups === null) return found
+  const { commands } = backups
+  if (found?.status !== 'warning') return found
   const allow = step(
     'Give Mailscout a folder of its own. To allow this one, run:',
     'Commands',
     commands.join('\n'),
   )
-  const finding = `${found.finding} ${latestBackupText(facts.backups)}`
+  const finding = `${found.finding} ${latestBackupText(backups)}`
   return { ...found, finding, steps: commands.length > 0 ? [allow] : found.steps }
 }
 

@@ -1,4 +1,4 @@
-/** The backups of `mailscout serve`: the newest under Settings, and all of them on their own page. */
+/** The automatic backups: the newest under Settings, and all of them on their own page. */
 
 import { amount } from '../../../core/text/numbers.ts'
 import type { Answer } from '../../api/routes.ts'
@@ -30,9 +30,22 @@ function useBackups() {
   )
 }
 
+const SwitchedOff = () => (
+  <p>
+    Daily backups are switched off with <code>MAILSCOUT_BACKUP_KEEP=0</code>. Back up by other means, such as{' '}
+    <HelpLink href={manual}>the command</HelpLink> <code>mailscout backup FILE</code>.
+  </p>
+)
+
 export function BackupSummary() {
   const [loading, reload] = useBackups()
-  if (loading.state !== 'ready' || loading.value.folder === null) return null
+  if (loading.state !== 'ready') return null
+  if (loading.value.folder === null)
+    return (
+      <Panel title={title}>
+        <SwitchedOff />
+      </Panel>
+    )
   return (
     <Panel title={title} tools={<a href={settingsHref(backupsPath)}>All backups</a>}>
       <Newest backups={loading.value} reload={reload} />
@@ -48,10 +61,7 @@ export function BackupsPage() {
         {(backups) =>
           backups.folder === null ? (
             <Empty title="This installation makes no backups itself">
-              <p>
-                Run <code>mailscout backup FILE</code> on its host, as{' '}
-                <HelpLink href={manual}>the manual</HelpLink> describes.
-              </p>
+              <SwitchedOff />
             </Empty>
           ) : (
             <>
@@ -70,12 +80,12 @@ export function BackupsPage() {
 function Newest({ backups: { files, problem, is_running, is_on_data_disk }, reload }: Props) {
   const { api, mayAct } = useSession()
   const [starting, start] = useAction(() => api.post('/backups').then(reload))
-  const [newest] = files
+  const newest = files.find(({ is_own, kind }) => is_own && kind !== 'before_upgrade')
   return (
     <div class="stack">
       <p role="status">
         {newest === undefined ? (
-          'There is no backup yet.'
+          'There is no daily backup yet.'
         ) : (
           <>
             The newest backup is from <Moment time={newest.made_at} />.
@@ -110,11 +120,13 @@ function Newest({ backups: { files, problem, is_running, is_on_data_disk }, relo
 const size = (bytes: number): string =>
   bytes < 1e7 ? `${amount(Math.ceil(bytes / 1e3))} kB` : `${amount(Math.round(bytes / 1e6))} MB`
 
-function Files({ backups: { files, folder, has_passphrase } }: { backups: Backups }) {
+const kinds = { daily: 'Daily', extra: 'Extra', before_upgrade: 'Before an upgrade' }
+
+function Files({ backups: { files, folder, host, has_passphrase } }: { backups: Backups }) {
   const { mayAct } = useSession()
   const columns: Column<Backups['files'][number]>[] = [
     { label: 'File', cell: ({ name }) => name },
-    { label: 'Type', cell: ({ kind }) => (kind === 'daily' ? 'Daily' : 'Extra') },
+    { label: 'Type', cell: ({ kind, is_own }) => (is_own ? kinds[kind] : 'Of another installation') },
     {
       label: 'Encryption',
       cell: ({ name, is_encrypted }) => (
@@ -139,6 +151,7 @@ function Files({ backups: { files, folder, has_passphrase } }: { backups: Backup
       {files.length > 0 && <Table label={title} columns={columns} rows={files} keyOf={({ name }) => name} />}
       <p class="quiet">
         Folder: <span class="words">{folder}</span>
+        {host !== null && ` on ${host}`}
       </p>
       <p class="quiet">
         A backup has the root key, so only an administrator can download one, and only if it is encrypted.

@@ -32,8 +32,8 @@ item is only a suggestion.`,
 tested. Put the right key back into \`DATA_DIR/keys/secrets.key\`, or wherever your
 [settings](settings.md#data-and-backups) keep it.`,
   backups: `The latest [daily backup](../operation/backups.md) must have succeeded. If it failed, check that
-its folder has space and that Mailscout may write there. If the backups are on the same disk as the data, the
-item suggests another place.`,
+its folder is there and has space, and that Mailscout may write there. If the backups are on the same disk as
+the data, the item suggests another place. It also says if they are switched off.`,
   read_replica: `The [read replica](settings.md#read-replica) fails or is too far behind, so the primary
 serves charts and reports. Alerts still work. Check the standby and its replication.`,
   certificates: `A certificate that your

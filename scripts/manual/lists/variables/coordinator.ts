@@ -119,7 +119,7 @@ const data: Described = {
   },
   MAILSCOUT_BACKUP_DIR: {
     default: code(backups.folder.replace(dataDir, 'DATA_DIR')),
-    meaning: 'the folder for the daily backups of `mailscout serve`',
+    meaning: 'the folder for the automatic backups. With Compose, it is the volume `/backups`',
   },
   MAILSCOUT_BACKUP_KEEP: 'how many daily backups are kept. With 0, none is made',
   MAILSCOUT_BACKUP_PASSPHRASE:

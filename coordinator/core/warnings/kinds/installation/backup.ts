@@ -1,10 +1,15 @@
 /** The daily backup has failed. After a restart, that is not known until it has been tried again. */
-import type { DailyBackups } from '../../../operations/daily-backups.ts'
+import { type DailyBackups, newestBackup } from '../../../operations/daily-backups.ts'
 import type { InstallationEvidence } from '../../evidence.ts'
 import { fault } from '../../fault.ts'
 
-export const latestBackupText = ({ folder, newest }: DailyBackups): string =>
-  newest === null ? `There is none in ${folder} yet.` : `The latest is ${newest} in ${folder}.`
+const onHost = ({ host }: DailyBackups): string => (host ? ` on ${host}` : '')
+
+export function latestBackupText(backups: DailyBackups): string {
+  const newest = newestBackup(backups.files)
+  const place = backups.folder + onHost(backups)
+  return newest ? `The latest is ${newest.name} in ${place}.` : `There is none in ${place} yet.`
+}
 
 export const backupFailing = fault<InstallationEvidence>({
   title: 'Backup failed',
@@ -14,7 +19,7 @@ export const backupFailing = fault<InstallationEvidence>({
     return [
       {
         name: 'Daily backup',
-        text: backups.problem === null ? null : `It failed: ${backups.problem}.`,
+        text: backups.problem === null ? null : `It failed${onHost(backups)}: ${backups.problem}.`,
         brief: { forms: ['It failed'], quote: backups.problem },
       },
     ]
