@@ -34,7 +34,8 @@ FROM node:26-bookworm-slim AS parts
 WORKDIR /app
 ENV NODE_ENV=production NODE_USE_SYSTEM_CA=1 DATA_DIR=/data
 # A new named volume takes the owner of the folder that it covers.
-RUN install -d -o node -g node -m 0700 /data /handover && ln -s /app/bin/mailscout /usr/local/bin/mailscout
+RUN install -d -o node -g node -m 0700 /data /backups /handover \
+  && ln -s /app/bin/mailscout /usr/local/bin/mailscout
 # Probes download Node from here, and accept only the locked build.
 COPY --from=build /app/node_modules/node-linux-*/bin/node /usr/local/bin/
 COPY --from=build /app/dist/lib/node_modules node_modules

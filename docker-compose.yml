@@ -79,9 +79,12 @@ services:
       MAILSCOUT_SMS_GATEWAYS: ${MAILSCOUT_SMS_GATEWAYS:-}
       MAILSCOUT_TRIAL: ${MAILSCOUT_TRIAL:-}
       MAILSCOUT_REFERENCES: scout@reference.example=reference:2525
+      MAILSCOUT_BACKUP_DIR: /backups
+      MAILSCOUT_BACKUP_KEEP: ${MAILSCOUT_BACKUP_KEEP:-}
+      MAILSCOUT_BACKUP_PASSPHRASE: ${MAILSCOUT_BACKUP_PASSPHRASE:-}
     # Plain HTTP, for this host only: to others a proxy that speaks TLS hands it on.
     ports: ["127.0.0.1:8080:8080"]
-    volumes: ["coordinator:/data"]
+    volumes: ["coordinator:/data", "backups:/backups"]
     networks: [default, database]
     healthcheck:
       test: ["CMD", "node", "bin/healthcheck.ts"]
@@ -132,6 +135,7 @@ networks:
 volumes:
   db:
   coordinator:
+  backups:
   handover:
   customer:
   reference:

@@ -15,7 +15,8 @@ x-coordinator: &coordinator
     DATABASE_URL: postgres://mailscout:${POSTGRES_PASSWORD:?write POSTGRES_PASSWORD into .env}@db/mailscout
     PUBLIC_URL: https://${DOMAIN:?write DOMAIN into .env}
     MAILSCOUT_REFERENCES: ${MAILSCOUT_REFERENCES:-}
-  volumes: ["keys:/data"]
+    MAILSCOUT_BACKUP_DIR: ${MAILSCOUT_BACKUP_DIR:-/backups}
+  volumes: ["keys:/data", "backups:/backups"]
   networks: [default, database]
   healthcheck:
     test: ["CMD", "node", "bin/healthcheck.ts"]
@@ -71,4 +72,5 @@ networks:
 volumes:
   db:
   keys:
+  backups:
   certificates:

@@ -36,6 +36,7 @@ export const centre = project('centre', 'coordinator', {
   LISTEN: '127.0.0.1',
   POSTGRES_PASSWORD: 'of-this-run',
   MAILSCOUT_OPERATOR_KEY: key,
+  MAILSCOUT_BACKUP_PASSPHRASE: 'the passphrase of this run',
   MAILSCOUT_REFERENCES: 'scout@reference.example=reference:2525',
 })
 

@@ -5,8 +5,10 @@ import { after, before, test } from 'node:test'
 import type { ProbeInstaller } from '../../../coordinator/contract/fleet/probe-installer.ts'
 import { demoRegions, responderConfig, setUpMonitor, setUpProbe } from '../../../demo/setup.ts'
 import { builtProbe } from '../../support/probe/archive.ts'
-import { folder, prefix, root, sh, soon } from './docker.ts'
+import { folder, key, prefix, root, sh, soon } from './docker.ts'
 import { api, centre, network, removeAll, startMailSystem, startProbe, trustProxy } from './site.ts'
+
+type Backups = { files: { name: string; kind: string; made_at: string; is_encrypted: boolean }[] }
 
 const services = ['coordinator-a', 'coordinator-b', 'proxy', 'db']
 const containers: Record<string, string> = {}
@@ -61,6 +63,22 @@ before(async () => {
   await decided('up')
 })
 after(removeAll)
+
+test('one of the coordinators makes the daily backup unasked, and both know of it', async () => {
+  const dailies = async (service: string) => {
+    const ask = `fetch('http://127.0.0.1:8080/v1/backups', { headers: { authorization: 'Bearer ${key}' } })`
+    const answer = await sh(
+      `docker exec ${containers[service]} node -e "${ask}.then(r => r.text()).then(console.log)"`,
+    )
+    return (JSON.parse(answer) as Backups).files.filter(({ kind }) => kind === 'daily')
+  }
+  await soon('the backup', async () => (await dailies('coordinator-b')).length > 0)
+  assert.deepEqual(await dailies('coordinator-a'), await dailies('coordinator-b'))
+  assert.match(
+    await centre('exec -T coordinator-b mailscout doctor coordinator || true'),
+    /Daily backups: The latest is/,
+  )
+})
 
 test('a probe without PORT is healthy, and the metrics are not public', async () => {
   await soon('health', () =>
@@ -139,17 +157,33 @@ test('every scheduled test of the uninterrupted probes is stored exactly once', 
   assert.equal(odd, '0')
 })
 
-test('a backup restores history and probes into an empty installation', async () => {
-  const history = `select count(*), (select count(*) from incidents where kind = 'down') from results
-    where ingested_at < '${new Date(Date.now() - 5000).toISOString()}'`
-  const known = await sql(history)
-  await sh('install -d -m 777 backups')
-  const command = `run --rm -T -v ${folder}/backups:/backups coordinator-a node coordinator/main.ts`
+test('a backup can be written to a folder of the host', async () => {
+  await sh('install -d -m 777 own')
+  const command = `run --rm -T -v ${folder}/own:/backups coordinator-a node coordinator/main.ts`
   await centre(`${command} backup /backups/nightly`)
+  await sh('test -s own/nightly')
+})
+
+/** The steps of docs/start/install.md. */
+test('a copy of an automatic backup restores history and probes onto new volumes', async (context) => {
+  // One follows the first monitor.
+  const setUpMs = Number(await sql(`select extract(epoch from time_of_id('${monitor}')) * 1000`))
+  const newest = async () => (await api.get<Backups>('/v1/backups')).files[0]
+  await soon('the backup', async () => Date.parse((await newest())?.made_at ?? '') > setUpMs)
+  const { name, made_at, is_encrypted } = (await newest()) ?? assert.fail()
+  assert.ok(is_encrypted)
+  const history = `select count(*), (select count(*) from probes) from results
+    where ingested_at < '${new Date(Date.parse(made_at) - 5000).toISOString()}'`
+  const known = await sql(history)
+  context.diagnostic(`${name} has ${known.replace('|', ' results and ')} probes`)
+  await centre('exec -T coordinator-b mailscout backup /backups/by-hand')
+  await centre(`cp coordinator-a:/backups/. ${folder}/copy`)
+
   await centre('rm -sf coordinator-a coordinator-b db')
-  await sh(`docker volume rm ${prefix}centre_db ${prefix}centre_keys`)
-  await centre(`${command} restore /backups/nightly`)
+  await sh(`docker volume rm ${prefix}centre_db ${prefix}centre_keys ${prefix}centre_backups`)
+  await centre(`run --rm -T coordinator-a mailscout restore /dev/stdin <${folder}/copy/${name}`)
   await startCentre()
   assert.equal(await sql(history), known)
   await mailFlows()
+  await soon('a new backup', async () => (await newest()) !== undefined)
 })
