@@ -22,6 +22,9 @@ const read = ({ database, setup }: ApiContext) => readBackups(database.system, s
 async function show(context: ApiContext): Promise<Static<typeof Backups>> {
   await context.setup.backupMaker?.refresh()
   const backups = await read(context)
+  const files = (backups?.files ?? [])
+    .toReversed()
+    .map(({ made_ms, ...file }) => ({ ...file, made_at: isoTime(made_ms) }))
   return {
     folder: backups?.folder ?? null,
     host: backups?.host ?? null,
@@ -29,11 +32,11 @@ async function show(context: ApiContext): Promise<Static<typeof Backups>> {
     has_passphrase: backups?.has_passphrase ?? false,
     is_running: backups !== null && isRunning(backups),
     problem: backups?.problem ?? null,
-    files: (backups?.files ?? []).toReversed().map(({ made_ms, ...file }) => ({
-      ...file,
-      kind: kindOf(file.name),
-      made_at: isoTime(made_ms),
-    })),
+    files: files.flatMap((file) => {
+      const kind = kindOf(file.name)
+      return kind === 'before_upgrade' ? [] : { ...file, kind }
+    }),
+    upgrade_files: files.filter(({ name }) => kindOf(name) === 'before_upgrade'),
   }
 }
 

@@ -1,27 +1,34 @@
 import { Type } from 'typebox'
-import { backupNamePattern } from '../../core/operations/daily-backups.ts'
+import { beforeUpgradePattern, rotatedPattern } from '../../core/operations/daily-backups.ts'
 import { nameSchemas } from '../names.ts'
 import { at, field, Id, Int, oneOf, orNull, ProbeId, Text, Time, Truth } from '../schemas.ts'
 
-const BackupName = field(
-  Type.String({ pattern: backupNamePattern, expects: 'the name of a backup' }),
-  'The name of the file',
-  'mailscout-2026-11-23.backup',
-)
+const expects = 'the name of a backup'
+const RotatedName = Type.String({ pattern: rotatedPattern, expects })
+const UpgradeName = Type.String({ pattern: beforeUpgradePattern, expects })
+const nameText = 'The name of the file'
+const sampleName = 'mailscout-2026-11-23.backup'
 
-export const ByBackupName = Type.Object({ name: BackupName })
+export const ByBackupName = Type.Object({
+  name: field(Type.Union([RotatedName, UpgradeName], { expects }), nameText, sampleName),
+})
 
-const BackupFile = Type.Object({
-  name: BackupName,
-  kind: field(
-    oneOf('daily', 'extra', 'before_upgrade'),
-    'An extra one was requested, or followed a change',
-    'daily',
-  ),
+const ofFile = {
   is_own: field(Truth, 'False if another installation made it. Mailscout never deletes such a file', true),
   made_at: field(Time, 'When it was begun', at('00:14:02.000')),
   bytes: field(Int, 'The size of the file', 4_812_330),
   is_encrypted: field(Truth, 'Only an encrypted file can be downloaded', true),
+}
+
+const BackupFile = Type.Object({
+  name: field(RotatedName, nameText, sampleName),
+  kind: field(oneOf('daily', 'extra'), 'An extra one was requested, or followed a change', 'daily'),
+  ...ofFile,
+})
+
+const UpgradeBackupFile = Type.Object({
+  name: field(UpgradeName, nameText, 'before-upgrade-0132-2026-11-23T001402Z.backup'),
+  ...ofFile,
 })
 
 export const Backups = Type.Object({
@@ -39,7 +46,8 @@ export const Backups = Type.Object({
     'Why the latest attempt failed',
     'it does not fit its disk, where 500 MB must stay free',
   ),
-  files: field(Type.Array(BackupFile), 'Newest first'),
+  files: field(Type.Array(BackupFile), 'The daily and extra backups, newest first'),
+  upgrade_files: field(Type.Array(UpgradeBackupFile), 'Those made before an upgrade, newest first'),
 })
 
 const RefusedProbe = Type.Object({
@@ -70,4 +78,4 @@ const Restore = Type.Object({
 
 export const Restores = Type.Object({ data: field(Type.Array(Restore), 'Newest first') })
 
-nameSchemas({ BackupFile, Backups, RefusedProbe, Restore, Restores })
+nameSchemas({ BackupFile, Backups, RefusedProbe, Restore, Restores, UpgradeBackupFile })

@@ -45,13 +45,16 @@ export type BackupMaker = {
 }
 
 const day = String.raw`\d{4}-\d\d-\d\d`
-const timeOfDay = String.raw`T\d{6}Z`
-/** A daily backup has a number if another installation has taken its name. */
-const rotatedPattern = String.raw`mailscout-${day}(${timeOfDay}|_\d+)?\.backup`
-const beforeUpgradePattern = String.raw`before-upgrade-\d{4}-[\w.-]+\.backup`
-export const backupNamePattern = `^(${rotatedPattern}|${beforeUpgradePattern})$`
-const backupName = new RegExp(backupNamePattern)
-const unfinished = new RegExp(String.raw`^(${rotatedPattern})\.\d+\.unfinished$`)
+const rotatedName = String.raw`mailscout-${day}(T\d{6}Z)?\.backup`
+export const rotatedPattern = `^${rotatedName}$`
+export const beforeUpgradePattern = String.raw`^before-upgrade-\d{4}-[\w.-]+\.backup$`
+const backupName = new RegExp(`${rotatedPattern}|${beforeUpgradePattern}`)
+const unfinished = new RegExp(String.raw`^(${rotatedName})\.\d+\.unfinished$`)
+/**
+ * If another installation has taken a daily backup's name, it gets a number. That is written as a time that
+ * no extra backup has, because API clients accept no other form.
+ */
+const numberMark = 'T24'
 
 const extrasKept = 3
 /** Changes come in bursts, as when many probes are installed, and one backup covers them all. */
@@ -62,7 +65,7 @@ export const isBackupName = (name: string): boolean => backupName.test(name)
 
 export function kindOf(name: string): 'daily' | 'extra' | 'before_upgrade' {
   if (name.startsWith('before-upgrade-')) return 'before_upgrade'
-  return name.endsWith('Z.backup') ? 'extra' : 'daily'
+  return name.endsWith('Z.backup') && !name.includes(numberMark) ? 'extra' : 'daily'
 }
 
 export const dayOf = (name: string): string => new RegExp(day).exec(name)?.[0] ?? ''
@@ -96,7 +99,8 @@ export function dueBackup(
   if (rotated(files).some(({ name }) => kindOf(name) === 'daily' && dayOf(name) === today)) return null
   const used = new Set([...taken, ...files.map(({ name }) => name)])
   let name = `mailscout-${today}.backup`
-  for (let number = 2; used.has(name); number++) name = `mailscout-${today}_${number}.backup`
+  for (let number = 2; used.has(name); number++)
+    name = `mailscout-${today}${numberMark}${String(number).padStart(4, '0')}Z.backup`
   return name
 }
 

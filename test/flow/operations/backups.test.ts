@@ -75,6 +75,7 @@ test.each([
   ['a link', link, 404],
   ['a folder', folder, 404],
   ['a missing one', named(9), 404],
+  ['a missing one from before an upgrade', 'before-upgrade-0132-2020-01-01T000000Z.backup', 404],
   ['a path', `..%2F${encrypted}`, 400],
   ['an unfinished one', `${encrypted}.7.unfinished`, 400],
 ])('%s is not downloaded', async (_, name, status) => {

@@ -118,15 +118,17 @@ test('the oldest daily backup goes, but none of another installation or from bef
   await good.attemptOn(1)
   const empty = await (await newInstallation())(folder, { keep: 1 })
   await empty.attemptOn(1)
-  expect(inFolder(folder)).toEqual(expect.arrayContaining([named(1), named(1, '_2')]))
+  expect(inFolder(folder)).toEqual(expect.arrayContaining([named(1), named(1, 'T240002Z')]))
   await empty.attemptOn(2)
   expect(inFolder(folder).sort()).toEqual([kept[0], named(1), named(2), kept[1]])
   await good.attemptOn(3)
-  expect((await good.status()).files).toMatchObject([
-    { name: kept[0], kind: 'before_upgrade' },
-    { name: named(3), is_own: true },
-    { name: named(2), is_own: false },
-  ])
+  expect(await good.status()).toMatchObject({
+    files: [
+      { name: named(3), is_own: true },
+      { name: named(2), is_own: false },
+    ],
+    upgrade_files: [{ name: kept[0] }],
+  })
   expect((await readBackup(join(folder, named(3)), null)).keys).toEqual({ 'coordinator.pem': 'a key' })
 })
 

@@ -32,8 +32,8 @@ function useBackups() {
 
 const SwitchedOff = () => (
   <p>
-    Daily backups are switched off with <code>MAILSCOUT_BACKUP_KEEP=0</code>. Back up by other means, such as{' '}
-    <HelpLink href={manual}>the command</HelpLink> <code>mailscout backup FILE</code>.
+    Backups are switched off with <code>MAILSCOUT_BACKUP_KEEP=0</code>. To{' '}
+    <HelpLink href={manual}>make one</HelpLink>, run <code>mailscout backup FILE</code>.
   </p>
 )
 
@@ -80,7 +80,7 @@ export function BackupsPage() {
 function Newest({ backups: { files, problem, is_running, is_on_data_disk }, reload }: Props) {
   const { api, mayAct } = useSession()
   const [starting, start] = useAction(() => api.post('/backups').then(reload))
-  const newest = files.find(({ is_own, kind }) => is_own && kind !== 'before_upgrade')
+  const newest = files.find(({ is_own }) => is_own)
   return (
     <div class="stack">
       <p role="status">
@@ -122,9 +122,14 @@ const size = (bytes: number): string =>
 
 const kinds = { daily: 'Daily', extra: 'Extra', before_upgrade: 'Before an upgrade' }
 
-function Files({ backups: { files, folder, host, has_passphrase } }: { backups: Backups }) {
+function Files({ backups }: { backups: Backups }) {
+  const { folder, host, has_passphrase } = backups
+  const files = [
+    ...backups.files,
+    ...backups.upgrade_files.map((file) => ({ ...file, kind: 'before_upgrade' as const })),
+  ]
   const { mayAct } = useSession()
-  const columns: Column<Backups['files'][number]>[] = [
+  const columns: Column<(typeof files)[number]>[] = [
     { label: 'File', cell: ({ name }) => name },
     { label: 'Type', cell: ({ kind, is_own }) => (is_own ? kinds[kind] : 'Of another installation') },
     {

@@ -58,8 +58,8 @@ export const aboutInstallation: Record<WarningKind<'installation'>, WarningHelp>
   },
   reference: { means: 'A [reference server](../operation/probes.md#reference-servers) replies to no probe.' },
   backup: {
-    means: `The daily [backup](../operation/backups.md) failed or does not fit its disk, or its folder does not
-answer or [has vanished](../operation/backups.md#if-the-folder-has-vanished).`,
+    means: `The daily [backup](../operation/backups.md) failed or does not fit its disk, or its folder
+does not answer or [has vanished](../operation/backups.md#if-the-folder-has-vanished).`,
     todo: 'Remove the cause, or set `MAILSCOUT_BACKUP_DIR` to another folder. The backup is retried hourly.',
   },
   disk: {
