@@ -17,6 +17,7 @@ export const topics = {
   firstRun: 'start/first-monitor',
   lockedOut: 'operation/accounts#if-you-cannot-sign-in',
   backups: 'operation/backups',
+  backupCopies: 'operation/backups#keep-a-copy-elsewhere',
   domainChecks: 'testing/deliverability#see-what-to-fix',
   senders: 'testing/deliverability#read-dmarc-and-tls-reports',
 }

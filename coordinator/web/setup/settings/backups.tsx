@@ -102,7 +102,7 @@ function Newest({ backups: { files, problem, is_running, is_on_data_disk }, relo
       {is_on_data_disk && (
         <p>
           Backups are kept on the same disk as the data.{' '}
-          <HelpLink href={manual}>Keep a copy elsewhere</HelpLink>.
+          <HelpLink href={helpHref(topics.backupCopies)}>Keep a copy elsewhere</HelpLink>.
         </p>
       )}
       {mayAct && (
