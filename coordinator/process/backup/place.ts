@@ -57,9 +57,11 @@ async function refuseVanished(folder: string, record: string): Promise<void> {
   )
 }
 
-/** A new or damaged list names nothing. */
+/** A list that is new, damaged or closed to this user names nothing, so no backup is deleted by it. */
 export async function readOwners(folder: string): Promise<Owners> {
-  const text = await readFile(join(folder, ownersName), 'utf8').catch(orIfMissing('{}'))
+  const text = await readFile(join(folder, ownersName), 'utf8').catch((error: unknown) =>
+    isSystemError(error, 'EACCES') ? '' : orIfMissing('')(error),
+  )
   try {
     const entries = Object.entries(JSON.parse(text) as Owners)
     return Object.fromEntries(entries.filter(([, names]) => Array.isArray(names)))
