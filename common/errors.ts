@@ -85,6 +85,8 @@ export const errorCodes = {
   /** The request was sent but got no response. A retry could duplicate the message. */
   GATEWAY_OUTCOME_UNKNOWN: false,
   DATABASE_UNAVAILABLE: true,
+  /** The data directory has been in use, but its database is gone. */
+  DATABASE_MISSING: false,
   DATABASE_ROLES_MISSING: false,
   DATABASE_TOO_NEW: false,
   MIGRATION_CHANGED: false,

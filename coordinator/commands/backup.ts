@@ -11,6 +11,7 @@ import type { CoordinatorOptions } from '../app.ts'
 import type { CoordinatorConfig } from '../config.ts'
 import { type Backup, readBackup, writeBackup } from '../process/backup/file.ts'
 import { type ShowProgress, withProgress } from '../process/backup/progress.ts'
+import { refuseEmptyDatabase, refuseMissingEmbedded } from '../process/database-in-use.ts'
 import { loadSnapshot, openSnapshot } from '../store/db/backup.ts'
 import type { DatabaseAddress, Sql } from '../store/db/connection.ts'
 import { asAdministrator } from '../store/db/database.ts'
@@ -97,6 +98,7 @@ const changeText = ({ major, kept }: Change): string =>
 export async function upgradeDatabase(options: BackupOptions, to?: number): Promise<void> {
   const { config } = options
   const keys = installedKeys(config.dataDir)
+  refuseMissingEmbedded(options)
   const path = join(config.dataDir, `before-upgrade-${options.runtime.wallMs()}.backup`)
   const steps: Parameters<typeof changeVersion>[1] = {
     to,
@@ -118,8 +120,10 @@ export async function move(options: BackupOptions): Promise<void> {
     throw new MailscoutError('CONFIG_INVALID', 'Set DATABASE_URL to the empty database to move to.')
   const keys = installedKeys(config.dataDir)
   const path = join(config.dataDir, 'before-move.backup')
+  const source = { ...options, config: { ...config, databaseUrl: null } }
+  refuseMissingEmbedded(source)
   await atEmbedded(options, async (address) => {
-    await save(options, address, keys, path)
+    await save(source, address, keys, path)
     const backup = await read(options, path)
     await atDatabase(options, (target) => load(options, backup, target))
     noteMove(config.dataDir)
@@ -130,12 +134,13 @@ export async function move(options: BackupOptions): Promise<void> {
 
 async function save(options: BackupOptions, address: DatabaseAddress, keys: Backup['keys'], path: string) {
   const made_at = isoTime(options.runtime.wallMs())
-  await asAdministrator({ ...options, address, waitMs }, (pool) =>
-    pool.begin(async (sql) => {
+  await asAdministrator({ ...options, address, waitMs }, async (pool) => {
+    await refuseEmptyDatabase(options, pool)
+    await pool.begin(async (sql) => {
       const snapshot = withProgress(await openSnapshot(sql), 'Saving', options)
       await writeBackup(path, { made_at, keys, ...snapshot }, options.config.backups.passphrase)
-    }),
-  )
+    })
+  })
 }
 
 type Work = (address: DatabaseAddress) => Promise<void>
@@ -144,11 +149,13 @@ const atDatabase = (options: BackupOptions, work: Work): Promise<void> =>
   options.config.databaseUrl === null ? atEmbedded(options, work) : work(options.config.databaseUrl)
 
 /** Runs `work` on the installation's database, whether or not a coordinator is running. */
-export const atInstalledDatabase = (options: BackupOptions, work: Work): Promise<void> =>
-  atDatabase(options, work).catch(async (error: unknown) => {
+export async function atInstalledDatabase(options: BackupOptions, work: Work): Promise<void> {
+  refuseMissingEmbedded(options)
+  await atDatabase(options, work).catch(async (error: unknown) => {
     if (!isMailscoutError(error, 'CONFLICT')) throw error
     await work(await runningConnection({ ...options, ...options.config }))
   })
+}
 
 async function atEmbedded(options: BackupOptions, work: Work): Promise<void> {
   const embedded = await startEmbeddedPostgres({ ...options, ...options.config })

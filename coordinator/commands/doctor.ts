@@ -13,10 +13,12 @@ import {
 import { type Finding, remark } from '../../common/doctor/finding.ts'
 import { noProxies } from '../../common/http/proxies.ts'
 import { WrongAnswer } from '../../common/http/wrong-answer.ts'
+import { silentLogger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { CoordinatorConfig } from '../config.ts'
 import type { Readiness } from '../core/operations/readiness/readiness.ts'
 import { addSignInLink } from '../manage/access/sign-in-links.ts'
+import { refuseEmptyDatabase, refuseMissingEmbedded } from '../process/database-in-use.ts'
 import { actAsOwner, examineDatabase } from '../store/db/examine.ts'
 import { inRunningDatabase } from './running-database.ts'
 
@@ -55,7 +57,12 @@ async function databaseAndClock(config: CoordinatorConfig, runtime: Runtime) {
       ? 'The embedded database runs with the coordinator: start the coordinator.'
       : 'Check DATABASE_URL and that PostgreSQL is running.'
   const database = await examine('database', advice, async () => {
-    const facts = await inRunningDatabase(config, runtime, examineDatabase)
+    const site = { config, runtime, logger: silentLogger }
+    refuseMissingEmbedded(site)
+    const facts = await inRunningDatabase(config, runtime, async (sql) => {
+      await refuseEmptyDatabase(site, sql)
+      return await examineDatabase(sql)
+    })
     if (databaseUrl !== null) clock.push(evaluateClock(facts.now_ms - runtime.wallMs(), 'the database'))
     const due = facts.migrationsDue === 0 ? '' : '; the next start migrates it'
     return `PostgreSQL ${facts.version}, ${facts.size}${due}`

@@ -5,9 +5,9 @@ import { join } from 'node:path'
 import { MailscoutError } from '../../common/errors.ts'
 import type { CoordinatorOptions } from '../app.ts'
 import { createSignInLink, signInLinkTerms, signInUrl } from '../manage/access/sign-in-links.ts'
+import { openInstalled } from '../process/database-source.ts'
 import { secretKeysFrom } from '../settings/keys/secret-keys.ts'
 import { openSettings } from '../settings/stored.ts'
-import { openDatabase } from '../store/db/database.ts'
 import { readSettingRows } from '../store/settings/settings.ts'
 import { atInstalledDatabase } from './backup.ts'
 import { signInAddress } from './sign-in-address.ts'
@@ -24,7 +24,7 @@ export async function printSignInLink(options: CoordinatorOptions): Promise<void
       `There is no installation in ${config.dataDir}: start Mailscout first, or set its DATA_DIR.`,
     )
   await atInstalledDatabase({ ...options, logger }, async (address) => {
-    const database = await openDatabase({ address, logger, runtime, waitMs })
+    const database = await openInstalled({ ...options, logger }, { address, waitMs })
     try {
       const stored = openSettings(secretKeysFrom(config, runtime)(), await readSettingRows(database.system))
       const publicUrl = (config.hasPublicUrl ? null : stored.public_url) ?? config.publicUrl

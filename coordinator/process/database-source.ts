@@ -2,11 +2,17 @@
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { CoordinatorConfig } from '../config.ts'
-import { type Database, openDatabase } from '../store/db/database.ts'
+import { type Database, type DatabaseOptions, openDatabase } from '../store/db/database.ts'
 import { type EmbeddedPostgres, startEmbeddedPostgres } from '../store/embedded/embedded.ts'
 import { isDelay } from '../store/embedded/failures.ts'
+import {
+  explainDropped,
+  noteDatabaseInUse,
+  refuseEmptyDatabase,
+  refuseMissingEmbedded,
+} from './database-in-use.ts'
 
-export type DatabaseSource = Pick<EmbeddedPostgres, 'isNew' | 'fatalErrorOf' | 'stop'> & {
+export type DatabaseSource = Pick<EmbeddedPostgres, 'fatalErrorOf' | 'stop'> & {
   open(timeouts?: { waitMs: number }): Promise<Database>
 }
 
@@ -19,25 +25,37 @@ type Options = {
 }
 
 export async function startDatabaseSource(options: Options): Promise<DatabaseSource> {
-  const { config, runtime, logger } = options
-  const { databaseUrl: address, poolSizes } = config
+  const { databaseUrl: address, poolSizes } = options.config
   if (address === null) return await startEmbedded(options)
   return {
-    isNew: false,
-    open: (timeouts) => openDatabase({ address, logger, runtime, poolSizes, ...timeouts }),
+    open: (timeouts) => openInstalled(options, { address, poolSizes, ...timeouts }),
     fatalErrorOf: (error) => (isDelay(error) ? undefined : error),
     stop: async () => {},
   }
 }
 
-async function startEmbedded({
-  config,
-  runtime,
-  logger,
-  onFatal,
-  oneHost,
-}: Options): Promise<DatabaseSource> {
-  const { connection, isNew, fatalErrorOf, stop } = await startEmbeddedPostgres({
+/** Opens and migrates the installation's database. Throws DATABASE_MISSING, and as `openDatabase` does. */
+export async function openInstalled(
+  options: Options,
+  how: Pick<DatabaseOptions, 'address' | 'poolSizes' | 'waitMs'>,
+): Promise<Database> {
+  const { logger, runtime } = options
+  const database = await openDatabase({
+    ...how,
+    logger,
+    runtime,
+    inspect: (pool) => refuseEmptyDatabase(options, pool),
+  }).catch((error: unknown) => {
+    throw explainDropped(options, error)
+  })
+  noteDatabaseInUse(options)
+  return database
+}
+
+async function startEmbedded(options: Options): Promise<DatabaseSource> {
+  const { config, runtime, logger, onFatal, oneHost } = options
+  refuseMissingEmbedded(options)
+  const { connection, fatalErrorOf, stop } = await startEmbeddedPostgres({
     dataDir: config.dataDir,
     programPath: config.programPath,
     logger,
@@ -50,8 +68,7 @@ async function startEmbedded({
   // Each connection is a process with about 13 MB of its own caches.
   const poolSizes = oneHost ? { ...config.poolSizes, system: 3 } : config.poolSizes
   return {
-    isNew,
-    open: (timeouts) => openDatabase({ address: connection, logger, runtime, poolSizes, ...timeouts }),
+    open: (timeouts) => openInstalled(options, { address: connection, poolSizes, ...timeouts }),
     fatalErrorOf,
     stop,
   }

@@ -63,6 +63,8 @@ export type DatabaseOptions = {
   /** How long to wait for a server that is not up yet, for example if both are started together. */
   waitMs?: number
   poolSizes?: PoolSizes
+  /** May refuse the database, before anything in it has changed. */
+  inspect?: (pool: SqlPool) => Promise<void>
 }
 
 const waitMsDefault = 60_000
@@ -86,6 +88,7 @@ const closeSecondsMax = 5
 export async function openDatabase(options: DatabaseOptions): Promise<Database> {
   const migrations = options.migrations === undefined ? {} : { folder: options.migrations }
   const systemRole = await asAdministrator(options, async (pool) => {
+    await options.inspect?.(pool)
     await prepareRoles(pool)
     await migrate(pool, { ...migrations, logger: options.logger })
     return await prepareServerRole(pool, options.logger)

@@ -1,7 +1,7 @@
 /** The database checks of `mailscout doctor`. They run no migrations. */
 import type { Sql } from './connection.ts'
 import { only } from './listing.ts'
-import { migrationsFolder, readMigrations, readRecorded, refuseForeignHistory } from './migrate.ts'
+import { hasSchema, migrationsFolder, readMigrations, readRecorded, refuseForeignHistory } from './migrate.ts'
 import { ownerRole } from './roles.ts'
 
 type Facts = { version: string; size: string; now_ms: number }
@@ -9,7 +9,7 @@ type Facts = { version: string; size: string; now_ms: number }
 /** `sql` must be a transaction. Throws if this version would reject the database. */
 export async function examineDatabase(sql: Sql): Promise<Facts & { migrationsDue: number }> {
   const known = await readMigrations(migrationsFolder)
-  const isMade = (await sql`select from pg_class where relname = 'schema_migrations'`).length > 0
+  const isMade = await hasSchema(sql)
   if (isMade) await sql`set local role ${sql(ownerRole)}`
   const recorded = isMade ? await readRecorded(sql) : []
   refuseForeignHistory(recorded, known)

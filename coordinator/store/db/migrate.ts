@@ -68,6 +68,11 @@ export async function lockMigrations(sql: Sql): Promise<void> {
   await sql`select pg_advisory_xact_lock(${migrationLock})`
 }
 
+/** Whether any migration has been applied. It needs no role. */
+export async function hasSchema(sql: Sql): Promise<boolean> {
+  return (await sql`select from pg_class where relname = 'schema_migrations'`).length > 0
+}
+
 export const readRecorded = (sql: Sql): Promise<Recorded[]> =>
   sql<Recorded[]>`select version, name, checksum from schema_migrations order by version`
 

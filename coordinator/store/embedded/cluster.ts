@@ -11,14 +11,14 @@ import { syncFolder } from '../../../common/data-files.ts'
 import { errorMessage, MailscoutError } from '../../../common/errors.ts'
 import { restoreAdvice } from './advice.ts'
 import { type Binaries, toolEnvironment } from './binaries.ts'
-import type { Place } from './place.ts'
+import { isMissingOrEmpty, type Place } from './place.ts'
 import { isVersion } from './rebuild.ts'
 
 export const unfinishedIn = (place: Place): Place => ({ ...place, data: `${place.data}.unfinished` })
 
 /** The version that made the data, and alone can read it. Undefined if there is no data. */
 export async function majorOfData(place: Place): Promise<number | undefined> {
-  if (!existsSync(place.data)) return undefined
+  if (isMissingOrEmpty(place.data)) return undefined
   const text = await readFile(join(place.data, 'PG_VERSION'), 'utf8').catch(() => '')
   if (isVersion(text)) return Number(text)
   throw new MailscoutError('CONFIG_INVALID', `${place.data} has no valid PG_VERSION. ${restoreAdvice(place)}`)

@@ -35,8 +35,6 @@ export type EmbeddedPostgres = {
   /** The data folder, which is not always under DATA_DIR (see place.ts). */
   readonly folder: string
   readonly pid: number
-  /** True if this start has created it. */
-  readonly isNew: boolean
   /** Returns the error with which a start should end after `error`, or undefined if it is worth repeating. */
   fatalErrorOf(error: unknown): unknown
   /** Shuts the server down, within 15 s. Safe to call twice. */
@@ -86,7 +84,6 @@ export async function startEmbeddedPostgres(options: EmbeddedOptions): Promise<E
       connection: connectionAt(place.sockets),
       folder: place.folder,
       pid: server.pid,
-      isNew: major === undefined,
       fatalErrorOf: (error) => fatalErrorOf(error, server.crashLoop(), place),
       stop: () => {
         stopping ??= stop()

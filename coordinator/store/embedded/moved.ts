@@ -12,8 +12,10 @@ const notePath = (dataDir: string) => resolve(dataDir, 'database-moved')
 export const noteMove = (dataDir: string): void =>
   writeDurably(notePath(dataDir), 'While this file exists, Mailscout does not use its embedded database.\n')
 
+export const wasMoved = (dataDir: string): boolean => existsSync(notePath(dataDir))
+
 export function refuseIfMoved(dataDir: string): void {
-  if (!existsSync(notePath(dataDir))) return
+  if (!wasMoved(dataDir)) return
   throw new MailscoutError(
     'CONFIG_INVALID',
     'The database was moved to another PostgreSQL server. Set DATABASE_URL as for "mailscout move". To use ' +

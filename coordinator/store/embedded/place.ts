@@ -6,12 +6,13 @@
  * mode 0700, the data are stored under /var/lib/mailscout instead, and a file in DATA_DIR says where.
  */
 import { execFile } from 'node:child_process'
-import { constants, existsSync } from 'node:fs'
+import { constants, existsSync, readdirSync } from 'node:fs'
 import { chown, mkdir, mkdtemp, readFile, realpath, stat } from 'node:fs/promises'
 import { dirname, isAbsolute, join, resolve } from 'node:path'
 import { promisify } from 'node:util'
 import { requireAccess, writeDurably } from '../../../common/data-files.ts'
 import { MailscoutError } from '../../../common/errors.ts'
+import { isSystemError } from '../../../common/host/failure.ts'
 import { shellWord } from '../../../common/host/shell.ts'
 import type { Logger } from '../../../common/log.ts'
 import type { Runtime } from '../../../common/runtime.ts'
@@ -64,6 +65,24 @@ export async function choosePlace(options: {
 export async function chosenFolder(dataDir: string): Promise<string> {
   const home = join(resolve(dataDir), 'postgres')
   return (await readFile(join(home, pointerName), 'utf8').catch(() => home)).trim()
+}
+
+/** As when its disk is not mounted. A folder that may not be read is neither. */
+export function isMissingOrEmpty(folder: string): boolean {
+  try {
+    return readdirSync(folder).length === 0
+  } catch (error) {
+    return isSystemError(error, 'ENOENT')
+  }
+}
+
+/** False if a start would make a new database. It changes nothing, and leaves a pointer to `choosePlace`. */
+export function mayHaveData(dataDir: string): boolean {
+  const home = join(dataDir, 'postgres')
+  return (
+    existsSync(join(home, pointerName)) ||
+    ['data', 'data.next'].some((name) => !isMissingOrEmpty(join(home, name)))
+  )
 }
 
 const isRoot = () => process.getuid?.() === 0

@@ -159,7 +159,7 @@ test.each<[string, (bytes: Buffer) => Buffer, string]>([
 test('a failed backup reports why, and leaves the previous one intact', async () => {
   const before = readFileSync(file)
   await expect(backUp(site('nowhere', source), file)).rejects.toThrow("use the coordinator's DATA_DIR")
-  await expect(backUp(site('source', await made(emptyDatabase)), file)).rejects.toThrow('no installation')
+  await expect(backUp(site('source', await made(emptyDatabase)), file)).rejects.toThrow('is empty')
   await expect(backUp(site('source', source), at('no/folder'))).rejects.toThrow(
     'was not written: there is no folder',
   )

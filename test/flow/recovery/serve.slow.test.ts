@@ -133,10 +133,12 @@ if (isThorough)
     expect(await failureOf(dataDir)).toContain('mailscout restore FILE')
   })
 
-test('a missing database is not replaced silently', async () => {
+test('a missing database stops the start until a backup is restored', async () => {
   const dataDir = copy()
-  rmSync(join(dataDir, 'postgres/data'), { recursive: true })
-  expect((await start(dataDir)).output()).toContain('an empty one was created')
+  rmSync(join(dataDir, 'postgres'), { recursive: true })
+  expect(await failureOf(dataDir)).toMatch(/DATABASE_MISSING.*mailscout restore FILE/s)
+  follow('run: mailscout restore FILE', dataDir)
+  await expectWorking(await start(dataDir))
 })
 
 const nobody = { uid: 65_534, gid: 65_534 }
