@@ -36,7 +36,15 @@ const signsOfUse = [
   'probe/identity.json',
   'backups/mailscout-*.backup',
 ]
-const entriesOfInstallation = [noteName, 'keys', 'settings-cache.json', 'probe', 'backups', 'postgres']
+const entriesOfInstallation = [
+  noteName,
+  'keys',
+  'settings-cache.json',
+  'probe',
+  'backups',
+  'backup-folders',
+  'postgres',
+]
 
 const hasBeenInUse = (dataDir: string): boolean => globSync(signsOfUse, { cwd: dataDir }).length > 0
 

@@ -5,6 +5,7 @@ import type { CoordinatorConfig } from '../config.ts'
 import { type Database, type DatabaseOptions, openDatabase } from '../store/db/database.ts'
 import { type EmbeddedPostgres, startEmbeddedPostgres } from '../store/embedded/embedded.ts'
 import { isDelay } from '../store/embedded/failures.ts'
+import { backUpBeforeUpgrade } from './backup/before-upgrade.ts'
 import {
   explainDropped,
   noteDatabaseInUse,
@@ -17,7 +18,10 @@ export type DatabaseSource = Pick<EmbeddedPostgres, 'fatalErrorOf' | 'stop'> & {
 }
 
 type Options = {
-  config: Pick<CoordinatorConfig, 'databaseUrl' | 'dataDir' | 'programPath' | 'poolSizes'>
+  config: Pick<
+    CoordinatorConfig,
+    'databaseUrl' | 'dataDir' | 'programPath' | 'poolSizes' | 'backups' | 'workers'
+  >
   runtime: Runtime
   logger: Logger
   onFatal: (error: Error) => void
@@ -37,7 +41,7 @@ export async function startDatabaseSource(options: Options): Promise<DatabaseSou
 /** Opens and migrates the installation's database. Throws DATABASE_MISSING, and as `openDatabase` does. */
 export async function openInstalled(
   options: Options,
-  how: Pick<DatabaseOptions, 'address' | 'poolSizes' | 'waitMs'>,
+  how: Pick<DatabaseOptions, 'address' | 'poolSizes' | 'waitMs' | 'migrations'>,
 ): Promise<Database> {
   const { logger, runtime } = options
   const database = await openDatabase({
@@ -45,6 +49,7 @@ export async function openInstalled(
     logger,
     runtime,
     inspect: (pool) => refuseEmptyDatabase(options, pool),
+    beforeMigrations: (pool, known) => backUpBeforeUpgrade(options, pool, known),
   }).catch((error: unknown) => {
     throw explainDropped(options, error)
   })

@@ -20,6 +20,7 @@ import type { BuiltInStatus } from '../operations/built-in.ts'
 import type { DailyBackups } from '../operations/daily-backups.ts'
 import type { DiskUse } from '../operations/disk-use.ts'
 import type { FailingWork } from '../operations/failing-work.ts'
+import type { Upgrade } from '../operations/upgrade-backups.ts'
 import type { ServerEvidence } from '../reporters/evidence.ts'
 
 export type EvidenceBySubject = {
@@ -167,6 +168,7 @@ export interface InstallationEvidence {
   /** Only with an offline root key: when the last certificate ends. Without `probe`, the coordinator's. */
   offline_certificates?: readonly { probe?: { id: string; name: string }; until_ms: number }[] | undefined
   backups: DailyBackups | null
+  upgrade?: Upgrade | null
   /** Null: the database is not the embedded one. */
   disk: DiskUse | null
   failing_work: readonly FailingWork[]

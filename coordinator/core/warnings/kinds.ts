@@ -18,6 +18,7 @@ import { sharedCause } from './kinds/installation/shared-cause.ts'
 import { silentMonitors } from './kinds/installation/silence.ts'
 import { smsExceeded } from './kinds/installation/sms-exceeded.ts'
 import { smsGatewayFailing } from './kinds/installation/sms-gateway.ts'
+import { upgradeWithoutBackup } from './kinds/installation/upgrade-backup.ts'
 import { certificateExpires } from './kinds/monitor/certificate-expires.ts'
 import { deliverabilityKinds } from './kinds/monitor/deliverability.ts'
 import { failingSinceEdit } from './kinds/monitor/failing-since-edit.ts'
@@ -106,6 +107,7 @@ const bySubject = {
     shared_cause: sharedCause,
     reference: referenceSilent,
     backup: backupFailing,
+    upgrade_backup: upgradeWithoutBackup,
     disk: diskFilling,
     replica: replicaUnused,
     signing_certificate: certificateExpiring,

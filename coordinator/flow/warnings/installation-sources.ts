@@ -13,6 +13,7 @@ import { listSharedRefusals } from '../../store/monitors/forward-refusals.ts'
 import { listSmsOverages } from '../../store/notifications/sms-allowance.ts'
 import { readBackups } from '../../store/operations/backups.ts'
 import { listCertificateEnds } from '../../store/operations/root-keys.ts'
+import { readUpgrade } from '../../store/operations/upgrades.ts'
 import { listFailingWork } from '../../store/queues/failures.ts'
 import { listSilentMonitors } from '../../store/safety-net/silent-monitors.ts'
 import type { DatabaseContext } from '../context.ts'
@@ -51,6 +52,7 @@ export const installationSources: Sources<SourceContext, InstallationFacts> = {
     what: 'the state of the backups',
     read: ({ sql, setup }) => readBackups(sql, setup.makesBackups),
   },
+  upgrade: { what: 'the last upgrade', read: ({ sql }) => readUpgrade(sql) },
   disk: {
     what: 'the disk space',
     read: ({ sql, setup }) => (setup.embedded === undefined ? null : readDiskUse(sql, setup.embedded)),

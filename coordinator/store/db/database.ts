@@ -14,7 +14,7 @@ import type { DatabaseProblem } from '../../core/operations/self-monitoring.ts'
 import { connect, type DatabaseAddress, describeAddress, type Sql, type SqlPool } from './connection.ts'
 import { isConnectionLost, isPoolerRefusal, WrongSessionError } from './errors.ts'
 import { Listener } from './listener.ts'
-import { migrate } from './migrate.ts'
+import { type Migration, migrate, migrationsFolder, readMigrations } from './migrate.ts'
 import { appRole, prepareRoles } from './roles.ts'
 import { prepareServerRole } from './server-role.ts'
 import { Supervisor } from './supervisor.ts'
@@ -65,6 +65,7 @@ export type DatabaseOptions = {
   poolSizes?: PoolSizes
   /** May refuse the database, before anything in it has changed. */
   inspect?: (pool: SqlPool) => Promise<void>
+  beforeMigrations?: (pool: SqlPool, known: Migration[]) => Promise<void>
 }
 
 const waitMsDefault = 60_000
@@ -86,11 +87,12 @@ const closeSecondsMax = 5
  * the connection or lacks our session settings, and the errors of `prepareRoles` and `migrate`.
  */
 export async function openDatabase(options: DatabaseOptions): Promise<Database> {
-  const migrations = options.migrations === undefined ? {} : { folder: options.migrations }
+  const { migrations: folder = migrationsFolder, beforeMigrations } = options
   const systemRole = await asAdministrator(options, async (pool) => {
     await options.inspect?.(pool)
     await prepareRoles(pool)
-    await migrate(pool, { ...migrations, logger: options.logger })
+    await beforeMigrations?.(pool, await readMigrations(folder))
+    await migrate(pool, { folder, logger: options.logger })
     return await prepareServerRole(pool, options.logger)
   })
   const database = openPrepared(options, systemRole)

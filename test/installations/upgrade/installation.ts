@@ -45,7 +45,7 @@ export function createInstallation(folder: string, dns: string) {
         env: { ...process.env, ...env },
       }),
 
-    startCoordinator: (root: string, dataDir: string) =>
+    startCoordinator: (root: string, dataDir: string, settings: Environment = {}) =>
       start('coordinator', root, ['coordinator/main.ts'], 'coordinator ready', {
         DATA_DIR: dataDir,
         HOST: '127.0.0.1',
@@ -55,6 +55,7 @@ export function createInstallation(folder: string, dns: string) {
         MAILSCOUT_OPERATOR_PHONE: '+61400000001',
         MAILSCOUT_REFERENCES: `scout@${demoDomains.reference}=${addressOf('reference')}`,
         MAILSCOUT_ALLOW_TARGETS: '127.0.0.0/8',
+        ...settings,
       }),
 
     /** Separate from the start, so that a restarted responder still trusts only the original root key. */

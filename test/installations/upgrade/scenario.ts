@@ -1,7 +1,7 @@
 /** Upgrades one release to this checkout, part by part. main.ts runs it in namespaces of its own. */
 
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
+import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
 import { version as currentVersion } from '../../../coordinator/helpers/version.ts'
@@ -30,6 +30,9 @@ const demoFile = version < '0.4' ? 'bin/demo.ts' : version === '0.4' ? 'bin/demo
 const backupFile = (kind: string) => join(folder, `${kind}.backup`)
 const passphrase = (kind: string) =>
   kind === 'encrypted' && { MAILSCOUT_BACKUP_PASSPHRASE: 'a long passphrase' }
+
+/** Of the backups that the coordinator makes by itself. */
+const automaticKind = backups.at(-1) ?? 'plain'
 
 const dns = await testResolver({ [demoDomains.customer]: { TXT: ['v=spf1 -all'] } })
 const installation = createInstallation(folder, dns.address)
@@ -104,6 +107,16 @@ for (const kind of backups)
     await everyLocationReports(monitorId, 'ok')
   })
 
+// Version 0.1 has no restore command.
+if (version !== '0.1')
+  step('the release restores the backup that preceded the migrations, and runs on it', async () => {
+    const [file = '', ...others] = globSync(join(dataDir, 'backups/before-upgrade-*'))
+    assert.deepEqual(others, [])
+    const DATA_DIR = join(folder, 'rolled-back')
+    await installation.command(old, ['restore', file], { DATA_DIR, ...passphrase(automaticKind) })
+    await startOn(old, `${version}.0`, DATA_DIR)
+  })
+
 /** Each step builds on those before it, so after a failure the rest would only time out. */
 function step(name: string, run: () => Promise<void>): void {
   void test(`${version}: ${name}`, { timeout: 480_000 }, async (context) => {
@@ -114,10 +127,14 @@ function step(name: string, run: () => Promise<void>): void {
   })
 }
 
-async function startCurrentOn(data: string): Promise<void> {
-  await installation.startCoordinator(current, data)
+function startCurrentOn(data: string): Promise<void> {
+  return startOn(current, currentVersion, data)
+}
+
+async function startOn(root: string, expected: string, data: string): Promise<void> {
+  await installation.startCoordinator(root, data, { ...passphrase(automaticKind) })
   const me = await createApi(url, apiKey, patienceMs).get<{ version: string }>('/v1/me')
-  assert.equal(me.version, currentVersion)
+  assert.equal(me.version, expected)
   assertKept(before, await snapshot(data, monitorId))
 }
 

@@ -196,6 +196,7 @@ const samples: Record<WarningKind, object[]> = {
     probes: [{ ...healthy, selfChecks: [unanswered, unanswered] }],
   }),
   backup: found('backup', { backups: { was_tried: true, problem: 'ENOSPC: no space left on device' } }),
+  upgrade_backup: found('upgrade_backup', { upgrade: { at_ms: now_ms, problem: 'it took more than 5 min' } }),
   disk: found('disk', { disk: { free_bytes: 150e6 } }),
   replica: found('replica', { replica: { problem: 'it is 5 min behind' } }),
   signing_certificate: found('signing_certificate', {

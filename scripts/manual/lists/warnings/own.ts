@@ -62,6 +62,11 @@ export const aboutInstallation: Record<WarningKind<'installation'>, WarningHelp>
 does not answer or [has vanished](../operation/backups.md#if-the-folder-has-vanished).`,
     todo: 'Remove the cause, or set `MAILSCOUT_BACKUP_DIR` to another folder. The backup is retried hourly.',
   },
+  upgrade_backup: {
+    means: `The [backup before an upgrade](../operation/upgrading.md#the-backup-before-an-upgrade) failed or
+      took more than 5 minutes, and the database was migrated without it. The fault ends after a day.`,
+    todo: 'If you may want to roll back, copy the latest earlier backup elsewhere before it is deleted.',
+  },
   disk: {
     means: `The database's disk will be [full](../operation/sizing.md) within 14 days. The fault ends once
       80 % of the free space would last that long.`,
