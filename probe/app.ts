@@ -6,7 +6,7 @@
  * To lose nothing on shutdown, it stops the inbox, then the tests, and then sends the last results.
  */
 
-import { constants, mkdirSync } from 'node:fs'
+import { constants, existsSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { requireAccess } from '../common/data-files.ts'
 import { errorMessage, MailscoutError } from '../common/errors.ts'
@@ -25,7 +25,7 @@ import { ProbeMail } from './mail/probe-mail.ts'
 import { createNetworkReport } from './network-report.ts'
 import { createTester, type Tester } from './schedule/tester.ts'
 import { readStatus } from './status.ts'
-import { openStore, setAsideDamagedStore } from './store.ts'
+import { openStore, setAsideDamagedStore, warnOfMissingStore } from './store.ts'
 import { Traffic } from './traffic.ts'
 import { version } from './version.ts'
 
@@ -49,8 +49,12 @@ export type RunningProbe = {
  * Throws a coded error for anything the operator must fix.
  */
 export async function startProbe(options: ProbeOptions): Promise<RunningProbe> {
-  const unlock = lockFolder(options.config.dataDir)
+  const { dataDir } = options.config
+  // The installer enrolls a probe without running it, so an identity alone does not show that.
+  const hasRun = ['probe.lock', 'identity.json'].every((name) => existsSync(join(dataDir, name)))
+  const unlock = lockFolder(dataDir)
   try {
+    if (hasRun) warnOfMissingStore(join(dataDir, 'probe.sqlite'), options.logger)
     const running = await startParts(options)
     return { stop: () => running.stop().finally(unlock) }
   } catch (error) {

@@ -62,6 +62,15 @@ export function setAsideDamagedStore(path: string, logger: Logger): void {
   logger.warn(`repaired ${path}, which was damaged, and is kept as ${kept}: its unsent results are lost`)
 }
 
+/** For a probe that has run before. It starts anyway, because testing matters more. */
+export function warnOfMissingStore(path: string, logger: Logger): void {
+  if (existsSync(path)) return
+  logger.warn(
+    `${path} is missing, so an empty one is made: its unsent results are lost, unless you stop the probe ` +
+      'and put it back. The coordinator sends everything else again',
+  )
+}
+
 /** Reads every page, because damage in one table would otherwise end the probe at each start. */
 function isDamaged(path: string): boolean {
   try {

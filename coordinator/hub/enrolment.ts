@@ -84,7 +84,9 @@ async function bind(
   if (public_key !== null && public_key !== x)
     return {
       refusal: 'used',
-      message: `The token has been used: probe ${name} has enrolled with another key`,
+      message:
+        `The token has been used: probe ${name} has enrolled with another key. If it has lost its ` +
+        'DATA_DIR, put that back, or re-enroll it with a new token',
     }
   if (row.expired && public_key === null)
     return { refusal: 'expired', message: 'The enrollment token has expired: create a new one' }

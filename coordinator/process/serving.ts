@@ -43,6 +43,7 @@ export function setupOf(config: CoordinatorConfig, parts: Parts): Setup {
     isDemo,
     unread,
     certifiedUntilMs: keys.certifiedUntilMs,
+    lostKey: keys.lost,
     ...(builtIn && { builtIn }),
     get replica() {
       return replica && { problem: replica.problem() }

@@ -1,6 +1,6 @@
 /** The key with which the probe signs its test messages (`keys/dkim.pem`), and its DNS record. */
 import { createPrivateKey, createPublicKey, generateKeyPair, hash, type KeyObject } from 'node:crypto'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { shellWord } from '../../common/host/shell.ts'
@@ -14,9 +14,28 @@ export type DkimKey = {
   record: { name: string; value: string }
 }
 
+const keyPath = (dataDir: string): string => join(dataDir, 'keys', 'dkim.pem')
+/** Outside `keys`, so that it outlasts that folder. */
+const notePath = (dataDir: string): string => join(dataDir, 'dkim-in-use')
+
+/** Null unless a key has been in use and is gone. Call it before `loadDkimKey`, which makes a new one. */
+export const lostDkimKeyText = (dataDir: string): string | null =>
+  existsSync(notePath(dataDir)) && !existsSync(keyPath(dataDir))
+    ? `${keyPath(dataDir)} is missing, so a new key is made. Test messages are unsigned until you put the ` +
+      "old one back and restart, or publish the new DKIM record from the probe's page"
+    : null
+
+export function noteDkimKeyInUse(dataDir: string): void {
+  try {
+    writeFileSync(notePath(dataDir), '', { flag: 'wx' })
+  } catch {
+    // It exists, or the disk is full, which must not keep messages from being signed.
+  }
+}
+
 /** Rejects if the file cannot be read or written. A damaged one is not replaced: its record may be in DNS. */
 export async function loadDkimKey(dataDir: string, domain: string): Promise<DkimKey> {
-  const path = join(dataDir, 'keys', 'dkim.pem')
+  const path = keyPath(dataDir)
   if (!existsSync(path)) {
     const { privateKey } = await promisify(generateKeyPair)('rsa', { modulusLength: 2048 })
     writePrivateFile(path, privateKey.export({ type: 'pkcs8', format: 'pem' }).toString())

@@ -13,7 +13,7 @@ import { createAddressPolicy } from '../../common/smtp/address-policy.ts'
 import type { Sending } from '../../common/wire/results.ts'
 import type { ProbeConfig } from '../config.ts'
 import { interfaceAddresses, sendingAddresses } from './addresses.ts'
-import { type DkimKey, isPublished, loadDkimKey } from './dkim-key.ts'
+import { type DkimKey, isPublished, loadDkimKey, lostDkimKeyText, noteDkimKeyInUse } from './dkim-key.ts'
 import { createSigner, type Sign } from './dkim-signer.ts'
 
 /** Short, because the operator may be publishing the record and waiting for it to take effect. */
@@ -47,8 +47,11 @@ export class OwnSending {
     // A relay sends from its own addresses, and signs with its own key.
     if (config.returnAddress === undefined || config.relay !== undefined) return
     const domain = domainOf(config.returnAddress)
+    const lost = lostDkimKeyText(config.dataDir)
+    if (lost !== null) logger.warn(lost)
     try {
       const key = await loadDkimKey(config.dataDir, domain)
+      noteDkimKeyInUse(config.dataDir)
       this.#signer = { key, sign: await createSigner(key) }
     } catch (error) {
       logger.warn(`test messages cannot be signed with DKIM: ${errorMessage(error)}`)

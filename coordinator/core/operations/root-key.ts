@@ -19,3 +19,15 @@ export function rootKeyProblem(own: string | null, record: RootKeyRecord): RootK
   const expected = current === null ? certifying : [current]
   return expected.length === 0 || expected.includes(own) ? null : 'foreign'
 }
+
+/** A key that had been in use, and for which a coordinator has made a substitute. */
+export type LostKey = { name: 'root.pem' | 'coordinator.pem'; folder: string; advice: string }
+
+const consequences: Record<LostKey['name'], string> = {
+  'root.pem': 'Responders and enrollment tokens that know the old key do not work with it.',
+  'coordinator.pem':
+    'The URLs for SMS receipts and replies have changed with it, and an offline root key must certify it.',
+}
+
+export const lostKeyText = ({ name, folder }: LostKey): string =>
+  `${folder}/${name} was missing, so a new key was made. ${consequences[name]}`

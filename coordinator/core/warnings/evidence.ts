@@ -20,6 +20,7 @@ import type { BuiltInStatus } from '../operations/built-in.ts'
 import type { DailyBackups } from '../operations/daily-backups.ts'
 import type { DiskUse } from '../operations/disk-use.ts'
 import type { FailingWork } from '../operations/failing-work.ts'
+import type { LostKey } from '../operations/root-key.ts'
 import type { Upgrade } from '../operations/upgrade-backups.ts'
 import type { ServerEvidence } from '../reporters/evidence.ts'
 
@@ -169,6 +170,7 @@ export interface InstallationEvidence {
   offline_certificates?: readonly { probe?: { id: string; name: string }; until_ms: number }[] | undefined
   backups: DailyBackups | null
   upgrade?: Upgrade | null
+  lost_key?: LostKey | null
   /** Null: the database is not the embedded one. */
   disk: DiskUse | null
   failing_work: readonly FailingWork[]

@@ -12,6 +12,7 @@ import { certificateExpiring } from './kinds/installation/certificate.ts'
 import { diskFilling } from './kinds/installation/disk.ts'
 import { forwardMailboxFailing } from './kinds/installation/forward-mailbox.ts'
 import { forwardsRefused } from './kinds/installation/forwards-refused.ts'
+import { keyLost } from './kinds/installation/lost-key.ts'
 import { referenceSilent } from './kinds/installation/reference.ts'
 import { replicaUnused } from './kinds/installation/replica.ts'
 import { sharedCause } from './kinds/installation/shared-cause.ts'
@@ -111,6 +112,7 @@ const bySubject = {
     disk: diskFilling,
     replica: replicaUnused,
     signing_certificate: certificateExpiring,
+    key_lost: keyLost,
     ...reportWarnings.installation,
     forward_mailbox: forwardMailboxFailing,
     forwards_refused: forwardsRefused,

@@ -9,6 +9,7 @@ import { channelsWithoutAccount, type LiveSettings } from '../../channels/live-s
 import type { Installation } from '../../core/monitors/time-to-alert/time-to-alert.ts'
 import { smsDelivery } from '../../core/notifications/sms/delivery.ts'
 import type { BuiltInStatus } from '../../core/operations/built-in.ts'
+import type { LostKey } from '../../core/operations/root-key.ts'
 import { hasCustomerKeys } from '../../store/access/api-keys.ts'
 import type { Database } from '../../store/db/database.ts'
 import { readEvaluationLagS } from '../../store/evaluation/evaluation-queue.ts'
@@ -24,6 +25,7 @@ export type SetupFacts = {
   readonly replica?: { problem: string | null } | undefined
   /** Only with an offline root key: when `coordinator.crt` expires. */
   certifiedUntilMs?: number | undefined
+  lostKey?: LostKey | null
   /** This coordinator makes the backups unless another one does. */
   makesBackups?: boolean
   /** The domains that receive replies. They may be configured before the probes exist. */

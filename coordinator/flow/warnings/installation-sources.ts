@@ -47,6 +47,7 @@ export const installationSources: Sources<SourceContext, InstallationFacts> = {
     read: async ({ sql, setup: { certifiedUntilMs: until_ms } }) =>
       until_ms === undefined ? undefined : [{ until_ms }, ...(await listCertificateEnds(sql))],
   },
+  lost_key: { what: 'the keys', read: ({ setup }) => setup.lostKey ?? null },
   ...featureSources,
   backups: {
     what: 'the state of the backups',

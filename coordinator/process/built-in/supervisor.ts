@@ -15,6 +15,11 @@ const retryMs = { first: 2_000, max: 60_000 }
 /** A probe that has run for this long was not in a crash loop. */
 const steadyMs = 5 * 60_000
 
+const enrollsAgain =
+  'the built-in probe enrolls again, because its identity in DATA_DIR/probe is missing or outdated. If ' +
+  'that folder was lost, so are its unsent results and its DKIM key: stop Mailscout and copy it back, or ' +
+  'publish the new DKIM record'
+
 export class BuiltInProbe {
   readonly #host: ProbeHost
   readonly #context: Context
@@ -77,6 +82,8 @@ export class BuiltInProbe {
     // After a failure, keep showing the reason until a start succeeds.
     if (this.#failure?.plan !== text) this.#status = { state: 'starting', problem: null }
     await this.#stopRun()
+    if (!isEnrolled && row.public_key !== null && this.#failure === null)
+      this.#context.logger.warn(enrollsAgain)
     const enrollment = isEnrolled ? null : await this.#newEnrollment()
     this.#watch(this.#host.start(plan, enrollment), text)
   }

@@ -4,8 +4,9 @@ import { MailscoutError } from '../../../common/errors.ts'
 import type { Runtime } from '../../../common/runtime.ts'
 import { type RootKeyProblem, rootKeyProblem } from '../../core/operations/root-key.ts'
 import type { SqlPool } from '../../store/db/connection.ts'
-import { lockRootKeys, readRootKeyRecord } from '../../store/operations/root-keys.ts'
+import { hasStartedBefore, lockRootKeys, readRootKeyRecord } from '../../store/operations/root-keys.ts'
 import { restoreKeysAdvice } from './advice.ts'
+import { substituteKey } from './lost-keys.ts'
 import { type CoordinatorKeys, findCoordinatorKeys, loadCoordinatorKeys } from './signing-keys.ts'
 
 const problems: Record<RootKeyProblem, (folder: string) => string> = {
@@ -28,7 +29,10 @@ export function openCoordinatorKeys(
     await lockRootKeys(sql)
     const found = findCoordinatorKeys(dataDir, runtime)
     const problem = rootKeyProblem(found?.rootKid ?? null, await readRootKeyRecord(sql))
-    if (problem === null) return found ?? loadCoordinatorKeys(dataDir, runtime)
+    if (problem === null) {
+      if (found === null && (await hasStartedBefore(sql))) substituteKey(dataDir, 'root.pem')
+      return found ?? loadCoordinatorKeys(dataDir, runtime)
+    }
     const folder = join(dataDir, 'keys')
     throw new MailscoutError(
       'KEY_UNREADABLE',

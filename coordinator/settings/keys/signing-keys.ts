@@ -16,7 +16,9 @@ import { mintCertificate } from '../../../common/mail/token.ts'
 import type { Runtime } from '../../../common/runtime.ts'
 import { installationName, type KeyPair, loadOrCreateKeyPair } from '../../../common/wire/keys.ts'
 import { seal } from '../../../common/wire/seal.ts'
+import type { LostKey } from '../../core/operations/root-key.ts'
 import { restoreKeyAdvice } from './advice.ts'
+import { findLostKey, substituteKey } from './lost-keys.ts'
 import { hasRootKey, signingKeyFiles } from './root-key-files.ts'
 
 export type CoordinatorKeys = {
@@ -31,6 +33,7 @@ export type CoordinatorKeys = {
   certificate(): Promise<string>
   /** When that expires, if the root key is off-line. */
   certifiedUntilMs?: number
+  lost: LostKey | null
   /** Certifies a probe's key and its one return address; null if the root key is off-line. */
   certifyProbe(probe: { id: string; x: string; returnAddress: string }): ProbeCertificate | null
 }
@@ -56,9 +59,16 @@ export function loadCoordinatorKeys(dataDir: string, runtime: Runtime): Coordina
   // Without access, a key would look missing.
   requireAccess(dataDir, keyFiles, constants.R_OK)
   const load = (name: string) => loadOrCreateKeyPair(join(folder, name), restoreKeyAdvice(join(folder, name)))
+  // Both come after the signing key, so it has existed.
+  if (['root.pem', 'coordinator.crt'].some((name) => existsSync(join(folder, name))))
+    substituteKey(dataDir, 'coordinator.pem')
   const signing = load('coordinator.pem')
+  const lostWith = (root: string) => findLostKey(dataDir, { root, signing: signing.kid })
   const offline = join(folder, 'root.pub')
-  if (existsSync(offline)) return offlineKeys(offline, join(folder, 'coordinator.crt'), signing)
+  if (existsSync(offline)) {
+    const keys = offlineKeys(offline, join(folder, 'coordinator.crt'), signing)
+    return { ...keys, lost: lostWith(keys.rootKid) }
+  }
 
   const root = load('root.pem')
   const installation = installationName(root.kid)
@@ -68,6 +78,7 @@ export function loadCoordinatorKeys(dataDir: string, runtime: Runtime): Coordina
     installation,
     signing,
     callbackKey: callbackKeyOf(signing),
+    lost: lostWith(root.kid),
     certificate: () =>
       seal(
         'coordinator_certificate',
@@ -100,7 +111,11 @@ function callbackKeyOf({ privateKey }: KeyPair): Uint8Array {
   return new Uint8Array(hkdfSync('sha256', secret, '', 'mailscout callback URLs', 32))
 }
 
-function offlineKeys(rootPath: string, certificatePath: string, signing: KeyPair): CoordinatorKeys {
+function offlineKeys(
+  rootPath: string,
+  certificatePath: string,
+  signing: KeyPair,
+): Omit<CoordinatorKeys, 'lost'> {
   const rootX = readFileSync(rootPath, 'utf8').trim()
   if (!isPublicKeyX(rootX))
     throw new MailscoutError(

@@ -20,6 +20,11 @@ export async function readRootKeyRecord(sql: Sql): Promise<RootKeyRecord> {
   return { ...record, certifying: [...new Set(certificates.flatMap((one) => signerOf(one) ?? []))] }
 }
 
+/** A first start makes the operator's API key, and does so after the root key. */
+export async function hasStartedBefore(sql: Sql): Promise<boolean> {
+  return (await sql`select from api_keys limit 1`).length > 0
+}
+
 /** When the last certificate of each probe in service ends or ended. */
 export const listCertificateEnds = (sql: Sql) =>
   sql<{ probe: Named; until_ms: number }[]>`

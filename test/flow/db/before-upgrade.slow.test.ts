@@ -74,7 +74,9 @@ test('one of several coordinators makes it, encrypted, with the old schema and t
   await expect(readBackup(pathOf(files()[0]), null)).rejects.toThrow('is encrypted')
   const backup = await readBackup(pathOf(files()[0]), passphrase)
   expect([backup.migrations.length, 'root.pem' in backup.keys]).toEqual([1, true])
-  expect(await Array.fromAsync(backup.rows)).toContainEqual(expect.objectContaining({ table: 'probes' }))
+  const tables = []
+  for await (const { table } of backup.rows) tables.push(table)
+  expect(tables).toContain('probes')
 })
 
 test('no retry replaces it, and another is made only if the previous release has run since', async () => {

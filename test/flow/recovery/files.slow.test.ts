@@ -9,6 +9,7 @@ import { loadCoordinatorKeys } from '../../../coordinator/settings/keys/signing-
 import { freePort } from '../../../demo/free-port.ts'
 import { startProbe } from '../../../probe/app.ts'
 import { readProbeConfig } from '../../../probe/config.ts'
+import { loadDkimKey } from '../../../probe/sending/dkim-key.ts'
 import { allDamages, commandIn, damages, openFolder, whileThere } from '../../support/damage.ts'
 import { Installation } from '../../support/probe/installation.ts'
 import { enrolledIdentity, recordingLogger, returnAddress } from '../../support/probe/probe-parts.ts'
@@ -43,6 +44,22 @@ describe("the coordinator's keys", () => {
       expect(readFileSync(path)).toEqual(damaged)
     },
   )
+
+  test('a missing coordinator.pem is reported at each start, until it is back or the note is gone', () => {
+    const dataDir = newFolder()
+    expect(load(dataDir).lost).toBeNull()
+    const path = join(dataDir, 'keys/coordinator.pem')
+    const original = readFileSync(path)
+    rmSync(path)
+    load(dataDir)
+    expect(load(dataDir).lost?.advice).toContain('mailscout restore FILE')
+    writeFileSync(path, original)
+    expect(load(dataDir).lost).toBeNull()
+
+    rmSync(path)
+    rmSync(/delete '(.+)' and restart/.exec(load(dataDir).lost?.advice ?? '')?.[1] ?? '')
+    expect(load(dataDir).lost).toBeNull()
+  })
 
   test('after a copy that lost their modes, one command closes them all', async () => {
     const dataDir = newFolder()
@@ -84,6 +101,19 @@ describe('a probe', () => {
     const isKept = damage === 'truncated' || damage === 'zeroed'
     expect(existsSync(join(dataDir, 'probe.sqlite.damaged'))).toBe(isKept)
     expect(log.includes('probe.sqlite.damaged')).toBe(isKept)
+  })
+
+  test.each([
+    ['probe.sqlite', 'unsent results are lost'],
+    ['keys/dkim.pem', 'publish the new DKIM record'],
+  ])('starts without its %s, and says so once', async (name, advice) => {
+    const dataDir = enrolled()
+    await loadDkimKey(dataDir, 'probe.example')
+    expect(await run(dataDir)).not.toContain('is missing')
+    rmSync(join(dataDir, name))
+    expect(await run(dataDir)).toMatch(new RegExp(`${name} is missing.*${advice}`))
+    await loadDkimKey(dataDir, 'probe.example')
+    expect(await run(dataDir)).not.toContain('is missing')
   })
 
   test('starts if only the last pages of its database are damaged', async () => {

@@ -110,6 +110,23 @@ afterEach(async () => {
   folder.remove()
 })
 
+test('without probes, a vanished data directory is a fault, and the coordinator runs', async () => {
+  await stop('probe')
+  expect(messages()).not.toContain('was missing')
+  await own.admin`update probes set retired_at = now()`
+  await runCoordinator('vanished')
+  expect(messages()).toMatch(/root\.pem was missing.*mailscout restore FILE/s)
+  await expect
+    .poll(async () => (await get('findings?about=everything&kind=key_lost')).data, { timeout: patienceMs })
+    .toMatchObject([{ name: 'Key root.pem', text: expect.stringContaining('root.pem was missing') }])
+})
+
+test('a probe that has lost its data directory is told what to do', async () => {
+  await stop('probe')
+  rmSync(at('probe'), { recursive: true })
+  await expect(runProbe(firstToken)).rejects.toThrow(/lost its DATA_DIR.*new token/)
+})
+
 test('a probe is told to use its new token, keeps its id and key, and never returns to the old root', async () => {
   const kept = () => ['first/keys/secrets.key', 'probe/keys/probe.pem'].map(read)
   const replaced = () => ['first/keys/root.pem', 'first/keys/coordinator.pem'].map(read)

@@ -202,6 +202,7 @@ const samples: Record<WarningKind, object[]> = {
   signing_certificate: found('signing_certificate', {
     offline_certificates: [{ until_ms: now_ms + 9 * dayMs }],
   }),
+  key_lost: found('key_lost', { lost_key: { name: 'coordinator.pem', folder: '/data/keys', advice: '' } }),
   report_mailbox: found(
     'report_mailbox',
     { report_mailbox: { failing_since: now_ms - hourMs, problem: loginFailed } },

@@ -77,6 +77,12 @@ does not answer or [has vanished](../operation/backups.md#if-the-folder-has-vani
       certificate expires within 14 days, or a probe's last certificate within 3.`,
     todo: 'Sign a new certificate with the root key. A coordinator needs a restart to read it.',
   },
+  key_lost: {
+    means: `A coordinator's \`root.pem\` or \`coordinator.pem\`
+      [was missing](../operation/troubleshooting.md#a-file-or-folder-is-missing), and it made a new key.`,
+    todo: `Put the old key back with the command that the fault shows. To keep the new one, delete
+      \`DATA_DIR/substitute-keys\`. Then restart.`,
+  },
   report_mailbox: {
     means: `The mailbox for DMARC and TLS reports cannot be read, or gets no reports for any of several
       customers.`,
