@@ -15,6 +15,7 @@ import { ensureServiceLevels } from './api/access/presets.ts'
 import { CallbackUrls } from './channels/callback-urls.ts'
 import { createGateways, defaultGateways } from './channels/sms/gateways/config.ts'
 import type { CoordinatorConfig } from './config.ts'
+import { lostKeyText } from './core/operations/root-key.ts'
 import type { Problem } from './core/operations/self-monitoring.ts'
 import type { DatabaseContext } from './flow/context.ts'
 import { StepLimits } from './flow/ingest/step-limits.ts'
@@ -203,6 +204,7 @@ async function startOnce(
     const database = await source.open({ waitMs: databaseWaitMs })
     stops.push(() => database.close())
     const keys = await openCoordinatorKeys(database.system, config.dataDir, runtime)
+    if (keys.lost) logger.error(`${lostKeyText(keys.lost)} ${keys.lost.advice}`)
     const publicUrl = () => settings.publicUrl ?? config.publicUrl
     const callbackUrls = new CallbackUrls(publicUrl, keys.callbackKey)
     const precedence = new Precedence(runtime)
