@@ -53,12 +53,12 @@ describe.skipIf(!existsSync('/usr/lib/postgresql/15/bin/initdb'))('another Postg
   let before: string[]
   beforeAll(async () => {
     chmodSync(dataDir, 0o755)
-    loadCoordinatorKeys(dataDir, runtime)
     await atInstalledDatabase(options, async (address) => {
       const database = await openDatabase({ ...options, address })
       await database.system`insert into branding (name, logo) values ('Zürich', 'data:')`
       await database.close()
     })
+    loadCoordinatorKeys(dataDir, runtime)
     before = await contents()
     expect(before.join()).toContain('Zürich')
   })
