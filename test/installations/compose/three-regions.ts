@@ -74,9 +74,9 @@ test('one of the coordinators makes the daily backup unasked, and both know of i
   }
   await soon('the backup', async () => (await dailies('coordinator-b')).length > 0)
   assert.deepEqual(await dailies('coordinator-a'), await dailies('coordinator-b'))
-  assert.match(
-    await centre('exec -T coordinator-b mailscout doctor coordinator || true'),
-    /Daily backups: The latest is/,
+  // On a busy host, readiness may take longer than the doctor waits.
+  await soon('the doctor', () =>
+    centre("exec -T coordinator-b mailscout doctor coordinator | grep 'Daily backups: The latest is'"),
   )
 })
 
