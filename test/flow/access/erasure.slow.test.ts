@@ -237,7 +237,7 @@ const keptAsTheManualSays = `failed_items reported_tests server_windows skipped_
 const withoutCustomersNames = `branding erasures fleet probe_certificates probe_figures probe_hours probe_mail
   probes rdap_bootstrap rdap_servers reference_answers report_mailbox restores root_keys
   schema_migrations service_levels settings sign_in_attempts sign_in_links sign_in_rules signs sms_replies
-  gateway_states late_return_domains`
+  backup_state gateway_states late_return_domains`
 
 test('no table with texts is forgotten', async () => {
   const rows = await phones.api.admin`

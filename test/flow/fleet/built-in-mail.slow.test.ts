@@ -135,17 +135,25 @@ describe.skipIf(certificate === undefined || whyNoDovecot())("the built-in probe
         using database = new DatabaseSync(join(probeDir, 'probe.sqlite'))
         database.exec('DELETE FROM mail_setting; DELETE FROM order_manifest')
       },
+      null,
     ],
-    ["the loss of the probe's folder", () => rmSync(probeDir, { recursive: true })],
-  ])('it works after %s, without another address or a warning', async (_, meanwhile) => {
-    const changes = await addressChanges()
-    const rotated = `refresh-${endpoint.asked.length}`
-    await restart(meanwhile)
-    await expect.poll(() => get(`${ofProbe}/mail`)).toMatchObject(inUse('scout@oauth.example'))
-    expect(endpoint.asked.at(-1)?.refresh_token).toBe(rotated)
-    expect(await addressChanges()).toEqual(changes)
-    expect(served.output()).not.toMatch(/ warn | error /)
-  })
+    [
+      "the loss of the probe's folder",
+      () => rmSync(probeDir, { recursive: true }),
+      [expect.stringContaining('enrolls again')],
+    ],
+  ])(
+    'it works after %s, without another address, and warns only of a loss',
+    async (_, meanwhile, warnings) => {
+      const changes = await addressChanges()
+      const rotated = `refresh-${endpoint.asked.length}`
+      await restart(meanwhile)
+      await expect.poll(() => get(`${ofProbe}/mail`)).toMatchObject(inUse('scout@oauth.example'))
+      expect(endpoint.asked.at(-1)?.refresh_token).toBe(rotated)
+      expect(await addressChanges()).toEqual(changes)
+      expect(served.output().match(/ (warn|error) .*/g)).toEqual(warnings)
+    },
+  )
 
   test('variables win and lock it, and it applies again without them', async () => {
     await served.stop()
