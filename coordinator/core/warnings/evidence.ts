@@ -109,6 +109,8 @@ export type NamedDestination = {
   contact_id: string | null
   channel: ChannelKind
   address: string
+  /** The contact from which the operator's destination was copied. */
+  about_ids?: string[]
 }
 
 export type DestinationEvidence = {

@@ -90,7 +90,10 @@ function named(
 ): NamedDestination | null {
   if (customer_id !== null) return method && { ...method, address }
   const own = operatorsOf(tx).find((one) => one.address === address)
-  return own === undefined ? null : { owner: 'the operator', contact_id: null, channel: own.channel, address }
+  if (own === undefined) return null
+  const copied = tx.settings.contactBehind(address)
+  const destination = { owner: 'the operator', contact_id: null, channel: own.channel, address }
+  return copied === null ? destination : { ...destination, about_ids: [copied] }
 }
 
 /** The owner's other destinations and, if it has none or the account may be at fault, the operator's. */

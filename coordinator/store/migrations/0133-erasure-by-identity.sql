@@ -266,16 +266,21 @@ create function erasure_steps(subject_kind text, is_staff boolean)
       'delete'),
 
     -- A person shares its rows with the living, so only the fields with its ID go.
-    (60, 'contact', 'phone_links', 'page_id', own,
+    (59, 'contact', 'phone_links', 'page_id', own,
       'exists (select from pages p where p.id = t.page_id and p.contact_id = $1)', 'delete'),
     -- The answer to an SMS reply is filed under a colleague if the two share another number.
-    (61, 'contact', 'pages', 'id', own,
+    (60, 'contact', 'pages', 'id', own,
       $$contact_id = $1 or case when kind <> 'reply_answer' then recipient = any($5::text[])
         else ($4 ? address or recipient = any($5::text[]))
           and not exists (select from contact_methods m where m.customer_id = $2 and m.address = t.address)
         end$$,
       $$address = '[erased]', $$ || no_address),
-    -- A contact may also have got the alerts about Mailscout itself.
+    -- A contact may also have got the alerts about Mailscout itself. A warning is open only if the operator
+    -- still uses the address.
+    (61, 'contact', 'destination_states', 'id', 'true',
+      $$customer_id is null and address in (select address from pages where operator_contact_id = $1)
+        and not exists (select from findings f where f.destination_id = t.id and f.closed_at is null)$$,
+      'delete'),
     (62, 'contact', 'pages', 'id', 'true', 'operator_contact_id = $1 and ' || is_done,
       $$address = '[erased]', $$ || no_address),
     (63, 'contact', 'incident_events', 'incident_id, id', own,

@@ -4,10 +4,26 @@ import { erasureQueue } from '../../../coordinator/flow/access/erasures.ts'
 import { startTeam } from '../alerting/team.ts'
 import { codeIn, startPhones } from '../notifications/phones.ts'
 import { newId } from '../samples/watched-monitor.ts'
-import type { Json } from './api.ts'
+import type { Json, TestApi } from './api.ts'
 import { assignNext, continueCustomerAction, nextOf, reviewAlertsNext } from './queues.ts'
 
 export type StoredRow = { table: string; line: string }
+
+/** Every row of the database, with its binary values as text. */
+async function dumpOf(admin: TestApi['admin']): Promise<StoredRow[]> {
+  const tables = await admin`
+    select relname::text from pg_class
+    where relnamespace = 'public'::regnamespace and relkind in ('r', 'p') and not relispartition order by 1`
+  const readable = (_: string, hex: string) => Buffer.from(hex, 'hex').toString('latin1')
+  const rows: StoredRow[] = []
+  for (const { relname: table } of tables)
+    for (const { line } of await admin`select to_jsonb(t)::text as line from ${admin(table)} t`)
+      rows.push({ table, line: line.replaceAll(/\\\\x([0-9a-f]+)/g, readable) })
+  return rows
+}
+
+export const searchIn = async (admin: TestApi['admin'], pattern: RegExp): Promise<string[]> =>
+  (await dumpOf(admin)).flatMap(({ table, line }) => (pattern.test(line) ? `${table}: ${line}` : []))
 
 export async function startErasing() {
   const phones = await startPhones()
@@ -19,19 +35,6 @@ export async function startErasing() {
     const answer = await api.operator('POST', `/v1/${path}`, body, { 'idempotency-key': newId() })
     expect(answer.status, JSON.stringify(answer.body)).toBeLessThan(300)
     return answer.body
-  }
-
-  /** Every row of the database, with its binary values as text. */
-  async function dump(): Promise<StoredRow[]> {
-    const tables = await admin`
-      select relname::text from pg_class
-      where relnamespace = 'public'::regnamespace and relkind in ('r', 'p') and not relispartition order by 1`
-    const readable = (_: string, hex: string) => Buffer.from(hex, 'hex').toString('latin1')
-    const rows: StoredRow[] = []
-    for (const { relname: table } of tables)
-      for (const { line } of await admin`select to_jsonb(t)::text as line from ${admin(table)} t`)
-        rows.push({ table, line: line.replaceAll(/\\\\x([0-9a-f]+)/g, readable) })
-    return rows
   }
 
   /** Does all the work that a deletion leaves. */
@@ -59,12 +62,11 @@ export async function startErasing() {
     phones,
     team,
     post,
-    dump,
+    dump: () => dumpOf(admin),
     settle,
     tryErasing,
 
-    search: async (pattern: RegExp): Promise<string[]> =>
-      (await dump()).flatMap(({ table, line }) => (pattern.test(line) ? `${table}: ${line}` : [])),
+    search: (pattern: RegExp) => searchIn(admin, pattern),
 
     async erase(id: string): Promise<Json> {
       await settle()
