@@ -25,7 +25,9 @@ export default (release: Release) =>
     machine.apt(`install ${packages.released}`)
     const history = await monitorPostfix(machine)
     await machine.until(`ls ${dataDir}/backups/*.backup`)
-    const precious = `cat ${dataDir}/keys/* ${dataDir}/backups/*.backup /etc/mailscout/serve.env | sha256sum`
+    // The upgrade adds a backup of its own.
+    const backups = machine.run(`echo ${dataDir}/backups/*.backup`)
+    const precious = `cat ${dataDir}/keys/* ${backups} /etc/mailscout/serve.env | sha256sum`
     const before = machine.run(precious)
     const comesBack = async () => {
       assert.equal(machine.run(precious), before)
@@ -36,6 +38,7 @@ export default (release: Release) =>
     await t.test('0.4.0 is upgraded with its history and an open incident, and starts at boot', async () => {
       await switchPostfix(machine, history, 'DOWN')
       await comesBack()
+      machine.run(`test -s ${dataDir}/backups/before-upgrade-*.backup`)
       await switchPostfix(machine, history, 'UP')
       await machine.reboot()
       await whenReady(machine)
