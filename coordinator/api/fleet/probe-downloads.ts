@@ -13,7 +13,7 @@ import { compressed, findNode } from './node-files.ts'
 type Context = Pick<ApiContext, 'probeFolder' | 'runtime'>
 
 const fileRate = { burst: 60, perSecond: 1 }
-/** Node has 51 MB. An installer that is refused gets it from nodejs.org. */
+/** Node has 56 MB. An installer that is refused gets it from nodejs.org. */
 const nodeRateOfClient = { burst: 10, perSecond: 1 / 600 }
 const nodeRateOfAll = { burst: 30, perSecond: 1 / 120 }
 /** With the rates, this limits how many downloads can be open. */

@@ -14,7 +14,6 @@ import { gzipSync } from 'node:zlib'
 import { compressed } from '../../../coordinator/api/fleet/node-files.ts'
 import { archiveName } from '../../../coordinator/core/fleet/probe-files.ts'
 import { freePort } from '../../../demo/free-port.ts'
-import { root } from '../../../scripts/build-dependencies.ts'
 import { install } from '../../installations/system/lab/install.ts'
 import { until } from '../../installations/system/lab/until.ts'
 import { type Served, startServe } from '../../support/coordinator/served.ts'
@@ -81,8 +80,8 @@ async function nodeMb(): Promise<number> {
 /** Compiled, as it was shipped: stripping types would cost it time and memory. */
 function buildRelease(folder: string): string {
   const cwd = checkOutRelease('0.6', folder)
-  const script = 'ln -s "$0/node_modules" . && "$1" scripts/build-package.ts'
-  execFileSync('sh', ['-c', script, root, process.execPath], { cwd })
+  const script = 'npm ci --ignore-scripts && "$0" scripts/build-package.ts'
+  execFileSync('sh', ['-c', script, process.execPath], { cwd })
   return join(cwd, 'dist/lib')
 }
 
