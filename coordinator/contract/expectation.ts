@@ -50,7 +50,7 @@ export function wrong(node: Node, value: unknown): string {
 /** Completes the sentence "must be …". */
 export function expectation(node: Node): string {
   const { type, expects, examples, minItems = 0, maxItems } = node
-  if (node.anyOf !== undefined) return `${expectation(withoutNull(node))}, or null`
+  if (node.anyOf?.some((one) => one.type === 'null')) return `${expectation(withoutNull(node))}, or null`
   const like = `like ${JSON.stringify(exampleOf(node))}`
   if (node.enum !== undefined) return expects === undefined ? alternatives(node.enum) : `${expects}, ${like}`
   if (type === 'boolean') return 'true or false'
