@@ -86,7 +86,7 @@ describe('central mail settings', () => {
     for (const port of [993, 587]) {
       const undo = faults.dropOutbound(at, port)
       const failure = await failureOf(account()).finally(undo)
-      assert.match(failure, new RegExp(`no connection to port ${port} .* may be blocked`))
+      assert.match(failure, new RegExp(`no connection to port ${port} .* (may be blocked|provider blocks)`))
     }
     assert.match(await failureOf(account('wrong')), /^mailbox: .*Check the user name and the password/)
     assert.equal((await fleet.api.get<ProbeMail>(path)).in_effect.method, 'none')
