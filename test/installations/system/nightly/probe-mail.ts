@@ -83,10 +83,13 @@ describe('central mail settings', () => {
     assert.match(await failureOf(inbox()), /^listener: Port 25 is already in use/)
     await exim.stop()
     assert.match(await failureOf(inbox()), /^mx: .*Publish an MX record for nyc\.probe\.test/)
-    for (const port of [993, 587]) {
+    for (const { port, advice } of [
+      { port: 993, advice: 'may be blocked' },
+      { port: 587, advice: 'There is none to 465 either.* the hosting provider blocks these ports' },
+    ]) {
       const undo = faults.dropOutbound(at, port)
       const failure = await failureOf(account()).finally(undo)
-      assert.match(failure, new RegExp(`no connection to port ${port} .* (may be blocked|provider blocks)`))
+      assert.match(failure, new RegExp(`no connection to port ${port} .* ${advice}`))
     }
     assert.match(await failureOf(account('wrong')), /^mailbox: .*Check the user name and the password/)
     assert.equal((await fleet.api.get<ProbeMail>(path)).in_effect.method, 'none')
