@@ -93,7 +93,7 @@ async function startParts(options: ProbeOptions): Promise<RunningProbe> {
     version,
     logger,
   })
-  const { spool, assignments, passwordOf, reportProgress, takesSamples, reportSample } = coordination
+  const { spool, assignments, passwordOf, reportProgress, isConnected, reportSample } = coordination
   const { dnsServers, allowTargets, proxyVariables } = config
   const deliverability: Deliverability = new Deliverability({
     runtime,
@@ -101,7 +101,7 @@ async function startParts(options: ProbeOptions): Promise<RunningProbe> {
     sender: () => identity.returnAddress,
     heloName: () => mail.heloName(),
     port25Blocked: () => tester.abilities().port_25 === 'blocked',
-    takesSamples,
+    isConnected,
     reportSample,
     logger,
   })

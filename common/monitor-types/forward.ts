@@ -8,7 +8,6 @@ export const forward = {
   arrival: 'forward_mailbox',
   setup: 'forward',
   checksRoutes: false,
-  since: [0, 6],
   fields: mailFields,
   required: ['address'],
   form: {

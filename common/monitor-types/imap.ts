@@ -3,7 +3,6 @@ import { type MonitorType, serviceCheck, serviceFields } from './monitor-type.ts
 export const imap = {
   ...serviceCheck,
   title: 'IMAP service check',
-  since: [0, 2],
   fields: [...serviceFields, 'folder', 'messages', 'oldest_s', 'quota_percent'],
   required: ['host', 'port', 'tls'],
   ports: { implicit: 993, starttls: 143, none: 143 },

@@ -8,7 +8,6 @@ export const mailbox = {
   arrival: 'mailbox',
   setup: 'nothing',
   checksRoutes: false,
-  since: [0, 2],
   fields: [...mailFields, 'mailbox', 'submission'],
   required: ['address', 'mailbox'],
   form: {

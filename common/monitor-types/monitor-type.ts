@@ -22,8 +22,6 @@ export type MonitorType = {
   setup: Setup
   /** Whether each MX host and IP version is also tested apart, once an hour. */
   checksRoutes: boolean
-  /** The first version of the probe that can run it. */
-  since: readonly [major: number, minor: number]
   defaults: { period_s: number; timeout_s: number; slow_s: number }
   /** The fields of its target. Their schemas are in common/wire/assignment.ts. */
   fields: readonly string[]

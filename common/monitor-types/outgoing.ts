@@ -8,7 +8,6 @@ export const outgoing = {
   arrival: 'inbox',
   setup: 'nothing',
   checksRoutes: false,
-  since: [0, 6],
   fields: ['address', ...serviceFields],
   required: ['address', 'host'],
   ports: { starttls: 587, implicit: 465, none: 587 },

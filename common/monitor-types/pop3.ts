@@ -3,7 +3,6 @@ import { type MonitorType, serviceCheck, serviceFields } from './monitor-type.ts
 export const pop3 = {
   ...serviceCheck,
   title: 'POP3 service check',
-  since: [0, 2],
   fields: [...serviceFields, 'messages'],
   required: ['host', 'port', 'tls'],
   ports: { implicit: 995, starttls: 110, none: 110 },

@@ -8,7 +8,6 @@ export const roundtrip = {
   arrival: 'inbox',
   setup: 'responder',
   checksRoutes: true,
-  since: [0, 0],
   fields: mailFields,
   required: ['address'],
   form: {

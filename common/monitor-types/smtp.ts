@@ -6,7 +6,6 @@ export const domainFields = ['domain', 'dns_only', 'implicit_mx'] as const
 export const smtp = {
   ...serviceCheck,
   title: 'SMTP service check',
-  since: [0, 2],
   fields: ['address', ...domainFields, ...serviceFields],
   required: ['port', 'tls'],
   ports: { opportunistic: 25, required: 25, implicit: 465, starttls: 587, none: 25 },

@@ -1,5 +1,5 @@
 /** What tests need of a probe. It imports no schema, because `mailscout check` loads it. */
-import type { TargetOf, TestPlan } from './assignment.ts'
+import type { TargetOf } from './assignment.ts'
 
 /**
  * Enrollment and the probe certificate need an address. A probe that receives no mail enrolls with one in
@@ -13,18 +13,3 @@ export const isReturnAddress = (address: string): boolean =>
 /** A relay chooses the server and the port itself. */
 export const isRelayable = ({ host, port = 25 }: Pick<TargetOf<'roundtrip'>, 'host' | 'port'>): boolean =>
   host === undefined && port === 25
-
-type Part = {
-  ca?: string
-  legacy_tls?: boolean
-  auth?: { oauth?: object }
-  mailbox?: Part
-  submission?: Part
-}
-
-/** Whether the target has a field that probes before 0.3 do not know. */
-export function needsVersion03(target: TestPlan['target'] | Part): boolean {
-  const { ca, legacy_tls, auth, mailbox, submission } = target as Part
-  if ([ca, legacy_tls, auth?.oauth, submission].some((member) => member !== undefined)) return true
-  return mailbox !== undefined && needsVersion03(mailbox)
-}

@@ -1,4 +1,4 @@
-/** A probe's request for an OAuth login's access token, and the response. Capability `connect_options`. */
+/** A probe's request for an OAuth login's access token, and the response. */
 import { type Static, Type } from 'typebox'
 import { accessTokenCharsMax } from '../limits.ts'
 import { Base64Url, DurationMs, PublicKeyX, strict, Uuid } from './schema.ts'

@@ -1,4 +1,4 @@
-/** How a probe learns a new address of its coordinator. Capability `address_change`. */
+/** How a probe learns a new address of its coordinator. */
 import { type Static, Type } from 'typebox'
 import { literals, nullable, strict, Uuid } from './schema.ts'
 

@@ -21,7 +21,7 @@ export const Login = strict({
   secret: Uuid,
   /**
    * If set, the probe gets access tokens instead of a password. This says where the coordinator fetches them,
-   * and contains no secret. Capability `connect_options`.
+   * and contains no secret.
    */
   oauth: Type.Optional(OAuthGrant),
 })
@@ -34,7 +34,6 @@ const Limit = strict({
 })
 export type Limit = Static<typeof Limit>
 
-/** `ca` and `legacy_tls` need the capability `connect_options`. */
 const tlsFields = {
   /**
    * False: any certificate is accepted, and a password may be sent in plain text. By default the certificate
@@ -63,7 +62,7 @@ const Mailbox = strict({
   folder: Type.Optional(Folder),
 })
 export type Mailbox = Static<typeof Mailbox>
-/** The server that sends a message to the probe, with the mailbox's login. Capability `abilities`. */
+/** The server that sends a message to the probe, with the mailbox's login. */
 const Submission = strict(server)
 export type Submission = Static<typeof Submission>
 
@@ -72,7 +71,7 @@ const targetFields = {
   /** Where to connect. Default: the MX of the address's domain. */
   host: HostName,
   port: Port,
-  /** Instead of a host or an address: the domain whose MX records are followed. Since 0.6. */
+  /** Instead of a host or an address: the domain whose MX records are followed. */
   domain: HostName,
   /** The domain's servers are looked up, but not contacted. */
   dns_only: Type.Boolean(),
@@ -120,7 +119,7 @@ const PlanRules = strict({
   hard_confirm_s: Type.Integer({ minimum: 0, maximum: 3600 }),
   open_period_s: Seconds,
   accept_echo: Type.Boolean(),
-  /** Turns follow-up tests on (common/follow-up.ts). Capability `follow_ups`. */
+  /** Turns follow-up tests on (common/follow-up.ts). */
   overdue_s: Type.Optional(Seconds),
 })
 export const planFields = [...Object.keys(PlanRules.properties), 'kind', 'target']
@@ -159,7 +158,7 @@ export const isOfKind = <K extends Kind, P extends { kind: Kind; target: Monitor
   kind: K,
 ): plan is P & { kind: K; target: TargetOf<K> } => plan.kind === kind
 
-/** The probe shares its capacity fairly among customers. Capability `fair_share`. */
+/** The probe shares its capacity fairly among customers. Assignments that it stored before 0.3 have none. */
 const customer_id = Type.Optional(Uuid)
 
 /** Assigns a monitor's scheduled tests to a probe. */
@@ -186,7 +185,7 @@ export const Job = strict({
   cause: JobCause,
   plan: TestPlan,
   customer_id,
-  /** Ends the backoff, as another location logged in since this one failed. Capability `login_backoff`. */
+  /** Ends the backoff, as another location logged in since this one failed. */
   retry_login: Type.Optional(Type.Literal(true)),
 })
 export type Job = Static<typeof Job>

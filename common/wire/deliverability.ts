@@ -1,4 +1,4 @@
-/** Deliverability checks on the probe link. All of it needs the capability `deliverability`. */
+/** Deliverability checks on the probe link. */
 
 import { type Static, Type } from 'typebox'
 import { checkNames, checkStatuses, recordKinds } from '../deliverability/checks.ts'
@@ -44,7 +44,7 @@ export const Blocklist = strict({
   zone: HostName,
   /** With `standard`, a table may be known by `name` (common/deliverability/blocklist-codes.ts). */
   codes: literals('spamhaus', 'standard'),
-  /** The operator's patterns for a listing. Capability `blocklist_codes`. */
+  /** The operator's patterns for a listing. */
   listing: Type.Optional(Text(patternCharsMax)),
 })
 export type Blocklist = Static<typeof Blocklist>

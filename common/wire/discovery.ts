@@ -36,9 +36,9 @@ const DiscoveredService = strict({
   state: literals('ok', 'untrusted', 'timeout', 'refused', 'private', 'failed'),
   ms: DurationMs,
   reason: Type.Optional(Sentence),
-  /** Of a server that passed the check. Needs the capability `greetings`. */
+  /** Of a server that passed the check. */
   greeting: Type.Optional(Sentence),
-  /** Of an `untrusted` server. Needs the capability `tls_choices`. */
+  /** Of an `untrusted` server. */
   certificate: Type.Optional(UntrustedCertificate),
 })
 export type DiscoveredService = Static<typeof DiscoveredService>

@@ -32,13 +32,9 @@ export const Manifest = strict({
   valid_until: TimeMs,
   page_hashes: Type.Array(Thumbprint, { maxItems: 10_000 }),
   references: Type.Array(Reference, { maxItems: referencesMax }),
-  /** Capability `forwards`. */
   forward_mailbox: Type.Optional(ForwardMailbox),
-  /** Capability `peer_checks`. */
   peers: Type.Optional(Type.Array(Peer, { maxItems: peersMax })),
-  /** Capability `central_mail`. */
   mail: Type.Optional(MailSetting),
-  /** Capability `address_change`. */
   address: Type.Optional(AnnouncedAddress),
 })
 export type Manifest = Static<typeof Manifest>
@@ -67,9 +63,8 @@ export const ResultBatch = strict({
   overdues: Type.Array(Overdue, { maxItems: resultsPerBatchMax }),
   lates: Type.Array(LateReturn, { maxItems: resultsPerBatchMax }),
   controls: Type.Array(SelfCheck, { maxItems: resultsPerBatchMax }),
-  /** Omitted if empty, because a coordinator that requests no route checks does not know this field. */
   routes: Type.Optional(Type.Array(RouteTest, { maxItems: resultsPerBatchMax })),
-  /** Oldest first. Capability `attempts`. */
+  /** Oldest first. */
   attempts: Type.Optional(Type.Array(AttemptNote, { maxItems: resultsPerBatchMax })),
 })
 export type ResultBatch = Static<typeof ResultBatch>

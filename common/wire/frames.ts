@@ -32,7 +32,6 @@ import { type Static, type TSchema, Type } from 'typebox'
 import { MailscoutError } from '../errors.ts'
 import { frameBytesMax } from '../limits.ts'
 import { storable } from '../storable.ts'
-import { CapabilityNames } from './capabilities.ts'
 import { Progress } from './results.ts'
 import {
   CompactJws,
@@ -54,6 +53,8 @@ const frame = <T extends string, P extends Record<string, TSchema>>(type: T, pro
 const Version = Type.String({ maxLength: 40 })
 const Code = Type.String({ maxLength: 60 })
 const Detail = Type.String({ maxLength: 1000 })
+/** Only between this release and 0.8 (versions.ts). */
+const capabilities = Type.Optional(Type.Array(Type.String({ maxLength: 40 }), { maxItems: 100 }))
 const errorFrame = frame('error', { code: Code, detail: Detail })
 
 /** Opaque text here. Probe certificates also travel in messages: see common/mail/token.ts. */
@@ -67,20 +68,16 @@ export const probeFrames = {
     version: Version,
     boot_id: Type.String({ maxLength: 64 }),
   }),
-  /** `capabilities` only if the challenge had some. */
-  prove: frame('prove', { proof: CompactJws, capabilities: Type.Optional(CapabilityNames) }),
+  prove: frame('prove', { proof: CompactJws, capabilities }),
   want_pages: frame('want_pages', { hashes: Type.Array(Thumbprint, { maxItems: 10_000 }) }),
   applied: frame('applied', { manifest_version: Type.Integer({ minimum: 1 }) }),
   batch: frame('batch', { id: Uuid, batch: CompactJws }),
   job_taken: frame('job_taken', { job_id: Uuid }),
-  /** This frame and the next are sent only to coordinators that know them (knows.ts). */
   job_progress: frame('job_progress', { job_id: Uuid, progress: Progress }),
   want_secrets: frame('want_secrets', { request: CompactJws }),
-  /** Capability `connect_options`. */
   want_token: frame('want_token', { request: CompactJws }),
   discovered: frame('discovered', { report: CompactJws }),
   domain_checked: frame('domain_checked', { report: CompactJws }),
-  /** Capability `deliverability`. */
   sample: frame('sample', { sample: CompactJws }),
   /** Answers `request`. */
   response: frame('response', { response: CompactJws }),
@@ -94,18 +91,16 @@ export const coordinatorFrames = {
     return_address: MailAddress,
     certificate: ProbeCertificate,
   }),
-  /** `capabilities` is sent only to probes that know the field (knows.ts). */
   challenge: frame('challenge', {
     nonce: Nonce,
     coordinator_certificate: CompactJws,
     proof: CompactJws,
-    capabilities: Type.Optional(CapabilityNames),
+    capabilities,
   }),
-  /** `version` is sent only to probes that know it (knows.ts), because older ones reject unknown fields. */
   welcome: frame('welcome', {
     server_time: TimeMs,
     certificate: ProbeCertificate,
-    version: Type.Optional(Version),
+    version: Version,
   }),
   manifest: frame('manifest', { manifest: CompactJws }),
   page: frame('page', { hash: Thumbprint, page: CompactJws }),
@@ -117,11 +112,8 @@ export const coordinatorFrames = {
   job: frame('job', { job: CompactJws }),
   /** Answers `want_secrets`. */
   secrets: frame('secrets', { secrets: CompactJws }),
-  /** Only to probes with the capability `discovery`. */
   discover: frame('discover', { request: CompactJws }),
-  /** Only to probes with the capability `deliverability`. */
   check_domain: frame('check_domain', { request: CompactJws }),
-  /** Only to probes with the capability `requests`. */
   request: frame('request', { request: CompactJws }),
   /** Answers `want_token`. */
   token: frame('token', { token: CompactJws }),

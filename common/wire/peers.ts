@@ -1,4 +1,4 @@
-/** Probes check themselves against each other (probe/peers). Capability `peer_checks`. */
+/** Probes check themselves against each other (probe/peers). */
 import { type Static, Type } from 'typebox'
 import { literals, MailAddress, nullable, strict, Uuid } from './schema.ts'
 
@@ -10,7 +10,7 @@ export const Peer = strict({
   address: MailAddress,
   /** It sends or receives through a provider's account, which must be used sparingly. */
   uses_account: Type.Boolean(),
-  /** False for a probe before 0.7, which would neither answer nor delete a message. */
+  /** False if nobody would answer a message to it, or delete that message. */
   answers_messages: Type.Boolean(),
 })
 export type Peer = Static<typeof Peer>

@@ -1,9 +1,8 @@
-/** How a probe sends test messages and gets replies, as set at the coordinator. Capability `central_mail`. */
+/** How a probe sends test messages and gets replies, as set at the coordinator. */
 import { type Static, Type } from 'typebox'
 import { caCharsMax } from '../limits.ts'
 import { HostName, literals, MailAddress, nullable, Port, strict, Uuid } from './schema.ts'
 
-/** `none` and `verify_tls` need the capability `tls_choices`. */
 export const AccountServer = strict({
   host: HostName,
   port: Port,
@@ -53,7 +52,7 @@ export type MailState = Static<typeof MailState>
 
 export const mailStepNames = ['mailbox', 'listener', 'mx', 'port_25', 'relay', 'delivery'] as const
 
-/** The `reason_code` of a step that was skipped. It is `ok`, and no new field, for released coordinators. */
+/** The `reason_code` of a step that was skipped. Such a step is `ok`. */
 export const notTested = 'not_tested'
 
 export const MailTrial = strict({

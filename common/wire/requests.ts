@@ -1,5 +1,5 @@
 /**
- * What the operator can ask one probe to do now. Capability `requests`. A request is repeated in a new
+ * What the operator can ask one probe to do now. A request is repeated in a new
  * session until it is answered, so running it twice must be harmless.
  */
 

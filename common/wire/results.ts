@@ -88,47 +88,46 @@ export const ResultDetail = strict({
   dsn_words: Type.Optional(Text),
   /** A human-readable explanation of the outcome. */
   reason: Type.Optional(Text),
-  /** Not an enumeration, so that a new code needs no new capability. Capability `reason_codes`. */
+  /** Not an enumeration, so that the previous release accepts a new code. */
   reason_code: Type.Optional(Type.Unsafe<ReasonCode>(Type.String({ maxLength: 40 }))),
-  /** With the code `relay_cap`: the cap. Capability `reason_codes`. */
+  /** With the code `relay_cap`: the cap. */
   relay_per_hour: Type.Optional(RelayPerHour),
   clock_suspect: Type.Optional(Type.Boolean()),
   /** When the responder received the first copy, if the delivery was repeated. */
   first_stamp_at: Type.Optional(TimeMs),
   clock_error_ms: Type.Optional(Type.Number({ minimum: 0, maximum: 1e12 })),
   via: Type.Optional(literals('smtp', 'imap')),
-  /** The reply arrived in the spam folder. Omitted for a coordinator that does not know the field. */
+  /** The reply arrived in the spam folder. */
   filed_as_junk: Type.Optional(Type.Boolean()),
-  /** How long until a mailbox agent read the message. Omitted for a coordinator that does not know it. */
+  /** How long until a mailbox agent read the message. */
   mailbox_wait_ms: Type.Optional(DurationMs),
   responder_version: Type.Optional(Type.String({ maxLength: 40 })),
   findings: Type.Optional(Type.Array(LimitExcess, { maxItems: 3 })),
-  /** Omitted for a coordinator that does not know the field. */
   certificate: Type.Optional(Certificate),
-  /** In a route test: `certificate` is the server's second one, of this type. Capability `service_routes`. */
+  /** In a route test: `certificate` is the server's second one, of this type. */
   key_type: Type.Optional(literals('RSA', 'ECDSA')),
   /**
    * For `not_run`: the server responded, but no login was tried or allowed. `backoff`: after a failed login.
-   * `delay`: the server limits how often a user may log in (RFC 2449 §6.5). Capability `login_backoff`.
+   * `delay`: the server limits how often a user may log in (RFC 2449 §6.5).
    */
   login_skipped: Type.Optional(literals('backoff', 'delay')),
-  /** The minimum time between logins that the server announces. Capability `login_backoff`. */
+  /** The minimum time between logins that the server announces. */
   login_delay_s: Type.Optional(Type.Integer({ minimum: 1, maximum: 86_400 })),
-  /** The relay that got the test message. `server_words` is then its response. Capability `abilities`. */
+  /** The relay that got the test message. `server_words` is then its response. */
   relay: Type.Optional(HostName),
-  /** For a mailbox check in both directions: the one that failed or was slow. Capability `abilities`. */
+  /** For a mailbox check in both directions: the one that failed or was slow. */
   direction: Type.Optional(literals('incoming', 'outgoing', 'both')),
-  /** Only for slow tests and tests that a user requested. Capability `deliverability`. */
+  /** Only for slow tests and tests that a user requested. */
   hops: Type.Optional(Hops),
-  /** The test failed after this time, as its follow-up went unanswered too. Capability `follow_ups`. */
+  /** The test failed after this time, as its follow-up went unanswered too. */
   short_timeout_s: Type.Optional(Type.Integer({ minimum: 1, maximum: 7 * 86_400 })),
-  /** The probe has ruled out its own network as the cause of this failure. Capability `control_lookup`. */
+  /** The probe has ruled out its own network as the cause of this failure. */
   network_ok: Type.Optional(Type.Boolean()),
-  /** Whether the step that failed worked with another probe meanwhile. Capability `peer_checks`. */
+  /** Whether the step that failed worked with another probe meanwhile. */
   peer_check: Type.Optional(PeerCheck),
-  /** Evidence for the diagnosis, which never affects the outcome. Capability `mx_answer`. */
+  /** Evidence for the diagnosis, which never affects the outcome. */
   mx_answer: Type.Optional(MxAnswer),
-  /** Instead of `mx_answer`, if the MX accepts the recipient. From here on: capability `more_evidence`. */
+  /** Instead of `mx_answer`, if the MX accepts the recipient. */
   mx_accepts: Type.Optional(Type.Boolean()),
   /** If a failed test went to a backup MX: why the preferred one did not take it. */
   preferred_mx: Type.Optional(MxAnswer),
@@ -136,7 +135,7 @@ export const ResultDetail = strict({
   dsn_host: Type.Optional(Type.String({ maxLength: 255 })),
   /** Set if the bounce was for another address than the tested one, such as a member of an alias. */
   dsn_recipient: Type.Optional(Type.String({ maxLength: 320 })),
-  /** If the test made several attempts, even if it then passed. From here on: capability `attempt_times`. */
+  /** If the test made several attempts, even if it then passed. */
   last_failed_attempt: Type.Optional(FailedAttempt),
   /** For a pass: a later failed attempt of another of the monitor's tests, which has no result yet. */
   other_failed_attempt: Type.Optional(FailedAttempt),
@@ -153,7 +152,6 @@ export type Progress = Static<typeof Progress>
  */
 export const Reach = literals('lookup', 'ehlo', 'verified_tls')
 export type Reach = Static<typeof Reach>
-/** Omitted for a coordinator that does not know the field. */
 const reached = Type.Optional(Type.Array(Reach, { maxItems: 3 }))
 
 /** Milliseconds since the probe's machine booted, by the monotonic clock. */
@@ -300,33 +298,28 @@ export const Health = strict({
   version: Type.String({ maxLength: 40 }),
   inbox_ok: Type.Boolean(),
   inbox_detail: Type.String({ maxLength: 200 }),
-  /** Null if it has no inbox that works. Capability `inbox_source`. */
+  /** Null if it has no inbox that works. */
   inbox_source: Type.Optional(nullable(InboxSource)),
   spool_depth: Type.Integer({ minimum: 0 }),
   tests_running: Type.Integer({ minimum: 0 }),
   clock_offset_ms: nullable(Type.Number({ minimum: -1e12, maximum: 1e12 })),
   clock_error_ms: nullable(Type.Number({ minimum: 0, maximum: 1e12 })),
-  /** Capability `abilities`. */
   abilities: Type.Optional(Abilities),
-  /** Capability `deliverability`. */
   sending: Type.Optional(Sending),
-  /** Capability `network`. */
   network: Type.Optional(ProbeNetwork),
-  /** How many messages an hour it relays for one customer. Capability `relay_cap`. */
+  /** How many messages an hour it relays for one customer. */
   relay_per_hour: Type.Optional(RelayPerHour),
-  /** Null if it works. Omitted while the probe does not use the forward mailbox. Capability `forwards`. */
+  /** Null if it works. Omitted while the probe does not use the forward mailbox. */
   forward_mailbox_problem: Type.Optional(nullable(Type.String({ maxLength: 300 }))),
-  /** Capability `peer_checks`. */
   peer_checks: Type.Optional(PeerChecks),
-  /** It cannot record tests, and so runs none. This and the next two need the capability `impairments`. */
+  /** It cannot record tests, and so runs none. */
   storage_problem: Type.Optional(StorageProblem),
   /** When its inbox last got a message of ours, and any server last answered it on port 25. Null: never. */
   traffic: Type.Optional(strict({ mail_ago_s: nullable(Seconds), port_25_ago_s: nullable(Seconds) })),
   /** For how long its resolver has said that its return domain has no mail server. */
   return_domain_missing_s: Type.Optional(Seconds),
-  /** Capability `central_mail`. */
   mail: Type.Optional(MailState),
-  /** While a new address is announced. Capability `address_change`. */
+  /** While a new address is announced. */
   address: Type.Optional(AddressState),
 })
 export type Health = Static<typeof Health>

@@ -75,7 +75,7 @@ export async function open<K extends DocumentKind>(
   if (typeof payload.aud !== 'string')
     throw new MailscoutError('AUDIENCE_WRONG', 'The document must name exactly one audience')
   return {
-    // Probes before 0.3 send text that cannot be stored.
+    // PostgreSQL rejects some characters, whoever has signed them.
     body: storable(checks[kind](payload.body)) as DocumentBody<K>,
     id: payload.jti,
     issuedAtMs: payload.iat === undefined ? undefined : payload.iat * 1000,

@@ -15,7 +15,6 @@ import type { Legs } from '../core/history/legs.ts'
 import { classify } from '../core/incidents/failure-table.ts'
 import { probeExcesses, probeVolume } from '../core/monitors/quotas/probe-quota.ts'
 import { quotaWarnings } from '../core/monitors/setting-warnings.ts'
-import { inboxSourceOf } from '../core/text/released-wording.ts'
 import type { ProbeRow } from '../store/fleet/probes.ts'
 import type { ResultRow } from '../store/history/results.ts'
 import type { NotificationRow } from '../store/notifications/notifications.ts'
@@ -111,7 +110,7 @@ function showQuotas({ health, ...row }: ProbeRow): Pick<Probe, 'messages_per_day
   const probe = {
     ...row,
     relay: health?.abilities?.relay ?? null,
-    inbox_source: inboxSourceOf(health),
+    inbox_source: health?.inbox_source ?? null,
   }
   return {
     messages_per_day: probeVolume(probe),

@@ -5,9 +5,8 @@
 import { deflateRawSync, inflateRawSync } from 'node:zlib'
 import { KeyedLimiter } from '../../common/keyed-limiter.ts'
 import { assignmentsPerChunkMax, frameBytesMax } from '../../common/limits.ts'
-import { type Assignment, type TestPlan, withoutFollowUps } from '../../common/wire/assignment.ts'
+import type { Assignment } from '../../common/wire/assignment.ts'
 import { sha256 } from '../../common/wire/keys.ts'
-import { knowsPlan } from '../../common/wire/knows.ts'
 import { seal } from '../../common/wire/seal.ts'
 import type { Spots } from '../store/db/announce.ts'
 import { countAssignments, markBuckets, readBuckets } from '../store/fleet/assignment-buckets.ts'
@@ -71,21 +70,12 @@ async function refill(
   return buckets
 }
 
-/** An older probe would reject the whole document, so it gets the plan without follow-ups. */
-export const planFor = ({ capabilities }: Session, plan: TestPlan): TestPlan =>
-  capabilities.includes('follow_ups') ? plan : withoutFollowUps(plan)
-
 /** Leaves room for the frame around a chunk. */
 const chunkBytesMax = frameBytesMax - 1024
 
 async function sign({ keys }: HubContext, session: Session, assignments: Assignment[]) {
   const signer = { key: keys.signing, issuer: keys.installation, audience: session.probe.id }
-  const known = assignments
-    .filter(({ plan }) => knowsPlan(session.version, plan))
-    .map((assignment) => ({ ...assignment, plan: planFor(session, assignment.plan) }))
-  const left = session.capabilities.includes('fair_share')
-    ? known
-    : known.map(({ customer_id: _, ...assignment }) => assignment)
+  const left = [...assignments]
   const chunks: Bucket['chunks'] = []
   for (let count = assignmentsPerChunkMax; left.length > 0;) {
     const chunk = await seal('page', { assignments: left.slice(0, count) }, signer)

@@ -5,6 +5,7 @@ import { manifestValidMs } from '../../common/limits.ts'
 import { wireVersion } from '../../common/wire/frames.ts'
 import { sha256 } from '../../common/wire/keys.ts'
 import { seal } from '../../common/wire/seal.ts'
+import { isPreviousRelease } from '../../common/wire/versions.ts'
 import { probeLinkOf } from '../core/fleet/address-change.ts'
 import { planWithVerifiedTls, withVerifiedTls } from '../core/fleet/tls-choices.ts'
 import { builtInProbeId } from '../core/operations/built-in.ts'
@@ -33,10 +34,9 @@ export async function sendChangedPeers(context: HubContext, session: Session): P
 }
 
 /** The built-in probe stays on its coordinator's host. */
-function announcedTo({ settings }: HubContext, { probe, capabilities }: Session) {
+function announcedTo({ settings }: HubContext, { probe }: Session) {
   const change = settings.addressChange
-  if (change === null || probe.id === builtInProbeId || !capabilities.includes('address_change'))
-    return undefined
+  if (change === null || probe.id === builtInProbeId) return undefined
   return { id: change.id, link: probeLinkOf(change.to) }
 }
 
@@ -49,12 +49,11 @@ async function makeManifest(
   const buckets = await currentBuckets(context, session, changed ?? 'all')
   const references = [...settings.references]
   const page_hashes = hashesOn(buckets)
-  const takesChoices = session.capabilities.includes('tls_choices')
-  const mailbox = session.capabilities.includes('forwards') ? settings.forwardMailbox : null
+  const takesChoices = !isPreviousRelease(session.version)
+  const mailbox = settings.forwardMailbox
   const forward_mailbox = takesChoices ? mailbox : mailbox && withVerifiedTls(mailbox)
   const peers = await currentPeers(context, session)
-  const takesMail = session.capabilities.includes('central_mail')
-  const setting = takesMail ? await mailSettingOf(context, session.probe.id) : undefined
+  const setting = await mailSettingOf(context, session.probe.id)
   const mail = takesChoices ? setting : setting && planWithVerifiedTls(setting)
   const address = announcedTo(context, session)
   const hash = sha256(

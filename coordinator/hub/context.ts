@@ -1,5 +1,4 @@
 import type { WebSocket } from 'ws'
-import type { Capabilities } from '../../common/wire/capabilities.ts'
 import type { CoordinatorFrame } from '../../common/wire/frames.ts'
 import type { Peer } from '../../common/wire/peers.ts'
 import type { DatabaseContext } from '../flow/context.ts'
@@ -23,7 +22,6 @@ export type Session = {
   id: string
   probe: LinkedProbe
   version: string
-  capabilities: Capabilities
   socket: Pick<WebSocket, 'close'> & { sendFrame(frame: CoordinatorFrame): void }
   /** The buckets of the last manifest. The probe requests the chunks that it lacks. */
   buckets: readonly Bucket[]

@@ -6,7 +6,6 @@ import { errorMessage } from '../../common/errors.ts'
 import { KeyedLimiter } from '../../common/keyed-limiter.ts'
 import type { ProbeFrame } from '../../common/wire/frames.ts'
 import { open } from '../../common/wire/seal.ts'
-import { withoutFalseListing } from '../core/text/released-wording.ts'
 import { takeDomainResults, takeSample } from '../flow/domains/take-results.ts'
 import { takeRequests } from '../store/domains/schedule.ts'
 import type { HubContext, Session } from './context.ts'
@@ -17,10 +16,7 @@ const requestValidMs = 5 * minuteMs
 const reports = new KeyedLimiter<Session>({ runningPerKeyMax: 1, waitingPerKeyMax: 999 })
 
 export async function takeDomainChecks({ database, runtime, settings }: HubContext, session: Session) {
-  const knowsCodes = session.capabilities.includes('blocklist_codes')
-  const blocklists = settings.blocklists.map(({ codes, ...list }) =>
-    blocklistOf({ ...list, ...(knowsCodes && codes && { codes }) }),
-  )
+  const blocklists = settings.blocklists.map(blocklistOf)
   const requests = await takeRequests(database.system, session.probe.id)
   return requests.map((request) => ({ ...request, blocklists, answer_by: runtime.wallMs() + requestValidMs }))
 }
@@ -42,18 +38,10 @@ export function receiveCheckFrame(context: HubContext, session: Session, frame: 
     )
 }
 
-async function store(
-  context: HubContext,
-  { probe, capabilities }: Session,
-  frame: CheckFrame,
-): Promise<void> {
+async function store(context: HubContext, { probe }: Session, frame: CheckFrame): Promise<void> {
   const signer = signedBy(context, probe)
   if (frame.type === 'sample')
     return await takeSample(context, probe.id, (await open('message_sample', frame.sample, signer)).body)
   const { body } = await open('domain_check_report', frame.report, signer)
-  const unknownToProbe = capabilities.includes('blocklist_codes')
-    ? []
-    : context.settings.blocklists.map(blocklistOf)
-  const results = body.results.map((result) => withoutFalseListing(result, unknownToProbe))
-  await takeDomainResults(context, probe.id, { ...body, results })
+  await takeDomainResults(context, probe.id, body)
 }

@@ -2,12 +2,13 @@
 import { MailscoutError } from '../../common/errors.ts'
 import { batchAgeMsMax, certificateRenewMs, clockToleranceMs } from '../../common/limits.ts'
 import { publicKeyFromX } from '../../common/mail/jws.ts'
-import { capabilities } from '../../common/wire/capabilities.ts'
 import { type CoordinatorFrame, type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
-import { knowsCapabilities } from '../../common/wire/knows.ts'
 import { datedAheadMs, type OpenOptions, open, seal } from '../../common/wire/seal.ts'
+import { capabilitiesOf08, isPreviousRelease, isTooOld, oldestVersion } from '../../common/wire/versions.ts'
+import { problemKinds } from '../core/fleet/probe-problems/problem.ts'
 import { announce } from '../store/db/announce.ts'
 import type { Sql } from '../store/db/connection.ts'
+import { noteRefusedVersion } from '../store/fleet/link-refusals.ts'
 import {
   findCertificate,
   findProbe,
@@ -39,7 +40,7 @@ export async function challenge(
     throw new MailscoutError(
       'PROBE_UNKNOWN',
       "The installation's root key was replaced: restart this probe with its new " +
-        'MAILSCOUT_ENROLMENT_TOKEN. Before version 0.5, also delete identity.json in its DATA_DIR',
+        'MAILSCOUT_ENROLMENT_TOKEN',
     )
   const nonce = Buffer.from(runtime.randomBytes(24)).toString('base64url')
   const proof = await seal(
@@ -57,7 +58,7 @@ export async function challenge(
       nonce,
       coordinator_certificate: await keys.certificate(),
       proof,
-      ...(knowsCapabilities(frame.version) ? { capabilities: [...capabilities] } : {}),
+      ...(isPreviousRelease(frame.version) && { capabilities: capabilitiesOf08 }),
     },
   }
 }
@@ -91,6 +92,17 @@ export async function checkProof(
 }
 
 const anyAgeMs = Number.MAX_SAFE_INTEGER
+
+/** Call after `checkProof`, because anybody can name a probe and a version in `hello`. */
+export async function checkVersion({ database }: HubContext, { probe, version }: Challenged): Promise<void> {
+  if (!isTooOld(version)) return
+  await noteRefusedVersion(database.system, probe.id, version)
+  throw new MailscoutError(
+    'VERSION_UNSUPPORTED',
+    `This probe has version ${version}, and the coordinator needs ${oldestVersion} or later. ` +
+      problemKinds.too_old.remedy,
+  )
+}
 
 /** Options for verifying a document that the probe has just signed for this installation. */
 export const signedBy = ({ keys, runtime }: HubContext, probe: LinkedProbe): OpenOptions => ({

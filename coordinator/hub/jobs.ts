@@ -10,7 +10,6 @@ import {
   readJobsToSend,
   testsNowAtOnce,
 } from '../store/fleet/probe-link.ts'
-import { planFor } from './assignment-chunks.ts'
 import type { HubContext, Session } from './context.ts'
 
 /** A session's jobs are read one query at a time, because in a burst every commit announces some. */
@@ -61,11 +60,9 @@ async function sendWaitingJobs(context: HubContext, session: Session): Promise<v
     session.jobsSent.delete(id)
   }
   for (const { id, customer_id, cause, plan, retry_login, created_at, expires_at } of jobs) {
-    const retry = retry_login && session.capabilities.includes('login_backoff')
-    const owner = session.capabilities.includes('fair_share') ? { customer_id } : {}
     const job = await seal(
       'job',
-      { id, cause, plan: planFor(session, plan), ...owner, ...(retry ? { retry_login: true } : {}) },
+      { id, cause, plan, customer_id, ...(retry_login && { retry_login }) },
       {
         key: keys.signing,
         issuer: keys.installation,

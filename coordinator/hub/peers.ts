@@ -10,8 +10,8 @@ type Reading = { fleet: Promise<FleetMember[]>; untilMs: number }
 const sharedMsPerProbe = 10
 const readings = new WeakMap<HubContext['database'], Reading>()
 
-export async function currentPeers(context: HubContext, { probe, capabilities }: Session): Promise<Peer[]> {
-  return capabilities.includes('peer_checks') ? peersOf(probe.id, await fleetOf(context)) : []
+export async function currentPeers(context: HubContext, { probe }: Session): Promise<Peer[]> {
+  return peersOf(probe.id, await fleetOf(context))
 }
 
 async function fleetOf({ database, runtime }: HubContext): Promise<FleetMember[]> {

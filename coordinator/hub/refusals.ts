@@ -11,7 +11,7 @@ import type { Connection } from './session.ts'
 /** For the others, the handshake's own message says more, such as by how much a clock is wrong. */
 const reworded: readonly LinkRefusalCode[] = ['key_unknown', 'not_enrolled', 'retired']
 
-/** Returns the error to send. Its code stays, because released probes decide by it. Never throws. */
+/** Returns the error to send. Its code stays, because the probe decides by it. Never throws. */
 export async function explainRefusal(
   { database, logger }: HubContext,
   { address, challenged }: Pick<Connection, 'address' | 'challenged'>,

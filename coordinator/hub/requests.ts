@@ -15,21 +15,18 @@ import { signedBy } from './handshake.ts'
 const requestTypes = [
   {
     name: 'discoveries',
-    capability: 'discovery',
     frame: 'discover',
     document: 'discovery_request',
     read: ({ database }: HubContext, { probe }: Session) => readDiscoveriesToSend(database.system, probe.id),
   },
   {
     name: 'domains',
-    capability: 'deliverability',
     frame: 'check_domain',
     document: 'domain_check_request',
     read: takeDomainChecks,
   },
   {
     name: 'requests',
-    capability: 'requests',
     frame: 'request',
     document: 'request',
     read: ({ database }: HubContext, { probe }: Session) => readOpenRequests(database.system, probe.id),
@@ -43,8 +40,8 @@ export async function sendRequests(
 ): Promise<void> {
   const { keys } = context
   const signer = { key: keys.signing, issuer: keys.installation, audience: session.probe.id }
-  for (const { name, capability, frame, document, read } of requestTypes) {
-    if (!wanted[name] || !session.capabilities.includes(capability)) continue
+  for (const { name, frame, document, read } of requestTypes) {
+    if (!wanted[name]) continue
     for (const { answer_by, ...body } of await read(context, session)) {
       const request = await seal(document, body, { ...signer, expiresAtMs: answer_by })
       session.socket.sendFrame({ v: wireVersion, type: frame, request })

@@ -2,9 +2,7 @@
 
 import { errorMessage, MailscoutError } from '../../common/errors.ts'
 import { uuidv7 } from '../../common/runtime.ts'
-import { type Capabilities, sharedCapabilities } from '../../common/wire/capabilities.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
-import { knowsFieldsOf02 } from '../../common/wire/knows.ts'
 import { open } from '../../common/wire/seal.ts'
 import { takeHealth } from '../flow/fleet/health.ts'
 import { withoutHoldingUp } from '../flow/ingest/after-ingest.ts'
@@ -20,7 +18,14 @@ import { closeCodes } from './close-codes.ts'
 import type { HubContext, LinkContext, Session } from './context.ts'
 import { receiveCheckFrame } from './domain-checks.ts'
 import { enrol } from './enrolment.ts'
-import { type Challenged, challenge, checkProof, currentCertificate, signedBy } from './handshake.ts'
+import {
+  type Challenged,
+  challenge,
+  checkProof,
+  checkVersion,
+  currentCertificate,
+  signedBy,
+} from './handshake.ts'
 import { noteJobTaken, sendJobs } from './jobs.ts'
 import { followReturnAddress, takeMailState } from './mail-state.ts'
 import { receiveAnswer, sendRequests } from './requests.ts'
@@ -53,13 +58,9 @@ export async function receive(
   }
   if (frame.type === 'prove' && challenged !== null) {
     await checkProof(context, challenged, frame)
+    await checkVersion(context, challenged)
     connection.challenged = null
-    connection.session = await welcome(
-      context,
-      challenged,
-      sharedCapabilities(frame.capabilities),
-      connection,
-    )
+    connection.session = await welcome(context, challenged, connection)
     connection.opened(connection.session)
     await sendJobs(context, connection.session)
     return await sendRequests(context, connection.session, { discoveries: true, requests: true })
@@ -70,7 +71,6 @@ export async function receive(
 async function welcome(
   context: HubContext,
   { probe, version }: Challenged,
-  capabilities: Capabilities,
   socket: Connection,
 ): Promise<Session> {
   const { database, runtime, coordinatorId } = context
@@ -78,7 +78,6 @@ async function welcome(
     id: uuidv7(runtime),
     probe,
     version,
-    capabilities,
     socket,
     buckets: [],
     manifestVersion: 0,
@@ -89,7 +88,6 @@ async function welcome(
       id: session.id,
       coordinatorId,
       version,
-      capabilities,
       address: socket.address,
       host: socket.host,
     })
@@ -97,8 +95,13 @@ async function welcome(
     await announce(sql, 'probe', { probe_id: probe.id })
     return await currentCertificate(context, sql, probe)
   })
-  const known = knowsFieldsOf02(version) ? { version: ownVersion } : {}
-  socket.sendFrame({ v: wireVersion, type: 'welcome', server_time: runtime.wallMs(), certificate, ...known })
+  socket.sendFrame({
+    v: wireVersion,
+    type: 'welcome',
+    server_time: runtime.wallMs(),
+    certificate,
+    version: ownVersion,
+  })
   return session
 }
 

@@ -1396,7 +1396,6 @@ create table probes (
   offered_to text,
   rejected_by int not null default 0,
   counts_by_customer jsonb not null default '{}',
-  capabilities text[] not null default '{}',
   relay_capped_at timestamptz,
   relay_capped jsonb,
   needs_new_token boolean not null default false,

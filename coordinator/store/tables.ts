@@ -885,7 +885,6 @@ export type Tables = {
     offered_to: string | null
     rejected_by: number
     counts_by_customer: unknown
-    capabilities: string[]
     relay_capped_at: number | null
     relay_capped: unknown
     needs_new_token: boolean

@@ -38,7 +38,7 @@ export type DeliverabilityOptions = {
   heloName?: () => string | undefined
   port25Blocked: () => boolean
   /** Whether a coordinator that supports samples is connected. */
-  takesSamples: () => boolean
+  isConnected: () => boolean
   reportSample: (sample: MessageSample) => Promise<void>
   logger: Logger
 }
@@ -91,9 +91,9 @@ export class Deliverability {
   }
 
   async #sample({ id, plan, customerId }: MonitorOrder, mail: ReturnedMail): Promise<void> {
-    const { runtime, takesSamples, reportSample } = this.#options
+    const { runtime, isConnected, reportSample } = this.#options
     const domain = 'address' in plan.target ? domainOf(plan.target.address) : undefined
-    if (customerId === undefined || !isDomain(domain) || !takesSamples()) return
+    if (customerId === undefined || !isDomain(domain) || !isConnected()) return
     const seen = { monitorId: plan.monitor_id, customerId, domain, sender: this.#senderOf(mail) }
     if (!this.#sampling.shouldSample(seen, runtime.monotonicMs())) return
     const sample = await this.#messages.run(

@@ -44,8 +44,8 @@ export class AccessTokens {
     this.#options = options
   }
 
-  opened(isSupported: boolean): void {
-    this.#canAsk = isSupported
+  opened(): void {
+    this.#canAsk = true
     this.#firstSession.resolve()
   }
 

@@ -8,10 +8,8 @@ import type { Proxies } from '../../common/http/proxies.ts'
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import type { Job } from '../../common/wire/assignment.ts'
-import type { Capabilities } from '../../common/wire/capabilities.ts'
 import type { MessageSample } from '../../common/wire/deliverability.ts'
 import { wireVersion } from '../../common/wire/frames.ts'
-import { knowsFieldsOf02 } from '../../common/wire/knows.ts'
 import type { Health, Progress } from '../../common/wire/results.ts'
 import { seal } from '../../common/wire/seal.ts'
 import type { SecretOf } from '../mail/central.ts'
@@ -21,7 +19,6 @@ import { AccessTokens } from './access-tokens.ts'
 import { AddressFollower } from './addresses/follower.ts'
 import { type AddressConfig, admitFor } from './addresses/policy.ts'
 import { AssignmentBook, type AssignmentSet } from './assignments.ts'
-import { withDetailFor } from './batch.ts'
 import { createCoordinatorKeys } from './coordinator-keys.ts'
 import type { LinkState } from './ends.ts'
 import { createFrameHandler } from './handle-frames.ts'
@@ -50,9 +47,7 @@ export type Coordination = {
   reportHealth(): void
   /** The report is dropped if no coordinator is connected. */
   reportProgress(jobId: string, progress: Progress): void
-  /** Whether a coordinator that supports the deliverability checks is connected. */
-  takesSamples(): boolean
-  /** The sample is dropped unless `takesSamples()` is true. */
+  /** The sample is dropped if no coordinator is connected. */
   reportSample(sample: MessageSample): Promise<void>
   start(parts: Parts): void
   /** Call after adding records to the spool. */
@@ -119,10 +114,16 @@ export async function createCoordination(options: CoordinationOptions): Promise<
   })
   const tokens = new AccessTokens({ runtime, identity, keys, send: (request) => link.send(request) })
   const requests = createRequestRunners(
-    { runtime, identity, keys, send: (answer) => link.send(answer), capabilities: () => shared, logger },
+    {
+      runtime,
+      identity,
+      keys,
+      send: (answer) => link.send(answer),
+      coordinatorVersion: () => coordinatorVersion,
+      logger,
+    },
     started,
   )
-  const takesSamples = () => link.isOpen() && shared.includes('deliverability')
   const passwordOf: Coordination['passwordOf'] = (secret, waitMs) =>
     // Wait longer for a token, which may have to be fetched from the provider first.
     secrets.isOAuth(secret) ? tokens.tokenOf(secret, 2 * waitMs) : secrets.passwordOf(secret, waitMs)
@@ -146,23 +147,20 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     send: (answer) => link.send(answer),
     logger,
   })
-  let acceptsProgress = false
-  let shared: Capabilities = []
+  let coordinatorVersion: string | null = null
   const closed = (): void => {
-    acceptsProgress = false
     reporter.closed()
     assignments.abandon()
     secrets.closed()
     tokens.closed()
     follower.review()
   }
-  const opened = (coordinatorVersion: string | undefined, capabilities: Capabilities): void => {
-    acceptsProgress = knowsFieldsOf02(coordinatorVersion)
-    shared = capabilities
+  const opened = (itsVersion: string): void => {
+    coordinatorVersion = itsVersion
     follower.review()
-    reporter.opened(coordinatorVersion, capabilities)
-    secrets.opened(coordinatorVersion)
-    tokens.opened(capabilities.includes('connect_options'))
+    reporter.opened()
+    secrets.opened()
+    tokens.opened()
   }
   const storageProblem = createStorageCheck(store, runtime)
   const handlers = { opened, closed, frame, canStore: () => storageProblem() === undefined }
@@ -187,14 +185,11 @@ export async function createCoordination(options: CoordinationOptions): Promise<
     mailSecretOf: ({ id, account }, waitMs) =>
       account?.uses_oauth ? tokens.tokenOnceConnected(id, waitMs) : secrets.handOver(id, waitMs),
     reportHealth: () => reporter.reportHealth(),
-    reportProgress(job_id, given) {
-      const progress = withDetailFor(shared, given)
-      if (acceptsProgress) link.send({ v: wireVersion, type: 'job_progress', job_id, progress })
-    },
-    takesSamples,
+    reportProgress: (job_id, progress) =>
+      link.send({ v: wireVersion, type: 'job_progress', job_id, progress }),
     async reportSample(body) {
       const sample = await seal('message_sample', body, toCoordinator(identity, runtime.wallMs()))
-      if (takesSamples()) link.send({ v: wireVersion, type: 'sample', sample })
+      link.send({ v: wireVersion, type: 'sample', sample })
     },
     start(given) {
       parts = given

@@ -9,7 +9,6 @@ import { type ErrorCode, errorMessage, isMailscoutError, type MailscoutError } f
 import type { Proxies } from '../../common/http/proxies.ts'
 import type { Logger } from '../../common/log.ts'
 import { type Runtime, randomFraction } from '../../common/runtime.ts'
-import type { Capabilities } from '../../common/wire/capabilities.ts'
 import { type ProbeFrame, readCoordinatorFrame, wireVersion, writeFrame } from '../../common/wire/frames.ts'
 import { storageProblemOf } from '../storage-check.ts'
 import type { Admit } from './addresses/policy.ts'
@@ -32,8 +31,8 @@ const handshakeMsMax = 15_000
 const storageRetryMs = 5000
 
 export type LinkHandlers = {
-  /** A session has opened, and its `welcome` frame follows. `version` is the coordinator's, if sent. */
-  opened(version: string | undefined, capabilities: Capabilities): void
+  /** A session has opened, and its `welcome` frame follows. `version` is the coordinator's. */
+  opened(version: string): void
   closed(): void
   /** One frame of an open session. If this throws a coded error, the coordinator is sent an error frame. */
   frame(frame: Delivery): Promise<void>
@@ -59,7 +58,6 @@ type Session = {
   address: string
   socket: Socket
   state: SessionState
-  capabilities: Capabilities
   openedMs: number | undefined
   end: ErrorCode
   /** The coordinator has ended the handshake with an error frame. */
@@ -160,7 +158,6 @@ export class Link {
       address,
       socket,
       state: { phase: 'greeting', nonce: '' },
-      capabilities: [],
       openedMs: undefined,
       end: 'LINK_LOST',
       isRefused: false,
@@ -225,17 +222,15 @@ export class Link {
 
   #apply(session: Session, next: SessionTransition): void {
     const { runtime, logger, handlers } = this.#options
-    const opens = session.state.phase !== 'open' && next.state.phase === 'open'
     session.state = next.state
-    session.capabilities = next.capabilities ?? session.capabilities
     if (next.send !== undefined) session.socket.send(writeFrame(next.send))
-    if (!opens) return
+    if (next.deliver?.type !== 'welcome') return
     this.#cancelTimer()
     session.openedMs = runtime.monotonicMs()
     this.#trouble = undefined
     this.#ends.clear()
     logger.info({ coordinator: session.address }, 'session open: the coordinator is authenticated')
-    handlers.opened(next.deliver?.type === 'welcome' ? next.deliver.version : undefined, session.capabilities)
+    handlers.opened(next.deliver.version)
   }
 
   /** In an open session, an error rejects only the frame. In the handshake, it rejects the coordinator. */

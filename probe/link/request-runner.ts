@@ -4,7 +4,6 @@
  */
 import type { Logger } from '../../common/log.ts'
 import type { Runtime } from '../../common/runtime.ts'
-import type { Capabilities } from '../../common/wire/capabilities.ts'
 import type { DocumentBody, DocumentKind } from '../../common/wire/documents.ts'
 import type { ProbeFrame } from '../../common/wire/frames.ts'
 import { open, seal } from '../../common/wire/seal.ts'
@@ -17,13 +16,12 @@ export type RunnerOptions = {
   identity: Pick<Identity, 'probeId' | 'installation' | 'keyPair'>
   keys: Pick<CoordinatorKeys, 'trustedAt'>
   send: (frame: ProbeFrame) => void
-  /** Of the current session. */
-  capabilities: () => Capabilities
+  /** Of the latest session. */
+  coordinatorVersion: () => string | null
   logger: Logger
 }
 
 type RequestType<Request extends DocumentKind, Answer extends DocumentKind> = {
-  capability: Capabilities[number]
   request: Request
   answer: Answer
   frameOf(answer: string): ProbeFrame
@@ -36,7 +34,7 @@ type RequestType<Request extends DocumentKind, Answer extends DocumentKind> = {
 }
 
 export function createRunner<Request extends DocumentKind, Answer extends DocumentKind>(
-  { runtime, identity, keys, send, capabilities, logger }: RunnerOptions,
+  { runtime, identity, keys, send, logger }: RunnerOptions,
   type: RequestType<Request, Answer>,
 ) {
   const running = new Map<string, AbortController>()
@@ -61,8 +59,7 @@ export function createRunner<Request extends DocumentKind, Answer extends Docume
     const answer = await runWithinLimits(request)
     if (answer === undefined) return
     const signed = await seal(type.answer, answer, toCoordinator(identity, runtime.wallMs()))
-    // By now, the session may be one with an older coordinator.
-    if (capabilities().includes(type.capability)) send(type.frameOf(signed))
+    send(type.frameOf(signed))
   }
 
   return {

@@ -1,7 +1,6 @@
 /** What a coordinator can ask for besides tests: discoveries, domain checks and the operator's requests. */
 import { errorMessage } from '../../common/errors.ts'
 import { discoveriesPerProbeMax } from '../../common/limits.ts'
-import type { Capabilities } from '../../common/wire/capabilities.ts'
 import type { DomainCheckRequest, DomainCheckResults } from '../../common/wire/deliverability.ts'
 import { type DiscoveryRequest, type DiscoveryResult, discoveryMsMax } from '../../common/wire/discovery.ts'
 import { wireVersion } from '../../common/wire/frames.ts'
@@ -15,6 +14,7 @@ import {
   readResult,
   requestKinds,
 } from '../../common/wire/requests.ts'
+import { isPreviousRelease } from '../../common/wire/versions.ts'
 import { createRunner, type RunnerOptions } from './request-runner.ts'
 
 export type RequestHandlers = {
@@ -32,7 +32,6 @@ const unknownKind = 'The probe does not know this request: upgrade it'
 /** A runner for each type of frame. */
 export const createRequestRunners = (options: RunnerOptions, handlers: () => RequestHandlers) => ({
   discover: createRunner(options, {
-    capability: 'discovery',
     request: 'discovery_request',
     answer: 'discovery_report',
     frameOf: (report) => ({ v: wireVersion, type: 'discovered', report }),
@@ -45,24 +44,19 @@ export const createRequestRunners = (options: RunnerOptions, handlers: () => Req
     async run(request, signal) {
       try {
         const report = await handlers().discover(request, signal)
-        return resultFor(options.capabilities(), report)
+        return isPreviousRelease(options.coordinatorVersion()) ? withoutCertificates(report) : report
       } catch (error) {
         return refused(request.id, `The discovery failed: ${errorMessage(error).slice(0, 200)}`)
       }
     },
   }),
   check_domain: createRunner(options, {
-    capability: 'deliverability',
     request: 'domain_check_request',
     answer: 'domain_check_report',
     frameOf: (report) => ({ v: wireVersion, type: 'domain_checked', report }),
-    async run(request) {
-      const report = await handlers().checkDomain(request)
-      return report && (options.capabilities().includes('tls_rpt') ? report : withoutTlsRpt(report))
-    },
+    run: (request) => handlers().checkDomain(request),
   }),
   request: createRunner(options, {
-    capability: 'requests',
     request: 'request',
     answer: 'response',
     frameOf: (response) => ({ v: wireVersion, type: 'response', response }),
@@ -93,20 +87,9 @@ async function runRequest<K extends RequestKind>(
   return readResult(kind, await handler(readParams(kind, params), signal))
 }
 
-/** An older coordinator rejects a report with fields that it does not know. */
-export const resultFor = (capabilities: Capabilities, report: DiscoveryResult): DiscoveryResult => ({
+const withoutCertificates = (report: DiscoveryResult): DiscoveryResult => ({
   ...report,
-  services: report.services.map(({ greeting, certificate, ...service }) => ({
-    ...service,
-    ...(greeting !== undefined && capabilities.includes('greetings') && { greeting }),
-    ...(certificate !== undefined && capabilities.includes('tls_choices') && { certificate }),
-  })),
-})
-
-const withoutTlsRpt = ({ domain_id, results, records }: DomainCheckResults): DomainCheckResults => ({
-  domain_id,
-  results: results.filter(({ check }) => check !== 'tls_rpt'),
-  records: records.filter(({ kind }) => kind !== 'tls_rpt'),
+  services: report.services.map(({ certificate: _, ...service }) => service),
 })
 
 const refused = (id: string, refusal: string): DiscoveryResult => ({

@@ -12,7 +12,6 @@ import { arrivalOf } from '../../common/monitor-types/kinds.ts'
 import type { Runtime } from '../../common/runtime.ts'
 import { type Job, secretsOf, usesOAuth } from '../../common/wire/assignment.ts'
 import { type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
-import { knowsSecrets } from '../../common/wire/knows.ts'
 import { open, seal } from '../../common/wire/seal.ts'
 import { agreedKey, createBoxKeyPair, decrypt } from '../../common/wire/secret-box.ts'
 import type { AssignmentSet } from './assignments.ts'
@@ -47,7 +46,7 @@ export class Secrets {
   /** The secrets of OAuth logins, which have no password (access-tokens.ts). */
   readonly #ofOAuth = new Set<string>()
   readonly #waiting = new Map<string, Set<() => void>>()
-  /** Unanswered requests in the open session, or undefined if no coordinator can be asked. */
+  /** Unanswered requests in the open session, or undefined without a session. */
   #asked: Set<string> | undefined
 
   constructor(options: SecretsOptions) {
@@ -60,9 +59,8 @@ export class Secrets {
     return this.#ofOAuth.has(secret)
   }
 
-  /** Nothing is requested from a coordinator that is too old to support secrets. */
-  opened(coordinatorVersion: string | undefined): void {
-    this.#asked = knowsSecrets(coordinatorVersion) ? new Set() : undefined
+  opened(): void {
+    this.#asked = new Set()
     this.#askAgainMs = 0
     this.#ask([...this.#secretsInUse(), ...this.#waiting.keys()])
   }
@@ -161,7 +159,7 @@ export class Secrets {
       { x: this.#boxKeys.x, secrets },
       toCoordinator(identity, runtime.wallMs()),
     )
-    // The next session may be with a coordinator that does not know this frame.
+    // A later session makes its own requests.
     if (asked === this.#asked) send({ v: wireVersion, type: 'want_secrets', request })
   }
 

@@ -10,11 +10,10 @@
 import { healthReportMsMax, resultsPerBatchMax } from '../../common/limits.ts'
 import type { Logger } from '../../common/log.ts'
 import { type Runtime, uuidv7 } from '../../common/runtime.ts'
-import type { Capabilities } from '../../common/wire/capabilities.ts'
 import { type CoordinatorFrame, type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import type { Health } from '../../common/wire/results.ts'
 import { seal } from '../../common/wire/seal.ts'
-import { healthFor, type Receiver, sortRecords, understoodBy } from './batch.ts'
+import { sortRecords } from './batch.ts'
 import type { Identity } from './identity.ts'
 import { toCoordinator } from './parties.ts'
 import type { Spool } from './spool.ts'
@@ -49,7 +48,7 @@ export class Reporter {
   readonly #options: ReporterOptions
   readonly #inFlight = new Map<string, Batch>()
   /** The open session. Each gets a new object, so leftover work from the previous one can be detected. */
-  #session: Receiver | undefined
+  #session: object | undefined
   /** Everything up to here has been sent in this session. */
   #sentSeq = 0
   #healthDue = false
@@ -89,9 +88,9 @@ export class Reporter {
   }
 
   /** Call when a session opens. Resends all unacknowledged records, along with the probe's health. */
-  opened(version: string | undefined, capabilities: Capabilities = []): void {
+  opened(): void {
     this.closed()
-    this.#session = { version, capabilities }
+    this.#session = {}
     this.#healthDue = true
     void this.#pump()
   }
@@ -164,10 +163,10 @@ export class Reporter {
     const { body, seqs, malformed } = sortRecords(records)
     this.#dropMalformed(malformed)
     const id = uuidv7(runtime)
-    const reported = healthFor(session, health())
+    const reported = health()
     const batch = await seal(
       'result_batch',
-      { boot_id: runtime.bootId, health: reported, ...understoodBy(session, body) },
+      { boot_id: runtime.bootId, health: reported, ...body },
       { ...toCoordinator(identity, runtime.wallMs()), id },
     )
     if (session !== this.#session) return true

@@ -8,9 +8,9 @@
  * nonce.
  */
 import { type ErrorCode, errorCodes, MailscoutError } from '../../common/errors.ts'
-import { type Capabilities, capabilities, sharedCapabilities } from '../../common/wire/capabilities.ts'
 import { type CoordinatorFrame, type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { open, seal } from '../../common/wire/seal.ts'
+import { capabilitiesOf08, isTooOld, oldestVersion } from '../../common/wire/versions.ts'
 import { type CertifiedKey, verifyCoordinatorCertificate } from './coordinator-keys.ts'
 import type { Identity } from './identity.ts'
 
@@ -41,7 +41,6 @@ export type SessionTransition = {
   /** A frame to pass on to the frame handler. */
   deliver?: Delivery
   coordinatorCertificate?: string
-  capabilities?: Capabilities
 }
 
 type Self = Pick<Identity, 'probeId' | 'keyPair' | 'root' | 'installation'>
@@ -60,8 +59,7 @@ export async function step(
 ): Promise<SessionTransition> {
   if (state.phase === 'greeting' && frame.type === 'challenge')
     return await answerChallenge(state.nonce, frame, self, nowMs)
-  if (state.phase === 'proving' && frame.type === 'welcome')
-    return { state: { phase: 'open' }, deliver: frame }
+  if (state.phase === 'proving' && frame.type === 'welcome') return acceptWelcome(frame)
   if (state.phase === 'open' && isOpenSessionFrame(frame)) return { state, deliver: frame }
   throw new MailscoutError(
     'FRAME_UNEXPECTED',
@@ -82,14 +80,22 @@ async function answerChallenge(
     { nonce: frame.nonce },
     { key: self.keyPair, issuer: self.probeId, audience: self.installation, issuedAtMs: nowMs },
   )
-  // An older coordinator rejects a frame with an unknown field.
-  const announced = frame.capabilities === undefined ? {} : { capabilities: [...capabilities] }
+  const announced = frame.capabilities && { capabilities: capabilitiesOf08 }
   return {
     state: { phase: 'proving' },
     send: { v: wireVersion, type: 'prove', proof, ...announced },
     coordinatorCertificate: frame.coordinator_certificate,
-    capabilities: sharedCapabilities(frame.capabilities),
   }
+}
+
+/** A coordinator that is too old would reject every batch, while the probe looked connected. */
+function acceptWelcome(frame: Extract<CoordinatorFrame, { type: 'welcome' }>): SessionTransition {
+  if (isTooOld(frame.version))
+    throw new MailscoutError(
+      'VERSION_UNSUPPORTED',
+      `The coordinator has version ${frame.version}, and this probe needs ${oldestVersion} or later`,
+    )
+  return { state: { phase: 'open' }, deliver: frame }
 }
 
 /** The nonce shows that the proof is fresh, so its age does not matter. */

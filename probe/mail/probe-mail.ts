@@ -136,7 +136,7 @@ export class ProbeMail {
       this.#cancelReview = runtime.setTimer(reviewMs, () => this.#review())
   }
 
-  /** A manifest without a setting changes nothing: it may have expired, or be an older coordinator's. */
+  /** A manifest without a setting changes nothing: it may have expired. */
   #followManifest(): void {
     const { config, assignments } = this.#options
     const wanted = config.mailSource === 'central' ? assignments.current().mail : undefined

@@ -120,7 +120,6 @@ export function preferredMxOf(attempt: Attempt | undefined): Pick<ResultDetail, 
   }
 }
 
-/** Without a code, the coordinator would take `unreachable` for an older probe's, and read its sentence. */
 const reasonCodeOf = (error: DialogueFailure): ReasonCode | undefined =>
   error.reasonCode ?? (evaluationOf(error).outcome === 'unreachable' ? 'session_failed' : undefined)
 

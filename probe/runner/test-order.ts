@@ -28,7 +28,7 @@ export type MonitorOrder = {
   kind: 'test'
   id: string
   plan: TestPlan
-  /** Undefined if the coordinator is older than 0.3. */
+  /** Undefined if its assignment has none. */
   customerId?: string | undefined
   cause: TestResult['cause']
   attempt: number

@@ -24,7 +24,6 @@ describe.skipIf(chromiumPath === undefined)('everyday tasks', () => {
     )
     const url = await host.api.app.listen({ host: '127.0.0.1', port: 0 })
     scene = await beginWithRegions(host, { kind: 'roundtrip', target: { address: 'scout@mail.example' } })
-    await scene.story.admin`update probes set capabilities = '{follow_ups}'`
     await scene.story.ask('PATCH', scene.path, { quorum: 2, ...byHand })
     browser = await launchChromium(chromiumPath ?? '')
     ann = await Person.atUrl(browser, url, process.env.SCREENSHOTS)

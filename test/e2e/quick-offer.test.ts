@@ -14,7 +14,6 @@ let url: string
 async function openAlertsTab(timing: object, regions?: string[]) {
   const roundTrip = { kind: 'roundtrip', target: { address: 'scout@mail.example' }, retest_wait_s: undefined }
   const { story, path, monitor } = await beginWithRegions(host, roundTrip, regions)
-  await story.admin`update probes set capabilities = '{follow_ups}'`
   await story.ask('PATCH', path, { vantages: 3, quorum: 2, ...timing })
   await story.step(1)
   const ann = await Person.atUrl(browser, url, process.env.SCREENSHOTS)

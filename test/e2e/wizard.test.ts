@@ -294,7 +294,6 @@ describe.skipIf(chromiumPath === undefined)('the wizard', () => {
   })
 
   test('a domain with only a fixed host reads "Not tested" for DNS, until one click watches it', async () => {
-    await api.admin`update probes set capabilities = '{discovery}'`
     const target = { host: 'mx.hosting.example' }
     const monitors = [{ name: 'MX', kind: 'smtp', target }]
     await acme.ask('POST', '/v1/mail-systems', { name: 'acme.example', monitors })

@@ -155,7 +155,6 @@ export class World {
       address: `rt@${domain.return_domain}`,
       has_relay: false,
       uses_account: false,
-      knows_peer_checks: true,
       lost: id === lostProbe,
     }))
     const resolves = (id: string) => !this.#has('uplink', id) && !this.#has('resolver', id)

@@ -234,6 +234,7 @@ test('the core has no I/O: it imports itself, pure parts of common, a hash and t
     target === 'common/outcomes.ts' ||
     target === 'common/host/shell.ts' ||
     target === 'common/wire/address-change.ts' ||
+    target === 'common/wire/versions.ts' ||
     /^common\/mail\/(blocked-forward|headers|message|parts|plus-address)\.ts/.test(target) ||
     target === 'common/mail-providers.ts' ||
     /^common\/deliverability\/(blocklist-codes|checks|limits|problems)\.ts/.test(target) ||

@@ -3,10 +3,9 @@
 import type { FastifyReply, FastifyRequest } from 'fastify'
 import { MailscoutError } from '../../../common/errors.ts'
 import { sleep } from '../../../common/runtime.ts'
-import { knowsTlsChoices } from '../../../common/wire/knows.ts'
 import type { MailTrial } from '../../../common/wire/probe-mail.ts'
+import { isPreviousRelease } from '../../../common/wire/versions.ts'
 import type { ProbeMail, ProbeMailSetting, ProbeMailTest } from '../../contract/fleet/probe-mail.ts'
-import { withUnclearSteps } from '../../core/fleet/mail-trial.ts'
 import { hasTlsChoices } from '../../core/fleet/tls-choices.ts'
 import { builtInProbeId } from '../../core/operations/built-in.ts'
 import { tryAccount } from '../../flow/mailboxes/try-account.ts'
@@ -42,7 +41,6 @@ const whyFixed: Partial<Record<ProbeMail['source'], string>> = {
   host:
     "This probe's mail is set on its host: change it there, or remove MAILSCOUT_RETURN_ADDRESS, " +
     'MAILSCOUT_INBOX and MAILSCOUT_RELAY',
-  needs_upgrade: 'This needs a probe of version 0.7 or later: upgrade it',
   unknown: 'This probe has not connected yet, or is retired',
 }
 
@@ -82,7 +80,7 @@ export class MailChanges {
     const refusal = whyFixed[sourceOf(this.#context, probe)]
     if (refusal !== undefined) throw new MailscoutError('CONFLICT', refusal)
     const mail = readMail(typed, await readSavedMail(reading, probeId))
-    if (hasTlsChoices(mail.plan) && probeId !== builtInProbeId && !knowsTlsChoices(probe.version ?? ''))
+    if (hasTlsChoices(mail.plan) && probeId !== builtInProbeId && isPreviousRelease(probe.version))
       throw new MailscoutError(
         'CONFLICT',
         'A login without verified TLS needs a probe of 0.9 or later: upgrade it',
@@ -157,10 +155,7 @@ export class MailChanges {
     )
     if (started === null) throw stillRunning()
     try {
-      // Read first, because the port may turn out to be open only after the step was skipped.
-      const { version, health } = await this.#probe(probeId)
-      const isPort25Open = health?.abilities?.port_25 === 'open'
-      return withUnclearSteps(await this.#resultOf(probeId, started.requestId), { version, isPort25Open })
+      return await this.#resultOf(probeId, started.requestId)
     } finally {
       await deleteMailTrial(system, started.settingId)
     }

@@ -36,7 +36,7 @@ export function registerProbeChecks(app: ApiServer, context: ApiContext): void {
     return {
       ...checkProbe(facts),
       running,
-      due: facts.state === 'connected' && facts.takes_requests && !running && isOutdated(facts),
+      due: facts.state === 'connected' && !running && isOutdated(facts),
       checked_at: isoOrNull(facts.doctor?.created_at ?? null),
       recommended_mail: recommendMail(facts),
       submission_blocked: blockedSubmissionOf(facts) !== undefined,

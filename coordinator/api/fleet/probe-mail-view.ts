@@ -3,7 +3,6 @@ import { isReturnAddress } from '../../../common/wire/abilities.ts'
 import type { ProbeMail } from '../../contract/fleet/probe-mail.ts'
 import { otherUserOf } from '../../core/fleet/mail-change.ts'
 import { builtInProbeId } from '../../core/operations/built-in.ts'
-import { inboxSourceOf } from '../../core/text/released-wording.ts'
 import { readSavedMail } from '../../manage/fleet/probe-mail.ts'
 import { showMail } from '../../manage/fleet/read-probe-mail.ts'
 import { isApprovedAddress, listMailOfOthers } from '../../store/fleet/probe-mail.ts'
@@ -20,8 +19,8 @@ export const addressOf = ({ return_address: address }: ProbeRow): string | null 
 export function sourceOf({ setup }: ApiContext, probe: ProbeRow): ProbeMail['source'] {
   if (probe.retired_at !== null) return 'unknown'
   if (probe.id === builtInProbeId) return setup.builtIn?.mailVariable ? 'host' : 'built_in'
-  if (probe.enrolled_at === null || probe.health === null) return 'unknown'
-  return probe.health.mail?.source ?? 'needs_upgrade'
+  if (probe.enrolled_at === null) return 'unknown'
+  return probe.health?.mail?.source ?? 'unknown'
 }
 
 export async function showProbeMail(context: ApiContext, probe: ProbeRow): Promise<ProbeMail> {
@@ -29,7 +28,7 @@ export async function showProbeMail(context: ApiContext, probe: ProbeRow): Promi
   const source = sourceOf(context, probe)
   const { mail, abilities } = probe.health ?? {}
   const address = abilities?.return_mail === false ? null : addressOf(probe)
-  const hasListener = mail?.has_listener ?? inboxSourceOf(probe.health)?.kind === 'listener'
+  const hasListener = mail?.has_listener ?? probe.health?.inbox_source?.kind === 'listener'
   const savedId = probe.id === builtInProbeId ? context.settings.builtInMail.id : saved.id
   const isCentral = source === 'central' || source === 'built_in'
   const isBehind = isCentral && savedId !== null && savedId !== mail?.setting_id

@@ -117,7 +117,7 @@ export const DomainDetail = Type.Object({
     }),
     { description: 'The reasons for `not_checked`' },
   ),
-  regions: Values('The locations that check it. Probes older than 0.3 cannot', 'us-east-1'),
+  regions: Values('The locations that check it', 'us-east-1'),
   checks: Checks('The checks of its records, and of its sending addresses'),
   rdap_enabled: field(Truth, 'Whether the operator has switched on the check of registrations', true),
   registrations: Type.Array(DomainRegistration, {

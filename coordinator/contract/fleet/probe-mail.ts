@@ -37,9 +37,9 @@ export type ProbeMailSetting = Static<typeof ProbeMailSetting>
 
 export const ProbeMail = Type.Object({
   source: field(
-    oneOf('central', 'built_in', 'host', 'needs_upgrade', 'unknown'),
+    oneOf('central', 'built_in', 'host', 'unknown'),
     '`central`: it is set here. `built_in`: likewise, but an account needs both servers. ' +
-      "`host`: it is fixed by the probe's environment. `needs_upgrade`: the probe is older than 0.7. " +
+      "`host`: it is fixed by the probe's environment. " +
       '`unknown`: the probe has not connected yet, or is retired',
     'central',
   ),
@@ -97,7 +97,7 @@ export const ProbeMailTest = Type.Object({
         field(
           Text,
           'Why it failed, if known. With `unknown_authority`, `ca` may help. With `ok`, `not_tested`: it ' +
-            'was skipped, and `not_reported`: a probe before 0.8 says only in `detail` whether it was',
+            'was skipped',
           'unknown_authority',
         ),
       ),

@@ -72,7 +72,7 @@ export const Result = Type.Object({
   last_failed_attempt: Type.Union([FailedAttempt, Type.Null()], {
     description:
       'Set if the test made several attempts to send its message: all failed from its start until this ' +
-      'one, even if it then passed. Null with a relay, and with probes before version 0.8',
+      'one, even if it then passed. Null with a relay, and in results from before version 0.8',
   }),
   rtt_ms: field(orNull(Num), 'The round-trip or response time in ms; null if it did not complete', 4210.7),
   stages: Type.Array(Stage, { description: 'How long each stage of the delivery or service check took' }),

@@ -61,18 +61,14 @@ const passesOf = (tally: Tally): Observation[] =>
     (one) => one.status !== 'unknown' && !isError(tally, one) && one.at_ms >= (tally.problem?.since_ms ?? 0),
   )
 
-/**
- * A report is complete, so tallies that it omits, such as for an address no longer in use, are dropped. Only
- * TLS-RPT stays, which probes before 0.4 do not check.
- */
+/** A report is complete, so tallies that it omits, such as for an address no longer in use, are dropped. */
 export function withResults(before: readonly Tally[], results: readonly CheckResult[], observer: Observer) {
   const distinct = new Map(results.map((result) => [`${result.check} ${result.subject}`, result]))
-  const reported = [...distinct.values()].map(({ check, subject, ...seen }): Tally => {
+  return [...distinct.values()].map(({ check, subject, ...seen }): Tally => {
     const known = before.find((tally) => tally.check === check && tally.subject === subject)
     const tally = known ?? { check, subject, observations: [], was_set_up: false, problem: null }
     return withProblemUpdated(withObservation(tally, seen, observer), observer)
   })
-  return [...reported, ...before.filter(({ check }) => check === 'tls_rpt' && !distinct.has(`${check} `))]
 }
 
 function withObservation(

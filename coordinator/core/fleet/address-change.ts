@@ -43,20 +43,18 @@ export type MovingProbe = {
   id: string
   name: string
   connected: boolean
-  can_learn: boolean
   link_host: string | null
   address: AddressState | null
 }
 
-export const probeStates = ['moved', 'trying', 'failing', 'offline', 'left', 'overridden', 'too_old'] as const
+export const probeStates = ['moved', 'trying', 'failing', 'offline', 'left', 'overridden'] as const
 export type ProbeState = (typeof probeStates)[number]
 
 export function probeStateOf(probe: MovingProbe, change: AddressChange): ProbeState {
   const told = probe.address?.id === change.id ? probe.address : null
   const isThere = isAtNewAddress(probe.link_host, change)
   if (told?.state === 'learned') return 'moved'
-  if (!probe.can_learn || told?.state === 'overridden')
-    return isThere ? 'moved' : probe.can_learn ? 'overridden' : 'too_old'
+  if (told?.state === 'overridden') return isThere ? 'moved' : 'overridden'
   if (!probe.connected)
     return told?.state === 'leaving' ? 'left' : isThere && told === null ? 'moved' : 'offline'
   return told?.problem ? 'failing' : 'trying'
@@ -75,7 +73,6 @@ export function probeAdvice(state: ProbeState, probe: MovingProbe, { to }: Addre
       'It has gone to a coordinator at the new address, which has another database. Stop this ' +
       'coordinator for good: two must never run side by side.',
     overridden: `Its host's setting has been changed since, and that wins. To move it, ${onHost}.`,
-    too_old: `Its version cannot learn an address. Upgrade it, or ${onHost}.`,
   }
   return texts[state]
 }

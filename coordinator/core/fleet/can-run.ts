@@ -1,13 +1,12 @@
 /** Which tests a probe can run now, by how it is set up and what is wrong with it (impairments.ts). */
 import { sendsMail } from '../../../common/monitor-types/kinds.ts'
 import { usesInbox, usesPort25, usesRelay } from '../../../common/monitor-types/peer-steps.ts'
-import { needsVersion03 } from '../../../common/wire/abilities.ts'
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import type { Abilities } from '../../../common/wire/results.ts'
 import { disabling, has, type Impaired, type Impairment, ofInbox } from './impairments.ts'
 
 type KnownAbilities = Pick<Abilities, 'return_mail' | 'relay' | 'port_25'>
-/** A probe before 0.3 reports no abilities. */
+/** `abilities` are unknown until the probe's first health report. */
 export type Fitness = Impaired & { abilities?: KnownAbilities | null }
 export type Test = Pick<TestPlan, 'kind' | 'target'>
 
@@ -38,8 +37,7 @@ export function obstaclesTo(probe: Fitness, test: Test): Impairment[] {
 
 /** `no`: it is not set up for such tests. `unlikely`: it is, but something that they need seems broken. */
 export function canRun(probe: Fitness, test: Test): 'yes' | 'unlikely' | 'no' {
-  const { abilities } = probe
-  if (abilities ? sendsMail(test.kind) && !abilities.return_mail : needsVersion03(test.target)) return 'no'
+  if (sendsMail(test.kind) && probe.abilities?.return_mail === false) return 'no'
   const isHindered = obstaclesTo(probe, test).length > 0 || (lacksPort25(probe) && needsPort25(probe, test))
   return isHindered ? 'unlikely' : 'yes'
 }

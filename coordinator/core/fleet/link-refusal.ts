@@ -28,7 +28,7 @@ export const linkRefusals = {
     remedy: 'Run "timedatectl set-ntp true" on both hosts.',
   },
   version_unsupported: {
-    reason: "its protocol version differs from the coordinator's",
+    reason: "its version does not work with the coordinator's",
     remedy: 'Upgrade the older of the two.',
   },
   no_certificate: {

@@ -10,7 +10,6 @@ export type FleetMember = {
   has_relay: boolean
   /** Also true until it has said how it sends and receives. */
   uses_account: boolean
-  knows_peer_checks: boolean
   lost: boolean
 }
 
@@ -32,8 +31,8 @@ export function peersOf(probeId: string, fleet: readonly FleetMember[]): Peer[] 
     .toArray()
     .sort(byPreference)
   // The provider of its own relay is elsewhere too.
-  const ownProvider = self.has_relay ? [{ ...self, knows_peer_checks: false }] : []
-  return [...others, ...ownProvider].slice(0, peersMax).flatMap(asPeer)
+  const ownProvider = self.has_relay ? asPeer(self).map((peer) => ({ ...peer, answers_messages: false })) : []
+  return [...others.flatMap(asPeer), ...ownProvider].slice(0, peersMax)
 }
 
 /** A hosting provider that blocks port 25 may leave it open inside its network. */
@@ -41,12 +40,10 @@ const isElsewhere = (self: FleetMember, other: FleetMember): boolean =>
   other.has_relay || (self.region !== other.region && (self.asn === null || self.asn !== other.asn))
 
 const byPreference = (a: FleetMember, b: FleetMember): number =>
-  Number(a.lost) - Number(b.lost) ||
-  Number(b.knows_peer_checks) - Number(a.knows_peer_checks) ||
-  Number(a.uses_account) - Number(b.uses_account)
+  Number(a.lost) - Number(b.lost) || Number(a.uses_account) - Number(b.uses_account)
 
-function asPeer({ probe_id, address, uses_account, knows_peer_checks, lost }: FleetMember): Peer[] {
+function asPeer({ probe_id, address, uses_account, lost }: FleetMember): Peer[] {
   // Nobody would delete the messages from the mailbox of a probe that stays away.
-  const answers_messages = knows_peer_checks && !(lost && uses_account)
+  const answers_messages = !(lost && uses_account)
   return address === null ? [] : [{ probe_id, address, uses_account, answers_messages }]
 }

@@ -33,7 +33,6 @@ export type ProbeFact = {
   has_valid_token: boolean
   enrolment_refusal: EnrolmentRefusal | null
   link_refusal: LinkRefusal | null
-  takes_requests: boolean
   /** When it last connected, or its mail settings changed. Earlier checks may no longer hold. */
   changed_ms: number
   doctor: Asked<DoctorReport> | undefined
@@ -65,8 +64,7 @@ export type ProbeFact = {
   /** The customer whose test it last skipped at its relay cap, if that was within an hour. */
   relay_cap: { customer: { id: string; name: string }; per_hour: number } | null
   clock_offset_ms: number | null
-  version?: string | null
-  /** Absent for a probe before 0.7. */
+  version: string | null
   peer_checks?: PeerChecks | undefined
   /** Its latest self-checks, newest first. */
   selfChecks: readonly (ReferenceSelfCheck & { outcome: string; reached?: readonly Reach[] | null })[]

@@ -2,7 +2,6 @@
  * How many monitors a probe's failure takes below their quorum, once the other probes have taken over what
  * they can. It works on groups of monitors that need the same, so its cost does not grow with their number.
  */
-import { knowsPlan } from '../../../common/wire/knows.ts'
 import { independentLocations } from '../evaluation/failure-domain.ts'
 import { canRun, lacksPort25, obstaclesTo, type Test } from './can-run.ts'
 import type { Impairment } from './impairments.ts'
@@ -18,21 +17,15 @@ export const countLocations = (probes: readonly ProbeCandidate[]): number =>
   new Set(independentLocations(probes)).size
 
 export const runs = (probe: ProbeCandidate, test: Test): boolean =>
-  probe.healthy && knowsPlan(probe.version, test) && canRun(probe, test) === 'yes'
+  probe.healthy && canRun(probe, test) === 'yes'
 
 export const isFaultless = ({ healthy, impairments = [] }: ProbeCandidate): boolean =>
   healthy && impairments.length === 0
 
 /** The locations that can run every test. A monitor with no higher quorum need not be looked at. */
-export const assuredLocations = (probes: readonly ProbeCandidate[], newestVersion: string): number =>
+export const assuredLocations = (probes: readonly ProbeCandidate[]): number =>
   countLocations(
-    probes.filter(
-      (probe) =>
-        isFaultless(probe) &&
-        probe.version === newestVersion &&
-        probe.abilities?.return_mail &&
-        !lacksPort25(probe),
-    ),
+    probes.filter((probe) => isFaultless(probe) && probe.abilities?.return_mail && !lacksPort25(probe)),
   )
 
 export const repaired = ({ abilities = null, ...probe }: ProbeCandidate): ProbeCandidate => ({

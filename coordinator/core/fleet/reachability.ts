@@ -6,7 +6,6 @@
 import { dayMs, minuteMs } from '../../../common/durations.ts'
 import type { PeerMx } from '../../../common/wire/peers.ts'
 import { groupByMailSystem } from '../evaluation/self-checks/witnesses.ts'
-import { inboxSourceOf } from '../text/released-wording.ts'
 import type { ProbeCondition } from './impairments.ts'
 
 type Session = { from: ProbeCondition; to: ProbeCondition; mx: PeerMx; since_ms: number }
@@ -79,7 +78,7 @@ export function isPort25Blocked(probe: ProbeCondition, view: FleetView): boolean
     .some(isBlamed)
 }
 
-const hasOwnInbox = ({ health }: ProbeCondition): boolean => inboxSourceOf(health)?.kind === 'listener'
+const hasOwnInbox = ({ health }: ProbeCondition): boolean => health?.inbox_source?.kind === 'listener'
 
 export function inboxByPeers(
   probe: ProbeCondition,

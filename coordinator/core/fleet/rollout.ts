@@ -1,7 +1,6 @@
 /** What a monitor still needs before it can use the locations that were added after it. */
 
 import type { TestPlan } from '../../../common/wire/assignment.ts'
-import { knowsPlan } from '../../../common/wire/knows.ts'
 import { type FailureDomain, independentLocations } from '../evaluation/failure-domain.ts'
 import { affordableLocations } from '../monitors/quotas/budget.ts'
 import { canRun, type Fitness } from './can-run.ts'
@@ -10,7 +9,6 @@ export type RolloutLocation = FailureDomain &
   Fitness & {
     probe_id: string
     name: string
-    version: string
     /** A test of the monitor has passed from there. */
     passed: boolean
     /** The responder is not known to answer it (core/evaluation/counting.ts). */
@@ -44,9 +42,7 @@ const locationsWanted = 3
  * address could keep the new ones out, and the monitor would then never confirm an outage.
  */
 export function nextStep(monitor: RolloutMonitor): RolloutStep {
-  const able = monitor.locations.filter(
-    (probe) => knowsPlan(probe.version, monitor) && canRun(probe, monitor) === 'yes',
-  )
+  const able = monitor.locations.filter((probe) => canRun(probe, monitor) === 'yes')
   const unanswered = able.filter((location) => location.unanswered)
   // A forward lacks addresses instead, which the monitor itself names.
   const unknown = monitor.accept_echo ? [] : unanswered

@@ -5,19 +5,13 @@
 
 import { firstSlotFrom } from '../../../common/timetable.ts'
 import type { Assignment, TestPlan } from '../../../common/wire/assignment.ts'
-import { knowsPlan } from '../../../common/wire/knows.ts'
 import { type FailureDomain, independentCount } from '../evaluation/failure-domain.ts'
 import { ableToRun, canRun, type Fitness, runsNothing, type Test } from './can-run.ts'
 import { type Contender, type Handover, handOver, isAmong, type TrackRecord } from './handover.ts'
 import { type Holder, isInService, type ProbeState, phaseMs } from './placement.ts'
 import { chooseStandIns, withoutStandIns } from './stand-ins.ts'
 
-export type ProbeCandidate = {
-  probe_id: string
-  version: string
-} & Fitness &
-  ProbeState &
-  FailureDomain
+export type ProbeCandidate = { probe_id: string } & Fitness & ProbeState & FailureDomain
 
 /** An assignment without an end. */
 export type CurrentAssignment = {
@@ -152,15 +146,14 @@ export function chooseHolders(
   const current = withoutStandIns(assigned, recordOf)
   const isPending = records === undefined
   const isStalled = ({ probe_id }: { probe_id: string }) => stalled?.includes(probe_id) === true
-  const compatible = probes.filter(({ version }) => knowsPlan(version, plan))
   // An impaired probe is better than one that is offline.
-  const online = compatible.filter(({ healthy }) => healthy)
-  const able = new Set([...ableToRun(compatible, plan), ...ableToRun(online, plan)])
+  const online = probes.filter(({ healthy }) => healthy)
+  const able = new Set([...ableToRun(probes, plan), ...ableToRun(online, plan)])
   // A spare with a fault that hinders this test would fare no better.
   const hasSpare = online.some(
     (probe) => !isAmong(current, probe) && !(isPending && isStalled(probe)) && canRun(probe, plan) === 'yes',
   )
-  const contenders = compatible.flatMap((probe): Contender[] => {
+  const contenders = probes.flatMap((probe): Contender[] => {
     const { probe_id, healthy, drained = false, region, asn, return_domain, relay = null } = probe
     const domain = { region, asn, return_domain, relay }
     const record = recordOf(probe_id)

@@ -1,4 +1,4 @@
-/** A probe without the capability `tls_choices` would reject a whole manifest that contains such a choice. */
+/** A probe of the previous release would reject a whole manifest that contains such a choice. */
 import { isVerified, type MailServer } from '../../../common/dialogue/tls-policy.ts'
 import type { MailPlan } from './mail-change.ts'
 

@@ -5,65 +5,9 @@
  * The patterns are frozen: they describe released text, and do not follow when a sentence is reworded.
  */
 
-import { listingText, readCodes } from '../../../common/deliverability/blocklist-codes.ts'
 import type { ReasonCode } from '../../../common/reason-codes.ts'
-import type { Blocklist, CheckResult } from '../../../common/wire/deliverability.ts'
-import type { Health, InboxSource, Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { CauseFacts, Doubt } from '../incidents/cause-facts.ts'
 import { shortTime } from '../notifications/short-time.ts'
-
-const connectionReasons: readonly [RegExp, ReasonCode][] = [
-  [/\bECONNREFUSED\b/, 'connection_refused'],
-  [/\bECONNRESET\b/, 'connection_reset'],
-  [/\bE(HOST|NET)(UNREACH|DOWN)\b/, 'no_route'],
-  [/^The timeout is too short/, 'greeting_unfinished'],
-  [/\bETIMEDOUT\b| within [\d.]+ s\b|\btimed out\b/, 'timed_out'],
-]
-
-/** A result's detail, with the codes that the coordinator reads. */
-export function withReasonCode(outcome: Outcome, detail: ResultDetail): ResultDetail {
-  const { reason, reason_code } = detail
-  if (reason === undefined || reason_code !== undefined) return detail
-  if (outcome === 'not_run') {
-    const perHour = /^This customer has used its (\d{1,7}) relayed messages an hour/.exec(reason)?.[1]
-    // Customers read their results, and cannot follow this advice.
-    const own = reason.replace(', or raise MAILSCOUT_RELAY_PER_HOUR on the probe', '')
-    if (perHour !== undefined)
-      return { ...detail, reason: own, reason_code: 'relay_cap', relay_per_hour: Number(perHour) }
-  }
-  if (outcome !== 'unreachable') return detail
-  // The rest is about other hosts than the one that the result names.
-  const [own = ''] = reason.split(' Also tried: ')
-  const found = connectionReasons.find(([pattern]) => pattern.test(own))
-  return { ...detail, reason_code: found?.[1] ?? 'session_failed' }
-}
-
-/** Where a probe receives replies, by its health report. Null if it has no inbox that works. */
-export function inboxSourceOf(health: Partial<Health> | null): InboxSource | null {
-  const { inbox_source, inbox_detail = '' } = health ?? {}
-  if (inbox_source !== undefined) return inbox_source
-  const host = /^reading .* at (\S+)/.exec(inbox_detail)?.[1]
-  if (host !== undefined) return { kind: 'mailbox', host }
-  return inbox_detail.startsWith('listening ') ? { kind: 'listener' } : null
-}
-
-/** For SQL's `like`: an `inbox_detail` that `inboxSourceOf` takes for a mailbox. */
-export const releasedMailboxDetail = 'reading %'
-
-/**
- * Withdraws a listing that is none. Probes without the capability `blocklist_codes` take any code up to
- * 127.0.0.127 for a listing, and name the codes only in their text.
- */
-export function withoutFalseListing(result: CheckResult, lists: readonly Blocklist[]): CheckResult {
-  const { check, subject, status, detail } = result
-  const [address = '', name] = subject.split(' ')
-  const list = lists.find((one) => one.name === name)
-  const codes = detail.split(', which answers ')[1]?.match(/127(?:\.\d+){3}/g)
-  if (check !== 'blocklist' || status !== 'bad' || list === undefined || !codes) return result
-  const reading = readCodes(codes, list)
-  if (reading.kind !== 'not_listed') return result
-  return { check, subject, status: 'good', detail: listingText(address, list.name, reading) }
-}
 
 const doubtPrefixes: readonly [string, Doubt][] = [
   ['probe not verified: ', 'not_verified'],

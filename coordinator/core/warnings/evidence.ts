@@ -7,6 +7,7 @@ import type { SeenBlock } from '../evaluation/blocked.ts'
 import type { AwaitedRootKey } from '../evaluation/evidence.ts'
 import type { ProbeFact } from '../fleet/probe-fact.ts'
 import type { Trace } from '../fleet/probe-problems/shared.ts'
+import type { Dependents } from '../fleet/probe-problems/too-old.ts'
 import type { QuorumLoss } from '../fleet/quorum-loss.ts'
 import type { OfferedMail } from '../loss/rejections.ts'
 import type { Loss } from '../loss/review.ts'
@@ -97,6 +98,8 @@ export type FleetImpact = {
   missing_results: ReadonlyMap<string, MissingResults>
   /** A probe's port 25 is blocked, and a monitor uses that port. */
   misses_port_25: boolean
+  /** Of the probes that are too old. */
+  dependents: Dependents
 }
 
 /** Readiness leaves out the impact. */
@@ -154,6 +157,7 @@ export type TracedFault = {
   trace: Trace
   covers: boolean
   monitors: number
+  dependents?: Dependents | undefined
   /** False while another fault of the probe hides the problem. */
   is_seen: boolean
   /** It is open, and people have not got it. */

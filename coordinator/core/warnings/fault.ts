@@ -1,8 +1,9 @@
 /** A fault is a warning to the operator about a part of the installation that has stopped working. */
 
 import { minuteMs } from '../../../common/durations.ts'
-import type { ProblemCode } from '../fleet/probe-problems/problem.ts'
+import { type ProblemCode, withoutPeriod } from '../fleet/probe-problems/problem.ts'
 import type { Trace } from '../fleet/probe-problems/shared.ts'
+import { type Dependents, dependentsText } from '../fleet/probe-problems/too-old.ts'
 import type { Brief } from '../notifications/brief.ts'
 import { several } from '../text/numbers.ts'
 import { type OwnKind, seenNow, type Timing } from './kind.ts'
@@ -24,6 +25,7 @@ type Reach = {
   problem?: ProblemCode
   relay?: string | null
   trace?: Trace | undefined
+  dependents?: Dependents
   /** The id of the shared fault that people get in its place. */
   part_of?: string
   /** What the message about its end says, if its name alone could be that of another fault. */
@@ -48,6 +50,19 @@ export const faultTiming: Timing = {
 
 export const lostQuorum = (count: number): string =>
   `${several(count, 'monitor')} lost ${count === 1 ? 'its' : 'their'} quorum`
+
+/** Adds the monitors that depend on probes which are too old. */
+export function withDependents<T extends { text: string; brief: Brief }>(words: T, dependents?: Dependents) {
+  if (dependents === undefined) return words
+  const affected = dependentsText(dependents)
+  return {
+    ...words,
+    text: `${words.text} ${affected}`,
+    brief: { ...words.brief, notes: [...(words.brief.notes ?? []), withoutPeriod(affected)] },
+    dependents,
+    about_ids: [...new Set(dependents.first.map(({ customer_id }) => customer_id))],
+  }
+}
 
 export const faultWords = {
   describe: ({ text }) => text,

@@ -10,13 +10,14 @@ export const factsOfFault = ({ facts }: Pick<Warning, 'facts'>): Partial<FaultFa
 export function tracedFaults(ofProbes: readonly Warning[]): TracedFault[] {
   return ofProbes.flatMap((warning) => {
     const { id, closed_ms, gone_ms, unobserved_since_ms, notified, since_ms } = warning
-    const { trace, covers = false, monitors = 0, part_of } = factsOfFault(warning)
+    const { trace, covers = false, monitors = 0, dependents, part_of } = factsOfFault(warning)
     if (trace === undefined || (closed_ms ?? gone_ms) !== null) return []
     return {
       id,
       trace: { ...trace, since_ms: trace.since_ms ?? since_ms },
       covers,
       monitors,
+      dependents,
       is_seen: unobserved_since_ms === null,
       is_due: isOpen(warning) && (!notified || part_of !== undefined) && warning.muted_ms === null,
     }

@@ -22,7 +22,6 @@ import {
   type Rejection,
   type ServicePort,
 } from '../../core/ingest/admission.ts'
-import { withReasonCode } from '../../core/text/released-wording.ts'
 import { announce } from '../../store/db/announce.ts'
 import { preferIndexes } from '../../store/db/batch.ts'
 import { databaseNowMs } from '../../store/db/clock.ts'
@@ -46,7 +45,6 @@ import {
 } from '../../store/ingest/ingest.ts'
 import type { DatabaseContext } from '../context.ts'
 import { afterIngest } from './after-ingest.ts'
-import { withDnsAnswers } from './dns-answers.ts'
 
 type Admitted = AdmittedResult & {
   target_domain: string | null
@@ -99,8 +97,7 @@ export async function ingestBatch(
   const refused: Rejection[] = []
   const admitted: Admitted[] = []
   const { lates, overdues, attempts } = await system.begin(async (sql) => {
-    const results = await withDnsAnswers({ ...context, sql }, probe.id, batch.results)
-    admitted.push(...(await admitResults(sql, probe, results, refused)))
+    admitted.push(...(await admitResults(sql, probe, batch.results, refused)))
     // Pipelined to save network round trips. The database still runs them in order.
     const [told, notes, proved] = await Promise.all([
       insertResults(sql, probe, admitted),
@@ -126,7 +123,7 @@ export async function ingestBatch(
       changed: admitted.filter((result) => !repeatsFailure(result)),
       failures: failures.map(({ monitor_id, outcome, detail }) => ({
         monitor_id,
-        key: locationFailureKey(probe.id, { outcome, detail: withReasonCode(outcome, detail) }),
+        key: locationFailureKey(probe.id, { outcome, detail }),
       })),
       unexpected: [...admitted.filter((result) => !isRequestedFailure(result)), ...notes.overdues],
       returned: notes.returned,

@@ -3,7 +3,7 @@ import type { Timing } from '../../contract/monitors/monitor-timing.ts'
 import { overdueSOf } from '../../core/monitors/reply-history.ts'
 import { contractS, type Reach } from '../../core/monitors/time-to-alert/time-to-alert.ts'
 import type { Sql } from '../../store/db/connection.ts'
-import { canFollowUp, readReplyHistories } from '../../store/monitors/follow-ups.ts'
+import { readReplyHistories } from '../../store/monitors/follow-ups.ts'
 import { stepsOfPolicies, stepsOfTeam } from '../../store/monitors/time-to-alert.ts'
 
 /** `id` is null for a new monitor. */
@@ -24,15 +24,12 @@ export async function expectedTimesToAlert(
     follow_up && id !== null ? { customer_id, monitor_id: id } : [],
   )
   const historyOf = keys.length > 0 ? await readReplyHistories(sql, keys) : null
-  const times = []
-  for (const draft of drafts) {
+  return drafts.map((draft) => {
     const { id, customer_id, follow_up, escalation_policy_id, effective_team_policy_id } = draft
     const steps =
       ownSteps.get(escalation_policy_id ?? '') ?? teamSteps.get(effective_team_policy_id ?? '') ?? null
-    const followsUp = follow_up && (await canFollowUp(sql, id))
-    const history = followsUp && id !== null ? historyOf?.({ customer_id, monitor_id: id }) : undefined
-    const overdue_s = followsUp ? overdueSOf(history ?? { scheduled: [], newest: [] }) : null
-    times.push({ detection_bound_s: contractS({ ...draft, overdue_s }, steps), steps })
-  }
-  return times
+    const history = follow_up && id !== null ? historyOf?.({ customer_id, monitor_id: id }) : undefined
+    const overdue_s = follow_up ? overdueSOf(history ?? { scheduled: [], newest: [] }) : null
+    return { detection_bound_s: contractS({ ...draft, overdue_s }, steps), steps }
+  })
 }

@@ -1,7 +1,7 @@
 /** The maximum time to alert that a monitor states now, and the verdicts on which that rests. */
 import { domainOfTarget } from '../../core/evaluation/contradiction.ts'
 import { readMoment } from '../../core/evaluation/evaluate.ts'
-import { expectedSteps, makesOwnChecks } from '../../core/evaluation/self-checks/outlook.ts'
+import { expectedSteps } from '../../core/evaluation/self-checks/outlook.ts'
 import { isPass, latestVerdict, passVerdict, type TestWithVerdict } from '../../core/evaluation/verdict.ts'
 import {
   activeLocations,
@@ -73,13 +73,11 @@ function timeWith(
   locations: readonly EvaluatedLocation[],
   installation: Installation,
 ) {
-  const { latest, decision } = monitor
   // Nobody is alerted before the first reply has arrived.
   const watched = {
     ...monitor,
-    pending: decision === 'pending',
+    pending: monitor.decision === 'pending',
     paused: monitor.pause !== null,
-    overdue_s: latest.every(({ follows_up }) => follows_up) ? monitor.overdue_s : null,
   }
   const timed = locations.map((location) => ({
     ...timedLocation(location),
@@ -89,13 +87,11 @@ function timeWith(
 }
 
 function stepsAt(location: LatestTest, monitor: Shown, installation: Installation) {
-  const { domain, capabilities, version, impairments, peer_checks, selfChecks } = location
-  const release = { return_domain: domain.return_domain, capabilities, version }
+  const { domain, impairments, peer_checks, selfChecks } = location
   return expectedSteps(monitor, {
     impairments,
     peer_checks,
     has_relay: domain.relay != null,
-    makes_own_checks: makesOwnChecks(release, installation.references.length > 0),
     other_source: otherSourceOf(
       selfChecks,
       domainOfTarget(monitor.target),

@@ -1,6 +1,7 @@
 /** Where the evidence for the warnings about the probes and the installation comes from. */
 
 import { domainOf } from '../../../common/mail/headers.ts'
+import { isTooOld } from '../../../common/wire/versions.ts'
 import { has } from '../../core/fleet/impairments.ts'
 import type { FleetImpact, InstallationEvidence } from '../../core/warnings/evidence.ts'
 import { featureSources } from '../../features/stored.ts'
@@ -9,6 +10,7 @@ import { readDiskUse } from '../../store/embedded/disk-use.ts'
 import { readMissingResults } from '../../store/fleet/missing-results.ts'
 import { isPort25Used } from '../../store/fleet/monitor-groups.ts'
 import { readProbeFacts } from '../../store/fleet/probe-facts.ts'
+import { readDependents } from '../../store/fleet/too-old.ts'
 import { listSharedRefusals } from '../../store/monitors/forward-refusals.ts'
 import { listSmsOverages } from '../../store/notifications/sms-allowance.ts'
 import { readBackups } from '../../store/operations/backups.ts'
@@ -73,5 +75,13 @@ export const impactSources: Sources<SourceContext & { installation: Installation
     what: 'the use of port 25',
     read: ({ sql, installation }) =>
       installation.probes.some((probe) => has(probe, 'port_25_blocked')) && isPort25Used(sql),
+  },
+  dependents: {
+    what: 'the monitors of old probes',
+    read: ({ sql, installation }) =>
+      readDependents(
+        sql,
+        installation.probes.flatMap(({ id, version }) => (isTooOld(version) ? id : [])),
+      ),
   },
 }

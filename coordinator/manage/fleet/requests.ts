@@ -14,8 +14,6 @@ export async function askProbe<K extends RequestKind>(
 ): Promise<string | null> {
   const probe = found(await readRequestability(sql, probeId), 'probe')
   if (!probe.is_connected) throw new MailscoutError('CONFLICT', 'The probe is not connected')
-  if (!probe.takes_requests)
-    throw new MailscoutError('CONFLICT', 'This needs a probe of version 0.7 or later: upgrade it')
   const id = uuidv7(runtime)
   return (await insertRequest(sql, probeId, { id, kind, params })) ? id : null
 }

@@ -99,7 +99,7 @@ type Options = Pick<TargetOf<'smtp'>, 'ca' | 'legacy_tls' | 'dns_only' | 'implic
   submission?: Options
 }
 
-/** Omits options that are off, because they would needlessly exclude older probes from the monitor. */
+/** Omits options that are off, so that a target has one form. */
 function withOptionsRead(part: Options, path: string, errors: FieldError[]): Options {
   const { ca, legacy_tls, dns_only, implicit_mx, ...rest } = part
   const read: Options = {

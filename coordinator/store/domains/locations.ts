@@ -7,12 +7,12 @@ export type CheckingProbe = Location & { is_connected: boolean }
 
 const isActive = (sql: Sql): Part => sql`a.withdrawn_at is null and a.last_slot is null`
 
-/** The probes in `ids` that can run deliverability checks, as a JSON list of `CheckingProbe`. */
+/** The probes in `ids` that are not retired, as a JSON list of `CheckingProbe`. */
 const probesAmong = (sql: Sql, ids: Part): Part => sql`(
   select coalesce(jsonb_agg(jsonb_build_object(
     'probe_id', p.id, 'region', p.region, 'is_connected', coalesce(${isConnected(sql)}, false))), '[]')
   from probes p
-  where p.id = any(array(${ids})) and p.retired_at is null and 'deliverability' = any(p.capabilities))`
+  where p.id = any(array(${ids})) and p.retired_at is null)`
 
 /** For `domain_monitors l`. */
 export const probesOfMonitor = (sql: Sql): Part =>

@@ -1,6 +1,5 @@
 /** The probes that vote on monitors, and those that could stand in for them. Each probe is read once. */
 
-import { knowsPlan } from '../../../common/wire/knows.ts'
 import type { Evidence } from '../../core/evaluation/evidence.ts'
 import type { FailureDomain } from '../../core/evaluation/failure-domain.ts'
 import type { ProbeReport } from '../../core/evaluation/self-checks/record.ts'
@@ -112,8 +111,8 @@ export async function loadPools(
   locationsOf: (monitor: ClaimedMonitor) => readonly LocationRow[],
 ): Promise<(monitor: ClaimedMonitor) => Evidence['pool']> {
   if (monitors.length === 0) return () => []
-  const probes = await sql<({ probe_id: string; version: string } & Fitness & FailureDomain)[]>`
-    select p.id as probe_id, version, ${fitnessColumns(sql)}, ${relayOf(sql)} as relay, region,
+  const probes = await sql<({ probe_id: string } & Fitness & FailureDomain)[]>`
+    select p.id as probe_id, ${fitnessColumns(sql)}, ${relayOf(sql)} as relay, region,
       asn, split_part(return_address, '@', 2) as return_domain
     from probes p
     where retired_at is null and ${isConnected(sql)} and (health->>'inbox_ok')::boolean
@@ -123,7 +122,7 @@ export async function loadPools(
     (monitors.includes(monitor) ? probes : [])
       .filter((probe) => !locationsOf(monitor).some(({ probe_id }) => probe_id === probe.probe_id))
       .slice(0, poolSizeMax)
-      .filter((probe) => knowsPlan(probe.version, monitor) && canRun(probe, monitor) === 'yes')
+      .filter((probe) => canRun(probe, monitor) === 'yes')
       .map(({ probe_id, region, asn, return_domain, relay }) => ({
         probe_id,
         domain: { region, asn, return_domain, ...(relay ? { relay } : {}) },

@@ -6,8 +6,7 @@ import { isConnected } from './probes.ts'
 
 /** The built-in probe connects on its own host. */
 export const listMovingProbes = (sql: Sql) => sql<MovingProbe[]>`
-  select id, name, (${isConnected(sql)}) is true as connected,
-    'address_change' = any(capabilities) as can_learn, link_host, health->'address' as address
+  select id, name, (${isConnected(sql)}) is true as connected, link_host, health->'address' as address
   from probes where retired_at is null and enrolled_at is not null and id <> ${builtInProbeId} order by name`
 
 export type MovingReporter = {

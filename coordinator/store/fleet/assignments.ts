@@ -67,7 +67,7 @@ export async function setAssigned(
 
 /** Every probe that has enrolled and is not retired; healthy: seen within a minute, and able to test. */
 export const candidates = (sql: Sql) => sql`(
-  select id as probe_id, version, region, asn, split_part(return_address, '@', 2) as return_domain,
+  select id as probe_id, region, asn, split_part(return_address, '@', 2) as return_domain,
     ${relayOf(sql)} as relay, ${fitnessColumns(sql)},
     coalesce(last_seen_at > now() - interval '60 seconds', false) and not ${isDisabled(sql)} as healthy,
     ${isDrained(sql)} as drained

@@ -1,6 +1,7 @@
 /** Refused attempts to connect, for the page of the probe that they named. */
 import type { LinkRefusal, ProbeStanding } from '../../core/fleet/link-refusal.ts'
 import type { Sql } from '../db/connection.ts'
+import { isConnected } from './probes.ts'
 
 export async function findStanding(sql: Sql, probeId: string): Promise<ProbeStanding | undefined> {
   const [row] = await sql<ProbeStanding[]>`
@@ -25,4 +26,10 @@ export async function noteLinkRefusal(
       and (link_refusal is null or abs(${nowMs} - (link_refusal->>'at_ms')::numeric) >= 60000)
     returning id`
   return rows.length > 0
+}
+
+/** An old copy of a probe must not change the version of the process that is connected. */
+export async function noteRefusedVersion(sql: Sql, probeId: string, version: string): Promise<void> {
+  await sql`
+    update probes set version = ${version} where id = ${probeId} and (${isConnected(sql)}) is not true`
 }

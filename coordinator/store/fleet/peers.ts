@@ -1,14 +1,6 @@
 import type { FleetMember } from '../../core/fleet/peers.ts'
 import type { Sql } from '../db/connection.ts'
-import { only } from '../db/listing.ts'
 import { isLost, relayOf, returnAddressOf } from './probes.ts'
-
-export const readRelease = async (sql: Sql, probeId: string) =>
-  only(
-    await sql<{ return_domain: string; capabilities: string[] | null }[]>`
-      select split_part(return_address, '@', 2) as return_domain, capabilities
-      from probes where id = ${probeId}`,
-  )
 
 /** The probes that have enrolled under the present root key, and are not retired. */
 export const readFleet = async (sql: Sql): Promise<FleetMember[]> =>
@@ -16,8 +8,7 @@ export const readFleet = async (sql: Sql): Promise<FleetMember[]> =>
     select id as probe_id, region, asn, ${isLost(sql)} as lost, ${relayOf(sql)} is not null as has_relay,
       ${returnAddressOf(sql)} as address,
       ${relayOf(sql)} is not null or health#>>'{inbox_source,kind}' is distinct from 'listener'
-        as uses_account,
-      coalesce('peer_checks' = any(capabilities), false) as knows_peer_checks
+        as uses_account
     from probes p
     where enrolled_at is not null and retired_at is null and not needs_new_token
     order by id`

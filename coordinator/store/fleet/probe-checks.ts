@@ -36,7 +36,7 @@ export async function listPlaces(sql: Sql, alsoIds: string[] = []) {
 export async function findReachingProbe(sql: Sql, id: string): Promise<string | undefined> {
   const [row] = await sql<{ id: string }[]>`
     select p.id from probes p left join probe_requests r on r.probe_id = p.id and r.kind = 'reach'
-    where p.id <> ${id} and retired_at is null and ${isConnected(sql)} and 'requests' = any(capabilities)
+    where p.id <> ${id} and retired_at is null and ${isConnected(sql)}
       and health#>>'{abilities,port_25}' = 'open' and impairments = '{}'
     order by r.created_at nulls first limit 1`
   return row?.id
@@ -63,13 +63,12 @@ export async function listMonitoredServers(sql: Sql, limit: number): Promise<Doc
   return rows.map(({ host, domain }) => (host === null ? { domain } : { host }))
 }
 
-/** The SMTP servers that other probes use. Empty if this probe's version would refuse the list. */
+/** The SMTP servers that other probes use. */
 export async function listSubmissionHosts(sql: Sql, id: string, limit: number): Promise<string[]> {
   const rows = await sql<{ relay: string }[]>`
     select distinct ${relayOf(sql)} as relay from probes p
     where id <> ${id} and retired_at is null and ${relayOf(sql)} is not null
       and health#>>'{abilities,relay_problem}' is null
-      and exists (select from probes where id = ${id} and 'submission_ports' = any(capabilities))
     order by 1 limit ${limit}`
   return rows.map(({ relay }) => relay)
 }

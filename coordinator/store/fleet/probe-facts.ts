@@ -2,6 +2,7 @@
 import { domainOf } from '../../../common/mail/headers.ts'
 import { isReturnAddress } from '../../../common/wire/abilities.ts'
 import type { Outcome, Reach } from '../../../common/wire/results.ts'
+import { isTooOld } from '../../../common/wire/versions.ts'
 import { cameBack } from '../../core/evaluation/self-checks/references.ts'
 import { findImpairments } from '../../core/fleet/find-impairments.ts'
 import type { ProbeFact } from '../../core/fleet/probe-fact.ts'
@@ -22,7 +23,7 @@ export async function readProbeFacts(sql: Sql, hasBlocklists: boolean): Promise<
       p.contradicted, p.impairments, p.impairments_seen, p.enrolment_refusal, p.link_refusal,
       p.last_seen_at as last_seen_ms,
       (p.enrolment_expires_at > now()) is true as has_valid_token,
-      'requests' = any(p.capabilities) as takes_requests, ${returnAddressOf(sql)} as return_address,
+      ${returnAddressOf(sql)} as return_address,
       coalesce(p.return_address_since, p.created_at) as return_address_since_ms,
       coalesce(p.health_at, p.created_at) as health_ms,
       greatest(p.created_at, p.connected_at, p.return_address_since,
@@ -76,6 +77,8 @@ export async function readProbeFacts(sql: Sql, hasBlocklists: boolean): Promise<
   return rows.map(({ selfChecks, ...row }) => ({
     ...row,
     ...requestsOf(row),
+    // Its session was with the coordinator's previous version, however recently it was seen.
+    state: row.state === 'connected' && isTooOld(row.version) ? 'lost' : row.state,
     return_domain:
       row.return_domain !== null && isReturnAddress(row.return_domain) ? row.return_domain : null,
     abilities: row.health?.abilities ?? null,

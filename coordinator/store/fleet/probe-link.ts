@@ -1,7 +1,6 @@
 import { jobStartMsMax } from '../../../common/limits.ts'
 import type { TestPlan } from '../../../common/wire/assignment.ts'
 import { withoutFollowUps } from '../../../common/wire/assignment.ts'
-import type { Capabilities } from '../../../common/wire/capabilities.ts'
 import type { Health } from '../../../common/wire/results.ts'
 import { arrayOf } from '../db/arrays.ts'
 import { byIndex } from '../db/batch.ts'
@@ -80,14 +79,13 @@ export async function openSession(
     id: string
     coordinatorId: string
     version: string
-    capabilities: Capabilities
     address?: string | null
     host?: string | null
   },
 ): Promise<void> {
   await sql`
     update probes set session_id = ${session.id}, coordinator_id = ${session.coordinatorId},
-      version = ${session.version}, capabilities = ${[...session.capabilities]}::text[],
+      version = ${session.version},
       link_address = ${session.address ?? null}, link_host = ${session.host ?? null}, link_refusal = null,
       connected_at = now(), last_seen_at = now(), clock_rejected = false,
       recovered_at = case when last_seen_at < now() - interval '60 seconds' then now() else recovered_at end

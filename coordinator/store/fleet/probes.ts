@@ -4,7 +4,6 @@ import { isReturnAddress, noReturnDomain } from '../../../common/wire/abilities.
 import type { Health } from '../../../common/wire/results.ts'
 import type { Impairment } from '../../core/fleet/impairments.ts'
 import type { LoadedProbe, ProbeLoad } from '../../core/monitors/quotas/probe-quota.ts'
-import { inboxSourceOf, releasedMailboxDetail } from '../../core/text/released-wording.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { olderThan, only, type Paging } from '../db/listing.ts'
 import type { Narrowed } from '../db/narrowed.ts'
@@ -59,7 +58,6 @@ export const returnAddressOf = (sql: Sql): Part =>
 const loadOf = (sql: Sql, exceptMonitorIds: readonly string[] = [], withUnassigned = false): Part => sql`
   case when probes.health#>>'{abilities,relay}' is not null
     or probes.health#>>'{inbox_source,kind}' = 'mailbox'
-    or probes.health->>'inbox_detail' like ${releasedMailboxDetail}
   then (
     select jsonb_build_object(
       'relay', jsonb_build_object(
@@ -93,13 +91,12 @@ export const listLoadedProbes = (sql: Sql, exceptMonitorIds: readonly string[] =
 
 /** `more`: further columns, such as the load, which takes long to count. */
 export async function listProbeAccounts<More = unknown>(sql: Sql, more = sql``) {
-  type Row = Omit<LoadedProbe, 'inbox_source' | 'load'> & More & { id: string; health: Health | null }
-  const rows = await sql<Row[]>`
-    select id, name, return_address, health#>>'{abilities,relay}' as relay, health ${more}
+  return await sql<(Omit<LoadedProbe, 'load'> & More & { id: string })[]>`
+    select id, name, return_address, health#>>'{abilities,relay}' as relay,
+      health->'inbox_source' as inbox_source ${more}
     from probes
     where retired_at is null and return_address is not null
     order by region, name`
-  return rows.map(({ health, ...probe }) => ({ ...probe, inbox_source: inboxSourceOf(health) }))
 }
 
 const columns = (sql: Sql) => sql`

@@ -22,9 +22,8 @@ export type RequestRow<K extends RequestKind> = Request<K> & {
 const isRunning = (sql: Sql): Part => sql`(result is null and error is null and answer_by > now())`
 
 export async function readRequestability(sql: Sql, probeId: string) {
-  const [row] = await sql<{ is_connected: boolean; takes_requests: boolean }[]>`
-    select (retired_at is null and ${isConnected(sql)}) is true as is_connected,
-      'requests' = any(capabilities) as takes_requests
+  const [row] = await sql<{ is_connected: boolean }[]>`
+    select (retired_at is null and ${isConnected(sql)}) is true as is_connected
     from probes where id = ${probeId}`
   return row
 }

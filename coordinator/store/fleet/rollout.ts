@@ -22,7 +22,7 @@ export function readRollout(sql: Sql, scope: RolloutScope, named: readonly strin
     select m.id, m.customer_id, m.name, m.kind, m.target, m.accept_echo, m.quorum, m.vantages_max,
       m.daily_budget, coalesce((
       select json_agg(location order by name) from (
-        select p.id as probe_id, p.name, p.version, p.region, p.asn, ${relayOf(sql)} as relay,
+        select p.id as probe_id, p.name, p.region, p.asn, ${relayOf(sql)} as relay,
           lower(split_part(p.return_address, '@', 2)) as return_domain, ${fitnessColumns(sql)},
           ${lastPassOf(sql, 'p')} is not null as passed, ${isUnanswered(sql, named)} as unanswered,
           (select outcome

@@ -3,7 +3,6 @@
 import type { Outcome, ResultDetail, Stage } from '../../../common/wire/results.ts'
 import { expiredCertificate } from '../../core/evaluation/self-checks/record.ts'
 import type { TestEvidence } from '../../core/incidents/failure-table.ts'
-import { withReasonCode } from '../../core/text/released-wording.ts'
 import { type Key, keyTable } from '../db/batch.ts'
 import type { Part, Sql } from '../db/connection.ts'
 import { ofCustomer, type Whose } from '../db/listing.ts'
@@ -122,7 +121,7 @@ export async function readTestEvidence(
   const found = new Map(
     rows.map(({ customer_id, late_rtt_ms, ...test }) => {
       const late = late_rtt_ms === null ? null : { rtt_ms: late_rtt_ms, legs: null }
-      return [customer_id + test.id, { ...test, detail: withReasonCode(test.outcome, test.detail), late }]
+      return [customer_id + test.id, { ...test, late }]
     }),
   )
   return (customerId, testId) => found.get(customerId + testId)

@@ -1,16 +1,11 @@
 /** Reads the coverage of monitors, with the same few statements for any number of them. */
 
 import { teamId } from '../../core/access/team.ts'
-import {
-  type Coverage,
-  type CoveringProbe,
-  coverageOf,
-  type SavedMonitor,
-} from '../../core/monitors/time-to-alert/coverage.ts'
+import { type Coverage, coverageOf, type SavedMonitor } from '../../core/monitors/time-to-alert/coverage.ts'
 import type { ChannelKind } from '../../core/notifications/channels.ts'
 import { asTeam, teamPolicyOf } from '../access/team.ts'
 import type { Sql } from '../db/connection.ts'
-import { candidates } from '../fleet/assignments.ts'
+import { readCandidates } from '../fleet/assignments.ts'
 import { settingColumns } from './monitor-columns.ts'
 import { stepsOfPolicies } from './time-to-alert.ts'
 
@@ -24,7 +19,7 @@ export async function readCoverage(
   notSetUp: readonly ChannelKind[],
 ): Promise<Coverage[]> {
   if (ids.length === 0) return []
-  const [rows, probes] = await Promise.all([readMonitors(sql, ids), readProbes(sql)])
+  const [rows, { probes }] = await Promise.all([readMonitors(sql, ids), readCandidates(sql)])
   const own = await readPolicies(sql, rows)
   const ofTeam = rows.flatMap(({ team_policy_id: id }) =>
     id === null ? [] : { customer_id: teamId, escalation_policy_id: id },
@@ -52,15 +47,6 @@ const readMonitors = (sql: Sql, ids: string[]) => sql<Row[]>`
     from assignments
     where customer_id = m.customer_id and monitor_id = m.id and last_slot is null and withdrawn_at is null) a
   order by wanted.place`
-
-async function readProbes(sql: Sql): Promise<CoveringProbe[]> {
-  const rows = await sql<{ probe: CoveringProbe }[]>`
-    select to_json(probe) as probe from (
-      select c.*, coalesce('follow_ups' = any(p.capabilities), false) as follows_up
-      from ${candidates(sql)} join probes p on p.id = c.probe_id) probe
-    order by probe_id`
-  return rows.map(({ probe }) => probe)
-}
 
 async function readPolicies(sql: Sql, uses: readonly PolicyUse[]) {
   const steps = await stepsOfPolicies(sql, uses)

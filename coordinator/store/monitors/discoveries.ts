@@ -31,8 +31,7 @@ const columns = (sql: Sql): Part => sql`
   id, customer_id, probe_id, subject, created_at, ${expiry(sql)} as expires_at,
   ${isRunning(sql)} as is_running, report`
 
-const canDiscover = (sql: Sql): Part =>
-  sql`retired_at is null and ${isConnected(sql)} and 'discovery' = any(capabilities)`
+const canDiscover = (sql: Sql): Part => sql`retired_at is null and ${isConnected(sql)}`
 
 /** The lock is held until the transaction ends, so that concurrent requests are counted one at a time. */
 export async function lockDiscoveryLoad(
@@ -94,7 +93,7 @@ export async function saveDiscoveryResult(sql: Sql, probeId: string, report: Dis
     where id = ${report.id} and probe_id = ${probeId} and ${isRunning(sql)}`
 }
 
-/** A probe that reports no abilities is an older version, which has an inbox and sends on port 25. */
+/** Until a probe has reported its abilities, it is taken to have an inbox and to send on port 25. */
 export async function readFleetAbilities(sql: Sql): Promise<FleetProbe[]> {
   const rows = await sql<(Fitness & { id: string; version: string })[]>`
     select id, version, ${fitnessColumns(sql)} from probes p

@@ -41,17 +41,6 @@ export async function readReplyHistories(
   })
 }
 
-/** Whether the monitor's probes can send follow-ups. If it has no probes yet, all probes are considered. */
-export async function canFollowUp(sql: Sql, monitorId: string | null): Promise<boolean> {
-  const able = sql`bool_and(coalesce('follow_ups' = any(capabilities), false))`
-  const [row] = await sql<{ can: boolean }[]>`
-    select coalesce(${able} filter (where id in (
-      select probe_id from assignments
-      where monitor_id = ${monitorId} and withdrawn_at is null and last_slot is null)), ${able}, true) as can
-    from probes where retired_at is null and connected_at is not null`
-  return row?.can ?? true
-}
-
 /**
  * Returns the changed monitors. It skips those that are being edited: waiting would deadlock, and the edit
  * triggers an evaluation.

@@ -19,7 +19,7 @@ import type { MonitorKey } from './pauses.ts'
 
 /** One location's newest test, and what its probe can check. */
 export type LatestTest = Pick<Tables['assignments'], 'probe_id' | 'phase_ms'> &
-  Pick<Tables['probes'], 'region' | 'version' | 'contradicted' | 'monitors_held'> & {
+  Pick<Tables['probes'], 'region' | 'contradicted' | 'monitors_held'> & {
     probe_name: string
     /** Null unless the monitor has `accept_echo`. */
     return_address: string | null
@@ -28,10 +28,6 @@ export type LatestTest = Pick<Tables['assignments'], 'probe_id' | 'phase_ms'> &
     clock_offset_ms: Tables['probes']['clock_offset_ms']
     /** Retired, silent for more than a minute, or unable to run any test. */
     lost: boolean
-    /** Its probe is new enough for follow-up tests. */
-    follows_up: boolean
-    /** Only those for self-checks, because a page of monitors has hundreds of locations. */
-    capabilities: string[]
     peer_checks: Omit<PeerChecks, 'peers'> | null
     impairments: Impairment[]
     test: ResultColumns | null
@@ -60,16 +56,13 @@ export async function readLatestTests(
   const newest = (where: Part) => newestResults(sql, locationOf(sql, 'm', 'p'), 1, where)
   const read = (some: readonly MonitorKey[], among = sql`true`) => sql<LatestTestColumns[]>`
     select a.monitor_id, a.probe_id, a.phase_ms, p.name as probe_name, p.region, p.asn,
-      ${relayOf(sql)} as relay, coalesce('follow_ups' = any(p.capabilities), false) as follows_up,
-      array(select c from unnest('{control_lookup,peer_checks}'::text[]) c where c = any(p.capabilities))
-        as capabilities,
-      (p.health->'peer_checks') - 'peers' as peer_checks, p.impairments,
+      ${relayOf(sql)} as relay, (p.health->'peer_checks') - 'peers' as peer_checks, p.impairments,
       case when m.kind in ${kindsWith(sql, 'sender', 'customer')}
         or m.kind in ${kindsWith(sql, 'setup', 'responder')} and m.accept_echo then p.return_address end
         as return_address,
       split_part(p.return_address, '@', 2) as return_domain, p.retired_at is not null
       or ${isLost(sql)} or ${isDisabled(sql)} as lost,
-      p.clock_offset_ms, p.version, p.counts_by_customer,
+      p.clock_offset_ms, p.counts_by_customer,
       p.contradicted, p.monitors_held, r.id, r.started_at as started_ms, r.finished_at as finished_ms,
       r.outcome, r.rtt_ms, r.detail,
       case when m.kind in ${mailKindList(sql)} then (
@@ -104,14 +97,11 @@ export function latestTestOf(
     phase_ms: row.phase_ms,
     clock_offset_ms: row.clock_offset_ms,
     lost: row.lost,
-    follows_up: row.follows_up,
-    capabilities: row.capabilities,
     peer_checks: row.peer_checks,
     impairments: row.impairments,
     overdue_ms: row.overdue_ms,
     rtt_ms: row.rtt_ms,
     detail,
-    version: row.version,
     contradicted: countFor(customer_id, row.contradicted, row.counts_by_customer.contradicted),
     monitors_held: row.monitors_held,
     test: hasResult(row)

@@ -40,11 +40,11 @@ export async function claimDueRouteChecks(sql: Sql, { isDue }: Selection): Promi
         join probes p on p.id = a.probe_id
         where a.customer_id = due.customer_id and a.monitor_id = due.monitor_id and a.last_slot is null
           and a.withdrawn_at is null and p.retired_at is null and not ${isDisabled(sql)}
-          and case when m.kind <> 'roundtrip' then 'service_routes' = any(p.capabilities)
+          and (m.kind <> 'roundtrip'
             -- A route check is never relayed, and a probe with a relay usually lacks port 25.
-            else (${relayOf(sql)} is null or p.health#>>'{abilities,port_25}' = 'open')
+            or (${relayOf(sql)} is null or p.health#>>'{abilities,port_25}' = 'open')
               and 'port_25_blocked' <> all(p.impairments)
-              and p.health#>>'{abilities,port_25}' is distinct from 'blocked' end) as vantages
+              and p.health#>>'{abilities,port_25}' is distinct from 'blocked')) as vantages
     from due
     join monitors m on m.customer_id = due.customer_id and m.id = due.monitor_id
     join monitor_states s on s.customer_id = due.customer_id and s.monitor_id = due.monitor_id`

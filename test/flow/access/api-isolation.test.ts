@@ -97,7 +97,6 @@ async function populate(name: string, code: string, probe: { id: string; region:
 beforeAll(async () => {
   api = await startTestApi()
   const probe = await addProbe(api.admin, 'eu')
-  await api.admin`update probes set capabilities = '{discovery}'`
   acme = await populate('acmemark', 'ACM2', probe)
   other = await populate('othermark', 'OTH7', probe)
 })

@@ -83,13 +83,6 @@ test('a user or an incident triggers a check, at most every 30 seconds', async (
   expect(await asked(0)).toEqual([])
 })
 
-test('older probes without the ability are not asked, and the page lists no location', async () => {
-  const { monitor, askedAfter, show } = await checkedDomain(api)
-  for (const region of both)
-    await api.admin`update probes set capabilities = '{}' where id = ${monitor.probe(region).id}`
-  expect([await askedAfter(hour), (await show()).regions]).toEqual([{}, []])
-})
-
 test('a domain follows its monitor, and is deleted with the last one', async () => {
   const { id, ask } = await api.customer('Acme')
   const names = async () =>

@@ -103,7 +103,6 @@ test('one message counts once, and only for the domain that the monitor has now'
 test('reports from a probe that does not test the domain are ignored', async () => {
   const { id, monitor, show } = await checkedDomain(api)
   const stranger = await addProbe(api.admin, 'elsewhere')
-  await api.admin`update probes set capabilities = '{deliverability}' where id = ${stranger.id}`
   await takeDomainResults(monitor.context, stranger.id, {
     domain_id: id,
     results: [result('mx', 'good')],

@@ -33,10 +33,9 @@ async function tell(
   await monitor.evaluate()
 }
 
-const reason = 'The connection failed: connect ECONNREFUSED 192.0.2.1:25.'
 const stopped = {
   outcome: 'unreachable',
-  detail: { stage: 'connect', mx: 'mx.customer.example', reason },
+  detail: { stage: 'connect', mx: 'mx.customer.example', reason_code: 'connection_refused' },
 } as const
 const rejected = { outcome: 'blocked', detail: { server_words: '554 5.7.1 Service unavailable' } } as const
 

@@ -110,7 +110,6 @@ test('a service check that fails starts the round trips of its mail system, once
 test('a changed MX record starts the round trips too', async () => {
   const monitor = await quick()
   const [domain] = await api.admin<{ id: string }[]>`select id from domains`
-  await api.admin`update probes set capabilities = '{deliverability}'`
   const report = (mx: string) =>
     takeDomainResults(monitor.context, monitor.probe('eu').id, {
       domain_id: domain?.id ?? '',

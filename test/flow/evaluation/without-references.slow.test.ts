@@ -1,6 +1,5 @@
 /** Three locations with a quorum of two, one monitor and no reference server. */
 import { afterEach, beforeEach, expect, test } from 'vitest'
-import { capabilities } from '../../../common/wire/capabilities.ts'
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import { createInstallation } from '../../../coordinator/flow/monitors/installation.ts'
 import { statedTimeToAlert } from '../../../coordinator/flow/monitors/time-to-alert.ts'
@@ -29,12 +28,12 @@ async function failing(
   settings: object,
   outcome: Outcome,
   detail: ResultDetail,
-  probes: object = {},
+  impairments: string[] = [],
 ): Promise<WatchedMonitor> {
   const monitor = await WatchedMonitor.create(own, { regions, settings })
   monitor.context.settings = testSettings({ operatorPhone: '+61400000000', references: [] })
-  await own.admin`update probes set ${own.admin({ capabilities: [...capabilities], ...probes })}`
-  await own.admin`update probes set connected_at = now() - interval '1 day'`
+  await own.admin`update probes set impairments = ${impairments}::text[],
+    connected_at = now() - interval '1 day'`
   const results = [
     { outcome: 'ok' as const, agoS: 250 },
     ...[200, 5].map((agoS) => ({ outcome, detail, agoS })),
@@ -92,8 +91,8 @@ test.each([
   expect(await isDown(monitor)).toBe(expected)
 })
 
-test('a DNS failure may be a dead resolver if the probe is too old for control look-ups', async () => {
-  expect(await isDown(await failing({}, 'dns', {}, { capabilities: ['abilities'] }))).toBe(false)
+test('a DNS failure may be a dead resolver unless the result says otherwise', async () => {
+  expect(await isDown(await failing({}, 'dns', {}))).toBe(false)
 })
 
 test.each([
@@ -103,7 +102,7 @@ test.each([
   'a quorum of one, peers that have stopped, and the impairments %j: down is %s',
   async (impairments, expected) => {
     const detail = { ...silent, peer_check: 'stopped' } as const
-    const monitor = await failing({ quorum: 1 }, 'unreachable', detail, { impairments })
+    const monitor = await failing({ quorum: 1 }, 'unreachable', detail, impairments)
     expect(await isDown(monitor)).toBe(expected)
     const setup = { publicUrl: '', returnDomains: [], isDemo: false, unread: [] }
     const installation = await createInstallation(monitor.context, setup)()

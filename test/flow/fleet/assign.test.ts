@@ -90,34 +90,10 @@ describe('a new monitor', () => {
   })
 })
 
-describe('a mailbox at an IP address', () => {
-  test('is assigned only to probes that support such addresses, because others could not read the assignment', async () => {
-    await unassigned(['eu', 'us', 'ap'], 3)
-    await own.admin`update monitors set target = '{"address": "scout@[192.0.2.1]"}' where id = ${monitor.id}`
-    await own.admin`update probes set version = '0.1.0' where id = ${monitor.probe('eu').id}`
-    await assign()
-    expect((await status()).map(({ region }) => region).sort()).toEqual(['ap', 'us'])
-  })
-})
-
-test.each([
-  { ca: 'PEM' },
-  { legacy_tls: true },
-  { mailbox: { auth: { user: 'scout', oauth: { grant: 'client_credentials' } } } },
-])('an older probe is not assigned a target with %j', async (members) => {
-  await unassigned(['eu', 'us'], 2)
-  await own.admin`update monitors set target = target || ${own.admin.json(members)} where id = ${monitor.id}`
-  await own.admin`update probes set version = '0.2.0' where id = ${monitor.probe('eu').id}`
-  await own.admin`update probes set version = '0.3.0', health = '{"abilities": {"return_mail": true}}'
-    where id = ${monitor.probe('us').id}`
-  await assign()
-  expect((await status()).map(({ region }) => region)).toEqual(['us'])
-})
-
 describe("a probe's abilities", () => {
   const report = (region: string, abilities: Partial<Abilities>) =>
     takeHealth(own.admin, monitor.probe(region).id, {
-      version: '0.3.0',
+      version: '0.8.0',
       inbox_ok: true,
       inbox_detail: '',
       spool_depth: 0,

@@ -59,13 +59,12 @@ beforeAll(async () => {
 })
 afterAll(() => own.drop())
 
-async function connect(capabilities: Session['capabilities'] = []) {
+async function connect(version = '0.9.0') {
   const manifests: Manifest[] = []
   const jobs: Job[] = []
   const session = {
     probe: await findProbe(own.admin, monitor.probe('eu').id),
-    version: '0.2.0',
-    capabilities,
+    version,
     buckets: [],
     jobsSent: new Map(),
     socket: {
@@ -120,10 +119,9 @@ test('locations take turns on one mailbox: the next job is sent 5 s later', asyn
   expect(turns.map(({ turn_at, expires_at }) => expires_at - turn_at)).toEqual([90_000, 90_000, 90_000])
 
   const runtime = new FakeRuntime()
-  await sendJobs({ ...context, runtime }, Object.assign(session, { capabilities: [] }))
-  expect(jobs).toEqual([{ id: uuidOf(11), cause: 'confirm', plan: expect.anything() }])
+  await sendJobs({ ...context, runtime }, session)
+  expect(jobs).toMatchObject([{ id: uuidOf(11), cause: 'confirm' }])
   await own.admin`update jobs set turn_at = now() where id = ${uuidOf(12)}`
-  session.capabilities = ['login_backoff']
   runtime.advance(5100)
   await expect.poll(() => jobs).toMatchObject([{}, { id: uuidOf(12), retry_login: true }])
   await own.admin`delete from jobs where monitor_id = ${pop3.id}`
@@ -183,15 +181,12 @@ test("another customer's job overtakes a backlog, and only probes that support t
   const backlog = Array.from({ length: 700 }, (_, n) => jobOf(monitor, 1000 + n))
   await insertJobs(own.admin, backlog, 'confirm', 60_000)
   await insertJobs(own.admin, [jobOf(other, 20)], 'confirm', 90_000)
-  const customersSentTo = async (capabilities: Session['capabilities']) => {
-    const { session, jobs, assignments } = await connect(capabilities)
-    await sendJobs(context, session)
-    return [jobs, assignments()].map((orders) =>
-      orders.filter(({ plan }) => plan.monitor_id === other.id).map(({ customer_id }) => customer_id),
-    )
-  }
-  expect(await customersSentTo([])).toEqual([[undefined], [undefined]])
-  expect(await customersSentTo(['fair_share'])).toEqual([[other.customerId], [other.customerId]])
+  const { session, jobs, assignments } = await connect()
+  await sendJobs(context, session)
+  const customers = [jobs, assignments()].map((orders) =>
+    orders.filter(({ plan }) => plan.monitor_id === other.id).map(({ customer_id }) => customer_id),
+  )
+  expect(customers).toEqual([[other.customerId], [other.customerId]])
   await own.admin`delete from jobs`
 })
 
@@ -213,7 +208,7 @@ test('a customer gets no more first tests than a probe can be sent in time, but 
   await own.admin`delete from jobs`
 })
 
-test('only probes that can send follow-ups get a plan with them', async () => {
+test('jobs and assignments say when to send a follow-up', async () => {
   const quick = await WatchedMonitor.create(own, {
     regions: ['eu'],
     probes: [monitor.probe('eu')],
@@ -227,18 +222,21 @@ test('only probes that can send follow-ups get a plan with them', async () => {
     probe_id: monitor.probe('eu').id,
   }
   await insertJobs(own.admin, [job], 'confirm', 60_000)
-  const sentTo = async (capabilities: Session['capabilities']) => {
-    const { session, jobs, assignments } = await connect(capabilities)
-    await sendJobs(context, session)
-    return [...jobs, ...assignments()].flatMap(({ plan }) =>
-      plan.monitor_id === quick.id ? [plan.overdue_s] : [],
-    )
-  }
-  expect([await sentTo([]), await sentTo(['follow_ups'])]).toEqual([
-    [undefined, undefined],
-    [30, 30],
-  ])
+  const { session, jobs, assignments } = await connect()
+  await sendJobs(context, session)
+  const plans = [...jobs, ...assignments()].flatMap(({ plan }) => (plan.monitor_id === quick.id ? plan : []))
+  expect(plans.map(({ overdue_s }) => overdue_s)).toEqual([30, 30])
   await own.admin`delete from jobs`
+})
+
+test.each([
+  ['0.8.0', 'starttls'],
+  ['0.9.0', 'none'],
+])('for a mailbox without TLS, a probe of %s gets the mode %s', async (version, tls) => {
+  const forwardMailbox = { address: 'f@scout.example', host: 'imap.example', port: 143, tls: 'none' }
+  using _ = vi.spyOn(context.settings, 'forwardMailbox', 'get').mockReturnValue(forwardMailbox as never)
+  const { manifests } = await connect(version)
+  expect(manifests[0]?.forward_mailbox).toEqual({ ...forwardMailbox, tls })
 })
 
 test('a chunk of the longest targets still fits into a frame', async () => {

@@ -83,10 +83,10 @@ test('an incident stays open when its only location gets another return address'
   expect(await monitor.incidents()).toMatchObject(open)
 })
 
-test('the mail of a released probe cannot be set centrally, and a customer sees none', async () => {
+test('the mail of a probe cannot be set before it has reported on it, and a customer sees none', async () => {
   const path = `/v1/probes/${monitor.probe('eu').id}/mail`
-  expect((await api.operator('GET', path)).body.source).toBe('needs_upgrade')
-  expect((await api.operator('PUT', path, { method: 'none' })).body.detail).toContain('upgrade it')
+  expect((await api.operator('GET', path)).body.source).toBe('unknown')
+  expect((await api.operator('PUT', path, { method: 'none' })).body.detail).toContain('has not connected yet')
   expect((await (await api.customer('Other')).ask('GET', path)).status).toBe(403)
 })
 

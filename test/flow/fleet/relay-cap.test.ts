@@ -9,9 +9,8 @@ beforeEach(async () => {
 })
 afterEach(() => api?.stop())
 
-const byCode = { reason: 'Lorem ipsum.', reason_code: 'relay_cap', relay_per_hour: 6 } as const
-const asReleased = { reason: 'This customer has used its 6 relayed messages an hour. Use longer intervals.' }
-const capped = { outcome: 'not_run', cause: 'open', tookS: 0, detail: byCode } as const
+const detail = { reason: 'Lorem ipsum.', reason_code: 'relay_cap', relay_per_hour: 6 } as const
+const capped = { outcome: 'not_run', cause: 'open', tookS: 0, detail } as const
 
 async function behindRelay(): Promise<WatchedMonitor> {
   const monitor = await WatchedMonitor.create(api, { regions: ['eu'] })
@@ -37,19 +36,16 @@ test('an outage is confirmed although the tests between its failures are skipped
   expect(await monitor.incidents()).toMatchObject([{ kind: 'down' }])
 })
 
-test.each([
-  ['a code', byCode],
-  ['the sentence of 0.4', asReleased],
-])('a monitor that flaps at the cap causes one alert, which names the cap: %s', async (_, detail) => {
+test('a monitor that flaps at the cap causes one alert, which names the cap', async () => {
   const monitor = await behindRelay()
   expect(await readinessItem()).toBeUndefined()
   await api.admin`update assignments set assigned_at = now() - interval '1 day'`
   await api.admin`update monitor_states set state = state || '{"decision_since_ms": 0}'`
-  await monitor.report('eu', [{ ...capped, detail, agoS: 100 }])
+  await monitor.report('eu', [{ ...capped, agoS: 100 }])
   await monitor.evaluate()
   await monitor.report('eu', [
     { outcome: 'ok', agoS: 50, cause: 'open' },
-    { ...capped, detail, agoS: 10 },
+    { ...capped, agoS: 10 },
   ])
   await monitor.evaluate()
   expect(await monitor.incidents()).toMatchObject([

@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { knowsPlan } from '../../../common/wire/knows.ts'
 import { type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 
 let api: TestApi
@@ -20,7 +19,6 @@ test('the check of a domain is listed, grouped and found under that domain', asy
   expect(body.target).toEqual({ domain: 'xn--bcher-kva.example', port: 25, tls: 'opportunistic' })
   expect(await listed('/v1/domains')).toEqual(['xn--bcher-kva.example'])
   expect(await listed('/v1/monitors?search=xn--bcher')).toEqual(['Check'])
-  expect(['0.5.0', '0.6.0'].map((version) => knowsPlan(version, body))).toEqual([false, true])
 
   await acme.ask('PATCH', `/v1/monitors/${body.id}`, { target: { domain: 'acme.example' } })
   expect(await listed('/v1/domains')).toContain('acme.example')

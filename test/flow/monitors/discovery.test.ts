@@ -188,6 +188,7 @@ test('requests wait for a probe that reconnects, a few for each customer', async
   probe = await runProbe()
   expect(await ended(acme.ask, foreign)).toMatchObject({ state: 'done', provider: null })
   expect(await ended(acme.ask, late)).toMatchObject({ state: 'failed', failure: /did not answer/ })
-  const older = await acme.ask('POST', '/v1/discoveries', { subject: 'a.example', probe_id: stranger.id })
-  expect(older.status).toBe(409)
+  await api.admin`update probes set last_seen_at = now() - interval '1 hour' where id = ${stranger.id}`
+  const offline = await acme.ask('POST', '/v1/discoveries', { subject: 'a.example', probe_id: stranger.id })
+  expect(offline.status).toBe(409)
 })

@@ -176,12 +176,12 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('the 
     expect((await api.operator('PUT', path, sender)).body.detail).toMatch(/use another account/)
   })
 
-  test('only a probe that tests a forward gets the login, and older ones get no such monitor', async () => {
+  test('only a probe that tests a forward gets the login', async () => {
     const { api, context } = await start()
     await api.operator('PUT', path, mailboxOf('login'))
     await new Scene(api).addProbes(['eu', 'us'])
-    const probes =
-      await api.admin`update probes set version = case region when 'eu' then '0.6.0' else '0.5.0' end returning id, region`
+    const probes = await api.admin`update probes set health = jsonb_build_object('abilities',
+        jsonb_build_object('return_mail', region = 'eu')) returning id, region`
     while (await assignNext(context));
     const asked = [context.settings.forwardMailbox?.secret ?? '']
     const logins = probes.map(async ({ id, region }) => [
@@ -282,7 +282,7 @@ describe.skipIf(whyNoDovecot() !== undefined || certificate === undefined)('the 
     Object.assign(setup, { builtIn: { mailVariable: null, status: { state: 'elsewhere' }, review: vi.fn() } })
     await insertBuiltInProbe(api.admin, 'built-in', 'local')
     await api.admin`
-      update probes set last_seen_at = now(), capabilities = '{requests}' where id = ${builtInProbeId}`
+      update probes set last_seen_at = now() where id = ${builtInProbeId}`
     // The test acts as the probe, and passes every trial.
     const pass = () =>
       void api.admin`update probe_requests set result = '{"ok": true, "steps": []}'`.execute()

@@ -202,7 +202,7 @@ test('a probe gets only the passwords that its assignments name', async () => {
   const { enrolment_token: token } = await api('probes', { name: 'us-1', region: 'us' })
   const coordinators = [`ws://127.0.0.1:${port}/probe`]
   const dataDir = join(folder, 'curious')
-  const common = { runtime: systemRuntime, coordinators, proxies: noProxies, version: '0.2.0', logger }
+  const common = { runtime: systemRuntime, coordinators, proxies: noProxies, version: '0.8.0', logger }
   const identity = await enrol({
     ...common,
     token,

@@ -1,6 +1,5 @@
 /** Monitors of outgoing mail in the API, in `apply` and in onboarding. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { knowsPlan } from '../../../common/wire/knows.ts'
 import { startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 
 let api: TestApi
@@ -26,7 +25,6 @@ test('it gets the submission port, belongs to the domain of its sender, and only
     { name: 'acme.example' },
   ])
   expect(await api.admin`select from route_surveys where monitor_id = ${body.id}`).toHaveLength(0)
-  expect(['0.5.0', '0.6.0'].map((version) => knowsPlan(version, body))).toEqual([false, true])
   const pasted = { ...monitor, target: { ...target, host: 'smtps://smtp.service.example' } }
   expect((await ask('POST', '/v1/monitors', pasted)).body.target).toMatchObject({
     port: 465,

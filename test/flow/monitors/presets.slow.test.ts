@@ -26,7 +26,7 @@ const quick = { preset: 'quick' }
 async function addRelay(relay: string, relay_per_hour: number): Promise<void> {
   const { id } = await addProbe(api.admin, 'eu')
   const health = { abilities: { return_mail: true, relay }, inbox_detail: 'listening on 25', relay_per_hour }
-  await api.admin`update probes set health = ${api.admin.json(health)}, capabilities = '{follow_ups}' where id = ${id}`
+  await api.admin`update probes set health = ${api.admin.json(health)} where id = ${id}`
 }
 
 test.each([
@@ -167,7 +167,7 @@ test('an existing monitor keeps its timings, unless they are too short for follo
   expect(await switched(hasty)).toMatchObject({ timeout_s: 600, slow_s: 120, detection_bound_s: 510 })
 })
 
-test('with an older probe, the longer maximum time to alert is shown', async () => {
+test('a monitor and its preview show the same maximum time to alert', async () => {
   const { id } = await create('scout@acme.example', quick)
   await addAssignment(api.admin, { id, customer_id: acme.id }, (await addProbe(api.admin, 'eu')).id)
   const bounds = async () => [
@@ -175,8 +175,6 @@ test('with an older probe, the longer maximum time to alert is shown', async () 
     (await acme.ask('GET', `/v1/monitors/preview?preset=quick&vantages=1&monitor_id=${id}`)).body
       .detection_bound_s,
   ]
-  expect(await bounds()).toEqual([1560, 1560])
-  await api.admin`update probes set capabilities = '{follow_ups}'`
   expect(await bounds()).toEqual([510, 510])
 })
 

@@ -369,20 +369,16 @@ describe('a route test never votes', () => {
 
 describe('a service monitor', () => {
   const mx = 'imap.customer.example'
-  const upgradeProbes = () => api.admin`update probes set capabilities = '{service_routes}'`
   beforeEach(async () => {
     const target = api.admin.json({ host: mx, port: 993, tls: 'implicit' })
     await api.admin`update monitors set kind = 'imap', target = ${target} where id = ${monitor.id}`
   })
 
-  test('is checked only by probes that know how', async () => {
-    expect(await routeCheck()).toBeUndefined()
-    await upgradeProbes()
+  test('gets a route check', async () => {
     expect(await routeCheck()).toMatchObject({ cause: 'routes' })
   })
 
   test('warns of a second certificate that expires, until that one is renewed', async () => {
-    await upgradeProbes()
     const presenting = (days: number): ResultDetail => ({
       mx,
       address: '192.0.2.1',
@@ -402,7 +398,6 @@ describe('a service monitor', () => {
   })
 
   test('keeps one passed test for each location', async () => {
-    await upgradeProbes()
     for (const agoS of [500, 400, 300, 200, 100]) await tell({ mx, outcome: 'ok', agoS })
     expect(await api.admin`select from route_tests where monitor_id = ${monitor.id}`).toHaveLength(3)
   })

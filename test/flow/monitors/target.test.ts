@@ -242,7 +242,6 @@ describe('a message that is deferred until the deadline', () => {
       id: newId(),
       coordinatorId: newId(),
       version: '1.0.0',
-      capabilities: [],
     })
     await askAgain()
     await answer({ eu: deferred })

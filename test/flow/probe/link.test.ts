@@ -392,9 +392,6 @@ describe('the first test of a monitor with a login', () => {
   const first: Job = { id: uuidOf(60), cause: 'test_now', plan: testPlan({ kind: 'imap', target }) }
   const order = async () =>
     coordinator.send({ v: 1, type: 'job', job: await home.job(first, probeId, runtime.wallMs()) })
-  beforeEach(() => {
-    coordinator.version = '0.2.0'
-  })
 
   it('starts once the password is there, which is requested again if no answer comes', async () => {
     const { jobs } = await startOpenProbe()
@@ -491,7 +488,6 @@ describe('the password of a login', () => {
   }
 
   it('is requested once an assignment names it, and again after a restart, because it is kept only in memory', async () => {
-    coordinator.version = '0.2.0'
     const { coordination, store, lines } = await startOpenProbe()
     await sendAssignments(1, [1, 2], login)
     const waiting = coordination.passwordOf(secret, secondMs)
@@ -508,7 +504,6 @@ describe('the password of a login', () => {
   })
 
   it('that did not arrive is requested again in the next session', async () => {
-    coordinator.version = '0.2.0'
     const { coordination, logged } = await startOpenProbe()
     await sendAssignments(1, [1], login)
     await coordinator.take('want_secrets')
@@ -518,20 +513,5 @@ describe('the password of a login', () => {
     const waiting = coordination.passwordOf(secret, secondMs)
     await give('hunter2')
     expect(await waiting).toBe('hunter2')
-  })
-
-  it('is not requested from a coordinator that does not support it', async () => {
-    const { coordination } = await startOpenProbe()
-    await sendAssignments(1, [1], login)
-    const refused = expect(coordination.passwordOf(secret, secondMs)).rejects.toMatchObject({
-      code: 'NOT_READY',
-      message: expect.stringContaining('not connected to a coordinator'),
-    })
-    runtime.advance(secondMs)
-    await refused
-    // Frames arrive in order, so a password request would precede the response to this job.
-    coordinator.send({ v: 1, type: 'job', job: await home.job(jobOf(1), probeId, runtime.wallMs()) })
-    await coordinator.take('job_taken')
-    expect(coordinator.untaken()).not.toContain('want_secrets')
   })
 })

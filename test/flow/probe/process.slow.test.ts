@@ -8,7 +8,6 @@ import { createInterface } from 'node:readline'
 import { it as base, describe, expect } from 'vitest'
 import { systemRuntime } from '../../../common/runtime.ts'
 import type { Job } from '../../../common/wire/assignment.ts'
-import { capabilities } from '../../../common/wire/capabilities.ts'
 import type { DocumentKind } from '../../../common/wire/documents.ts'
 import type { TestResult } from '../../../common/wire/results.ts'
 import { open, seal } from '../../../common/wire/seal.ts'
@@ -171,8 +170,6 @@ describe.concurrent('the probe process', () => {
     stage: { coordinator, enrolProbe, firstResult, read, run },
     onTestFinished,
   }) => {
-    coordinator.greeting = async (hello) =>
-      Object.assign(await coordinator.challenge(hello), { capabilities: [...capabilities] })
     const inboxPort = await freePort()
     const customer = await customerServer({
       runtime: systemRuntime,

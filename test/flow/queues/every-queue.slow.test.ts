@@ -39,7 +39,7 @@ test.each(queues)('$queue: the others go on, and the operator hears of it and of
     create function refuse() returns trigger language plpgsql as $$ begin raise 'planted'; end $$;
     create trigger planted before update or delete on ${rows.table}
       for each row when (${planted?.row}) execute function refuse()`)
-  await admin`update probes set capabilities = '{discovery}', last_seen_at = now(), connected_at = now()`
+  await admin`update probes set last_seen_at = now(), connected_at = now()`
 
   Object.defineProperty(context.settings, 'reportMailbox', { value: mailbox })
   await scene.run()

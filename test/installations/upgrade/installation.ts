@@ -39,6 +39,13 @@ export function createInstallation(folder: string, dns: string) {
     /** The first word of each SMS to the demo's contact, as the console gateway printed it. */
     alerts: () => [...printed.join('\n').matchAll(/\+61400000000 .*\n│ (\w+)/g)].map(([, word]) => word),
 
+    /** The text of each MAILSCOUT FAULT that the console gateway printed. */
+    faults: () =>
+      printed
+        .join('\n')
+        .replaceAll('\n│', '')
+        .match(/MAILSCOUT FAULT (?!OVER).*/g) ?? [],
+
     command: (root: string, args: string[], env: Environment) =>
       promisify(execFile)(process.execPath, ['bin/cli.ts', ...args], {
         cwd: root,

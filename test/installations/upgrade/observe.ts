@@ -4,7 +4,7 @@ import { until } from '../system/lab/until.ts'
 import { api } from './installation.ts'
 
 export const eventually = <T>(what: string, read: Parameters<typeof until<T>>[1]) =>
-  until(what, read, { withinMs: 90_000, everyMs: 500 })
+  until(what, read, { withinMs: 150_000, everyMs: 500 })
 
 /** Returns only `fields`, because later versions add others. */
 export async function list<Field extends string>(path: string, ...fields: Field[]) {

@@ -4,21 +4,22 @@ import assert from 'node:assert/strict'
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
+import { isTooOld } from '../../../common/wire/versions.ts'
 import { version as currentVersion } from '../../../coordinator/helpers/version.ts'
 import { createApi } from '../../../demo/api.ts'
-import { demoDomains, type setUpMonitor } from '../../../demo/setup.ts'
+import { demoDomains, demoRegions, type setUpMonitor } from '../../../demo/setup.ts'
 import { patienceMs } from '../../support/patience.ts'
 import { testResolver } from '../../support/servers/resolver.ts'
 import { byLevel } from '../../support/thorough.ts'
-import { checkDomainWithBlocklistCodes } from './domain-checks.ts'
 import { folderOf, type Version } from './install.ts'
 import { api, createInstallation, ports, url } from './installation.ts'
-import { eventually, everyLocationReports, list } from './observe.ts'
+import { eventually, everyLocationReports, list, resultsOf } from './observe.ts'
 import { assertKept, type Snapshot, snapshot } from './snapshot.ts'
 
 const [version, folder] = process.argv.slice(2) as [Version, string]
 const old = folderOf(version)
 const current = join(import.meta.dirname, '../../..')
+const isRefused = isTooOld(`${version}.0`)
 const dataDir = join(folder, 'coordinator')
 const backups =
   version === '0.1'
@@ -39,6 +40,7 @@ const installation = createInstallation(folder, dns.address)
 let monitorId: string
 let apiKey: string
 let before: Snapshot
+let upgradedAt: string
 let hasFailed = false
 
 after(async () => {
@@ -68,7 +70,34 @@ for (const kind of backups)
     assert.equal(readFileSync(backupFile(kind), 'latin1').startsWith('age-encryption'), kind === 'encrypted')
   })
 
-step('the upgrade keeps history and keys', () => startCurrentOn(dataDir))
+step('the upgrade keeps history and keys', async () => {
+  await startCurrentOn(dataDir)
+  upgradedAt = new Date().toISOString()
+})
+
+if (isRefused) {
+  step('its probes are refused, and the operator gets one fault that names them', async () => {
+    await eventually('the operator gets a fault', () => installation.faults().length > 0)
+    const [fault = '', ...others] = installation.faults()
+    assert.deepEqual(others, [])
+    assert.match(fault, new RegExp(`All 3 probes are too old. Upgrade .*\\(${version}.0\\)`))
+  })
+
+  step('after their upgrade, they deliver the results from meanwhile', async () => {
+    const refusedUntil = new Date().toISOString()
+    const meanwhile = async () =>
+      (await resultsOf(monitorId)).filter(
+        ({ started_at }) => String(started_at) > upgradedAt && String(started_at) < refusedUntil,
+      )
+    assert.deepEqual(await meanwhile(), [])
+    await installation.startProbes(current)
+    await eventually('every location has delivered', async () => {
+      const results = await meanwhile()
+      return demoRegions.every((region) => results.some((one) => one.region === region))
+    })
+    assert.deepEqual(await list('probes', 'id', 'name', 'region'), before.probes)
+  })
+}
 
 step('the incident stays open without a second DOWN', async () => {
   await everyLocationReports(monitorId, 'unreachable')
@@ -76,17 +105,14 @@ step('the incident stays open without a second DOWN', async () => {
   await expectAlerts('DOWN')
 })
 
-step('old probes and responder pass after the repair, which sends one UP', async () => {
+step('the old responder answers after the repair, which sends one UP', async () => {
   await installation.startResponder(old, 'customer')
   await everyLocationReports(monitorId, 'ok')
   await expectAlerts('DOWN', 'UP')
-  await expectProbesOf(`${version}.0`)
+  await expectProbesOf(isRefused ? currentVersion : `${version}.0`)
 })
 
-if (version === '0.3')
-  step('old probes check domains when a blocklist has codes', () => checkDomainWithBlocklistCodes(dns))
-
-step('an outage that old probes find alerts', async () => {
+step('a new outage alerts', async () => {
   await installation.stop('customer')
   await expectAlerts('DOWN', 'UP', 'DOWN')
   assert.equal((await list('incidents', 'id')).length, 2)
@@ -115,6 +141,9 @@ if (version !== '0.1')
     const DATA_DIR = join(folder, 'rolled-back')
     await installation.command(old, ['restore', file], { DATA_DIR, ...passphrase(automaticKind) })
     await startOn(old, `${version}.0`, DATA_DIR)
+    if (isRefused) return
+    await everyLocationReports(monitorId, 'ok')
+    await expectProbesOf(currentVersion)
   })
 
 /** Each step builds on those before it, so after a failure the rest would only time out. */

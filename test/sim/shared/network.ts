@@ -70,7 +70,6 @@ export class SharedNetwork implements PeerNetwork {
         address: `${id}@${domain.return_domain}`,
         has_relay: provider !== null,
         uses_account: provider !== null,
-        knows_peer_checks: true,
         lost: false,
       })),
     )

@@ -86,7 +86,6 @@ export class ProbeRow {
     return {
       ...domain,
       probe_id: id,
-      version: '1.0.0',
       healthy: !this.isLost(nowMs),
       impairments,
       abilities: health.abilities ?? null,

@@ -32,7 +32,6 @@ export async function beginFleet(host: Host, regions: readonly string[]) {
       health: () => ({ ...healthy, ...side.health }),
       ending: (server) => side.ending?.(server),
     }
-    await story.admin`update probes set capabilities = '{control_lookup,peer_checks}' where id = ${side.probe.id}`
     sides.set(region, side)
     return side
   }

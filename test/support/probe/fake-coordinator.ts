@@ -39,8 +39,7 @@ export class FakeCoordinator {
   greeting: Greeting
   /** What the welcome frame contains. */
   certificate = 'not.needed.here-but-long-enough'
-  /** The coordinator's version, or undefined for an older one that does not report it. */
-  version: string | undefined
+  version = '0.8.0'
 
   static async listen(installation: Installation, wallMs: () => number): Promise<FakeCoordinator> {
     const server = new WebSocketServer({ host: '127.0.0.1', port: 0, perMessageDeflate: false })
@@ -115,8 +114,7 @@ export class FakeCoordinator {
     if (frame.type === 'hello') socket.send(writeFrame(await this.greeting(frame)))
     if (frame.type === 'prove') {
       const { certificate, version } = this
-      const known = version === undefined ? {} : { version }
-      socket.send(writeFrame({ v: 1, type: 'welcome', server_time: this.#wallMs(), certificate, ...known }))
+      socket.send(writeFrame({ v: 1, type: 'welcome', server_time: this.#wallMs(), certificate, version }))
     }
     const waiting = this.#waiters.findIndex(({ type }) => type === frame.type)
     if (waiting < 0) this.#frames.push(frame)

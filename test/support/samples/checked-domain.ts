@@ -29,7 +29,7 @@ export async function checkedDomain(api: TestApi, options: Parameters<typeof Wat
   const { context } = monitor
   const probeIds = regions.map((region) => monitor.probe(region).id)
   await api.admin`
-    update probes set capabilities = '{deliverability}', last_seen_at = now() where id = any(${probeIds}::uuid[])`
+    update probes set last_seen_at = now() where id = any(${probeIds}::uuid[])`
   const get = async (path: string): Promise<Json> => (await api.operator('GET', `/v1/${path}`)).body
   const [{ id, name }] = (await get(`domains?monitor_id=${monitor.id}`)).data
 

@@ -13,7 +13,7 @@ import type { RecordedMonitor } from './records.ts'
 
 /** The report of a 0.1 probe, which later ones add to. */
 export const healthOf = (more: Partial<Health> = {}): Health => ({
-  version: '0.1.0',
+  version: '0.8.0',
   inbox_ok: true,
   inbox_detail: '',
   spool_depth: 0,

@@ -32,9 +32,9 @@ export async function addProbe(
   const { x, kid } = createKeyPair()
   // Not by the store's functions, because the benchmark also fills the database of an earlier release.
   await sql`
-    insert into probes (id, name, region, session_id, coordinator_id, capabilities, connected_at,
+    insert into probes (id, name, region, session_id, coordinator_id, connected_at,
       last_seen_at, enrolled_at, public_key, key_id, return_address, version)
-    values (${id}, ${name}, ${region}, ${newId()}, ${newId()}, '{}', now(), now(), now(), ${x}, ${kid},
+    values (${id}, ${name}, ${region}, ${newId()}, ${newId()}, now(), now(), now(), ${x}, ${kid},
       ${`rt@${region}.probe.example`}, '1.0.0')`
   return { id, region }
 }

@@ -4,5 +4,5 @@ import { addProbe } from './records.ts'
 /** Three independent locations that send follow-up tests, and stay online without heartbeats. */
 export async function addWorkingProbes(sql: Sql): Promise<void> {
   for (const region of ['ap', 'eu', 'us']) await addProbe(sql, region)
-  await sql`update probes set capabilities = '{follow_ups}', last_seen_at = now() + interval '1 day'`
+  await sql`update probes set last_seen_at = now() + interval '1 day'`
 }

@@ -18,7 +18,7 @@ export const routeMutants: Mutant[] = [
   {
     name: 'route-tests-are-results',
     file: 'coordinator/flow/ingest/ingest.ts',
-    find: '    admitted.push(...(await admitResults(sql, probe, results, refused)))',
+    find: '    admitted.push(...(await admitResults(sql, probe, batch.results, refused)))',
     replace: `    for (const test of batch.routes ?? []) {
       const owner = (await findMonitorOwners(sql, probe.id, [test.monitor_id])).get(test.monitor_id) ?? ''
       const claimed = { cause: 'job' as const, attempt: 1, first_test_id: null, slot: null, slot_at: null,
@@ -27,7 +27,7 @@ export const routeMutants: Mutant[] = [
       admitted.push({ ...test, ...claimed, ...boot, customer_id: owner, generation: 1,
       target_domain: 'customer.example', isDelayedFailure: false })
     }
-    admitted.push(...(await admitResults(sql, probe, results, refused)))`,
+    admitted.push(...(await admitResults(sql, probe, batch.results, refused)))`,
     why: 'Tests of routes stand apart from results: no vote, no proof and no leg is made of them.',
     caughtBy: {
       file: flow,

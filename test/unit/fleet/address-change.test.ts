@@ -49,14 +49,11 @@ test.each<[string, Partial<MovingProbe>]>([
   ['left', { ...told('leaving'), connected: false }],
   ['overridden', told('overridden')],
   ['moved', { ...told('overridden'), link_host: 'new.example' }],
-  ['too_old', { can_learn: false }],
-  ['moved', { can_learn: false, link_host: 'new.example' }],
 ])('a probe is %s with %o', (expected, changes) => {
   const probe = {
     id: 'p',
     name: 'eu',
     connected: true,
-    can_learn: true,
     link_host: 'old.example',
     address: null,
   }

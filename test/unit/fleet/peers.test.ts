@@ -8,7 +8,6 @@ const member = (probe_id: string, changes: Partial<FleetMember> = {}): FleetMemb
   address: `rt@${probe_id}.example`,
   has_relay: false,
   uses_account: false,
-  knows_peer_checks: true,
   lost: false,
   ...changes,
 })
@@ -19,7 +18,6 @@ const checksOf = (fleet: FleetMember[]) =>
 test.each<[string, Partial<FleetMember>, string[]]>([
   ['has its own inbox', {}, ['us messages']],
   ['has a relay', relay, ['us messages']],
-  ['is of an earlier release', { knows_peer_checks: false }, ['us sessions']],
   ['is offline', { lost: true }, ['us messages']],
   ['is offline, and would not empty its mailbox', { ...relay, lost: true }, ['us sessions']],
   ['runs service checks only', { address: null }, []],

@@ -60,7 +60,6 @@ test.each<[string, Partial<CheckFacts>, string, RegExp]>([
   ['a probe that works', {}, 'ready', /^$/],
   ['a change since the last run', { changed_ms: 950_000 }, 'unchecked', /^$/],
   ['no answer', { doctor: asked(null) }, 'unchecked', /did not answer/],
-  ['an old version', { takes_requests: false, doctor: undefined }, 'unchecked', /before version 0.7/],
   ['a clock that keeps it offline', { state: 'lost', impairments: ['clock_wrong'] }, 'not_ready', /clock/],
   ['an inbox that nothing has reached', { health: withMail(null) }, 'ready', /No mail has reached/],
   ['settings that it cannot use', { health: withMail(5, { mail: stuck }) }, 'not_ready', /cannot save/],

@@ -35,11 +35,12 @@ function proposed(states: States, probe: Partial<FleetProbe> = {}) {
       probe_id: 'eu',
       report: { id: '', services, private_addresses: [], notes: [] },
     },
-    [fleetProbe({ version: '0.5.0', ...probe })],
+    [fleetProbe(probe)],
   )
   return {
+    // The check of the domain stands for its MX, unless it looks only at DNS.
     ticked: proposals.flatMap(({ recommended, monitor }) =>
-      recommended ? (monitor.target as DiscoveredService).port : [],
+      recommended && !('dns_only' in monitor.target) ? (monitor.target as DiscoveredService).port : [],
     ),
     roundTrip: proposals.find(({ role }) => role === 'roundtrip')?.status,
     advice: advice.map(({ code }) => code),
@@ -77,7 +78,7 @@ test.each<[string, States, Partial<FleetProbe>, number[], string, string[]]>([
   ],
   ['the block is over', { 25: 'ok' }, { port_25_blocked: true }, [25], 'untested', []],
   ['no return address', { 25: 'ok' }, { returns_mail: false }, [25], 'unavailable', ['no_return_mail']],
-])('proposals for older probes: %s', (_, states, probe, ticked, roundTrip, advice) => {
+])('proposals for servers: %s', (_, states, probe, ticked, roundTrip, advice) => {
   expect(proposed(states, probe)).toEqual({ ticked, roundTrip, advice })
 })
 

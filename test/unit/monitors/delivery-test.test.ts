@@ -5,7 +5,6 @@ import type { DiscoveredService } from '../../../common/wire/discovery.ts'
 import { deliveryTestOf, propose } from '../../../coordinator/core/monitors/discovery/propose.ts'
 import { softwareOf } from '../../../coordinator/core/monitors/discovery/software.ts'
 import { stackOf } from '../../../coordinator/core/monitors/discovery/stacks.ts'
-import { resultFor } from '../../../probe/link/requests.ts'
 import { fleetProbe } from '../../support/samples/fleet.ts'
 
 const ports = { mx: 25, submission: 465, imap: 993 }
@@ -115,9 +114,3 @@ test('a provider is known by its MX', () =>
     'provider',
     null,
   ]))
-
-test('a coordinator gets greetings only if it knows them', () => {
-  const report = reportOf([filter])
-  expect(resultFor(['discovery', 'greetings'], report)).toEqual(report)
-  expect(resultFor(['discovery'], report).services).toEqual([server('mx', filter.host)])
-})

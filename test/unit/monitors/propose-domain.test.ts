@@ -26,12 +26,6 @@ test.each<[string, DiscoveredService[], Partial<FleetProbe>[], object[]]>([
   ['the MX is silent, and the port works', [mx('timeout')], [open], []],
   ['the port works for another probe', [mx('timeout')], [{}, { id: 'us', ...open }], []],
   ['a refusal shows that packets get through', [mx('timeout'), mx('refused')], [{}], []],
-  [
-    'older probes',
-    [mx('ok')],
-    [{ version: '0.5.0' }],
-    [{ host: 'mx.hosting.example', port: 25, tls: 'opportunistic' }],
-  ],
 ])('recommended for a domain: %s', (_, services, probes, targets) => {
   const report = { id: '', services, private_addresses: [], notes: [] }
   const { proposals } = propose(

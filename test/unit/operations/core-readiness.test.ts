@@ -315,15 +315,15 @@ it('the gateway examples are settings that the coordinator accepts', async () =>
   expect(examples.map((example) => parseGateways(example).length)).toEqual([1])
 })
 
-it('says when the reference servers cannot prove that DNS or TLS works', () => {
-  const probes = [probeFact('eu', { selfChecks: [{ ...tripTo('ok'), reached: ['ehlo', 'verified_tls'] }] })]
+it('says when the reference servers cannot prove that TLS works', () => {
+  const probes = [probeFact('eu', { selfChecks: [{ ...tripTo('ok'), reached: ['ehlo'] }] })]
   expect(
     evaluateReadiness({ ...readyFacts, probes }).items.find(({ id }) => id === 'references'),
   ).toMatchObject({
     status: 'ok',
     suggestion: true,
-    finding: expect.stringContaining("Self-checks cannot show that a probe's DNS works."),
-    steps: [{ text: 'Give a reference server by its name, not by an IP address.' }],
+    finding: expect.stringContaining("Self-checks cannot show that a probe's TLS works."),
+    steps: [{ text: 'Give a reference server a certificate that clients trust.' }],
   })
 })
 

@@ -15,7 +15,6 @@ const relay: Probe = {
   peer_checks: { port_25: 'unanswered', inbox: null, peers: [] },
   selfChecks: [],
 }
-const released: Probe = {}
 const fleetOf = (probes: Probe[]) => probes.map((probe, index) => probeFact('abc'.charAt(index), probe))
 
 const two = { vantages: 3, quorum: 2, monitors: 4, timeout_s: 600 }
@@ -45,7 +44,7 @@ function withoutReference(plan: MonitorGroup, probes: Probe[], watched_domains =
 test.each<[string, MonitorGroup, Probe[]]>([
   ['three own inboxes', roundTrips, [own, own, own]],
   ['two relays without port 25', roundTrips, [relay, relay]],
-  ['a quorum that does not need the released probe', roundTrips, [own, own, released]],
+  ['a quorum that does not need the third probe', roundTrips, [own, own, unanswered]],
   ['IMAP checks by probes without a return address', imap, [serviceOnly, serviceOnly]],
   ['one probe, which no reference server could make a quorum', roundTrips, [unanswered]],
 ])('none is needed for %s', (_what, plan, probes) => {
@@ -54,7 +53,6 @@ test.each<[string, MonitorGroup, Probe[]]>([
 
 test.each<[string, MonitorGroup, Probe[], RegExp]>([
   ['probes that get no reply', roundTrips, [own, unanswered], /messages from b-1.*MX record.*REFERENCES/],
-  ['released probes', roundTrips, [released, released], /Upgrade a-1 and b-1/],
   ['SMTP checks without any MX', smtp, [serviceOnly, serviceOnly], /a return address(?!.*REFERENCES)/],
 ])('it says what helps %s', (_what, plan, probes, advice) => {
   const item = withoutReference(plan, probes)
@@ -66,7 +64,7 @@ test.each<[string, MonitorGroup, Probe[], RegExp]>([
 })
 
 test('with many domains, their tests stand in for the peers', () => {
-  expect(withoutReference(roundTrips, [released, released], 10).status).toBe('warning')
+  expect(withoutReference(roundTrips, [unanswered, unanswered], 10).status).toBe('warning')
 })
 
 test.each([[[relay, relay]], [[own, relay, relay]]])(

@@ -1,12 +1,10 @@
 import { describe, expect, it } from 'vitest'
 import { secondMs } from '../../../common/durations.ts'
-import type { Capabilities } from '../../../common/wire/capabilities.ts'
 import type { ResultBatch } from '../../../common/wire/documents.ts'
 import { type ProbeFrame, readProbeFrame, writeFrame } from '../../../common/wire/frames.ts'
 import { createKeyPair } from '../../../common/wire/keys.ts'
 import type { TestResult } from '../../../common/wire/results.ts'
 import { open } from '../../../common/wire/seal.ts'
-import { healthFor } from '../../../probe/link/batch.ts'
 import { Reporter } from '../../../probe/link/send-results.ts'
 import { createSpool } from '../../../probe/link/spool.ts'
 import { openStore } from '../../../probe/store.ts'
@@ -73,7 +71,7 @@ function openReporter(inbox = { inbox_ok: true }) {
     reporter.acknowledged({ v: 1, type: 'ack', batch_id: batch.id, refused })
   /** An open session whose first batch, which only reports our health, has been acknowledged. */
   const greet = async (): Promise<void> => {
-    reporter.opened(undefined)
+    reporter.opened()
     acknowledge(await sent())
   }
   return { runtime, spool, reporter, lines, frames, restarts, sent, put, tell, acknowledge, greet }
@@ -92,7 +90,7 @@ describe('reporting', () => {
 
   it('reports its health when a session opens, and every 30 s if there is nothing else to report', async () => {
     const { reporter, runtime, sent, acknowledge, frames } = openReporter()
-    reporter.opened(undefined)
+    reporter.opened()
     const first = await sent()
     expect(first.body).toMatchObject({
       boot_id: 'boot-1',
@@ -142,53 +140,6 @@ describe('reporting', () => {
     expect(batch.body.results[0]).toEqual(resultOf(1))
   })
 
-  const ofVersion02: Partial<TestResult> = {
-    reached: ['lookup', 'ehlo'],
-    detail: {
-      via: 'imap',
-      filed_as_junk: true,
-      mailbox_wait_ms: 7000,
-      certificate: { subject: 'mx.acme.example', issuer: 'R11', valid_from: 1, valid_until: 2 },
-    },
-  }
-  it.each<[string | undefined, Partial<TestResult>]>([
-    ['0.2.0', ofVersion02],
-    // It would reject the whole batch because of an unknown field.
-    [undefined, { detail: { via: 'imap' } }],
-  ])('sends a coordinator of version %s only the fields that it knows: %j', async (version, known) => {
-    const { reporter, runtime, sent, put } = openReporter()
-    put(resultOf(1, ofVersion02))
-    reporter.opened(version)
-    runtime.advance(20)
-    expect((await sent()).body.results).toEqual([resultOf(1, known)])
-  })
-
-  const skipped: TestResult['detail'] = { stage: 'auth', login_skipped: 'delay', login_delay_s: 60 }
-  it.each<[Capabilities, TestResult['detail']]>([
-    [['login_backoff'], skipped],
-    [[], { stage: 'auth' }],
-  ])('reports a skipped login to a coordinator with capabilities %j as %j', async (capabilities, detail) => {
-    const { reporter, runtime, sent, put } = openReporter()
-    put(resultOf(1, { detail: skipped }))
-    reporter.opened('0.3.0', capabilities)
-    runtime.advance(20)
-    expect((await sent()).body.results).toEqual([resultOf(1, { detail })])
-  })
-
-  it.each<[Capabilities]>([[['deliverability']], [['abilities']]])(
-    'reports hops and its sending setup only to a coordinator that supports them: %j',
-    async (capabilities) => {
-      const { reporter, runtime, sent, put } = openReporter()
-      const knows = capabilities.includes('deliverability')
-      put(resultOf(1, { detail: { hops: [{ leg: 'out', from: null, by: 'mx', protocol: null, at: null }] } }))
-      reporter.opened('0.3.0', capabilities)
-      runtime.advance(20)
-      expect((await sent()).body.results[0]?.detail.hops !== undefined).toBe(knows)
-      const health = { ...healthy, sending: { addresses: [], dkim: null } }
-      expect(healthFor({ version: '0.3.0', capabilities }, health)).toEqual(knows ? health : healthy)
-    },
-  )
-
   it('keeps a record until it is acknowledged', async () => {
     const { greet, tell, sent, acknowledge, spool } = openReporter()
     await greet()
@@ -207,7 +158,7 @@ describe('reporting', () => {
     tell(resultOf(2))
     expect(resultIds(await sent())).toEqual([uuidOf(2)])
     reporter.closed()
-    reporter.opened(undefined)
+    reporter.opened()
     const again = await sent()
     expect(resultIds(again)).toEqual([uuidOf(1), uuidOf(2)])
     expect(again.id).not.toBe(lost.id)
@@ -247,7 +198,7 @@ describe('reporting', () => {
     const wordy = { server_words: text, dsn_words: text, reason: text }
     put(...Array.from({ length: 201 }, (_, n) => resultOf(n)))
     put(...Array.from({ length: 190 }, (_, n) => resultOf(1000 + n, { detail: wordy })))
-    reporter.opened(undefined)
+    reporter.opened()
     const first = await sent()
     const second = await sent()
     expect(resultIds(first)).toHaveLength(200)

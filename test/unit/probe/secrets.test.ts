@@ -69,7 +69,7 @@ async function connected(...named: string[]) {
     passwords: Record<string, string | undefined>,
     changes?: { inBoxesFor: string },
   ) => secrets.accept(await home.secrets(x, passwords, probeId, runtime.wallMs(), changes))
-  secrets.opened('0.2.0')
+  secrets.opened()
   order(...named)
   return { runtime, secrets, order, requests, nextRequest, answer, lines }
 }

@@ -1,7 +1,5 @@
 /** The table for a probe as it is now: what table.ts would find if a test failed at this moment. */
-import { isReturnAddress } from '../../../../common/wire/abilities.ts'
 import type { TestPlan } from '../../../../common/wire/assignment.ts'
-import { checksBesideReferences } from '../../../../common/wire/knows.ts'
 import type { PeerChecks } from '../../../../common/wire/peers.ts'
 import { certainImpairments, type Impairment } from '../../fleet/impairments.ts'
 import {
@@ -16,24 +14,22 @@ import {
 export type ProbeOutlook = {
   impairments: readonly Impairment[]
   has_relay: boolean
-  /** It makes control look-ups, and adds its peers' answers to its results. */
-  makes_own_checks: boolean
   peer_checks: Pick<PeerChecks, 'port_25' | 'inbox'> | null | undefined
   /** A reference server answers it, or its tests of other domains are frequent enough to show any step. */
   other_source: 'reference' | 'pass_elsewhere' | null
 }
 
 function currentStateOf(step: ProbeStep, probe: ProbeOutlook): StepState {
-  const { impairments, has_relay, makes_own_checks, peer_checks, other_source } = probe
+  const { impairments, has_relay, peer_checks, other_source } = probe
   const faults = impairments.filter((code) => stepsBrokenBy[code].includes(step))
-  const peers = makes_own_checks && (step === 'port_25' || step === 'inbox') ? peer_checks?.[step] : null
+  const peers = step === 'port_25' || step === 'inbox' ? peer_checks?.[step] : null
   const works = (source: StepSource): StepState => ({ step, state: 'works', source })
   if (peers === 'passed' && !faults.some((code) => certainImpairments.includes(code))) return works('peer')
   if (faults.length > 0) return { step, state: 'broken', source: 'impairment' }
   if (assumedSteps.includes(step)) return works('none')
   if (step === 'forward_mailbox' || (step === 'inbox' && has_relay)) return works('control_message')
   if (step === 'mailbox' || step === 'tls') return works('answer')
-  if (makes_own_checks && (step === 'resolving' || step === 'port')) return works('control_lookup')
+  if (step === 'resolving' || step === 'port') return works('control_lookup')
   const isOnlyRelayed = has_relay && step === 'port_25' && Boolean(peers)
   if (other_source !== null && !isOnlyRelayed && (other_source === 'reference' || peers !== 'stopped'))
     return works(other_source)
@@ -42,24 +38,3 @@ function currentStateOf(step: ProbeStep, probe: ProbeOutlook): StepState {
 
 export const expectedSteps = (plan: Pick<TestPlan, 'kind' | 'target'>, probe: ProbeOutlook): StepState[] =>
   stepsOfPlan(plan, probe.has_relay).map((step) => currentStateOf(step, probe))
-
-type Release = { return_domain: string; capabilities: readonly string[] | null }
-
-/**
- * Whether the probe reports a test as not run if its control look-up fails. One without a return address can
- * use no reference server, but before 0.7 it then made no control look-ups either.
- */
-export function voidsOwnNetworkFaults(
-  { return_domain, capabilities }: Release,
-  hasReferences: boolean,
-): boolean {
-  if (hasReferences && isReturnAddress(return_domain)) return false
-  return capabilities?.includes(hasReferences ? 'peer_checks' : 'control_lookup') ?? false
-}
-
-export const makesOwnChecks = (
-  probe: Release & { version: string | null },
-  hasReferences: boolean,
-): boolean =>
-  voidsOwnNetworkFaults(probe, hasReferences) ||
-  (checksBesideReferences(probe.version ?? undefined) && voidsOwnNetworkFaults(probe, false))

@@ -10,7 +10,7 @@ import { type ImpairedSpan, type ImpairmentHistory, impairedSpans } from '../../
 
 type Detail = 'mx' | 'address' | 'port' | 'relay' | 'direction' | 'reason_code' | 'peer_check' | 'network_ok'
 
-/** `boot_id` is null in reports from older probes. */
+/** `boot_id` is null in the oldest stored results. */
 export type TestStart = { boot_id: string | null; started_uptime_ms: number }
 
 /** A test's result, with the fields of its detail that say how far it got. */

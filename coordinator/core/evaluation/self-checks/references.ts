@@ -25,7 +25,7 @@ export function selfChecksAround({ test, record }: FailedTestContext): SelfCheck
   )
 }
 
-/** Whether a message took this step. An older probe reports only the outcome. */
+/** Whether a message took this step. The oldest stored self-checks have only an outcome. */
 export function tookStep(step: ProbeStep, { outcome, reached }: Shown): boolean {
   if (step === 'inbox') return cameBack(outcome)
   if (step === 'tls') return reached?.includes('verified_tls') ?? cameBack(outcome)

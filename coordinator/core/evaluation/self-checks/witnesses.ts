@@ -26,7 +26,7 @@ export function groupByMailSystem<T extends AtServer>(failures: readonly T[]): T
 const isSameWitness = (a: AtServer, b: AtServer): boolean =>
   a.domain === b.domain || (Boolean(a.address) && a.address === b.address)
 
-/** Probes before 0.8 do not say which server took a message that bounced, so all may be the same. */
+/** Bounces that do not say which server took the message may all come from the same. */
 const namesServer = ({
   outcome,
   address,

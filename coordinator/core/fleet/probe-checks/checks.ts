@@ -52,8 +52,6 @@ export function checkProbe(facts: CheckFacts): ProbeSetup {
 /** Its faults are among the problems. */
 function checksOfDoctor(probe: ProbeFact): ProbeCheck[] {
   const { doctor } = probe
-  if (!probe.takes_requests)
-    return [note('doctor', 'A probe before version 0.7 can be checked only on its host.', 'Upgrade it.')]
   if (doctor?.result === null && !doctor.is_running && !isOutdated(probe))
     return [note('doctor', doctor.error ?? 'The probe did not answer in time.', 'Check again.')]
   // For a probe without mail, `checkMail` has that finding.

@@ -17,7 +17,6 @@ export function probeStatusOf(probe: ProbeFact, around: Surroundings): Health {
   return { status: worst.severity === 'fault' ? 'faulty' : 'degraded', reasons }
 }
 
-/** A probe before 0.3 reports no abilities, and always sends directly. */
 export function sendingOf({
   state,
   return_address,

@@ -1,6 +1,7 @@
 /** Why a probe has not enrolled, or runs no tests that count. */
 import { dayMs, minuteMs } from '../../../../common/durations.ts'
 import { batchAgeMsMax, clockToleranceMs } from '../../../../common/limits.ts'
+import { isTooOld } from '../../../../common/wire/versions.ts'
 import { type BuiltInStatus, builtInProbeId } from '../../operations/built-in.ts'
 import { ago } from '../../operations/readiness/item.ts'
 import { disabling, impairmentAmong } from '../impairments.ts'
@@ -8,6 +9,7 @@ import { linkRefusals } from '../link-refusal.ts'
 import type { ProbeFact, RefusalCode, Surroundings } from '../probe-fact.ts'
 import { impaired } from './impaired.ts'
 import { type ProbeProblem, problem, problemKinds, runDoctor } from './problem.ts'
+import { tooOldProblem } from './too-old.ts'
 
 /** The problem that keeps an enrolled probe from working at all. Nothing can then be told about its parts. */
 export function overallProblemOf(probe: ProbeFact, around: Surroundings): ProbeProblem | undefined {
@@ -37,8 +39,9 @@ const isCutOffByClock = ({ state, clock_offset_ms: offsetMs }: ProbeFact): boole
 /** Longer than a refused probe waits before it tries again. */
 const knocksWithinMs = 15 * minuteMs
 
-function refusedLink({ link_refusal: refusal, state }: ProbeFact, { now_ms }: Surroundings) {
+function refusedLink({ link_refusal: refusal, state, version }: ProbeFact, { now_ms }: Surroundings) {
   if (refusal === null || now_ms - refusal.at_ms > knocksWithinMs) return undefined
+  if (refusal.code === 'version_unsupported' && isTooOld(version)) return tooOldProblem(version)
   const { reason, remedy } = linkRefusals[refusal.code]
   const who = state === 'connected' ? 'Another process with its identity' : 'It'
   const text = `${who} tries to connect${from(refusal)}, and is refused: ${reason}.`

@@ -68,6 +68,11 @@ export const problemKinds = {
       'Re-enroll on its page.',
   },
   refused: { check: 'link', consequence: noResults, remedy: runDoctor },
+  too_old: {
+    check: 'link',
+    consequence: 'Its results do not arrive until it is upgraded.',
+    remedy: "Click Upgrade on the probe's page, and run the command on its host.",
+  },
   offline: {
     check: 'link',
     consequence: noResults,

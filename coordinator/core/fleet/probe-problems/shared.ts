@@ -5,13 +5,14 @@ import { type Brief, briefly } from '../../notifications/brief.ts'
 import { clockTime } from '../../notifications/short-time.ts'
 import { builtInProbeId } from '../../operations/built-in.ts'
 import { some } from '../../operations/readiness/item.ts'
-import { inboxSourceOf } from '../../text/released-wording.ts'
 import type { ProbeFact } from '../probe-fact.ts'
 import { type ProbeProblem, type ProblemCode, problemKinds } from './problem.ts'
+import { neededVersion } from './too-old.ts'
 
 const sourceOf = {
   offline: 'link',
   refused: 'link',
+  too_old: 'version',
   needs_token: 'root_key',
   clock_wrong: 'clock',
   inbox_failing: 'provider',
@@ -33,6 +34,8 @@ export type Trace = {
   quote: string | null
   /** Set if the coordinator refuses the probe. */
   refusal?: { reason: string; remedy: string }
+  /** Set if the probe is too old. */
+  version?: string | null
 }
 
 /** Undefined for a problem that is the host's own, such as a full disk. */
@@ -48,6 +51,7 @@ export function traceOf(problem: ProbeProblem, probe: ProbeFact): Trace | undefi
     since_ms,
     quote: brief.quote ?? null,
     ...(reason !== undefined && { refusal: { reason, remedy } }),
+    ...(source === 'version' && { version: probe.version }),
   }
 }
 
@@ -56,7 +60,7 @@ function hostOf({ code }: ProbeProblem, { abilities, health, return_domain }: Pr
   if (code === 'relay_failing') return abilities?.relay ?? null
   if (code === 'return_domain_missing' || code === 'inbox_unreachable') return return_domain
   if (code !== 'inbox_failing') return ''
-  const inbox = inboxSourceOf(health)
+  const inbox = health?.inbox_source
   return inbox?.kind === 'mailbox' ? inbox.host : null
 }
 
@@ -65,9 +69,10 @@ const togetherMs = ({ source }: Trace): number => (source === 'link' ? 2 : 30) *
 
 export const haveOneSource = (a: Trace, b: Trace): boolean => a.source === b.source && a.domain === b.domain
 
-/** An unknown start is taken to be now. */
+/** An unknown start is taken to be now. Old probes have one cause, whenever each was last seen. */
 export const haveOneCause = (a: Trace, b: Trace, nowMs: number): boolean =>
-  haveOneSource(a, b) && Math.abs((a.since_ms ?? nowMs) - (b.since_ms ?? nowMs)) <= togetherMs(a)
+  haveOneSource(a, b) &&
+  (a.source === 'version' || Math.abs((a.since_ms ?? nowMs) - (b.since_ms ?? nowMs)) <= togetherMs(a))
 
 export const probesAmong = (traces: readonly Trace[]): Trace['probe'][] =>
   [...new Map(traces.map(({ probe }) => [probe.id, probe])).values()].toSorted((a, b) =>
@@ -105,17 +110,26 @@ export function sharedWords(
     : `${probes.length} of ${probes.length + spared.length} probes`
   const { forms, advice, quote, kept } = causeOf(traces, isAll, nowMs)
   const names = some(
-    probes.slice(0, namedMax).map((probe) => probe.name),
+    probes.slice(0, namedMax).map((probe) => withVersion(probe, traces)),
     probes.length,
   )
+  const brief = kept ? briefly(`${forms[0]}. ${kept}`) : { forms, notes: [advice] }
   return {
     name,
     text: `${name} ${forms[0]}. This affects ${names}${quote ? `. The first reports: ${quote}` : '.'}`,
-    brief: kept ? briefly(`${forms[0]}. ${kept}`) : { forms, notes: [advice] },
+    brief: traces[0]?.source === 'version' ? tooOldBrief(names) : brief,
     was: { forms },
     advice,
   }
 }
+
+function withVersion({ id, name }: Trace['probe'], traces: readonly Trace[]): string {
+  const version = traces.find(({ probe }) => probe.id === id)?.version
+  return version ? `${name} (${version})` : name
+}
+
+const tooOldBrief = (names: string): Brief =>
+  briefly(`are too old. Upgrade ${names}`, 'are too old. Upgrade them')
 
 const checkShared = 'Check the hosts or network that they share'
 
@@ -136,6 +150,11 @@ function causeOf(traces: readonly Trace[], isAll: boolean, nowMs: number): Cause
       const advice = "Check the coordinator's address and certificate."
       return { forms, advice, kept: 'Check its address and certificate' }
     }
+    case 'version':
+      return {
+        forms: [`are refused, because ${neededVersion}`, 'are too old'],
+        advice: "Click Upgrade on each probe's page, and run the command on its host.",
+      }
     case 'root_key':
       return { forms: ['need a new token for the new root key'], advice: problemKinds.needs_token.remedy }
     case 'clock':

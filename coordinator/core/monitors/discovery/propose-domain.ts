@@ -1,6 +1,5 @@
 /** The check that follows a domain's MX records. */
 import type { DiscoveredService } from '../../../../common/wire/discovery.ts'
-import { knowsDomainChecks } from '../../../../common/wire/knows.ts'
 import type { FleetProbe } from './fleet.ts'
 import type { Proposal } from './proposal.ts'
 import { answers, nameOf } from './services.ts'
@@ -13,9 +12,8 @@ export function proposeDomainCheck(
   subject: string,
   ofServers: readonly Proposal[],
   services: readonly DiscoveredService[],
-  probes: readonly FleetProbe[],
+  fleet: readonly FleetProbe[],
 ): Proposal | undefined {
-  const fleet = probes.filter(({ version }) => knowsDomainChecks(version))
   const mx = services.filter(({ role }) => role === 'mx')
   const ofMx = ofServers.filter(({ role }) => role === 'mx')
   const best = ofMx.find(({ status }) => status === 'ok') ?? ofMx[0]

@@ -1,7 +1,7 @@
 /** Turns a probe's discovery report into monitors to choose from, and advice on what limits them. */
 
 import type { DiscoveredService, DiscoveryResult } from '../../../../common/wire/discovery.ts'
-import { knowsTlsChoices } from '../../../../common/wire/knows.ts'
+import { isPreviousRelease } from '../../../../common/wire/versions.ts'
 import { inUnicode } from '../../text/international-domains.ts'
 import { operatorReader, type Reader, remedyFor } from '../../text/remedies.ts'
 import { type FleetProbe, whyNoMessages } from './fleet.ts'
@@ -52,7 +52,7 @@ export function propose(
 
 /** An older probe would fail a server whose certificate has another name, and could cause a false alert. */
 function trustableIn(fleet: readonly FleetProbe[], service: DiscoveredService): DiscoveredService {
-  if (service.certificate?.names_host !== false || fleet.every(({ version }) => knowsTlsChoices(version)))
+  if (service.certificate?.names_host !== false || !fleet.some(({ version }) => isPreviousRelease(version)))
     return service
   const { pem: _, ...certificate } = service.certificate
   return { ...service, certificate, reason: `${service.reason} Trusting it needs probes of 0.9 or later.` }

@@ -31,8 +31,6 @@ export type SavedMonitor = Timing &
     now_ms: number
   }
 
-export type CoveringProbe = ProbeCandidate & { follows_up: boolean }
-
 export type Coverage = Pick<
   SavedMonitor,
   'id' | 'name' | 'kind' | 'customer' | 'vantages' | 'quorum' | 'is_paused'
@@ -53,13 +51,12 @@ export type Coverage = Pick<
 
 export function coverageOf(
   monitor: SavedMonitor,
-  probes: readonly CoveringProbe[],
+  probes: readonly ProbeCandidate[],
   notSetUp: readonly ChannelKind[],
 ): Coverage {
-  const { id, name, kind, customer, vantages, quorum, is_paused, follow_up, policies } = monitor
+  const { id, name, kind, customer, vantages, quorum, is_paused, follow_up, overdue_s, policies } = monitor
   const holders = is_paused ? [] : holdersOf(monitor, probes)
   const working = holders.filter(({ healthy }) => healthy)
-  const overdue_s = holders.every(({ follows_up }) => follows_up) ? monitor.overdue_s : null
   const reach = policies[0]?.steps ?? null
   const detection_bound_s = contractS({ ...monitor, overdue_s: follow_up ? overdue_s : null }, reach)
   const quick = withQuick({ ...monitor, able: countAble(probes, monitor) }, overdue_s, reach)
@@ -84,7 +81,7 @@ export function coverageOf(
 }
 
 /** Probes are assigned only after the commit, so open places are filled here by the same rule. */
-function holdersOf(monitor: SavedMonitor, probes: readonly CoveringProbe[]): CoveringProbe[] {
+function holdersOf(monitor: SavedMonitor, probes: readonly ProbeCandidate[]): ProbeCandidate[] {
   const { id, held, is_placed, vantages } = monitor
   const holders: readonly { probe_id: string }[] =
     is_placed && held.length === vantages

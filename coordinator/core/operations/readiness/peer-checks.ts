@@ -37,7 +37,6 @@ const uncheckedSteps = (group: MonitorGroup, { abilities, peer_checks }: ProbeFa
   expectedSteps(group, {
     impairments: [],
     has_relay: Boolean(abilities?.relay),
-    makes_own_checks: true,
     peer_checks,
     other_source: null,
   }).flatMap(({ step, state }) => (state === 'works' ? [] : step))

@@ -13,7 +13,7 @@ import { concerning, connected, names, shown } from './probes.ts'
 const codesByItem = {
   built_in_probe: ['stopped'],
   root_key: ['needs_token'],
-  offline_probes: ['offline', 'refused'],
+  offline_probes: ['offline', 'refused', 'too_old'],
   outgoing_mail: ['relay_failing', 'port_25_blocked', 'port_25_silent'],
   inboxes: [...ofInbox, 'inbox_unreached'],
   rejected_probes: ['rejected'],

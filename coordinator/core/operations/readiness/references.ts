@@ -1,6 +1,5 @@
 /** The readiness item about reference servers: whether the probes can check themselves. */
 
-import { checksBesideReferences } from '../../../../common/wire/knows.ts'
 import type { ProbeFact } from '../../fleet/probe-fact.ts'
 import { fetchProgram, programName } from '../../monitors/responder-commands.ts'
 import { canSelfCheck, selfCheckDomainsMin } from '../../monitors/time-to-alert/time-to-alert.ts'
@@ -78,10 +77,8 @@ export function references(facts: ReadinessFacts): ReadinessItem {
   })
 }
 
-const hasWorkingPeers = ({ version, peer_checks }: ProbeFact): boolean =>
-  checksBesideReferences(version ?? undefined) &&
-  peer_checks?.port_25 === 'passed' &&
-  peer_checks.inbox === 'passed'
+const hasWorkingPeers = ({ peer_checks }: ProbeFact): boolean =>
+  peer_checks?.port_25 === 'passed' && peer_checks.inbox === 'passed'
 
 /** It asks for a reference server only where one would change what is reported. */
 function withoutReferences(facts: ReadinessFacts): ReadinessItem {
@@ -115,7 +112,6 @@ function withoutReferences(facts: ReadinessFacts): ReadinessItem {
 }
 
 function proofSteps(facts: ReadinessFacts, unproven: readonly ProbeFact[]): ReadinessStep[] {
-  const outdated = connected(facts).filter(({ peer_checks }) => peer_checks === undefined)
   const advice =
     receiving(facts).length < 2
       ? 'Give two probes a return address, with their own inbox or a relay. The others then check ' +
@@ -125,34 +121,19 @@ function proofSteps(facts: ReadinessFacts, unproven: readonly ProbeFact[]): Read
   // Only a probe with a return address can use a reference server.
   const canUseOne = unproven.some(({ return_domain }) => return_domain !== null)
   return [
-    ...(outdated.length > 0
-      ? [step(`Upgrade ${names(outdated)}: probes check each other from 0.7 on.`)]
-      : []),
     step(canUseOne ? `${advice} Or add a reference server, as follows.` : advice),
     ...(canUseOne ? newReference(facts) : []),
   ]
 }
 
-const provableSteps = [
-  { reach: 'lookup', what: 'DNS', remedy: 'Give a reference server by its name, not by an IP address.' },
-  { reach: 'verified_tls', what: 'TLS', remedy: 'Give a reference server a certificate that clients trust.' },
-] as const
-
-/** A self-check proves only the steps that it takes. */
+/** A self-check proves only the steps that it takes. The probes' control look-ups show that DNS works. */
 function workingReferences(warning: string, online: readonly ProbeFact[]): ReadinessItem {
-  const unproven = provableSteps.filter(({ reach }) =>
-    online.some(
-      ({ selfChecks, version }) =>
-        // Its control look-ups show that DNS works.
-        !(reach === 'lookup' && checksBesideReferences(version ?? undefined)) &&
-        !selfChecks.some(({ reached, returned }) => reached?.includes(reach) ?? returned),
-    ),
-  )
-  if (unproven.length === 0) return item('references', 'ok', warning)
-  const what = unproven.map((one) => one.what).join(' or ')
-  return suggestion('references', `${warning} Self-checks cannot show that a probe's ${what} works.`, {
-    consequence: `A ${what} failure stays unconfirmed, unless that step works for another monitored domain.`,
-    steps: unproven.map(({ remedy }) => step(remedy)),
+  const provesTls = ({ selfChecks }: ProbeFact) =>
+    selfChecks.some(({ reached, returned }) => reached?.includes('verified_tls') ?? returned)
+  if (online.every(provesTls)) return item('references', 'ok', warning)
+  return suggestion('references', `${warning} Self-checks cannot show that a probe's TLS works.`, {
+    consequence: 'A TLS failure stays unconfirmed, unless that step works for another monitored domain.',
+    steps: [step('Give a reference server a certificate that clients trust.')],
   })
 }
 

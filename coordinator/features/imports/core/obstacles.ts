@@ -1,14 +1,11 @@
 /** What would keep the monitors of an import from working. Each cause is named once, for all rows. */
 import { sendsMail } from '../../../../common/monitor-types/kinds.ts'
-import type { TestPlan } from '../../../../common/wire/assignment.ts'
-import { knowsPlan } from '../../../../common/wire/knows.ts'
 import { type FleetProbe, whyNoMessages } from '../../../core/monitors/discovery/fleet.ts'
 import { several } from '../../../core/text/numbers.ts'
 import type { Planned, RowOutcome } from './rows.ts'
 
 export const obstacleCodes = [
   'no_probe',
-  'old_probes',
   'no_mail_account',
   'no_forward_mailbox',
   'port_25_blocked',
@@ -25,18 +22,15 @@ export type Abilities = {
 
 function causeOf(monitor: Planned, { fleet, hasForwardMailbox }: Abilities): Obstacle['code'] | undefined {
   const { port, dns_only } = monitor.target
-  const able = fleet.filter(({ version }) => knowsPlan(version, monitor as Pick<TestPlan, 'kind' | 'target'>))
   if (fleet.length === 0) return 'no_probe'
-  if (able.length === 0) return 'old_probes'
-  if (sendsMail(monitor.kind) && whyNoMessages(able) !== undefined) return 'no_mail_account'
+  if (sendsMail(monitor.kind) && whyNoMessages(fleet) !== undefined) return 'no_mail_account'
   if (monitor.kind === 'forward' && !hasForwardMailbox) return 'no_forward_mailbox'
-  const isBlocked = port === 25 && !dns_only && able.every(({ port_25_blocked }) => port_25_blocked)
+  const isBlocked = port === 25 && !dns_only && fleet.every(({ port_25_blocked }) => port_25_blocked)
   return isBlocked ? 'port_25_blocked' : undefined
 }
 
 const texts: Record<Obstacle['code'], (monitors: string, abilities: Abilities) => string> = {
   no_probe: (monitors) => `There is no probe, so ${monitors} cannot be tested. Add a probe.`,
-  old_probes: (monitors) => `The probes are too old for ${monitors}. Upgrade them.`,
   no_mail_account: (monitors) =>
     `No probe can send test messages, so ${monitors} cannot be tested. Set up an account for test messages.`,
   no_forward_mailbox: (monitors) =>

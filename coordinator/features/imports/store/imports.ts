@@ -117,12 +117,12 @@ export const rowsToApply = rowsWhere(
 )
 
 /**
- * The queued rows, unless a probe that can run discoveries was seen recently, or a coordinator has just
+ * The queued rows, unless a probe was seen recently, or a coordinator has just
  * started and probes may still be reconnecting.
  */
 export const claimAbandonedRows = (sql: Sql, { isDue }: Selection) => sql<OpenRow[]>`
   select * from import_rows r where ${isDue} and not exists (
-    select from probes where retired_at is null and 'discovery' = any(capabilities)
+    select from probes where retired_at is null
       and (last_seen_at > now() - interval '2 minutes'
         or exists (select from coordinators where started_at > now() - interval '2 minutes')))
   for update skip locked`

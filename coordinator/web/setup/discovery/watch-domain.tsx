@@ -11,11 +11,8 @@ export function WatchDomain({ domain, beside }: { domain: string; beside: Monito
   const [doing, watch] = useAction(async () => {
     const { proposals, advice } = await discover(api, { subject: domain })
     const proposal = proposals.find(({ role }) => role === 'domain')
-    if (proposal === undefined) {
-      const hasMx = proposals.some(({ role, sources }) => role === 'mx' && sources.includes('mx'))
-      const why = hasMx ? 'This needs a probe of version 0.6 or later' : `${domain} has no MX record`
-      throw failure(advice.find(({ code }) => code === 'no_mx')?.text ?? why)
-    }
+    if (proposal === undefined)
+      throw failure(advice.find(({ code }) => code === 'no_mx')?.text ?? `${domain} has no MX record`)
     const { customer_id, mail_system_id, escalation_policy_id } = beside
     const body = { ...proposal.monitor, customer_id, mail_system_id, escalation_policy_id }
     dispatch({ type: 'monitors_loaded', monitors: [await api.post('/monitors', body)] })

@@ -130,8 +130,6 @@ function Accept({ id, address }: { id: string; address: string }) {
 
 function Source({ source }: Pick<ProbeMail, 'source'>) {
   if (source === 'unknown') return <p class="quiet">You can set this once the probe has connected.</p>
-  if (source === 'needs_upgrade')
-    return <p class="quiet">To set this here, upgrade the probe to version 0.7 or later.</p>
   if (source !== 'host') return null
   return (
     <p class="small quiet">

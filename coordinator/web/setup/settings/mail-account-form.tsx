@@ -194,7 +194,6 @@ const stepMarks = {
   passed: { tone: 'good', shape: 'check', word: 'passed' },
   failed: { tone: 'bad', shape: 'cross', word: 'failed' },
   skipped: { tone: 'idle', shape: 'dash', word: 'skipped' },
-  unknown: { tone: 'idle', shape: 'question', word: 'did not fail' },
 } as const
 
 type StepsProps = { test: ProbeMailTest; passed?: string }

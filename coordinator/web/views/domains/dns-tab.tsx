@@ -123,11 +123,7 @@ function NotChecked({ domain: { not_checked, not_checked_reasons } }: { domain: 
 /** Explains why the page has no checks. */
 function Unchecked({ domain: { regions, checks } }: { domain: DomainDetail }) {
   if (regions.length === 0)
-    return (
-      <p class="quiet">
-        No probe checks this domain. Its monitors are paused, or their probes need an upgrade.
-      </p>
-    )
+    return <p class="quiet">No probe checks this domain. Its monitors are paused, or have no probe.</p>
   return checks.length === 0 ? <p class="quiet">Waiting for the first check.</p> : null
 }
 

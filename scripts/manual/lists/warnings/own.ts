@@ -16,7 +16,8 @@ export const aboutDestinations: Record<WarningKind<'destination'>, WarningHelp> 
 
 export const aboutProbes: Record<WarningKind<'probe'>, WarningHelp> = {
   probe: {
-    means: `The probe is offline, stopped or refused, or [its disk or
+    means: `The probe is offline, stopped, refused or [too
+      old](../operation/upgrading.md#probes-that-are-too-old), or [its disk or
       clock](../operation/probes.md#when-a-probe-fails) prevents all tests.`,
     todo: "Check the probe's host and log, or retire the probe.",
   },

@@ -27,7 +27,7 @@ let probeId: string
 beforeAll(async () => {
   api = await startTestApi()
   probeId = (await addProbe(api.admin, 'eu')).id
-  await api.admin`update probes set capabilities = '{discovery}', last_seen_at = now() + interval '1 hour'`
+  await api.admin`update probes set last_seen_at = now() + interval '1 hour'`
 })
 afterAll(() => api.stop())
 
@@ -359,7 +359,7 @@ test('a row that asks only for a service that is down is not told to check its d
 test('a domain whose MX is silent for one probe is looked up by another before it counts as down', async () => {
   const other = await addProbe(api.admin, 'us')
   await api.admin`
-    update probes set health = '{"abilities": {"port_25": "open"}}', retired_at = null, capabilities = '{discovery}',
+    update probes set health = '{"abilities": {"port_25": "open"}}', retired_at = null,
       last_seen_at = now() + interval '1 hour'
     where id in (${probeId}, ${other.id})`
   const names = ['one', 'two', 'three', 'four', 'five', 'six', 'dead']

@@ -15,7 +15,7 @@ import { until } from '../lab/until.ts'
 import type { Watched } from '../lab/watched.ts'
 
 const v = 1
-const version = '0.1.0'
+const version = '0.8.0'
 const returnAddress = 'rt@stray.probe.test'
 
 describe('the probe link of the coordinator', () => {

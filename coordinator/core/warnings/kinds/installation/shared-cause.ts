@@ -12,7 +12,7 @@ import {
   type Trace,
 } from '../../../fleet/probe-problems/shared.ts'
 import type { InstallationEvidence, TracedFault } from '../../evidence.ts'
-import { type FaultFacts, faultTiming, faultWords, lostQuorum } from '../../fault.ts'
+import { type FaultFacts, faultTiming, faultWords, lostQuorum, withDependents } from '../../fault.ts'
 import type { Condition, OwnKind } from '../../kind.ts'
 
 type Member = { id: string; trace: Trace }
@@ -91,8 +91,7 @@ function conditionOf(
   }
   const facts = {
     ...state,
-    ...words,
-    ...cost,
+    ...withDependents({ ...words, ...cost }, present.find((one) => one.dependents)?.dependents),
     members: members.map(({ id, trace }) => ({ id, trace })),
     ...(present.some(({ covers }) => covers) && { covers: true as const }),
   }

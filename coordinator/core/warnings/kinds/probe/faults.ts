@@ -9,9 +9,10 @@ import type { ProbeProblem, ProblemCode } from '../../../fleet/probe-problems/pr
 import { traceOf } from '../../../fleet/probe-problems/shared.ts'
 import type { QuorumLoss } from '../../../fleet/quorum-loss.ts'
 import type { ProbeEvidence } from '../../evidence.ts'
-import { fault, lostQuorum, type Sighting } from '../../fault.ts'
+import { fault, lostQuorum, type Sighting, withDependents } from '../../fault.ts'
 
 type Loss = Omit<QuorumLoss, 'cause'>
+type Words = Pick<ProbeProblem, 'text' | 'brief'>
 type Selection = {
   title: string
   /** As in `Inbox of eu-1`. */
@@ -22,6 +23,9 @@ type Selection = {
   isHidden?(evidence: ProbeEvidence): boolean
   matters?(evidence: ProbeEvidence, problem: ProbeProblem): boolean
 }
+
+/** This refusal does not end by itself. The wait lets all probes try, and be known to be missing. */
+const tooOldAfterMs = 75_000
 
 const probeFault = ({ lead, codes, isHidden, matters, ...kind }: Selection) =>
   fault<ProbeEvidence>({
@@ -40,7 +44,9 @@ const probeFault = ({ lead, codes, isHidden, matters, ...kind }: Selection) =>
         relay: probe.abilities?.relay ?? null,
         trace: traceOf(found, probe),
       }
-      return [{ ...sighting(name, found, lossesBy(evidence, found)), ...reach }]
+      const seen = { ...sighting(name, found, lossesBy(evidence, found)), ...reach }
+      if (found.code !== 'too_old') return [seen]
+      return [{ ...withDependents(seen, evidence.dependents), within_ms: tooOldAfterMs }]
     },
   })
 
@@ -48,7 +54,14 @@ const hasOverallProblem = (evidence: ProbeEvidence): boolean =>
   overallProblemOf(evidence.probe, evidence) !== undefined
 
 /** These problems take the whole probe away. */
-const ofWholeProbe: readonly ProblemCode[] = ['stopped', 'needs_token', 'refused', 'offline', ...disabling]
+const ofWholeProbe: readonly ProblemCode[] = [
+  'stopped',
+  'needs_token',
+  'refused',
+  'too_old',
+  'offline',
+  ...disabling,
+]
 
 export const probeOffline = probeFault({
   title: 'Probe not testing',
@@ -119,7 +132,7 @@ function lossesBy(evidence: ProbeEvidence, problem: ProbeProblem): Loss[] {
   return predicted.length > 0 || evidence.probe.state === 'lost' ? predicted : overdueLosses(evidence)
 }
 
-function sighting(name: string, problem: ProbeProblem, losses: readonly Loss[]): Sighting {
+function sighting(name: string, problem: ProbeProblem, losses: readonly Loss[]): Sighting & Words {
   const { text, brief, remedy: advice } = problem
   const count = losses.reduce((sum, { monitors }) => sum + monitors, 0)
   if (count === 0) return { name, text, brief, advice }
