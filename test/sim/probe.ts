@@ -40,8 +40,6 @@ export type ProbeSurroundings = {
     toReference(nowMs: number, budgetMs: number, reaches: boolean, probeId: string): Carried
   }
   references: readonly Reference[]
-  /** Otherwise it is a probe before 0.8, which leaves all checks to the reference servers. */
-  checksBesideReferences?: boolean
   network: PeerNetwork
   /** Whether the probe can currently send, and receive, mail. */
   uplinkWorks: (probeId: string) => boolean
@@ -68,7 +66,7 @@ type Process = Receiver & {
   timetable: Timetable
   sequences: Sequences
   controls: SelfCheckRounds
-  ownChecks: SimOwnChecks | undefined
+  ownChecks: SimOwnChecks
 }
 
 /** Never contacted. Only failures at a public address depend on the uplink. */
@@ -132,7 +130,7 @@ export class SimProbe {
     })
   }
 
-  peerChecks = () => this.#process?.ownChecks?.latest() ?? { port_25: null, inbox: null }
+  peerChecks = () => this.#process?.ownChecks.latest() ?? { port_25: null, inbox: null }
 
   crash(reboot: boolean): void {
     this.#process?.life.end()
@@ -170,7 +168,7 @@ export class SimProbe {
 
   /** Skips the due slots, which the caller accounts for as passed. */
   passOver(): void {
-    this.#process?.ownChecks?.renew()
+    this.#process?.ownChecks.renew()
     this.#process?.timetable.due(this.#wallMs())
     for (const { plan } of this.assignments) this.#process?.trips.followUps.passed(plan.monitor_id)
     this.#sleep()
@@ -196,10 +194,10 @@ export class SimProbe {
       life.pass('recorded')
       this.#around.onRecord(this)
     }
-    const { references, checksBesideReferences } = this.#around
-    const ownChecks = references.length === 0 || checksBesideReferences ? this.#newOwnChecks(life) : undefined
+    const { references } = this.#around
+    const ownChecks = this.#newOwnChecks(life)
     const trips: RunningTests = new RunningTests({
-      ...(ownChecks && { ownChecks }),
+      ownChecks,
       ...opened,
       runtime: {
         bootId: this.disk.bootId,
@@ -346,7 +344,7 @@ export class SimProbe {
       order.kind === 'control'
         ? mail.toReference(events.nowMs, budgetMs, reaches, this.id)
         : mail.toCustomer(this.#mailOf(order, begunAt), events.nowMs, budgetMs, reaches)
-    if (carried.failure === null && !isRelayed(order)) this.#process?.ownChecks?.serverAnswered()
+    if (carried.failure === null && !isRelayed(order)) this.#process?.ownChecks.serverAnswered()
     if (carried.fault) this.#around.onMailFault?.(order.id)
     for (const home of carried.back) events.at(home.atMs, () => this.#arrive(order, home))
     life.pass('sent')

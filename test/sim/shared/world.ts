@@ -50,7 +50,6 @@ export class SharedWorld {
           note,
           mail: network,
           references: fleet.hasReference ? [{ address: 'echo@reference.example' }] : [],
-          checksBesideReferences: true,
           uplinkWorks: (id) => !network.has(id, 'uplink', 'account'),
           onArrival: (id) => network.mailArrived(id),
           onRecord: () => events.after(100, () => this.#report(linked)),
