@@ -105,7 +105,9 @@ export class Losses {
     const { locations } = applyVerdicts(this.#coordinator.state(), rules, evidence, nowMs).evidence
     const verdicts = new Map(locations.flatMap(({ tests }) => tests).map(({ id, verdict }) => [id, verdict]))
     const messages = stored.map((one) =>
-      one.status === 'unverified' ? { ...one, status: statusOfTimeout(verdicts.get(one.test_id), {}) } : one,
+      one.status === 'unverified'
+        ? { ...one, status: statusOfTimeout(verdicts.get(one.test_id), {}, { seesLateMail: true }) }
+        : one,
     )
     const reviewed = reviewLoss(this.#state, rules, { messages, excluded: this.#incidents }, nowMs)
     for (const message of reviewed.messages) this.#messages.set(message.test_id, message)

@@ -31,9 +31,12 @@ export type SentMessage = Server & {
 export function statusOfTimeout(
   verdict: TestWithVerdict['verdict'] | undefined,
   detail: ResultDetail,
+  { seesLateMail }: { seesLateMail: boolean },
 ): MessageStatus {
   const cause = classify({ outcome: 'timeout', detail, late: null })?.cause
   if (cause !== 'nothing' && cause !== 'relayed') return 'excluded'
+  // The probe stopped looking early, so the message may well have arrived within the timeout.
+  if (detail.short_timeout_s !== undefined && !seesLateMail) return 'excluded'
   if (verdict === 'waiting') return 'unverified'
   return verdict === 'fail' ? 'awaited' : 'excluded'
 }

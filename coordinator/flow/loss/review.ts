@@ -61,7 +61,7 @@ async function review(tx: Transaction, before: DueLossState, loss_wait_ms: numbe
   const period = { start_ms: stored[0]?.sent_ms ?? now_ms, end_ms: now_ms }
   const pasts = await readPasts(sql, [{ customer_id, id: monitor_id }], period)
   const evidence = {
-    messages: await withVerdicts(tx, monitor, stored),
+    messages: await withVerdicts(tx, monitor, stored, before.sees_late_mail),
     excluded: [...pasts.values()].flatMap(excludedSpans),
   }
   const reviewed = reviewLoss(before, rules, evidence, now_ms)
@@ -78,6 +78,7 @@ async function withVerdicts(
   tx: Transaction,
   monitor: ClaimedMonitor,
   messages: readonly StoredMessage[],
+  seesLateMail: boolean,
 ): Promise<readonly SentMessage[]> {
   const oldest = messages.find(({ status }) => status === 'unverified')
   if (oldest === undefined) return messages
@@ -91,7 +92,10 @@ async function withVerdicts(
   const verdicts = new Map(locations.flatMap(({ tests }) => tests).map(({ id, verdict }) => [id, verdict]))
   return messages.map((message) =>
     message.status === 'unverified'
-      ? { ...message, status: statusOfTimeout(verdicts.get(message.test_id), message.detail) }
+      ? {
+          ...message,
+          status: statusOfTimeout(verdicts.get(message.test_id), message.detail, { seesLateMail }),
+        }
       : message,
   )
 }

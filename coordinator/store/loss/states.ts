@@ -4,7 +4,7 @@ import type { ExtraTests } from '../../core/loss/extra-tests.ts'
 import type { Loss, LossState } from '../../core/loss/review.ts'
 import type { Sql } from '../db/connection.ts'
 import type { Narrowed } from '../db/narrowed.ts'
-import { mailKindList } from '../monitors/mail-kinds.ts'
+import { kindsWith, mailKindList } from '../monitors/mail-kinds.ts'
 import type { DueRows, Selection } from '../queues/due-rows.ts'
 import { monitorName } from '../queues/names.ts'
 import type { Tables } from '../tables.ts'
@@ -13,6 +13,8 @@ import type { OfMonitor } from '../warnings/reviews.ts'
 export type StoredLossState = OfMonitor & LossState & { extra_tests: ExtraTests }
 export type DueLossState = StoredLossState &
   Narrowed<Tables['loss_states'], { due_at: number }> & {
+    /** A responder's late reply is always reported. Other late mail only if a later search finds it. */
+    sees_late_mail: boolean
     /** A backlog of results may still turn out to be a past outage. */
     has_backlog: boolean
   }
@@ -44,7 +46,7 @@ export const claimDueLossStates = (sql: Sql, { inTurn }: Selection): Promise<Due
   inTurn(
     (isDue) => sql<DueLossState[]>`
       select l.customer_id, l.monitor_id, l.due_at, l.loss, l.settled_at as settled_ms, l.extra_tests,
-        exists (
+        m.kind in ${kindsWith(sql, 'setup', 'responder')} and not m.accept_echo as sees_late_mail, exists (
           select from monitor_states s
           where s.customer_id = m.customer_id and s.monitor_id = m.id and s.late_since is not null
             and s.judge_at <= now()) as has_backlog

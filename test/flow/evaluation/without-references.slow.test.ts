@@ -68,7 +68,7 @@ test.each<[keyof typeof monitors, string, boolean, Outcome, ResultDetail]>([
   ['an IMAP check', 'times out while look-ups work', true, 'unreachable', silent],
   ['an IMAP check', 'times out without a look-up', false, 'unreachable', { stage: 'connect', mx: host }],
   ['an IMAP check', 'gets a wrong certificate', true, 'tls', { stage: 'tls', mx: host }],
-  ['a round trip', 'finds no such domain', true, 'dns', {}],
+  ['a round trip', 'finds no such domain', true, 'dns', { reason_code: 'no_such_server' }],
   ['a round trip', 'gets no reply while a peer replies', true, 'timeout', { peer_check: 'passed' }],
   ['a round trip', 'gets no reply, nor does a peer reply', false, 'timeout', { peer_check: 'unanswered' }],
 ])('%s %s: down is %s', async (kind, _what, expected, outcome, detail) => {
