@@ -26,7 +26,6 @@ const rules = {
 }
 type Told = {
   pages: string[]
-  witnessed: boolean
   outcomes: Outcome[]
   violations: string[]
   tests: KnownTest[]
@@ -56,7 +55,6 @@ function play(...what: Spanless<Trouble>[]): Told {
   const { violations } = evaluateHistory({ setting, troubles, pages, watches, failedMails })
   return {
     pages: pages.map(({ kind }) => kind),
-    witnessed: pages.some(({ corroboratedMs = null }) => corroboratedMs !== null),
     outcomes: [...outcomes].sort(),
     violations: violations.map(({ kind }) => kind),
     tests: world.tests.all,
@@ -68,27 +66,20 @@ function play(...what: Spanless<Trouble>[]): Told {
 const all = { regions: null }
 const one = { regions: ['region-1'] }
 
-describe('two hours without reference servers, and with', () => {
-  /**
-   * The status is `down` if DNS or the mail server responded or something came back, and otherwise `unconfirmed`.
-   */
-  test.each<[MailFault, string]>([
-    ['refused', 'down'],
-    ['deferred', 'down'],
-    ['auth', 'down'],
-    ['bounced', 'down'],
-    ['unstamped', 'down'],
-    ['dns_missing', 'down'],
-    ['tls', 'down'],
-    ['swallowed', 'unconfirmed'],
-    ['dropped', 'unconfirmed'],
-    ['closed', 'unconfirmed'],
-  ])('mail that is %s', (fault, told) => {
-    const { pages, violations, witnessed } = play({ kind: 'references' }, { kind: 'mail', fault, ...all })
-    expect(pages[0]).toBe(told)
-    expect(witnessed).toBe(told === 'unconfirmed')
-    expect(violations).toEqual([])
-  })
+test.each<MailFault>([
+  'refused',
+  'deferred',
+  'auth',
+  'bounced',
+  'unstamped',
+  'dns_missing',
+  'tls',
+  'swallowed',
+  'dropped',
+  'closed',
+])('while the reference servers are dead, peers confirm an outage with mail that is %s', (fault) => {
+  const { pages, violations } = play({ kind: 'references' }, { kind: 'mail', fault, ...all })
+  expect([pages[0], violations]).toEqual(['down', []])
 })
 
 describe('two hours of', () => {

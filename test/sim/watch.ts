@@ -40,7 +40,6 @@ export function isImpaired(
   nowMs: number,
 ): boolean {
   return troubles.some((trouble) => {
-    if (trouble.kind === 'references') return isActive(trouble, nowMs)
     if (trouble.kind === 'blocked')
       return isActive(trouble, nowMs) && meets(trouble, regionOf(setting, probeId))
     if (!('probe' in trouble) || trouble.probe !== probeId || trouble.kind === 'glitch') return false
