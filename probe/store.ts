@@ -10,7 +10,7 @@ import { errorMessage, MailscoutError } from '../common/errors.ts'
 import { isDamagedSqlite } from '../common/folder-lock.ts'
 import type { Logger } from '../common/log.ts'
 
-/** Increment when a table changes in a way that an older probe would misread. */
+/** Increment only if an older probe would misread a table. After a roll-back, it then does not start. */
 const storeVersion = 1
 
 /** How long to wait before retrying a failed write. */

@@ -108,13 +108,3 @@ export const holds: Readonly<Record<HeldStep, Hold>> = {
 }
 
 export const heldSteps = Object.keys(holds) as readonly HeldStep[]
-
-/** Journals up to 0.7 have a flag for each step, and none for the relay. */
-export function withHeldSteps(state: RoundTrip & ReleasedFlags): RoundTrip {
-  if (state.held === undefined || state.awaits !== undefined) return state
-  const { awaitsMailbox, awaitsPeers, awaitsLookup } = state
-  const step = awaitsMailbox ? 'forward_mailbox' : awaitsPeers ? 'peers' : awaitsLookup ? 'network' : 'relay'
-  return { ...state, awaits: heldSteps.slice(heldSteps.indexOf(step)) }
-}
-
-type ReleasedFlags = Partial<Record<'awaitsMailbox' | 'awaitsPeers' | 'awaitsLookup', boolean>>

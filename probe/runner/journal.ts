@@ -3,11 +3,10 @@
  * replies), and pending re-tests. A slot is recorded before its message is sent, so it never runs twice.
  */
 
-import { hourMs } from '../../common/durations.ts'
+import { dayMs, hourMs } from '../../common/durations.ts'
 import { lateMailMsMax } from '../../common/limits.ts'
 import type { Sequence } from '../schedule/retest.ts'
 import type { Store } from '../store.ts'
-import { withHeldSteps } from './held-steps.ts'
 import type { Instant, RoundTrip } from './round-trip-state.ts'
 import type { RunningTest } from './test-order.ts'
 
@@ -50,6 +49,7 @@ export function createJournal(options: { store: Store; bootId: string }): Journa
   const { database } = options.store
   const { bootId } = options
   createTables(options.store)
+  convertRows(options.store)
   const insert = database.prepare(`
     INSERT INTO tests (
       id, kind, monitor_id, assignment_id, slot, slot_at, started_wall_ms, started_monotonic_ms, boot_id, trip
@@ -92,7 +92,7 @@ export function createJournal(options: { store: Store; bootId: string }): Journa
     underWay: () =>
       selectOpen.all().map((row) => {
         const { order, state } = JSON.parse(String(row.trip)) as RunningTest
-        return { order, state: withHeldSteps(state), bootId: String(row.boot_id) }
+        return { order, state, bootId: String(row.boot_id) }
       }),
     past(id) {
       const row = selectPast.get(id)
@@ -163,5 +163,22 @@ function createTables(store: Store): void {
       sequence TEXT NOT NULL,
       boot_id TEXT NOT NULL
     ) WITHOUT ROWID;
+  `)
+}
+
+/**
+ * Up to 0.7, a held test had a flag for each step, and none for the relay. Up to 0.3, a sequence did not have
+ * the length of its wait, which is never more than a day.
+ */
+function convertRows(store: Store): void {
+  store.database.exec(`
+    UPDATE tests SET trip = json_set(trip, '$.state.awaits', CASE
+      WHEN trip ->> '$.state.awaitsMailbox' THEN json_array('forward_mailbox', 'relay', 'network', 'peers')
+      WHEN trip ->> '$.state.awaitsPeers' THEN json_array('peers')
+      WHEN trip ->> '$.state.awaitsLookup' THEN json_array('network', 'peers')
+      ELSE json_array('relay', 'network', 'peers') END)
+    WHERE ended_at IS NULL AND trip -> '$.state.held' IS NOT NULL AND trip -> '$.state.awaits' IS NULL;
+    UPDATE sequences SET sequence = json_set(sequence, '$.waitMs', ${dayMs})
+    WHERE sequence -> '$.waitMs' IS NULL;
   `)
 }

@@ -82,7 +82,7 @@ export type Ending = {
 }
 
 export type RoundTrip = {
-  /** Probes store this state in their journal, so the field keeps its released name. */
+  /** Probes store this state in their journal, so the field cannot be renamed. */
   readonly course: RoundTripRules
   readonly phase: 'sending' | 'waiting' | 'out' | 'held' | 'over'
   readonly startedAt: Instant

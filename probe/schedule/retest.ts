@@ -18,8 +18,8 @@ export type Sequence = {
   attempt: number
   /** When the next test is due, or null while the re-test is running. */
   due: Instant | null
-  /** The length of the wait when `due` was set. Absent if an older version wrote the sequence. */
-  waitMs?: number
+  /** The length of the wait when `due` was set. */
+  waitMs: number
   /** A follow-up has confirmed the failure, so no alert waits for the re-test. */
   isConfirmed?: true
 }
@@ -73,7 +73,7 @@ export const isStale = (sequence: Sequence, plan: TestPlan, now: Instant): boole
  */
 export function resumed(sequence: Sequence, sameBoot: boolean, now: Instant): Sequence {
   if (sameBoot) return sequence
-  const { due, waitMs = Number.POSITIVE_INFINITY } = sequence
+  const { due, waitMs } = sequence
   if (due === null) return { ...sequence, firstStartedAt: null }
   const inMs = Math.min(due.wallMs - now.wallMs, waitMs)
   return { ...sequence, firstStartedAt: null, due: later(now, inMs) }

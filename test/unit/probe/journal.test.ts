@@ -40,16 +40,24 @@ describe('the journal of a probe', () => {
   })
 
   it.each([
-    [{ awaitsMailbox: true }, 'forward_mailbox'],
-    [{ awaitsMailbox: false }, 'relay'],
-    [{ awaitsLookup: true }, 'network'],
-    [{ awaitsLookup: true, awaitsPeers: true }, 'peers'],
-  ])('reads the flags %j of a test that 0.7 held', (flags, step) => {
-    const journal = journalAt()
+    [{ awaitsMailbox: true }, ['forward_mailbox', 'relay', 'network', 'peers']],
+    [{ awaitsMailbox: false }, ['relay', 'network', 'peers']],
+    [{ awaitsLookup: true }, ['network', 'peers']],
+    [{ awaitsLookup: true, awaitsPeers: true }, ['peers']],
+  ])('converts the flags %j of a test that 0.7 held', (flags, steps) => {
+    const store = openStore(':memory:')
+    const open = () => createJournal({ store, bootId: 'boot-1' })
     const { order, state } = test(1, 7)
     const held = { outcome: 'timeout', hard: false, detail: {}, finishedAt: startedAt } as const
-    journal.begin({ order, state: { ...state, phase: 'held', held, ...flags } })
-    expect(journal.underWay()[0]?.state.awaits?.[0]).toBe(step)
+    open().begin({ order, state: { ...state, phase: 'held', held, ...flags } })
+    expect(open().underWay()[0]?.state.awaits).toEqual(steps)
+  })
+
+  it('gives a sequence of 0.3 a wait that does not bring its test forward', () => {
+    const store = openStore(':memory:')
+    const open = () => createJournal({ store, bootId: 'boot-1' })
+    open().saveSequence({ monitorId: uuidOf(1), due: startedAt } as Sequence)
+    expect(open().sequences()[0]?.sequence).toEqual({ monitorId: uuidOf(1), due: startedAt, waitMs: dayMs })
   })
 
   it('gives running tests to the next process, as last saved', () => {
@@ -93,6 +101,7 @@ describe('the journal of a probe', () => {
       firstTestId: uuidOf(5),
       firstStartedAt: startedAt,
       cause: 'retest',
+      waitMs: 30_000,
       attempt: 2,
       due: startedAt,
     }
