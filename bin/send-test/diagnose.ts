@@ -1,7 +1,7 @@
 /** Explains a failed `send-test` by the rules and in the words of an incident. Pure. */
 
 import { namesGreylisting } from '../../common/greylisting.ts'
-import { causeFactsOf, causeOfTest } from '../../coordinator/core/incidents/cause.ts'
+import { causeOfTest } from '../../coordinator/core/incidents/cause.ts'
 import { causeText } from '../../coordinator/core/incidents/cause-text.ts'
 import { explainCause } from '../../coordinator/core/incidents/explain.ts'
 import { type ShownDiagnosis, showDiagnosis } from '../../coordinator/core/incidents/shown-diagnosis.ts'
@@ -31,7 +31,7 @@ export function diagnoseFailure(
   const shown = showDiagnosis(cause)
   if (shown === null) throw new TypeError('An explained cause has a diagnosis')
   const { source: _, ...diagnosis } = { ...shown, ...withOwnAccount(shown) }
-  const facts = causeFactsOf(cause)
+  const { facts } = cause
   const instead = (status: Status, words: Partial<Diagnosis>) => ({
     status,
     diagnosis: { ...diagnosis, ...words },

@@ -20,6 +20,11 @@ const historyMs = 30 * dayMs
 /** Of each location. More results would only delay the first start. */
 const intervalMs = hourMs
 
+function sampleCause(outcome: Cause['outcome'], place: Cause['place'], sentence: string): Cause {
+  const text = `sample data: ${sentence}`
+  return { outcome, place, text, facts: { code: 'verbatim', reason: text } }
+}
+
 const fullDisk = '452 4.3.1 Insufficient system storage'
 const outages: Outage[] = [
   {
@@ -29,20 +34,19 @@ const outages: Outage[] = [
     lastsMs: 50 * minuteMs,
     outcome: 'deferred',
     detail: { stage: 'rcpt', server_words: fullDisk },
-    cause: { outcome: 'deferred', place: 'deferred', text: `sample data: deferred: ${fullDisk}` },
+    cause: sampleCause('deferred', 'deferred', `deferred: ${fullDisk}`),
   },
   ...[
     { domain: demoDomains.stuck, code: 'M4TR', agoMs: 12 * dayMs, lastsMs: 3 * hourMs },
     { domain: demoDomains.stuck, code: 'B9WE', agoMs: 23 * dayMs, lastsMs: 70 * minuteMs },
-  ].map((when): Outage => {
-    const text = 'sample data: mail accepted, not back in 10 min'
-    return {
+  ].map(
+    (when): Outage => ({
       ...when,
       outcome: 'timeout',
       detail: {},
-      cause: { outcome: 'timeout', place: 'accepted_then_lost', text },
-    }
-  }),
+      cause: sampleCause('timeout', 'accepted_then_lost', 'mail accepted, not back in 10 min'),
+    }),
+  ),
 ]
 
 /** It ends at `untilMs`, when the monitor was really created. */

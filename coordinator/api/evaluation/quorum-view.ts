@@ -23,7 +23,7 @@ const byFailure = (a: RecordedVote, b: RecordedVote): number =>
 export const showQuorum = ({ votes, ...figures }: QuorumRecord): Quorum => ({
   ...figures,
   votes: votes.toSorted(byFailure).map((recorded) => {
-    const { vote: _, failing_since_ms = null, failed_ms, retest_failed_ms, tested_ms, ...facts } = recorded
+    const { vote: _, failing_since_ms, failed_ms, retest_failed_ms, tested_ms, ...facts } = recorded
     return {
       ...facts,
       ...showLocation(recorded),

@@ -14,7 +14,7 @@ export async function readGatewayNotes(
 
 /** Whether saved monitors or contacts depend on a gateway. */
 export const usesSms = (
-  monitors: readonly { uses_sms?: boolean }[],
+  monitors: readonly { uses_sms: boolean }[],
   methodLists: readonly unknown[],
 ): boolean =>
   monitors.some(({ uses_sms }) => uses_sms) ||

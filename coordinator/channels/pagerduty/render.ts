@@ -23,7 +23,7 @@ const endings: readonly Alert['type'][] = [
 function dedupKeyOf({ id, alert, incident }: OutgoingMessage): string {
   if ('finding_id' in alert) return alert.finding_id
   if ('fault_id' in alert) return alert.fault_id
-  if ('warning_id' in alert) return alert.warning_id ?? id
+  if ('warning_id' in alert) return alert.warning_id
   if ('host' in alert) return `mailscout-${alert.host}`
   if ('newest_ms' in alert) return 'mailscout-not-reached'
   if (incident === null) return id

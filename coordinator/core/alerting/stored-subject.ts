@@ -37,8 +37,6 @@ export type StoredIncident = OutageTimes & {
   monitor_kind: Kind
   is_paused: boolean
   monitor_status: MonitorStatus | null
-  /** It has recovered, and the evaluation has yet to resolve it (`well_since_ms`). */
-  is_recovering: boolean
   open_period_s: number
   slow_s: number
   timeout_s: number
@@ -64,7 +62,7 @@ export function incidentFactsOf(stored: StoredIncident): IncidentFacts {
   return {
     since_ms: stored.since_ms,
     opened_ms: stored.opened_ms,
-    is_failing: (status === 'down' || corroborated_ms !== null) && !stored.is_recovering,
+    is_failing: status === 'down' || corroborated_ms !== null,
     end: endOf(stored),
     grace_ms: maintenanceGraceMs(stored),
     incident: {

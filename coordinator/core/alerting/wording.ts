@@ -6,7 +6,7 @@ import { mentionsIn, type Party, textsIn } from '../access/mentions.ts'
 import { organizationOf } from '../domains/organization.ts'
 import type { VoteView } from '../evaluation/evidence.ts'
 import { sawFailure } from '../evaluation/votes.ts'
-import { causeFactsOf, withoutDoubt } from '../incidents/cause.ts'
+import { withoutDoubt } from '../incidents/cause.ts'
 import { causeBrief } from '../incidents/cause-brief.ts'
 import { causeText } from '../incidents/cause-text.ts'
 import { showDiagnosis } from '../incidents/shown-diagnosis.ts'
@@ -51,7 +51,7 @@ export function notificationFactsOf(
     domain,
     code,
     cause: cause.text,
-    brief: causeBrief(causeFactsOf(cause), domain ?? undefined),
+    brief: causeBrief(cause.facts, domain ?? undefined),
     ...(diagnosis && { diagnosis }),
     since_ms,
     ...(outage && { outage }),
@@ -197,7 +197,8 @@ export function alertAbout(input: RunInput, line: MessageLine, contents?: Conten
       ? { reason: stillDown[0].incident.cause.text, code: stillDown[0].incident.code }
       : {
           reason: alone.cause,
-          reason_facts: (alone.type === 'maybe_down' ? withoutDoubt : causeFactsOf)(subject.incident.cause),
+          reason_facts:
+            alone.type === 'maybe_down' ? withoutDoubt(subject.incident.cause) : subject.incident.cause.facts,
           advice: alone.diagnosis?.advice,
           code: alone.code,
         }),

@@ -99,14 +99,12 @@ export type OpenIncident = {
   opened_ms: number
   /** When unscheduled tests were last requested. */
   asked_ms: number
-  /** Only in states from before 0.5, which kept a flapping incident open after its recovery at this time. */
-  well_since_ms?: number | null
   /** For an unconfirmed incident: whether it is corroborated (corroboration.ts). */
   witnessed?: boolean
 }
 
 /**
- * What evaluation remembers about a monitor. It is stored as JSON, so the fields keep their released names:
+ * What evaluation remembers about a monitor. It is stored as JSON, so the fields keep these names:
  * `decision` is the status, `suspicion` the open confirmation, and `hedge` an early confirmation.
  */
 export type MonitorState = {
@@ -199,8 +197,8 @@ export type RecordedVote = Pick<VoteView, 'probe_id' | 'region' | 'vote' | 'reas
   first: boolean
   /** It was failing before the confirmation began. */
   failed_before: boolean
-  /** When its first failed test or attempt of the outage started. Absent before version 0.8. */
-  failing_since_ms?: number | null
+  /** When its first failed test or attempt of the outage started. */
+  failing_since_ms: number | null
   /** When its first failed test of the confirmation ended, its failed re-test, and the test that votes. */
   failed_ms: number | null
   retest_failed_ms: number | null

@@ -25,10 +25,9 @@ export function evaluateIncident(state: MonitorState, incident: OpenIncident, mo
   const votes = votesSince(incident.opened_ms, moment)
   const views = votes.map(showVote)
   const relevant = votes.filter((vote) => !isUnavailable(vote, moment))
-  const wellSinceMs = incident.well_since_ms ?? null
-  if (wellSinceMs !== null || hasRecovered(relevant, incident.opened_ms, rules)) {
+  if (hasRecovered(relevant, incident.opened_ms, rules)) {
     const ended = {
-      ...settleUpTo(Math.max(lastPassMs(votes), wellSinceMs ?? 0), state, evidence),
+      ...settleUpTo(lastPassMs(votes), state, evidence),
       incident: null,
       suspicion: null,
       hedge: null,

@@ -6,17 +6,13 @@ import { type Brief, briefly, followedBy, ledBy, notesOf, shortestOf } from '../
 import type { CauseCode, CauseFacts, Doubt } from './cause-facts.ts'
 import { connectionFailureOf, hasTimedOut, notBack, probesNamed } from './cause-text.ts'
 import { reporterBrief } from './reporter-brief.ts'
-import { hasReporterText } from './reporter-text.ts'
 import { gistOf, isUnreachable, withGist } from './response-gist.ts'
 import { vanishedBrief } from './unknown-address.ts'
 
-/**
- * `knownHost`: a server that the message has already named. Undefined if only an earlier version's sentence
- * is known, or the code is a later version's.
- */
+/** `knownHost`: a server that the message has already named. Undefined if only the sentence is known. */
 export function causeBrief(facts: CauseFacts, knownHost?: string): Brief | undefined {
   const { code, doubt, silent, uncounted } = facts
-  if (code === 'verbatim' || !Object.hasOwn(briefs, code)) return undefined
+  if (code === 'verbatim') return undefined
   const own = explained(facts.host === knownHost ? { ...facts, host: undefined } : facts)
   const notes = notesOf(
     ...(own.notes ?? []),
@@ -37,9 +33,9 @@ const doubts: Record<Doubt, string> = {
 
 function explained(facts: CauseFacts): Brief {
   const { code, finding, preferred } = facts
-  if (finding?.source === 'reporter' && hasReporterText(finding)) return reporterBrief(finding)
+  if (finding?.source === 'reporter') return reporterBrief(finding)
   if (finding?.source === 'mx' && finding.is_certain && !preferred) return explained(finding.answer)
-  const own = Object.hasOwn(briefs, code) ? briefs[code](facts) : briefs.verbatim(facts)
+  const own = briefs[code](facts)
   if (preferred !== undefined) {
     const { host } = preferred
     const first =

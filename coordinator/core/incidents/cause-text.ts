@@ -4,7 +4,7 @@ import { withLoginAdvice } from '../../../common/dialogue/login-advice.ts'
 import { formatDuration } from '../../../common/durations.ts'
 import { type ForwardRefusal, isForwardRefusal, type ReasonCode } from '../../../common/reason-codes.ts'
 import type { CauseCode, CauseFacts, Doubt } from './cause-facts.ts'
-import { hasReporterText, reporterText } from './reporter-text.ts'
+import { reporterText } from './reporter-text.ts'
 import { vanishedText } from './unknown-address.ts'
 
 export function causeText(facts: CauseFacts): string {
@@ -22,7 +22,7 @@ const missingVotes = ({ code, silent, uncounted }: CauseFacts): string[] => [
 
 function explained(facts: CauseFacts): string {
   const { code, direction, finding, preferred, host } = facts
-  if (finding?.source === 'reporter' && hasReporterText(finding))
+  if (finding?.source === 'reporter')
     return reporterText(finding) + (preferred ? `; ${preferred.host} failed, so backup ${host} was used` : '')
   if (preferred !== undefined) {
     const first =
@@ -40,9 +40,6 @@ function explained(facts: CauseFacts): string {
     ? `${own}; ${finding.name} fails too: ${explained(finding.failure)}`
     : `${own}; mail for the ${finding.name} check arrives`
 }
-
-/** During a rolling upgrade, a newer coordinator may have stored a code that this one cannot word. */
-export const hasSentence = ({ code }: CauseFacts): boolean => Object.hasOwn(sentences, code)
 
 /** A doubt comes first, so that the reader sees at once that the problem may be on our side. */
 const doubts: Record<Doubt, string> = {

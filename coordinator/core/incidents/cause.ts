@@ -4,9 +4,8 @@ import { forwardMailboxStage, isRelayStage, ownNetworkStage } from '../../../com
 import type { Outcome, ResultDetail } from '../../../common/wire/results.ts'
 import type { VoteView } from '../evaluation/evidence.ts'
 import { isPass } from '../evaluation/verdict.ts'
-import { releasedCauseFacts } from '../text/released-wording.ts'
 import type { CauseCode, CauseFacts, Doubt } from './cause-facts.ts'
-import { causeText, hasSentence } from './cause-text.ts'
+import { causeText } from './cause-text.ts'
 import type { Diagnosis } from './diagnose.ts'
 import {
   type Classification,
@@ -23,30 +22,26 @@ export type Cause = {
   place: FailureStage | null
   /** Written from `facts`, for people only. */
   text: string
-  /** Absent in rows of versions up to 0.4. Read it with `causeFactsOf`. */
-  facts?: CauseFacts
-  /** Absent in rows of versions up to 0.4, and if no test shows a failure. */
+  facts: CauseFacts
+  /** Absent if no test shows a failure, or only the sentence is known. */
   diagnosis?: Diagnosis
   /** Set if the operator's reporters show more than the customer may see. */
   for_operator?: Cause
 }
 
-export const causeFactsOf = ({ facts, text }: Cause): CauseFacts =>
-  facts !== undefined && hasSentence(facts) ? facts : releasedCauseFacts(text)
-
 /** For messages that state the doubt themselves. */
 export const withoutDoubt = (cause: Cause): CauseFacts => ({
-  ...causeFactsOf(cause),
+  ...cause.facts,
   doubt: undefined,
   uncounted: undefined,
 })
 
-export const isRelayCap = (cause: Cause): boolean => causeFactsOf(cause).code === 'relay_cap'
+export const isRelayCap = (cause: Cause): boolean => cause.facts.code === 'relay_cap'
 
-/** As the API and the incident log show it. Incidents from before the first release have no `place`. */
+/** As the API and the incident log show it. */
 export const publicCause = ({ outcome, place, text }: Cause): Pick<Cause, 'outcome' | 'place' | 'text'> => ({
   outcome,
-  place: place ?? null,
+  place,
   text,
 })
 
@@ -116,7 +111,7 @@ export function withMissingVotes(
   const silent = namesOf(votes.filter(({ reason }) => reason === 'no_test_yet' || reason === 'stale'))
   // A sole location's cause is already about that probe.
   const uncounted = namesOf(votes.filter(({ vote }) => vote === 'abstain' && votes.length > 1))
-  return worded(cause.outcome, cause.place, { ...causeFactsOf(cause), silent, uncounted })
+  return worded(cause.outcome, cause.place, { ...cause.facts, silent, uncounted })
 }
 
 export const lacksQuorum = (votes: readonly VoteView[], quorum: number): boolean =>

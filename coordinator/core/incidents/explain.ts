@@ -2,7 +2,7 @@
 import { hourMs } from '../../../common/durations.ts'
 import { hasPassedDuring, type Member, partName } from '../monitors/mail-system.ts'
 import type { ReporterEvidence } from './by-reporter.ts'
-import { type Cause, causeFactsOf } from './cause.ts'
+import type { Cause } from './cause.ts'
 import { causeText } from './cause-text.ts'
 import { diagnose, type FailedTest, type OtherMonitor, type Surroundings } from './diagnose.ts'
 
@@ -33,7 +33,7 @@ function withDiagnosis(plain: Cause, test: FailedTest, around: Surroundings): Ca
   // If the probe is in doubt, only the server's own records show anything about the server.
   if (plain.place === 'our_side' && finding?.source !== 'reporter')
     return { ...plain, diagnosis: { direction: null, suspects: [], passed: [], test_id: test.id } }
-  const facts = { ...causeFactsOf(plain), finding }
+  const facts = { ...plain.facts, finding }
   return { ...plain, text: causeText(facts), facts, diagnosis }
 }
 
@@ -41,8 +41,8 @@ function withDiagnosis(plain: Cause, test: FailedTest, around: Surroundings): Ca
 function revised(before: Cause, now: Cause, nowMs: number): Cause {
   const { diagnosis, facts } = before
   if (diagnosis === undefined || now.diagnosis === undefined) return now
-  if (facts?.finding?.source === 'reporter' && weightOf(now) < weightOf(before)) {
-    const kept = { ...causeFactsOf(now), finding: facts.finding }
+  if (facts.finding?.source === 'reporter' && weightOf(now) < weightOf(before)) {
+    const kept = { ...now.facts, finding: facts.finding }
     return { ...now, text: causeText(kept), facts: kept, diagnosis }
   }
   const found_ms = diagnosis.found_ms ?? (isNews(before, now) ? nowMs : undefined)
@@ -50,14 +50,14 @@ function revised(before: Cause, now: Cause, nowMs: number): Cause {
 }
 
 const weightOf = ({ facts, diagnosis }: Cause): number =>
-  facts?.finding?.source === 'reporter' ? (diagnosis?.is_fault ? 2 : 1) : 0
+  facts.finding?.source === 'reporter' ? (diagnosis?.is_fault ? 2 : 1) : 0
 
 /** It names one step, and a step or a reason that was not known before. */
 export function isNews(before: Cause, now: Cause): boolean {
-  if (now.facts?.finding === undefined || now.diagnosis?.suspects.length !== 1) return false
+  if (now.facts.finding === undefined || now.diagnosis?.suspects.length !== 1) return false
   const knows = ({ facts, diagnosis }: Cause) => {
-    const reporter = facts?.finding?.source === 'reporter' ? facts.finding : undefined
-    const response = reporter === undefined ? facts?.response : reporter.response
+    const reporter = facts.finding?.source === 'reporter' ? facts.finding : undefined
+    const response = reporter === undefined ? facts.response : reporter.response
     return {
       step: diagnosis?.suspects.join(),
       reason: Boolean(response),

@@ -31,7 +31,7 @@ export const hasChanged = (causeKey: string, failingKeys: readonly string[], quo
 /** A reporter had recorded a fault, and now records another. */
 export function isOtherFault(before: Cause, now: Cause): boolean {
   const faultOf = ({ diagnosis, facts }: Cause) =>
-    diagnosis?.is_fault && facts?.finding?.source === 'reporter'
+    diagnosis?.is_fault && facts.finding?.source === 'reporter'
       ? [facts.finding.code, facts.finding.next, gistOf(facts.finding.response)].join('|')
       : undefined
   const then = faultOf(before)

@@ -10,9 +10,6 @@ export function reporterText(finding: OfReporter): string {
   return why ? `${events[finding.code](finding)}: ${why}` : events[finding.code](finding)
 }
 
-/** During a rolling upgrade, a newer coordinator may have stored a code that this one cannot word. */
-export const hasReporterText = ({ code }: OfReporter): boolean => Object.hasOwn(events, code)
-
 const mail = ({ is_outgoing }: OfReporter): string => (is_outgoing ? 'outgoing mail' : 'incoming mail')
 const count = ({ queued }: OfReporter): string => (queued ? ` (${several(queued, 'message')})` : '')
 /** Where incoming mail could not be delivered, if it got as far as that. */

@@ -2,7 +2,7 @@
 
 import { adviceOf, logCommandOf } from './advice.ts'
 import type { Position } from './by-test.ts'
-import { type Cause, causeFactsOf } from './cause.ts'
+import type { Cause } from './cause.ts'
 import type { CauseFacts, Explanation } from './cause-facts.ts'
 import type { PathStep } from './steps.ts'
 
@@ -19,7 +19,7 @@ export function showDiagnosis(cause: Cause): ShownDiagnosis | null {
   const { diagnosis, text } = cause
   if (diagnosis === undefined) return null
   const { direction, suspects, passed } = diagnosis
-  const facts = causeFactsOf(cause)
+  const facts = cause.facts
   return {
     direction,
     step: suspects.length === 1 ? (suspects[0] ?? null) : null,

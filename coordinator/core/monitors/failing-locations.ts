@@ -22,8 +22,8 @@ export type FailingLocations = {
   since_ms: number
   /** Those that fail now. Empty until that has lasted long enough for a warning. */
   lasting: FailingLocation[]
-  /** Of all that fail now, for lists. Missing in states from before 0.7. */
-  regions?: string[]
+  /** Of all that fail now, for lists. */
+  regions: string[]
 }
 
 const warnAfterMs = hourMs

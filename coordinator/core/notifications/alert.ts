@@ -26,7 +26,7 @@ type OfCustomer = { customer?: { id: string; name: string } }
 /** The zone in which to write times, by default UTC, and the present. They are added on sending. */
 export type Zoned = { time_zone?: string; now_ms?: number }
 
-/** The monitor's mail domain, or else its host. Absent in rows of versions up to 0.6, as is any `brief`. */
+/** The monitor's mail domain, or else its host. */
 type OfDomain = { domain?: string | null | undefined }
 
 /** Set from the second escalation step on: the time since the first alert. */
@@ -36,7 +36,7 @@ export type Agreement = {
   failing_regions: string[]
   passing_regions: string[]
   /** Includes those without a vote. */
-  location_count?: number
+  location_count: number
   /** The monitor has only one location, so texts do not name it. */
   has_one_location?: true
 }
@@ -53,14 +53,12 @@ export type NotificationFacts = OfCustomer &
     is_service?: boolean
     code: string
     cause: string
+    /** Absent if only the sentence is known, here and in the other alerts. */
     brief?: Brief | undefined
-    /** Only in rows of versions 0.5 and 0.6. */
-    brief_cause?: string | undefined
-    /** Absent in rows of versions up to 0.4. */
     diagnosis?: ShownDiagnosis
     /** The start of the first failed test. */
     since_ms: number
-    /** Absent if the incident is unconfirmed, and in rows of versions up to 0.5. */
+    /** Absent if the incident is unconfirmed. */
     outage?: Outage
     /** At the end of an unconfirmed incident: some locations still fail. */
     is_partial?: true
@@ -105,7 +103,7 @@ export type WarningAlert = OfCustomer & {
   urgency: Urgency
   text: string
   brief?: Brief | undefined
-  /** What `text` was written from, if it names a time. Absent in rows of versions up to 0.4. */
+  /** What `text` was written from, if it names a time. */
   source?: WarningSource
   since_ms: number
   /** The warning escalates through the policy's steps, as urgently as an outage. */
@@ -117,7 +115,10 @@ export type WarningAlert = OfCustomer & {
   OfDomain &
   Unacknowledged
 
-/** `text` lists the first few names. `first` has them as an SMS writes them. */
+/**
+ * `text` lists the first few names. `first` has them as an SMS writes them. Versions up to 0.6 did not
+ * store it, and `text` cannot be split, because it groups equal names.
+ */
 export type Monitors = { count: number; text: string; first?: string[] }
 
 /** One message about several monitors of a group. */
@@ -134,7 +135,7 @@ export type SummaryAlert = OfCustomer & {
   closed: Monitors
   /** `reason` and `code` are those of one of the incidents. */
   reason: string
-  /** For a shorter wording of `reason`. Absent in a recovery, and in rows of versions up to 0.4. */
+  /** For a shorter wording of `reason`. Absent in a recovery. */
   reason_facts?: CauseFacts
   advice?: string | undefined
   code: string
@@ -162,11 +163,8 @@ export type UnreachedAlert = {
   mentions?: Mention[]
 }
 
-/**
- * The opening of a warning whose kind has its own keyword, with the warning's facts. `warning_id` is absent
- * in rows of versions up to 0.5.
- */
-export type KeywordAlert = { warning_id?: string } & (
+/** The opening of a warning whose kind has its own keyword, with the warning's facts. */
+export type KeywordAlert = { warning_id: string } & (
   | ({ type: 'destination_disabled' | 'destination_failing' } & Omit<DestinationFacts, 'contact_id'>)
   | ({ type: 'probe_rejected' } & RejectedFacts)
   | ({ type: 'probe_listed' } & ListedFacts)
@@ -229,7 +227,7 @@ export type ReplyAnswerAlert = {
   mentions?: Mention[]
 }
 
-/** Stored rows survive upgrades, so types and fields may be added here but never renamed or removed. */
+/** The outbox stores these, so renaming a type or field, or requiring a new one, needs a migration. */
 export type Alert = Zoned &
   Links &
   (
@@ -241,8 +239,8 @@ export type Alert = Zoned &
     | DrillAlert
     | ReplyAnswerAlert
     | { type: 'test'; is_monthly?: true }
-    /** An SMS that was queued before version 0.3, without its facts. */
-    | { type: 'text'; text: string }
+    /** An SMS of which only the words are known. Its `code` is apart, so that shortening cannot cut it. */
+    | { type: 'text'; text: string; code?: string }
   )
 
 /** The role of a notification in the outbox, which the API shows as its `kind`. */

@@ -1,6 +1,5 @@
 /** Adapts an alert to whoever reads it. */
 import { ownCustomerId } from '../operations/built-in.ts'
-import { releasedWarningIn } from '../text/released-wording.ts'
 import { warningText } from '../warnings/warning-text.ts'
 import type { Alert } from './alert.ts'
 import type { ChannelKind } from './channels.ts'
@@ -10,9 +9,8 @@ const inUtc: readonly ChannelKind[] = ['webhook', 'pagerduty']
 
 export function inTimeZone(alert: Alert, channel: ChannelKind, time_zone: string | null): Alert {
   if (time_zone === null || inUtc.includes(channel)) return alert
-  if (!('finding_id' in alert)) return { ...alert, time_zone }
-  const text = alert.source ? warningText(alert.source, time_zone) : releasedWarningIn(time_zone, alert)
-  return { ...alert, text, time_zone }
+  if (!('finding_id' in alert) || alert.source === undefined) return { ...alert, time_zone }
+  return { ...alert, text: warningText(alert.source, time_zone), time_zone }
 }
 
 /** Null where the name would tell the reader nothing: it is the only customer, or the implicit one. */

@@ -1,4 +1,4 @@
-/** The messages about a warning. Three forms are released: WARNING, MAILSCOUT FAULT, and a kind's keyword. */
+/** The messages about a warning. There are three forms: WARNING, MAILSCOUT FAULT, and a kind's keyword. */
 import { codeOfId } from '../incidents/code.ts'
 import type { Alert, FaultAlert, KeywordAlert, WarningAlert, WarningSubject } from '../notifications/alert.ts'
 import type { Situation, SubjectType } from './evidence.ts'

@@ -1,7 +1,7 @@
 /** How a monitor's locations fail at present, for the warnings that quote it. */
 
 import { isPass } from '../evaluation/verdict.ts'
-import { causeFactsOf, causeOfTest } from '../incidents/cause.ts'
+import { causeOfTest } from '../incidents/cause.ts'
 import { causeBrief } from '../incidents/cause-brief.ts'
 import type { CauseFacts } from '../incidents/cause-facts.ts'
 import { causeText } from '../incidents/cause-text.ts'
@@ -22,7 +22,7 @@ export function failedTests({ tests, settings }: MonitorEvidence): FailedTest[] 
     .map(({ probe_id, region, outcome, detail }) => ({
       probe_id,
       region,
-      cause: causeFactsOf(causeOfTest({ service: serviceOf(kind), outcome, detail, late: null }, timeout_s)),
+      cause: causeOfTest({ service: serviceOf(kind), outcome, detail, late: null }, timeout_s).facts,
     }))
 }
 

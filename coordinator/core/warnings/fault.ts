@@ -34,7 +34,7 @@ type Reach = {
   about_ids?: string[]
 }
 
-/** `brief` is absent in rows of versions up to 0.6. */
+/** `brief` is absent if only the sentence is known. */
 export type FaultFacts = Omit<Sighting, 'text'> & { key: string; text: string; brief?: Brief }
 
 export type Fault<Evidence> = OwnKind<FaultFacts, Evidence>

@@ -41,7 +41,7 @@ export type Kind<Facts, Evidence = MonitorEvidence> = {
   isOver(facts: Facts, evidence: Evidence): boolean
   /** What was observed and, unless it has `advice`, what to do. */
   describe(facts: Facts, situation: Situation): string
-  /** The same for an SMS. Undefined only for facts that an earlier version has stored. */
+  /** The same for an SMS. Undefined for a fault of which only the sentence is known. */
   brief(facts: Facts, situation: Situation): Brief | undefined
   /** `describe` names a time, so a notification keeps the facts, to be worded in its reader's zone. */
   namesTime?: true

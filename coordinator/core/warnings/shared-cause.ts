@@ -30,7 +30,7 @@ const outcomesOfMx: Partial<Record<CauseCode, Outcome>> = {
 
 /** Through a relay a test only times out, but its alert names what the probe then found at the MX. */
 const outcomeAtMx = ({ facts }: OutageCause): Outcome | undefined =>
-  facts?.finding?.source === 'mx' && facts.finding.is_certain
+  facts.finding?.source === 'mx' && facts.finding.is_certain
     ? outcomesOfMx[facts.finding.answer.code]
     : undefined
 
@@ -39,7 +39,7 @@ const failsWith =
   (outage: OutageCause): boolean =>
     outcomes.some((one) => one === outage.outcome || one === outcomeAtMx(outage))
 
-const reported = ({ facts }: OutageCause) => (facts?.finding?.source === 'reporter' ? facts.finding : null)
+const reported = ({ facts }: OutageCause) => (facts.finding?.source === 'reporter' ? facts.finding : null)
 
 /** Without MX records, mail goes to the domain's own address, which is usually a web server. */
 const mx: SharedCause = { matches: failsWith('dns', 'unreachable', 'refused', 'bounced'), leadsAt: 'high' }
@@ -82,7 +82,7 @@ const byKind: Record<WarningKind<'monitor' | 'reporter'>, SharedCause | null> = 
   oauth_rejected: { matches: failsWith('auth') },
   location_failing: {
     matches: ({ facts }, { failures }: { failures: FailedTest[] }) =>
-      failures.every(({ cause }) => cause.code === facts?.code),
+      failures.every(({ cause }) => cause.code === facts.code),
   },
   route_failing: {
     matches: ({ outcome }, route: SeenRoute) => outcome === route.outcome,

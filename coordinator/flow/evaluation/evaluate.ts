@@ -11,7 +11,6 @@ import type { Evaluation, MonitorState, VoteView } from '../../core/evaluation/e
 import { expectedFailures } from '../../core/evaluation/expected-failures.ts'
 import { steadilyDownUntilMs } from '../../core/evaluation/long-outage.ts'
 import { isPass } from '../../core/evaluation/verdict.ts'
-import { causeFactsOf } from '../../core/incidents/cause.ts'
 import { hasPassAfterRejection } from '../../core/loss/rejections.ts'
 import { type FailingLocations, followFailingLocations } from '../../core/monitors/failing-locations.ts'
 import { announce, announceAll } from '../../store/db/announce.ts'
@@ -93,7 +92,7 @@ async function findSigns(
   const outages = confirmedIds.length === 0 ? [] : await readOutages(sql, confirmedIds)
   return [
     ...systemIds.map((id): Sign => ({ kind: 'mail_system', id })),
-    ...outages.flatMap((outage) => signOfOutage(outage, causeFactsOf(outage.cause)) ?? []),
+    ...outages.flatMap((outage) => signOfOutage(outage, outage.cause.facts) ?? []),
   ]
 }
 

@@ -37,13 +37,12 @@ const reasons = {
 }
 
 type Decision = keyof typeof reasons | Alert
-type Held = ClaimedNotification & { customer_id: string; incident_id: string; facts: Alert }
+type Held = ClaimedNotification & { customer_id: string; incident_id: string }
 
 const canBeHeld = (one: ClaimedNotification): one is Held =>
   one.recipient === 'operator' &&
   (one.kind === 'unconfirmed' || one.kind === 'blind') &&
   !isSystem(one.channel) &&
-  one.facts !== null &&
   one.doubts === 0
 
 /** Returns the notification to send, with current facts. Null if it is held or dropped, which is stored. */

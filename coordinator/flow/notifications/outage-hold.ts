@@ -43,9 +43,9 @@ export async function holdOf(sql: Sql, notification: ClaimedNotification): Promi
   const { channel, facts, attempts, created_ms } = notification
   if (isSystem(channel)) return { action: 'send' }
   // The outbox keeps an end behind its opening, so that has been decided by now.
-  if (facts?.type === 'warning_cleared')
+  if (facts.type === 'warning_cleared')
     return { action: (await isOpeningCancelled(sql, notification)) ? 'drop' : 'send' }
-  if (facts?.type !== 'warning') return { action: 'send' }
+  if (facts.type !== 'warning') return { action: 'send' }
   const mayBeCovered = isPaid(channel) && sharedCauseOf(facts.finding_kind) !== null
   if (!mayBeCovered && !canRecheck(facts.finding_kind)) return { action: 'send' }
   const [warnings, hasWaited, nowMs] = await Promise.all([

@@ -11,8 +11,8 @@ import type { DatabaseContext } from '../context.ts'
 export const phonePath = '/a'
 export const linkedKinds: readonly NotificationKind[] = ['down', 'unconfirmed', 'fleet', 'blind', 'drill']
 
-export const isFaultToAcknowledge = (alert: Alert | null): boolean =>
-  alert?.type === 'fault' && alert.code !== undefined
+export const isFaultToAcknowledge = (alert: Alert): boolean =>
+  alert.type === 'fault' && alert.code !== undefined
 
 /** Whether the notification asks for an acknowledgement. If unconfirmed, only the operator's does. */
 function needsAcknowledgement({ kind, recipient, listed, customer_id, facts, channel }: ClaimedNotification) {

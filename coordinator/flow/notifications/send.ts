@@ -88,8 +88,7 @@ function outgoingOf(
   { customer_name, monitor_id, escalated, time_zone, has_one_customer, identifiers, now_ms }: SendingFacts,
   link: string | null,
 ): OutgoingMessage {
-  const { id, created_ms, customer_id, incident_id } = notification
-  const stored = notification.facts ?? { type: 'text', text: notification.text }
+  const { id, created_ms, customer_id, incident_id, facts: stored } = notification
   // These alerts concern many customers, and are merely attached to the incident of one.
   const isOfMany = ['fleet', 'fleet_over', 'blind', 'blind_over'].includes(stored.type)
   const alert = inTimeZone(stored, notification.channel, isOfMany ? null : time_zone)

@@ -109,7 +109,7 @@ const lockedPolicy = (sql: Sql, actor: Actor, id: string): Promise<EscalationPol
     ({ customer_id }) => lockEscalationPolicyForChange(sql, customer_id, id),
   )
 
-/** Omits an empty `schedule_ids`, so that the step matches the form stored by older versions. */
+/** Omits an empty `schedule_ids`, because the API and exports show a step as it is stored. */
 const asStored = ({
   after_s,
   contact_ids = [],

@@ -126,7 +126,7 @@ export function readSubjects(sql: Sql, ownerId: string, ids: readonly string[]):
       i.acknowledged_at is not null as shows_acknowledged,
       case when i.put_off_at is not null then ${acknowledgerForOperator(sql)} end as shown_by,
       m.kind as monitor_kind, m.pause is not null as is_paused, m.open_period_s, m.slow_s, m.timeout_s,
-      s.decision as monitor_status, s.state #>> '{incident,well_since_ms}' is not null as is_recovering
+      s.decision as monitor_status
     from ${joined(sql)} join customers c on c.id = e.customer_id
     left join monitor_states s on s.customer_id = m.customer_id and s.monitor_id = m.id
     left join lateral (

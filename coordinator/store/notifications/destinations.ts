@@ -128,9 +128,9 @@ export async function readSendingFacts(
         order by created_at, receipt.key = gateway)`
       : sql`'{}'::text[]`
   const alert = notification.facts
-  const aboutId = (alert && 'customer' in alert ? alert.customer?.id : undefined) ?? customer_id
+  const aboutId = ('customer' in alert ? alert.customer?.id : undefined) ?? customer_id
   const monitorId =
-    alert && 'finding_id' in alert && 'monitor_id' in alert
+    'finding_id' in alert && 'monitor_id' in alert
       ? sql`${alert.monitor_id}`
       : sql`(select monitor_id from incidents where id = ${incident_id})`
   const both = () => sql`jsonb_build_object('external_id', external_id, 'labels', labels)`

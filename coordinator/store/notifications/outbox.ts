@@ -20,7 +20,7 @@ export type NewNotification = Destination &
     Tables['pages'],
     {
       kind: NotificationKind
-      /** Null in merged rows, and in those of versions before 0.3, which are sent as their `text`. */
+      /** Null in merged rows. */
       facts: Alert | null
     }
   > & {
@@ -118,6 +118,7 @@ export type ClaimedNotification = NewNotification &
   Narrowed<
     Tables['pages'],
     {
+      facts: Alert
       /** Receipts for earlier attempts. */
       receipts: Receipts
     }

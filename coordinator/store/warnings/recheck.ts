@@ -7,7 +7,7 @@ import type { Sql } from '../db/connection.ts'
 import type { ClaimedNotification } from '../notifications/outbox.ts'
 
 export const askedMsOf = ({ facts, created_ms }: ClaimedNotification): number | null =>
-  facts !== null && 'rechecked_after_ms' in facts ? created_ms + Number(facts.rechecked_after_ms) : null
+  'rechecked_after_ms' in facts ? created_ms + Number(facts.rechecked_after_ms) : null
 
 /** Returns false if another message about the warning has just asked, whose check then serves both. */
 export async function markAsked(sql: Sql, { id, finding_id }: ClaimedNotification): Promise<boolean> {

@@ -53,9 +53,9 @@ async function stepsUntilServed(step: () => Promise<unknown>, waiting: string): 
  * Copies the large customer's first notification, each to a different phone unless it is for the operator.
  */
 const copyPage = (count: number, recipient?: 'operator') => own.admin`
-  insert into pages (customer_id, id, kind, step, round, recipient, address, text, due_at)
+  insert into pages (customer_id, id, kind, step, round, recipient, address, text, facts, due_at)
   select customer_id, gen_random_uuid(), kind, step, n, coalesce(${recipient ?? null}, recipient),
-    ${recipient ? own.admin`${operatorsPhone}` : own.admin`address || n`}, text, now()
+    ${recipient ? own.admin`${operatorsPhone}` : own.admin`address || n`}, text, facts, now()
   from pages, generate_series(1, ${count}) n where customer_id = ${large.customerId} and round = 0`
 
 function sending(): SendContext & { sentTo: string[] } {

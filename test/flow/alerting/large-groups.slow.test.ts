@@ -50,7 +50,8 @@ async function outageOf(monitors: number, laterContacts = 0): Promise<WatchedMon
     insert into incidents (customer_id, id, monitor_id, code, kind, since_at, opened_at, down_at, cause,
       vantages, server)
     select customer_id, gen_random_uuid(), id, right(id::text, 8), 'down', now(), now(), now(),
-      '{"outcome":"timeout","place":null,"text":"not back"}', '[]', '192.0.2.1'
+      '{"outcome":"timeout","place":null,"text":"not back","facts":{"code":"nothing"}}',
+      '[]', '192.0.2.1'
     from monitors where customer_id = ${customerId} returning id`
   await openEscalations(
     admin,

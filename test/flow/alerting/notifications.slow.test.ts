@@ -119,15 +119,12 @@ describe('steps', () => {
     expect(sound.sent.map((text) => text.split(' ')[1])).toEqual(['DOWN', 'DOWN', 'UP'])
   })
 
-  test('count as overdue once due, but not if 0.4 left the incident open although tests pass', async () => {
+  test('count as overdue once due, until they are taken', async () => {
     const { monitor } = await down({ steps: [{ after_s: 0 }, { after_s: 300 }] })
     const overdueS = async () => (await readBacklog(own.database.system)).oldest_s.escalation_step
     await monitor.passTime(360)
     expect(await overdueS()).toBeGreaterThanOrEqual(59)
-    await monitor.sql`
-      update monitor_states set state = jsonb_set(state, '{incident,well_since_ms}', '1')
-        where monitor_id = ${monitor.id}`
-    expect(await stepsTaken(monitor)).toEqual(['0.0'])
+    expect(await stepsTaken(monitor)).toEqual(['0.0', '0.1'])
     expect(await overdueS()).toBe(0)
   })
 

@@ -10,23 +10,12 @@ import { findTeamContactOf } from '../../../coordinator/store/access/people.ts'
 import { openDatabase } from '../../../coordinator/store/db/database.ts'
 import { migrationsFolder } from '../../../coordinator/store/db/migrate.ts'
 import { findIncidents } from '../../../coordinator/store/incidents/incidents.ts'
-import { linkIn, publicUrl, sendDue } from '../../support/alerting/phone-links.ts'
 import { sendingThrough, testSettings } from '../../support/coordinator/settings.ts'
 import { clockedDatabase } from '../../support/database/clock.ts'
 import { freshDatabase } from '../../support/database/database.ts'
-import { databaseOfRelease } from '../../support/database/released.ts'
+import { customerWithMonitor, databaseOfRelease } from '../../support/database/released.ts'
 import { sendNextNotification } from '../../support/notifications/sending.ts'
 import { newId, WatchedMonitor } from '../../support/samples/watched-monitor.ts'
-
-/** SQL that every release accepts. All rows get the same id. */
-const customerWithMonitor = (id: string) => `
-  insert into service_levels (id, name, vantages, quorum, period_min_s, mode, channels, sms_per_day)
-  values ('${id}', 'old', 3, 2, 60, 'seed', '{sms}', 100);
-  insert into customers (id, name, service_level_id) values ('${id}', 'Acme', '${id}');
-  insert into monitors (customer_id, id, name, kind, target, period_s, timeout_s, slow_s, retest_wait_s,
-    hard_confirm_s, open_period_s, accept_echo, vantages, quorum, mode, epoch_at)
-  values ('${id}', '${id}', 'Mail', 'roundtrip', '{"address":"scout@acme.example"}', 300, 600, 120, 30, 180,
-    300, false, 3, 2, 'seed', now());`
 
 test('incidents that were open in 0.3 continue from their steps, with nothing repeated or lost', async () => {
   const rows = readFileSync(join(import.meta.dirname, 'released-0.3.sql'), 'utf8')
@@ -132,24 +121,6 @@ test('an SMS that 0.2 had queued or was sending, as a bare text, goes out with i
   expect(await admin`select from phone_links`).toHaveLength(3)
 })
 
-test('an alert that 0.6 had queued, without a short form, goes out with its cause, code and link', async () => {
-  const own = await freshDatabase()
-  onTestFinished(own.drop)
-  const monitor = await WatchedMonitor.create(own)
-  monitor.context.publicUrl = publicUrl
-  await monitor.goDown()
-  const cause = `incoming mail rejected: 550 5.7.1 ${'Not today. '.repeat(20)}`
-  const [queued] = await own.admin`
-    update pages set facts = facts - 'brief' - 'domain' - 'location_count' || ${own.admin.json({ cause })}
-    returning facts->>'code' as code`
-  const [sms] = await sendDue(monitor)
-  expect(sms?.text).toMatch(
-    /^DOWN Mail of Example: incoming mail rejected: 550 5\.7\.1( Not| today\.?)*\.{3} /,
-  )
-  expect(sms?.text).toContain(`. Ack Code ${queued?.code} ${publicUrl}/a/`)
-  expect(linkIn(sms)).not.toBe('')
-})
-
 test.each([
   ['whose tests pass again is resolved, and sends UP', 'all_clear_waits', ['down', 'resolved']],
   [
@@ -176,9 +147,9 @@ test.each([
     insert into incident_events (customer_id, incident_id, id, at, type, detail)
     values (${monitor.customerId}, ${id}, ${newId()}, now(), ${lastEvent}, '{}')`
 
-  // This migration changes only rows, so it can run again.
-  const migration = readdirSync(migrationsFolder).find((name) => name.endsWith('-flapping.sql')) ?? ''
-  await own.admin.unsafe(readFileSync(join(migrationsFolder, migration), 'utf8'))
+  // These migrations change only rows, so they can run again.
+  for (const name of readdirSync(migrationsFolder).filter((one) => /-(flapping|old-forms).sql/.test(one)))
+    await own.admin.unsafe(readFileSync(join(migrationsFolder, name), 'utf8'))
   await monitor.evaluate()
   await monitor.passTime(900)
   await monitor.evaluate()
@@ -186,8 +157,14 @@ test.each([
   expect(await monitor.incidents()).toMatchObject([
     lastEvent === 'fails_again'
       ? { resolved_at: null, acknowledged_at: null }
-      : { resolved_at: expect.any(Number) },
+      : {
+          resolved_at: expect.any(Number),
+          last_fail_at: expect.any(Number),
+          first_pass_at: stored.well_since_ms,
+        },
   ])
+  const [state] = await own.admin`select decision from monitor_states`
+  expect(state?.decision).toBe(lastEvent === 'fails_again' ? 'down' : 'up')
 })
 
 test('holds and acknowledgements that 0.4 stored as text become facts', async () => {

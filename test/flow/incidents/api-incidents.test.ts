@@ -280,7 +280,7 @@ test('an incident is returned with its events and notifications', async () => {
       outcome: 'timeout',
       place: 'accepted_then_lost',
       text: 'mail accepted, not back in 10 min',
-      code: null,
+      code: 'nothing',
     },
     vantages: [{ probe_id: probes[1]?.id, region: 'eu', verdict: 'fail', outcome: 'timeout' }],
   })
@@ -389,7 +389,7 @@ test('a new outage alerts after an acknowledged one, and the third within an hou
   const keywords = (await monitor.pages()).map(({ text }) => String(text).split(' ')[0])
   expect(keywords).toEqual(['DOWN', 'UP', 'DOWN', 'UP', 'UNSTABLE'])
   const shown = await read()
-  expect(shown).toMatchObject({ decision: 'down', decision_reason: 'flapping', recovery: null })
+  expect(shown).toMatchObject({ decision: 'down', decision_reason: 'flapping' })
   const incident = await api.operator('GET', `/v1/incidents/${shown.incident_id}`)
   expect(incident.body).toMatchObject({ flapping: true, acknowledged_at: null })
 })

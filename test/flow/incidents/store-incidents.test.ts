@@ -148,7 +148,12 @@ describe('an incident', () => {
 
 describe('an unconfirmed incident', () => {
   test('can be marked as corroborated with a cause, and unmarked again', async () => {
-    const cause = { outcome: 'timeout', place: 'our_side', text: 'our probe unproven' } as const
+    const cause = {
+      outcome: 'timeout',
+      place: 'our_side',
+      text: 'our probe unproven',
+      facts: { code: 'nothing' },
+    } as const
     const id = await open('unconfirmed')
     await corroborateIncident(stage.sql, named(id), {
       at_ms: 1_800_000_000_000,

@@ -5,6 +5,7 @@ import { insertIncidents } from '../../../coordinator/store/incidents/incident-l
 import { type Ask, type Json, startTestApi, type TestApi } from '../../support/coordinator/api.ts'
 import { addCoverage } from '../../support/samples/coverage.ts'
 import { addIncident, addProbe } from '../../support/samples/records.ts'
+import { cause } from '../../support/samples/stored-monitor.ts'
 import { newId } from '../../support/samples/watched-monitor.ts'
 
 let api: TestApi
@@ -195,7 +196,6 @@ describe('availability', () => {
     }
     const times = { since_at: at(since), last_good_at: at(good), opened_at: at(heard ?? since + 0.3) }
     const end = { last_fail_at: at(fail), first_pass_at: at(pass), resolved_at: at(heard ?? pass) }
-    const cause = { outcome: 'timeout' as const, text: 'mail accepted, not back in 10 min', place: null }
     await insertIncidents(api.admin, [{ ...names, ...times, flapping: false, cause, vantages: [], end }])
   }
 
@@ -275,7 +275,6 @@ describe('availability', () => {
       kind: 'unconfirmed' as const,
     }
     const times = { since_at: at(10), last_good_at: at(9), opened_at: at(11), flapping: false }
-    const cause = { outcome: 'timeout' as const, text: 'our probe unproven', place: null }
     const end = { resolved_at: at(13), last_fail_at: at(12), first_pass_at: at(13) }
     await insertIncidents(api.admin, [
       {

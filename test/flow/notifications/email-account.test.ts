@@ -42,7 +42,11 @@ async function account(options: SMTPServerOptions) {
       ...changes,
     }
     const outlets = { gateways: [], smtp, voice: null, network: directNetwork }
-    const outgoing = standaloneMessage('page-1', { type: 'probe_rejected', name, rejected_by: 3 }, 0)
+    const outgoing = standaloneMessage(
+      'page-1',
+      { type: 'probe_rejected', warning_id: 'w', name, rejected_by: 3 },
+      0,
+    )
     return sendTo({ kind: 'email', address: 'ann@example.org' }, outgoing, {
       outlets,
       runtime,

@@ -366,9 +366,10 @@ describe('the operator', () => {
   const operatorIsTold = async () => {
     const { monitor, incident, shown } = await woken()
     await monitor.admin`
-      insert into pages (customer_id, id, incident_id, kind, step, round, recipient, address, text, due_at)
+      insert into pages (customer_id, id, incident_id, kind, step, round, recipient, address, text, facts,
+        due_at)
       select customer_id, gen_random_uuid(), incident_id, 'fleet', 0, 0, 'operator', '+61400000000',
-        'FLEET', now()
+        'FLEET', '{"type": "text", "text": "FLEET"}', now()
       from pages where incident_id = ${incident.id}`
     return { monitor, link: linkIn((await sendDue(monitor))[0]), shown }
   }

@@ -60,7 +60,7 @@ test.each(['*', '&', '@', '"', '語', '😀', '\u0301'])(
       since_ms: 0,
       flapping: false,
     } as const
-    const regions = { failing_regions: [name, name], passing_regions: [name] }
+    const regions = { failing_regions: [name, name], passing_regions: [name], location_count: 3 }
     const link = `${'https://scout.example/'.padEnd(300, 'x')}/a/0123456789abcd`
     const outgoing = { ...standaloneMessage('page-1', { ...alert, ...regions }, 0, { id: '1', name }), link }
     for (const method of Object.values(providers.methods))

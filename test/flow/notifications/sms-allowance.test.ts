@@ -39,8 +39,9 @@ test('the operator is notified once, and the alerts are still sent', async () =>
   const customer = own.admin`(select service_level_id from customers where id = ${monitor.customerId})`
   await monitor.goDown()
   await own.admin`
-    insert into pages (customer_id, id, kind, step, round, recipient, address, text, due_at)
-    select customer_id, gen_random_uuid(), 'warning', 0, 0, 'somebody', '+61400000002', 'WARNING', now()
+    insert into pages (customer_id, id, kind, step, round, recipient, address, text, facts, due_at)
+    select customer_id, gen_random_uuid(), 'warning', 0, 0, 'somebody', '+61400000002', 'WARNING',
+      '{"type": "text", "text": "WARNING"}', now()
     from incidents`
   expect(await sendAll()).toHaveLength(2)
 

@@ -22,7 +22,8 @@ test.each([
       insert into incidents (customer_id, id, monitor_id, code, kind, since_at, opened_at, down_at, cause,
         vantages, server, diagnose_at)
       select customer_id, gen_random_uuid(), id, right(id::text, 8), 'down', now(), now(), now(),
-        '{"outcome":"timeout","place":null,"text":"not back"}', '[]', '192.0.2.1', 'infinity'
+        '{"outcome":"timeout","place":null,"text":"not back","facts":{"code":"nothing"}}',
+      '[]', '192.0.2.1', 'infinity'
       from monitors where ${where} returning id`)
     await openEscalations(
       admin,

@@ -147,8 +147,9 @@ test('a notification whose outcome cannot be recorded is sent once', async () =>
 test('if not even a fault can be sent, sending counts as stalled', async () => {
   const scene = await startScene()
   await scene.admin`
-    insert into pages (id, kind, step, round, recipient, address, text, due_at)
-    values (${newId()}, 'fault', 0, 0, 'operator', ${operatorPhone}, 'MAILSCOUT FAULT', now())`
+    insert into pages (id, kind, step, round, recipient, address, text, facts, due_at)
+    values (${newId()}, 'fault', 0, 0, 'operator', ${operatorPhone}, 'MAILSCOUT FAULT',
+      '{"type": "text", "text": "MAILSCOUT FAULT"}', now())`
   await refuseUpdates(scene, 'pages', "new.state = 'accepted'")
   const runner = await scene.run()
   await expect.poll(() => runner.stalledMs().notification).toBeGreaterThan(10_000)

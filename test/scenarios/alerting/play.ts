@@ -240,7 +240,12 @@ class Player {
       incident: {
         status: 'down',
         code: id,
-        cause: { outcome: 'unreachable', place: 'connection', text: 'no connection' },
+        cause: {
+          outcome: 'unreachable',
+          place: 'connection',
+          text: 'no connection',
+          facts: { code: 'verbatim', reason: 'no connection' },
+        },
         votes: [],
         monitor_kind: 'smtp',
         flapping: this.#flapping.has(id),

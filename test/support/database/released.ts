@@ -18,3 +18,13 @@ export async function databaseOfRelease(lastMigration: number) {
   await (await openDatabase({ address: empty.address, logger, runtime, migrations })).close()
   return empty
 }
+
+/** SQL that every release accepts. All rows get the same id. */
+export const customerWithMonitor = (id: string) => `
+  insert into service_levels (id, name, vantages, quorum, period_min_s, mode, channels, sms_per_day)
+  values ('${id}', 'old', 3, 2, 60, 'seed', '{sms}', 100);
+  insert into customers (id, name, service_level_id) values ('${id}', 'Acme', '${id}');
+  insert into monitors (customer_id, id, name, kind, target, period_s, timeout_s, slow_s, retest_wait_s,
+    hard_confirm_s, open_period_s, accept_echo, vantages, quorum, mode, epoch_at)
+  values ('${id}', '${id}', 'Mail', 'roundtrip', '{"address":"scout@acme.example"}', 300, 600, 120, 30, 180,
+    300, false, 3, 2, 'seed', now());`

@@ -123,7 +123,12 @@ async function addOutages({ admin }: TestApi, { id, customer_id }: RecordedMonit
         last_good_at: at(from),
         since_at: at(from + interval),
         opened_at: at(from + interval + 1),
-        cause: { outcome: 'timeout', place: null, text: 'no connection to mx.acme.example' },
+        cause: {
+          outcome: 'timeout',
+          place: null,
+          text: 'no connection to mx.acme.example',
+          facts: { code: 'no_connection' },
+        },
         end: { last_fail_at: at(to - interval), first_pass_at: at(to), resolved_at: at(to + 1) },
       },
     ])

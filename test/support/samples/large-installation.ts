@@ -14,6 +14,7 @@ import { insertMaintenanceWindow } from '../../../coordinator/store/monitors/mai
 import { passedTest } from '../../tools/bench/passed-test.ts'
 import { startUptimeOf } from '../evaluation/uptime.ts'
 import { addProbe } from './records.ts'
+import { cause as lostMail } from './stored-monitor.ts'
 
 export type Size = { monitors: number; customers: number; resultsPerLocation: number; pastIncidents: number }
 
@@ -117,7 +118,7 @@ async function addPast(sql: Sql, size: Size): Promise<void> {
       vantages)
     select ${customerOf(sql, size, sql`place`)}, ${idOf(sql, 'b', sql`n`)}, ${idOf(sql, 'a', sql`place`)},
       'P' || n, 'down', at, at + interval '10 minutes', at + interval '1 hour',
-      '{"outcome":"timeout","place":null,"text":"mail accepted, not back in 10 min"}', '[]'
+      ${sql.json(lostMail)}, '[]'
     from generate_series(1, ${size.pastIncidents}::int) as n
     cross join lateral (select 1 + (n * 7) % ${size.monitors}::int as place,
       now() - interval '180 days' + n * interval '5 minutes' as at) as t`
@@ -177,7 +178,8 @@ async function addTrouble(
     const vote = { ...said, outcome: 'timeout', test_id: null } as Omit<VoteView, 'probe_id' | 'region'>
     const vantages: VoteView[] = probes.map(({ id, region }) => ({ probe_id: id, region, ...vote }))
     const text = `${unproven ? 'probe not verified: ' : ''}mail accepted, not back in 10 min`
-    const cause = { outcome: 'timeout', place: unproven ? 'our_side' : 'accepted_then_lost', text } as const
+    const facts = { ...lostMail.facts, ...(unproven && { doubt: 'not_verified' }) }
+    const cause = { ...lostMail, place: unproven ? 'our_side' : 'accepted_then_lost', text, facts }
     const times = { last_good_at: since_at - 5 * minuteMs, opened_at: since_at + 11 * minuteMs }
     const down_at = kind === 'down' ? times.opened_at : null
     const votes = { cause: sql.json(cause), vantages: sql.json(vantages) }

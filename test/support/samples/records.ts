@@ -120,6 +120,7 @@ export async function addIncident(
     outcome: 'timeout',
     place: 'accepted_then_lost',
     text: 'mail accepted, not back in 10 min',
+    facts: { code: 'nothing', timeout_s: 600 },
   } as const
   await insertIncidents(sql, [
     {
@@ -156,9 +157,9 @@ export async function addIncident(
     contact_method_id: null,
     finding_id: null,
     channel: 'sms' as const,
-    facts: null,
   }
-  const shown = { address: '+61412345678', text: `DOWN ${code} since ${isoTime(nowMs)}` }
+  const text = `DOWN ${code} since ${isoTime(nowMs)}`
+  const shown = { address: '+61412345678', text, facts: { type: 'text', text } as const }
   const pageId = newId()
   const operatorNotificationId = newId()
   await insertNotifications(

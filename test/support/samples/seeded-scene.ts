@@ -134,7 +134,8 @@ export class Scene {
       code,
     )
     await admin`
-      update incidents set cause = ${admin.json({ outcome, place, text })}, vantages = ${admin.json(votes)}
+      update incidents set cause = ${admin.json({ outcome, place, text, facts: { code: 'verbatim', reason: text } })},
+        vantages = ${admin.json(votes)}
       where id = ${id}`
     await admin`update monitor_states set decision_reason = 'quorum_fails' where incident_id = ${id}`
     await admin`delete from pages where id = ${operatorNotificationId}`

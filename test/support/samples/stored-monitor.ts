@@ -14,7 +14,12 @@ import { newId, WatchedMonitor } from './watched-monitor.ts'
 /** Two coordinators. */
 export const alive = newId()
 export const other = newId()
-export const cause = { outcome: 'timeout' as const, place: null, text: 'mail accepted, not back in 10 min' }
+export const cause = {
+  outcome: 'timeout',
+  place: null,
+  text: 'mail accepted, not back in 10 min',
+  facts: { code: 'nothing', timeout_s: 600 },
+} as const
 
 /** Registers the hooks of the calling file. */
 export function storedMonitor() {
@@ -95,7 +100,7 @@ export function storedMonitor() {
         channel: 'sms',
         address: '+61400000001',
         text: 'DOWN',
-        facts: null,
+        facts: { type: 'text', text: changes.text ?? 'DOWN' },
         ...changes,
       }
       await insertNotifications(monitor.sql, [notification], await nowMs())

@@ -209,7 +209,7 @@ const byType: Record<Exclude<Alert['type'], Elsewhere>, Record<string, Alert>> =
   },
   test: { '': { type: 'test' }, monthly: { type: 'test', is_monthly: true } },
   text: {
-    'queued before 0.3': { type: 'text', text: 'DOWN Mail since 03:12 UTC 24 Nov: no connection. Code K7QX' },
+    '': { type: 'text', text: 'DOWN Mail since 03:12 UTC 24 Nov: no connection', code: 'K7QX' },
   },
 }
 

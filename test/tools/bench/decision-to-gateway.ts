@@ -126,7 +126,7 @@ async function setUp({ api, admin }: Coordinator, origin: string) {
       insert into incidents (customer_id, id, monitor_id, code, kind, since_at, opened_at, down_at, cause,
         vantages)
       values (${customer.id}, ${uuidv7(systemRuntime)}, ${monitorId}, ${String(index)}, 'down', now(), now(),
-        now(), ${admin.json({ text: 'no connection' })}, '[]')`
+        now(), ${admin.json({ text: 'no connection', facts: { code: 'no_connection' } })}, '[]')`
   await admin`
     insert into escalations (customer_id, subject_id, owner_id, monitor_id, held)
     select customer_id, id, customer_id, monitor_id, false from incidents`

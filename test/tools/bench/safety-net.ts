@@ -89,7 +89,7 @@ async function failEveryEighth(sql: Sql): Promise<void> {
     with opened as (
       insert into incidents (customer_id, id, monitor_id, code, kind, since_at, opened_at, cause, vantages)
       select customer_id, monitor_id, monitor_id, 'F' || n, 'down', now() - interval '45 minutes', now(),
-        '{"outcome":"refused","place":null,"text":"rejected"}', '[]'
+        '{"outcome":"refused","place":null,"text":"rejected","facts":{"code":"refused"}}', '[]'
       from failing returning customer_id, id)
     insert into escalations (customer_id, subject_id, owner_id, monitor_id, acknowledged_at)
     select customer_id, id, customer_id, id, now() from opened`

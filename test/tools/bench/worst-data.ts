@@ -151,7 +151,8 @@ export async function openIncidents(
     insert into incidents (customer_id, id, monitor_id, code, kind, since_at, opened_at, down_at, cause,
       vantages, server)
     select customer_id, gen_random_uuid(), id, 'W' || row_number() over (), 'down', now(), now(), now(),
-      '{"outcome":"timeout","place":null,"text":"mail accepted, not back in 10 min"}', '[]', '192.0.2.1'
+      '{"outcome":"timeout","place":null,"text":"mail accepted, not back in 10 min","facts":{"code":"nothing"}}',
+      '[]', '192.0.2.1'
     from monitors m where customer_id = ${customerId}
       and not exists (select from incidents where monitor_id = m.id and resolved_at is null)
     order by id desc limit ${monitorsAt(scale) / 10}`

@@ -413,8 +413,8 @@ export const incidentMutants: Mutant[] = [
   {
     name: 'all-clear-settles-all',
     file: 'coordinator/core/evaluation/incident.ts',
-    find: 'wellSinceMs ?? 0',
-    replace: 'nowMs',
+    find: 'settleUpTo(lastPassMs(votes), state, evidence)',
+    replace: 'settleUpTo(nowMs, state, evidence)',
     why: 'A recovery settles no failure that was sent after the passes on which it rests.',
     caughtBy: {
       file: 'test/unit/evaluation/settling.test.ts',

@@ -57,7 +57,12 @@ const outage = (changes: Partial<Omit<AlertSubject, 'incident' | 'warning'>>): A
   incident: {
     status: 'down',
     code: 'K7QX',
-    cause: { outcome: 'unreachable', place: 'connection', text: 'no connection' },
+    cause: {
+      outcome: 'unreachable',
+      place: 'connection',
+      text: 'no connection',
+      facts: { code: 'verbatim', reason: 'no connection' },
+    },
     votes: [],
     monitor_kind: 'smtp',
     flapping: false,

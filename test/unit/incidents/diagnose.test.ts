@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest'
 import type { ResultDetail } from '../../../common/wire/results.ts'
 import type { ReportedTest, ServerReport, Trace } from '../../../common/wire/server-report.ts'
 import type { VoteView } from '../../../coordinator/core/evaluation/evidence.ts'
-import { type Cause, causeFactsOf, describeCause } from '../../../coordinator/core/incidents/cause.ts'
+import { type Cause, describeCause } from '../../../coordinator/core/incidents/cause.ts'
 import { causeBrief } from '../../../coordinator/core/incidents/cause-brief.ts'
 import { certificateChanges } from '../../../coordinator/core/incidents/certificate-changes.ts'
 import { type CauseEvidence, causeFor, explainCause } from '../../../coordinator/core/incidents/explain.ts'
@@ -271,10 +271,11 @@ describe('with a reporter', () => {
       monitor_name: 'acme.example',
       code: '8GAZ',
       cause: cause.text,
-      brief: causeBrief(causeFactsOf(cause)),
+      brief: causeBrief(cause.facts),
       since_ms,
       failing_regions: ['eu', 'us'],
       passing_regions: [],
+      location_count: 2,
       flapping: false,
     }
     expect(smsText(alert, ' https://scout.example/a/k3J9wQ2vXb7R'.length)).toContain(

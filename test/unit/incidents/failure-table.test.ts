@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest'
 import { outcomes } from '../../../common/outcomes.ts'
 import type { ResultDetail } from '../../../common/wire/results.ts'
 import type { VoteView } from '../../../coordinator/core/evaluation/evidence.ts'
-import { causeFactsOf, describeCause, publicCause } from '../../../coordinator/core/incidents/cause.ts'
+import { describeCause, publicCause } from '../../../coordinator/core/incidents/cause.ts'
 import { causeBrief } from '../../../coordinator/core/incidents/cause-brief.ts'
 import {
   classify,
@@ -540,11 +540,12 @@ describe('the cause in an SMS', () => {
       monitor_name: 'Acme',
       code: 'K7QX',
       cause: cause.text,
-      brief: causeBrief(causeFactsOf(cause)),
+      brief: causeBrief(cause.facts),
       since_ms: 0,
       now_ms: 0,
       failing_regions: ['eu', 'us'],
       passing_regions: [],
+      location_count: 2,
       flapping: false,
     }
   }

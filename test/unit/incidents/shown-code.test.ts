@@ -39,11 +39,5 @@ test.each<[string, CauseFacts, string | null]>([
     { code: 'nothing', finding: { source: 'monitor', name: 'IMAP', failure: answer } },
     'nothing',
   ],
-  ["a newer coordinator's cause", { code: 'new' as never }, null],
-  ["a newer coordinator's finding", reported({ code: 'new' as never }), null],
+  ['a cause of which only the sentence is known', { code: 'verbatim', reason: stored.text }, null],
 ])('the code of %s', (_, facts, code) => expect(shownCodeOf({ ...stored, facts })).toBe(code))
-
-test('an incident that was stored without facts has a code only if its sentence is known', () => {
-  expect(shownCodeOf(stored)).toBeNull()
-  expect(shownCodeOf({ ...stored, text: 'connection refused by mx1' })).toBe('no_connection')
-})

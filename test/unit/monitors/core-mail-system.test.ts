@@ -41,6 +41,7 @@ describe('an SMS about a monitor of a mail system', () => {
     resolved_ms: Date.UTC(2026, 10, 24, 3, 40),
     failing_regions: ['eu', 'us'],
     passing_regions: [],
+    location_count: 2,
     flapping: false,
   }
   const among = (...others: Member[]) =>

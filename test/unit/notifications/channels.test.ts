@@ -32,6 +32,7 @@ const down = {
   since_ms: 1_795_448_028_000,
   failing_regions: ['eu', 'us'],
   passing_regions: ['ap'],
+  location_count: 3,
   flapping: false,
 } satisfies Alert
 

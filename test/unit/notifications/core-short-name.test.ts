@@ -65,6 +65,7 @@ describe('two names that differ', async () => {
     since_ms: 0,
     failing_regions: ['eu', 'us', 'ap'],
     passing_regions: [],
+    location_count: 3,
     cause: 'mail rejected',
     brief: {
       forms: ['mail rejected'],

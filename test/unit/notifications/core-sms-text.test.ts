@@ -15,6 +15,7 @@ const down = {
   now_ms,
   failing_regions: ['eu', 'us'],
   passing_regions: ['ap'],
+  location_count: 3,
   flapping: false,
 } satisfies Alert
 
@@ -48,9 +49,9 @@ describe('the text of an SMS alert', () => {
 
   test('a long name leaves room for the cause', () => {
     const failing_regions = Array.from({ length: 20 }, (_, n) => `region-${n}`)
-    expect(smsText({ ...down, monitor_name: 'x'.repeat(200), failing_regions })).toContain(
-      ': mail accepted, not back in 10 min. Seen by 20 of 21 locations.',
-    )
+    expect(
+      smsText({ ...down, monitor_name: 'x'.repeat(200), location_count: 21, failing_regions }),
+    ).toContain(': mail accepted, not back in 10 min. Seen by 20 of 21 locations.')
   })
 })
 

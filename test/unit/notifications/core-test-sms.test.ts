@@ -8,6 +8,7 @@ test('test texts fit into one SMS, even with long names and a repeat marker', ()
   const { text } = composeSms(
     {
       type: 'sms_exceeded',
+      warning_id: 'w',
       name: 'Č'.repeat(120),
       service_level: 'x'.repeat(120),
       sms: 100_000,

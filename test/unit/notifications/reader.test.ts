@@ -30,14 +30,9 @@ const facts = {
   flapping: false,
   failing_regions: ['local'],
   passing_regions: ['local'],
+  location_count: 1,
   has_one_location: true as const,
 }
-const warning = {
-  finding_id: 'f',
-  finding_kind: 'route_failing',
-  monitor_id: 'm',
-  urgency: 'normal',
-} as const
 const alerts: Alert[] = [
   { ...facts, type: 'down' },
   { ...facts, type: 'down', flapping: true, up_from_ms: later },
@@ -49,7 +44,6 @@ const alerts: Alert[] = [
   { ...facts, type: 'confirmed_ok', resolved_ms: later, is_service: true },
   { ...facts, type: 'closed', resolved_ms: later, by: 'target_changed' },
   { ...facts, type: 'past', ended_ms: later },
-  { ...facts, ...warning, type: 'warning', text: 'mx2 fails since 03:12 UTC 24 Nov' },
   { type: 'fleet', code: 'K7QX', failing: 50, watched: 60, until_ms: later },
   { type: 'blind_over', code: 'K7QX', since_ms, over_ms: later, unjudged: 0 },
 ]
@@ -81,9 +75,9 @@ test("a warning is worded anew in its reader's zone, whatever text was stored", 
   })
 })
 
-test('an SMS that version 0.2 queued keeps its time and code when it is marked as a repeat', () => {
-  const text = `DOWN Acme since 03:12 UTC 24 Nov:${' word'.repeat(23)}. Code K7QX`
-  expect(sentText({ type: 'text', text }, null, true)).toBe(
+test('an SMS of which only the words are known keeps its time and code when it is marked as a repeat', () => {
+  const text = `DOWN Acme since 03:12 UTC 24 Nov:${' word'.repeat(23)}`
+  expect(sentText({ type: 'text', text, code: 'K7QX' }, null, true)).toBe(
     `(repeat) DOWN Acme since 03:12 UTC 24 Nov:${' word'.repeat(20)}... Code K7QX`,
   )
 })

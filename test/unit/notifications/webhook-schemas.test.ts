@@ -23,6 +23,7 @@ const incident = {
   since_ms,
   failing_regions: ['eu', 'us'],
   passing_regions: [],
+  location_count: 2,
   flapping: false,
 }
 const diagnosis: ShownDiagnosis = {

@@ -19,7 +19,16 @@ const usual: QueuedWarning = {
 }
 
 const down = (outcome: RelatedOutage['outcome'], changes: Partial<RelatedOutage> = {}) => ({
-  outages: [{ outcome, is_alerted: true, is_handled: false, resolved_ms: null, ...changes }],
+  outages: [
+    {
+      outcome,
+      facts: { code: 'verbatim' } as const,
+      is_alerted: true,
+      is_handled: false,
+      resolved_ms: null,
+      ...changes,
+    },
+  ],
 })
 
 /** The minute at which the message is sent if nothing changes, or else what has become of it after 3 hours. */

@@ -81,7 +81,13 @@ test.each<[string, Partial<TestFact>, Partial<LocationEvidence>, boolean | undef
     { ...location('us', { outcome: 'unreachable', ...failure }), ...probe },
   ]
   const evidence = { locations, pool: [], observing_since_ms: 0, late_since_ms: null }
-  const failing = followFailingLocations({ since_ms: hourMs, lasting: [] }, state, rules, evidence, nowMs)
+  const failing = followFailingLocations(
+    { since_ms: hourMs, regions: [], lasting: [] },
+    state,
+    rules,
+    evidence,
+    nowMs,
+  )
   expect(failing?.lasting[0]?.is_proven).toBe(isProven)
 })
 
@@ -103,7 +109,7 @@ test.each<[string, number, Partial<MonitorEvidence>]>([
   ["its probe's fault", 0, { troubled_probes: ['us'] }],
   ['lost mail', 0, { loss: { ...us, lost: 3, sent: 6, since_ms: 0, last_ms: 0, by_mx: [], servers: [] } }],
 ])('beside %s, a failing location opens %i warnings', (_, count, more) => {
-  const failing_locations = { since_ms: 0, lasting: [{ probe_id: 'us', is_proven: false }] }
+  const failing_locations = { since_ms: 0, regions: ['us'], lasting: [{ probe_id: 'us', is_proven: false }] }
   expect(locationFailing.observe({ ...evidence, failing_locations, ...more })).toHaveLength(count)
 })
 

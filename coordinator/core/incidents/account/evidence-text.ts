@@ -4,14 +4,14 @@ import type { QuorumRecord } from '../../evaluation/evidence.ts'
 import { sawFailure } from '../../evaluation/votes.ts'
 import { listed } from '../../operations/readiness/item.ts'
 import { amount, several } from '../../text/numbers.ts'
-import { causeFactsOf, withoutDoubt } from '../cause.ts'
+import { withoutDoubt } from '../cause.ts'
 import { causeText } from '../cause-text.ts'
 import type { AccountFacts } from './facts.ts'
 
 const ended = (text: string): string => (/[.!?…]$/.test(text) ? text : `${text}.`)
 
 export function causeSentences({ cause, first_cause, kind, may_be_down, delay }: AccountFacts): string[] {
-  const { code, late_ms } = causeFactsOf(cause)
+  const { code, late_ms } = cause.facts
   // The first paragraph has said that results are lacking, and that the outage is in doubt.
   if (code === 'no_results' || code === 'too_few_passing') return []
   const text = kind === 'unconfirmed' && may_be_down ? causeText(withoutDoubt(cause)) : cause.text

@@ -41,8 +41,7 @@ export type Coverage = Pick<
   alerts: 'no_policy' | 'nobody' | 'once' | 'again'
   /** The channels of its contacts for which the installation has no gateway or account. */
   missing_channels: ChannelKind[]
-  /** Absent in the previews of imports that versions up to 0.7 have stored. */
-  uses_sms?: boolean
+  uses_sms: boolean
   /** It sends test messages, and no probe can send them and receive the replies. */
   lacks_mail_account: boolean
   /** Null unless Quick is faster. It has `period_s` if that is shorter, which a sending limit may forbid. */

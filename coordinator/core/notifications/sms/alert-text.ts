@@ -1,6 +1,5 @@
 /** An alert as an SMS, and as a short title in the same words. */
 
-import { releasedSms } from '../../text/released-wording.ts'
 import { tidy } from '../../text/tidy.ts'
 import { hasKeyword, wordingOf } from '../../warnings/alerts.ts'
 import { andMore } from '../../warnings/summary.ts'
@@ -19,7 +18,7 @@ import {
   escalationOf,
   namedOf,
   type SmsOutline,
-  storedBrief,
+  sentenceBrief,
 } from './outline.ts'
 import { beginningsOf } from './quote.ts'
 import { selfOutline } from './self-alert-text.ts'
@@ -103,8 +102,9 @@ function outlineOf(alert: Alert): SmsOutline {
       return answerOutline(alert)
     case 'text': {
       // It has the recipient's names, and was written to fit.
-      const { body, ending } = releasedSms(alert.text)
-      return { keyword: '', parts: [part('name', body, ...beginningsOf(body)), part('fixed', ending)] }
+      const { text, code } = alert
+      const words = part('name', text, ...beginningsOf(text))
+      return { keyword: '', parts: code === undefined ? [words] : [words, codeOf({ code })] }
     }
     case 'test':
       return { keyword: '', parts: [part('fixed', alert.is_monthly ? monthlyTestSmsText : testSmsText)] }
@@ -117,7 +117,7 @@ const explained = (
   keyword: Keyword,
   named: Named,
   { brief, text }: { brief?: Brief | undefined; text: string },
-): SmsOutline => ({ keyword, named, why: brief, parts: causeParts(brief ?? storedBrief(text)) })
+): SmsOutline => ({ keyword, named, why: brief, parts: causeParts(brief ?? sentenceBrief(text)) })
 
 function faultOutline(alert: FaultAlert): SmsOutline {
   const { name, brief, code, fault_kind } = alert

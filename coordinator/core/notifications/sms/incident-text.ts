@@ -18,8 +18,8 @@ import {
   namedOf,
   type SmsOutline,
   sentence,
+  sentenceBrief,
   since,
-  storedBrief,
   timeOf,
 } from './outline.ts'
 
@@ -80,7 +80,7 @@ const withCause = (keyword: Keyword, facts: NotificationFacts, rest: SmsPart[]):
   keyword,
   named: namedOf(facts),
   why: facts.brief,
-  parts: [...causeParts(facts.brief ?? storedBrief(facts.brief_cause ?? facts.cause)), ...rest],
+  parts: [...causeParts(facts.brief ?? sentenceBrief(facts.cause)), ...rest],
 })
 
 const ending = (keyword: Keyword, facts: NotificationFacts, parts: SmsPart[]): SmsOutline => ({

@@ -43,8 +43,8 @@ export const causeParts = ({ forms, quote, host, notes = [] }: Brief, lead = ': 
   ...notes.map((note) => part('note', sentence(note))),
 ]
 
-/** For a text that an earlier version has stored without its short form. */
-export function storedBrief(text: string): Brief {
+/** For a cause or warning of which only the sentence is known. */
+export function sentenceBrief(text: string): Brief {
   const whole = tidy(text).replace(/\.$/, '')
   const beginnings = beginningsOf(whole).filter(({ length }) => length >= 24)
   const forms = [whole, ...beginnings]
@@ -74,7 +74,7 @@ export const since = (facts: Timed & Zoned): SmsPart =>
 export function agreementOf(facts: Agreement): SmsPart {
   const { failing_regions: failing, passing_regions: passing, has_one_location } = facts
   if (has_one_location || failing.length === 0) return part('locations')
-  const share = `${failing.length} of ${facts.location_count ?? failing.length + passing.length} locations`
+  const share = `${failing.length} of ${facts.location_count} locations`
   const names = failing.join(', ') + (passing.length === 0 ? '' : `; ${passing.join(', ')} OK`)
   return part('locations', `. Seen by ${share} (${names})`, `. Seen by ${share}`, `. ${share}`)
 }

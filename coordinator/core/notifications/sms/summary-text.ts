@@ -1,7 +1,6 @@
 /** The SMS about several monitors of a group. */
 import { causeBrief } from '../../incidents/cause-brief.ts'
 import { delayText } from '../../incidents/delay.ts'
-import { releasedCauseFacts } from '../../text/released-wording.ts'
 import type { Monitors, SummaryAlert, Zoned } from '../alert.ts'
 import { headlineOf } from '../summary.ts'
 import { part, type SmsPart } from './compose.ts'
@@ -15,8 +14,8 @@ import {
   namedOf,
   type SmsOutline,
   sentence,
+  sentenceBrief,
   since,
-  storedBrief,
 } from './outline.ts'
 
 const listedMax = 10
@@ -84,10 +83,10 @@ export function summaryOutline(alert: SummaryAlert & Zoned): SmsOutline {
   if (named.count + still_down.count === 0)
     return { ...head, parts: [...lists, ...(delay ? [part('cause', sentence(delayText(delay)))] : [])] }
   if (of === 'resolved') return { ...head, parts: [...lists, codeOf(alert)] }
-  const why = causeBrief(alert.reason_facts ?? releasedCauseFacts(reason), place)
+  const why = alert.reason_facts && causeBrief(alert.reason_facts, place)
   const parts = [
     ...lists,
-    ...causeParts(why ?? storedBrief(reason), '. Cause: '),
+    ...causeParts(why ?? sentenceBrief(reason), '. Cause: '),
     escalationOf(alert),
     ...(agreement ? [agreementOf(agreement)] : []),
     ...(of === 'past' ? [] : [since(alert)]),

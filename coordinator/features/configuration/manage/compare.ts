@@ -144,11 +144,9 @@ function compareMonitor(
   const found: Difference[] = []
   let written = given.target
   if (before !== undefined) {
-    // Normalize it like the given target, because older versions stored targets without their defaults.
-    const { target } = takeTarget(before.kind, showTarget(before.target), () => 'new', before.target)
     found.push(
       ...differences(
-        { ...before, target: showTarget(target), locked_fields: null },
+        { ...before, target: showTarget(before.target), locked_fields: null },
         { ...after, target: showTarget(after.target), locked_fields: null },
       ),
     )

@@ -8,7 +8,6 @@ import { readGatewayNotes } from '../../../api/notifications/gateway-notes.ts'
 import { resourceRoutes } from '../../../api/resource.ts'
 import { query } from '../../../contract/schemas.ts'
 import { coverageNotes } from '../../../core/monitors/time-to-alert/coverage-notes.ts'
-import { releasedCreation } from '../../../core/text/released-wording.ts'
 import { operatorReader } from '../../../core/text/remedies.ts'
 import { notesOnNewCustomers } from '../../../manage/access/operator-access.ts'
 import { fieldError } from '../../../manage/errors.ts'
@@ -172,10 +171,7 @@ async function importView(context: RouteContext): Promise<(stored: Stored) => Im
 }
 
 function showRow({ outcome, domain, ...row }: Stored['rows'][number]): Import['rows'][number] {
-  const { created, existing, left_out, error, warnings = [], mail_system = null } = outcome
-  const details =
-    outcome.details?.map(({ list, label, settings }) => ({ type: nouns[list], label, settings })) ??
-    created.map(releasedCreation)
+  const { created, existing, left_out, error, details = [], warnings = [], mail_system = null } = outcome
   return {
     ...row,
     created,
@@ -183,9 +179,12 @@ function showRow({ outcome, domain, ...row }: Stored['rows'][number]): Import['r
     left_out,
     error,
     warnings,
-    notes: coverageNotes(outcome.details?.flatMap(({ coverage }) => coverage ?? []) ?? []),
+    notes: coverageNotes(details.flatMap(({ coverage }) => coverage ?? [])),
     mail_system,
     recommended_test: domain === null ? null : recommendedFor(row),
-    details: details.map((one) => ({ ...one, name: one.label.slice(one.type.length + 1) })),
+    details: details.map(({ list, label, settings }) => {
+      const type = nouns[list]
+      return { type, label, settings, name: label.slice(type.length + 1) }
+    }),
   }
 }

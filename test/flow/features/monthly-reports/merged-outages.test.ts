@@ -23,7 +23,12 @@ beforeAll(async () => {
   await admin`update monitor_states set watched_since = ${at(0)} where monitor_id = ${id}`
   const end = { last_fail_at: at(to + 10), first_pass_at: at(to + 10), resolved_at: at(to + 11) }
   const times = { last_good_at: null, since_at: at(from + 10), opened_at: at(from + 11), end }
-  const cause = { outcome: 'unreachable', place: null, text: 'connection refused' } as const
+  const cause = {
+    outcome: 'unreachable',
+    place: null,
+    text: 'connection refused',
+    facts: { code: 'no_connection' },
+  } as const
   const incident = { id: newId(), customer_id: acme.id, monitor_id: id, code: 'IMAP', flapping: false }
   await insertIncidents(admin, [{ ...incident, kind: 'down', vantages: [], cause, ...times }])
 })

@@ -112,7 +112,15 @@ test.each([
   [-3, 'wait'],
   [10, 'send'],
 ])('with %s days left, its SMS during a DNS outage is to %s', (days, action) => {
-  const outages = [{ outcome: 'dns' as const, is_alerted: true, is_handled: false, resolved_ms: null }]
+  const outages = [
+    {
+      outcome: 'dns',
+      facts: { code: 'no_route' },
+      is_alerted: true,
+      is_handled: false,
+      resolved_ms: null,
+    } as const,
+  ]
   const warning = {
     kind: 'domain_registration',
     urgency: 'normal',
