@@ -11,9 +11,6 @@ FROM source AS build-probe
 WORKDIR /release
 RUN node /app/scripts/build-probe.ts && tar -xzf /app/dist/probe/mailscout-probe.tar.gz \
   && cp /app/node_modules/node-linux-*/bin/node bin/ && cp /app/node_modules/node-linux-*/LICENSE NODE-LICENSE
-# Released Compose files and guides run these two paths.
-RUN mkdir probe && echo "import '../lib/main.js'" >probe/main.ts \
-  && echo "process.argv.splice(2, 0, 'doctor'); await import('../lib/cli.js')" >bin/doctor.ts
 
 FROM debian:bookworm-slim AS probe
 WORKDIR /app

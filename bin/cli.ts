@@ -3,11 +3,10 @@
  * loaded only when it is needed.
  */
 import { version } from '../coordinator/helpers/version.ts'
-import { type Command, declareCommands, formerNames, plugin } from './commands.ts'
+import { type Command, declareCommands, plugin } from './commands.ts'
 
-const [typed = '--help', ...args] = process.argv.slice(2)
+const [name = '--help', ...args] = process.argv.slice(2)
 
-const name = formerNames.get(typed) ?? typed
 const commands = declareCommands(args)
 const overview = async () => (await import('./help.ts')).overviewOf(commands)
 const help = async (command: Command) => (await import('./help.ts')).helpOf(name, command)

@@ -18,9 +18,6 @@ export type Command = {
   memoryFlags?: readonly string[]
 }
 
-/** Released names that still work. */
-export const formerNames = new Map([['start', 'demo']])
-
 /** The path of a page of the manual, which the package has beside `dist`. */
 export const manual = (page: string): string =>
   join(join(import.meta.dirname, '..').replace(/\/dist\/lib$/, ''), page)

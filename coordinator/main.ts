@@ -1,5 +1,5 @@
 /**
- * `npm run coordinator`: reads the settings, starts, and stops on SIGTERM or SIGINT. If a command is given,
+ * `mailscout coordinator`: reads the settings, starts, and stops on SIGTERM or SIGINT. If a command is given,
  * runs only that command.
  */
 

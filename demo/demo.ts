@@ -31,7 +31,6 @@ import {
   findMonitor,
   type Monitor,
   regionNames,
-  renameProbes,
   responderConfig,
   returnAddress,
   setUpMonitor,
@@ -157,7 +156,6 @@ export class Demo {
     // Before the probes, which after a restart test at once.
     const mail = await this.#whenReady(() => startMailSystems(hosting))
     this.#stops.push(mail.stop)
-    await this.#whenReady(() => renameProbes(api))
     const link = { MAILSCOUT_COORDINATORS: `ws://127.0.0.1:${coordinatorPort}/probe`, MAILSCOUT_DNS: dns }
     const [[customer], probes] = await Promise.all([
       this.#startResponders(api, state, mail.outgoingPort),

@@ -62,15 +62,6 @@ export async function setUpProbe(
   return { retired: false, token: enrolment_token }
 }
 
-/** A demo from before 0.7 has named its probes and their regions by the keys. */
-export async function renameProbes(api: Api): Promise<void> {
-  const { data } = await api.get<{ data: Probe[] }>('/v1/probes?limit=500')
-  for (const [key, region] of Object.entries(regionNames)) {
-    const probe = data.find(({ name }) => name === `demo-${key}`)
-    if (probe !== undefined) await api.patch(`/v1/probes/${probe.id}`, { name: `demo-${region}`, region })
-  }
-}
-
 export type Monitor = Named &
   Tested & {
     customer_id: string

@@ -30,7 +30,7 @@ groups:
         annotations:
           summary: "The {{ $labels.kind }} queue is behind. For page, check the SMS gateways, otherwise the database."
       - alert: MailscoutSmsGivenUp
-        expr: max(mailscout_pages{state="failed"}) > 0
+        expr: max(mailscout_notifications{state="failed", channel="sms"}) > 0
         for: 0m
         labels: { severity: critical }
         annotations:

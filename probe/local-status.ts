@@ -2,8 +2,7 @@
  * Reports why a running probe is not ready, to a health check or `mailscout doctor` on the same machine. Uses
  * Linux abstract sockets, which need no port and leave no file behind.
  *
- * The link has a socket of its own: a probe without a session is still ready, and released commands expect
- * only a list of reasons from the first.
+ * The link has a socket of its own, because a probe without a session is still ready.
  */
 import { createHash } from 'node:crypto'
 import { connect, createServer } from 'node:net'
@@ -44,10 +43,5 @@ export async function askLocalStatus(dataDir: string, signal: AbortSignal): Prom
   if (reasons.length > 0) throw new Error(reasons.join('; '))
 }
 
-export async function askLinkState(
-  dataDir: string,
-  signal: AbortSignal,
-): Promise<LinkState | 'not_running' | 'too_old'> {
-  if ((await ask('probe', dataDir, signal)) === undefined) return 'not_running'
-  return (await ask<LinkState>('link', dataDir, signal)) ?? 'too_old'
-}
+/** Undefined if no probe runs. */
+export const askLinkState = (dataDir: string, signal: AbortSignal) => ask<LinkState>('link', dataDir, signal)

@@ -1,4 +1,4 @@
-/** `npm run probe`: reads the settings and starts; stops on SIGTERM, SIGINT or an unexpected error. */
+/** `mailscout probe`: reads the settings and starts; stops on SIGTERM, SIGINT or an unexpected error. */
 import { errorMessage, isMailscoutError } from '../common/errors.ts'
 import { describeFailure, isBug } from '../common/host/failure.ts'
 import { requireWritable } from '../common/host/folders.ts'

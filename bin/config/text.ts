@@ -4,9 +4,8 @@ import type { LineError } from './read-yaml.ts'
 
 const signs = { create: '+', change: '~', delete: '-' }
 
-/** A coordinator of version 0.3 sends no `notes`. */
 export function describeApplied(
-  { dry_run, changes, unchanged, kept, notes = [] }: Applied,
+  { dry_run, changes, unchanged, kept, notes }: Applied,
   isPruning: boolean,
 ): string {
   const lines = changes.flatMap(({ action, type, name, customer, differences }) => [

@@ -1,4 +1,4 @@
-/** `npm run coordinator -- rotate-secrets`: encrypts the stored passwords with the first of the keys. */
+/** `mailscout rotate-secrets`: encrypts the stored passwords with the first of the keys. */
 import { type CoordinatorOptions, openCoordinatorDatabase } from '../app.ts'
 import { rotateSecrets } from '../flow/monitors/secrets.ts'
 import type { Stop } from '../helpers/background.ts'

@@ -101,8 +101,7 @@ export function CurrentPage() {
   if (collection === 'monitors' && id === '') return <Overview />
   if (collection === 'monitors') return id === 'new' ? <AddMonitor /> : <OfMonitor id={id} action={action} />
   if (collection === 'incidents' && id !== '') return <IncidentDetail id={id} />
-  // `groups` is the name in released links.
-  if (['domains', 'groups'].includes(collection) && id !== '') return <DomainPage />
+  if (collection === 'domains' && id !== '') return <DomainPage />
   const View = views.get(collection)
   if (View && mayOpen(me, collection)) return <View />
   return <Page title={View ? 'You do not have access to this page' : 'Page not found'} />

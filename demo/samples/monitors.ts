@@ -38,9 +38,6 @@ export async function setUpSampleMonitors(
     added.push({ monitor_id: (await findMonitor(api, domain))?.id ?? '', name: domain })
   }
   if (added.length === 0) return
-  // The policy of a demo from before 0.6 does not send the warning about lost mail.
-  if (escalation_policy_id !== null)
-    await api.patch(`/v1/escalation-policies/${escalation_policy_id}`, { severe_warnings_by_sms: true })
   const { data: pages } = await api.get<{ data: StatusPage[] }>('/v1/status-pages?limit=500')
   const page = pages.find(({ slug }) => slug === 'demo')
   if (page === undefined) return

@@ -3,7 +3,7 @@
  * would displace that session, and look like a second probe with the same identity.
  */
 import { answerMsMax } from '../../common/doctor/examine.ts'
-import { type Finding, failed, passed, remark } from '../../common/doctor/finding.ts'
+import { type Finding, failed, passed } from '../../common/doctor/finding.ts'
 import { formatDuration } from '../../common/durations.ts'
 import type { LinkState } from '../link/ends.ts'
 import { askLinkState } from '../local-status.ts'
@@ -11,12 +11,7 @@ import { askLinkState } from '../local-status.ts'
 export async function examineSession(dataDir: string): Promise<Finding[]> {
   const state = await askLinkState(dataDir, AbortSignal.timeout(answerMsMax))
   // Another finding says that it is not running.
-  if (state === 'not_running') return []
-  if (state === 'too_old')
-    return [
-      remark('session: not checked, because the running probe is older than this doctor', 'Restart it.'),
-    ]
-  return sessionFindings(state)
+  return state === undefined ? [] : sessionFindings(state)
 }
 
 function sessionFindings({ open, ends }: LinkState): Finding[] {

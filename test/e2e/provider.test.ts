@@ -156,14 +156,14 @@ describe.skipIf(chromiumPath === undefined)('a provider', () => {
     await look(page, 'domain-history')
   })
 
-  test('released links lead to the page of the domain', async () => {
+  test('links by id or name lead to the page of the domain', async () => {
     const { id } = customers.get('Oak Legal')
     const first = async (path: string) =>
       (await api.operator('GET', `/v1/${path}?customer_id=${id}`)).body.data[0].id
     for (const [hash, text, name] of [
-      [`#/domains/${await first('domains')}`, 'To fix', 'domain-dns'],
+      [`#/domains/${await first('domains')}?tab=dns`, 'To fix', 'domain-dns'],
       [`#/dmarc/${await first('report-domains')}?days=7`, 'would have rejected', 'domain-senders'],
-      [`#/groups/${id}/oak-legal.example`, 'Mail path', 'domain-up'],
+      [`#/domains/${id}/oak-legal.example`, 'Mail path', 'domain-up'],
     ] as const) {
       const page = await open(hash)
       await see(page, text)

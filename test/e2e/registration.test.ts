@@ -30,7 +30,7 @@ test.skipIf(chromiumPath === undefined)('only the operator can switch it on and 
     const page = await browser.newPage({ baseURL })
     await page.goto(`/#key=${key}`)
     await page.getByText(/^Live$/).waitFor()
-    await page.goto(`/#/domains/${id}`)
+    await page.goto(`/#/domains/${id}?tab=dns`)
     return page
   }
   const { body } = await api.operator('POST', '/v1/api-keys', {

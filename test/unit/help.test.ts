@@ -13,7 +13,3 @@ test('each command is in one group, whose example is one of its own', () => {
   for (const { names, example } of groups) expect(names).toContain(example.split(' ')[0])
   expect(mailscout('--help')).toMatch(/\n\nRun it:\n {2}serve +runs/)
 })
-
-test('the released name of the demo still works', () => {
-  expect(mailscout('start', '--help')).toMatch(/^mailscout demo: runs a demo/)
-})

@@ -6,7 +6,7 @@ import { Discovery, NewDiscovery } from '../../contract/monitors/discoveries.ts'
 import { ById } from '../../contract/schemas.ts'
 import { admitDiscovery } from '../../core/monitors/discovery/admission.ts'
 import type { FleetProbe } from '../../core/monitors/discovery/fleet.ts'
-import { deliveryTestOf, propose } from '../../core/monitors/discovery/propose.ts'
+import { propose } from '../../core/monitors/discovery/propose.ts'
 import { softwareOf } from '../../core/monitors/discovery/software.ts'
 import { recommendedTest, stackOf } from '../../core/monitors/discovery/stacks.ts'
 import { restartTolerance } from '../../core/monitors/restart-tolerance.ts'
@@ -129,7 +129,6 @@ function showDiscovery(
     software: softwareOf(report?.services ?? []),
     stack,
     recommended_test: stack && report?.mx_problem === undefined ? recommendedTest(stack) : null,
-    delivery_test: report && deliveryTestOf(report, proposals),
     private_addresses: report?.private_addresses ?? [],
     proposals: proposals.map(({ name_parts: _, ...proposal }) => ({
       ...proposal,

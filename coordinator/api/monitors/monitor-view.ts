@@ -81,7 +81,6 @@ export function showMonitor(monitor: MonitorRow, installation: Installation): Mo
       by: pause.by,
       suspended: pause.with_suspension === true,
     },
-    recovery: null,
     decision: decision as Monitor['decision'],
     created_at: isoTime(created_at),
     watched_since: isoOrNull(watched_since),

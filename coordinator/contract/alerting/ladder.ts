@@ -33,7 +33,7 @@ const Ladder = Type.Object({
   owner: field(oneOf('customer', 'team'), "Whose policy it follows. `team`: the operator's", 'customer'),
   state: field(
     oneOf(...ladderStates),
-    'With `maintenance`, `mass_outage`, `unconfirmed` and `recovering`, the steps wait for that reason',
+    'With `maintenance`, `mass_outage` and `unconfirmed`, the steps wait for that reason',
     'escalating',
   ),
   taken: Type.Array(LadderRung, {

@@ -158,12 +158,6 @@ export const Discovery = Type.Object({
       'round trip suits a server that is configured by hand, and a forward any other',
     'forward',
   ),
-  delivery_test: field(
-    Type.Union([oneOf('roundtrip', 'mailbox'), Type.Null()]),
-    'Deprecated: use `recommended_test`. A mailbox check at a known provider, otherwise a round trip. Null ' +
-      'if it is not among the proposals',
-    'roundtrip',
-  ),
   private_addresses: Type.Array(Text, {
     description: 'The addresses of servers that the probe may not connect to, because they are private',
     examples: [[]],

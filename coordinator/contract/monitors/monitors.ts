@@ -87,11 +87,6 @@ const CurrentFailure = Type.Object({
   ),
 })
 
-const Recovery = Type.Object({
-  since: field(Time, 'When tests started passing again', at('16:09:20.310')),
-  closes_at: field(Time, 'When the incident will be resolved if tests keep passing', at('16:39:20.310')),
-})
-
 const bound =
   'The maximum time to alert, in seconds, from the start of an outage until a gateway accepts the SMS'
 
@@ -162,11 +157,6 @@ export const Monitor = Type.Object({
   pause: Type.Union([Pause, Type.Null()], {
     description:
       'Set while the monitor is paused: no tests run, and `decision` is not current. Otherwise null',
-    examples: [null],
-  }),
-  recovery: Type.Union([Recovery, Type.Null()], {
-    description: 'Always null, because an incident is resolved as soon as tests pass',
-    deprecated: true,
     examples: [null],
   }),
   verdicts: Type.Array(Verdict, { description: 'The latest result from each location' }),
@@ -333,7 +323,7 @@ export const Counts = Type.Object({
   standings: Type.Array(StatusCount, {
     description:
       'The number of monitors per displayed status, worst first. This is their `decision`, except for ' +
-      '`paused` and `maintenance`, which override it. No monitor is `recovering`',
+      '`paused` and `maintenance`, which override it',
   }),
 })
 

@@ -44,8 +44,7 @@ function stateOf(input: RunInput, subject: AlertSubject): LadderState {
   const phase = phaseOf({ input, recipients: new Recipients(input) }, subject)
   if (phase.name === 'held') return phase.hold.kind
   if (phase.name !== 'waiting') return phase.name
-  if (subject.incident?.status === 'unconfirmed') return 'unconfirmed'
-  return subject.is_failing ? 'escalating' : 'recovering'
+  return subject.incident?.status === 'unconfirmed' ? 'unconfirmed' : 'escalating'
 }
 
 /** A schedule or a maintenance window costs a run about as much as this many destinations. */

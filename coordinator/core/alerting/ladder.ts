@@ -13,7 +13,6 @@ export const ladderStates = [
   'maintenance',
   'mass_outage',
   'unconfirmed',
-  'recovering',
   'no_policy',
   'ended',
 ] as const

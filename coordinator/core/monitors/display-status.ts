@@ -1,8 +1,8 @@
 /** The status shown to users, which can differ from the evaluated status. */
 import type { MonitorStatus } from '../evaluation/evidence.ts'
 
-/** `maintenance` overrides the evaluated status. No monitor is `recovering`, but the API accepts it. */
-export type DisplayStatus = MonitorStatus | 'recovering' | 'maintenance' | 'paused'
+/** `maintenance` overrides the evaluated status. */
+export type DisplayStatus = MonitorStatus | 'maintenance' | 'paused'
 
 /** Worst first. */
 export const statuses = [
@@ -10,7 +10,6 @@ export const statuses = [
   'unconfirmed',
   'suspected',
   'partial',
-  'recovering',
   'slow',
   'maintenance',
   'pending',

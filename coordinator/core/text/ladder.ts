@@ -34,7 +34,6 @@ const stateNotes: Record<LadderState, string | null> = {
   maintenance: 'Alerts wait until the maintenance is over.',
   mass_outage: 'Alerts are held briefly, because many mail systems are failing at once.',
   unconfirmed: 'The steps wait, because the outage is not confirmed.',
-  recovering: 'The steps wait, because tests are passing again.',
   no_policy: 'There is no escalation policy, so nobody is next.',
 }
 

@@ -11,11 +11,9 @@ export async function takeOwnership(place: Place): Promise<() => Promise<void>> 
   const lockPath = join(place.folder, 'lock')
   const ownerPath = join(place.folder, 'supervisor')
   const unlock = tryLock(lockPath)
-  // Version 0.3 and earlier take no lock, and identify the owner only by the process id in this file.
-  const owner = await runningOwner(ownerPath)
-  if (unlock === null || (owner !== null && !owner.takesLock)) {
-    unlock?.()
-    const who = owner === null ? 'Another coordinator' : `Another coordinator (process ${owner.pid})`
+  if (unlock === null) {
+    const pid = await runningOwner(ownerPath)
+    const who = pid === null ? 'Another coordinator' : `Another coordinator (process ${pid})`
     throw new MailscoutError(
       'CONFLICT',
       `${who} uses the database in ${place.folder}: stop it, or set another DATA_DIR.`,
@@ -23,15 +21,14 @@ export async function takeOwnership(place: Place): Promise<() => Promise<void>> 
   }
   if (place.runAs !== undefined) await chown(lockPath, place.runAs.uid, place.runAs.gid)
   await rm(ownerPath, { force: true })
-  await writeFile(ownerPath, `${process.pid} ${await processStartTime(process.pid)} locked\n`, {
-    mode: 0o600,
-  })
+  await writeFile(ownerPath, `${process.pid} ${await processStartTime(process.pid)}\n`, { mode: 0o600 })
   return () => rm(ownerPath, { force: true }).finally(unlock)
 }
 
-async function runningOwner(path: string): Promise<{ pid: number; takesLock: boolean } | null> {
-  const [pidText, startTime = '', mark] = (await readFile(path, 'utf8').catch(() => '')).trim().split(' ')
+/** Null if its process cannot be seen from here, as in another container. */
+async function runningOwner(path: string): Promise<number | null> {
+  const [pidText, startTime = ''] = (await readFile(path, 'utf8').catch(() => '')).trim().split(' ')
   const pid = Number(pidText)
   const isRunning = pid > 0 && (await isAlive(pid)) && startTime === (await processStartTime(pid))
-  return isRunning ? { pid, takesLock: mark === 'locked' } : null
+  return isRunning ? pid : null
 }

@@ -97,14 +97,10 @@ const sections: Section[] = [
 ]
 
 const allPages = sections.flatMap(({ pages }) => pages)
-const otherNames = new Map([
-  ['monitors', ''],
-  ['groups', 'domains'],
-])
 
 /** The entry of the navigation that stands for a page. */
 export const entryOf = (path: string): string =>
-  allPages.find((page) => page.path === path)?.under ?? otherNames.get(path) ?? path
+  allPages.find((page) => page.path === path)?.under ?? (path === 'monitors' ? '' : path)
 
 /** All that this user can open, listed or not. Those about customers only if there are some. */
 export const pagesFor = (me: Me, hasCustomers: boolean): { path: string; title: string }[] =>

@@ -189,10 +189,10 @@ export const evaluatedStatusMark = (decision: Decision, kind: Kind = 'roundtrip'
 export const statusMark = (status: DisplayStatus, kind: Kind = 'roundtrip'): Mark =>
   status === 'paused' ? paused : evaluatedStatusMark(status, kind)
 /** For a domain or customer, which has the status of its worst monitor. */
-export function standingMark(standing: DisplayStatus | 'maintenance' | 'recovering' | null): Mark {
+export function standingMark(standing: DisplayStatus | 'maintenance' | null): Mark {
   if (standing === null) return { tone: 'idle', shape: 'ring', word: 'No monitors', meaning: '' }
   if (standing === 'maintenance') return { tone: 'idle', shape: 'pause', word: 'Maintenance', meaning: '' }
-  return { ...statusMark(standing === 'recovering' ? 'up' : standing), meaning: '' }
+  return { ...statusMark(standing), meaning: '' }
 }
 export const verdictMark = (verdict: VerdictWord, kind: Kind = 'roundtrip'): Mark =>
   markOf(verdicts[verdict] ?? unknownMark(verdict), kind)

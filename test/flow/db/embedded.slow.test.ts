@@ -15,7 +15,7 @@ import {
   type EmbeddedPostgres,
   startEmbeddedPostgres,
 } from '../../../coordinator/store/embedded/embedded.ts'
-import { isAlive, processStartTime } from '../../../coordinator/store/embedded/processes.ts'
+import { isAlive } from '../../../coordinator/store/embedded/processes.ts'
 import { adminSession } from '../../support/database/address.ts'
 
 const isRoot = process.getuid?.() === 0
@@ -192,16 +192,6 @@ describe.concurrent('the embedded database', () => {
       await start()
     },
   )
-
-  test('a running coordinator of version 0.3, which holds no lock, keeps its database', async ({
-    home: { dataDir, start },
-  }) => {
-    const owner = join(dataDir, 'postgres/supervisor')
-    await writeFile(owner, `${process.ppid} ${await processStartTime(process.ppid)}\n`)
-    await expect(start()).rejects.toMatchObject({ code: 'CONFLICT' })
-    await writeFile(owner, `${process.ppid} 1\n`)
-    await start()
-  })
 
   test('a server crash is reported once, a clean stop is not, and the next start recovers', async ({
     home: { start },

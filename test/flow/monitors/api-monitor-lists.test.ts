@@ -67,10 +67,6 @@ describe('the counts', () => {
     expect((await api.operator('GET', '/v1/monitors/counts')).body.monitors).toBe(6)
     expect((await api.operator('GET', `/v1/monitors/counts?customer_id=${acme.id}`)).body).toEqual(body)
   })
-
-  test('still accept the status recovering', async () => {
-    expect(await list({ standing: 'recovering' })).toEqual([])
-  })
 })
 
 describe('a search finds monitors that match every word', () => {

@@ -103,7 +103,6 @@ test('an address as typed becomes monitors that can be created, and nobody else 
   expect(started).toMatchObject({ status: 202, body: { state: 'running', subject: `anna@${domain}` } })
   const { id, proposals, advice, ...found } = await ended(acme.ask, started.body.id)
   expect(found).toMatchObject({
-    delivery_test: 'roundtrip',
     private_addresses: ['127.0.0.2'],
     software: null,
   })

@@ -87,9 +87,9 @@ test('a probe without PORT is healthy, and the metrics are not public', async ()
   await assert.rejects(api.get('/metrics'), /404/)
 })
 
-test("the probe's image has no coordinator, and its doctor runs by the released path", async () => {
+test("the probe's image has no coordinator, and its doctor runs", async () => {
   await sh(`docker exec ${containers.eu} test ! -e coordinator`)
-  assert.match(await sh(`docker exec ${containers.eu} node bin/doctor.ts probe || true`), /^ok +coordinator/m)
+  assert.match(await sh(`docker exec ${containers.eu} mailscout doctor probe || true`), /^ok +coordinator/m)
 })
 
 test('the coordinators serve the installer that a checkout builds, and Node', async () => {

@@ -45,7 +45,6 @@ export const sampleMonitor = (given: Partial<Monitor> = {}): Monitor => ({
   watched_since: at(10_000_000),
   incident_id: null,
   maintenance: null,
-  recovery: null,
   verdicts: [
     {
       probe_id: 'p1',

@@ -74,7 +74,6 @@ tests:
   - name: a failed notification alerts on any channel
     interval: 1m
     input_series:
-      - { series: 'mailscout_pages{state="failed"}', values: 1x5 }
       - { series: 'mailscout_notifications{channel="sms", state="failed"}', values: 1x5 }
       - { series: 'mailscout_notifications{channel="voice", state="failed"}', values: 1x5 }
       - { series: 'mailscout_notifications{channel="webhook", state="failed"}', values: 2x5 }

@@ -1,8 +1,8 @@
-/** Which end-to-end test a discovery leads with, and for which software the responder is installed. */
+/** What a discovery's end-to-end tests need, and for which software the responder is installed. */
 
 import { expect, test } from 'vitest'
 import type { DiscoveredService } from '../../../common/wire/discovery.ts'
-import { deliveryTestOf, propose } from '../../../coordinator/core/monitors/discovery/propose.ts'
+import { propose } from '../../../coordinator/core/monitors/discovery/propose.ts'
 import { softwareOf } from '../../../coordinator/core/monitors/discovery/software.ts'
 import { stackOf } from '../../../coordinator/core/monitors/discovery/stacks.ts'
 import { fleetProbe } from '../../support/samples/fleet.ts'
@@ -29,7 +29,7 @@ const atMicrosoft = [
 const atFastmail = [server('mx', 'in1-smtp.messagingengine.com'), server('imap', 'imap.fastmail.com')]
 const filter = server('mx', 'mx0a.pphosted.com', '220 mx0a.pphosted.com ESMTP Sendmail')
 
-test.each<[string, string, DiscoveredService[], boolean, string | null, string[]?]>([
+test.each<[string, string, DiscoveredService[], boolean, string, string[]?]>([
   ['an own server', 'acme.example', own, true, 'roundtrip', []],
   ['no probe that sends', 'acme.example', own, false, 'roundtrip', ['mail_account']],
   ['an own server behind a filter', 'acme.example', [filter], true, 'roundtrip', []],
@@ -43,12 +43,11 @@ test.each<[string, string, DiscoveredService[], boolean, string | null, string[]
     'mailbox',
     ['oauth', 'address', 'mail_account'],
   ],
-  ['a provider without IMAP', 'acme.example', [server('mx', 'mail.protonmail.ch')], true, null],
+  ['a provider without IMAP', 'acme.example', [server('mx', 'mail.protonmail.ch')], true, 'mailbox'],
 ])('the delivery test for %s', (_, subject, services, returns_mail, role, needs) => {
   const report = reportOf(services)
   const fleet = [fleetProbe({ returns_mail })]
   const { proposals } = propose({ subject, probe_id: 'eu', report }, fleet)
-  expect(deliveryTestOf(report, proposals)).toBe(role)
   expect(proposals.find((proposal) => proposal.role === role)?.needs).toEqual(needs)
   // Scripts create what is recommended, and skip what is unavailable.
   for (const { monitor, recommended, status, needs } of proposals) {

@@ -19,7 +19,6 @@ import {
   takesPassword,
   untrustedAt,
 } from './services.ts'
-import { isHosted } from './software.ts'
 
 export type Discovered = { subject: string; probe_id: string; report: DiscoveryResult }
 
@@ -56,15 +55,6 @@ function trustableIn(fleet: readonly FleetProbe[], service: DiscoveredService): 
     return service
   const { pem: _, ...certificate } = service.certificate
   return { ...service, certificate, reason: `${service.reason} Trusting it needs probes of 0.9 or later.` }
-}
-
-/** The recommendation of versions that had no forwards. `recommendedTest` has replaced it. */
-export function deliveryTestOf(
-  { services }: DiscoveryResult,
-  proposals: readonly Proposal[],
-): 'roundtrip' | 'mailbox' | null {
-  const role = isHosted(services) ? 'mailbox' : 'roundtrip'
-  return proposals.some((proposal) => proposal.role === role) ? role : null
 }
 
 /** One MX that is down is no sign of a blocked port, unless other ports work and no MX answers. */

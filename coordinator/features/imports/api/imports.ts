@@ -132,8 +132,8 @@ function registerUpload(app: ApiServer, context: RouteContext): void {
 
 const namesOf = (sheets: readonly Sheet[]): string[] => sheets.flatMap(({ name }) => name ?? [])
 
-async function sheetsOf({ csv, csv_base64, file_base64 }: Static<typeof NewImport>): Promise<Sheet[]> {
-  const [content, other] = [csv, csv_base64, file_base64].filter((one) => one !== undefined)
+async function sheetsOf({ csv, file_base64 }: Static<typeof NewImport>): Promise<Sheet[]> {
+  const [content, other] = [csv, file_base64].filter((one) => one !== undefined)
   if (content === undefined || other !== undefined)
     throw fieldError('csv', 'or file_base64 is required, and only one of them')
   const bytes = Buffer.from(content, csv === undefined ? 'base64' : 'utf8')

@@ -32,7 +32,6 @@ export const NewImport = Type.With(
       'Instead of `csv`: the bytes of an .xlsx workbook, or of a CSV file in UTF-8, UTF-16 or Windows-1252',
       btoa(csv),
     ),
-    csv_base64: Content('a file in base64', 'Another name for `file_base64`', btoa(csv)),
   }),
   { examples: [{ csv }] },
 )

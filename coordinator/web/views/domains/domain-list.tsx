@@ -14,9 +14,8 @@ const about = 'Whether each domain receives mail, and whether other servers acce
 
 export function DomainList() {
   const session = useSession()
-  // `bad` is the name in released links.
-  const { customer, bad, search = '' } = session.route.params
-  const query = { customer_id: customer, problem: bad, search: useDebounced(search, 300) }
+  const { customer, problem, search = '' } = session.route.params
+  const query = { customer_id: customer, problem, search: useDebounced(search, 300) }
   const path = apiUrl('/domain-summaries', query)
   const tools = (
     <>
@@ -37,8 +36,8 @@ export function DomainList() {
           label="Status"
           none="Any"
           options={optionsFrom({ true: 'With a problem', false: 'Without' })}
-          value={bad}
-          onChange={(value) => session.setParams({ bad: value })}
+          value={problem}
+          onChange={(value) => session.setParams({ problem: value })}
         />
       </div>
       <PagedList

@@ -31,14 +31,14 @@ export function DomainPage() {
   return action === '' ? <ById id={id} /> : <Named of={{ customer_id: id, group: action }} />
 }
 
-/** Released links name a domain by its id, and led to its checks. */
+/** For a link from a page that knows only the domain's id. */
 function ById({ id }: { id: string }) {
   const { api, route } = useSession()
   const [loading, reload] = useLoad(() => api.get(apiUrl('/domains/:id', { id })), id)
   useEffect(() => {
     if (loading.state !== 'ready') return
     const { customer_id, name } = loading.value
-    location.replace(withQuery(domainHref(customer_id, name), { tab: 'dns', ...route.params }))
+    location.replace(withQuery(domainHref(customer_id, name), route.params))
   }, [loading])
   return <LoadingPage what="the domain" loading={loading} onRetry={reload} />
 }

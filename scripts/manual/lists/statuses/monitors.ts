@@ -2,10 +2,7 @@ import { type DisplayStatus, statuses } from '../../../../coordinator/core/monit
 import { standingMark } from '../../../../coordinator/web/text/verdicts.ts'
 import { statusTable } from './table.ts'
 
-/** No monitor is `recovering`. */
-type Shown = Exclude<DisplayStatus, 'recovering'>
-
-const meanings: Record<Shown, string> = {
+const meanings: Record<DisplayStatus, string> = {
   down: 'An outage is confirmed, and an alert goes out.',
   unconfirmed: `No probe can test the monitor, its failures lack a quorum, or its evaluation keeps failing.
     The operator is alerted, and [later the customer](../alerts/timing.md#unconfirmed-outages).`,
@@ -21,9 +18,4 @@ const meanings: Record<Shown, string> = {
   up: 'Tests pass.',
 }
 
-export const render = (): string =>
-  statusTable(
-    statuses.filter((status) => status !== 'recovering'),
-    (status) => [standingMark(status).word],
-    meanings,
-  )
+export const render = (): string => statusTable(statuses, (status) => [standingMark(status).word], meanings)

@@ -24,7 +24,7 @@ await() { until "$@"; do kill -0 "$trial" && sleep 0.2 || { cat said && exit 1; 
 has_samples() { curl -fsS http://127.0.0.1:8080/demo/bar | grep -q '"is_preparing":false'; }
 start() {
   : >said
-  $mailscout start >said 2>&1 &
+  $mailscout demo >said 2>&1 &
   trial=$!
   await grep -q 'is running' said
   await has_samples
