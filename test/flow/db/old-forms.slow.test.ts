@@ -170,6 +170,13 @@ test('a queued SMS of each form keeps its words and its code', async () => {
   expect(JSON.stringify(erased)).not.toMatch(/Mail|mx[12]/)
 })
 
+async function addImportRow(sql: SqlPool, outcome: { created: string[] }): Promise<void> {
+  await sql`insert into imports (id, service_level, ignored_columns, actor) values (${id}, 'old', '[]', '{}')`
+  await sql`
+    insert into import_rows (import_id, number, customer, subject, state, outcome)
+    values (${id}, 1, 'Acme', 'acme.example', 'imported', ${sql.json(outcome)})`
+}
+
 test('an import row of 0.3 gets the type of each thing that it creates', async () => {
   const lists = {
     'customer Acme': 'customers',
@@ -177,14 +184,31 @@ test('an import row of 0.3 gets the type of each thing that it creates', async (
     'escalation policy Acme': 'escalation_policies',
     'monitor MX acme.example': 'monitors',
   }
-  const { admin } = await upgradedWith(async (sql) => {
-    await sql`insert into imports (id, service_level, ignored_columns, actor) values (${id}, 'old', '[]', '{}')`
-    await sql`
-      insert into import_rows (import_id, number, customer, subject, state, outcome)
-      values (${id}, 1, 'Acme', 'acme.example', 'imported', ${sql.json({ created: Object.keys(lists) })})`
-  })
+  const { admin } = await upgradedWith((sql) => addImportRow(sql, { created: Object.keys(lists) }))
   const [row] = await admin`select outcome from import_rows`
   expect(row?.outcome.details).toMatchObject(
     Object.entries(lists).map(([label, list]) => ({ label, list, settings: '' })),
   )
+})
+
+test('fields that 0.6 and 0.7 lacked get their defaults', async () => {
+  const outcome = { created: [], details: [{ label: 'a' }, { label: 'b', coverage: {} }] }
+  const { admin } = await upgradedWith(async (sql) => {
+    await addIncident(sql, { text: down.cause })
+    await sql`update incidents set quorum = '{"votes": [{"region": "eu"}, {"failing_since_ms": 1}]}'`
+    await sql`
+      insert into monitor_states (customer_id, monitor_id, state, decision, decision_reason, decision_since,
+        failing_locations)
+      values (${id}, ${id}, '{}', 'partial', '', now(), '{"lasting": []}')`
+    await addImportRow(sql, outcome)
+  })
+  expect(
+    await admin`select quorum, failing_locations, outcome from incidents, monitor_states, import_rows`,
+  ).toEqual([
+    {
+      quorum: { votes: [{ region: 'eu', failing_since_ms: null }, { failing_since_ms: 1 }] },
+      failing_locations: { lasting: [], regions: [] },
+      outcome: { created: [], details: [{ label: 'a' }, { label: 'b', coverage: { uses_sms: false } }] },
+    },
+  ])
 })
