@@ -29,7 +29,7 @@ export async function runExtraTests(
       : before
   const { probe_id, ...next } = nextExtraTest(planned, rules, probeIds, now_ms)
   if (probe_id !== null) {
-    // Every released probe runs a job of this cause as exactly one message, without a follow-up.
+    // A probe runs a job of this cause as exactly one message, without a follow-up.
     await insertJobs(sql, [{ id: uuidv7(runtime), customer_id, monitor_id, probe_id }], 'open', jobStartMsMax)
     await announce(sql, 'probe', { probe_id })
   }

@@ -49,7 +49,7 @@ export function propose(
   }
 }
 
-/** An older probe would fail a server whose certificate has another name, and could cause a false alert. */
+/** A probe of 0.8 would fail a server whose certificate has another name, and could cause a false alert. */
 function trustableIn(fleet: readonly FleetProbe[], service: DiscoveredService): DiscoveredService {
   if (service.certificate?.names_host !== false || !fleet.some(({ version }) => isPreviousRelease(version)))
     return service

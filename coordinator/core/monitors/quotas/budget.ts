@@ -1,7 +1,7 @@
 /**
  * A monitor's daily budget of messages, over all locations. It has two parts:
  *
- * - What probes send on their own is bounded by the stored timing. So it holds on every released probe,
+ * - What probes send on their own is bounded by the stored timing. So it holds on every probe,
  *   across restarts and without a coordinator, and whatever reads the interval stays true.
  * - The rest is for tests that the coordinator requests, and is counted (store/monitors/budgets.ts).
  */
