@@ -23,7 +23,7 @@ export const returnDomain = (region: DemoRegion): string => `${region}.probe.exa
 export const returnAddress = (region: DemoRegion): string => `rt@${returnDomain(region)}`
 
 type Named = { id: string; name: string }
-type Probe = Named & { state: string }
+type Probe = Named & { state: string; return_address: string | null; enrolment_token?: string }
 
 export async function findOrCreate<T extends Named>(
   api: Api,
@@ -45,12 +45,11 @@ export async function setUpProbe(
   region: DemoRegion,
   { hasIdentity = true, regionName = region }: { hasIdentity?: boolean; regionName?: string } = {},
 ): Promise<{ retired: boolean; token: string | null }> {
-  const created = await findOrCreate<Probe & { enrolment_token?: string }>(
-    api,
-    '/v1/probes',
-    `demo-${regionName}`,
-    { region: regionName },
-  )
+  const { data } = await api.get<{ data: Probe[] }>('/v1/probes?limit=500')
+  // By its address first, because it may have been renamed.
+  const created =
+    data.find(({ return_address }) => return_address === returnAddress(region)) ??
+    (await findOrCreate<Probe>(api, '/v1/probes', `demo-${regionName}`, { region: regionName }))
   if (created.enrolment_token !== undefined) return { retired: false, token: created.enrolment_token }
   if (created.state === 'retired') return { retired: true, token: null }
   const isEnrolled = created.state !== 'pending'
