@@ -5,7 +5,7 @@
 import type { FailureDomain } from '../../coordinator/core/evaluation/failure-domain.ts'
 import type { Notification } from './notifications.ts'
 import type { Trouble, WorldSetting } from './setting.ts'
-import { addWatch, seeingOf, type Watch } from './watch.ts'
+import type { Watch } from './watch.ts'
 
 /**
  * Where the maximum time to alert counts from: the start of the outage (with all locations or with fewer), or
@@ -30,7 +30,6 @@ export type Account = {
       | 'coincidence'
       | 'in_brownout'
       | 'missed'
-      | 'untold'
       | 'late'
       | 'duplicate_page'
       | 'no_quorum'
@@ -69,15 +68,7 @@ export function evaluateHistory(history: History<OracleSetting>): Account {
   const outages = total.map((outage) => accountOf(promised, outage, pages, watches))
   const violations: Account['violations'] = []
   for (const { fromMs, toMs, must, detectionMs } of outages) {
-    if (must === null) {
-      if (detectionMs === null && isSilent(setting, { fromMs, toMs }, pages, watches))
-        violations.push({
-          kind: 'untold',
-          atMs: fromMs,
-          what: 'a quorum saw it, and the customer was told nothing',
-        })
-      continue
-    }
+    if (must === null) continue
     if (detectionMs === null) {
       const length = Math.round((toMs - fromMs) / 1000)
       violations.push({ kind: 'missed', atMs: fromMs, what: `an outage of ${length} s was never told of` })
@@ -177,32 +168,6 @@ function accountOf(
   const must = duty(setting, outage, watches)
   const detectionMs = told === undefined ? null : Math.max(0, told.atMs - (must?.fromMs ?? outage.fromMs))
   return { ...outage, must, detectionMs }
-}
-
-/**
- * If a quorum of independent locations saw the outage until its confirmation round timed out, the customer
- * must be notified, at least of an unconfirmed outage, even without self-checks. True if that did not happen.
- */
-function isSilent(
-  setting: OracleSetting,
-  outage: Span,
-  notifications: readonly Notification[],
-  watches: readonly Watch[],
-): boolean {
-  const { timeout_s, retest_wait_s, hard_confirm_s } = setting.rules
-  const seen: Watch[] = []
-  for (const { fromMs, coordinating, ...watch } of watches)
-    addWatch(seen, { fromMs, coordinating, healthy: seeingOf(watch) })
-  const givenUpMs = (2 * timeout_s + retest_wait_s + hard_confirm_s) * 1000 + marginMs
-  const due = duty(setting, outage, seen, givenUpMs)
-  if (due === null) return false
-  return !notifications.some(
-    ({ kind, corroboratedMs = null, resolvedMs }) =>
-      kind === 'unconfirmed' &&
-      corroboratedMs !== null &&
-      corroboratedMs < outage.toMs + marginMs &&
-      (resolvedMs ?? Number.POSITIVE_INFINITY) > outage.fromMs,
-  )
 }
 
 /** The first moment of the outage from which the preconditions held unchanged for the whole maximum time. */

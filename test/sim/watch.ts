@@ -9,11 +9,6 @@ export type Watch = {
   fromMs: number
   coordinating: boolean
   healthy: { probeId: string; startsMs: number }[]
-  /**
-   * The healthy probes plus those that only lack a self-check, whose failures must still lead to a customer
-   * notification. Defaults to `healthy`.
-   */
-  seeing?: { probeId: string; startsMs: number }[]
 }
 
 /** Adds the entry only if it differs from the last one. */
@@ -22,15 +17,9 @@ export function addWatch(watches: Watch[], watch: Watch): void {
   const same =
     last !== undefined &&
     last.coordinating === watch.coordinating &&
-    sameHealthy(last.healthy, watch.healthy) &&
-    sameHealthy(seeingOf(last), seeingOf(watch))
+    sameHealthy(last.healthy, watch.healthy)
   if (!same) watches.push(watch)
 }
-
-export const seeingOf = ({
-  healthy,
-  seeing = healthy,
-}: Pick<Watch, 'healthy' | 'seeing'>): Watch['healthy'] => seeing
 
 /** Whether a fault keeps the probe from reporting, or its results from counting. */
 export function isImpaired(

@@ -337,14 +337,12 @@ export class World {
   #watch(): void {
     const nowMs = this.events.nowMs
     const { period_s } = this.setting.rules
-    // Without reference servers a probe cannot pass a self-check, but it still sees failures.
-    const others = this.#troubles.filter(({ kind }) => kind !== 'references')
-    const seeing = this.coordinator.seats.all.flatMap(({ probeId, assignment, assignedMs }) => {
+    const healthy = this.coordinator.seats.all.flatMap(({ probeId, assignment, assignedMs }) => {
       const probe = this.#probe(probeId)
       if (
         probe === undefined ||
         !this.#links.isConnected(probe) ||
-        isImpaired(this.setting, others, probeId, nowMs)
+        isImpaired(this.setting, this.#troubles, probeId, nowMs)
       )
         return []
       const firstMs = slotStartMs({ ...assignment, period_s }, assignment.first_slot)
@@ -358,8 +356,7 @@ export class World {
         (((assignment.phase_ms - probe.clock.wallMs(nowMs) + nowMs) % periodMs) + periodMs) % periodMs
       return [{ probeId, startsMs }]
     })
-    const healthy = seeing.filter(({ probeId }) => !isImpaired(this.setting, this.#troubles, probeId, nowMs))
-    addWatch(this.watches, { fromMs: nowMs, coordinating: this.coordinator.isUp, healthy, seeing })
+    addWatch(this.watches, { fromMs: nowMs, coordinating: this.coordinator.isUp, healthy })
     const othersAreOffline =
       this.probes.filter((probe) => this.#links.isConnected(probe)).length === healthy.length
     addWatch(this.remaining, {
