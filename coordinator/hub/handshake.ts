@@ -5,7 +5,7 @@ import { publicKeyFromX } from '../../common/mail/jws.ts'
 import { type CoordinatorFrame, type ProbeFrame, wireVersion } from '../../common/wire/frames.ts'
 import { datedAheadMs, type OpenOptions, open, seal } from '../../common/wire/seal.ts'
 import { capabilitiesOf08, isPreviousRelease, isTooOld, oldestVersion } from '../../common/wire/versions.ts'
-import { problemKinds } from '../core/fleet/probe-problems/problem.ts'
+import { problemKinds, withoutPeriod } from '../core/fleet/probe-problems/problem.ts'
 import { announce } from '../store/db/announce.ts'
 import type { Sql } from '../store/db/connection.ts'
 import { noteRefusedVersion } from '../store/fleet/link-refusals.ts'
@@ -100,7 +100,7 @@ export async function checkVersion({ database }: HubContext, { probe, version }:
   throw new MailscoutError(
     'VERSION_UNSUPPORTED',
     `This probe has version ${version}, and the coordinator needs ${oldestVersion} or later. ` +
-      problemKinds.too_old.remedy,
+      withoutPeriod(problemKinds.too_old.remedy),
   )
 }
 

@@ -82,6 +82,10 @@ export function Shared({ probe, namesMax = Number.POSITIVE_INFINITY }: OfProbe &
 export const PassRateNote = ({ probe }: OfProbe) =>
   passRateNote(probe.last_day, hasSeveralProbes(useSession().state))
 
+/** A probe that is refused for its version is running, so its host needs no replacement. */
+export const mayBeGone = ({ status, reasons }: OfProbe['probe']): boolean =>
+  status === 'offline' && !reasons.some(({ code }) => code === 'too_old')
+
 export function UpgradeButton({ probe }: OfProbe) {
   const known = useSession().state.probes?.get(probe.id)
   if (known === undefined) return null

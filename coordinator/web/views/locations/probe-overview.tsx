@@ -15,7 +15,7 @@ import { servesSeveral } from '../../state/select.ts'
 import { useSession } from '../../state/session.tsx'
 import { explanation } from '../../text/results.ts'
 import { outcomeMark } from '../../text/verdicts.ts'
-import { type OfProbe, Reasons, Shared, UpgradeButton } from './facts.tsx'
+import { mayBeGone, type OfProbe, Reasons, Shared, UpgradeButton } from './facts.tsx'
 import { LastDay } from './last-day.tsx'
 import { healthMarks } from './text.ts'
 
@@ -47,7 +47,7 @@ function Health({ probe }: OfProbe) {
         <h2>{word}</h2>
         <Reasons probe={probe} hasRemedies />
         {probe.reasons.length === 0 && <p>{meaning}</p>}
-        {probe.status === 'offline' && (
+        {mayBeGone(probe) && (
           <div class="actions">
             <ReplaceHost id={probe.id} />
           </div>

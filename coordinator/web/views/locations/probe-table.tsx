@@ -5,7 +5,7 @@ import { probeHref } from '../../links.ts'
 import { Mark } from '../../parts/mark.tsx'
 import { byId, type Column, Table } from '../../parts/table.tsx'
 import { ReplaceHost } from '../../setup/probes/enroll-again.tsx'
-import { type OfProbe, PassRateNote, Reasons, Shared, UpgradeButton } from './facts.tsx'
+import { mayBeGone, type OfProbe, PassRateNote, Reasons, Shared, UpgradeButton } from './facts.tsx'
 import { healthMarks, passRate, sendingWords } from './text.ts'
 
 const rankOf = ({ status }: ProbeSummary): number => probeStatuses.indexOf(status)
@@ -91,7 +91,7 @@ function Health({ probe }: OfProbe) {
     <>
       <Mark mark={healthMarks[probe.status]} />
       <Reasons probe={probe} />
-      {probe.status === 'offline' && <ReplaceHost id={probe.id} />}
+      {mayBeGone(probe) && <ReplaceHost id={probe.id} />}
       {failing > 0 && (
         <p class="tone-warn strong">
           {amount(failing)} {failing === 1 ? 'monitor fails' : 'monitors fail'} only from this probe.
