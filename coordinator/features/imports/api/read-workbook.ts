@@ -42,7 +42,7 @@ export async function readWorkbook(bytes: Buffer): Promise<Sheet[]> {
 }
 
 /**
- * Returns the archive repaired, and uncompressed because the reader would unpack up to 2 GiB for each file.
+ * Returns the archive repaired, and uncompressed because the reader limits each file but not their sum.
  * fflate keeps no more than a file's declared size, so a false declaration does not get past the limit.
  */
 async function unpack(bytes: Buffer): Promise<Uint8Array> {
