@@ -1,38 +1,17 @@
-/** Decodes JSON files and bodies: UTF-8, UTF-16 from Windows, or a declared encoding. */
+/** Turns a file or a body into text. What is not in the expected encoding is refused, and never repaired. */
 
-import { errorMessage } from './errors.ts'
-import { positionAfter } from './json.ts'
+import { isAscii, isUtf8 } from 'node:buffer'
+import { getEncoding } from 'encoding-sniffer/sniffer'
+import { decodeStrictly } from './strict-text.ts'
 
 /**
- * Returns the text without its byte-order mark. `declared` is a `charset`, as the Encoding Standard names it.
+ * As in the Encoding Standard, a byte-order mark overrides `charset`, and is not part of the text.
  * @throws Error whose message completes the sentence "THE TEXT …" and says what to do.
  */
-export function decodeJson(bytes: Uint8Array, declared?: string): string {
-  const encodings = encodingsOf(bytes, declared)
-  for (const encoding of encodings) {
-    try {
-      return new TextDecoder(encoding, { fatal: true }).decode(bytes)
-    } catch {}
-  }
-  const [encoding = 'utf-8'] = encodings
-  const [before = ''] = new TextDecoder(encoding).decode(bytes).split('\ufffd')
-  throw new Error(`is not ${encoding.toUpperCase()} (see ${positionAfter(before)}): save it as UTF-8`)
-}
-
-function encodingsOf([first, second]: Uint8Array, declared: string | undefined): string[] {
-  if (first === 0xff && second === 0xfe) return ['utf-16le']
-  if (first === 0xfe && second === 0xff) return ['utf-16be']
-  // JSON begins with an ASCII character.
-  if (declared === undefined) return [first === 0 ? 'utf-16be' : second === 0 ? 'utf-16le' : 'utf-8']
-  const encoding = encodingNamed(declared)
-  // Many clients declare ISO-8859-1 out of habit. Bytes that are valid UTF-8 almost certainly are UTF-8.
-  return encoding === 'windows-1252' ? ['utf-8', encoding] : [encoding]
-}
-
-function encodingNamed(charset: string): string {
-  try {
-    return new TextDecoder(charset).encoding
-  } catch (error) {
-    throw new Error(`has an unknown charset (${errorMessage(error)}): save it as UTF-8`)
-  }
+export function decodeText(bytes: Uint8Array, charset = 'utf-8'): string {
+  const encoding = getEncoding(bytes, { transportLayerEncodingLabel: charset, defaultEncoding: 'utf-8' })
+  // Some clients declare ISO-8859-1 out of habit, and no bytes are invalid in it.
+  if (encoding === 'windows-1252' && !isAscii(bytes) && isUtf8(bytes))
+    throw new Error(`is UTF-8, but declared as ${charset}: declare charset=utf-8`)
+  return decodeStrictly(bytes, encoding)
 }

@@ -1,9 +1,9 @@
 /** Reads a JSON settings file, in the encodings that editors use. All errors are CONFIG_INVALID. */
 
 import { readFileSync } from 'node:fs'
-import { decodeJson } from '../common/encoding.ts'
 import { errorMessage, MailscoutError } from '../common/errors.ts'
 import { parseJson } from '../common/json.ts'
+import { decodeStrictly } from '../common/strict-text.ts'
 
 /** Room for the longest list of addresses. */
 const configMiBMax = 16
@@ -19,10 +19,16 @@ export function readSettingsText(path: string): string {
     )
   }
   try {
-    return decodeJson(bytes)
+    return decodeStrictly(bytes, encodingOf(bytes))
   } catch (error) {
     throw new MailscoutError('CONFIG_INVALID', `${path} ${errorMessage(error)}`)
   }
+}
+
+/** PowerShell writes UTF-16. It begins with a byte-order mark, or with an ASCII character in two bytes. */
+function encodingOf([first, second]: Uint8Array): string {
+  if (first === 0xff || second === 0) return 'utf-16le'
+  return first === 0xfe || first === 0 ? 'utf-16be' : 'utf-8'
 }
 
 export function readObject(text: string, path: string): Record<string, unknown> {

@@ -31,7 +31,7 @@ export const serverFiles = globSync(
 )
 
 export const legal = /^(licen[cs]e|copying|notice)/i
-const unusedFile = /\.(map|md|markdown|[cm]?ts|tsbuildinfo|sh)$|\/\.eslintrc[^/]*$/i
+const unusedFile = /\.(map|md|markdown|[cm]?ts|tsbuildinfo|sh)$|\/\.eslintrc[^/]*$|\/jschardet\/dist$/i
 const unusedFolder = /^(\.|(node_modules|tests?|docs?|examples?|bench(marks?)?|coverage|man)$)/
 
 /** The paths of the packages that these files import, and of all that those need. */

@@ -3,7 +3,7 @@ import { createReadStream } from 'node:fs'
 import { buffer } from 'node:stream/consumers'
 import { parseArgs } from 'node:util'
 import { stringify } from 'yaml'
-import { decodeJson } from '../../common/encoding.ts'
+import { decodeText } from '../../common/encoding.ts'
 import { errorMessage } from '../../common/errors.ts'
 import type { Applied } from '../../coordinator/features/configuration/contract/config.ts'
 import { configBytesMax, configTooLarge } from '../../coordinator/features/configuration/core/limits.ts'
@@ -75,7 +75,7 @@ async function readText(path: string): Promise<string> {
   const bytes = await buffer(createReadStream(path, { end: configBytesMax }))
   if (bytes.length > configBytesMax) throw new Error(configTooLarge)
   try {
-    return decodeJson(bytes)
+    return decodeText(bytes)
   } catch (error) {
     throw new Error(`${path} ${errorMessage(error)}`)
   }

@@ -4,7 +4,6 @@
  */
 import { isAlias, isMap, isScalar, LineCounter, type ParsedNode, parseDocument, type YAMLMap } from 'yaml'
 import { configBytesMax } from '../../coordinator/features/configuration/core/limits.ts'
-import { pastingErrors } from './pasted.ts'
 
 export type LineError = { line: number; message: string }
 export type Environment = Record<string, string | undefined>
@@ -27,9 +26,15 @@ const syntaxText: Record<string, string> = {
   DUPLICATE_KEY: 'this field is given twice',
   TAG_RESOLVE_FAILED: 'the only known tag is !env: put quotes around a value that begins with !',
   BAD_DQ_ESCAPE: 'a backslash in double quotes begins an escape: use single quotes',
+  BAD_SCALAR_START:
+    'put quotes around a value that begins with a special character, or remove a Markdown fence',
   BLOCK_AS_IMPLICIT_KEY: 'check the indentation, and put quotes around a value that contains ": "',
   UNEXPECTED_TOKEN: 'check the indentation, and put quotes around a value with special characters',
 }
+
+/** YAML takes these for letters, and an editor does not show the difference. */
+const oddSpace = /[\u00a0\u2000-\u200b\u202f\u2060\u3000\ufeff]/
+const oddSpaceText = 'this line has a no-break space or an invisible character: use only ordinary spaces'
 
 export function readYaml(text: string, environment: Environment): ConfigFile {
   const lineCounter = new LineCounter()
@@ -42,17 +47,15 @@ export function readYaml(text: string, environment: Environment): ConfigFile {
     stringKeys: true,
     customTags: ['null', { tag: '!env', resolve: (name: string) => name }],
   })
-  const pasted = pastingErrors(source, document).map(({ offset, message }) => ({
-    line: lineAt(offset),
-    message,
-  }))
-  if (pasted.length > 0) return { config: undefined, errors: pasted, lineOf: () => 0 }
   const problems = [...document.errors, ...document.warnings]
   // One mistake often causes several errors on its line.
   const byLine = Map.groupBy(problems, ({ pos }) => lineAt(pos[0]))
+  const lines = source.split('\n')
   const errors = [...byLine].map(([line, [first]]) => ({
     line,
-    message: syntaxText[first?.code ?? ''] ?? first?.message ?? '',
+    message: oddSpace.test(lines[line - 1] ?? '')
+      ? oddSpaceText
+      : (syntaxText[first?.code ?? ''] ?? first?.message ?? ''),
   }))
   if (errors.length > 0) return { config: undefined, errors, lineOf: () => 0 }
   const reader = new Reader(environment, lineAt)
@@ -145,6 +148,9 @@ class Reader {
     for (const pair of node.items) {
       const name = String(isScalar(pair.key) && pair.key.value)
       const line = this.#lineAt(pair.key.range[0])
+      // The coordinator would quote such a name, which may have swallowed a password.
+      if (oddSpace.test(name)) throw new Unreadable(line, oddSpaceText)
+      if (name.includes(':') && pair.value === null) throw new Unreadable(line, 'put a space after the colon')
       const read = this.read(pair.value, depth + 1, name)
       size += name.length + read.size
       if (name !== '<<') {

@@ -1,6 +1,6 @@
 /** Accepts only JSON or an empty body, decoded with the charset that the request declares. */
 
-import { decodeJson } from '../../common/encoding.ts'
+import { decodeText } from '../../common/encoding.ts'
 import { errorMessage, MailscoutError } from '../../common/errors.ts'
 import { jsonError } from '../../common/json.ts'
 import type { ApiServer } from './context.ts'
@@ -25,7 +25,7 @@ export function takeJsonOnly(app: ApiServer, bodyLimit: number): void {
 
 function textOf(bytes: Buffer, contentType = ''): string | Error {
   try {
-    return decodeJson(bytes, /charset\s*=\s*"?([^\s";]+)/i.exec(contentType)?.[1])
+    return decodeText(bytes, /charset\s*=\s*"?([^\s";]+)/i.exec(contentType)?.[1])
   } catch (error) {
     return new MailscoutError('REQUEST_INVALID', `The body ${errorMessage(error)}`)
   }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { join, resolve } from 'node:path'
 import type { SettingsReader } from '../../common/config.ts'
-import { decodeJson } from '../../common/encoding.ts'
+import { decodeText } from '../../common/encoding.ts'
 
 /** `folder` and `keep` are for the daily backups, which `keep: 0` switches off. */
 export type BackupSettings = { passphrase: string | null; folder: string; keep: number }
@@ -15,7 +15,7 @@ export function readBackupSettings(settings: SettingsReader, dataDir: string): B
   const filed = settings.parsed<string | null>(
     fileName,
     null,
-    (path) => readPassphrase(decodeJson(readFileSync(path))),
+    (path) => readPassphrase(decodeText(readFileSync(path))),
     settings.verbatim(fileName),
   )
   if (given !== null && filed !== null)

@@ -240,11 +240,11 @@ describe('the body', () => {
       Buffer.from(text, 'latin1'),
       'The body is not UTF-8 (see line 1, column 11): save it as UTF-8',
     ],
-    ['with typographic quotes', '{“name”: 1}', 'line 1, column 2: use plain quotes (") instead of “'],
+    ['with typographic quotes', '{“name”: 1}', 'line 1, column 2: use plain double quotes (")'],
     [
       'with a comma too many',
       '{"name": "A",}',
-      'The body is not valid JSON: line 1, column 13: remove the comma',
+      'The body is not valid JSON: line 1, column 14: remove the comma',
     ],
   ])('%s is rejected with the reason', async (_, bytes, cause) => {
     const { status, body } = await ask('POST', '/v1/contacts', bytes, json)

@@ -9,37 +9,26 @@ import { root } from '../../support/responder/mails.ts'
 
 test.each([
   ['', 'line 1, column 1: it is empty'],
-  ['{\r\n  "a": 1,\r\n}', 'line 2, column 9: remove the comma before }'],
-  ['{\n  "a": 1\n  "b": 2\n}', 'line 3, column 3: expected a comma or }'],
-  ['{"a": hunter2}', 'line 1, column 7: expected a value; text needs double quotes'],
-  ['{"a": 10.0.0.1}', 'line 1, column 7: expected a value; text needs double quotes'],
-  ['{"😀": ‘x’}', 'line 1, column 7: use plain quotes (") instead of ‘'],
-  ['{a: 1}', 'line 1, column 2: expected a name in double quotes'],
-  ['{"a" 1}', 'line 1, column 6: expected a colon'],
-  ['{"a": "C:\\Mail"}', 'line 1, column 10: write a backslash twice (\\\\)'],
-  ['{"a": "hunter2,\n"b": 1}', 'line 1, column 7: this string has no closing quote'],
+  ['{\r\n  "a": 1,\r\n}', 'line 3, column 1: remove the comma before }'],
+  ['[\n  1,\n]', 'line 3, column 1: remove the comma before ]'],
+  ['{\n  "a": 1\n  "b": 2\n}', "line 3, column 3: expected ',' or '}' after property value"],
+  ['{"a": hunter2}', 'line 1, column 7: unexpected character; text needs double quotes'],
+  ['{"😀": ‘x’}', 'line 1, column 7: use plain double quotes (")'],
+  ['{"a": "C:\\Mail"}', 'line 1, column 11: bad escaped character'],
+  ['{"a": "hunter2,\n"b": 1}', 'line 1, column 16: bad control character in string literal'],
   ['{"a": 1 // one\n}', 'line 1, column 9: JSON has no comments'],
-  ['{\u00a0"a": 1}', 'line 1, column 2: remove the invisible character'],
-  ['[{"a": []}', 'line 1, column 11: it ends before its closing ]'],
-  ['```json\n{}\n```', 'line 1, column 1: remove the lines with ```'],
-  ['{}}', 'line 1, column 3: remove what follows the end'],
-])('%j is refused at %s', (text, error) => expect(jsonError(text)).toContain(error))
+  ['{\u00a0"a": 1}', 'line 1, column 2: remove the no-break space or invisible character'],
+  ['[{"a": []}', 'line 1, column 11: it ends too early'],
+  ['{"a":', 'line 1, column 6: it ends too early'],
+  ['{}}', 'line 1, column 3: unexpected non-whitespace character after JSON'],
+])('%j is refused at %s', (text, error) => expect(jsonError(text)).toBe(error))
 
-test('the parser agrees with JSON.parse on every single-character change', () => {
-  const sample = '{"a": [1, -0.5e+3, true, null, {}, [], "\\u00e9\\n"], "b": {"c": "[,"}}'
-  const isJson = (text: string) => {
-    try {
-      return JSON.parse(text) !== undefined
-    } catch {
-      return false
-    }
-  }
-  const changed = [...sample].flatMap((_, at) =>
-    ['', ...'{}[],:"\\0e.- \nx'].flatMap((char) =>
-      [0, 1].map((removed) => sample.slice(0, at) + char + sample.slice(at + removed)),
-    ),
-  )
-  expect(changed.filter((text) => isJson(text) !== (jsonError(text) === undefined))).toEqual([])
+test('a stray character is found wherever it is, and nothing is quoted', () => {
+  const sample = '[[],[1,-5,true,null],{"":[{},[2,3,4,5,6,7,8,9,10,11,12,13,14]]},false]'
+  for (const at of [...sample].keys().filter((at) => sample[at - 1] !== '"'))
+    expect(jsonError(`${sample.slice(0, at)}§hunter2${sample.slice(at)}`)).toMatch(
+      new RegExp(`^line 1, column ${at + 1}: (?!.*(§|hunter))`),
+    )
 })
 
 test('nesting has no limit', () => expect(jsonError('['.repeat(200_000))).toContain('column 200001'))

@@ -76,7 +76,10 @@ describe('agent.json', () => {
   })
 
   test.each([
-    ['{"password": hunter2}', /is not JSON: line 1, column 14: expected a value; text needs double quotes$/],
+    [
+      '{"password": hunter2}',
+      /is not JSON: line 1, column 14: unexpected character; text needs double quotes$/,
+    ],
     [
       Buffer.from('{"password": "hunter2ü"}', 'latin1'),
       /is not UTF-8 \(see line 1, column 22\): save it as UTF-8$/,

@@ -138,7 +138,7 @@ async function sheetsOf({ csv, file_base64 }: Static<typeof NewImport>): Promise
     throw fieldError('csv', 'or file_base64 is required, and only one of them')
   const bytes = Buffer.from(content, csv === undefined ? 'base64' : 'utf8')
   if (bytes.length > importBytesMax) throw new MailscoutError('BODY_TOO_LARGE', tooLarge)
-  return isWorkbook(bytes) ? await readWorkbook(bytes) : [readCsv(csv ?? decodeTable(bytes))]
+  return isWorkbook(bytes) ? await readWorkbook(bytes) : [readCsv(csv ?? (await decodeTable(bytes)))]
 }
 
 type Stored = Awaited<ReturnType<typeof readImport>>

@@ -7,23 +7,18 @@ import { type Choice, findLayout } from '../../../../coordinator/features/import
 import { namedAfter } from '../../../../coordinator/features/imports/core/monitor-names.ts'
 import { readTable } from '../../../../coordinator/features/imports/core/table.ts'
 
-const layoutOf = (file: string | Buffer, choice: Choice = {}) =>
-  findLayout([readCsv(decodeTable(Buffer.from(file)))], choice)
-const rowsOf = (file: string | Buffer, choice?: Choice) => readRows(readTable(layoutOf(file, choice)))
-const requestsOf = (file: string | Buffer) => rowsOf(file).map((row) => row.request ?? row.outcome.error)
+const layoutOf = (file: string, choice: Choice = {}) => findLayout([readCsv(file)], choice)
+const rowsOf = (file: string, choice?: Choice) => readRows(readTable(layoutOf(file, choice)))
+const requestsOf = (file: string) => rowsOf(file).map((row) => row.request ?? row.outcome.error)
 
 const plain = 'customer,domain\n"Müller, Söhne – GmbH",bücher.example\nAcme,acme.example\n'
 const tabs = 'customer\tdomain\r\nMüller, Söhne – GmbH\tbücher.example\r\nAcme\tacme.example'
 
-test.each<[string, string | Buffer]>([
+test.each([
   ['plain', plain],
   ['semicolons', 'customer;domain\nMüller, Söhne – GmbH;bücher.example\nAcme;acme.example'],
   ['pasted cells', tabs],
-  ['Markdown fences', ['```csv', plain, '```'].join('\n')],
   ['a BOM', `\ufeff${plain}`],
-  ['UTF-16', Buffer.from(`\ufeff${tabs}`, 'utf16le')],
-  ['UTF-16, big-endian', Buffer.from(`\ufeff${tabs}`, 'utf16le').swap16()],
-  ['Windows-1252', Buffer.from(plain.replace('–', '\x96'), 'latin1')],
   ['old Mac line ends', plain.replaceAll('\n', '\r')],
   ['a title', `sep=,\n"Our customers; 19" racks,\n,\n${plain}`],
   ['empty rows', plain.replaceAll('\n', '\n\n , \n')],
@@ -48,6 +43,36 @@ test.each<[string, string | Buffer]>([
     },
   ])
 })
+
+const utf16 = (text: string) => Buffer.from(text, 'utf16le')
+const inWindows1252: Record<string, string> = { '€': '\x80', '’': '\x92', '–': '\x96', œ: '\x9c' }
+const windows = (text: string) =>
+  Buffer.from(
+    text.replace(/[€’–œ]/g, (one) => inWindows1252[one] ?? ''),
+    'latin1',
+  )
+
+test.each<[string, (text: string) => Buffer]>([
+  ['UTF-8', (text) => Buffer.from(text)],
+  ['UTF-8 with a mark', (text) => Buffer.from(`\ufeff${text}`)],
+  ['UTF-16', (text) => utf16(`\ufeff${text}`)],
+  ['UTF-16, big-endian', (text) => utf16(`\ufeff${text}`).swap16()],
+  ['UTF-16 without a mark', utf16],
+  ['Windows-1252', windows],
+])('names in %s are not garbled, however short or late', async (_, encode) => {
+  const names = ['Lefèvre', 'Cœur', 'L’Atelier – 5 €', 'Muñoz', 'Søren', 'Åse', 'Kjær', 'BMW Händler']
+  for (const row of names.map((name) => `${name};a.example`))
+    for (const text of [row, `customer;domain\r\n${row}\r\n`])
+      expect(await decodeTable(encode(text))).toBe(text)
+  const late = `${'Acme;acme.example\n'.repeat(20_000)}Søren;a.example`
+  expect((await decodeTable(encode(late))).slice(-15)).toBe('Søren;a.example')
+})
+
+test.each([
+  ['a DOS code page', Buffer.from('customer\nM\x81ller', 'latin1'), 'is not UTF-8 (see line 2, column 2)'],
+  ['a mark that lies', Buffer.from('\xef\xbb\xbfS\xf8ren', 'latin1'), 'is not UTF-8 (see line 1, column 2)'],
+  ['a picture', Buffer.from('\x89PNG\r\n\x1a\n\0\0\0\rIHDR', 'latin1'), 'not a text file'],
+])('%s is refused', (_, bytes, cause) => expect(decodeTable(bytes)).rejects.toThrow(cause))
 
 test.each([
   ['Firma;Name;Domäne;Land;Telefon;Mobil', 'customer,,domain,country,,contact_phone'],

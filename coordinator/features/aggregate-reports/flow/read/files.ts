@@ -1,5 +1,5 @@
 /** Finds the reports in a file. Its content decides how, because names and types are often wrong. */
-import { decodeJson } from '../../../../../common/encoding.ts'
+import { decodeBuffer } from 'encoding-sniffer'
 import { aggregateLimits, inMebibytes } from '../../core/limits.ts'
 import type { AggregateReport, Refusal } from '../../core/report.ts'
 import { Budget, gunzip, listZip, OverBudget } from './archives.ts'
@@ -62,22 +62,14 @@ async function read(bytes: Buffer, reading: Reading): Promise<Found[]> {
   const [lead] = /^(?:\xef\xbb\xbf)?\s*(?=[a-z][\w-]*:)/i.exec(start) ?? []
   if (lead !== undefined) return await readMessage(bytes.subarray(lead.length), reading)
 
-  const text = decode(bytes, /^<\?xml[^>]*encoding=["']((?!utf-?16)[\w-]+)/i.exec(start)?.[1]).trimStart()
+  // A wrong byte is usually in a name or a comment, and no reason to lose the counts.
+  const text = decodeBuffer(bytes, { defaultEncoding: 'utf-8' }).trimStart()
   if (text === '') throw notAReport('is empty')
   // Reports are named REPORTER!DOMAIN!BEGIN!END.
   const domainHint = message?.domainHint || (fileName.split('!')[1] ?? '')
   const reports = text.startsWith('<') ? readDmarc(text) : readTls(text, domainHint)
   budget.takeFiles(reports.length)
   return reports.map((report) => ({ name, message, report }))
-}
-
-/** A wrong byte is usually in a name or a comment, and no reason to lose the counts. */
-function decode(bytes: Buffer, declared: string | undefined): string {
-  try {
-    return decodeJson(bytes, declared)
-  } catch {
-    return new TextDecoder().decode(bytes)
-  }
 }
 
 async function readParts(parts: { name: string; open: () => Buffer }[], outer: Reading): Promise<Found[]> {
