@@ -6,6 +6,8 @@ import { createHash } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { build } from 'esbuild'
+import { gzipSync } from 'fflate'
+import { packTar } from 'modern-tar'
 import { allocatorSettings } from '../common/host/allocator.ts'
 import { probeFlags } from '../common/host/probe-flags.ts'
 import {
@@ -18,7 +20,8 @@ import { version } from '../probe/version.ts'
 import { legal, locked, root } from './build-dependencies.ts'
 import { bundleOptions } from './bundle-options.ts'
 import { withIncludes } from './includes.ts'
-import { type Member, packArchive } from './tar.ts'
+
+type Member = { path: string; content: string; isProgram?: boolean }
 
 const read = (path: string) => readFileSync(join(root, path), 'utf8')
 
@@ -71,8 +74,21 @@ function licensesOf(sources: readonly string[]): string {
   return [...sections, node].join('\n\n')
 }
 
-export function writeProbeFiles(folder: string, members: readonly Member[]): void {
-  const archive = packArchive(members)
+/** The bytes depend only on the members. Those of `tar` and zlib differ between machines. */
+export async function packArchive(members: readonly Member[]): Promise<Uint8Array> {
+  // GNU tar warns about a time of 0.
+  const mtime = new Date(Date.UTC(2000, 0))
+  const entries = members
+    .toSorted((a, b) => (a.path < b.path ? -1 : 1))
+    .map(({ path, content, isProgram }) => ({
+      header: { name: path, size: Buffer.byteLength(content), mode: isProgram ? 0o755 : 0o644, mtime },
+      body: content,
+    }))
+  return gzipSync(await packTar(entries), { mtime: 0 })
+}
+
+async function writeProbeFiles(folder: string, members: readonly Member[]): Promise<void> {
+  const archive = await packArchive(members)
   const installer = script('main.sh', {
     VERSION: version,
     ARCHIVE_SHA256: createHash('sha256').update(archive).digest('hex'),
@@ -90,7 +106,7 @@ export function writeProbeFiles(folder: string, members: readonly Member[]): voi
 }
 
 export async function buildProbe(folder = join(root, 'dist/probe')): Promise<void> {
-  writeProbeFiles(folder, (await bundleProbe()).members)
+  await writeProbeFiles(folder, (await bundleProbe()).members)
 }
 
 if (import.meta.main) await buildProbe()

@@ -2,9 +2,9 @@
  * Keeps the dashboard live: connect, load everything, then forward events. After a disconnect, it waits and
  * starts over. The stream opens before the load, so that no change is missed between the two.
  */
+import { createParser, type EventSourceMessage } from 'eventsource-parser'
 import type { StreamEvent } from '../state/state.ts'
 import type { Api } from './client.ts'
-import { createStreamParser } from './event-stream.ts'
 import { type ApiError, needsSignIn } from './problem.ts'
 
 export type LiveHandlers = {
@@ -33,6 +33,8 @@ export const silenceMsMax = 45_000
 const refreshMs = 20_000
 /** Events are passed on in batches, so that a burst costs one redraw. */
 const batchMs = 120
+/** A resource is a few kilobytes, so a longer message cannot be from our coordinator. */
+const messageLengthMax = 1024 * 1024
 const eventNames = new Set([
   'result',
   'monitor',
@@ -105,13 +107,16 @@ async function follow(
       loadError = error
       end()
     })
-    const parse = createStreamParser()
+    const parser = createParser({
+      maxBufferSize: messageLengthMax,
+      onEvent: (message) => batch.push(...readStreamMessage(message)),
+    })
     for (;;) {
       const { done, value } = await reader.read().catch(() => ({ done: true as const, value: undefined }))
       if (done) return loadError
       cancelSilence()
       cancelSilence = runtime.setTimer(silenceMsMax, end)
-      batch.push(...parse(value).flatMap(readStreamMessage))
+      parser.feed(value)
       if (batch.length === 0 || cancelBatch !== undefined) continue
       cancelBatch = runtime.setTimer(batchMs, () => {
         cancelBatch = undefined
@@ -167,8 +172,8 @@ export function lastWins<T>(read: () => Promise<T>, apply: (answer: T) => void):
 }
 
 /** Skips unknown events and broken JSON: a newer coordinator may send more than this page knows. */
-export function readStreamMessage(message: { event: string; data: string }): StreamEvent[] {
-  if (!eventNames.has(message.event)) return []
+export function readStreamMessage(message: EventSourceMessage): StreamEvent[] {
+  if (!eventNames.has(message.event ?? '')) return []
   try {
     const resource: unknown = JSON.parse(message.data)
     const id =

@@ -5,8 +5,7 @@ import { Worker } from 'node:worker_threads'
 import { expect, onTestFinished, test } from 'vitest'
 import { architectures, archiveName, nodeVersion } from '../../../coordinator/core/fleet/probe-files.ts'
 import { locked } from '../../../scripts/build-dependencies.ts'
-import { bundleProbe } from '../../../scripts/build-probe.ts'
-import { packArchive } from '../../../scripts/tar.ts'
+import { bundleProbe, packArchive } from '../../../scripts/build-probe.ts'
 import { builtProbe } from '../../support/probe/archive.ts'
 import { uuidOf } from '../../support/probe/plans.ts'
 
@@ -20,8 +19,8 @@ test('it has no coordinator, dashboard or database, and is under 3 MB', () => {
   expect(readFileSync(join(folder, archiveName)).length).toBeLessThan(3e6)
 })
 
-test('another build has the same bytes, and no path of this machine', () => {
-  expect(readFileSync(join(folder, archiveName)).equals(packArchive(members))).toBe(true)
+test('another build has the same bytes, and no path of this machine', async () => {
+  expect(readFileSync(join(folder, archiveName)).equals(await packArchive(members))).toBe(true)
   expect(allText.includes(join(import.meta.dirname, '../../../node_modules'))).toBe(false)
 })
 

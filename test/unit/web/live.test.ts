@@ -2,7 +2,6 @@
 import { getEventListeners } from 'node:events'
 import { describe, expect, it } from 'vitest'
 import { type Api, serverClockOffsetMs } from '../../../coordinator/web/api/client.ts'
-import { createStreamParser } from '../../../coordinator/web/api/event-stream.ts'
 import {
   lastWins,
   readStreamMessage,
@@ -39,6 +38,29 @@ describe('a live connection', () => {
     await runtime.advanceAsync(20_000)
     await expect.poll(() => told.at(-1)).toBe('Error: the database does not answer')
     expect(told).toEqual(['connecting', 'loaded', 'live', 'refresh', 'refresh', String(away)])
+    end()
+  })
+
+  it('passes on an event that arrives in pieces, and is lost with an endless one', async () => {
+    const runtime = new FakeRuntime()
+    const { readable, writable } = new TextEncoderStream()
+    const told: unknown[] = []
+    const api = { stream: async () => readable } as unknown as Api
+    const end = runLive(api, Object.assign(runtime, { random: () => 0 }), {
+      onConnecting: () => {},
+      load: async () => {},
+      onLive: () => {},
+      refresh: async () => {},
+      onEvents: (events) => void told.push(...events),
+      onLost: () => void told.push('lost'),
+      onRefused: () => {},
+    })
+    const writer = writable.getWriter()
+    for (const piece of ': ping\n\nevent: monitor\r\ndata: {"id":"m1"}\r\n\r\n: ping\n\n')
+      await writer.write(piece)
+    await runtime.advanceAsync(1000)
+    for (const piece of [`data: ${'x'.repeat(2 ** 20)}`, 'x', 'x']) void writer.write(piece)
+    await expect.poll(() => told).toEqual([{ kind: 'monitor', resource: { id: 'm1' } }, 'lost'])
     end()
   })
 
@@ -118,22 +140,6 @@ describe('with overlapping loads', () => {
 })
 
 describe('the event stream', () => {
-  it('parses the same however it is split', () => {
-    const text =
-      ': ping\n\nevent: monitor\r\ndata: {"id":\r\ndata: "m1"}\r\n\r\ndata: plain\n\nevent: empty\n\n'
-    for (let size = 1; size <= text.length; size += 1) {
-      const parse = createStreamParser()
-      const messages = Array.from({ length: Math.ceil(text.length / size) }, (_, index) =>
-        parse(text.slice(index * size, (index + 1) * size)),
-      ).flat()
-      expect(messages).toEqual([
-        { event: 'monitor', data: '{"id":\n"m1"}' },
-        { event: 'message', data: 'plain' },
-      ])
-    }
-  })
-  it('refuses an endless message', () =>
-    expect(() => createStreamParser()('x'.repeat(2 ** 20 + 1))).toThrow(RangeError))
   it.each(['{', '{"no":"id"}', 'null', '7'])('skips data that is not a resource: %s', (data) => {
     expect(readStreamMessage({ event: 'monitor', data })).toEqual([])
   })
