@@ -5,8 +5,10 @@ import { builtInProbeId } from '../../core/operations/built-in.ts'
 import { readRequestability } from '../../store/fleet/requests.ts'
 import type { ApiContext } from '../context.ts'
 
-/** The dashboard waits 20 s for a response. */
-const waitMsMax = 18_000
+/** A start ends by itself, if only as a failure. This keeps the wait within the dashboard's three minutes. */
+const waitMsMax = 150_000
+/** A probe that runs may never get ready, such as when its link is refused. */
+const readyMsMax = 18_000
 const pollMs = 100
 
 /**
@@ -18,11 +20,15 @@ export async function awaitBuiltInProbe(
   isReady: () => Promise<boolean>,
 ): Promise<void> {
   if (builtIn === undefined) return
-  const untilMs = runtime.monotonicMs() + waitMsMax
+  const endMs = runtime.monotonicMs() + waitMsMax
   await builtIn.review()
-  const isComing = async () =>
-    builtIn.status.state === 'starting' || (builtIn.status.state === 'running' && !(await isReady()))
-  while (runtime.monotonicMs() < untilMs && (await isComing())) await sleep(runtime, pollMs)
+  let runsSinceMs = runtime.monotonicMs()
+  while (runtime.monotonicMs() < Math.min(endMs, runsSinceMs + readyMsMax)) {
+    const { state } = builtIn.status
+    if (state === 'starting') runsSinceMs = runtime.monotonicMs()
+    else if (state !== 'running' || (await isReady())) return
+    await sleep(runtime, pollMs)
+  }
 }
 
 /** False if the probe is retired or has stopped. Throws with the reason if it takes no stored account. */

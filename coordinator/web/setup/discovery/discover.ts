@@ -28,7 +28,8 @@ export async function discover(
   api: Api,
   request: { subject: string; probe_id?: string },
 ): Promise<Discovery> {
-  const started = await api.post('/discoveries', request)
+  // The request waits for the built-in probe, which restarts when its networks are saved.
+  const started = await api.sendSlow('POST', '/discoveries', request)
   const discovery = await readUntil(api, started.id, ({ state }) => state !== 'running')
   if (discovery.state !== 'done') throw failure(discovery.failure ?? 'The probe did not answer. Try again')
   return discovery
