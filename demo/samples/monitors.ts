@@ -7,6 +7,13 @@ import { demoDomains, findCheckOf, findMonitor, type Monitor, shortTimes } from 
 type Server = { role: HostedRole; port: number }
 type StatusPage = { id: string; slug: string | null; monitors: { monitor_id: string; name: string }[] }
 
+/**
+ * These must never alert. While one location is cut off, a single late message from another would, and a busy
+ * machine delays some by more than the demo's usual timeout.
+ */
+const calmRoles: readonly HostedRole[] = ['cutOff', 'reported']
+const calmTimeoutS = 20
+
 /** `first`: the demo's first monitor, whose customer and policy they share. */
 export async function setUpSampleMonitors(
   api: Api,
@@ -34,6 +41,7 @@ export async function setUpSampleMonitors(
       name: domain,
       monitors,
       ...times,
+      ...(calmRoles.includes(role) && { timeout_s: calmTimeoutS }),
     })
     added.push({ monitor_id: (await findMonitor(api, domain))?.id ?? '', name: domain })
   }
