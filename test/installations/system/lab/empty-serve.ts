@@ -1,19 +1,17 @@
 /** `mailscout serve` on a host of its own, from an empty folder, with the monitors that the wizard makes. */
-import { randomBytes } from 'node:crypto'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import type { Discovery } from '../../../../coordinator/contract/monitors/discoveries.ts'
 import { ownCustomerId as customer_id } from '../../../../coordinator/core/operations/built-in.ts'
 import { monitorsOf } from '../../../../coordinator/web/setup/discovery/selection.ts'
-import { Api, type Incident, type Monitor, type Result } from './api.ts'
-import { HttpClient } from './http.ts'
+import type { Api, Incident, Monitor, Result } from './api.ts'
 import type { Lab } from './lab.ts'
 import type { MailHost } from './mail-host.ts'
 import type { Host } from './network.ts'
 import { SmsGateway } from './sms-gateway.ts'
+import { startCenter } from './start.ts'
 import { until } from './until.ts'
 
 export const anna = { password: 'her-password', phone: '+61400030000' }
-const root = resolve(import.meta.dirname, '../../../..')
 const patiently = { withinMs: 120_000, everyMs: 1000 }
 
 export type Wish = {
@@ -28,24 +26,15 @@ export async function startEmptyServe(lab: Lab, host: Host, settings: Record<str
   // On the same host, like a modem, so that a false alert shows even without an uplink.
   const sms = new SmsGateway(lab.programs, host, join(lab.directory, `${host.name}-sms`))
   await sms.start()
-  const key = randomBytes(32).toString('base64url')
-  const program = lab.programs.start({
+  const { api, program } = await startCenter({ ...lab, sms }, 'serve', {
     name: `serve-${host.name}`,
     at: host,
-    command: [process.execPath, join(root, 'bin/cli.ts'), 'serve'],
     env: {
-      DATA_DIR: join(lab.directory, `${host.name}-data`),
-      MAILSCOUT_OPERATOR_KEY: key,
       MAILSCOUT_OPERATOR_PHONE: anna.phone,
-      MAILSCOUT_SMS_GATEWAYS: JSON.stringify([{ name: 'lab', kind: 'http', url: sms.url }]),
       MAILSCOUT_ALLOW_TARGETS: '10.77.0.0/16,198.51.100.0/24',
-      MAILSCOUT_NTP: 'off',
-      NODE_EXTRA_CA_CERTS: lab.authority.certificateFile,
       ...settings,
     },
   })
-  await program.awaitLog(/Mailscout is running/, patiently.withinMs)
-  const api = new Api(await HttpClient.to(lab.programs, host, 8080, lab.directory), key)
   const make = (what: string, body: object) =>
     api.post<{ id: string }>(`/v1/${what}`, { customer_id, ...body })
   const contact = await make('contacts', { name: 'Anna', methods: [{ kind: 'sms', address: anna.phone }] })

@@ -1,16 +1,14 @@
 /** An installation with up to three locations, one customer and by default no reference server. */
 
-import { randomBytes } from 'node:crypto'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { buildResponder } from '../../../../scripts/build-responder.ts'
-import { Api } from './api.ts'
-import { HttpClient } from './http.ts'
+import type { Api } from './api.ts'
 import type { Lab } from './lab.ts'
 import type { MailHost } from './mail-host.ts'
 import { addMailProvider, type MailProvider } from './mail-provider.ts'
 import { fetchResponderConfig, operatorPhone } from './mailscout.ts'
 import type { Host } from './network.ts'
-import type { Program } from './processes.ts'
+import { addProbe, ownInbox, startCenter } from './start.ts'
 import { responderState, Watched } from './watched.ts'
 
 /** `central`: its host sets no mail, and it has no DNS records. */
@@ -18,8 +16,6 @@ export type Sending = 'own inbox' | 'relay' | 'central'
 export type Location = { name: string; host: Host; sending: Sending; provider: MailProvider | undefined }
 export type Fleet = Awaited<ReturnType<typeof startFleet>>
 
-const root = resolve(import.meta.dirname, '../../../..')
-const port = 8080
 const level = { name: 'lab', vantages: 3, quorum: 2, period_min_s: 1, mode: 'seed', channels: ['sms'] }
 const timing = { period_s: 20, timeout_s: 18, slow_s: 17, retest_wait_s: 3, open_period_s: 15 }
 
@@ -32,8 +28,23 @@ export async function startFleet(
   const locations: Location[] = []
   for (const [name, sending] of Object.entries(sendings))
     locations.push(await addLocation(lab, name, sending))
-  const api = await startCoordinator(lab, env)
-  const probes = await Promise.all(locations.map((location) => startProbe(lab, api, location)))
+  const center = await startCenter(lab, 'coordinator', {
+    name: 'coordinator',
+    at: lab.host('coordinator'),
+    env: {
+      DATABASE_URL: lab.database.url,
+      PUBLIC_URL: 'https://mailscout.test',
+      MAILSCOUT_OPERATOR_PHONE: operatorPhone,
+      ...env,
+    },
+  })
+  const { api } = center
+  const probes = await Promise.all(
+    locations.map(
+      async (one) =>
+        (await addProbe(lab, center, { name: one.name, at: one.host, env: mailOf(one) })).program,
+    ),
+  )
   await api.post('/v1/service-levels', { ...level, sms_per_day: 10_000 })
   const customer = await api.post<{ id: string }>('/v1/customers', { name: 'Lab', service_level: level.name })
   const make = async (collection: string, body: object) =>
@@ -120,54 +131,13 @@ async function addLocation(lab: Lab, name: string, sending: Sending): Promise<Lo
   return { name, host, sending, provider: undefined }
 }
 
-async function startCoordinator(lab: Lab, env: Record<string, string>): Promise<Api> {
-  const key = randomBytes(32).toString('base64url')
-  const at = lab.host('coordinator')
-  const coordinator = lab.programs.start({
-    name: 'coordinator',
-    at,
-    cwd: root,
-    command: [process.execPath, 'coordinator/main.ts'],
-    env: {
-      PORT: String(port),
-      DATA_DIR: join(lab.directory, 'coordinator-data'),
-      DATABASE_URL: lab.database.url,
-      PUBLIC_URL: 'https://mailscout.test',
-      MAILSCOUT_OPERATOR_KEY: key,
-      MAILSCOUT_OPERATOR_PHONE: operatorPhone,
-      MAILSCOUT_SMS_GATEWAYS: JSON.stringify([{ name: 'lab', kind: 'http', url: lab.sms.url }]),
-      ...env,
-    },
-  })
-  await coordinator.awaitLog(/coordinator ready/)
-  return new Api(await HttpClient.to(lab.programs, at, port, lab.directory), key)
-}
-
-async function startProbe(lab: Lab, api: Api, { name, host, sending, provider }: Location): Promise<Program> {
-  const created = await api.post<{ enrolment_token: string }>('/v1/probes', { name, region: name })
-  const account = provider && `probe%40${provider.domain}:app-password@${provider.hostname}`
-  const mail: Record<string, string> = account
-    ? {
-        MAILSCOUT_RELAY: `smtp://${account}`,
-        MAILSCOUT_INBOX: `imaps://${account}/INBOX`,
-        MAILSCOUT_RELAY_PER_HOUR: '10000',
-      }
-    : { MAILSCOUT_RETURN_ADDRESS: `rt@${name}.probe.test`, MAILSCOUT_INBOX: 'smtp://0.0.0.0:25' }
-  const probe = lab.programs.start({
-    name: `probe-${name}`,
-    at: host,
-    cwd: root,
-    command: [process.execPath, 'probe/main.ts'],
-    env: {
-      ...(sending !== 'central' && mail),
-      DATA_DIR: join(lab.directory, `probe-${name}`),
-      MAILSCOUT_COORDINATORS: `ws://${lab.host('coordinator').address}:${port}/probe`,
-      MAILSCOUT_ENROLMENT_TOKEN: created.enrolment_token,
-      MAILSCOUT_ALLOW_TARGETS: '10.77.0.0/16',
-      MAILSCOUT_NTP: 'off',
-      NODE_EXTRA_CA_CERTS: lab.authority.certificateFile,
-    },
-  })
-  await probe.awaitLog(/probe ready/)
-  return probe
+function mailOf({ name, sending, provider }: Location): Record<string, string> {
+  if (sending === 'central') return {}
+  if (provider === undefined) return ownInbox(`${name}.probe.test`)
+  const account = `probe%40${provider.domain}:app-password@${provider.hostname}`
+  return {
+    MAILSCOUT_RELAY: `smtp://${account}`,
+    MAILSCOUT_INBOX: `imaps://${account}/INBOX`,
+    MAILSCOUT_RELAY_PER_HOUR: '10000',
+  }
 }

@@ -5,16 +5,17 @@
  *   probe eu, us   own SMTP inbox on port 25
  *   probe ap       return mailbox on `returns`, over IMAPS
  */
-import { randomBytes } from 'node:crypto'
+
 import { writeFileSync } from 'node:fs'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { buildResponder } from '../../../../scripts/build-responder.ts'
-import { Api, type Probe } from './api.ts'
-import { HttpClient } from './http.ts'
+import { checkout } from '../../../support/checkout.ts'
+import type { Api, Probe } from './api.ts'
 import type { Lab } from './lab.ts'
 import type { MailHost } from './mail-host.ts'
 import { awaitPort, type Program } from './processes.ts'
 import { Sink } from './sink.ts'
+import { addProbe, ownInbox, startCenter } from './start.ts'
 import { until } from './until.ts'
 import { type MonitorOptions, responderState, Watched } from './watched.ts'
 
@@ -27,9 +28,7 @@ export const operatorPhone = '+61400000999'
 /** Somebody else's mail domain, whose server accepts and keeps everything. */
 export const attackerDomain = 'attacker.test'
 
-const root = resolve(import.meta.dirname, '../../../..')
 export const referenceAddress = 'scout@reference.test'
-const coordinatorPort = 8080
 
 /** Short times, so that a case takes a minute, but long enough for a distant region on a busy machine. */
 const level = {
@@ -121,16 +120,20 @@ export class Mailscout {
       host: lab.host('infra'),
     })
     const attacker = new Sink(lab.programs, lab.host('infra'), join(lab.directory, 'attacker'))
-    const key = randomBytes(32).toString('base64url')
-    const coordinator = startCoordinator(lab, key)
-    const [client, bundle] = await Promise.all([
-      HttpClient.to(lab.programs, lab.host('coordinator'), coordinatorPort, lab.directory),
+    const [{ api, client, program: coordinator }, bundle] = await Promise.all([
+      startCenter(lab, 'coordinator', {
+        name: 'coordinator',
+        at: lab.host('coordinator'),
+        env: {
+          DATABASE_URL: lab.database.url,
+          MAILSCOUT_OPERATOR_PHONE: operatorPhone,
+          MAILSCOUT_REFERENCES: referenceAddress,
+        },
+      }),
       buildResponder(join(lab.directory, 'mailscout-responder.cjs')),
       attacker.start(),
-      coordinator.awaitLog(/coordinator ready/),
     ])
     const { socketPath } = client
-    const api = new Api(client, key)
     await api.post('/v1/service-levels', level)
     const { id: customerId } = await api.post<{ id: string }>('/v1/customers', {
       name: 'Lab',
@@ -269,50 +272,12 @@ export class Mailscout {
   }
 }
 
-function startCoordinator(lab: Lab, operatorKey: string): Program {
-  return lab.programs.start({
-    name: 'coordinator',
-    at: lab.host('coordinator'),
-    cwd: root,
-    command: [process.execPath, 'coordinator/main.ts'],
-    env: {
-      PORT: String(coordinatorPort),
-      DATA_DIR: join(lab.directory, 'coordinator-data'),
-      DATABASE_URL: lab.database.url,
-      MAILSCOUT_OPERATOR_KEY: operatorKey,
-      MAILSCOUT_OPERATOR_PHONE: operatorPhone,
-      MAILSCOUT_REFERENCES: referenceAddress,
-      MAILSCOUT_SMS_GATEWAYS: JSON.stringify([{ name: 'lab', kind: 'http', url: lab.sms.url }]),
-    },
-  })
-}
-
-/** Creates the probe, starts it with its enrolment token, and waits until it has enrolled. */
 export async function startProbe(lab: Lab, api: Api, region: Region | 'spare'): Promise<Program> {
-  const { enrolment_token } = await api.post<{ enrolment_token: string }>('/v1/probes', {
-    name: `lab-${region}`,
-    region,
-  })
-  const { user, password, host, authorityFile } = lab.returnMailbox
+  const { user, password, host } = lab.returnMailbox
   const mailbox = `imaps://${user}:${encodeURIComponent(password)}@${host}/INBOX`
-  const program = lab.programs.start({
-    name: `probe-${region}`,
-    at: lab.host(region),
-    cwd: root,
-    command: [process.execPath, 'probe/main.ts'],
-    env: {
-      DATA_DIR: join(lab.directory, `probe-${region}`),
-      MAILSCOUT_COORDINATORS: `ws://${lab.host('coordinator').address}:${coordinatorPort}/probe`,
-      MAILSCOUT_ENROLMENT_TOKEN: enrolment_token,
-      MAILSCOUT_RETURN_ADDRESS: returnAddress(region),
-      MAILSCOUT_INBOX: region === 'ap' ? mailbox : 'smtp://0.0.0.0:25',
-      MAILSCOUT_ALLOW_TARGETS: '10.77.0.0/16',
-      MAILSCOUT_NTP: 'off',
-      NODE_EXTRA_CA_CERTS: authorityFile,
-    },
-  })
-  await program.awaitLog(/probe ready/)
-  return program
+  const env = { ...ownInbox(`${region}.probe.test`), ...(region === 'ap' && { MAILSCOUT_INBOX: mailbox }) }
+  const center = { api, at: lab.host('coordinator') }
+  return (await addProbe(lab, center, { name: `lab-${region}`, region, at: lab.host(region), env })).program
 }
 
 /**
@@ -347,7 +312,7 @@ export async function startReference(
   const program = lab.programs.start({
     name: 'reference',
     at: lab.host('reference'),
-    cwd: root,
+    cwd: checkout,
     command: [process.execPath, 'responder/main.ts', 'sink', '--listen', '0.0.0.0:25'],
     env: { ...environment, MAILSCOUT_RESPONDER_CONFIG: file },
   })

@@ -2,17 +2,14 @@
  * An installation whose keys a case may replace: `mailscout serve` with an inbox of its own, two more probes
  * and a reference server. Its responders run on the lab's shared customer.
  */
-import { randomBytes } from 'node:crypto'
 import { mkdirSync, writeFileSync } from 'node:fs'
-import { dirname, join, resolve } from 'node:path'
+import { dirname, join } from 'node:path'
 import { buildResponder } from '../../../../scripts/build-responder.ts'
-import { Api } from './api.ts'
-import { HttpClient } from './http.ts'
 import type { Lab } from './lab.ts'
 import { awaitPort, mustRunInside, type Program } from './processes.ts'
+import { addProbe, mailscout, ownInbox, startCenter } from './start.ts'
 import { responderState, Watched } from './watched.ts'
 
-const mailscout = [process.execPath, resolve(import.meta.dirname, '../../../../bin/cli.ts')]
 const returnDomain = 'keys-probe.test'
 const referenceDomain = 'keys-reference.test'
 const level = {
@@ -42,32 +39,13 @@ export async function startOwnKeysInstallation(lab: Lab) {
   const others = [addHost('east'), addHost('west')]
   const referenceHost = addHost('ref', referenceDomain)
   await lab.dns.add(local, referenceHost, ...others)
-  const probeSettings = ({ name, domain }: typeof local) => ({
-    DATA_DIR: join(lab.directory, `keys-${name}-data`),
-    MAILSCOUT_RETURN_ADDRESS: `rt@${domain}`,
-    MAILSCOUT_INBOX: 'smtp://0.0.0.0:25',
-    MAILSCOUT_ALLOW_TARGETS: '10.77.0.0/16',
-    MAILSCOUT_NTP: 'off',
-    NODE_EXTRA_CA_CERTS: lab.authority.certificateFile,
-  })
-  const env = {
-    ...probeSettings(local),
-    MAILSCOUT_OPERATOR_KEY: randomBytes(32).toString('base64url'),
-    MAILSCOUT_REFERENCES: `scout@${referenceDomain}`,
-    MAILSCOUT_SMS_GATEWAYS: JSON.stringify([{ name: 'lab', kind: 'http', url: lab.sms.url }]),
-  }
-  const serve = lab.programs.start({
+  const center = await startCenter(lab, 'serve', {
     name: 'keys-serve',
     at: local.host,
-    command: [...mailscout, 'serve'],
-    env,
+    env: { ...ownInbox(local.domain), MAILSCOUT_REFERENCES: `scout@${referenceDomain}` },
   })
+  const { api, env, program: serve } = center
   const bundle = lab.share(await buildResponder(join(lab.directory, 'keys-responder.cjs')))
-  await serve.awaitLog(/Mailscout is running/)
-  const api = new Api(
-    await HttpClient.to(lab.programs, local.host, 8080, lab.directory),
-    env.MAILSCOUT_OPERATOR_KEY,
-  )
   const { root_key: firstKey } = await api.get<{ root_key: string }>('/v1/me')
 
   const referenceFile = join(lab.directory, 'keys-reference.json')
@@ -102,25 +80,8 @@ export async function startOwnKeysInstallation(lab: Lab) {
   await runReference(firstKey)
 
   const remotes = new Map<string, Program>()
-  for (const other of others) {
-    const { name } = other
-    const { enrolment_token } = await api.post<{ enrolment_token: string }>('/v1/probes', {
-      name,
-      region: name,
-    })
-    const probe = lab.programs.start({
-      name: `keys-${name}`,
-      at: other.host,
-      command: [...mailscout, 'probe'],
-      env: {
-        ...probeSettings(other),
-        MAILSCOUT_COORDINATORS: `ws://${local.host.address}:8080/probe`,
-        MAILSCOUT_ENROLMENT_TOKEN: enrolment_token,
-      },
-    })
-    await probe.awaitLog(/probe ready/)
-    remotes.set(name, probe)
-  }
+  for (const { name, host, domain } of others)
+    remotes.set(name, (await addProbe(lab, center, { name, at: host, env: ownInbox(domain) })).program)
   await api.post('/v1/service-levels', level)
   let customers = 0
 
@@ -130,7 +91,7 @@ export async function startOwnKeysInstallation(lab: Lab) {
     /** By name, which is also the region. */
     remotes,
     dataDir: env.DATA_DIR,
-    returnAddress: env.MAILSCOUT_RETURN_ADDRESS,
+    returnAddress: `rt@${local.domain}`,
     command: (name: string) => mustRunInside(local.host, [...mailscout, name], { env, timeoutMs: 120_000 }),
     /** A customer with a phone and a round trip, whose responder has the first root key. */
     async watch(name: string): Promise<Watched> {

@@ -2,11 +2,9 @@
  * `mailscout serve`, two more probes and a reference server. Their hosts have no network delay, because the
  * program that makes it would need as much CPU as Mailscout.
  */
-import { randomBytes } from 'node:crypto'
 import { join } from 'node:path'
 import { ownCustomerId } from '../../../../coordinator/core/operations/built-in.ts'
-import { Api, type Probe } from '../../../installations/system/lab/api.ts'
-import { HttpClient } from '../../../installations/system/lab/http.ts'
+import type { Api, Probe } from '../../../installations/system/lab/api.ts'
 import type { Lab } from '../../../installations/system/lab/lab.ts'
 import {
   fetchResponderConfig,
@@ -15,8 +13,8 @@ import {
   startReference,
 } from '../../../installations/system/lab/mailscout.ts'
 import type { Host } from '../../../installations/system/lab/network.ts'
+import { addProbe, ownInbox, port, startCenter } from '../../../installations/system/lab/start.ts'
 import { until } from '../../../installations/system/lab/until.ts'
-import { checkout } from '../../../support/checkout.ts'
 import { patienceMs } from '../../../support/patience.ts'
 
 export type Installation = Awaited<ReturnType<typeof startInstallation>>
@@ -27,7 +25,6 @@ type Settings = {
   serve?: (host: Host) => Promise<Record<string, string>>
 }
 
-const port = 8080
 export const level = {
   name: 'three',
   vantages: 3,
@@ -45,48 +42,24 @@ export async function startInstallation(lab: Lab, { everywhere = {}, serve }: Se
   await lab.dns.add(
     ...[main, ...others].map((host) => ({ domain: domainOf(host), exchanger: domainOf(host), host })),
   )
-  const folderOf = ({ name }: Host) => join(lab.directory, `${name}-data`)
-  const start = (host: Host, command: string, env: Record<string, string>) =>
-    lab.programs.start({
-      name: `${command}-${host.name}`,
-      at: host,
-      command: [process.execPath, join(checkout, 'bin/cli.ts'), command],
-      env: {
-        DATA_DIR: folderOf(host),
-        MAILSCOUT_RETURN_ADDRESS: `rt@${domainOf(host)}`,
-        MAILSCOUT_INBOX: 'smtp://0.0.0.0:25',
-        MAILSCOUT_ALLOW_TARGETS: '10.77.0.0/16',
-        MAILSCOUT_NTP: 'off',
-        NODE_EXTRA_CA_CERTS: lab.authority.certificateFile,
-        ...everywhere,
-        ...env,
-      },
-    })
-
-  const key = randomBytes(32).toString('base64url')
-  const url = `http://${main.address}:${port}`
-  const served = start(main, 'serve', {
-    MAILSCOUT_OPERATOR_KEY: key,
-    MAILSCOUT_OPERATOR_PHONE: operatorPhone,
-    MAILSCOUT_REFERENCES: referenceAddress,
-    MAILSCOUT_SMS_GATEWAYS: JSON.stringify([{ name: 'lab', kind: 'http', url: lab.sms.url }]),
-    ...(await serve?.(main)),
+  const settingsOf = (host: Host) => ({ ...ownInbox(domainOf(host)), ...everywhere })
+  const center = await startCenter(lab, 'serve', {
+    name: 'serve-first',
+    at: main,
+    env: {
+      ...settingsOf(main),
+      MAILSCOUT_OPERATOR_PHONE: operatorPhone,
+      MAILSCOUT_REFERENCES: referenceAddress,
+      ...(await serve?.(main)),
+    },
   })
-  await served.awaitLog(/Mailscout is running/)
-  const client = await HttpClient.to(lab.programs, main, port, lab.directory)
-  const api = new Api(client, key)
+  const { api, client, key, env } = center
+  const url = `http://${main.address}:${port}`
   // By API, because that also answers the dashboard's first questions.
   await api.patch('/v1/settings', { public_url: url })
   await api.post('/v1/service-levels', level)
   const probes = await Promise.all(
-    others.map(async (host) => {
-      const body = { name: host.name, region: host.name }
-      const { enrolment_token } = await api.post<{ enrolment_token: string }>('/v1/probes', body)
-      return start(host, 'probe', {
-        MAILSCOUT_COORDINATORS: `ws://${main.address}:${port}/probe`,
-        MAILSCOUT_ENROLMENT_TOKEN: enrolment_token,
-      })
-    }),
+    others.map((at) => addProbe(lab, center, { name: at.name, at, env: settingsOf(at) })),
   )
   const awaitProbes = () =>
     until(
@@ -105,12 +78,12 @@ export async function startInstallation(lab: Lab, { everywhere = {}, serve }: Se
     client,
     key,
     url,
-    served,
-    probes,
+    served: center.program,
+    probes: probes.map(({ program }) => program),
     awaitProbes,
     responderConfig,
-    dataFolder: folderOf(main),
-    probeFolders: [join(folderOf(main), 'probe'), ...others.map(folderOf)],
+    dataFolder: env.DATA_DIR,
+    probeFolders: [join(env.DATA_DIR, 'probe'), ...probes.map(({ dataDir }) => dataDir)],
     toOperator: () => lab.sms.received(operatorPhone).map(({ text }) => text),
     /** With one phone, which gets the alerts of all its monitors. */
     async addCustomer(monitors: readonly ({ name: string } & Record<string, unknown>)[]) {

@@ -2,21 +2,17 @@
  * A second installation of Mailscout, with two probes. The shared one is unsuitable: its probes use the lab's
  * DNS, and its other cases must not be affected by blocklists.
  */
-import { randomBytes } from 'node:crypto'
-import { join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { buildResponder } from '../../../../../scripts/build-responder.ts'
-import { Api } from '../api.ts'
 import { Database } from '../database.ts'
-import { HttpClient } from '../http.ts'
 import type { Lab } from '../lab.ts'
 import type { MailHost } from '../mail-host.ts'
 import { fetchResponderConfig } from '../mailscout.ts'
 import type { Host } from '../network.ts'
-import type { Program, Programs } from '../processes.ts'
+import type { Programs } from '../processes.ts'
+import { addProbe, ownInbox, startCenter } from '../start.ts'
 import { Watched } from '../watched.ts'
 
-const root = resolve(import.meta.dirname, '../../../../..')
-const port = 8080
 const level = { name: 'two', vantages: 2, quorum: 2, period_min_s: 1, mode: 'seed', channels: ['sms'] }
 /** Each test starts a responder, so a shorter interval would only overload a small machine. */
 const timing = { period_s: 10, timeout_s: 30, slow_s: 25 }
@@ -34,31 +30,21 @@ export async function startInstallation(
   const database = new Database(programs, host, join(directory, 'postgres'))
   await database.start()
   await database.prepare()
-  const key = randomBytes(32).toString('base64url')
-  const coordinator = programs.start({
-    name: 'coordinator',
-    at: host,
-    cwd: root,
-    command: [process.execPath, 'coordinator/main.ts'],
-    env: {
-      PORT: String(port),
-      DATA_DIR: join(directory, 'coordinator'),
-      DATABASE_URL: database.url,
-      MAILSCOUT_OPERATOR_KEY: key,
-      MAILSCOUT_SMS_GATEWAYS: JSON.stringify([{ name: 'lab', kind: 'http', url: lab.sms.url }]),
-    },
-  })
-  const [client, bundle] = await Promise.all([
-    HttpClient.to(programs, host, port, lab.directory),
+  const apart = { ...lab, programs }
+  const [center, bundle] = await Promise.all([
+    startCenter(apart, 'coordinator', { name: host.name, at: host, env: { DATABASE_URL: database.url } }),
     buildResponder(join(directory, 'responder-of-domains.cjs')).then((file) => lab.share(file)),
-    coordinator.awaitLog(/coordinator ready/),
   ])
-  const api = new Api(client, key)
+  const { api } = center
   await api.post('/v1/service-levels', { ...level, sms_per_day: 1000 })
   const customer = await api.post<{ id: string }>('/v1/customers', { name: 'Lab', service_level: level.name })
   const make = async (collection: string, body: object) =>
     (await api.post<{ id: string }>(`/v1/${collection}`, { customer_id: customer.id, ...body })).id
-  const probes = await Promise.all(probeHosts.map((at) => startProbe({ lab, programs, api, host }, at)))
+  const probes = await Promise.all(
+    probeHosts.map((at) =>
+      addProbe(apart, center, { name: at.name, at, env: ownInbox(`${at.name}.probe.test`) }),
+    ),
+  )
   const trust = await fetchResponderConfig(api, customer.id)
   let phones = 0
 
@@ -89,30 +75,4 @@ export async function startInstallation(
   }
 
   return { api, probes, watch, checkNow }
-}
-
-async function startProbe(
-  { lab, programs, api, host }: { lab: Lab; programs: Programs; api: Api; host: Host },
-  at: Host,
-): Promise<{ id: string; program: Program }> {
-  const body = { name: at.name, region: at.name }
-  const { id, enrolment_token } = await api.post<{ id: string; enrolment_token: string }>('/v1/probes', body)
-  const program = programs.start({
-    name: `probe-${at.name}`,
-    at,
-    cwd: root,
-    command: [process.execPath, 'probe/main.ts'],
-    env: {
-      DATA_DIR: join(lab.directory, `probe-${at.name}`),
-      MAILSCOUT_COORDINATORS: `ws://${host.address}:${port}/probe`,
-      MAILSCOUT_ENROLMENT_TOKEN: enrolment_token,
-      MAILSCOUT_RETURN_ADDRESS: `rt@${at.name}.probe.test`,
-      MAILSCOUT_INBOX: 'smtp://0.0.0.0:25',
-      MAILSCOUT_ALLOW_TARGETS: '10.77.0.0/16',
-      MAILSCOUT_NTP: 'off',
-      NODE_EXTRA_CA_CERTS: lab.authority.certificateFile,
-    },
-  })
-  await program.awaitLog(/probe ready/)
-  return { id, program }
 }
