@@ -13,7 +13,7 @@ import { runningConnection, startEmbeddedPostgres } from '../../../coordinator/s
 import { createApi } from '../../../demo/api.ts'
 import { startChild } from '../../../demo/child.ts'
 import { freePort } from '../../../demo/free-port.ts'
-import { folderOf, install, type Version } from '../../installations/upgrade/install.ts'
+import { checkout } from '../../support/checkout.ts'
 import { adminSession } from '../../support/database/address.ts'
 import { withPreparedDatabase } from '../../support/database/prepared.ts'
 import { temporaryDirectory } from '../../support/probe/probe-parts.ts'
@@ -23,29 +23,27 @@ const key = 'the-key-of-the-operator-of-this-measurement'
 
 export type Usage = { pid: number; rss: number; heap: number }
 
-/** `release`: take the program from there. `postgres`: settings of its embedded database. */
-type Variant = { release?: Version | undefined; postgres?: Record<string, string> }
+/** `postgres`: settings of its embedded database. */
+type Variant = { postgres?: Record<string, string> }
 
 /** `main` is a program that listens on PORT and then prints `ready`. */
 export async function startMeasured(
   main: string,
   ready: string,
   settings: Record<string, string> = {},
-  { release, postgres }: Variant = {},
+  { postgres }: Variant = {},
 ) {
-  if (release) install(release)
-  const isOurCoordinator = main === 'coordinator/main.ts' && !release
   const printed: string[] = []
   const silences: string[] = []
   const directory = temporaryDirectory()
   chmodSync(directory.path, 0o755)
-  if (isOurCoordinator) withPreparedDatabase(directory.path)
+  if (main === 'coordinator/main.ts') withPreparedDatabase(directory.path)
   if (postgres) await configureDatabase(directory.path, postgres)
   const port = Number(settings.PORT ?? (await freePort()))
   const usagePort = await freePort()
   const child = startChild({
     name: main,
-    root: release ? folderOf(release) : join(import.meta.dirname, '../../..'),
+    root: checkout,
     // With the memory settings of `mailscout coordinator`.
     args: [
       '--max-semi-space-size=16',
@@ -55,7 +53,7 @@ export async function startMeasured(
       main,
     ],
     environment: {
-      ...(release ? { MALLOC_ARENA_MAX: '2' } : allocatorSettings),
+      ...allocatorSettings,
       DATA_DIR: directory.path,
       DATABASE_URL: '',
       MAILSCOUT_DNS: '127.0.0.1:1',

@@ -10,8 +10,8 @@ import { systemRuntime } from '../../../common/runtime.ts'
 import { historyQuery } from '../../../coordinator/web/charts/history-query.ts'
 import type { FleetSubjects } from '../../support/samples/large-fleet.ts'
 import { benchOverview } from './dashboard-browser.ts'
-import { type DashboardServer, withLargeDatabase } from './dashboard-server.ts'
-import { againstGoal, besideRelease, type Row } from './report.ts'
+import { type DashboardServer, withLargeInstallation } from './dashboard-server.ts'
+import { againstGoal, type Row } from './report.ts'
 import { sized } from './size.ts'
 
 const goalMs = 50
@@ -86,13 +86,9 @@ const locationQuestions = ({ probe, monitor, incident }: FleetSubjects) => [
   `/v1/incidents/${incident}/escalation`,
 ]
 
-export const benchDashboardQueries = (): Promise<Row[]> =>
-  withLargeDatabase('0.5', async (withServer) => {
-    const released = await withServer('0.5', (server) => time(server, overviewList))
-    return await withServer(undefined, (server) => measure(server, released))
-  })
+export const benchDashboardQueries = (): Promise<Row[]> => withLargeInstallation(measure)
 
-async function measure(server: DashboardServer, released: Times): Promise<Row[]> {
+async function measure(server: DashboardServer): Promise<Row[]> {
   const times = new Map<string, Times>()
   for (const url of questions) times.set(url, await time(server, url))
   const inBrowser = await benchOverview(await server.listen())
@@ -104,7 +100,6 @@ async function measure(server: DashboardServer, released: Times): Promise<Row[]>
   const listMs = times.get(overviewList)?.median ?? Number.NaN
   return [
     againstGoal('dashboard-queries', slowestMs, goalMs, 'ms', 'at p99'),
-    besideRelease('dashboard-list', listMs, released.median, 1 / 3, 'ms'),
     againstGoal(
       'dashboard-locations',
       locationsMs,

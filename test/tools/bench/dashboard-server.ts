@@ -1,4 +1,4 @@
-/** The API of this checkout or of a release, without background work, on a large installation. */
+/** The API, without background work, on a large installation. */
 
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -7,11 +7,14 @@ import { Registry } from '@prometheus-io/client'
 import { hourMs } from '../../../common/durations.ts'
 import { silentLogger } from '../../../common/log.ts'
 import { systemRuntime, uuidv7 } from '../../../common/runtime.ts'
+import { ensureOperatorKey } from '../../../coordinator/api/access/auth.ts'
+import { ensureServiceLevels } from '../../../coordinator/api/access/presets.ts'
+import { buildServer } from '../../../coordinator/api/server.ts'
 import { keptMs } from '../../../coordinator/core/history/history.ts'
 import { connect, type DatabaseAddress, type Sql } from '../../../coordinator/store/db/connection.ts'
+import { openDatabase } from '../../../coordinator/store/db/database.ts'
 import { startEmbeddedPostgres } from '../../../coordinator/store/embedded/embedded.ts'
 import { buildWeb } from '../../../scripts/build-web.ts'
-import { folderOf, install, type Version } from '../../installations/upgrade/install.ts'
 import { secretKeysOf, testSetup } from '../../support/coordinator/api.ts'
 import { withHeavyWork } from '../../support/coordinator/heavy-work.ts'
 import { testSettings } from '../../support/coordinator/settings.ts'
@@ -28,21 +31,6 @@ const size = sized(
 
 const key = 'the-key-of-the-operator-of-this-measurement'
 
-type Code = typeof import('../../../coordinator/api/access/auth.ts') &
-  typeof import('../../../coordinator/api/access/presets.ts') &
-  typeof import('../../../coordinator/api/server.ts') &
-  typeof import('../../../coordinator/store/db/database.ts')
-
-async function loadCode(release: Version | undefined): Promise<Code> {
-  if (release) install(release)
-  const root = release ? folderOf(release) : join(import.meta.dirname, '../../..')
-  const files = ['api/access/auth.ts', 'api/access/presets.ts', 'api/server.ts', 'store/db/database.ts']
-  return Object.assign(
-    {},
-    ...(await Promise.all(files.map((file) => import(join(root, 'coordinator', file))))),
-  )
-}
-
 export type DashboardServer = {
   /** Fills `{monitor}`, `{customer}` and `{incident}` with others each time. Returns the time in ms. */
   ask(question: string): Promise<number>
@@ -52,29 +40,20 @@ export type DashboardServer = {
   growFleet(): Promise<FleetSubjects>
 }
 
-/** Runs `use` with the API of `release`, or of this checkout. The latter migrates the database for good. */
-type WithServer = <T>(
-  release: Version | undefined,
-  use: (server: DashboardServer) => Promise<T>,
-) => Promise<T>
-
 const basics = { logger: silentLogger, runtime: systemRuntime }
 
-/** The database is that of `release`. Filling it takes minutes, and 20 GB. */
-export async function withLargeDatabase<T>(release: Version, use: (withServer: WithServer) => Promise<T>) {
+/** Filling the database takes minutes, and 20 GB. */
+export async function withLargeInstallation<T>(use: (server: DashboardServer) => Promise<T>): Promise<T> {
   const folder = mkdtempSync(join(tmpdir(), 'mailscout-bench-'))
   // Otherwise, when run as root, the database would be created elsewhere and left behind.
   chmodSync(folder, 0o755)
   const { connection: address, stop } = await startEmbeddedPostgres({ dataDir: folder, ...basics })
   try {
-    const code = await loadCode(release)
-    const database = await code.openDatabase({ address, ...basics })
-    await code.ensureServiceLevels({ database, ...basics }).finally(database.close)
+    const database = await openDatabase({ address, ...basics })
+    await ensureServiceLevels({ database, ...basics }).finally(database.close)
     const subjects = await fill(address)
     await buildWeb(join(folder, 'web'))
-    return await use(async (version, useServer) =>
-      serve(await loadCode(version), { address, folder, subjects }, useServer),
-    )
+    return await serve({ address, folder, subjects }, use)
   } finally {
     await stop()
     rmSync(folder, { recursive: true, force: true })
@@ -84,15 +63,14 @@ export async function withLargeDatabase<T>(release: Version, use: (withServer: W
 type Filled = { address: DatabaseAddress; folder: string; subjects: Record<string, string>[] }
 
 async function serve<T>(
-  code: Code,
   { address, folder, subjects }: Filled,
   use: (server: DashboardServer) => Promise<T>,
 ): Promise<T> {
-  const database = await code.openDatabase({ address, ...basics })
+  const database = await openDatabase({ address, ...basics })
   const context = { database, ...basics }
   try {
-    await code.ensureOperatorKey(context, key)
-    const app = await code.buildServer(
+    await ensureOperatorKey(context, key)
+    const app = await buildServer(
       withHeavyWork({
         ...context,
         coordinatorId: uuidv7(systemRuntime),

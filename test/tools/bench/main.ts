@@ -18,7 +18,6 @@ Without a ROW, it measures all the usual rows, which takes up to three hours.
   --tiny            only checks that the rows run, on very little data
   --keep            keeps the logs of a row that runs in a lab
   --statements      also lists the costliest SQL statements of an outage
-  --beside-release  also runs mass-outage and huge-outage on the last release
 
 The usual rows: ${Object.keys(usual).join(', ')}
 
@@ -26,7 +25,7 @@ Only when named: ${Object.keys(onlyWhenNamed).join(', ')}`
 
 const flag = { type: 'boolean' } as const
 const { values, positionals } = readCommandLine(usage, {
-  options: { json: flag, tiny: flag, keep: flag, statements: flag, 'beside-release': flag },
+  options: { json: flag, tiny: flag, keep: flag, statements: flag },
   allowPositionals: true,
 })
 const unknown = positionals.filter((name) => !Object.hasOwn(benches, name))

@@ -6,8 +6,8 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { massOutageHoldMs } from '../../../coordinator/core/alerting/mass-outage-hold.ts'
 import { only } from '../../../coordinator/store/db/listing.ts'
 import { countOpenIncidents, type Scene, until, withScene } from './outage-scene.ts'
-import { againstGoal, besideRelease, median, type Row } from './report.ts'
-import { isTiny, sized } from './size.ts'
+import { againstGoal, median, type Row } from './report.ts'
+import { sized } from './size.ts'
 
 const monitorsPerCustomer = sized(25, 2)
 const usualMonitors = sized(10_000, 12)
@@ -18,11 +18,6 @@ const waitSMax = 1800
 const assignedPerS = 750
 const sinceFailure = 'after the failure'
 
-/** The last release. */
-const release = '0.7'
-/** The same outage on that release doubles a row's time. */
-const isCompared = isTiny || process.argv.includes('--beside-release')
-
 const sizeOf = (monitors: number) => ({ monitors, customers: monitors / monitorsPerCustomer })
 
 /** When other customers' monitors fail, from the mass outage. The first does so while all is quiet. */
@@ -30,11 +25,8 @@ const unrelatedS = sized([-35, 1, 3, 6, 10, 15], [-1, 1])
 
 /** `mass-outage`: each customer has its own server, so the alerts are held. */
 export async function benchMassOutage(): Promise<Row[]> {
-  const size = sizeOf(usualMonitors)
-  const released = isCompared ? await withScene({ ...size, release }, failAndHold) : null
-  const { firstS, lastS, unrelatedDelayS, alertedS } = await withScene(size, failAndHold)
+  const { firstS, lastS, unrelatedDelayS, alertedS } = await withScene(sizeOf(usualMonitors), failAndHold)
   return [
-    ...(released ? [besideRelease('mass-outage-beside', lastS, released.lastS, 1, 's', release)] : []),
     againstGoal('mass-outage-first', firstS, 40, 's', sinceFailure),
     againstGoal('mass-outage-all', lastS, 60, 's', sinceFailure),
     againstGoal('mass-outage-unrelated', unrelatedDelayS, 3, 's', 'later than while idle'),
@@ -65,31 +57,24 @@ const providerRuns = sized(3, 1)
 
 /** `provider-outage`: all are at one server, so nothing is held. In the last run, the server recovers. */
 export async function benchProviderOutage(): Promise<Row[]> {
-  const size = sizeOf(usualMonitors)
-  const spansS = { ours: [] as number[], released: [] as number[] }
-  const fail = async (scene: Scene, spans: number[]) => {
-    const { failedMs, firstS, lastS } = await failAll(scene, { isOneServer: true })
-    const alertedS = ((await awaitAlerts(scene)) - failedMs) / 1000
-    await until('the alerting', waitSMax, async () => {
-      return (await scene.admin`select from alert_reviews where due_at <= now() limit 1`).length === 0
-    })
-    console.error('provider-outage:', { firstS, lastS, alertedS })
-    await scene.printWork('until all are alerted')
-    spans.push(lastS - firstS)
-    return alertedS
-  }
+  const lastsS: number[] = []
   const alertsS: number[] = []
   let recoveredS = Number.NaN
-  for (let run = 1; run <= providerRuns; run++) {
-    await withScene({ ...size, release }, (scene) => fail(scene, spansS.released))
-    await withScene(size, async (scene) => {
-      alertsS.push(await fail(scene, spansS.ours))
+  for (let run = 1; run <= providerRuns; run++)
+    await withScene(sizeOf(usualMonitors), async (scene) => {
+      const { failedMs, firstS, lastS } = await failAll(scene, { isOneServer: true })
+      const alertedS = ((await awaitAlerts(scene)) - failedMs) / 1000
+      await until('the alerting', waitSMax, async () => {
+        return (await scene.admin`select from alert_reviews where due_at <= now() limit 1`).length === 0
+      })
+      console.error('provider-outage:', { firstS, lastS, alertedS })
+      await scene.printWork('until all are alerted')
+      lastsS.push(lastS)
+      alertsS.push(alertedS)
       if (run === providerRuns) recoveredS = await recover(scene)
     })
-  }
-  const span = besideRelease('provider-outage', median(spansS.ours), median(spansS.released), 1, 's', release)
   return [
-    { ...span, runs: providerRuns },
+    { ...againstGoal('provider-outage', median(lastsS), 60, 's', sinceFailure), runs: providerRuns },
     { ...againstGoal('provider-outage-alerts', median(alertsS), 75, 's', sinceFailure), runs: providerRuns },
     againstGoal('provider-recovery', recoveredS, 60, 's', 'after the recovery'),
   ]
@@ -109,19 +94,16 @@ async function recover(scene: Scene): Promise<number> {
 
 /** `huge-outage`: ten times as many as in `mass-outage`. */
 export async function benchHugeOutage(): Promise<Row[]> {
-  const size = sizeOf(hugeMonitors)
-  const fail = async (scene: Scene) => {
+  const { lastS, longestWaitS, peakMb } = await withScene(sizeOf(hugeMonitors), async (scene) => {
     const { firstS, lastS } = await failAll(scene)
     const waitsS = await awaitAlertWaits(scene)
     const figures = { firstS, lastS, longestWaitS: Math.max(...waitsS), peakMb: scene.peakMb() }
     console.error('huge-outage:', { ...figures, medianWaitS: median(waitsS) })
     await scene.printWork('until all are alerted')
     return figures
-  }
-  const released = isCompared ? await withScene({ ...size, release }, fail) : null
-  const { lastS, longestWaitS, peakMb } = await withScene(size, fail)
+  })
   return [
-    ...(released ? [besideRelease('huge-outage', lastS, released.lastS, 1, 's', release)] : []),
+    againstGoal('huge-outage', lastS, 600, 's', sinceFailure),
     againstGoal('huge-outage-alerts', longestWaitS, 60, 's', 'after the confirmation or the hold'),
     againstGoal('huge-outage-memory', peakMb, 1000, 'MB', 'at the peak'),
   ]

@@ -6,7 +6,6 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import { setTimeout as pause } from 'node:timers/promises'
 import type { Sql } from '../../../coordinator/store/db/connection.ts'
-import type { Version } from '../../installations/upgrade/install.ts'
 import { addPastWeeks } from '../../support/samples/past-weeks.ts'
 import { type Coordinator, startCoordinator } from './coordinator.ts'
 import { addOutageData } from './outage-data.ts'
@@ -37,7 +36,7 @@ export type Scene = {
 
 /** The results have as many partitions as in an old installation. */
 export async function withScene<T>(
-  { release, ...size }: { monitors: number; customers: number; release?: Version },
+  size: { monitors: number; customers: number },
   play: (scene: Scene) => Promise<T>,
 ): Promise<T> {
   const alertedMs = new Map<string, number>()
@@ -55,7 +54,7 @@ export async function withScene<T>(
     // The default, because a shorter margin makes the safety net check more often.
     MAILSCOUT_SILENCE_MARGIN_S: '900',
   }
-  const coordinator = await startCoordinator(settings, { release, postgres: countingSettings })
+  const coordinator = await startCoordinator(settings, { postgres: countingSettings })
   const { admin, port, pid } = coordinator
   const probes: SimulatedProbe[] = []
   let stopTesting = () => {}
@@ -84,7 +83,7 @@ export async function withScene<T>(
       },
       async printWork(title) {
         const work = forEachOf(size.monitors, await readWork(admin, before))
-        console.error(`${release ?? 'ours'}, ${title}, for each monitor: ${JSON.stringify(work)}`)
+        console.error(`${title}, for each monitor: ${JSON.stringify(work)}`)
         await printCostliest(admin)
         before = await readWork(admin)
       },

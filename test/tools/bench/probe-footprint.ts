@@ -1,6 +1,6 @@
 /**
  * `probe-footprint`: download size, start time and resident memory of the probe's archive with 100 monitors,
- * beside the package of 0.6.0, the blackbox exporter and an empty Node. All check the same servers at once.
+ * beside the blackbox exporter and an empty Node. All check the same servers at once.
  */
 import { type ChildProcess, execFileSync, spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -21,11 +21,10 @@ import { withPreparedDatabase } from '../../support/database/prepared.ts'
 import { patienceMs } from '../../support/patience.ts'
 import { builtProbe } from '../../support/probe/archive.ts'
 import { readOrNothing } from '../../support/processes.ts'
-import { checkOutRelease } from '../../support/released.ts'
 import { makeCertificate } from '../../support/servers/certificate.ts'
 import { exporter, peerPackages } from './peers.ts'
-import { median, type Row } from './report.ts'
-import { isTiny, sized } from './size.ts'
+import { againstGoal, median, type Row } from './report.ts'
+import { sized } from './size.ts'
 
 const monitors = sized(100, 2)
 const periodS = sized(60, 2)
@@ -77,14 +76,6 @@ async function nodeMb(): Promise<number> {
   return bytes / 1e6
 }
 
-/** Compiled, as it was shipped: stripping types would cost it time and memory. */
-function buildRelease(folder: string): string {
-  const cwd = checkOutRelease('0.6', folder)
-  const script = 'npm ci --ignore-scripts && "$0" scripts/build-package.ts'
-  execFileSync('sh', ['-c', script, process.execPath], { cwd })
-  return join(cwd, 'dist/lib')
-}
-
 /** Returns the port of an IMAPS server that only greets, and lets clients leave. */
 async function listen(certificate: object, cleanUp: AsyncDisposableStack): Promise<number> {
   const server = createServer(certificate, (socket) => {
@@ -102,20 +93,20 @@ async function create(served: Served, path: string, body: object) {
   return answer.body
 }
 
-/** Returns a function that waits until each has passed from all three probes, with the built-in one. */
+/** Returns a function that waits until each has passed from our probe and the built-in one. */
 async function addMonitors(served: Served, ports: readonly number[]): Promise<() => Promise<void>> {
   const { id: customer_id } = await create(served, 'customers', { name: 'Acme', service_level: 'premium' })
   const ids: string[] = []
   for (const port of ports) {
     const target = { host: '127.0.0.1', port, tls: 'implicit' }
-    const monitor = { customer_id, name: `IMAP ${port}`, kind: 'imap', target, period_s: 60, vantages: 3 }
+    const monitor = { customer_id, name: `IMAP ${port}`, kind: 'imap', target, period_s: 60, vantages: 2 }
     ids.push((await create(served, 'monitors', monitor)).id)
   }
   const hasPassed = async (id: string) => {
     const results: Record<string, string>[] = (await served.ask('GET', `/v1/monitors/${id}/results`)).body
       .data
     const probes = new Set(results.filter(({ outcome }) => outcome === 'ok').map(({ probe_id }) => probe_id))
-    return probes.size >= sized(3, 0)
+    return probes.size >= sized(2, 0)
   }
   return async () => {
     for (const id of ids)
@@ -159,26 +150,23 @@ export async function benchProbeFootprint(): Promise<Row[] | string> {
   }
   writeFileSync(settings.NODE_EXTRA_CA_CERTS, certificate.cert)
   const built = await builtProbe()
-  const ours = [join(built, 'release/bin/mailscout'), 'probe']
-  // Building the release would take most of a tiny run, so the archive stands in for it.
-  const released = isTiny ? built : buildRelease(join(folder, 'released'))
   const served = await startServe({ ...settings, DATA_DIR: withPreparedDatabase(join(folder, 'data')) })
   cleanUp.defer(async () => void (await served.stop()))
   await served.signIn()
-  const probe = async (name: string, command: string[]): Promise<Program> => ({
-    command,
+  const probe: Program = {
+    command: [join(built, 'release/bin/mailscout'), 'probe'],
     ready: 'probe ready',
     env: {
       ...settings,
-      DATA_DIR: join(folder, name),
+      DATA_DIR: join(folder, 'probe'),
       MAILSCOUT_COORDINATORS: served.url.replace('http', 'ws'),
-      MAILSCOUT_ENROLMENT_TOKEN: (await create(served, 'probes', { name, region: name })).enrolment_token,
+      MAILSCOUT_ENROLMENT_TOKEN: (await create(served, 'probes', { name: 'eu', region: 'eu' }))
+        .enrolment_token,
     },
-  })
+  }
   const peer = await prepareExporter(folder, settings.NODE_EXTRA_CA_CERTS)
   const programs = [
-    await probe('new', ours),
-    await probe('old', sized([process.execPath, join(released, 'bin/cli.js'), 'probe'], ours)),
+    probe,
     peer,
     { command: [process.execPath, '-e', 'console.log("ready"); process.stdin.resume()'], ready: 'ready' },
   ]
@@ -196,37 +184,21 @@ export async function benchProbeFootprint(): Promise<Row[] | string> {
   await Promise.all(running.map(stop))
   const times: number[] = []
   for (const program of programs) times.push(await startMs(program))
-  const sizes = [
-    statSync(join(built, archiveName)).size / 1e6,
-    packedMb(released),
-    packedMb(exporter),
-    await nodeMb(),
-  ]
+  const sizes = [statSync(join(built, archiveName)).size / 1e6, packedMb(exporter), await nodeMb()]
   const memory = samples.map((all) => median(all.slice(-monitors)))
   return [
-    rowOf('download', 'MB', sizes, 'under 3 MB besides Node', (mb) => mb < 3),
-    { ...rowOf('start', 'ms', times, 'below 0.6.0', (ms, old) => ms < old), runs: starts },
-    rowOf('memory', 'MB', memory, 'two thirds of 0.6.0', (mb, old) => mb <= (old * 2) / 3),
+    rowOf('download', 'MB', sizes, 3),
+    { ...rowOf('start', 'ms', times, 1000), runs: starts },
+    rowOf('memory', 'MB', memory, 128),
   ]
 }
 
 function rowOf(
   what: string,
   unit: string,
-  figures: number[],
-  goal: string,
-  meets: (ours: number, old: number) => boolean,
+  [ours = 0, ofExporter = 0, ofNode = 0]: number[],
+  most: number,
 ): Row {
-  const [ours = 0, floor = 0, ofExporter = 0, ofNode = 0] = figures
-  const peers = `exporter ${ofExporter.toFixed(1)}, empty Node ${ofNode.toFixed(1)}`
-  return {
-    row: `probe-footprint ${what}`,
-    ours,
-    floor,
-    ratio: ours / floor,
-    goal: `${goal} (${peers})`,
-    met: meets(ours, floor),
-    unit,
-    runs: 1,
-  }
+  const peers = `(exporter ${ofExporter.toFixed(1)}, empty Node ${ofNode.toFixed(1)})`
+  return againstGoal(`probe-footprint ${what}`, ours, most, unit, peers)
 }

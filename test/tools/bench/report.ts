@@ -1,5 +1,4 @@
 /** A benchmark row: our figure and a baseline (`floor`) or peer measured in the same run. */
-import type { Version } from '../../installations/upgrade/install.ts'
 
 export type Row = {
   row: string
@@ -46,25 +45,6 @@ export const againstGoal = (row: string, ours: number, most: number, unit: strin
   ratio: ours / most,
   met: ours <= most,
   goal: `${most} ${unit} ${how}`,
-  unit,
-  runs: 1,
-})
-
-/** For a figure that is to be at most `share` of what a release needs. */
-export const besideRelease = (
-  row: string,
-  ours: number,
-  floor: number,
-  share: number,
-  unit: string,
-  release: Version = '0.5',
-): Row => ({
-  row,
-  ours,
-  floor,
-  ratio: ours / floor,
-  met: ours <= share * floor,
-  goal: `at most ${Math.round(share * 100)} % of ${release}.0`,
   unit,
   runs: 1,
 })

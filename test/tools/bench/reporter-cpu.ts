@@ -1,7 +1,6 @@
 /**
- * One run of the reporter at a million messages a day, beside that of 0.6.0 on the same log, which grows by a
- * minute between runs. All mail is outgoing, from 5,000 logins, and a twentieth is rejected. The queue is
- * empty and the post is a stub, because both cost the two versions the same.
+ * One run of the reporter at a million messages a day, on a log that grows by a minute between runs. All mail
+ * is outgoing, from 5,000 logins, and a twentieth is rejected. The queue is empty and the post is a stub.
  */
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
@@ -10,9 +9,9 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import type { ServerReport } from '../../../common/wire/server-report.ts'
 import { withIncludes } from '../../../scripts/includes.ts'
-import { checkOutRelease } from '../../support/released.ts'
+import { checkout } from '../../support/checkout.ts'
 import { exchangers, MailLog, type Provider, type System, systems } from '../../support/responder/mail-log.ts'
-import { median, type Row } from './report.ts'
+import { againstGoal, median, type Row } from './report.ts'
 import { sized } from './size.ts'
 
 const perMinute = sized(700, 20)
@@ -20,25 +19,26 @@ const runs = sized(7, 1)
 const providers = Object.keys(exchangers) as Provider[]
 const rejection = { reply: '550 5.7.1 Unfortunately, part of their network is on our block list (S3150).' }
 
-const programOf = (root: string) =>
-  withIncludes(join(root, 'responder/reporter/main.sh'), join(root, 'responder/install'))
+const program = withIncludes(
+  join(checkout, 'responder/reporter/main.sh'),
+  join(checkout, 'responder/install'),
+)
 
-function cpuMsOf(program: string, folder: string): number {
+function cpuMsOf(folder: string): number {
   const env = { PATH: `${folder}/tools:${process.env.PATH}`, MAILSCOUT_PREFIX: folder }
-  const times = execFileSync('sh', ['-ec', 'sh "$0"; times', join(folder, program)], { env }).toString()
+  const times = execFileSync('sh', ['-ec', 'sh "$0"; times', join(folder, 'reporter')], { env }).toString()
   const parts = [...times.matchAll(/(\d+)m([\d.]+)s/g)]
   return parts.reduce((sum, [, minutes, seconds]) => sum + (Number(minutes) * 60 + Number(seconds)) * 1000, 0)
 }
 
-function measure(system: System, folder: string, released: string): Row {
+function measure(system: System, folder: string): Row {
   function write(name: string, text: string): void {
     mkdirSync(dirname(join(folder, name)), { recursive: true })
     writeFileSync(join(folder, name), text, { mode: 0o755 })
   }
   const tool = (name: string, script = '') => write(`tools/${name}`, `#!/bin/sh\n${script}\n`)
   const logFile = join(folder, 'var/log/mail.log')
-  write('ours', programOf(join(import.meta.dirname, '../../..')))
-  write('released', released)
+  write('reporter', program)
   write(
     'etc/mailscout/reporter.conf',
     `system=${system} url=http://127.0.0.1/ exim_log=${logFile}
@@ -65,25 +65,24 @@ function measure(system: System, folder: string, released: string): Row {
     return traffic.providers.reduce((sum, { delivered, rejected }) => sum + delivered + rejected, 0)
   }
 
-  // A longer log would cost both versions more, and so flatter the ratio.
   pass(35)
-  cpuMsOf('ours', folder)
+  cpuMsOf(folder)
   const before = counted()
-  const pairs = Array.from({ length: runs }, () => {
+  const timesMs = Array.from({ length: runs }, () => {
     pass(1)
-    return { floor: cpuMsOf('released', folder), ours: cpuMsOf('ours', folder) }
+    return cpuMsOf(folder)
   })
   assert.equal(counted() - before, runs * perMinute)
-  const [ours, floor] = [median(pairs.map((pair) => pair.ours)), median(pairs.map((pair) => pair.floor))]
-  const [ratio, goal] = [ours / floor, 'at most 1.5 times 0.6.0']
-  return { row: `reporter-cpu, ${system}`, ours, floor, ratio, goal, met: ratio <= 1.5, unit: 'ms', runs }
+  return {
+    ...againstGoal(`reporter-cpu, ${system}`, median(timesMs), 600, 'ms', 'a minute, or 1 % of a core'),
+    runs,
+  }
 }
 
 export async function benchReporterCpu(): Promise<Row[]> {
   const folder = mkdtempSync(join(tmpdir(), 'reporter-cpu-'))
   try {
-    const released = programOf(checkOutRelease('0.6', join(folder, 'release')))
-    return systems.map((system) => measure(system, join(folder, system), released))
+    return systems.map((system) => measure(system, join(folder, system)))
   } finally {
     rmSync(folder, { recursive: true })
   }

@@ -10,7 +10,6 @@ import { benchDevLoop } from './dev-loop.ts'
 import { benchErasure } from './erasure.ts'
 import { benchGrowth } from './growth.ts'
 import { benchIngest } from './ingest.ts'
-import { benchLongOutage } from './long-outage.ts'
 import { benchHugeOutage, benchMassOutage, benchProviderOutage } from './mass-outage.ts'
 import { benchOnboarding } from './onboarding.ts'
 import { benchProbeCpu } from './probe-cpu.ts'
@@ -57,7 +56,6 @@ export const usual: Record<string, Bench> = {
   'mass-outage': benchMassOutage,
   'provider-outage': benchProviderOutage,
   'huge-outage': benchHugeOutage,
-  'long-outage': benchLongOutage,
   'safety-net': benchSafetyNet,
   'status-page': benchStatusPage,
   'worst-customer': benchWorstCustomer,

@@ -1,7 +1,4 @@
-/**
- * Counts a coordinator's work in its database, so that a release is counted in the same way. Unlike times,
- * these figures vary little between machines.
- */
+/** Counts a coordinator's work in its database. Unlike times, these figures vary little between machines. */
 import type { Sql } from '../../../coordinator/store/db/connection.ts'
 import { only } from '../../../coordinator/store/db/listing.ts'
 
