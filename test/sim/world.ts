@@ -359,10 +359,13 @@ export class World {
     addWatch(this.watches, { fromMs: nowMs, coordinating: this.coordinator.isUp, healthy })
     const othersAreOffline =
       this.probes.filter((probe) => this.#links.isConnected(probe)).length === healthy.length
+    // The last location has no peer to stand in for dead reference servers, so the operator hears first.
+    const lacksSelfCheck =
+      healthy.length === 1 && this.#troubles.some((one) => one.kind === 'references' && isActive(one, nowMs))
     addWatch(this.remaining, {
       fromMs: nowMs,
       coordinating: this.coordinator.isUp,
-      healthy: othersAreOffline ? healthy : [],
+      healthy: othersAreOffline && !lacksSelfCheck ? healthy : [],
     })
   }
 
