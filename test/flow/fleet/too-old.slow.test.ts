@@ -1,7 +1,7 @@
 /** What the operator hears when an upgrade of the coordinator has left probes behind. */
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { noteLinkRefusal } from '../../../coordinator/store/fleet/link-refusals.ts'
-import { beginSmall } from '../../support/clocked/causes.ts'
+import { beginSmall, type Installation } from '../../support/clocked/causes.ts'
 import { type Host, startHost } from '../../support/clocked/host.ts'
 
 let host: Host
@@ -10,15 +10,18 @@ beforeAll(async () => {
 })
 afterAll(() => host?.stop())
 
-async function refusing(versions: Record<string, string>, regions?: string[]) {
-  const installation = await beginSmall(host, regions)
-  const { story, sides } = installation
-  installation.begin('link', Object.keys(versions))
+async function refuse({ story, sides, begin }: Installation, versions: Record<string, string>) {
+  begin('link', Object.keys(versions))
   for (const [region, version] of Object.entries(versions)) {
     const id = sides.get(region)?.probe.id ?? ''
     await story.admin`update probes set version = ${version} where id = ${id}`
     await noteLinkRefusal(story.admin, id, { code: 'version_unsupported', address: null })
   }
+}
+
+async function refusing(versions: Record<string, string>, regions?: string[]) {
+  const installation = await beginSmall(host, regions)
+  await refuse(installation, versions)
   return installation
 }
 
@@ -46,4 +49,14 @@ test('an old probe is reported apart from a probe that is only offline', async (
     expect.stringContaining('FAULT Probe us: It is offline'),
   ])
   expect((await open()).map(({ kind }) => kind)).toEqual(['probe', 'probe'])
+})
+
+test('the fault of probes that were cut off says so once they turn out to be too old', async () => {
+  const installation = await beginSmall(host)
+  const { begin, texts, shared } = installation
+  begin('link')
+  expect(await texts(3)).toEqual([expect.stringContaining('FAULT All 3 probes lost the coordinator')])
+  await refuse(installation, { eu: '0.7.0', us: '0.5.0', ap: '0.7.0' })
+  expect(await texts(2)).toEqual([])
+  expect((await shared()).text).toMatch(/^All 3 probes are refused, .* us \(0\.5\.0\)\. .* Click Upgrade/)
 })

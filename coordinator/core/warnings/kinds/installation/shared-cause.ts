@@ -57,9 +57,12 @@ function continued(before: SharedFacts, joining: readonly Member[], evidence: Ev
   const { now_ms, probe_faults } = evidence
   const faults = probe_faults?.faults ?? []
   // The coordinator may learn only later why it refuses a probe.
-  const known = before.members.map(({ id, trace }) => {
-    const { refusal } = faults.find((one) => one.id === id)?.trace ?? trace
-    return { id, trace: { ...trace, ...(refusal && { refusal }) } }
+  const latestOf = ({ id, trace }: Member) => faults.find((one) => one.id === id)?.trace ?? trace
+  const areTooOld = before.members.every((member) => latestOf(member).source === 'version')
+  const known = before.members.map((member) => {
+    const { refusal } = latestOf(member)
+    const trace = areTooOld ? latestOf(member) : { ...member.trace, ...(refusal && { refusal }) }
+    return { id: member.id, trace }
   })
   const members = [...known, ...joining]
   const present = faults.filter((one) => isAmong(members, one))
