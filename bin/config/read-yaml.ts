@@ -26,8 +26,7 @@ const syntaxText: Record<string, string> = {
   DUPLICATE_KEY: 'this field is given twice',
   TAG_RESOLVE_FAILED: 'the only known tag is !env: put quotes around a value that begins with !',
   BAD_DQ_ESCAPE: 'a backslash in double quotes begins an escape: use single quotes',
-  BAD_SCALAR_START:
-    'put quotes around a value that begins with a special character, or remove a Markdown fence',
+  BAD_SCALAR_START: 'put quotes around a value that begins with a special character',
   BLOCK_AS_IMPLICIT_KEY: 'check the indentation, and put quotes around a value that contains ": "',
   UNEXPECTED_TOKEN: 'check the indentation, and put quotes around a value with special characters',
 }
@@ -35,6 +34,8 @@ const syntaxText: Record<string, string> = {
 /** YAML takes these for letters, and an editor does not show the difference. */
 const oddSpace = /[\u00a0\u2000-\u200b\u202f\u2060\u3000\ufeff]/
 const oddSpaceText = 'this line has a no-break space or an invisible character: use only ordinary spaces'
+const fence = /^(```|~~~)/
+const fenceText = 'this is a Markdown code fence: keep only the lines between the fences'
 
 export function readYaml(text: string, environment: Environment): ConfigFile {
   const lineCounter = new LineCounter()
@@ -51,6 +52,10 @@ export function readYaml(text: string, environment: Environment): ConfigFile {
   // One mistake often causes several errors on its line.
   const byLine = Map.groupBy(problems, ({ pos }) => lineAt(pos[0]))
   const lines = source.split('\n')
+  // A fence causes several errors, none of which names it.
+  const fenced = [...byLine.keys()].find((line) => fence.test(lines[line - 1] ?? ''))
+  if (fenced !== undefined)
+    return { config: undefined, errors: [{ line: fenced, message: fenceText }], lineOf: () => 0 }
   const errors = [...byLine].map(([line, [first]]) => ({
     line,
     message: oddSpace.test(lines[line - 1] ?? '')
