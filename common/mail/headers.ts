@@ -59,7 +59,7 @@ export const isRecipient = (value: unknown): value is string =>
     isMailAddress(value.replace(literalPattern, '@literal.invalid')))
 
 /** Whether it ends in `@[192.0.2.1]` or `@[IPv6:2001:db8::1]`. */
-export const isAddressLiteral = (address: string): boolean => literalPattern.test(address)
+const isAddressLiteral = (address: string): boolean => literalPattern.test(address)
 
 export function isDomain(value: unknown): value is string {
   return (

@@ -37,7 +37,7 @@ export type DeliverabilityOptions = {
   sender: () => string
   heloName?: () => string | undefined
   port25Blocked: () => boolean
-  /** Whether a coordinator that supports samples is connected. */
+  /** Whether a coordinator is connected, which takes the samples. */
   isConnected: () => boolean
   reportSample: (sample: MessageSample) => Promise<void>
   logger: Logger

@@ -12,7 +12,7 @@ import {
 import { checker } from '../../common/wire/schema.ts'
 import type { SpooledRecord } from './spool.ts'
 
-export type SortedRecords = {
+type SortedRecords = {
   body: Pick<ResultBatch, 'results' | 'overdues' | 'lates' | 'controls' | 'routes' | 'attempts'>
   /** The sequence numbers of the records in `body`. */
   seqs: number[]

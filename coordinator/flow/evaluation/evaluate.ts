@@ -108,7 +108,7 @@ async function reviewPlacement({ sql }: Transaction, all: readonly Evaluated[]):
 const looksDifferent = ({ monitor, state, failingLocations }: Evaluated): boolean =>
   state.decision !== monitor.decision ||
   state.absent !== monitor.state.absent ||
-  failingLocations?.regions?.join() !== monitor.failing_locations?.regions?.join()
+  failingLocations?.regions.join() !== monitor.failing_locations?.regions.join()
 
 function toSave(evaluated: Evaluated, incidentId: string | null): SavedEvaluation {
   const { monitor, evidence, state, awaiting_proof, wake_ms, failingLocations } = evaluated
