@@ -15,9 +15,7 @@ export type Watch = {
 export function addWatch(watches: Watch[], watch: Watch): void {
   const last = watches.at(-1)
   const same =
-    last !== undefined &&
-    last.coordinating === watch.coordinating &&
-    sameHealthy(last.healthy, watch.healthy)
+    last !== undefined && last.coordinating === watch.coordinating && sameHealthy(last.healthy, watch.healthy)
   if (!same) watches.push(watch)
 }
 
