@@ -220,7 +220,7 @@ describe.skipIf(chromiumPath === undefined)('a lone administrator', () => {
       await look('responder')
 
       await expect.poll(() => get('/domains')).toMatchObject({ data: [{ lacking: ['dmarc'] }] })
-      await open(`domains/${(await get('/domains')).data[0].id}`)
+      await open(`domains/${(await get('/domains')).data[0].id}?tab=dns`)
       await see('No message from this domain has been checked yet')
       await look('domain')
       expect(await mainText()).toMatch(/No working DMARC · \d not checked/)
