@@ -275,7 +275,7 @@ export default (release: Release) =>
       ])
       machine.apt(`install ${packages.released}`)
       machine.run('systemctl enable --now mailscout-probe')
-      await machine.until(request(`probes/${id}`, '.state'), /^connected$/)
+      await machine.until(request(`probes/${id}/summary`, '.reasons[0].code'), /^too_old$/)
       const greets = () => machine.until('curl -sS --max-time 5 -X NOOP smtp://127.0.0.1:25', /^250/)
       assert.match(machine.fail(upgradeTo('broken')), rolledBack)
       await greets()
