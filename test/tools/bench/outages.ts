@@ -35,10 +35,9 @@ export const customerOf = ({ webhook }: Outages, name: string, monitors: object[
 
 export function watchedCustomer(outages: Outages, timeout_s: number) {
   const monitors = outages.targets.map(({ host }) => ({
-    // `legacy_tls` prevents assignment to probes that exist only as rows, which report no abilities.
     name: host,
     kind: 'smtp',
-    target: { host, port: outages.port, tls: 'none', legacy_tls: true },
+    target: { host, port: outages.port, tls: 'none' },
     period_s: 3,
     retest_wait_s: 1,
     hard_confirm_s: 0,

@@ -84,6 +84,10 @@ async function measure(scale: number) {
       service_levels: [benchLevel],
       customers: [watchedCustomer(outages, 10)],
     })
+    // The other probes exist only as rows, so the real one must be among each monitor's locations.
+    await admin`
+      update monitors set vantages = (select count(*) from probes), generation = generation + 1, assign_at = now()
+      where customer_id <> ${customer.id}`
     const pending = () => admin`
       select from monitor_states where decision <> 'up' and customer_id <> ${customer.id}`
     while ((await pending()).length > 0) await pause(500)
