@@ -64,15 +64,18 @@ function hostOf({ code }: ProbeProblem, { abilities, health, return_domain }: Pr
   return inbox?.kind === 'mailbox' ? inbox.host : null
 }
 
-/** A broken link shows at once. The others show only with each probe's next check, or as caches expire. */
-const togetherMs = ({ source }: Trace): number => (source === 'link' ? 2 : 30) * minuteMs
+function togetherMs({ source }: Trace): number {
+  // Old probes have one cause, whenever each was last seen.
+  if (source === 'version') return Number.POSITIVE_INFINITY
+  // A broken link shows at once. The others show only with each probe's next check, or as caches expire.
+  return (source === 'link' ? 2 : 30) * minuteMs
+}
 
 export const haveOneSource = (a: Trace, b: Trace): boolean => a.source === b.source && a.domain === b.domain
 
-/** An unknown start is taken to be now. Old probes have one cause, whenever each was last seen. */
+/** An unknown start is taken to be now. */
 export const haveOneCause = (a: Trace, b: Trace, nowMs: number): boolean =>
-  haveOneSource(a, b) &&
-  (a.source === 'version' || Math.abs((a.since_ms ?? nowMs) - (b.since_ms ?? nowMs)) <= togetherMs(a))
+  haveOneSource(a, b) && Math.abs((a.since_ms ?? nowMs) - (b.since_ms ?? nowMs)) <= togetherMs(a)
 
 export const probesAmong = (traces: readonly Trace[]): Trace['probe'][] =>
   [...new Map(traces.map(({ probe }) => [probe.id, probe])).values()].toSorted((a, b) =>
